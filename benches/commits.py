@@ -79,6 +79,7 @@ def main() -> None:
         shutil.copytree(SITE, site, ignore=shutil.ignore_patterns("facts"))
         commit(site)
         facts = {count: write_facts(work / f"facts{count}", count) for count in (small, large)}
+        os.sync()
         per_host = puppet_seconds_per_host(work)
 
         for name, hosts, edits, changed, more in [

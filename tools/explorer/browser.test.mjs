@@ -209,10 +209,26 @@ test("the file of `lookup --open` lets the browser in", async () => {
   }
 });
 
+inBrowser("a resource leads to its key, and shows in a comparison", {}, async (page, site, open) => {
+  site.write("manifests/site.pp", "service { 'web': ensure => lookup('web_state') }");
+  site.edit("data/common.yaml", "profile::web::port:", "web_state: running\nprofile::web::port:");
+  site.commit("Manage the service");
+  site.edit("data/common.yaml", "web_state: running", "web_state: stopped");
+  await open("/compare/revisions");
+  await shows(page, "main", "Service[web]");
+  assert.deepEqual(await violations(page), []);
+  await open("/hosts/web01.example.com/catalog");
+  await shows(page, "table", "stopped");
+  assert.deepEqual(await violations(page), []);
+  await page.getByRole("link", { name: "web_state" }).click();
+  await shows(page, "main", "manifests/site.pp:1");
+});
+
 const PAGES = [
   "/hosts?q=web1",
   "/hosts?where=facts.role ==",
   "/hosts/web01.example.com",
+  "/hosts/web01.example.com/catalog",
   USERS,
   "/hosts/web01.example.com/keys/profile::web::listen",
   "/hosts/web01.example.com/keys/profile::usres",

@@ -13,6 +13,11 @@ pub trait Host {
     /// The caller only follows `path` into the value, so the maps on the way may lack their other entries.
     fn variable(&self, name: Key, path: &[Key]) -> Option<Value>;
 
+    /// Returns a value that stands for all facts, for code that may read any. Two hosts must not share it unless they share their facts.
+    fn identity_of_facts(&mut self) -> Value {
+        self.variable(Key::new("facts"), &[]).unwrap_or(Value::NULL)
+    }
+
     /// Lists the classes that a node classifier declares, with their parameters.
     fn classes(&self) -> Vec<(String, Map)> {
         Vec::new()

@@ -186,10 +186,14 @@ pub(crate) fn has_known_text(value: &Value) -> bool {
 
 /// Whether two texts with opaque parts may be equal, as far as their known starts and ends tell.
 pub(crate) fn may_be_equal(one: &str, other: &str) -> bool {
-    let [start, other_start] = [one, other].map(|it| it.split(OPEN).next().unwrap_or_default());
+    let [start, other_start] = [one, other].map(known_start);
     let [end, other_end] = [one, other].map(|it| it.rsplit(CLOSE).next().unwrap_or_default());
     (start.starts_with(other_start) || other_start.starts_with(start))
         && (end.ends_with(other_end) || other_end.ends_with(end))
+}
+
+pub(crate) fn known_start(text: &str) -> &str {
+    text.split(OPEN).next().unwrap_or_default()
 }
 
 /// Returns the known parts of a string.

@@ -112,6 +112,34 @@ fn an_unread_file_is_not_compared_if_something_may_read_it() {
 }
 
 #[test]
+fn a_computed_name_counts_only_for_the_files_that_it_can_mean() {
+    let main = "file { '/x': source => \"puppet:///modules/a/home/${a::f()}\" }";
+    check(main, "put files/home/ann 1", "put files/home/ann 2", 4, "? File[/x]");
+    check(main, "put files/motd 1", "put files/motd 2", 0, "no host changes");
+    let main = "file { '/x': content => template(a::f()) }";
+    check(main, "put templates/t.erb 1", "put templates/t.erb 2", 4, "may read any template");
+    check(
+        main,
+        "put manifests/b.pp 'class a::b {}'",
+        "echo '#' >>site/a/manifests/b.pp",
+        0,
+        "no host changes",
+    );
+}
+
+#[test]
+fn ruby_may_load_the_file_that_its_argument_names() {
+    let before = "ruby 'YAML.load_file(path)'; put conf/users.yaml 'ann: 1'";
+    check(
+        "notify { 'n': message => a::f('a/conf/users.yaml') }",
+        before,
+        "put conf/users.yaml 'ann: 2'",
+        4,
+        "`users.yaml`",
+    );
+}
+
+#[test]
 fn a_module_that_is_not_added_is_named() {
     let module = "mkdir -p site/b/manifests; echo 'class b {}' >site/b/manifests/init.pp";
     check(

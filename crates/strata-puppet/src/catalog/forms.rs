@@ -176,3 +176,8 @@ fn text(text: &str) -> Value {
 fn tagged<const N: usize>(fields: [(&str, Value); N]) -> Value {
     Value::map(fields.into_iter().map(|(name, value)| (Key::new(name), value)).collect::<Map>())
 }
+
+/// Returns the text of a string up to its first opaque part. The string must have lost its marks.
+pub fn known_start(value: &Value) -> &str {
+    value.as_str().map_or("", opaque::known_start)
+}

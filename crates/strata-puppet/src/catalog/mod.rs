@@ -128,10 +128,22 @@ pub struct Gap {
 pub struct BlindSpot {
     /// An opaque value with the reason.
     pub cause: Value,
-    /// Whether it may also run any class or template.
-    pub runs_code: bool,
+    /// What it may lead to.
+    pub range: Range,
     /// The call or the declaration.
     pub span: Span,
+}
+
+/// What a [`BlindSpot`] may lead to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Range {
+    /// Any template or file of a module, with the keys and functions that templates use.
+    Files,
+    /// Any key.
+    Keys,
+    /// Any class, and so anything.
+    Code,
 }
 
 /// An opaque value that the code needs to have a type.

@@ -44,7 +44,7 @@ use strata_puppet_types::Pattern;
 use strata_value::{Key, Origin, Value};
 
 use crate::ast::Definition;
-use crate::catalog::{AssumedType, BlindSpot, Gap, Lookup};
+use crate::catalog::{AssumedType, BlindSpot, Gap, Lookup, Range};
 use crate::environment::Reads;
 use crate::environment::loader::module_of;
 use crate::environment::types::TypeInfo;
@@ -203,12 +203,17 @@ impl<'e> Evaluator<'e> {
 
     /// Notes a place that may read any key.
     pub(crate) fn add_unseen_lookup(&mut self, cause: Value, span: Span) {
-        self.log.blind_spots.push(BlindSpot { cause, runs_code: false, span });
+        self.log.blind_spots.push(BlindSpot { cause, range: Range::Keys, span });
+    }
+
+    /// Notes a place that may read any template or file.
+    pub(crate) fn add_unseen_file(&mut self, cause: Value, span: Span) {
+        self.log.blind_spots.push(BlindSpot { cause, range: Range::Files, span });
     }
 
     /// Notes a place that may run any code of the site.
     pub(crate) fn add_unseen_code(&mut self, cause: Value, span: Span) {
-        self.log.blind_spots.push(BlindSpot { cause, runs_code: true, span });
+        self.log.blind_spots.push(BlindSpot { cause, range: Range::Code, span });
     }
 
     fn push_gap(&mut self, gap: Gap) {

@@ -44,6 +44,7 @@ pub(crate) struct Mentions {
     pub reads_tags: bool,
     /// The lines of Ruby that may read a file.
     pub disk_reads: Vec<Value>,
+    pub may_read_any_file: bool,
     pub may_read_any_key: bool,
     pub may_run_any_code: bool,
     /// The variables whose arrays or hashes it may change.
@@ -66,7 +67,10 @@ impl Mentions {
         let reader = ["template", "epp", "file"].into_iter().find(|it| *it == name);
         match (reader, first) {
             (Some(reader), Some(file)) => self.files.push((reader, Value::string(file))),
-            (Some(_), None) => self.add_computed_call(),
+            (Some(reader), None) => {
+                self.may_read_any_file = true;
+                self.reads_all_classes |= reader != "file";
+            }
             (None, _) if self.functions.contains(&Key::new(name)) => {}
             (None, _) => self.functions.push(Key::new(name)),
         }
@@ -212,6 +216,9 @@ impl Evaluator<'_> {
         } else if reach.visited.iter().any(|it| it.may_read_any_key) {
             self.add_unseen_lookup(result.clone(), span);
         }
+        if reach.visited.iter().any(|it| it.may_read_any_file) {
+            self.add_unseen_file(result.clone(), span);
+        }
     }
 
     /// Stands for a lambda that does not run: its text, and all that it reads.
@@ -257,7 +264,7 @@ impl Evaluator<'_> {
         self.log.unseen_paths.extend_from_slice(&mentions.disk_reads);
     }
 
-    fn variables_of_classes(&self) -> Value {
+    pub(super) fn variables_of_classes(&self) -> Value {
         let mut scopes: Vec<_> = self.scopes.of_classes.values().collect();
         scopes.sort_unstable();
         let bindings = scopes.into_iter().flat_map(|scope| &self.scopes.all[*scope].variables);

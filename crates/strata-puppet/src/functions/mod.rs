@@ -154,12 +154,7 @@ impl Evaluator<'_> {
                     .call_written(&function.code, arguments, span)
                     .map_err(|it| it.via(span, "called here"));
             }
-            Callee::Ruby(function) => {
-                if name.as_str() == Some("generate") {
-                    self.log.unseen_paths.extend_from_slice(arguments);
-                }
-                self.call_ruby(&function, arguments, block, span)?
-            }
+            Callee::Ruby(function) => self.call_ruby(&function, arguments, block, span)?,
         };
         if result.origin() != Origin::NONE {
             return Ok(result);
@@ -223,7 +218,9 @@ impl Evaluator<'_> {
         }
         if OPAQUE_CORE.split(' ').any(|it| it == name) {
             let code = opaque::value(&format!("Strata does not run `{name}`"), &[]);
-            return Ok(Some(Callee::Ruby(RubyFunction::pure(code))));
+            let function =
+                if name == "generate" { RubyFunction::program } else { RubyFunction::pure };
+            return Ok(Some(Callee::Ruby(function(code))));
         }
         if let Some(written) = self.environment.function(key, &mut self.log.reads)? {
             return Ok(Some(Callee::Written(written)));

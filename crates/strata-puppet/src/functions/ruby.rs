@@ -11,7 +11,7 @@ use strata_files::escape_glob;
 use strata_value::{Key, Value};
 
 use super::mentions::Mentions;
-use crate::ast::{Callable, Variable};
+use crate::ast::Callable;
 use crate::eval::Evaluator;
 use crate::eval::scopes::{ScopeId, TOP};
 use crate::eval::stop::{Exit, Outcome};
@@ -89,6 +89,16 @@ impl RubyFunction {
     pub(super) fn pure(code: Value) -> Self {
         let mentions = Arc::new(Mentions { text: Some(code), ..Mentions::default() });
         Self { mentions, may_declare: false, sets: Vec::new() }
+    }
+
+    /// A function that runs the program which its arguments name.
+    pub(super) fn program(code: Value) -> Self {
+        let mentions = Mentions {
+            text: Some(code.clone()),
+            disk_reads: vec![Value::NULL],
+            ..Mentions::default()
+        };
+        Self { mentions: Arc::new(mentions), ..Self::pure(code) }
     }
 
     /// A function whose text is not there.
@@ -192,6 +202,9 @@ impl Evaluator<'_> {
             self.add_wide_gap(result.clone(), span);
         }
         self.add_blind_spots(&reach, &result, span);
+        if reach.visited.iter().any(|it| !it.disk_reads.is_empty()) {
+            self.log.unseen_paths.extend_from_slice(arguments);
+        }
         Ok(result)
     }
 
@@ -205,8 +218,7 @@ impl Evaluator<'_> {
 
     /// Returns all variables that the running code can see, with all facts.
     pub(super) fn whole_scope(&mut self) -> Value {
-        let facts = self.find_variable(&Variable::named("::facts"));
-        value::array([self.variables_from(self.scopes.current), facts.unwrap_or(Value::NULL)])
+        value::array([self.variables_from(self.scopes.current), self.host.identity_of_facts()])
     }
 
     pub(super) fn variables_from(&self, start: ScopeId) -> Value {

@@ -41,10 +41,13 @@ fn source(call: &mut Call<'_, '_>, kind: &str, name: &Value) -> Outcome<Source> 
             call.evaluator.source(kind, name, text)
         }
         View::String(_) | View::Opaque => {
-            let scope =
-                if kind == "templates" { call.evaluator.whole_scope() } else { Value::NULL };
-            let content = opaque::derived_string(kind, &[name, &scope]);
-            call.evaluator.add_unseen_code(content.clone(), call.span);
+            let mut inputs = vec![name.clone()];
+            if kind == "templates" {
+                inputs
+                    .extend([call.evaluator.whole_scope(), call.evaluator.variables_of_classes()]);
+            }
+            let content = opaque::derived_string(kind, &Vec::from_iter(&inputs));
+            call.evaluator.add_unseen_file(content.clone(), call.span);
             call.evaluator.log.unseen_paths.push(name.clone());
             Ok(Source::Unseen(content))
         }

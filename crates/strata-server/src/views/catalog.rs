@@ -132,7 +132,7 @@ impl View for CatalogView<'_> {
             }
             (html::filter(self.context.address, &[("q", "Filter the resources")]))
             @if !self.shown.is_empty() {
-                table.stacked.keys { @for resource in self.resources(catalog) { (self.resource(catalog, resource)) } }
+                table.stacked.keys.resources { @for resource in self.resources(catalog) { (self.resource(catalog, resource)) } }
             }
             (self.paging.links(self.context.address))
             @if !catalog.catalog.gaps.is_empty() {

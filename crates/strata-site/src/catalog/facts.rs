@@ -16,6 +16,7 @@ pub(super) struct HostFacts {
     scope: MapScope,
     /// The answers so far, by the variable and then by the path.
     read: Mutex<HashMap<Key, Vec<Answer>>>,
+    pub may_read_all: bool,
 }
 
 /// A path into a variable, and its value.
@@ -23,7 +24,7 @@ type Answer = (Vec<Key>, Option<Value>);
 
 impl HostFacts {
     pub(super) fn new(scope: MapScope) -> Self {
-        Self { scope, read: Mutex::default() }
+        Self { scope, read: Mutex::default(), may_read_all: false }
     }
 
     pub(super) fn certname(&self) -> String {
@@ -49,7 +50,11 @@ impl HostFacts {
         for (name, answers) in read {
             names.extend(answers.iter().map(|(path, _)| dotted(name, path)));
         }
+        if self.may_read_all {
+            names.push("facts".to_owned());
+        }
         names.sort_unstable();
+        names.dedup();
         names
     }
 

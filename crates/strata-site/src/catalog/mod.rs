@@ -193,6 +193,12 @@ impl strata_puppet::Host for Target<'_> {
         self.facts.get(name, path)
     }
 
+    /// Both sides of a diff have the same facts for a name, and most facts then stay on the disk.
+    fn identity_of_facts(&mut self) -> Value {
+        self.facts.may_read_all = true;
+        Value::string(self.name.as_str())
+    }
+
     fn classes(&self) -> Vec<(String, Map)> {
         let parameters = |value: &Value| value.as_map().cloned().unwrap_or_default();
         self.classes.iter().map(|class| (class.key.to_string(), parameters(&class.value))).collect()

@@ -192,6 +192,14 @@ impl Code {
         merges.min_by_key(|(_, merge)| merge.as_str() == Some("first"))
     }
 
+    /// Whether a template or a function may look up a root key.
+    pub(crate) fn is_read_outside_classes(&self, key: &str) -> bool {
+        let others = self.files.iter().filter(|file| !file.place.path.contains("manifests/"));
+        let spans: HashSet<_> =
+            others.flat_map(|file| &file.found.lookups).map(|it| it.span).collect();
+        self.may_hide(key) || self.calls.of(key).any(|(call, _)| spans.contains(&call.span))
+    }
+
     /// Whether code that could not be read may look up a root key.
     pub(crate) fn may_hide(&self, key: &str) -> bool {
         !self.errors.is_empty()

@@ -56,7 +56,7 @@ impl<'c> Ledger<'c> {
     }
 
     /// Whether a changed file is neither data nor meant for people or tools. Ruby or the server may read it.
-    pub(super) fn has_other_files(&self) -> bool {
+    pub(super) fn has_unknown_files(&self) -> bool {
         self.changes.changed.iter().any(|path| {
             !self.data.contains_key(path.as_str()) && !is_incidental(path, self.changes)
         })

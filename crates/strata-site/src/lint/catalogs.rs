@@ -78,7 +78,11 @@ fn reads(fleet: &Fleet, host: HostId) -> Result<Reads, Diagnostics> {
     let catalog = &compiled.catalog;
     Ok(Reads {
         keys: compiled.root_keys().collect(),
-        blind_spot: catalog.blind_spots.first().map(|it| (it.span, reason_of(&it.cause))),
+        blind_spot: catalog
+            .blind_spots
+            .iter()
+            .max_by_key(|it| it.range)
+            .map(|it| (it.span, reason_of(&it.cause))),
         is_empty: catalog.resources.is_empty() && catalog.gaps.is_empty(),
     })
 }

@@ -37,6 +37,8 @@ struct Sides<'f> {
     served: ServedFiles<'f>,
     /// Whether any manifest, function or template may differ.
     has_other_code: bool,
+    /// Whether anything but manifests may.
+    has_other_files: bool,
     changed_names: BTreeSet<String>,
     reads: Mutex<Reads>,
 }
@@ -59,9 +61,10 @@ impl Fleet {
         }
         if has_catalogs {
             let has_other_code = changes.is_none_or(|it| reach::has_other_code(&diff.gaps, it));
+            let has_other_files = changes.is_none() || reach::has_other_files(&diff.gaps);
             let changed_names = changes.map(reach::changed_names).unwrap_or_default();
             let mut hosts = reach::hosts([self, new], &diff, ledger.as_ref(), has_other_code);
-            if !has_other_code && ledger.as_ref().is_some_and(Ledger::has_other_files) {
+            if !has_other_code && ledger.as_ref().is_some_and(Ledger::has_unknown_files) {
                 hosts = reach::with_unseen_readers(new, &hosts, &changed_names);
             }
             let served = ServedFiles::new([self, new], changes);
@@ -69,6 +72,7 @@ impl Fleet {
                 fleets: [self, new],
                 served,
                 has_other_code,
+                has_other_files,
                 changed_names,
                 reads: Mutex::default(),
             };
@@ -91,6 +95,7 @@ impl Fleet {
             fleets,
             served: ServedFiles::new(fleets, None),
             has_other_code,
+            has_other_files: has_other_code,
             changed_names: BTreeSet::new(),
             reads: Mutex::default(),
         };

@@ -7,6 +7,7 @@ use std::path::Path;
 use hashbrown::HashSet;
 use strata_files::Changes;
 use strata_hiera::Tree;
+use strata_puppet::catalog::Range;
 
 use crate::catalog::HostCatalog;
 use crate::diff::ledger::{Ledger, is_incidental};
@@ -20,6 +21,15 @@ pub(super) fn has_other_code(gaps: &Gaps, changes: &Changes) -> bool {
         .iter()
         .any(|gap| gaps.contains_key(gap))
         || changes.changed.iter().any(is_metadata)
+}
+
+/// Whether any of that is not a manifest.
+pub(super) fn has_other_files(gaps: &Gaps) -> bool {
+    let is_manifest = |path: &String| has_directory(path, "manifests");
+    [Gap::Template, Gap::File, Gap::Puppetfile, Gap::Submodule]
+        .iter()
+        .any(|gap| gaps.contains_key(gap))
+        || gaps.get(&Gap::Code).is_some_and(|paths| !paths.iter().all(is_manifest))
 }
 
 /// Lists the hosts whose catalogs may differ. Only an evaluation can tell who runs a piece of code.
@@ -84,7 +94,7 @@ impl Reads {
         for HostCatalog { catalog, .. } in catalogs {
             self.paths.extend(&catalog.files);
             self.has_unseen_reader |= catalog.has_unseen_reader;
-            self.is_partial |= catalog.blind_spots.iter().any(|it| it.runs_code);
+            self.is_partial |= catalog.blind_spots.iter().any(|it| it.range != Range::Keys);
         }
     }
 }

@@ -1,7 +1,6 @@
 //! The files behind `puppet:///modules/…`, which are part of the resources that name them.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use hashbrown::HashMap;
@@ -18,6 +17,8 @@ use crate::{Fleet, HostId};
 pub(super) struct ServedFiles<'f> {
     fleets: [&'f Fleet; 2],
     changes: Option<&'f Changes>,
+    /// The changed paths in some `files`, also by the links that lead to them. `None` if any may differ.
+    changed_paths: Option<Vec<String>>,
     /// By the part of each fleet and the URLs on each side.
     known: Mutex<HashMap<Question, Arc<[ChangedFile]>>>,
 }
@@ -36,15 +37,31 @@ pub(super) struct ChangedFile {
 
 impl<'f> ServedFiles<'f> {
     pub(super) fn new(fleets: [&'f Fleet; 2], changes: Option<&'f Changes>) -> Self {
-        Self { fleets, changes, known: Mutex::default() }
+        Self { fleets, changes, changed_paths: changes.map(changed_paths), known: Mutex::default() }
     }
 
     /// Whether any file of any module may differ.
     pub(super) fn may_differ(&self) -> bool {
-        let is_served = |path: &String| Path::new(path).iter().any(|name| name == "files");
-        self.changes.is_none_or(|it| {
-            it.changed.iter().any(is_served) || !it.changed.is_empty() && !it.links.is_empty()
-        })
+        // A link may also lead to a module, or to a directory of them.
+        self.changes.is_some_and(|it| !it.changed.is_empty() && !it.links.is_empty())
+            || self.changed_paths.as_ref().is_none_or(|paths| !paths.is_empty())
+    }
+
+    /// Whether an opaque `source` may lead to a changed file, as far as its known start tells.
+    pub(super) fn may_name_changed(&self, source: &Value) -> bool {
+        let Some(paths) = &self.changed_paths else { return true };
+        let plain = source.unmark_deep().0;
+        let may_name = |start: &str, path: &String| {
+            let Some((home, rest)) = path.split_once("/files/") else { return false };
+            let module = home.rsplit('/').next().unwrap_or_default();
+            let name = format!("{module}/{rest}");
+            match strata_puppet::catalog::served_name(start) {
+                Some(known) => name.starts_with(known) || known.starts_with(&name),
+                None => start.starts_with("puppet:") || "puppet:".starts_with(start),
+            }
+        };
+        let mut starts = plain.leaves().map(|(_, leaf)| forms::known_start(leaf));
+        starts.any(|start| paths.iter().any(|path| may_name(start, path)))
     }
 
     /// Compares what two resources get through their attribute `source`.
@@ -111,6 +128,16 @@ impl<'f> ServedFiles<'f> {
     fn is_untouched(&self, [old, new]: [String; 2]) -> bool {
         old == new && self.changes.is_some_and(|changes| !changes.changed.contains(&new))
     }
+}
+
+fn changed_paths(changes: &Changes) -> Vec<String> {
+    let mut paths = changes.changed.clone();
+    for (link, target) in &changes.links {
+        let below = changes.changed.iter().filter_map(|path| path.strip_prefix(target));
+        paths.extend(below.map(|rest| format!("{link}{rest}")));
+    }
+    paths.retain(|path| path.contains("/files/"));
+    paths
 }
 
 /// Says why the agent may not fetch a file.

@@ -2,7 +2,7 @@
 
 use hashbrown::HashSet;
 use strata_diagnostics::Span;
-use strata_puppet::catalog::differs;
+use strata_puppet::catalog::{BlindSpot, Range, differs};
 
 use super::{HostPair, NEW, OLD, Place, change};
 use crate::catalog::{HostCatalog, reason_of};
@@ -63,18 +63,27 @@ impl HostPair<'_> {
         let catalog = &self.catalogs[NEW].catalog;
         let mut keys: Vec<_> = changed_keys.iter().copied().collect();
         keys.sort_unstable();
-        let has_keys = !keys.is_empty();
-        let has_code = self.sides.has_other_code;
-        let mut spots = catalog.blind_spots.iter();
-        if let Some(spot) = spots.find(|it| has_keys || it.runs_code && has_code) {
-            let verb = if spot.runs_code { "run any code" } else { "read any key" };
+        let site = &self.sides.fleets[NEW].place(self.hosts[NEW]).0.site;
+        let matters = |spot: &&BlindSpot| match spot.range {
+            Range::Files => {
+                self.sides.has_other_files
+                    || keys.iter().any(|key| site.code.is_read_outside_classes(key))
+            }
+            Range::Keys => !keys.is_empty(),
+            _ => !keys.is_empty() || self.sides.has_other_code,
+        };
+        if let Some(spot) = catalog.blind_spots.iter().filter(matters).max_by_key(|it| it.range) {
+            let verb = match spot.range {
+                Range::Files => "read any template or file",
+                Range::Keys => "read any key",
+                _ => "run any code",
+            };
             let doubt = format!("this may {verb}: {}", reason_of(&spot.cause));
             self.push_doubt(doubt, None, self.place(NEW, spot.span));
         } else if catalog.missing_modules.is_empty() {
             keys.clear();
         } else {
             // A missing module may also use the other missing ones.
-            let site = &self.sides.fleets[NEW].place(self.hosts[NEW]).0.site;
             let lacks = |module: &str| {
                 catalog.missing_modules.iter().any(|it| it == module)
                     || site.code.environment().layout().missing_modules.contains(module)

@@ -242,7 +242,10 @@ impl<'p> HostPair<'p> {
         let new = resources[NEW];
         let Some(source) = new.parameter("source") else { return };
         let mut doubt = new.condition.as_ref().map(reason_of);
-        if forms::is_opaque(source) && self.sides.has_other_code {
+        if forms::is_opaque(source)
+            && self.sides.has_other_code
+            && self.sides.served.may_name_changed(source)
+        {
             self.sides.reads().is_partial = true;
             doubt = Some(format!("its source may be a changed file: {}", reason_of(source)));
             let edit = Edit::whole(&new.reference(), Kind::Changed, State::Missing, State::Missing);
