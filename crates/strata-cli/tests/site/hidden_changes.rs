@@ -59,6 +59,8 @@ fn a_collector_changes_with_its_type_its_attributes_and_its_arrows() {
     ] {
         check(main, define, &format!("sed -i '{change}"), 4, "other hosts may export a `A::D`");
     }
+    let inline = "put manifests/d.pp 'define a::d ($mode) { notify { inline_template($mode): } }'";
+    check(main, inline, "echo '# A comment' >>manifests/site.pp", 0, "no host changes");
 }
 
 #[test]

@@ -48,28 +48,31 @@ pub(super) fn render(
 impl Mentions {
     pub(super) fn of_erb(text: &str) -> Self {
         let mut erb = Self::default();
-        if !text.contains("<%") {
-            return erb;
+        if text.contains("<%") {
+            erb.text = Some(Self::identity_of(text));
+            erb.add_erb(text);
         }
-        erb.text = Some(Self::identity_of(text));
+        erb
+    }
+
+    pub(super) fn add_erb(&mut self, text: &str) {
         let tags = text.split("<%").skip(1).filter(|tag| !tag.starts_with(['#', '%']));
         let code: Vec<_> =
             tags.map(|tag| tag.split_once("%>").map_or(tag, |(code, _)| code)).collect();
         for tag in &code {
             for rest in after(tag, "@") {
                 let (name, rest) = rest.split_at(run(rest.as_bytes(), is_word));
-                erb.add_ruby_variable(name, rest);
+                self.add_ruby_variable(name, rest);
             }
-            erb.reads_tags |=
+            self.reads_tags |=
                 ["classes", "tags", "all_tags"].into_iter().any(|name| is_called(tag, name));
-            erb.add_ruby_reads(tag);
-            erb.add_ruby_calls(tag);
+            self.add_ruby_reads(tag);
+            self.add_ruby_calls(tag);
         }
-        erb.changed = changed_variables(&code.join("\n"));
+        self.changed.extend(changed_variables(&code.join("\n")));
         let keys = keys_in(text, Language::Erb);
-        erb.may_read_any_key = keys.is_none();
-        erb.keys = keys.unwrap_or_default();
-        erb
+        self.may_read_any_key |= keys.is_none();
+        self.keys.extend(keys.unwrap_or_default());
     }
 
     pub(super) fn add_ruby_reads(&mut self, code: &str) {

@@ -10,14 +10,15 @@ use strata_diagnostics::Span;
 use strata_value::{Key, Value};
 
 use super::Callee;
+use super::ruby::keys_in;
 use super::templates::Source;
 use crate::ast::{Call, Callable, Declaration, Definition, DefinitionKind, Expr, Form, Variable};
 use crate::eval::Evaluator;
 use crate::eval::resource_types::{ResourceType, TypeKind};
 use crate::eval::stop::Outcome;
 use crate::eval::tags::Tag;
-use crate::opaque;
 use crate::value::{self, View, text_of, view};
+use crate::{Language, opaque};
 
 /// What the text of one template or function names.
 #[derive(Default)]
@@ -151,14 +152,21 @@ impl Mentions {
             {
                 self.types.push(Key::new(ty));
             }
-            ("getvar", _) => {
+            ("inline_template", Some(text)) => self.add_erb(text),
+            // A text in a variable is an input already. It is taken to read only variables.
+            ("inline_template" | "inline_epp", _) => {
+                self.reads_everything = true;
+                self.keys
+                    .extend(first.and_then(|it| keys_in(it, Language::Epp)).unwrap_or_default());
+            }
+            ("getvar", Some(name)) => {
+                self.add_variable(Variable::named(name.split('.').next().unwrap_or(name)));
+            }
+            ("getvar", None) => {
                 self.add_computed_variable(call.arguments.first().map_or("", literal_start));
             }
             ("fact", _) => self.reads_everything = true,
-            (
-                "hiera_include" | "create_resources" | "inline_epp" | "inline_template" | "call",
-                _,
-            ) => self.add_computed_call(),
+            ("hiera_include" | "create_resources" | "call", _) => self.add_computed_call(),
             (name, _) => self.add_call(name, first),
         }
     }
