@@ -4,6 +4,8 @@
 //! the value's origin is an address at the far end that stands for it. `"${host}:${port}"` gets one
 //! that names the string and the origins of both variables.
 
+use std::ops::Range;
+
 use hashbrown::HashSet;
 use strata_diagnostics::Span;
 use strata_value::{Key, Origin, Value};
@@ -27,14 +29,16 @@ pub enum Cause {
 
 pub(crate) struct Provenance {
     /// `None` if no explanation is wanted.
-    steps: Option<Vec<(Cause, Vec<Origin>)>>,
+    steps: Option<Vec<(Cause, Range<usize>)>>,
+    /// The inputs of all steps. Each step has a range of them.
+    inputs: Vec<Origin>,
     /// Stands for the tests of `if` and `case` that have led to the running code.
     pub(super) guard: Origin,
 }
 
 impl Provenance {
     pub(super) fn new(explains: bool) -> Self {
-        Self { steps: explains.then(Vec::new), guard: Origin::NONE }
+        Self { steps: explains.then(Vec::new), inputs: Vec::new(), guard: Origin::NONE }
     }
 
     pub(crate) const fn is_kept(&self) -> bool {
@@ -102,7 +106,7 @@ impl Provenance {
             match self.record(origin) {
                 Some((cause, inputs)) => {
                     causes.push(*cause);
-                    pending.extend(inputs.iter().rev());
+                    pending.extend(self.inputs[inputs.clone()].iter().rev());
                 }
                 None => causes.push(Cause::Code(origin)),
             }
@@ -118,11 +122,13 @@ impl Provenance {
     ) -> Value {
         let Some(steps) = &mut self.steps else { return value };
         let origin = Origin::at(FIRST_ADDRESS.saturating_add(steps.len() as u32));
-        steps.push((cause, inputs.into_iter().collect()));
+        let start = self.inputs.len();
+        self.inputs.extend(inputs);
+        steps.push((cause, start..self.inputs.len()));
         value.at(origin)
     }
 
-    fn record(&self, origin: Origin) -> Option<&(Cause, Vec<Origin>)> {
+    fn record(&self, origin: Origin) -> Option<&(Cause, Range<usize>)> {
         self.steps.as_ref()?.get(origin.address()?.checked_sub(FIRST_ADDRESS)? as usize)
     }
 }
