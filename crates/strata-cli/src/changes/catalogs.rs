@@ -21,7 +21,7 @@ struct Reached<'d> {
 /// The changes of keys that take one line. Each is repeated above the resources that it causes.
 struct ShortChanges<'d> {
     all: BTreeMap<&'d str, &'d Change>,
-    /// The hosts for which a key stands above a resource.
+    /// The hosts for which a key is shown above a resource.
     shown: BTreeMap<&'d str, BTreeSet<HostId>>,
 }
 
@@ -43,7 +43,7 @@ impl<'d> ShortChanges<'d> {
         }
     }
 
-    /// Whether a key stands above resources for all of these hosts.
+    /// Whether a key is shown above resources for all of these hosts.
     fn is_shown(&self, key: &str, hosts: &[HostId]) -> bool {
         let shown = self.shown.get(key);
         self.all.contains_key(key)
@@ -78,7 +78,7 @@ pub(super) fn sections(diff: &Diff, brief: Brief<'_>) -> Vec<Section> {
         sections
             .push(Section { heading: Some(heading), changes: reached.lines(hosts, &short, brief) });
     }
-    // The keys of a section may stand in another one, for more hosts.
+    // The keys of a section may be shown in another one, for more hosts.
     sections.retain(|section| !section.changes.is_empty());
     if brief.is_verbose {
         for group in &diff.no_effect {

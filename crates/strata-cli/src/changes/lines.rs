@@ -13,14 +13,14 @@ const MAX_LINES: usize = 10;
 
 pub(super) struct Line {
     sign: char,
-    /// Whether it stands under its cause.
+    /// Whether it is shown under its cause.
     is_indented: bool,
     body: String,
     locations: String,
 }
 
 impl Line {
-    /// A key whose change stands in another section.
+    /// A key whose change is shown in another section.
     pub(super) fn of_cause(key: &str) -> Self {
         Self::new('~', one_line(key), String::new())
     }

@@ -64,7 +64,7 @@ pub(super) fn with_unseen_readers(
     all
 }
 
-/// Lists the names that stand in a path on the server, or in Ruby that reads files.
+/// Lists the names that occur in a path on the server, or in Ruby that reads files.
 pub(super) fn read_unseen<'n>(
     catalog: &HostCatalog,
     names: &'n BTreeSet<String>,

@@ -9,7 +9,7 @@ use crate::data_file::words;
 use crate::lint::{Report, Rule};
 
 pub(super) fn check(site: &Site, report: &mut Report) {
-    // The file may be for a host without facts, or stand in for data that the server keeps to itself.
+    // The file may be for a host without facts, or be a sample of private data on the server.
     let elsewhere = LazyCell::new(|| -> HashSet<_> {
         let unread =
             site.hierarchy.files.iter().filter(|it| !it.is_read).map(|it| &**it.text.text());

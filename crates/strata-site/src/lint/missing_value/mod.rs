@@ -38,7 +38,7 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
         Focus::Site => site.code.classes("").collect(),
         Focus::File(_) => classes_named_in(site, focus),
     };
-    // A value that only test data has stands in for one that the server keeps private.
+    // If only test data has a value, the server probably has a private one.
     let elsewhere: HashSet<_> =
         site.unnamed_files().read_otherwise.iter().flat_map(|text| words(text)).collect();
     if focus == Focus::Site {
