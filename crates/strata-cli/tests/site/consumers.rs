@@ -88,7 +88,11 @@ fn act_posts_the_diff_and_annotates_the_tests() {
     );
     let log = site.expect(1, &format!("{GH}; {}", act("github-diff.yaml")));
     assert!(log.contains(r#""file":"tests/site.yaml""#), "{log}");
-    site.says(0, "cat ../comment", "new\n<!-- strata diff -->\n**1 of 2 hosts changes; 1 item not compared**\n");
+    site.says(
+        0,
+        "cat ../comment",
+        "new\n<!-- strata diff -->\n**1 of 2 hosts changes; 1 item not compared**\n",
+    );
     site.says(0, "cat ../comment", r#"→ "Mars""#);
 }
 

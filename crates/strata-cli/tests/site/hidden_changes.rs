@@ -161,6 +161,13 @@ fn a_module_that_is_not_added_is_named() {
 }
 
 #[test]
+fn a_new_condition_for_the_same_error_may_fail() {
+    let main = "package { 'p': }\nif a::f() == 7 { fail('no') }";
+    check(main, "true", "sed -i s/7/1/ manifests/site.pp", 4, "may start or stop failing");
+    check(main, "true", "echo '#' >>manifests/site.pp", 0, "no host changes");
+}
+
+#[test]
 fn a_new_type_for_an_opaque_value_may_fail() {
     let main = "class b (String $p) {} class { 'b': p => a::f() }";
     check(main, "true", "sed -i s/String/Integer/ manifests/site.pp", 4, "may start failing");

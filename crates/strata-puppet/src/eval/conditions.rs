@@ -156,6 +156,11 @@ impl Conditions {
         known.get(&id).cloned().unwrap_or(Value::NULL)
     }
 
+    /// Lists the branches that end in an error.
+    pub(super) fn failed(&self) -> impl Iterator<Item = ConditionId> {
+        (0..self.all.len()).filter(|id| self.all[*id].has_failed)
+    }
+
     /// Returns the cause, and whether this is the first branch.
     fn test_of(&self, id: ConditionId) -> [Value; 2] {
         let Condition { cause, sibling, .. } = &self.all[id];

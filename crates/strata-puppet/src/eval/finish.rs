@@ -110,6 +110,9 @@ impl Evaluator<'_> {
             }
             gaps.push(Gap { inside: positions[inside], ..gap });
         }
+        let failed = self.conditions.failed();
+        let failure_conditions =
+            failed.map(|it| self.conditions.identity(it, &mut identities)).collect();
         let mut files: Vec<_> = log.reads.iter().filter_map(|path| path.as_str()).collect();
         files.sort_unstable();
         let variables = self.scopes.all[TOP].variables.iter().skip(BUILT_IN_VARIABLES);
@@ -133,6 +136,7 @@ impl Evaluator<'_> {
             unseen_paths: log.unseen_paths,
             assumed_types: log.assumed_types,
             possible_errors: log.possible_errors,
+            failure_conditions,
             files,
             missing_modules: log.missing_modules.into_iter().collect(),
             provenance: self.provenance,

@@ -48,6 +48,19 @@ impl HostPair<'_> {
         }
     }
 
+    /// The same error may now have another condition. That is worth a line only if the host has no other.
+    pub(super) fn add_failure_conditions(&mut self) {
+        let [old, new] = self.catalogs.map(|it| &it.catalog.failure_conditions);
+        let added = new.iter().find(|it| !old.contains(it));
+        let removed = old.iter().find(|it| !new.contains(it));
+        if self.changes.is_empty()
+            && let Some(condition) = added.or(removed)
+        {
+            let doubt = format!("it may start or stop failing: {}", reason_of(condition));
+            self.push_doubt(doubt, self.causes.only_key(), (NEW, None));
+        }
+    }
+
     pub(super) fn add_unseen_reads(&mut self) {
         for name in reach::read_unseen(self.catalogs[NEW], &self.sides.changed_names) {
             self.push_doubt(

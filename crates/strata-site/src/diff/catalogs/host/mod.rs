@@ -92,6 +92,7 @@ impl<'p> HostPair<'p> {
         pair.add_gaps();
         pair.add_possible_errors();
         pair.add_unseen_reads();
+        pair.add_failure_conditions();
         let mut keys = HashSet::new();
         if !pair.changes.is_empty() {
             keys.extend(read_keys.iter().map(|key| (*key).to_owned()));
