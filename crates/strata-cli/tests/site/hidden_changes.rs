@@ -219,3 +219,19 @@ fn two_environments_differ_in_their_puppetfiles_and_facts() {
         site.says(1, "strata diff --environmentpath env --facts facts --between a b", wanted);
     }
 }
+
+#[test]
+fn an_alias_counts_in_code_that_only_ruby_calls() {
+    let main = "file { '/x': content => a::f() }";
+    let alias = "put types/t.pp 'type A::T = Integer[1]'; ruby \"call_function('a::g', 1)\"";
+    for function in ["a::g(\\$n) { \\$n =~ A::T }", "a::g(A::T \\$n) { 1 }"] {
+        let before = format!("{alias}; put functions/g.pp \"function {function}\"");
+        check(main, &before, "sed -i 's/1/2/' site/a/types/t.pp", 4, "? File[/x]");
+    }
+}
+
+#[test]
+fn a_blind_spot_counts_that_only_the_old_side_has() {
+    let change = "echo 'k: 1' >>data/common.yaml; echo >manifests/site.pp";
+    check("lookup(a::f(), undef, undef, 1)", "true", change, 4, "may read any key");
+}

@@ -3,7 +3,7 @@
 //! `Optional[Stdlib::Port]` becomes `Optional[Integer[0, 65535]]` once, so that a check follows no
 //! names. Only an alias that refers to itself stays a name, with its text in [`TypeInfo::aliases`].
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use arcstr::ArcStr;
 use strata_diagnostics::Diagnostic;
@@ -12,6 +12,7 @@ use strata_puppet_types::{Aliases, Mismatch, Type};
 use strata_value::{Key, Value};
 
 use super::{Environment, Reads};
+use crate::functions::mentions::Mentions;
 use crate::value::{capsule, marks_in, reference, without_secrecy};
 
 /// Aliases that each use the next twice would otherwise grow without bound.
@@ -32,6 +33,7 @@ pub(crate) struct TypeInfo {
     /// The error in the file of an alias.
     pub error: Option<Box<Diagnostic>>,
     pub reads: Reads,
+    identity: OnceLock<Value>,
 }
 
 struct Resolver<'e> {
@@ -60,6 +62,7 @@ impl Environment {
                 other_names: Vec::new(),
                 error: None,
                 reads: Reads::new(),
+                identity: OnceLock::new(),
             };
             let is_name = matches!(written, Type::Unknown(_));
             let mut resolver =
@@ -109,6 +112,11 @@ impl Resolver<'_> {
 }
 
 impl TypeInfo {
+    /// A value that changes with any alias in the type.
+    pub(crate) fn identity(&self) -> &Value {
+        self.identity.get_or_init(|| Mentions::identity_of(&self.ty.to_string()))
+    }
+
     /// Puppet's `=~`. It is `None` if an opaque value or an unknown alias decides.
     pub(crate) fn test(&self, value: &Value) -> Option<bool> {
         if self.is_decidable && !marks_in(value).contains(crate::opaque::UNKNOWN) {

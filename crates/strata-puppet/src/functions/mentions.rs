@@ -37,6 +37,8 @@ pub(crate) struct Mentions {
     pub classes: Vec<Key>,
     /// The resource types that it declares.
     pub types: Vec<Key>,
+    /// The data types that it writes, which may name aliases.
+    pub data_types: Vec<ArcStr>,
     /// Whether it may read any variable of its scope.
     pub reads_everything: bool,
     /// Whether it may also read those of any class.
@@ -59,7 +61,7 @@ pub(super) struct Reach {
 }
 
 impl Mentions {
-    pub(super) fn identity_of(text: &str) -> Value {
+    pub(crate) fn identity_of(text: &str) -> Value {
         opaque::string("", &[&Value::string(text)]).reveal(opaque::UNKNOWN)
     }
 
@@ -94,14 +96,26 @@ impl Mentions {
         for default in code.parameters().iter().filter_map(|it| it.default.as_ref()) {
             mentions.add_expression(default);
         }
+        mentions.add_signature(code);
         mentions.add_expression(&code.body);
         mentions
+    }
+
+    fn add_signature(&mut self, code: &Callable) {
+        let of_parameters = code.parameters().iter().filter_map(|it| it.ty.as_ref());
+        for ty in of_parameters.chain(&code.returns) {
+            self.add_expression(ty);
+        }
     }
 
     fn add_expression(&mut self, expr: &Expr) {
         match &expr.kind {
             Form::Variable(variable) => self.add_variable((**variable).clone()),
-            Form::Call(call) => self.add_puppet_call(call),
+            Form::Type(written) => self.data_types.push(written.text.clone()),
+            Form::Call(call) => {
+                self.add_puppet_call(call);
+                call.block.iter().for_each(|block| self.add_signature(block));
+            }
             Form::Resource(declaration) => self.add_declaration(declaration),
             _ => {}
         }
@@ -260,6 +274,13 @@ impl Evaluator<'_> {
             add_variables(self);
         }
         inputs.extend(mentions.keys.iter().map(|key| self.read_by_ruby(key)));
+        for text in &mentions.data_types {
+            let info = self.environment.type_info(text);
+            if info.has_names {
+                self.log.reads.extend(&info.reads);
+                inputs.push(info.identity().clone());
+            }
+        }
         if mentions.reads_everything || mentions.may_read_any_key {
             inputs.push(self.whole_scope());
         }

@@ -85,14 +85,18 @@ impl HostPair<'_> {
             Range::Keys => !keys.is_empty(),
             _ => !keys.is_empty() || self.sides.has_other_code,
         };
-        if let Some(spot) = catalog.blind_spots.iter().filter(matters).max_by_key(|it| it.range) {
+        let widest = |side: usize| {
+            let spots = &self.catalogs[side].catalog.blind_spots;
+            Some((side, spots.iter().filter(matters).max_by_key(|it| it.range)?))
+        };
+        if let Some((side, spot)) = widest(NEW).or_else(|| widest(OLD)) {
             let verb = match spot.range {
                 Range::Files => "read any template or file",
                 Range::Keys => "read any key",
                 _ => "run any code",
             };
             let doubt = format!("this may {verb}: {}", reason_of(&spot.cause));
-            self.push_doubt(doubt, None, self.place(NEW, spot.span));
+            self.push_doubt(doubt, None, self.place(side, spot.span));
         } else if catalog.missing_modules.is_empty() {
             keys.clear();
         } else {
