@@ -12,16 +12,23 @@ pub(super) fn doubt(all: [&Vec<Resource>; 2], resources: [&Resource; 2]) -> Opti
     if name(old) == name(new) || resources[1].ty == "Class" {
         return None;
     }
-    let containers = [0, 1].map(|side| containers(all[side], resources[side]));
-    let is_ordered_apart = |side: usize| {
-        let is_shared = |it: &&&Resource| {
-            containers[1 - side].iter().any(|other| name(Some(other)) == name(Some(it)))
-        };
-        containers[side].iter().filter(|it| !is_shared(it)).any(|it| is_ordered(all[side], it))
-    };
+    let old_containers = containers(all[0], resources[0]);
+    let new_containers = containers(all[1], resources[1]);
+    if !has_own_order(all[0], &old_containers, &new_containers)
+        && !has_own_order(all[1], &new_containers, &old_containers)
+    {
+        return None;
+    }
     let target = new.map_or_else(|| "the main manifest".to_owned(), Resource::reference);
-    (is_ordered_apart(0) || is_ordered_apart(1))
-        .then(|| format!("it moves to {target}, and so has other relationships"))
+    Some(format!("it moves to {target}, and so has other relationships"))
+}
+
+/// Whether one of the containers is ordered, and is not among the `others`.
+fn has_own_order(all: &[Resource], containers: &[&Resource], others: &[&Resource]) -> bool {
+    containers.iter().any(|container| {
+        let is_shared = others.iter().any(|other| name(Some(other)) == name(Some(container)));
+        !is_shared && is_ordered(all, container)
+    })
 }
 
 fn name(resource: Option<&Resource>) -> Option<(&str, &strata_value::Value)> {

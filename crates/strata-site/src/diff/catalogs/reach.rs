@@ -115,36 +115,56 @@ pub(super) fn remove_compared(diff: &mut Diff, fleets: [&Fleet; 2], reads: &Read
             read.get_or_init(|| paths.clone().map(|it| files.identity(it)).collect());
         read.contains(&files.identity(path)) || path.ends_with("environment.conf")
     };
-    // The function of a level runs inside Hiera.
-    let has_unknown_level = fleets.iter().any(|it| !it.unknown_level_flags().is_empty());
     let homes = fleets[1].trees().map(|it| it.layout().environment_directory(it.files()));
-    let own_files: Vec<_> =
-        homes.map(|it| strata_files::path::clean(&format!("{it}/files"))).collect();
-
+    let coverage = Coverage {
+        has_unseen_reader: reads.has_unseen_reader,
+        has_unknown_level: fleets.iter().any(|it| !it.unknown_level_flags().is_empty()),
+        own_files: homes.map(|it| strata_files::path::clean(&format!("{it}/files"))).collect(),
+    };
     for gap in [Gap::Code, Gap::Template, Gap::File] {
         for path in diff.gaps.remove(&gap).unwrap_or_default() {
-            let is_function = has_directory(&path, "functions");
-            let (is_covered, may_be_read) = match gap {
-                // Strata has its own versions of the functions of stdlib.
-                Gap::Code if is_function => (
-                    is_compiled(&path),
-                    reads.has_unseen_reader || has_unknown_level || has_directory(&path, "stdlib"),
-                ),
-                Gap::Code => (is_compiled(&path), false),
-                // The server may serve the environment's own files through a mount that Strata does not know.
-                Gap::File => {
-                    let is_own = own_files.iter().any(|it| Path::new(&path).starts_with(it));
-                    let is_script =
-                        has_directory(&path, "scripts") && !has_directory(&path, "files");
-                    (!is_own && !is_script, reads.has_unseen_reader)
-                }
-                _ => (true, reads.has_unseen_reader),
-            };
-            if !is_covered || may_be_read && !is_read(&path) {
+            let is_hidden = || coverage.may_be_read_unseen(gap, &path) && !is_read(&path);
+            if !coverage.includes(gap, &path) || is_hidden() {
                 diff.gaps.entry(gap).or_default().insert(path);
             } else if !reads.is_partial && !is_read(&path) {
                 diff.unread.insert(path);
             }
+        }
+    }
+}
+
+/// Decides which changed files a comparison of catalogs speaks for.
+struct Coverage {
+    has_unseen_reader: bool,
+    has_unknown_level: bool,
+    /// The `files` directory of each environment.
+    own_files: Vec<String>,
+}
+
+impl Coverage {
+    /// Whether a file of this kind can only act through a catalog.
+    fn includes(&self, gap: Gap, path: &str) -> bool {
+        match gap {
+            Gap::Code => is_compiled(path),
+            // The server may serve the environment's own files through a mount that Strata does not know.
+            Gap::File => {
+                let is_own = self.own_files.iter().any(|it| Path::new(path).starts_with(it));
+                let is_script = has_directory(path, "scripts") && !has_directory(path, "files");
+                !is_own && !is_script
+            }
+            _ => true,
+        }
+    }
+
+    /// Whether Puppet may read a file although no catalog lists it.
+    fn may_be_read_unseen(&self, gap: Gap, path: &str) -> bool {
+        match gap {
+            // Hiera runs the function of a level, and Strata has its own versions of those of stdlib.
+            Gap::Code if has_directory(path, "functions") => {
+                self.has_unseen_reader || self.has_unknown_level || has_directory(path, "stdlib")
+            }
+            Gap::Code => false,
+            _ => self.has_unseen_reader,
         }
     }
 }
