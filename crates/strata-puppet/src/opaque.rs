@@ -126,9 +126,9 @@ fn text(reason: &str, inputs: &[&Value]) -> String {
     }
     text.push_str(" #");
     for byte in &digest.finalize()[..IDENTITY_BYTES] {
-        text.extend(
-            [byte >> 4, byte & 15].map(|digit| char::from(b"0123456789abcdef"[usize::from(digit)])),
-        );
+        for digit in [byte >> 4, byte & 15] {
+            text.push(char::from(b"0123456789abcdef"[usize::from(digit)]));
+        }
     }
     text.push(CLOSE);
     text
@@ -138,8 +138,9 @@ fn text(reason: &str, inputs: &[&Value]) -> String {
 fn feed(digest: &mut Sha256, value: &Value) {
     let flags = u8::from(is(value)) + 2 * u8::from(value.marks().contains(Marks::SENSITIVE));
     let mut start = |kind: u8, number: u64| {
-        digest.update([kind, flags]);
-        digest.update(number.to_le_bytes());
+        let mut header = [kind, flags, 0, 0, 0, 0, 0, 0, 0, 0];
+        header[2..].copy_from_slice(&number.to_le_bytes());
+        digest.update(header);
     };
     match content(value) {
         Kind::Bool(bool) => start(1, bool.into()),

@@ -60,7 +60,12 @@ impl LookupKey {
     /// Creates a root key without interpreting dots or quotes.
     pub fn root_only(text: &str) -> Self {
         let root = Key::new(text);
-        let text = ArcStr::from(text);
+        // The interned text needs no allocation.
+        let text = if let strata_value::Kind::String(interned) = root.to_value().kind() {
+            interned.clone()
+        } else {
+            text.into()
+        };
         Self { root_text: text.clone(), text, root, segments: Vec::new() }
     }
 

@@ -15,8 +15,23 @@ use crate::value::{self, View, view};
 
 impl Evaluator<'_> {
     pub(super) fn call(&mut self, call: &Call, span: Span) -> Outcome<Value> {
+        // Most calls have so few arguments that they need no heap.
+        let block = call.block.as_ref();
+        if !call.arguments.iter().any(|it| matches!(it.kind, Form::Splat(_))) {
+            match &call.arguments[..] {
+                [only] => {
+                    let arguments = [self.eval(only)?];
+                    return self.call_function(call.name, &arguments, block, span);
+                }
+                [first, second] => {
+                    let arguments = [self.eval(first)?, self.eval(second)?];
+                    return self.call_function(call.name, &arguments, block, span);
+                }
+                _ => {}
+            }
+        }
         match self.unfolded(&call.arguments)? {
-            Ok(arguments) => self.call_function(call.name, &arguments, call.block.as_ref(), span),
+            Ok(arguments) => self.call_function(call.name, &arguments, block, span),
             Err(arguments) => {
                 let result = opaque::derived("call", &[&arguments, &call.name.to_value()]);
                 self.add_gap(result.clone(), span);

@@ -75,7 +75,6 @@ impl Evaluator<'_> {
     ) -> Outcome<ResourceId> {
         let key = class_name(name, span)?;
         let text = key.as_str().unwrap_or_default();
-        let title = Value::string(reference::capitalized(text));
         if attributes.is_none()
             && let Some(id) = self.find_resource(&reference::text("Class", text))
         {
@@ -108,6 +107,7 @@ impl Evaluator<'_> {
                 .map_err(|it| it.via(class.span, "inherits it"))?;
         }
         let ty = ResourceType { name: NAMES.class, kind };
+        let title = Value::string(reference::capitalized(text));
         let must_be_new = attributes.is_some();
         let attributes = attributes.unwrap_or_default();
         let mut class = Resource {
@@ -188,12 +188,20 @@ impl Evaluator<'_> {
         if inherited.is_none() && self.resources[id].is_class() {
             self.note_inherited_defaults(id, scope);
         }
+        let is_instance = definition.kind == DefinitionKind::Define;
+        if is_instance {
+            self.scopes.begin_instance(scope);
+        }
         let caller = mem::replace(&mut self.scopes.current, scope);
         let result = self.bind_parameters(id, definition).and_then(|()| {
             self.check_stage(id)?;
             self.until(Exit::Return, |this| this.eval(&definition.code.body))
         });
-        self.scopes.current_mut().close();
+        if is_instance {
+            self.scopes.end_instance(scope);
+        } else {
+            self.scopes.current_mut().close();
+        }
         self.scopes.current = caller;
         match result {
             Err(exit @ Stop::Exit(..)) => Err(Stop::Error(exit.into_diagnostic().into())),
@@ -204,9 +212,12 @@ impl Evaluator<'_> {
     /// A class runs in the stage of the one that declares it, unless it names its own.
     fn check_stage(&mut self, id: ResourceId) -> Outcome<()> {
         let resource = &self.resources[id];
+        if !resource.is_class() {
+            return Ok(());
+        }
         let declarer = &self.resources[self.scopes.all[resource.scope].resource];
         let stage = resource.value(NAMES.stage).or_else(|| declarer.value(NAMES.stage));
-        let Some(stage) = stage.filter(|_| resource.is_class()).cloned() else { return Ok(()) };
+        let Some(stage) = stage.cloned() else { return Ok(()) };
         let wanted = match view(&stage) {
             View::String(name) => reference::text("Stage", name),
             View::Reference(text) => text.to_string(),
@@ -236,7 +247,11 @@ fn class_name(value: &Value, span: Span) -> Outcome<Key> {
     };
     match name {
         Some("") => Err(Stop::error(span, "the name of a class cannot be empty")),
-        Some(name) => Ok(Key::new(&name.strip_prefix("::").unwrap_or(name).to_lowercase())),
+        Some(name) => {
+            let name = name.strip_prefix("::").unwrap_or(name);
+            let is_lower_case = name.bytes().all(|it| it.is_ascii() && !it.is_ascii_uppercase());
+            Ok(if is_lower_case { Key::new(name) } else { Key::new(&name.to_lowercase()) })
+        }
         None => Err(Stop::error(
             span,
             format!("expected the name of a class, found {}", type_phrase(value)),

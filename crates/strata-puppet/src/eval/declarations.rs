@@ -1,7 +1,8 @@
 //! Resource statements.
 
+use smallvec::SmallVec;
 use strata_diagnostics::Span;
-use strata_value::{Map, Value};
+use strata_value::{Map, Seq, Value};
 
 use super::Evaluator;
 use super::resource_types::{ResourceType, TypeKind};
@@ -62,7 +63,7 @@ impl Attributes {
 impl Evaluator<'_> {
     pub(super) fn declaration(&mut self, declaration: &Declaration, span: Span) -> Outcome<Value> {
         let ty = self.eval(&declaration.ty)?;
-        let mut bodies = Vec::with_capacity(declaration.bodies.len());
+        let mut bodies = SmallVec::<[_; 1]>::new();
         let mut defaults = None;
         for (title, settings) in &declaration.bodies {
             let mut titles = flattened([&self.eval(title)?]);
@@ -79,7 +80,7 @@ impl Evaluator<'_> {
             ));
         }
         let Declaration { is_virtual, is_exported, .. } = *declaration;
-        let mut references = Vec::with_capacity(bodies.len());
+        let mut references = SmallVec::<[_; 1]>::new();
         for (titles, mut attributes, at) in bodies {
             if let Some(defaults) = &defaults {
                 attributes.fill_from(defaults);
@@ -97,7 +98,7 @@ impl Evaluator<'_> {
         if references.len() > 1 {
             self.note_siblings(&references);
         }
-        Ok(Value::list(references))
+        Ok(Value::list(Seq::of_exact(references.into_iter())))
     }
 
     /// Declares one resource, and returns its reference.

@@ -35,7 +35,8 @@ impl Evaluator<'_> {
                 scope.bind(*name, module.to_value(), true);
             }
         }
-        self.resources[id].attributes.reserve(parameters.len());
+        let attributes = &mut self.resources[id].attributes;
+        attributes.reserve_exact(parameters.len().saturating_sub(attributes.len()));
         let is_class = definition.kind == DefinitionKind::Class;
         if is_class {
             self.log.classes.push(id);
@@ -49,11 +50,12 @@ impl Evaluator<'_> {
 
         let span = self.resources[id].span;
         for parameter in parameters.iter().filter(|parameter| parameter.default.is_some()) {
-            let given = self.scopes.current().own(parameter.name).map(|it| it.value.clone());
-            let is_final =
-                given.as_ref().is_some_and(|it| !value::is_undef(it) && !opaque::is_any(it));
+            let given = self.scopes.current().own(parameter.name).map(|it| &it.value);
+            if given.is_some_and(|it| !value::is_undef(it) && !opaque::is_any(it)) {
+                continue;
+            }
             let is_new = given.is_none();
-            if !is_final && let Some(value) = self.or_default(parameter, given)? {
+            if let Some(value) = self.or_default(parameter, given.cloned())? {
                 if is_new && !value::is_undef(&value) {
                     self.resources[id].add_value(parameter.name, value.clone());
                 } else if !value::is_undef(&value) {

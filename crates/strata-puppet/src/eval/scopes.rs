@@ -26,11 +26,13 @@ pub(crate) struct Scopes {
     pub of_classes: HashMap<Key, ScopeId>,
     /// The scope of the node definition, or else the top scope.
     pub of_node: ScopeId,
+    /// The memory of the last instance. The next one finds it in the processor's cache.
+    spare: (Vec<Binding>, HashMap<Key, u32>, Vec<Key>),
 }
 
 pub(crate) struct Scope {
     pub variables: Vec<Binding>,
-    positions: HashMap<Key, usize>,
+    positions: HashMap<Key, u32>,
     pub local: Local,
     /// The parameters that have no value yet.
     pub pending: Vec<Key>,
@@ -73,7 +75,8 @@ impl Scopes {
         for (name, value) in [("module_name", ""), ("title", "main"), ("name", "main")] {
             top.bind(Key::new(name), Value::string(value), true);
         }
-        Self { all: vec![top], current: TOP, of_classes: HashMap::new(), of_node: TOP }
+        let spare = Default::default();
+        Self { all: vec![top], current: TOP, of_classes: HashMap::new(), of_node: TOP, spare }
     }
 
     pub(crate) fn current(&self) -> &Scope {
@@ -91,6 +94,21 @@ impl Scopes {
         scope.parent = Some(parent);
         self.all.push(scope);
         self.all.len() - 1
+    }
+
+    /// Starts the variables of an instance of a defined type.
+    pub(super) fn begin_instance(&mut self, id: ScopeId) {
+        let scope = &mut self.all[id];
+        (scope.variables, scope.positions, scope.pending) = mem::take(&mut self.spare);
+    }
+
+    /// Drops them again. Unlike those of a class, no later code can read them.
+    pub(super) fn end_instance(&mut self, id: ScopeId) {
+        let Scope { variables, positions, pending, .. } = &mut self.all[id];
+        variables.clear();
+        positions.clear();
+        pending.clear();
+        self.spare = (mem::take(variables), mem::take(positions), mem::take(pending));
     }
 
     /// Lists a scope and its outer ones.
@@ -172,7 +190,7 @@ impl Scope {
 
     /// Finds a variable outside all lambdas.
     pub(super) fn own(&self, name: Key) -> Option<&Binding> {
-        self.positions.get(&name).map(|at| &self.variables[*at])
+        self.positions.get(&name).map(|at| &self.variables[*at as usize])
     }
 
     pub(super) fn find(&self, name: Key) -> Option<&Binding> {
@@ -181,14 +199,14 @@ impl Scope {
 
     pub(super) fn find_mut(&mut self, name: Key) -> Option<&mut Binding> {
         let local = self.local.variables.iter_mut().rfind(|it| it.name == name);
-        local.or_else(|| self.positions.get(&name).map(|at| &mut self.variables[*at]))
+        local.or_else(|| self.positions.get(&name).map(|at| &mut self.variables[*at as usize]))
     }
 
     /// Finds the variable that an assignment would collide with.
     pub(super) fn assigned(&mut self, name: Key) -> Option<&mut Binding> {
         match self.local.frame {
             Some(start) => self.local.variables[start..].iter_mut().rfind(|it| it.name == name),
-            None => self.positions.get(&name).map(|at| &mut self.variables[*at]),
+            None => self.positions.get(&name).map(|at| &mut self.variables[*at as usize]),
         }
     }
 
@@ -198,8 +216,8 @@ impl Scope {
         if self.local.frame.is_some() {
             return self.local.variables.push(binding);
         }
-        let at = *self.positions.entry(name).or_insert(self.variables.len());
-        match self.variables.get_mut(at) {
+        let at = *self.positions.entry(name).or_insert(self.variables.len() as u32);
+        match self.variables.get_mut(at as usize) {
             Some(old) => *old = binding,
             None => self.variables.push(binding),
         }

@@ -46,25 +46,26 @@ fn with_maps_marked(value: &Value) -> Value {
 }
 
 pub(crate) fn is_secret(text: &str) -> bool {
-    !secrets_in(text).is_empty()
+    may_have_secret(text) && !secrets_in(text).is_empty()
+}
+
+/// Each kind of secret has one of these characters, and most strings have none.
+fn may_have_secret(text: &str) -> bool {
+    text.len() >= ENCRYPTED.len() && memchr::memchr3(b'[', b'@', b'-', text.as_bytes()).is_some()
 }
 
 /// Returns the offsets at which secrets start.
 pub(crate) fn secrets_in(text: &str) -> Vec<usize> {
     let mut starts = Vec::new();
-    // Each kind has one of these, and most strings have none.
-    if text.len() < ENCRYPTED.len() || memchr::memchr3(b'[', b'@', b'-', text.as_bytes()).is_none()
-    {
-        return starts;
-    }
-    if text.contains('[') {
+    let has = |byte| memchr::memchr(byte, text.as_bytes()).is_some();
+    if has(b'[') {
         starts.extend(text.match_indices(ENCRYPTED).map(|(at, _)| at));
         starts.extend(plaintext_blocks(text));
     }
-    if text.bytes().filter(|byte| *byte == b'-').count() >= "-----".len() {
+    if text.contains("-----") {
         starts.extend(private_keys(text));
     }
-    if text.contains('@') {
+    if has(b'@') {
         let urls = text.match_indices("://");
         starts.extend(
             urls.filter(|(at, it)| password_at(&text[at + it.len()..]).is_some()).map(|it| it.0),
