@@ -48,8 +48,8 @@ def write_facts(directory: Path, count: int) -> Path:
 
 
 def puppet_seconds_per_host(work: Path) -> float:
-    few, _ = record(write_facts(work / "few", 4), rounds=1)
-    more, resources = record(write_facts(work / "more", 24), rounds=1)
+    few, _ = record(write_facts(work / "few", 4))
+    more, resources = record(write_facts(work / "more", 24))
     print(f"{sum(resources.values()) // len(resources)} resources per host")
     return (more.cpu - few.cpu) / 20
 
