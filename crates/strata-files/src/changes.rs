@@ -18,6 +18,8 @@ pub struct Changes {
     pub absent: Vec<String>,
     /// The tracked symbolic links, each with what it leads to in some state.
     pub links: Vec<(String, String)>,
+    /// The modules that differ by the Puppetfile, and whose differing files are all among [`Self::changed`].
+    pub modules: Vec<String>,
     /// Whether one state is the working tree, where an untracked file may have been edited.
     pub has_working_tree: bool,
 }

@@ -16,6 +16,7 @@
 mod ast;
 pub mod catalog;
 mod collect;
+pub mod dependencies;
 mod environment;
 mod error;
 mod eval;

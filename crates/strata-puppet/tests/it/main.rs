@@ -1,6 +1,7 @@
 //! Tests of everything that `conformance/puppet` does not record.
 
 mod declarations;
+mod dependencies;
 mod errors;
 mod laws;
 mod lookups;

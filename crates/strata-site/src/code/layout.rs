@@ -9,10 +9,11 @@ use strata_files::path::{PathExt as _, clean};
 use strata_files::{Entries, FileError, Files};
 use strata_hiera::Tree;
 use strata_puppet::Language;
+use strata_puppet::dependencies::{Dependencies, PUPPETFILE, Source};
 
 use super::file::lossy;
 use super::modules::{Modules, is_module_name};
-use super::{puppetfile, settings};
+use super::settings;
 use crate::data_file::io_error;
 use crate::parallel;
 
@@ -129,15 +130,18 @@ impl<'a> Finder<'a> {
 
     /// Lists the installed modules, and notes those that should be.
     fn modules(&mut self, root: &str, module_path: &[String]) -> Vec<Place> {
-        let statements = puppetfile::statements(&self.text(&join(root, "Puppetfile")));
-        self.layout.modules.are_computed =
-            statements.iter().any(puppetfile::Statement::is_computed);
-        let listed: Vec<_> = statements.iter().filter_map(puppetfile::Statement::module).collect();
-        let fetched: HashSet<_> = statements
-            .iter()
-            .filter(|it| !it.is_local())
-            .filter_map(puppetfile::Statement::module)
-            .collect();
+        let puppetfile = Dependencies::of_puppetfile(&self.text(&join(root, PUPPETFILE)));
+        self.layout.modules.are_computed = puppetfile.may_list_more();
+        let listed: Vec<_> = puppetfile.names().map(str::to_owned).collect();
+        let is_local =
+            |name: &str| puppetfile.module(name).is_some_and(|it| it.source == Source::Local);
+        let mut fetched: HashSet<_> =
+            listed.iter().filter(|name| !is_local(name)).cloned().collect();
+        if self.own_module(root).is_some() {
+            let read =
+                |name: &str| Some(lossy(&self.files.read(&join(root, name), u64::MAX).ok()??));
+            fetched.extend(Dependencies::find(read).unwrap_or_default().names().map(str::to_owned));
+        }
         let real_root = tidy(self.files.identity(root));
         let mut found = BTreeMap::new();
         for base in module_path {

@@ -1,107 +1,56 @@
-//! Reads the Puppetfile ("Puppetfile" in r10k's documentation). It is Ruby, which Strata does not run.
+//! What the Puppetfile of a tree says about its modules.
 
 use std::collections::BTreeSet;
 
 use strata_diagnostics::Diagnostic;
 use strata_files::Entries;
 use strata_hiera::Tree;
+use strata_puppet::dependencies::{Dependencies, PUPPETFILE};
 
 use super::file::lossy;
 use super::layout::join;
-use super::settings::without_author;
 use crate::diff::listed;
 
-pub(super) struct Statement {
-    /// The first line.
-    line: usize,
-    /// Without blanks and comments. It may contain a password.
-    text: String,
-}
+/// How to get the modules that a tree lacks.
+pub(crate) const INSTALL: &str = "run `strata fetch modules`, or set `--modulepath`";
 
-impl Statement {
-    /// The module that a `mod` statement names literally.
-    pub(super) fn module(&self) -> Option<String> {
-        let (title, _) = self.text.strip_prefix("mod'")?.split_once('\'')?;
-        if title.contains("#{") { None } else { Some(without_author(title)) }
-    }
-
-    /// Whether the module is part of the repository.
-    pub(super) fn is_local(&self) -> bool {
-        self.text.contains(":local=>true") || self.text.contains("local:true")
-    }
-
-    /// Whether it may list modules whose names Strata does not see, as a loop does.
-    pub(super) fn is_computed(&self) -> bool {
-        let is_setting = ["forge", "moduledir"].iter().any(|name| self.text.starts_with(name));
-        !is_setting && self.module().is_none()
-    }
-}
-
-/// Splits the text into statements, in a form that ignores their layout.
-///
-/// `mod("puppetlabs/ntp",` and a next line `'9.0.0')` become `mod'puppetlabs/ntp','9.0.0'`.
-pub(super) fn statements(text: &str) -> Vec<Statement> {
-    let mut all: Vec<Statement> = Vec::new();
-    for (at, line) in text.replace("\r\n", "\n").split(['\n', '\r']).enumerate() {
-        let text = without_comment(line).replace([' ', '\t', '(', ')'], "").replace('"', "'");
-        if text.is_empty() {
-            continue;
-        }
-        match all.last_mut() {
-            Some(open) if open.text.ends_with([',', '\\', '>']) && !text.starts_with("mod'") => {
-                open.text += &text;
-            }
-            Some(open) if open.text == "mod" => open.text += &text,
-            _ => all.push(Statement { line: at + 1, text }),
-        }
-    }
-    all
-}
-
-fn without_comment(line: &str) -> &str {
-    let mut quote = None;
-    for (at, character) in line.char_indices() {
-        match (quote, character) {
-            (None, '#') => return &line[..at],
-            (None, '\'' | '"') => quote = Some(character),
-            (Some(open), _) if open == character => quote = None,
-            _ => {}
-        }
-    }
-    line
-}
-
-/// Returns the path of a tree's Puppetfile, and its statements if it is readable.
-fn read(tree: &Tree) -> (String, Vec<Statement>) {
-    let path = join(&tree.layout().environment_directory(tree.files()), "Puppetfile");
+/// Returns the path of a tree's Puppetfile, and its content if it is readable.
+fn read(tree: &Tree) -> (String, Dependencies) {
+    let path = join(&tree.layout().environment_directory(tree.files()), PUPPETFILE);
     let contents = tree.files().read(&path, u64::MAX).ok().flatten();
-    (path, contents.map(|bytes| statements(&lossy(&bytes))).unwrap_or_default())
+    (path, contents.map(|bytes| Dependencies::of_puppetfile(&lossy(&bytes))).unwrap_or_default())
 }
 
 /// Whether the Puppetfile may list modules whose names Strata does not see.
 pub(crate) fn is_computed(tree: &Tree) -> bool {
-    read(tree).1.iter().any(Statement::is_computed)
+    read(tree).1.may_list_more()
 }
 
 /// Locates the statements that only one of two trees has, such as `Puppetfile:7 (stdlib)`.
-pub(crate) fn changed_lines(trees: [&Tree; 2]) -> Vec<String> {
+///
+/// It leaves out the modules in `compared`, whose files are compared instead.
+pub(crate) fn changed_lines(trees: [&Tree; 2], compared: &[String]) -> Vec<String> {
     let [(_, old), (path, new)] = trees.map(read);
-    let is_in =
-        |all: &[Statement], statement: &Statement| all.iter().any(|it| it.text == statement.text);
     let mut lines = Vec::new();
-    for added in new.iter().filter(|it| !is_in(&old, it)) {
-        let module = added.module().map(|name| format!(" ({name})")).unwrap_or_default();
+    for module in new.modules.iter().filter(|it| !compared.contains(&it.name)) {
+        if !old.module(&module.name).is_some_and(|it| it.is_same(module)) {
+            lines.push(format!("{path}:{} ({})", module.line, module.name));
+        }
+    }
+    let has =
+        |side: &Dependencies, identity: &str| side.unread.iter().any(|it| it.identity == identity);
+    for added in new.unread.iter().filter(|it| !has(&old, it.identity.as_str())) {
+        let module = added.module.as_ref().map(|name| format!(" ({name})")).unwrap_or_default();
         lines.push(format!("{path}:{}{module}", added.line));
     }
-    for removed in old.iter().filter(|it| !is_in(&new, it)) {
-        match removed.module() {
-            Some(name) if new.iter().any(|it| it.module().as_ref() == Some(&name)) => {}
-            Some(name) => lines.push(format!("{path} ({name} removed)")),
-            None if lines.is_empty() => {
-                lines.push(format!("{path} (line {} removed)", removed.line));
-            }
-            None => {}
+    for name in old.names() {
+        if new.names().all(|it| it != name) && compared.iter().all(|it| it != name) {
+            lines.push(format!("{path} ({name} removed)"));
         }
+    }
+    let removed = old.unread.iter().find(|it| !has(&new, it.identity.as_str()));
+    if let Some(removed) = removed.filter(|_| lines.is_empty()) {
+        lines.push(format!("{path} (line {} removed)", removed.line));
     }
     lines
 }
@@ -121,8 +70,7 @@ pub fn missing_modules(tree: &Tree) -> BTreeSet<String> {
 }
 
 pub(crate) fn modules(tree: &Tree) -> BTreeSet<String> {
-    let (_, statements) = read(tree);
-    statements.iter().filter_map(Statement::module).collect()
+    read(tree).1.names().map(str::to_owned).collect()
 }
 
 /// Warns that a result depends on these [missing modules](missing_modules), if there are any.
@@ -132,6 +80,5 @@ pub fn missing_modules_warning(modules: &BTreeSet<String>) -> Option<Diagnostic>
     }
     let names = listed(modules);
     let message = format!("the result lacks the data and options of uninstalled modules: {names}");
-    let hint = "install them, for example with `r10k puppetfile install`, or set `--modulepath`";
-    Some(Diagnostic::warning("site-missing-module", message).hint(hint))
+    Some(Diagnostic::warning("site-missing-module", message).hint(INSTALL))
 }

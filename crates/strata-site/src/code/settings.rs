@@ -18,7 +18,7 @@ pub(super) fn module_name(text: &str) -> Option<String> {
     document.value.as_map()?.get("name".into())?.as_str().map(without_author)
 }
 
-pub(super) fn without_author(title: &str) -> String {
+fn without_author(title: &str) -> String {
     title.rsplit(['/', '-']).next().unwrap_or(title).to_owned()
 }
 

@@ -77,7 +77,10 @@ impl Gap {
             Self::Code => ("changed Puppet code", BY_HAND),
             Self::Template => ("changed templates", BY_HAND),
             Self::File => ("changed files of modules", BY_HAND),
-            Self::Puppetfile => ("changed lines of the Puppetfile", BY_HAND),
+            Self::Puppetfile => (
+                "changed lines of the Puppetfile",
+                "run `strata fetch modules`, with `--revision` for each side",
+            ),
             Self::Loaded => ("changed files that code reads without Hiera", BY_HAND),
             Self::Merge => (
                 "changed keys as Puppet code merges them",
@@ -85,7 +88,7 @@ impl Gap {
             ),
             Self::Module => (
                 "the data and options of modules that are not installed",
-                "install them, for example with `r10k puppetfile install`",
+                crate::code::puppetfile::INSTALL,
             ),
             Self::Submodule => (
                 "submodules that are not checked out, or lack a commit",

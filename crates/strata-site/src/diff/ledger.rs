@@ -78,7 +78,9 @@ impl<'c> Ledger<'c> {
         for path in &self.changes.changed {
             self.add_readers(parts, &sides, path);
         }
-        for line in puppetfile::changed_lines(parts.map(|part| &part.site.tree)) {
+        for line in
+            puppetfile::changed_lines(parts.map(|part| &part.site.tree), &self.changes.modules)
+        {
             self.add_gap(Gap::Puppetfile, line);
         }
     }

@@ -20,7 +20,7 @@ pub(super) fn gaps([old, new]: [&Fleet; 2], changes: Option<&Changes>) -> Gaps {
         if let Some(changes) = changes {
             add(Gap::Untracked, forgotten_modules(trees[1], changes));
         } else if !is_same_environment(trees) {
-            add(Gap::Puppetfile, puppetfile::changed_lines(trees));
+            add(Gap::Puppetfile, puppetfile::changed_lines(trees, &[]));
             add(Gap::Code, changed_plugins(trees));
         }
     }

@@ -268,7 +268,7 @@ fn unknown_module(site: &Site, module: &str, written: &Written<'_>) -> Diagnosti
     let hint = if module == "puppet_enterprise" || module.starts_with("pe_") {
         "it comes with Puppet Enterprise; point to a copy with `--basemodulepath`".to_owned()
     } else if site.lacks_module(module) {
-        "install it, for example with `r10k puppetfile install`, or set `--modulepath`".to_owned()
+        crate::code::puppetfile::INSTALL.to_owned()
     } else if let Some(close) = did_you_mean(module, known) {
         format!("did you mean `{close}`?")
     } else {
