@@ -24,4 +24,31 @@ pub trait FactSource: Send + Sync + RefUnwindSafe + UnwindSafe {
 /// A [`FactSource`] cannot tell whether the host has a fact, or which value it has.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct UnknownFact;
+pub struct UnknownFact {
+    is_not_fetched: bool,
+}
+
+impl UnknownFact {
+    /// For a fact that `strata fetch` has not asked for. The default is one that changed while it was read.
+    pub const fn not_fetched() -> Self {
+        Self { is_not_fetched: true }
+    }
+
+    /// Says why the fact is unknown.
+    pub const fn reason(self) -> &'static str {
+        if self.is_not_fetched {
+            "`strata fetch` has not asked for this fact"
+        } else {
+            "the host's facts have changed"
+        }
+    }
+
+    /// Says what to do.
+    pub const fn help(self) -> &'static str {
+        if self.is_not_fetched {
+            "run `strata fetch hosts`; if that does not help, add it to `facts` under `[puppetdb]`"
+        } else {
+            "try again, or use a copy of the facts"
+        }
+    }
+}

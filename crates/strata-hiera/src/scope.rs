@@ -48,6 +48,11 @@ pub trait Scope: Send + Sync {
         false
     }
 
+    /// Says why it [cannot read](Self::cannot_read) a reference.
+    fn why_unreadable(&self, _reference: &str) -> UnknownFact {
+        UnknownFact::default()
+    }
+
     /// Returns what the main manifest does with the variable of a reference, if the host lacks it otherwise.
     fn assignment(&self, _reference: &str) -> Option<Assignment> {
         None
@@ -225,6 +230,12 @@ impl Scope for MapScope {
         self.source.is_some()
             && root_and_segments(reference)
                 .is_some_and(|(root, path)| self.read(root, &path).is_err())
+    }
+
+    fn why_unreadable(&self, reference: &str) -> UnknownFact {
+        let failure =
+            root_and_segments(reference).and_then(|(root, path)| self.read(root, &path).err());
+        failure.unwrap_or_default()
     }
 }
 

@@ -379,6 +379,10 @@ impl Scope for Host {
         // For findings, it is one more unknown variable.
         self.code.is_none() && !self.can_read(reference)
     }
+
+    fn why_unreadable(&self, reference: &str) -> strata_hiera::UnknownFact {
+        self.scope.as_ref().map(|scope| scope.why_unreadable(reference)).unwrap_or_default()
+    }
 }
 
 /// Splits hosts into groups that agree on all columns.

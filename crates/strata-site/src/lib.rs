@@ -47,6 +47,7 @@ pub mod secrets;
 mod select;
 mod site;
 pub mod test;
+mod variables_in_use;
 
 pub use builder::Builder;
 pub use code::puppetfile::{missing_modules, missing_modules_warning};
@@ -55,7 +56,7 @@ pub use fleet::{
 };
 pub use hosts::HostId;
 pub use secrets::marks::Ciphertext;
-pub use select::{DEFAULT_ENVIRONMENT, Selection, facts_changed, host_name};
+pub use select::{DEFAULT_ENVIRONMENT, Selection, facts_changed, host_name, unknown_fact};
 pub use site::{Answer, Site};
 pub use strata_hiera::index::Outcome;
 

@@ -52,6 +52,15 @@ fn string_at<'m>(map: &'m Map, name: &str) -> Option<&'m str> {
     map.get(Key::new(name))?.as_str()
 }
 
+/// Returns the error for a host whose [source](strata_hiera::FactSource) does not know a fact.
+pub fn unknown_fact(host: &str, unknown: UnknownFact) -> Diagnostic {
+    if unknown == UnknownFact::default() {
+        return facts_changed(host);
+    }
+    Diagnostic::error("io", format!("cannot read a fact of `{host}`: {}", unknown.reason()))
+        .hint(unknown.help())
+}
+
 /// Returns the error for a host whose [source](strata_hiera::FactSource) no longer has a fact.
 pub fn facts_changed(host: &str) -> Diagnostic {
     Diagnostic::error("io", format!("the facts of `{host}` changed while they were being read"))
@@ -110,7 +119,7 @@ impl Selection {
         let results = parallel::map(&candidates, |at| {
             let Some(host) = facts(*at) else { return Ok(true) };
             let variables = variables(&host, environment, &condition.fact_paths);
-            let variables = variables.map_err(|_| Box::new(facts_changed(names[*at])))?;
+            let variables = variables.map_err(|it| Box::new(unknown_fact(names[*at], it)))?;
             let holds = condition.holds(&variables);
             holds.map_err(|error| Box::new(failure_for(names[*at], &error, file)))
         });

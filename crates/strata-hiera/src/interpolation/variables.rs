@@ -48,9 +48,10 @@ impl Host<'_> {
     ) -> Outcome<Option<Value>> {
         if !self.knows(reference, run) {
             if self.scope().cannot_read(reference) {
-                let message = format!("cannot read `{reference}`: the host's facts have changed");
+                let unknown = self.scope().why_unreadable(reference);
+                let message = format!("cannot read `{reference}`: {}", unknown.reason());
                 let error = self.token_error(Kind::Io, message, at, run);
-                return Err(error.hint("try again, or use a copy of the facts").into());
+                return Err(error.hint(unknown.help()).into());
             }
             return Ok(Some(if run.in_location { Value::string(GAP) } else { at.unresolved() }));
         }

@@ -7,6 +7,7 @@ pub(crate) mod loader;
 pub(crate) mod main_manifest;
 mod questions;
 pub(crate) mod types;
+mod unset;
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};

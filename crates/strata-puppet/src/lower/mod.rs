@@ -176,9 +176,22 @@ impl Lowering<'_> {
         let end = node.children.len() - usize::from(lambda.is_some());
         // `Integer('1')` is `new(Integer, '1')`.
         let (name, start) = if callee.kind == Kind::Name { (callee.name(), 1) } else { ("new", 0) };
+        let mut arguments = self.all(&node.children[start..end]);
+        // `$facts.dig('os', …)` and `$facts.get('os.family')` read only that fact.
+        if matches!(name, "dig" | "get")
+            && let Some(key) = node.children[start..end].get(1).and_then(|it| it.string())
+            && let Some(variable) = path_start(&mut arguments[0], 0)
+        {
+            let first = if name == "get" { key.split('.').next().unwrap_or(key) } else { key };
+            if first.starts_with(|it: char| it.is_ascii_alphabetic())
+                && first.bytes().all(crate::lexer::is_word)
+            {
+                variable.follow(first);
+            }
+        }
         Form::Call(Box::new(Call {
             name: Key::new(name),
-            arguments: self.all(&node.children[start..end]),
+            arguments,
             block: lambda.map(|lambda| self.callable(lambda, lambda.children.get(2))),
         }))
     }

@@ -69,7 +69,13 @@ impl HostFacts {
                 Some(opaque::string("it describes the Puppet server", &[&name.to_value()]))
             }
             (_, None) if self.scope.cannot_read(&dotted(name, path)) => {
-                Some(opaque::value("the facts changed while they were read", &[&name.to_value()]))
+                let reference = dotted(name, path);
+                let reason = format!(
+                    "`{reference}` is unknown: {}",
+                    self.scope.why_unreadable(&reference).reason()
+                );
+                // Another host may have another value.
+                Some(opaque::value(&reason, &[&Value::string(self.certname())]))
             }
             (_, Some(given))
                 if given.leaves().any(|(_, it)| it.is_null()) && self.is_fact(name, &given) =>

@@ -159,6 +159,11 @@ impl Code {
         names.take_while(move |name| name.starts_with(prefix))
     }
 
+    /// Lists the names of all classes and defined types.
+    pub(crate) fn definitions(&self) -> impl Iterator<Item = &str> {
+        self.classes.keys().chain(self.defined_types.keys()).map(String::as_str)
+    }
+
     pub(crate) fn defined_type(&self, name: &str) -> Option<&Definition> {
         self.defined_types.get(name).map(|&(file, at)| &self.files[file].found.defined_types[at])
     }
@@ -264,7 +269,7 @@ impl Code {
         self.modules.is_external(path)
     }
 
-    fn texts(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn texts(&self) -> impl Iterator<Item = &str> {
         self.files.iter().filter_map(|file| Some(&**file.source.as_ref()?.text()))
     }
 
