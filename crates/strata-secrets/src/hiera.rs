@@ -1,7 +1,6 @@
 //! Implements [`Decrypt`] for Hiera's eyaml levels.
 
 use std::borrow::Cow;
-use std::cell::OnceCell;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::path::Path;
@@ -13,7 +12,8 @@ use strata_files::{Decrypt, DecryptError};
 use strata_value::{Key, Map};
 
 use crate::eyaml::{
-    EyamlError, KeySources, Keys, decrypt_text_with, is_encrypted, load_keys_with_base64,
+    EyamlError, KeySources, Keys, Scheme, decrypt_blocks, envelope, gpg, is_encrypted,
+    load_keys_with_base64,
 };
 
 /// Decrypts the values in eyaml levels.
@@ -21,6 +21,7 @@ use crate::eyaml::{
 /// Each private key is loaded on first use and cached. The option `pkcs7_private_key` is a path
 /// relative to the directory of `hiera.yaml`, or the PEM key itself. `pkcs7_private_key_env_var`
 /// and `pkcs7_b64_private_key_env_var` name environment variables. Public key options are ignored.
+/// For `ENC[GPG,…]` it runs `gpg`.
 #[derive(Default)]
 pub struct HieraEyaml {
     keys: Mutex<BTreeMap<KeyOptions, Arc<Keys>>>,
@@ -62,14 +63,10 @@ impl Decrypt for HieraEyaml {
         if strict && !is_encrypted(text) {
             return Ok(None);
         }
-        let options = KeyOptions::new(options, root);
-        let keys: OnceCell<Arc<Keys>> = OnceCell::new();
-        let plain = decrypt_text_with(text, || {
-            if let Some(keys) = keys.get() {
-                return Ok::<&Keys, EyamlError>(keys);
-            }
-            let loaded = self.keys(&options)?;
-            Ok(keys.get_or_init(|| loaded).as_ref())
+        let gpg_home = options.get(Key::new("gpg_gnupghome")).and_then(|it| it.as_str());
+        let plain = decrypt_blocks(text, |scheme, message| match scheme {
+            Scheme::Pkcs7 => envelope::open(message, &*self.keys(&KeyOptions::new(options, root))?),
+            Scheme::Gpg => gpg::decrypt(message, gpg_home, root),
         })
         .map_err(|error| DecryptError {
             message: error.message(),

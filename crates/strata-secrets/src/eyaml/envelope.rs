@@ -25,7 +25,7 @@ pub(super) const AES_256_CBC: ObjectIdentifier =
 /// The recipient's name is ignored, because a renewed certificate has a new name but the same key.
 /// With the wrong key, RSA deliberately returns a bogus content key instead of failing (implicit
 /// rejection). Every failure after that point is reported as the same error.
-pub(super) fn open(message: &[u8], keys: &Keys) -> Result<Zeroizing<Vec<u8>>, EyamlError> {
+pub(crate) fn open(message: &[u8], keys: &Keys) -> Result<Zeroizing<Vec<u8>>, EyamlError> {
     let envelope = Envelope::parse(message)
         .map_err(|_| EyamlError::Damaged { reason: "it is not a complete PKCS7 message" })?;
     if envelope.key_algorithm != RSA {

@@ -35,6 +35,13 @@ pub enum EyamlError {
         /// The scheme as written.
         scheme: String,
     },
+    /// `gpg` cannot decrypt a block.
+    Gpg {
+        /// The problem.
+        message: String,
+        /// What to do.
+        help: &'static str,
+    },
     /// No key is configured.
     NoKey {
         /// The key that is missing.
@@ -88,6 +95,7 @@ impl EyamlError {
             Self::UnknownScheme { scheme } => {
                 format!("unsupported encryption method `{scheme}` (expected `PKCS7`)")
             }
+            Self::Gpg { message, .. } => message.clone(),
             Self::NoKey { kind } => format!("no {kind} key is configured"),
             Self::NoVariable { kind, variable } => {
                 format!("the environment variable `{variable}` for the {kind} key is not set")
@@ -114,6 +122,7 @@ impl EyamlError {
             Self::UnknownScheme { .. } | Self::UnsupportedAlgorithm { .. } => {
                 "encrypt the value again with `eyaml encrypt`".into()
             }
+            Self::Gpg { help, .. } => (*help).into(),
             Self::NoKey { kind } => {
                 format!("set the option `pkcs7_{kind}_key` (a file) or `pkcs7_{kind}_key_env_var`")
                     .into()

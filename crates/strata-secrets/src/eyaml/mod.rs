@@ -10,8 +10,9 @@
 mod asn1;
 mod bare;
 mod encrypt;
-mod envelope;
+pub(crate) mod envelope;
 mod error;
+pub(crate) mod gpg;
 mod key_files;
 mod keys;
 mod pem;
@@ -23,4 +24,5 @@ pub use encrypt::encrypt;
 pub use error::{EyamlError, KeyKind};
 pub use key_files::{KeySources, load_keys, load_keys_with_base64};
 pub use keys::Keys;
+pub(crate) use text::{Scheme, decrypt_blocks};
 pub use text::{decrypt_text, decrypt_text_with, is_encrypted};

@@ -41,8 +41,25 @@ pub fn decrypt_text_with<'k, E: From<EyamlError>>(
     text: &str,
     mut keys: impl FnMut() -> Result<&'k Keys, E>,
 ) -> Result<Secret, E> {
-    // Plaintext is shorter than its block, so the buffer never reallocates and leaves no unwiped
-    // copy.
+    decrypt_blocks(text, |scheme, message| match scheme {
+        Scheme::Pkcs7 => Ok(envelope::open(message, keys()?)?),
+        Scheme::Gpg => Err(EyamlError::UnknownScheme { scheme: "GPG".to_owned() }.into()),
+    })
+}
+
+#[derive(Clone, Copy)]
+pub(crate) enum Scheme {
+    Pkcs7,
+    Gpg,
+}
+
+/// Replaces each block by what `open` makes of its decoded body.
+pub(crate) fn decrypt_blocks<E: From<EyamlError>>(
+    text: &str,
+    mut open: impl FnMut(Scheme, &[u8]) -> Result<Zeroizing<Vec<u8>>, E>,
+) -> Result<Secret, E> {
+    // Unless it was compressed, plaintext is shorter than its block. So the buffer does not reallocate, which
+    // would leave an unwiped copy.
     let mut plain = Zeroizing::new(Vec::with_capacity(text.len()));
     let mut found_block = false;
     for part in parts(text) {
@@ -50,8 +67,10 @@ pub fn decrypt_text_with<'k, E: From<EyamlError>>(
             Part::Plain(part) => plain.extend_from_slice(part.as_bytes()),
             Part::Block(block) => {
                 found_block = true;
-                let message = message(&block)?;
-                plain.extend_from_slice(&envelope::open(&message, keys()?)?);
+                let scheme = scheme(&block)?;
+                let message = decode_base64(block.body)
+                    .ok_or(EyamlError::Damaged { reason: "it is not valid Base64" })?;
+                plain.extend_from_slice(&open(scheme, &message)?);
             }
         }
     }
@@ -61,13 +80,13 @@ pub fn decrypt_text_with<'k, E: From<EyamlError>>(
     Ok(Secret::from(plain))
 }
 
-fn message(block: &Block<'_>) -> Result<Zeroizing<Vec<u8>>, EyamlError> {
-    if let Some(scheme) = block.scheme
-        && !scheme.eq_ignore_ascii_case("pkcs7")
-    {
-        return Err(EyamlError::UnknownScheme { scheme: scheme.to_owned() });
+fn scheme(block: &Block<'_>) -> Result<Scheme, EyamlError> {
+    match block.scheme {
+        None => Ok(Scheme::Pkcs7),
+        Some(name) if name.eq_ignore_ascii_case("pkcs7") => Ok(Scheme::Pkcs7),
+        Some(name) if name.eq_ignore_ascii_case("gpg") => Ok(Scheme::Gpg),
+        Some(name) => Err(EyamlError::UnknownScheme { scheme: name.to_owned() }),
     }
-    decode_base64(block.body).ok_or(EyamlError::Damaged { reason: "it is not valid Base64" })
 }
 
 fn chomp(text: &mut Vec<u8>) {
