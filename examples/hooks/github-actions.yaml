@@ -12,6 +12,11 @@ jobs:
           # HEAD is a merge commit whose first parent is the target branch.
           fetch-depth: 2
           submodules: recursive
+      - uses: actions/cache@v4
+        with:
+          path: ~/.cache/strata/modules-1
+          key: strata-modules-${{ hashFiles('Puppetfile') }}
+          restore-keys: strata-modules-
       - run: cargo install --locked --git https://strata.example/strata strata-cli
-      # To check the keys of third-party modules too, run `r10k puppetfile install` here.
+      - run: test ! -e Puppetfile || strata fetch modules --revision HEAD^
       - run: strata lint --since HEAD^ --format github

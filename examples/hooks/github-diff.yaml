@@ -13,8 +13,15 @@ jobs:
           # HEAD is a merge commit whose first parent is the target branch.
           fetch-depth: 2
           submodules: recursive
+      - uses: actions/cache@v4
+        with:
+          path: ~/.cache/strata/modules-1
+          key: strata-modules-${{ hashFiles('Puppetfile') }}
+          restore-keys: strata-modules-
       - run: cargo install --locked --git https://strata.example/strata strata-cli
-      # If the repository has no facts, export them here: `puppet query 'inventory {}' >hosts.json`.
+      - run: test ! -e Puppetfile || strata fetch modules --revision HEAD^
+      # Do not commit facts. If the runner reaches PuppetDB, run `strata fetch hosts` here, with STRATA_PUPPETDB_URL and
+      # a token or a certificate from secrets. Otherwise download what `strata fetch hosts --out` wrote, and pass `--facts`.
       - name: Compare
         # Status 4 means differences. Status 1 with a result means that something was not compared.
         run: |

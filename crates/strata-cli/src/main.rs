@@ -76,6 +76,7 @@ enum Command {
     Test(Box<commands::test::Args>),
     Serve(Box<commands::serve::Args>),
     Init(commands::init::Args),
+    Fetch(Box<commands::fetch::Args>),
     Fmt(commands::fmt::Args),
     Convert(commands::convert::Args),
     Edit(commands::edit::Args),
@@ -165,6 +166,7 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
     report.list_files(global.verbose, &sources);
     match command {
         Command::Init(_) => commands::init::run(global, report),
+        Command::Fetch(args) => commands::fetch::run(&args, &site, global, report),
         Command::Fmt(args) => commands::fmt::run(&args, global, report),
         Command::Convert(args) => commands::convert::run(&args, global, report),
         Command::Edit(args) => commands::edit::run(&args, global, report),

@@ -131,6 +131,6 @@ pub(crate) fn diagnostic(error: &FetchError, fetcher: &Fetcher) -> Diagnostics {
     diagnostic.into()
 }
 
-fn variable(name: &str) -> Option<String> {
+pub(crate) fn variable(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.is_empty())
 }

@@ -95,6 +95,15 @@ impl Report {
         result
     }
 
+    /// Does `work`. If that takes long, a terminal shows what `status` says meanwhile.
+    pub(crate) fn during<T>(
+        &self,
+        status: impl Fn() -> String + Send,
+        work: impl FnOnce() -> T,
+    ) -> T {
+        self.progress.during(status, work)
+    }
+
     /// Shows the errors that end a command. Only those of reading a file are operational.
     pub(crate) fn errors(&self, errors: &Diagnostics, sources: &SourceMap) -> Status {
         self.show(errors, sources);

@@ -75,6 +75,7 @@ impl TreeOptions {
         options.environment = given.environment;
         options.confdir = given.confdir;
         options.codedir = given.codedir;
+        options.cache = crate::directories::cache().map(strata_fetch::Cache::new);
         options.dialect = given.dialect.map(|name| match name {
             DialectName::Hiera => Dialect::Hiera,
             DialectName::Puppet => Dialect::Puppet8,

@@ -13,6 +13,7 @@
 
 #![cfg_attr(windows, allow(dead_code, reason = "most families need `/proc`"))]
 
+mod classification;
 mod facter;
 mod families;
 mod files;
@@ -23,6 +24,7 @@ mod jobs;
 mod manager;
 mod options;
 
+pub use classification::Classification;
 pub use facter::with_facter_names;
 pub use files::{fact_files, read_facts};
 pub use gather::{Gathered, Provider, merged};

@@ -5,7 +5,7 @@
 //! | the content of a data file | that file; the table of hosts and files stays |
 //! | a facts file | that file; only its hosts move in the table |
 //! | any other file, or one that comes or goes | that file and the Puppet code; the index is built again from the parsed files |
-//! | a directory or a link | all files, because any path may now lead elsewhere |
+//! | a directory, a link or the Puppetfile | all files, because any path may now lead elsewhere |
 //! | the site file | everything |
 //!
 //! [`Workspace::apply`] first adds up what all changes reach, and then forgets that much. For example, a
@@ -79,7 +79,7 @@ impl Workspace {
             }
         }
         self.overlay = Arc::new(overlay);
-        self.version.files = self.overlay.clone();
+        self.version.files = self.modules().beside(self.overlay.clone());
         for path in &paths {
             self.classify(path, &mut reach);
         }
@@ -101,6 +101,7 @@ impl Workspace {
         paths.extend(self.options.tree.environments());
         paths.extend(self.facts_path().ok().filter(|facts| !is_stream(facts)));
         paths.extend(self.options.classified.iter().chain(&self.options.scope).cloned());
+        paths.extend(self.fetched_hosts_path());
         paths
     }
 
@@ -119,7 +120,10 @@ impl Workspace {
         reach.hosts |=
             self.options.classified.iter().chain(&self.options.scope).any(|it| is_related(it));
         reach.all_facts |= is_link || is_about_facts && path.is_dir();
-        if is_link || path.is_dir() {
+        let lists_modules =
+            strata_puppet::dependencies::FILES.iter().any(|name| path.ends_with(name));
+        reach.all_facts |= self.fetched_hosts_path().is_some_and(|it| real(it) == path);
+        if is_link || path.is_dir() || lists_modules {
             reach.all_files = true;
         } else if let Some(paths) = self.paths_of_data(&path) {
             reach.data_paths.extend(paths);
@@ -159,7 +163,7 @@ impl Workspace {
         let site = self.site.take();
         let older_fleet = self.fleet_of_old_hosts.take();
         if reach.settings || reach.all_files || self.has_too_many_old_files() {
-            self.version = Version::of(self.overlay.clone());
+            self.version = Version::of(Arc::clone(&self.version.files));
             self.first_size = None;
             return;
         }
@@ -229,6 +233,7 @@ impl Workspace {
         let settings = Settings::load(&self.settings.directory, sources)?.for_lint()?;
         self.options = self.given.clone().in_site(&settings)?;
         self.settings = settings;
+        self.version.files = self.modules().beside(self.overlay.clone());
         Ok(())
     }
 }

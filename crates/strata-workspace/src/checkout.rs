@@ -13,6 +13,7 @@ use strata_site::{Fleet, Site, lint};
 use strata_sources::{RevisionError, Version as GitVersion};
 
 use crate::hosts::environment_of;
+use crate::modules::Modules;
 use crate::repository::{real, revision_error};
 use crate::revisions::unlocated;
 use crate::version::Version;
@@ -36,6 +37,7 @@ pub struct Checkout {
     /// The top directory of the git work tree, for comparing revisions.
     pub repository: Option<PathBuf>,
     version: Version,
+    modules: Modules,
     open: Box<Open>,
     fleet: OnceLock<Arc<Fleet>>,
 }
@@ -56,6 +58,7 @@ impl Checkout {
             lint: lint::Settings::default(),
             repository: None,
             version: Version::of(files),
+            modules: Modules::default(),
             open: Box::new(open),
             fleet: OnceLock::new(),
         }
@@ -98,12 +101,18 @@ impl Checkout {
         let fleet = self.fleet()?;
         let commit = |name: &str| GitVersion::Commit(name.to_owned());
         let versions = [commit(from), to.map_or(GitVersion::Working, commit)];
-        let modules: Vec<_> =
+        let module_path: Vec<_> =
             fleet.trees().flat_map(|it| it.layout().module_path.clone()).collect();
         let open = |version: &Version| self.fleet_of(version);
-        let mut diff =
-            revisions::compare(root, &versions, &modules, None, &open, revisions::Depth::Catalogs)?
-                .diff;
+        let mut diff = revisions::compare(
+            root,
+            &versions,
+            (&module_path, &self.modules),
+            None,
+            &open,
+            revisions::Depth::Catalogs,
+        )?
+        .diff;
         diff.hide(|key| fleet.is_secret(&LookupKey::root_only(key)));
         Ok(diff)
     }
@@ -178,6 +187,7 @@ impl Workspace {
             lint: self.settings.lint.clone(),
             repository: Some(self.repository()?.root).filter(|root| root.join(".git").exists()),
             version: self.version.clone(),
+            modules: self.modules(),
             open: Box::new(open),
             fleet: fleet.into(),
         })

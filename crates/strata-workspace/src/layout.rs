@@ -28,7 +28,9 @@ pub(crate) fn open(
         .with_aliases(strata_site::type_aliases)
         .with_main_manifest(strata_site::catalog::main_manifest)
         .with_dialect(options.dialect())
-        .with_assumed_missing(options.assume_missing.iter().cloned());
+        .with_assumed_missing(
+            options.assume_missing.iter().chain(&options.assume_missing_of_site).cloned(),
+        );
     if let Some(name) = environment {
         tree = tree.with_environment(name);
     }

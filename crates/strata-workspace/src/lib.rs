@@ -22,6 +22,7 @@ pub mod hosts;
 pub mod input;
 mod layout;
 pub mod lint;
+mod modules;
 mod options;
 mod overlay;
 mod repository;

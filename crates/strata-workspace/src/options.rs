@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_fetch::Cache;
 use strata_hiera::Dialect;
 use strata_site::Selection;
 use strata_value::Map;
@@ -43,6 +44,10 @@ pub struct TreeOptions {
     pub dialect: Option<Dialect>,
     pub confdir: Option<PathBuf>,
     pub codedir: Option<PathBuf>,
+    /// What `strata fetch` has brought. Without it, only the checkout counts.
+    pub cache: Option<Cache>,
+    /// From the site file, which may name levels that only some revisions have.
+    pub(crate) assume_missing_of_site: Vec<String>,
     /// Where the user works, and where a tree is by default.
     pub(crate) directory: PathBuf,
 }
@@ -88,6 +93,7 @@ impl TreeOptions {
         if self.global_config.is_none() && self.confdir.is_none() {
             self.global_config = site.existing("global-config", site.global_config.as_deref())?;
         }
+        self.assume_missing_of_site.clone_from(&site.assume_missing);
         self.environment = self.environment.or_else(|| site.environment.clone());
         self.modulepath = self.modulepath.or_else(|| site.modulepath.clone());
         self.basemodulepath = self.basemodulepath.or_else(|| site.basemodulepath.clone());

@@ -13,6 +13,7 @@ use strata_site::{DEFAULT_ENVIRONMENT, Fleet, Selection, host_name};
 use strata_sources::{Revision, Version as GitVersion};
 
 use crate::hosts::environment_of;
+use crate::modules::Modules;
 use crate::repository::{real, revision_error};
 use crate::version::Version;
 use crate::{Settings, Workspace, layout};
@@ -89,9 +90,15 @@ impl Workspace {
             module_path.extend_from_slice(&tree.layout().module_path);
         }
         let open = |version: &Version| version.fleet(&self.options.tree, &hosts).map_err(unlocated);
-        let Compared { mut diff, fleets, changes } =
-            compare(&root, &versions, &module_path, Some(&real(self.facts_path()?)), &open, depth)
-                .map_err(Report::into_diagnostics)?;
+        let Compared { mut diff, fleets, changes } = compare(
+            &root,
+            &versions,
+            (&module_path, &self.modules()),
+            Some(&real(self.facts_path()?)),
+            &open,
+            depth,
+        )
+        .map_err(Report::into_diagnostics)?;
         diff.gaps.extend(self.gaps_of_hosts(&changes)?);
         if self.options.select.is_given() {
             // They are probably for the other hosts.
@@ -221,15 +228,15 @@ pub(crate) struct Compared {
 pub(crate) fn compare(
     root: &Path,
     versions: &[GitVersion; 2],
-    module_path: &[String],
+    (module_path, modules): (&[String], &Modules),
     facts: Option<&Path>,
     open: &dyn Fn(&Version) -> Result<Fleet, Report>,
     depth: Depth<'_>,
 ) -> Result<Compared, Report> {
-    let (revisions, changes) = Revision::compare(root, versions, module_path)
+    let (revisions, mut changes) = Revision::compare(root, versions, module_path)
         .map_err(|error| unlocated(revision_error(&error)))?;
     let revisions = revisions.map(Arc::new);
-    let [old, new] = revisions.clone().map(|revision| Version::of(revision));
+    let [old, new] = modules.beside_both(&revisions, &mut changes).map(Version::of);
     let fleets = [open(&old)?, open(&new)?];
     let diff = match depth {
         Depth::Keys(is_wanted) => fleets[0].diff_revisions(&fleets[1], &changes, is_wanted),

@@ -9,6 +9,7 @@ use strata_hiera::{Facts, Tree};
 use strata_site::{Fleet, Site, host_name};
 
 use crate::hosts::{FactsFiles, SiteHosts, has_host, is_fleet, is_one_host, only_host};
+use crate::modules::Modules;
 use crate::overlay::Overlay;
 use crate::version::Version;
 use crate::{Options, Repository, Settings, layout};
@@ -51,12 +52,14 @@ impl Workspace {
     /// Like [`Self::open`], for a site file that was read already.
     pub fn with_settings(settings: Settings, options: Options) -> Result<Self, Diagnostics> {
         let overlay = Arc::new(Overlay::default());
-        Ok(Self {
-            options: options.clone().in_site(&settings)?,
+        let in_site = options.clone().in_site(&settings)?;
+        let modules = Modules::new(&in_site.tree);
+        let workspace = Self {
+            options: in_site,
             given: options,
             settings,
             has_old_settings: false,
-            version: Version::of(overlay.clone()),
+            version: Version::of(modules.beside(overlay.clone())),
             overlay,
             first_size: None,
             facts_files: FactsFiles::default(),
@@ -65,7 +68,9 @@ impl Workspace {
             fleet_of_old_hosts: None,
             site: OnceLock::new(),
             warnings: Mutex::default(),
-        })
+        };
+        workspace.warn(modules.outdated(&*workspace.overlay));
+        Ok(workspace)
     }
 
     /// Reads the options as those of a question about one host, as far as they allow that.
@@ -74,7 +79,7 @@ impl Workspace {
             // With no hosts to select from, `--node` names the only one.
             self.options.select.is_literal = match &self.options.facts {
                 Some(facts) => is_one_host(facts),
-                None => !self.facts_path()?.is_dir(),
+                None => !self.facts_path()?.is_dir() && self.fetched_hosts_path().is_none(),
             };
         } else if self.given.facts.is_none() && !self.options.select.is_given() {
             // `--fact` or `--scope` without `--node` describes a host that is not in the fleet.
@@ -162,6 +167,10 @@ impl Workspace {
     /// Returns how many facts files are read and how many there are, while another thread reads them.
     pub fn facts_progress(&self) -> Option<(usize, usize)> {
         self.facts_files.progress()
+    }
+
+    pub(crate) fn modules(&self) -> Modules {
+        Modules::new(&self.options.tree)
     }
 
     pub(crate) fn warn(&self, warnings: Diagnostics) {

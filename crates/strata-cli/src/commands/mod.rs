@@ -12,6 +12,7 @@ pub(crate) mod edit;
 pub(crate) mod eval;
 pub(crate) mod explain;
 pub(crate) mod facts;
+pub(crate) mod fetch;
 pub(crate) mod fmt;
 pub(crate) mod init;
 pub(crate) mod lint;

@@ -84,12 +84,14 @@ const NO_EXAMPLE: &[&str] = &[
     "site-fix",
     "site-fixed",
     "site-long-merge",
+    "site-module-version",
     "site-other-environments",
     "site-sparse",
     "site-untracked",
     "sops-decrypt",
     "sops-output",
     "test-not-checked",
+    "vault-denied",
 ];
 
 pub(crate) fn trials() -> Vec<Trial> {

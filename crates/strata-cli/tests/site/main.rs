@@ -5,7 +5,9 @@
 mod consumers;
 mod diff;
 mod explorer;
+mod fetch;
 mod fix;
+mod gpg;
 mod hidden_changes;
 mod laws;
 mod output;

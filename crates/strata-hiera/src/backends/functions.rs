@@ -7,7 +7,7 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
 use strata_value::{Map, Value};
 
-use crate::backends::unknown::Unknown;
+use crate::backends::unknown::{Unknown, confined_to, is_within};
 use crate::config::{FunctionKind, FunctionName};
 use crate::error::{Kind, Outcome, error, span};
 use crate::lookup::dotted_key::LookupKey;
@@ -49,6 +49,11 @@ pub struct Call<'a> {
 }
 
 impl Call<'_> {
+    /// Whether the level may have a key, by its option `confine_to_keys`.
+    pub fn is_for(&self, key: &str) -> bool {
+        is_within(confined_to(self.options).as_ref(), key)
+    }
+
     /// Resolves the `%{…}` tokens in a value.
     pub fn interpolate(&mut self, value: &Value) -> Result<Value, FunctionError> {
         (self.interpolate)(value).map_err(FunctionError::Diagnostics)

@@ -118,16 +118,16 @@ impl Unknown {
         if self.is_assumed_missing {
             return false;
         }
-        match self.confined.get_or_init(|| confined_to(options)) {
-            Some(pattern) => pattern
-                .find(key)
-                .map_or(true, |found| found.is_some_and(|found| found.as_str() == key)),
-            None => true,
-        }
+        is_within(self.confined.get_or_init(|| confined_to(options)).as_ref(), key)
     }
 }
 
-fn confined_to(options: &Map) -> Option<Regex> {
+pub(super) fn is_within(confined: Option<&Regex>, key: &str) -> bool {
+    let Some(pattern) = confined else { return true };
+    pattern.find(key).map_or(true, |found| found.is_some_and(|found| found.as_str() == key))
+}
+
+pub(super) fn confined_to(options: &Map) -> Option<Regex> {
     let patterns = options.get(Key::new("confine_to_keys"))?.as_seq()?;
     let patterns: Option<Vec<String>> =
         patterns.iter().map(|pattern| Some(format!("(?:{})", pattern.as_str()?))).collect();

@@ -8,6 +8,7 @@
 
 mod classifier;
 mod directory;
+mod fetched;
 mod fleet;
 mod input;
 mod on_demand;

@@ -6,12 +6,13 @@ use std::sync::Arc;
 
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Span, count};
+use strata_facts::Classification;
 use strata_files::path::PathExt as _;
 use strata_hiera::{Facts, Kind, code};
 use strata_site::{DEFAULT_ENVIRONMENT, host_name};
 use strata_value::{Map, Value};
 
-use super::classifier::{Classification, classify};
+use super::classifier::{self, classify};
 use super::fleet::belongs;
 use super::{Reader, natural_order, with_clientcert};
 use crate::{Select, Workspace, layout};
@@ -61,7 +62,12 @@ impl Workspace {
             Some(path) => {
                 with_clientcert(self.reader().one_for_hiera(path, name, &mut warnings)?)
             }
-            None => name.map(|name| Facts::default().with_name(name)).unwrap_or_default(),
+            None => match name {
+                Some(name) => self
+                    .fetched_host(name, &mut warnings)?
+                    .unwrap_or_else(|| Facts::default().with_name(name)),
+                None => Facts::default(),
+            },
         };
         let host = self.completed(vec![host], &mut warnings)?.swap_remove(0);
         Ok((host, warnings))
@@ -115,11 +121,13 @@ impl Workspace {
         let path = self.facts_path()?;
         let is_default = self.options.facts.is_none();
         if is_default && !path.is_dir() {
-            return Ok(Default::default());
+            let mut messages = Diagnostics::new();
+            let hosts = self.fetched_hosts(&mut messages)?;
+            return self.in_order(hosts, environment, messages);
         }
         // A classifier can move a host to another environment than its facts name.
         let of_facts = environment.filter(|_| self.options.classified.is_none());
-        let (mut hosts, mut messages) = self.facts_files.read(&path, of_facts, self.sources());
+        let (mut hosts, messages) = self.facts_files.read(&path, of_facts, self.sources());
         // Nobody has said that the default directory is for facts, so it may hold something else.
         let is_unrelated =
             hosts.is_empty() && messages.iter().all(|it| NOT_HOSTS.contains(&it.code));
@@ -132,6 +140,19 @@ impl Workspace {
             && host.name.is_none()
         {
             *host = with_clientcert(host.clone().with_name(name));
+        }
+        self.in_order(hosts, environment, messages)
+    }
+
+    /// Sorts and completes the hosts, and leaves out those of other environments.
+    fn in_order(
+        &self,
+        mut hosts: Vec<Facts>,
+        environment: Option<&str>,
+        mut messages: Diagnostics,
+    ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
+        if hosts.is_empty() {
+            return Ok((hosts, messages));
         }
         hosts.sort_by_cached_key(|host| natural_order(host_name(host)));
         let mut hosts = self.completed(hosts, &mut messages)?;
@@ -193,7 +214,7 @@ impl Workspace {
 
     fn facts_hint(&self) -> Result<String, Diagnostics> {
         Ok(format!(
-            "save `facter --json` of all hosts as `{}/HOST.json`, or pass a PuppetDB export with `--facts`",
+            "run `strata fetch hosts`, or save `facter --json` of each host as `{}/HOST.json`",
             layout::home(&self.options.tree)?.join("facts").slashed()
         ))
     }
@@ -220,7 +241,8 @@ impl Workspace {
         }
         let mut variables = self.variables(warnings)?;
         if let Some(classification) = Classification::of_scope(&variables)? {
-            hosts = hosts.into_iter().map(|host| classification.apply_to(host)).collect();
+            hosts =
+                hosts.into_iter().map(|host| classifier::apply(&classification, host)).collect();
             // Without `parameters`, the file may as well have a variable named `classes`.
             if variables.iter().any(|entry| entry.key.to_string().ends_with("parameters")) {
                 variables = Map::default();
@@ -237,7 +259,8 @@ impl Workspace {
         }
         // An override is merged into the fact of its name, so that fact must be complete.
         let names: Vec<_> = overrides.iter().map(|entry| vec![entry.key]).collect();
-        let own = facts.along(&names).map_err(|_| strata_site::facts_changed(host_name(&facts)))?;
+        let own =
+            facts.along(&names).map_err(|it| strata_site::unknown_fact(host_name(&facts), it))?;
         let merged = strata_facts::merged(&Value::map(own), &Value::map(overrides.clone()));
         let merged = merged.map_err(|why| {
             let message = format!("cannot apply `--fact`: {why}");

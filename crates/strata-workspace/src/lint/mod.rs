@@ -224,7 +224,7 @@ impl<'a> Linter<'a> {
         }
         let staged = Revision::at(&self.repository.root, GitVersion::Staged, &self.module_path);
         let staged = Arc::new(staged.map_err(|error| revision_error(&error))?);
-        let checked = self.check(&Version::of(staged.clone()))?;
+        let checked = self.check(&Version::of(self.workspace.modules().beside(staged.clone())))?;
         staged.failure().map_or(Ok(checked), |error| Err(revision_error(error)))
     }
 

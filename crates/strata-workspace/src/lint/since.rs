@@ -39,7 +39,8 @@ impl Baseline {
         let module_path = &linter.module_path;
         let revision = Revision::open(&linter.repository.root, name, module_path);
         let revision = Arc::new(revision.map_err(|error| revision_error(&error))?);
-        let Checked { site, report, .. } = linter.unfiltered(&Version::of(revision.clone()))?;
+        let Checked { site, report, .. } =
+            linter.unfiltered(&Version::of(linter.workspace.modules().beside(revision.clone())))?;
         if let Some(error) = revision.failure() {
             return Err(revision_error(error));
         }

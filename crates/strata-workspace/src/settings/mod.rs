@@ -30,6 +30,11 @@ pub struct Settings {
     pub(crate) facts: Option<PathBuf>,
     pub(crate) classified: Option<PathBuf>,
     pub(crate) dialect: Option<Dialect>,
+    pub(crate) assume_missing: Vec<String>,
+    /// `filter` under `[puppetdb]`.
+    pub(crate) host_filter: Option<String>,
+    /// `facts` under `[puppetdb]`.
+    pub(crate) more_facts: Vec<String>,
     pub(crate) lint: lint::Settings,
     /// Unknown rules and invalid globs, which stop only `strata lint`.
     lint_errors: Diagnostics,

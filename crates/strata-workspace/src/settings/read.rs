@@ -23,6 +23,7 @@ const SITE_SETTINGS: &[&str] = &[
     "facts",
     "classified",
     "dialect",
+    "assume-missing",
 ];
 
 const DIALECTS: [(&str, Dialect); 3] =
@@ -72,15 +73,39 @@ impl Reader<'_> {
     fn root(&mut self, root: &Value<'_>) -> Settings {
         let mut site = Settings::default();
         let mut secret_names = Names::default();
+        let mut puppetdb = Settings::default();
         for (key, value) in self.entries(root) {
             match &*key.name {
                 "site" => site = self.site(value),
                 "lint" => self.lint(value),
                 "secrets" => secret_names = self.secrets(value),
-                _ => self.unknown_setting(key, &["site", "lint", "secrets"]),
+                "puppetdb" => puppetdb = self.puppetdb(value),
+                _ => self.unknown_setting(key, &["site", "lint", "secrets", "puppetdb"]),
             }
         }
-        Settings { secret_names, ..site }
+        let Settings { host_filter, more_facts, .. } = puppetdb;
+        Settings { host_filter, more_facts, secret_names, ..site }
+    }
+
+    fn puppetdb(&mut self, table: &Value<'_>) -> Settings {
+        let mut settings = Settings::default();
+        for (key, value) in self.entries(table) {
+            match &*key.name {
+                "filter" => settings.host_filter = self.string(value).map(str::to_owned),
+                "facts" => settings.more_facts = self.owned_strings(value),
+                "url" | "urls" | "server_urls" | "cert" | "key" | "cacert" | "token" => self.error(
+                    key.span,
+                    "a checkout cannot choose the server or the credentials",
+                    "use an option of `strata fetch`, or a `STRATA_PUPPETDB_…` variable",
+                ),
+                _ => self.unknown_setting(key, &["filter", "facts"]),
+            }
+        }
+        settings
+    }
+
+    fn owned_strings(&mut self, value: &Value<'_>) -> Vec<String> {
+        self.strings(value).into_iter().map(|(text, _)| text.to_owned()).collect()
     }
 
     fn site(&mut self, table: &Value<'_>) -> Settings {
@@ -100,6 +125,7 @@ impl Reader<'_> {
                 "basemodulepath" => site.basemodulepath = Some(self.search_path(value)),
                 "facts" => site.facts = self.path(value),
                 "classified" => site.classified = self.path(value),
+                "assume-missing" => site.assume_missing = self.owned_strings(value),
                 "dialect" => site.dialect = self.dialect(value),
                 _ => self.unknown_setting(key, SITE_SETTINGS),
             }

@@ -75,6 +75,9 @@ pub(crate) struct Args {
     /// Show values that `convert_to` makes Sensitive
     #[arg(long, help_heading = "Result")]
     pub(crate) reveal: bool,
+    /// Read the levels of `hiera_vault` and `vault_hiera_hash`, with `VAULT_ADDR` and your token
+    #[arg(long, conflicts_with_all = ["hosts", "open"], help_heading = "Result")]
+    pub(super) vault: bool,
 
     /// Show where the value comes from, level by level; `leaves` adds the origin of each leaf
     #[arg(long, value_enum, value_name = "leaves", num_args = 0..=1, require_equals = true,
@@ -174,6 +177,7 @@ impl Args {
             ("--blame", self.blame),
             ("--explain-options", self.explain_options),
             ("--type", self.value_type.is_some()),
+            ("--vault", self.vault),
             ("--strict", self.strict()),
             ("KEY KEY…", self.keys.len() > 1),
         ];

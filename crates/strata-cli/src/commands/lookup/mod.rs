@@ -8,12 +8,14 @@ mod merge_in_code;
 pub(crate) mod open;
 mod options;
 mod variables;
+mod vault;
 
 use std::io::{self, Write as _};
 use std::mem::ManuallyDrop;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
+use strata_fetch::vault::Vault;
 use strata_files::Decrypt;
 use strata_hiera::{
     DECRYPTED, Detail, Explanation, Facts, Host, Kind, LookupKey, Query, Tree, UnknownLevel, code,
@@ -64,8 +66,18 @@ pub(crate) fn run(
                 None
             };
             let merge = args.merge_option(judge.as_ref().or(code.as_ref()))?;
-            Command { args, global, report, tree: &tree, judge }
-                .run(&tree.host(facts), merge.as_ref())
+            let mut vault_paths = Vec::new();
+            if args.explain.is_some() && !tree.unknown_levels().is_empty() {
+                let without_key = tree.twin().with_decrypt(Arc::new(Ciphertext));
+                vault_paths = vault::paths(without_key, &facts, &args.keys);
+            }
+            let vault = vault::open(args.vault)?;
+            let tree = match &vault {
+                Some(vault) => tree.with_functions(vault.functions()),
+                None => tree,
+            };
+            let command = Command { args, global, report, tree: &tree, judge, vault, vault_paths };
+            command.run(&tree.host(facts), merge.as_ref())
         }
         Err(errors) => failed(errors),
     }
@@ -92,6 +104,9 @@ struct Command<'a> {
     tree: &'a Tree,
     /// Marks the secrets that a lookup does not know. A plain lookup prints them, as Puppet does.
     judge: Option<Fleet>,
+    vault: Option<Vault>,
+    /// For `--explain`.
+    vault_paths: Vec<String>,
 }
 
 impl Command<'_> {
@@ -140,6 +155,7 @@ impl Command<'_> {
 
     fn warnings(&self, host: &Host<'_>) -> Diagnostics {
         let mut warnings = self.safe_to_show(host.take_warnings().into_diagnostics());
+        warnings.extend(self.vault.iter().flat_map(Vault::take_warnings));
         if self.args.strict() {
             warnings.deny_warnings();
         }
@@ -215,6 +231,7 @@ impl Command<'_> {
                 }
             }
         }
+        out.push_str(&vault::text(&self.vault_paths));
         self.print_explanations(&out, values)?;
         self.report.show(&errors, self.tree.sources());
         Ok(status)

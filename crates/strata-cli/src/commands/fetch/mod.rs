@@ -1,0 +1,144 @@
+//! `strata fetch`: the one command that asks `PuppetDB`, a node classifier, a Forge and git.
+
+mod hosts;
+mod modules;
+
+use std::io::{self, Write as _};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use clap::ValueEnum;
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_fetch::{Cache, FETCH};
+use strata_workspace::{Options, Settings, Workspace};
+
+use crate::global::Global;
+use crate::report::{Failure, Report, Status};
+use crate::tree::TreeOptions;
+use crate::{directories, interrupt};
+
+/// Fetch the modules and the hosts that a control repository lacks
+///
+/// Modules come from the Forge and from git, as the Puppetfile says. Hosts come from `PuppetDB`, with the
+/// settings of `puppet query`. Both go to a private cache outside the checkout, which all other commands
+/// read. If a fetch fails, the cache keeps what it had, and the exit status is 1.
+#[derive(clap::Args, Debug)]
+#[command(after_help = EXAMPLES)]
+pub(crate) struct Args {
+    /// What to fetch [default: all that the site has settings for]
+    #[arg(value_enum)]
+    part: Option<Part>,
+    /// Write plain files to this directory, for `--facts` or `--modulepath`
+    #[arg(long, value_name = "DIR", requires = "part")]
+    out: Option<PathBuf>,
+    /// How long to wait for a server, in seconds [default: 60]
+    #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..=86_400))]
+    timeout: Option<u64>,
+    #[command(flatten)]
+    modules: modules::Args,
+    #[command(flatten)]
+    hosts: hosts::Args,
+    #[command(flatten)]
+    tree: TreeOptions,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum Part {
+    /// The facts that the site reads, and the output of a node classifier.
+    Hosts,
+    /// The modules of the Puppetfile, of `.fixtures.yml` or of `metadata.json`.
+    Modules,
+}
+
+const EXAMPLES: &str = "\
+Examples:
+  strata fetch
+  strata fetch modules --revision origin/production
+  strata fetch hosts --classifier /etc/puppetlabs/puppet/node.rb
+  strata fetch hosts --out /srv/ci/facts";
+
+/// What both parts need.
+struct Context<'c> {
+    args: &'c Args,
+    site: &'c Settings,
+    cache: Cache,
+    global: Global,
+    report: &'c Report,
+}
+
+/// How one part has ended.
+enum Ending {
+    Done(Status),
+    /// The site has no settings for it. The diagnostic is an error that says so.
+    NothingToAsk(Box<Diagnostic>),
+}
+
+pub(crate) fn run(
+    args: &Args,
+    site: &Settings,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
+    let Some(cache) = directories::cache().map(Cache::new) else {
+        let error = Diagnostic::error("usage", "there is no directory for the cache");
+        return Err(Diagnostics::from(error.hint("set `HOME` or `XDG_CACHE_HOME`")).into());
+    };
+    // If this fails, a signal may leave a harmless temporary file in the cache.
+    let _ = interrupt::finish_files();
+    let context = Context { args, site, cache, global, report };
+    let mut endings = Vec::new();
+    // The modules come first, because their code says which facts to ask for.
+    if args.part != Some(Part::Hosts) {
+        endings.push(modules::fetch(&context)?);
+    }
+    if args.part != Some(Part::Modules) {
+        endings.push(hosts::fetch(&context)?);
+    }
+    let has_asked = endings.iter().any(|it| matches!(it, Ending::Done(_)));
+    let mut status = if has_asked { Status::Success } else { Status::Invalid };
+    for ending in endings {
+        match ending {
+            Ending::Done(Status::Success) => {}
+            Ending::Done(failed) => status = failed,
+            Ending::NothingToAsk(error) if has_asked => {
+                let severity = strata_diagnostics::Severity::Note;
+                context.show(Diagnostic { severity, code: FETCH, ..*error });
+            }
+            Ending::NothingToAsk(error) => context.show(*error),
+        }
+    }
+    Ok(status)
+}
+
+impl Context<'_> {
+    fn workspace(&self) -> Result<Workspace, Diagnostics> {
+        let mut options = Options::default();
+        options.tree = self.args.tree.plain();
+        // The site file may name a directory of facts that only this command will write.
+        options.facts = Some(PathBuf::new());
+        options.classified = Some(PathBuf::new());
+        Workspace::with_settings(self.site.clone(), options)
+    }
+
+    fn http(&self) -> strata_sources::Options {
+        let mut options = strata_sources::Options::default();
+        options.proxy_from_environment = true;
+        if let Some(seconds) = self.args.timeout {
+            options.whole_limit = Duration::from_secs(seconds);
+            options.connect_limit = options.connect_limit.min(options.whole_limit);
+        }
+        options
+    }
+
+    fn out(&self) -> Option<&Path> {
+        self.args.out.as_deref()
+    }
+
+    fn show(&self, diagnostic: Diagnostic) {
+        self.report.show(&diagnostic.into(), &SourceMap::default());
+    }
+
+    fn say(&self, line: &str) -> io::Result<()> {
+        if self.global.quiet { Ok(()) } else { writeln!(io::stdout().lock(), "{line}") }
+    }
+}

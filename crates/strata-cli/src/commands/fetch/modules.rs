@@ -1,0 +1,217 @@
+//! `strata fetch modules`.
+
+use std::fs;
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity, count};
+use strata_fetch::FETCH;
+use strata_fetch::modules::{self, Fetched, Servers};
+use strata_files::path::{PathExt as _, clean};
+use strata_puppet::dependencies::{Dependencies, FILES, Module, Source};
+
+use super::{Context, Ending};
+use crate::remote::variable;
+use crate::report::{Failure, Status};
+
+#[derive(clap::Args, Debug)]
+#[command(next_help_heading = "Modules")]
+#[group(skip)]
+pub(super) struct Args {
+    /// Also fetch the modules of this revision, for `strata diff`; repeatable [default: HEAD, HEAD~1,
+    /// origin/HEAD and where the branch left it]
+    #[arg(long, value_name = "REVISION")]
+    revision: Vec<String>,
+    /// Ask this Forge instead of the one that the Puppetfile names [default: `STRATA_FORGE_URL`]
+    #[arg(long, value_name = "URL")]
+    forge: Option<String>,
+    /// Trust these PEM certificates for the Forge, instead of the system certificates
+    #[arg(long, value_name = "FILE")]
+    forge_cacert: Option<PathBuf>,
+}
+
+/// Who asks for a module.
+enum Asker {
+    /// This file and line of the working tree.
+    WorkingTree(String),
+    /// A revision, and whether the user has named it.
+    Revision(String, bool),
+}
+
+/// The modules of one environment, each source once.
+#[derive(Default)]
+struct Wanted {
+    modules: Vec<Module>,
+    askers: Vec<Asker>,
+}
+
+#[derive(Default)]
+struct Tally {
+    fetched: usize,
+    unchanged: usize,
+    has_failed: bool,
+}
+
+pub(super) fn fetch(context: &Context<'_>) -> Result<Ending, Failure> {
+    let mut homes = Vec::new();
+    for home in context.workspace()?.module_homes() {
+        homes.extend(read(&home)?.map(|listed| (home, listed)));
+    }
+    if homes.is_empty() {
+        let error =
+            Diagnostic::error("usage", "there is no Puppetfile, so there are no modules to fetch");
+        let hint = "run Strata in a control repository, or in that of a module";
+        return Ok(Ending::NothingToAsk(error.hint(hint).into()));
+    }
+    if homes.len() > 1 && context.out().is_some() {
+        let error = Diagnostic::error("usage", "`--out` takes the modules of one environment");
+        return Err(Diagnostics::from(error.hint("choose it with `--environment`")).into());
+    }
+    let mut tally = Tally::default();
+    for (home, listed) in homes {
+        let file = clean(&home.join(listed.file).slashed());
+        for unread in &listed.unread {
+            let message = format!("{file}:{}: {}", unread.line, unread.reason);
+            let hint = "install such modules by other means; Strata fetches the rest";
+            context.show(Diagnostic::warning(FETCH, message).hint(hint));
+        }
+        let mut wanted = Wanted::default();
+        for module in listed.modules {
+            let asker = Asker::WorkingTree(format!("{file}:{}", module.line));
+            wanted.add(module, asker);
+        }
+        wanted.add_revisions(context, &home)?;
+        wanted.fetch(context, &home, &mut tally)?;
+    }
+    let Tally { fetched, unchanged, has_failed } = tally;
+    context.say(&format!("fetched {}, {unchanged} up to date", count(fetched, "module")))?;
+    Ok(Ending::Done(if has_failed { Status::Operational } else { Status::Success }))
+}
+
+fn read(home: &Path) -> Result<Option<Dependencies>, Diagnostics> {
+    for name in FILES {
+        let path = home.join(name);
+        match fs::read(&path) {
+            Ok(bytes) => {
+                let text = strata_codec::decode(name, bytes.clone()).map_or_else(
+                    // Ruby takes any bytes in a comment.
+                    |_| String::from_utf8_lossy(&bytes).into_owned(),
+                    |text| text.to_string(),
+                );
+                return Ok(Dependencies::find(|wanted| (wanted == name).then(|| text.clone())));
+            }
+            Err(error) if error.kind() == ErrorKind::NotFound => {}
+            Err(error) => {
+                let message = format!("cannot read `{}`: {error}", path.slashed());
+                return Err(Diagnostic::error("io", message).hint("check its permissions").into());
+            }
+        }
+    }
+    Ok(None)
+}
+
+impl Wanted {
+    fn add(&mut self, module: Module, asker: Asker) {
+        // Two modules of the working tree may have one source, and `--out` needs both.
+        let is_known = matches!(asker, Asker::Revision(..))
+            && self.modules.iter().any(|it| it.source == module.source);
+        if module.source != Source::Local && !is_known {
+            self.modules.push(module);
+            self.askers.push(asker);
+        }
+    }
+
+    fn add_revisions(&mut self, context: &Context<'_>, home: &Path) -> Result<(), Diagnostics> {
+        let named = &context.args.modules.revision;
+        let is_named = !named.is_empty();
+        let revisions = if is_named || context.out().is_some() {
+            named.clone()
+        } else {
+            modules::usual_revisions(home)
+        };
+        for revision in revisions {
+            let listed = match modules::dependencies_at(home, &revision) {
+                Err(error) if is_named => return Err((*error).into()),
+                other => other.ok().flatten().unwrap_or_default(),
+            };
+            for module in listed.modules {
+                self.add(module, Asker::Revision(revision.clone(), is_named));
+            }
+        }
+        Ok(())
+    }
+
+    fn fetch(&self, context: &Context<'_>, home: &Path, tally: &mut Tally) -> Result<(), Failure> {
+        let finished = AtomicUsize::new(0);
+        let status = || {
+            format!("fetching modules: {}/{}", finished.load(Ordering::Relaxed), self.modules.len())
+        };
+        let servers = servers(context);
+        let results = context.report.during(status, || {
+            let count_one = || _ = finished.fetch_add(1, Ordering::Relaxed);
+            modules::fetch(&self.modules, home, &context.cache, &servers, &count_one)
+        });
+        for ((module, asker), result) in self.modules.iter().zip(&self.askers).zip(results) {
+            let out = context.out().filter(|_| matches!(asker, Asker::WorkingTree(_)));
+            let copied = |fetched: Fetched| match out {
+                Some(out) => {
+                    modules::copy_to(&fetched.module, &out.join(&module.name)).map(|()| fetched)
+                }
+                None => Ok(fetched),
+            };
+            match result.and_then(copied) {
+                Ok(Fetched { module: cached, is_new, .. }) => {
+                    *if is_new { &mut tally.fetched } else { &mut tally.unchanged } += 1;
+                    if is_new || context.global.verbose {
+                        context.say(&format!(
+                            "{} {}{}",
+                            module.name,
+                            cached.version,
+                            asker.suffix()
+                        ))?;
+                    }
+                }
+                Err(error) => {
+                    let error = asker.explain(*error);
+                    tally.has_failed |= error.severity == Severity::Error;
+                    context.show(error);
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+impl Asker {
+    fn suffix(&self) -> String {
+        match self {
+            Self::WorkingTree(_) => String::new(),
+            Self::Revision(name, _) => format!(" (for {name})"),
+        }
+    }
+
+    /// A revision that the user has not named may well ask for something that is gone.
+    fn explain(&self, error: Diagnostic) -> Diagnostic {
+        match self {
+            Self::WorkingTree(location) => error.note(format!("it is listed in {location}")),
+            Self::Revision(name, is_named) => {
+                let severity = if *is_named { Severity::Error } else { Severity::Warning };
+                Diagnostic {
+                    severity,
+                    ..error.note(format!("it is listed in the revision `{name}`"))
+                }
+            }
+        }
+    }
+}
+
+fn servers(context: &Context<'_>) -> Servers {
+    let args = &context.args.modules;
+    let mut servers = Servers::default();
+    servers.http = context.http();
+    servers.http.ca_file.clone_from(&args.forge_cacert);
+    servers.forge = args.forge.clone().or_else(|| variable("STRATA_FORGE_URL"));
+    servers.forge_authorization = variable("STRATA_FORGE_AUTHORIZATION");
+    servers
+}

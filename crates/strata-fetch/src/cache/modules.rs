@@ -1,0 +1,134 @@
+//! The modules in the cache.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+use strata_puppet::dependencies::{Reference, Release, Source};
+use tempfile::TempDir;
+
+use super::{Cache, checkout, create_private, key, replace};
+use crate::{Result, cannot_write};
+
+/// The start of the name of a directory in which a fetch is working.
+const SCRATCH: &str = ".new-";
+
+/// After this time, such a directory is taken to be left over from a fetch that was killed.
+const ABANDONED_AFTER: Duration = Duration::from_secs(24 * 60 * 60);
+
+/// A module as it was at the last fetch.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct CachedModule {
+    /// Where its files are.
+    pub directory: PathBuf,
+    /// The release, or the abbreviated commit.
+    pub version: String,
+    /// Whether its source always gives the same files, so that no fetch has to ask again.
+    pub is_pinned: bool,
+}
+
+#[derive(Deserialize, Serialize)]
+struct Record {
+    tree: String,
+    version: String,
+    pinned: bool,
+}
+
+impl Cache {
+    /// Whether any module was ever fetched.
+    pub fn has_modules(&self) -> bool {
+        self.directory.join("modules-1/sources").is_dir()
+    }
+
+    /// Finds the module from a source. `home` is the directory of the file that lists it.
+    pub fn module(&self, source: &Source, home: &Path) -> Option<CachedModule> {
+        let bytes = fs::read(self.record_path(source, home)?).ok()?;
+        let Record { tree, version, pinned } = serde_json::from_slice(&bytes).ok()?;
+        let directory = self.tree(&tree)?;
+        Some(CachedModule { directory, version, is_pinned: pinned })
+    }
+
+    /// Returns the directory of a tree, if the cache has it.
+    pub(crate) fn tree(&self, id: &str) -> Option<PathBuf> {
+        let is_id = !id.is_empty() && id.bytes().all(|it| it.is_ascii_hexdigit());
+        Some(self.trees().join(id)).filter(|path| is_id && path.is_dir())
+    }
+
+    /// Makes a directory in which to prepare a tree.
+    pub(crate) fn scratch(&self) -> Result<TempDir> {
+        let trees = self.trees();
+        create_private(&trees)?;
+        let scratch = tempfile::Builder::new().prefix(SCRATCH).tempdir_in(&trees);
+        scratch.map_err(|error| cannot_write(&trees, &error))
+    }
+
+    /// Moves a directory from [`Self::scratch`] into place.
+    pub(crate) fn add_tree(&self, id: &str, prepared: &Path) -> Result<()> {
+        let target = self.trees().join(id);
+        match fs::rename(prepared, &target) {
+            // Another fetch was faster, and has brought the same files.
+            Err(error) if !target.is_dir() => Err(cannot_write(&target, &error)),
+            _ => Ok(()),
+        }
+    }
+
+    /// Notes that a source gives a tree which the cache has.
+    pub(crate) fn add_source(
+        &self,
+        (source, home): (&Source, &Path),
+        tree: &str,
+        version: &str,
+        is_pinned: bool,
+    ) -> Result<CachedModule> {
+        let record =
+            Record { tree: tree.to_owned(), version: version.to_owned(), pinned: is_pinned };
+        if let Some(path) = self.record_path(source, home) {
+            replace(&path, &serde_json::to_vec(&record).expect("it has only strings"))?;
+        }
+        Ok(CachedModule { directory: self.trees().join(tree), version: record.version, is_pinned })
+    }
+
+    /// Removes what killed fetches have left. The next fetch tries again if this fails.
+    pub(crate) fn remove_abandoned(&self) {
+        for entry in fs::read_dir(self.trees()).into_iter().flatten().flatten() {
+            let age = || entry.metadata().ok()?.modified().ok()?.elapsed().ok();
+            if entry.file_name().to_string_lossy().starts_with(SCRATCH)
+                && age().is_some_and(|age| age > ABANDONED_AFTER)
+            {
+                let _ = fs::remove_dir_all(entry.path());
+            }
+        }
+    }
+
+    fn trees(&self) -> PathBuf {
+        self.directory.join("modules-1/trees")
+    }
+
+    /// Checkouts share a record, unless the source means something else in each.
+    fn record_path(&self, source: &Source, home: &Path) -> Option<PathBuf> {
+        let name = match source {
+            Source::Forge { forge, slug, release } => {
+                let release = match release {
+                    Release::Exact(text) | Release::InRange(text) => text,
+                    _ => "",
+                };
+                key(&["forge", forge.as_deref().unwrap_or_default(), slug, release])
+            }
+            Source::Git { url, reference, fallback } => {
+                let name = match reference {
+                    Reference::Named(name) => name,
+                    Reference::ControlBranch => ":control_branch",
+                    _ => "",
+                };
+                let is_relative = !url.contains(':') && Path::new(url).is_relative();
+                let is_own = is_relative || *reference == Reference::ControlBranch;
+                let home = if is_own { checkout(home) } else { String::new() };
+                key(&["git", url, name, fallback.as_deref().unwrap_or_default(), &home])
+            }
+            _ => return None,
+        };
+        Some(self.directory.join("modules-1/sources").join(name))
+    }
+}

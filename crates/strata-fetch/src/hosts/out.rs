@@ -1,0 +1,45 @@
+//! Writes hosts as plain files, for `--out`.
+
+use std::path::Path;
+use std::{fs, io};
+
+use crate::Result;
+use crate::cache::Row;
+use crate::plain::replace_directory;
+
+/// A directory of facts has no hosts in its hidden entries.
+const CLASSIFIED: &str = ".classified";
+
+pub(super) fn write(rows: &[Row], directory: &Path) -> Result<()> {
+    replace_directory(directory, |new| {
+        let mut builder = fs::DirBuilder::new();
+        // Facts can be private.
+        #[cfg(unix)]
+        std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);
+        builder.recursive(false).create(new)?;
+        for row in rows {
+            let name = format!("{}.json", row.name);
+            fs::write(new.join(&name), inventory_entry(row)?)?;
+            if let Some(classification) = &row.classification {
+                fs::create_dir_all(new.join(CLASSIFIED))?;
+                fs::write(new.join(CLASSIFIED).join(name), format!("{classification}\n"))?;
+            }
+        }
+        Ok(())
+    })
+}
+
+fn inventory_entry(row: &Row) -> io::Result<String> {
+    let mut facts = Vec::new();
+    for (name, value) in &row.facts {
+        facts.push(format!("{}:{value}", serde_json::to_string(name)?));
+    }
+    let mut members = vec![format!(r#""certname":{}"#, serde_json::to_string(&row.name)?)];
+    if let Some(environment) = &row.environment {
+        members.push(format!(r#""environment":{}"#, serde_json::to_string(environment)?));
+    }
+    if let Some(trusted) = &row.trusted {
+        members.push(format!(r#""trusted":{trusted}"#));
+    }
+    Ok(format!("{{{},\"facts\":{{{}}}}}\n", members.join(","), facts.join(",")))
+}

@@ -1,0 +1,43 @@
+//! Fetches the hosts and the modules of a Puppet site into a [`Cache`], which all other commands read.
+//! It also reads [`vault`], whose secrets go to no cache.
+//!
+//! A checkout is not trusted. It names modules and a filter for hosts, but never a command to run, or a
+//! server that gets credentials. Those come from the user's options, environment and settings.
+
+mod bounded;
+mod cache;
+pub mod hosts;
+pub mod modules;
+mod plain;
+pub mod vault;
+mod workers;
+
+use std::fmt::Write as _;
+use std::io;
+use std::path::Path;
+
+pub use cache::{Cache, CachedHost, CachedHosts, CachedModule};
+use strata_diagnostics::{Code, Diagnostic};
+
+/// The code of all errors.
+pub const FETCH: Code = "fetch";
+
+/// Boxed, because a diagnostic is large.
+pub type Result<T> = std::result::Result<T, Box<Diagnostic>>;
+
+fn failure(message: impl Into<String>, help: impl Into<String>) -> Box<Diagnostic> {
+    Box::new(Diagnostic::error(FETCH, message).hint(help))
+}
+
+fn cannot_write(path: &Path, error: &io::Error) -> Box<Diagnostic> {
+    let message = format!("cannot write to `{}`: {error}", path.display());
+    failure(message, "check the permissions and the free space")
+}
+
+fn hex(bytes: &[u8]) -> String {
+    let mut text = String::with_capacity(2 * bytes.len());
+    for byte in bytes {
+        let _ = write!(text, "{byte:02x}");
+    }
+    text
+}

@@ -1,0 +1,94 @@
+//! Unpacks the archive of a release. It makes only files and directories, so no entry can lead another astray.
+
+use std::fs::{self, OpenOptions};
+use std::io::{self, Read};
+use std::path::{Component, Path, PathBuf};
+
+use flate2::read::MultiGzDecoder;
+use strata_diagnostics::one_line;
+use tar::{Entry, EntryType};
+
+use crate::{Result, failure};
+
+const MAX_ENTRIES: usize = 100_000;
+const MAX_UNPACKED_BYTES: u64 = 1 << 30;
+
+/// Returns the module's directory in `target`. As in r10k, it is that of the topmost `metadata.json`.
+pub(super) fn unpack(bytes: &[u8], target: &Path) -> Result<PathBuf> {
+    let target = target.join("files");
+    let root = unpack_all(bytes, &target).map_err(|error| {
+        let help = match error.kind() {
+            io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => "free some disk space",
+            _ => "tell the author of the module",
+        };
+        failure(format!("cannot unpack its archive: {}", one_line(&error.to_string())), help)
+    })?;
+    Ok(target.join(root))
+}
+
+fn unpack_all(bytes: &[u8], target: &Path) -> io::Result<PathBuf> {
+    let mut archive = tar::Archive::new(MultiGzDecoder::new(bytes).take(2 * MAX_UNPACKED_BYTES));
+    let mut roots = Vec::new();
+    let mut size = 0_u64;
+    for (count, entry) in archive.entries()?.enumerate() {
+        let mut entry = entry?;
+        let path = inside(&entry.path()?)?;
+        // A hard link becomes a copy.
+        let original = match (entry.header().entry_type(), entry.link_name()?) {
+            (EntryType::Link, Some(name)) => Some(target.join(inside(&name)?)),
+            _ => None,
+        };
+        let own_size = original
+            .as_ref()
+            .map_or(Ok(entry.size()), |it| Ok::<_, io::Error>(it.metadata()?.len()))?;
+        size = size.saturating_add(own_size);
+        if count == MAX_ENTRIES || size > MAX_UNPACKED_BYTES {
+            let why = format!("it has more than {MAX_ENTRIES} files or {MAX_UNPACKED_BYTES} bytes");
+            return Err(io::Error::other(why));
+        }
+        match (entry.header().entry_type(), original) {
+            (EntryType::Directory, _) => fs::create_dir_all(target.join(&path))?,
+            (EntryType::Regular | EntryType::Continuous, _) => {
+                write(&mut entry, &with_parent(target.join(&path))?)?;
+                if path.ends_with("metadata.json") {
+                    roots.extend(path.parent().map(Path::to_owned));
+                }
+            }
+            (_, Some(original)) => drop(fs::copy(original, with_parent(target.join(&path))?)?),
+            // r10k leaves out symbolic links too.
+            (EntryType::Symlink | EntryType::XGlobalHeader, _) => {}
+            _ => {
+                let why = format!("`{}` is neither a file nor a directory", path.display());
+                return Err(io::Error::other(why));
+            }
+        }
+    }
+    let root = roots.into_iter().min_by_key(|it| it.as_os_str().len());
+    root.ok_or_else(|| io::Error::other("it has no `metadata.json`"))
+}
+
+fn inside(path: &Path) -> io::Result<PathBuf> {
+    if path.components().all(|it| matches!(it, Component::Normal(_) | Component::CurDir)) {
+        return Ok(path.components().filter(|it| *it != Component::CurDir).collect());
+    }
+    Err(io::Error::other(format!("`{}` is outside the module", path.display())))
+}
+
+fn with_parent(path: PathBuf) -> io::Result<PathBuf> {
+    path.parent().map_or(Ok(()), fs::create_dir_all)?;
+    Ok(path)
+}
+
+fn write(entry: &mut Entry<'_, impl Read>, path: &Path) -> io::Result<()> {
+    let mut options = OpenOptions::new();
+    options.write(true).create(true).truncate(true);
+    #[cfg(unix)]
+    std::os::unix::fs::OpenOptionsExt::mode(
+        &mut options,
+        if entry.header().mode()? & 0o100 == 0 { 0o644 } else { 0o755 },
+    );
+    if io::copy(entry, &mut options.open(path)?)? < entry.size() {
+        return Err(io::Error::other("it is cut off"));
+    }
+    Ok(())
+}

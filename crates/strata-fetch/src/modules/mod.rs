@@ -1,0 +1,96 @@
+//! Fetches modules from a Forge and from git.
+
+mod archive;
+mod forge;
+mod git;
+
+use std::path::Path;
+
+pub use git::{dependencies_at, usual_revisions};
+use strata_puppet::dependencies::{Module, Source};
+use strata_sources::Options;
+
+use crate::{Cache, CachedModule, Result, failure, plain, workers};
+
+/// What the user, and not the checkout, says about servers.
+#[derive(Default)]
+#[non_exhaustive]
+pub struct Servers {
+    /// Timeouts, proxies and certificates.
+    pub http: Options,
+    /// A Forge to ask instead of the one that the checkout names.
+    pub forge: Option<String>,
+    /// The `Authorization` header for that Forge. No other gets it.
+    pub forge_authorization: Option<String>,
+}
+
+/// A module that is now in the cache.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Fetched {
+    /// Its files and its version.
+    pub module: CachedModule,
+    /// Whether the cache had something else for its source, or nothing.
+    pub is_new: bool,
+}
+
+/// Fetches modules side by side, and calls `finished` after each. `home` is the directory of the file that lists them.
+///
+/// The results have the order of the modules. After an error, the cache has what it had for that module.
+pub fn fetch(
+    modules: &[Module],
+    home: &Path,
+    cache: &Cache,
+    servers: &Servers,
+    finished: &(dyn Fn() + Sync),
+) -> Vec<Result<Fetched>> {
+    cache.remove_abandoned();
+    workers::map(modules, |module| {
+        let result = Job { source: &module.source, home, cache, servers }.run();
+        finished();
+        result.map_err(|mut error| {
+            error.message = format!("cannot fetch `{}`: {}", module.name, error.message);
+            error
+        })
+    })
+}
+
+/// Copies a module to a directory. It replaces only an empty one, or one that an earlier call has written.
+pub fn copy_to(module: &CachedModule, directory: &Path) -> Result<()> {
+    plain::replace_directory(directory, |new| plain::copy_tree(&module.directory, new))
+}
+
+#[derive(Clone, Copy)]
+struct Job<'j> {
+    source: &'j Source,
+    home: &'j Path,
+    cache: &'j Cache,
+    servers: &'j Servers,
+}
+
+/// A tree that is in the cache.
+struct Resolved {
+    tree: String,
+    version: String,
+    is_pinned: bool,
+}
+
+impl Job<'_> {
+    fn run(self) -> Result<Fetched> {
+        let old = match self.cache.module(self.source, self.home) {
+            Some(module) if module.is_pinned => return Ok(Fetched { module, is_new: false }),
+            old => old,
+        };
+        let Resolved { tree, version, is_pinned } = match self.source {
+            Source::Forge { forge, slug, release } => {
+                forge::fetch(self, forge.as_deref(), slug, release)?
+            }
+            Source::Git { url, reference, fallback } => {
+                git::fetch(self, url, reference, fallback.as_deref())?
+            }
+            _ => return Err(failure("it has no source", "commit it to the repository")),
+        };
+        let module = self.cache.add_source((self.source, self.home), &tree, &version, is_pinned)?;
+        Ok(Fetched { is_new: old.is_none_or(|it| it.directory != module.directory), module })
+    }
+}

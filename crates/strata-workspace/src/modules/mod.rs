@@ -1,0 +1,262 @@
+//! Gives each version of a site the modules that its Puppetfile asks for, from the cache.
+//!
+//! A fetched module appears where r10k would install it, so all paths and messages are those of an installed
+//! one. A module that is really there wins. The exception is a diff that changes a module's source: the
+//! installed files can then be right for one side at most.
+
+mod mounted;
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use mounted::Mounted;
+use strata_codec::{Limits, json};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
+use strata_fetch::Cache;
+use strata_files::path::{PathExt as _, clean};
+use strata_files::{Changes, Entries, Files};
+use strata_puppet::dependencies::{Dependencies, Module, Release, Source};
+use strata_sources::Revision;
+use strata_value::Key;
+
+use crate::{TreeOptions, Workspace, layout};
+
+/// The fetched modules of a site. The default has none.
+#[derive(Clone, Default)]
+pub(crate) struct Modules {
+    cache: Option<Cache>,
+    /// The directory of each environment.
+    homes: Vec<PathBuf>,
+}
+
+/// Where one side of a diff has a module.
+enum Supply {
+    Installed,
+    Fetched(PathBuf),
+    /// That side does not list the module.
+    Absent,
+}
+
+impl Workspace {
+    /// Lists the directories that may have a Puppetfile: that of each environment, or else the working directory.
+    pub fn module_homes(&self) -> Vec<PathBuf> {
+        homes(&self.options.tree)
+    }
+}
+
+impl Modules {
+    pub(crate) fn new(options: &TreeOptions) -> Self {
+        match options.cache.clone().filter(Cache::has_modules) {
+            Some(cache) => Self { cache: Some(cache), homes: homes(options) },
+            None => Self::default(),
+        }
+    }
+
+    /// Adds the modules that are not installed.
+    pub(crate) fn beside(&self, files: Arc<dyn Files>) -> Arc<dyn Files> {
+        if self.cache.is_none() { files } else { self.mounted(&files).finish() }
+    }
+
+    /// Like [`Self::beside`], for the sides of a diff. It adds the files in which their modules differ to `changes`.
+    pub(crate) fn beside_both(
+        &self,
+        revisions: &[Arc<Revision>; 2],
+        changes: &mut Changes,
+    ) -> [Arc<dyn Files>; 2] {
+        let mut sides =
+            revisions.clone().map(|revision| self.mounted(&(revision as Arc<dyn Files>)));
+        let mut unresolved = BTreeSet::new();
+        let mut resolved = Vec::new();
+        for home in &self.homes {
+            let lists = revisions.each_ref().map(|it| dependencies(&**it, home));
+            let names: BTreeSet<_> = lists.iter().flat_map(Dependencies::names).collect();
+            for name in names.into_iter().filter(|name| !is_same(&lists, name)) {
+                let supplies =
+                    [0, 1].map(|side| self.supply(&revisions[side], home, &lists[side], name));
+                let [Some(old), Some(new)] = supplies else {
+                    unresolved.insert(name.to_owned());
+                    continue;
+                };
+                let listed = lists.iter().filter_map(|it| it.module(name));
+                let places: BTreeSet<_> = listed.map(|module| place(home, module)).collect();
+                for (side, supply) in [(0, old), (1, new)] {
+                    let own = lists[side].module(name).map(|module| place(home, module));
+                    for place in places.iter().filter(|it| !is_tracked(&revisions[side], it)) {
+                        match &supply {
+                            _ if own.as_ref() != Some(place) => sides[side].hide(place),
+                            Supply::Fetched(directory) => sides[side].mount(place, directory),
+                            Supply::Installed | Supply::Absent => {}
+                        }
+                    }
+                }
+                resolved.push((name.to_owned(), places));
+            }
+        }
+        let sides = sides.map(Mounted::finish);
+        for (name, places) in resolved {
+            let is_compared = places.iter().all(|place| add_differences(&sides, place, 0, changes));
+            if is_compared && !unresolved.contains(&name) {
+                changes.modules.push(name);
+            }
+        }
+        changes.changed.sort_unstable();
+        changes.changed.dedup();
+        sides
+    }
+
+    /// Warns of each installed module that hides the release which the Puppetfile asks for.
+    pub(crate) fn outdated(&self, files: &dyn Files) -> Diagnostics {
+        let mut outdated = Vec::new();
+        for home in &self.homes {
+            for module in dependencies(files, home).modules {
+                let place = place(home, &module);
+                if let Some(wanted) = exact_version(&module)
+                    && let Some(installed) = installed_version(files, &place)
+                    && installed != wanted
+                {
+                    outdated
+                        .push(format!("`{place}` is {}, not {wanted}", installed.escape_debug()));
+                }
+            }
+        }
+        let Some((first, others)) = outdated.split_first() else { return Diagnostics::new() };
+        let message = format!("an installed module differs from the Puppetfile: {first}");
+        let mut warning = Diagnostic::warning("site-module-version", message);
+        if !others.is_empty() {
+            warning = warning.note(format!("so do {} more", others.len()));
+        }
+        warning
+            .hint("install it again, or remove it to use what `strata fetch modules` brings")
+            .into()
+    }
+
+    fn mounted(&self, files: &Arc<dyn Files>) -> Mounted {
+        let mut mounted = Mounted::new(Arc::clone(files));
+        for home in &self.homes {
+            for module in dependencies(&**files, home).modules {
+                let place = place(home, &module);
+                if !has_entries(&**files, &place)
+                    && let Some(directory) = self.fetched(&module, home)
+                {
+                    mounted.mount(&place, &directory);
+                }
+            }
+        }
+        mounted
+    }
+
+    fn fetched(&self, module: &Module, home: &Path) -> Option<PathBuf> {
+        Some(self.cache.as_ref()?.module(&module.source, home)?.directory)
+    }
+
+    /// Returns `None` if Strata does not have the files that a side asks for.
+    fn supply(
+        &self,
+        revision: &Revision,
+        home: &Path,
+        list: &Dependencies,
+        name: &str,
+    ) -> Option<Supply> {
+        let Some(module) = list.module(name) else {
+            let may_be_listed = list.may_list_more() || list.names().any(|it| it == name);
+            return (!may_be_listed).then_some(Supply::Absent);
+        };
+        let place = place(home, module);
+        if module.source == Source::Local {
+            return Some(Supply::Installed);
+        }
+        // r10k would replace the files that git has, so a deployment may have either.
+        if is_tracked(revision, &place) {
+            return None;
+        }
+        if let Some(directory) = self.fetched(module, home) {
+            return Some(Supply::Fetched(directory));
+        }
+        (installed_version(revision, &place)? == exact_version(module)?)
+            .then_some(Supply::Installed)
+    }
+}
+
+fn homes(options: &TreeOptions) -> Vec<PathBuf> {
+    if let Some(base) = options.environments() {
+        let names = layout::environments(options).unwrap_or_default();
+        let is_wanted = |name: &&String| options.environment.as_ref().is_none_or(|it| it == *name);
+        return names.iter().filter(is_wanted).map(|name| base.join(name)).collect();
+    }
+    match layout::open(options, None, layout::disk()) {
+        Ok(tree) => vec![tree.layout().environment_directory(tree.files()).into()],
+        Err(_) => vec![options.directory.clone()],
+    }
+}
+
+/// An unreadable file lists nothing here. Reading the code reports it.
+fn dependencies(files: &dyn Files, home: &Path) -> Dependencies {
+    let read = |name: &str| text_of(files, &home.join(name).slashed());
+    Dependencies::find(read).unwrap_or_default()
+}
+
+fn text_of(files: &dyn Files, path: &str) -> Option<String> {
+    Some(String::from_utf8_lossy(&files.read(path, u64::MAX).ok()??).into_owned())
+}
+
+fn place(home: &Path, module: &Module) -> String {
+    clean(&home.join(&module.directory).join(&module.name).slashed())
+}
+
+fn is_same([old, new]: &[Dependencies; 2], name: &str) -> bool {
+    old.module(name).zip(new.module(name)).is_some_and(|(old, new)| old.is_same(new))
+}
+
+/// A submodule is an empty directory until it is checked out.
+fn has_entries(files: &dyn Files, directory: &str) -> bool {
+    !matches!(files.list(directory, Entries::All).map(Option::unwrap_or_default).as_deref(), Ok([]))
+}
+
+fn is_tracked(revision: &Revision, place: &str) -> bool {
+    has_entries(revision, place) && !revision.is_untracked(place)
+}
+
+fn exact_version(module: &Module) -> Option<&str> {
+    match &module.source {
+        Source::Forge { release: Release::Exact(version), .. } => Some(version),
+        _ => None,
+    }
+}
+
+fn installed_version(files: &dyn Files, place: &str) -> Option<String> {
+    let text = text_of(files, &format!("{place}/metadata.json"))?;
+    let file = SourceFile::without_place("", text.into());
+    let metadata = json::read(&file, json::Mode::Strict, &Limits::default()).ok()?.value;
+    Some(metadata.as_map()?.get(Key::new("version"))?.as_str()?.to_owned())
+}
+
+/// Adds the files at or below a path that differ. Returns whether it could read them all.
+fn add_differences(
+    sides: &[Arc<dyn Files>; 2],
+    path: &str,
+    depth: usize,
+    changes: &mut Changes,
+) -> bool {
+    const MAX_DEPTH: usize = 32;
+    let [Ok(old), Ok(new)] = sides.each_ref().map(|it| it.list(path, Entries::All)) else {
+        return false;
+    };
+    let mut contents = Vec::new();
+    for (side, listing) in sides.iter().zip([&old, &new]) {
+        let Ok(bytes) = (if listing.is_none() { side.read(path, u64::MAX) } else { Ok(None) })
+        else {
+            return false;
+        };
+        contents.push(bytes);
+    }
+    if contents[0].as_deref() != contents[1].as_deref() {
+        changes.changed.push(sides[usize::from(contents[1].is_some())].identity(path));
+    }
+    let mut names: BTreeSet<_> = old.into_iter().chain(new).flatten().collect();
+    // No host gets anything from the tests of a module, whose fixtures often link back to it.
+    names.retain(|name| depth > 0 || !["spec", ".git"].contains(&name.as_str()));
+    names.iter().all(|name| {
+        depth < MAX_DEPTH && add_differences(sides, &format!("{path}/{name}"), depth + 1, changes)
+    })
+}
