@@ -1,11 +1,12 @@
 //! Writes directories of plain files, for `--out`.
 
+use std::collections::HashSet;
 use std::path::Path;
 use std::{fs, io};
 
 use crate::{Result, cannot_write, failure};
 
-/// Marks a directory that Strata has written, and so may replace.
+/// Lists the files that Strata has written to a directory, and so may replace.
 const MARKER: &str = ".strata-fetched";
 
 /// Lets `create` make a directory beside `target`, and then puts that in its place.
@@ -13,10 +14,14 @@ pub(crate) fn replace_directory(
     target: &Path,
     create: impl FnOnce(&Path) -> io::Result<()>,
 ) -> Result<()> {
-    let is_empty = target.read_dir().is_ok_and(|mut entries| entries.next().is_none());
-    if target.symlink_metadata().is_ok() && !is_empty && !target.join(MARKER).exists() {
-        let message = format!("`{}` exists, and is not from `strata fetch`", target.display());
-        return Err(failure(message, "remove it, or choose another directory for `--out`"));
+    if target.symlink_metadata().is_ok() {
+        let own = fs::read_to_string(target.join(MARKER)).unwrap_or_default();
+        let own: HashSet<_> = own.lines().chain([MARKER]).collect();
+        let files = files_in(target).map_err(|error| cannot_write(target, &error))?;
+        if let Some(other) = files.iter().find(|file| !own.contains(file.as_str())) {
+            let message = format!("`{}/{other}` is not from `strata fetch`", target.display());
+            return Err(failure(message, "move it away, or choose another directory for `--out`"));
+        }
     }
     swap(target, create).map_err(|error| cannot_write(target, &error))
 }
@@ -32,11 +37,27 @@ fn swap(target: &Path, create: impl FnOnce(&Path) -> io::Result<()>) -> io::Resu
     create(&new)?;
     // A module may have a link with this name.
     let _ = fs::remove_file(new.join(MARKER));
-    fs::write(new.join(MARKER), "`strata fetch` replaces this directory.\n")?;
+    fs::write(new.join(MARKER), files_in(&new)?.join("\n") + "\n")?;
     if target.exists() {
         fs::rename(&target, &old)?;
     }
     fs::rename(new, &target).inspect_err(|_| drop(fs::rename(&old, &target)))
+}
+
+/// Lists the paths below a directory, escaped so that each fits on a line. It follows no link.
+fn files_in(directory: &Path) -> io::Result<Vec<String>> {
+    let mut files = Vec::new();
+    for entry in fs::read_dir(directory)? {
+        let entry = entry?;
+        let name = entry.file_name().to_string_lossy().escape_debug().to_string();
+        if entry.file_type()?.is_dir() {
+            files.extend(files_in(&entry.path())?.iter().map(|inner| format!("{name}/{inner}")));
+        } else {
+            files.push(name);
+        }
+    }
+    files.sort_unstable();
+    Ok(files)
 }
 
 pub(crate) fn copy_tree(from: &Path, to: &Path) -> io::Result<()> {

@@ -118,17 +118,28 @@ impl Cache {
             }
             Source::Git { url, reference, fallback } => {
                 let name = match reference {
-                    Reference::Named(name) => name,
-                    Reference::ControlBranch => ":control_branch",
-                    _ => "",
+                    Reference::Named(name) => name.clone(),
+                    Reference::ControlBranch => format!(":{}", head(home).unwrap_or_default()),
+                    _ => String::new(),
                 };
                 let is_relative = !url.contains(':') && Path::new(url).is_relative();
                 let is_own = is_relative || *reference == Reference::ControlBranch;
                 let home = if is_own { checkout(home) } else { String::new() };
-                key(&["git", url, name, fallback.as_deref().unwrap_or_default(), &home])
+                key(&["git", url, &name, fallback.as_deref().unwrap_or_default(), &home])
             }
             _ => return None,
         };
         Some(self.directory.join("modules-1/sources").join(name))
     }
+}
+
+/// Returns the branch of a checkout, without starting git. See gitrepository-layout(5).
+fn head(home: &Path) -> Option<String> {
+    let home = PathBuf::from(checkout(home));
+    let top = home.ancestors().find(|it| it.join(".git").exists())?;
+    let directory = match fs::read_to_string(top.join(".git")) {
+        Ok(link) => top.join(link.strip_prefix("gitdir:")?.trim()),
+        Err(_) => top.join(".git"),
+    };
+    Some(fs::read_to_string(directory.join("HEAD")).ok()?.strip_prefix("ref:")?.trim().to_owned())
 }

@@ -79,7 +79,7 @@ impl Hosts {
 
     /// Writes a directory for `--facts`, and in it `.classified` for `--classified`.
     ///
-    /// It replaces only an empty directory, or one that an earlier call has written.
+    /// It fails if the directory has a file that no earlier call has written.
     pub fn write_to(&self, directory: &Path) -> Result<()> {
         out::write(&self.rows, directory)
     }

@@ -55,7 +55,7 @@ pub fn fetch(
     })
 }
 
-/// Copies a module to a directory. It replaces only an empty one, or one that an earlier call has written.
+/// Copies a module to a directory. It fails if that has a file which no earlier call has written.
 pub fn copy_to(module: &CachedModule, directory: &Path) -> Result<()> {
     plain::replace_directory(directory, |new| plain::copy_tree(&module.directory, new))
 }

@@ -26,6 +26,13 @@ pub(crate) fn is_computed(tree: &Tree) -> bool {
     read(tree).1.may_list_more()
 }
 
+/// Returns the directory in which the Puppetfile has a module installed.
+pub(crate) fn place_of(tree: &Tree, name: &str) -> Option<String> {
+    let (_, listed) = read(tree);
+    let root = tree.layout().environment_directory(tree.files());
+    Some(join(&join(&root, &listed.module(name)?.directory), name))
+}
+
 /// Locates the statements that only one of two trees has, such as `Puppetfile:7 (stdlib)`.
 ///
 /// It leaves out the modules in `compared`, whose files are compared instead.

@@ -78,9 +78,9 @@ impl<'c> Ledger<'c> {
         for path in &self.changes.changed {
             self.add_readers(parts, &sides, path);
         }
-        for line in
-            puppetfile::changed_lines(parts.map(|part| &part.site.tree), &self.changes.modules)
-        {
+        let mut compared = self.changes.modules.clone();
+        compared.retain(|module| sides.iter().all(|side| side.uses_as_listed(module)));
+        for line in puppetfile::changed_lines(parts.map(|part| &part.site.tree), &compared) {
             self.add_gap(Gap::Puppetfile, line);
         }
     }

@@ -10,7 +10,7 @@ use strata_hiera::index::Level;
 
 use super::gaps::Gap;
 use crate::Site;
-use crate::code::module_directories;
+use crate::code::{module_directories, puppetfile};
 use crate::fleet::Part;
 
 /// One tree on one side. Paths are identities, as in [`Changes`].
@@ -60,6 +60,19 @@ impl<'s> Side<'s> {
             return clean(&Path::new(&home.name).join(rest).slashed());
         }
         path.strip_prefix(&changes.root).unwrap_or(path).slashed().into_owned()
+    }
+
+    /// Whether hosts take a module from where the Puppetfile puts it, or else data from there.
+    ///
+    /// If not, something installs it elsewhere, and the files at that place say nothing.
+    pub(super) fn uses_as_listed(&self, module: &str) -> bool {
+        let tree = &self.site.tree;
+        let Some(place) = puppetfile::place_of(tree, module) else { return true };
+        let place = tree.files().identity(&place);
+        match module_directories(tree).get(module) {
+            Some(directory) => tree.files().identity(directory) == place,
+            None => self.files.keys().any(|file| Path::new(file).starts_with(&place)),
+        }
     }
 
     /// Says why it is unknown who reads the files of a level.
@@ -144,6 +157,9 @@ impl<'s> Side<'s> {
             return None;
         }
         let path = Path::new(path);
+        if self.is_puppetfile_above(path) {
+            return Some(Gap::Puppetfile);
+        }
         let (home, rest) = self.home_of(path)?;
         let mut parent = home.identity.clone();
         for name in rest {
@@ -160,6 +176,13 @@ impl<'s> Side<'s> {
         }
         let is_manifest = path.extension().is_some_and(|extension| extension == "pp");
         if is_manifest || self.is_module(path) { Some(Gap::Code) } else { None }
+    }
+
+    /// Such a file may install modules into the environment.
+    fn is_puppetfile_above(&self, path: &Path) -> bool {
+        let is_named =
+            path.file_name().is_some_and(|it| it.to_string_lossy().starts_with("Puppetfile"));
+        is_named && self.homes[0].identity.ancestors().skip(1).any(|it| Some(it) == path.parent())
     }
 
     /// Returns the home that a path is in, and the rest of the path. A module wins over its environment.

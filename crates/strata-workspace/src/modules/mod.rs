@@ -16,11 +16,12 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_fetch::Cache;
 use strata_files::path::{PathExt as _, clean};
 use strata_files::{Changes, Entries, Files};
-use strata_puppet::dependencies::{Dependencies, Module, Release, Source};
+use strata_puppet::dependencies::{Dependencies, Module, PUPPETFILE, Release, Source};
 use strata_sources::Revision;
 use strata_value::Key;
 
-use crate::{TreeOptions, Workspace, layout};
+use crate::repository::real;
+use crate::{TreeOptions, Workspace, layout, settings};
 
 /// The fetched modules of a site. The default has none.
 #[derive(Clone, Default)]
@@ -74,12 +75,24 @@ impl Modules {
             for name in names.into_iter().filter(|name| !is_same(&lists, name)) {
                 let supplies =
                     [0, 1].map(|side| self.supply(&revisions[side], home, &lists[side], name));
-                let [Some(old), Some(new)] = supplies else {
+                let listed = lists.iter().filter_map(|it| it.module(name));
+                let places: BTreeSet<_> = listed.map(|module| place(home, module)).collect();
+                // The user may be moving it into the repository, or r10k may have left it there.
+                let is_in_doubt = lists[1].module(name).is_none()
+                    && changes.has_working_tree
+                    && places
+                        .iter()
+                        .any(|it| changes.unignored.contains(&revisions[1].identity(it)));
+                let ([Some(old), Some(new)], false) = (supplies, is_in_doubt) else {
+                    // With the module on one side only, all that it declares would seem to come or go.
+                    for side in &mut sides {
+                        for place in &places {
+                            side.unmount(place);
+                        }
+                    }
                     unresolved.insert(name.to_owned());
                     continue;
                 };
-                let listed = lists.iter().filter_map(|it| it.module(name));
-                let places: BTreeSet<_> = listed.map(|module| place(home, module)).collect();
                 for (side, supply) in [(0, old), (1, new)] {
                     let own = lists[side].module(name).map(|module| place(home, module));
                     for place in places.iter().filter(|it| !is_tracked(&revisions[side], it)) {
@@ -185,9 +198,19 @@ fn homes(options: &TreeOptions) -> Vec<PathBuf> {
         return names.iter().filter(is_wanted).map(|name| base.join(name)).collect();
     }
     match layout::open(options, None, layout::disk()) {
-        Ok(tree) => vec![tree.layout().environment_directory(tree.files()).into()],
+        Ok(tree) => {
+            let own = PathBuf::from(tree.layout().environment_directory(tree.files()));
+            vec![with_puppetfile(&own).unwrap_or(own)]
+        }
         Err(_) => vec![options.directory.clone()],
     }
+}
+
+/// Finds the nearest directory with a Puppetfile, from an environment up to the top of its repository.
+fn with_puppetfile(environment: &Path) -> Option<PathBuf> {
+    let top = real(settings::find(environment, ".git")?);
+    let found = settings::find(environment, PUPPETFILE).filter(|it| real(it).starts_with(top))?;
+    Some(clean(&found.slashed()).into())
 }
 
 /// An unreadable file lists nothing here. Reading the code reports it.

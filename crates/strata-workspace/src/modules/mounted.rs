@@ -40,6 +40,13 @@ impl Mounted {
         self.add(place, None);
     }
 
+    pub(super) fn unmount(&mut self, place: &str) {
+        if let Some(identity) = self.mounts.get(&self.absolute(place)).map(|it| it.identity.clone())
+        {
+            self.mounts.retain(|_, mount| mount.identity != identity);
+        }
+    }
+
     pub(super) fn finish(self) -> Arc<dyn Files> {
         if self.mounts.is_empty() { self.files } else { Arc::new(self) }
     }

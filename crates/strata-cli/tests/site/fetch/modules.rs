@@ -265,13 +265,17 @@ fn fetches_at_once_do_not_harm_each_other() {
 }
 
 #[test]
-fn out_replaces_only_its_own_directories() {
+fn out_replaces_only_its_own_files() {
     let Some(site) = Site::with("true") else { return };
     site.run(
         r#"release 1.0.0; list "mod 'example/clock', '1.0.0'"; strata fetch modules --out modules"#,
     );
-    site.run("strata fetch modules --out modules; rm modules/clock/.strata-fetched");
-    site.says(1, "strata fetch modules --out modules", "is not from `strata fetch`");
+    site.run("strata fetch modules --out modules; touch modules/clock/data/mine");
+    site.says(
+        1,
+        "strata fetch modules --out modules",
+        "`modules/clock/data/mine` is not from `strata fetch`",
+    );
 }
 
 #[test]
@@ -279,4 +283,33 @@ fn a_variable_counts_in_a_statement_that_strata_cannot_follow() {
     let Some(site) = Site::with("true") else { return };
     site.run(r#"list "v = 'v1'; mod 'clock', git: ENV['A'], tag: v"; commit; sed -i s/v1/v2/ Puppetfile"#);
     site.says(1, "strata diff", "changed lines of the Puppetfile: `Puppetfile:2 (clock)`");
+}
+
+#[test]
+fn an_upgrade_that_strata_cannot_follow_is_not_compared() {
+    let Some(site) = Site::with("true") else { return };
+    let not_compared = "not compared: changed lines of the Puppetfile";
+    site.run(r#"release 1.0.0; release 2.0.0; list "mod 'example/clock', '1.0.0'"; commit; strata fetch modules"#);
+    site.says(1, "sed -i s/1.0.0/2.0.0/ Puppetfile; strata diff", not_compared);
+    site.says(1, "strata fetch modules --out ~/out; strata diff --modulepath ~/out", not_compared);
+    site.says(1, "list ''; mkdir modules; cp -R ~/out/clock modules; strata diff", not_compared);
+
+    site.run(
+        r#"rm -r modules; mkdir site; mv hiera.yaml data manifests facts site
+        list "moduledir 'site/modules'; mod 'example/clock', '1.0.0'"; commit; sed -i s/1.0.0/2.0.0/ Puppetfile"#,
+    );
+    site.says(0, "cd site; strata fetch modules; zone", "\"zone-2.0.0\"");
+    site.says(4, "cd site; strata diff", not_compared);
+}
+
+#[test]
+fn each_control_branch_has_its_own_module() {
+    let Some(site) = Site::with("true") else { return };
+    site.run(
+        r#"push 1.0.0; git -C ~/clock branch old; push 2.0.0
+        list "mod 'clock', git: '$HOME/clock', branch: :control_branch"; commit; strata fetch modules"#,
+    );
+    site.says(3, "git switch -c old; zone", "uninstalled modules");
+    site.says(0, "strata fetch modules; zone", "\"zone-1.0.0\"");
+    site.says(0, "git switch main; zone", "\"zone-2.0.0\"");
 }
