@@ -31,6 +31,7 @@ pub struct Server {
 pub(super) enum Answer {
     Data(Map),
     Missing,
+    #[cfg_attr(not(feature = "http"), expect(dead_code, reason = "only a server denies"))]
     Denied,
 }
 
