@@ -13,7 +13,7 @@ use strata_site::{DEFAULT_ENVIRONMENT, Fleet, Selection, host_name};
 use strata_sources::{Revision, Version as GitVersion};
 
 use crate::hosts::environment_of;
-use crate::modules::Modules;
+use crate::modules::{Modules, on_control_branch};
 use crate::repository::{real, revision_error};
 use crate::version::Version;
 use crate::{Settings, Workspace, layout};
@@ -238,7 +238,7 @@ pub(crate) fn compare(
     let revisions = revisions.map(Arc::new);
     let [old, new] = modules.beside_both(&revisions, &mut changes).map(Version::of);
     let fleets = [open(&old)?, open(&new)?];
-    let diff = match depth {
+    let mut diff = match depth {
         Depth::Keys(is_wanted) => fleets[0].diff_revisions(&fleets[1], &changes, is_wanted),
         Depth::Catalogs => {
             // A fresh export of facts must not make it evaluate all hosts.
@@ -247,11 +247,25 @@ pub(crate) fn compare(
             fleets[0].diff_catalogs(&fleets[1], Some(&of_site))
         }
     };
+    // Both sides have the modules of the current branch, but r10k would give each its own.
+    if versions.iter().any(may_be_other_branch) {
+        for line in fleets.iter().flat_map(Fleet::trees).flat_map(on_control_branch) {
+            diff.gaps.entry(Gap::Puppetfile).or_default().insert(line);
+        }
+    }
     // If git failed, files only seemed missing or broken.
     if let Some(failure) = revisions.iter().find_map(|revision| revision.failure()) {
         return Err(unlocated(revision_error(failure)));
     }
     Ok(Compared { diff, fleets, changes })
+}
+
+/// Whether a version is named by something other than `HEAD` or the id of a commit.
+fn may_be_other_branch(version: &GitVersion) -> bool {
+    let GitVersion::Commit(name) = version else { return false };
+    let start = name.split(['~', '^']).next().unwrap_or(name);
+    let is_id = start.len() >= 7 && start.bytes().all(|it| it.is_ascii_hexdigit());
+    start != HEAD && !is_id
 }
 
 /// For errors that are about options or about git, and so quote no file.

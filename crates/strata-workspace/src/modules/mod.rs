@@ -16,7 +16,8 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_fetch::Cache;
 use strata_files::path::{PathExt as _, clean};
 use strata_files::{Changes, Entries, Files};
-use strata_puppet::dependencies::{Dependencies, Module, PUPPETFILE, Release, Source};
+use strata_hiera::Tree;
+use strata_puppet::dependencies::{Dependencies, Module, PUPPETFILE, Reference, Release, Source};
 use strata_sources::Revision;
 use strata_value::Key;
 
@@ -189,6 +190,22 @@ impl Modules {
         (installed_version(revision, &place)? == exact_version(module)?)
             .then_some(Supply::Installed)
     }
+}
+
+/// Locates the modules that follow the control repository's branch, such as `Puppetfile:7 (ntp)`.
+pub(crate) fn on_control_branch(tree: &Tree) -> Vec<String> {
+    let home = PathBuf::from(tree.layout().environment_directory(tree.files()));
+    let file = clean(&home.join(PUPPETFILE).slashed());
+    let mut lines = Vec::new();
+    for module in dependencies(tree.files(), &home).modules {
+        if matches!(module.source, Source::Git { reference: Reference::ControlBranch, .. }) {
+            lines.push(format!(
+                "{file}:{} ({}, on each side's own branch)",
+                module.line, module.name
+            ));
+        }
+    }
+    lines
 }
 
 fn homes(options: &TreeOptions) -> Vec<PathBuf> {

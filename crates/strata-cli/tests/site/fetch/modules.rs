@@ -311,5 +311,7 @@ fn each_control_branch_has_its_own_module() {
     );
     site.says(3, "git switch -c old; zone", "uninstalled modules");
     site.says(0, "strata fetch modules; zone", "\"zone-1.0.0\"");
+    site.says(1, "strata diff main", "`Puppetfile:2 (clock, on each side's own branch)`");
+    site.says(0, "strata diff HEAD", "no host changes");
     site.says(0, "git switch main; zone", "\"zone-2.0.0\"");
 }
