@@ -13,8 +13,8 @@ use crate::repository::real;
 #[derive(Clone, Default)]
 pub(crate) struct Overlay(BTreeMap<PathBuf, Option<Arc<[u8]>>>);
 
-/// An overlay with the default `glob`, which asks for each listing.
-struct Listed<'o>(&'o Overlay);
+/// Files with the default `glob`, which asks for each listing.
+pub(crate) struct Listed<'f>(pub &'f dyn Files);
 
 impl Overlay {
     /// Replaces, adds or removes a file. Returns its real path.

@@ -11,15 +11,14 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use mounted::Mounted;
-use strata_codec::{Limits, json};
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_fetch::Cache;
 use strata_files::path::{PathExt as _, clean};
 use strata_files::{Changes, Entries, Files};
 use strata_hiera::Tree;
 use strata_puppet::dependencies::{Dependencies, Module, PUPPETFILE, Reference, Release, Source};
 use strata_sources::Revision;
-use strata_value::Key;
+use strata_value::{Key, json};
 
 use crate::repository::real;
 use crate::{TreeOptions, Workspace, layout, settings};
@@ -266,8 +265,7 @@ fn exact_version(module: &Module) -> Option<&str> {
 
 fn installed_version(files: &dyn Files, place: &str) -> Option<String> {
     let text = text_of(files, &format!("{place}/metadata.json"))?;
-    let file = SourceFile::without_place("", text.into());
-    let metadata = json::read(&file, json::Mode::Strict, &Limits::default()).ok()?.value;
+    let metadata = json::parse(&text).ok()?;
     Some(metadata.as_map()?.get(Key::new("version"))?.as_str()?.to_owned())
 }
 

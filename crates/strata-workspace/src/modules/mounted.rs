@@ -7,6 +7,7 @@ use std::sync::Arc;
 use strata_files::path::{PathExt as _, clean, is_absolute};
 use strata_files::{Contents, Disk, Entries, FileError, Files};
 
+use crate::overlay::Listed;
 use crate::repository::real;
 
 pub(super) struct Mounted {
@@ -23,9 +24,6 @@ struct Mount {
     /// The directory to show there, without links. `None` shows nothing.
     target: Option<String>,
 }
-
-/// Mounted files with the default `glob`, which asks for each listing.
-struct Listed<'m>(&'m Mounted);
 
 impl Mounted {
     pub(super) fn new(files: Arc<dyn Files>) -> Self {
@@ -149,19 +147,5 @@ impl Files for Mounted {
 
     fn display(&self, path: &str) -> String {
         self.files.display(path)
-    }
-}
-
-impl Files for Listed<'_> {
-    fn read(&self, path: &str, limit: u64) -> Result<Option<Contents>, FileError> {
-        self.0.read(path, limit)
-    }
-
-    fn list(&self, directory: &str, entries: Entries) -> Result<Option<Vec<String>>, FileError> {
-        self.0.list(directory, entries)
-    }
-
-    fn exists(&self, path: &str) -> bool {
-        self.0.exists(path)
     }
 }
