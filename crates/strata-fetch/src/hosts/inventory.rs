@@ -20,7 +20,7 @@ use crate::{Result, failure};
 /// The longest name that a column can have in `PostgreSQL`.
 const MAX_COLUMN_BYTES: usize = 63;
 
-/// With more facts than this, picking them out is no cheaper for the server than sending all.
+/// Above this many facts, Strata asks for all of them and filters the answer itself.
 const MAX_COLUMNS: usize = 500;
 
 const MAX_ANSWER_BYTES: u64 = 16 << 30;

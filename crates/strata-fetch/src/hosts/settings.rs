@@ -129,7 +129,7 @@ fn of_client_tools(text: &str, path: &Path, home: Option<&Path>) -> Result<Puppe
     })
 }
 
-/// Most users may not read all of these files, which is no error.
+/// Unreadable files are skipped, because most users lack permission for some of them.
 fn of_puppet(confdir: &Path) -> PuppetDb {
     let settings = ini(&confdir.join("puppet.conf"), &["main", "agent", "server", "user"]);
     let default =

@@ -223,7 +223,7 @@ pub fn usual_revisions(home: &Path) -> Vec<String> {
     ["HEAD", "HEAD~1", "origin/HEAD"].map(str::to_owned).into_iter().chain(base).collect()
 }
 
-/// Reads the list of modules that a directory has in a revision. It fails if there is no such revision.
+/// Reads the list of modules that a directory has in a revision. An unknown revision is an error.
 pub fn dependencies_at(home: &Path, revision: &str) -> Result<Option<Dependencies>> {
     let name = format!("{revision}^{{commit}}");
     let Some(commit) = ask(home, &["rev-parse", "--verify", "--end-of-options", &name]) else {

@@ -80,7 +80,7 @@ pub(crate) fn run(
     report: &Report,
 ) -> Result<Status, Failure> {
     let Some(cache) = directories::cache().map(Cache::new) else {
-        let error = Diagnostic::error("usage", "there is no directory for the cache");
+        let error = Diagnostic::error("usage", "cannot find a directory for the cache");
         return Err(Diagnostics::from(error.hint("set `HOME` or `XDG_CACHE_HOME`")).into());
     };
     // If this fails, a signal may leave a harmless temporary file in the cache.

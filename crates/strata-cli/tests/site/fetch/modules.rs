@@ -211,7 +211,7 @@ fn a_checkout_gets_no_credentials_and_runs_no_command() {
         );
         site.run("test ! -e ~/ran");
     }
-    // The stand-in is no git server, but it logs the header.
+    // The stand-in is not a git server, but it logs the header.
     site.run(
         r#"list "mod 'clock', git: 'http://ann:orchid@${FORGE#http://}/clock'"
         ! GIT_TRACE=~/trace strata fetch modules >out 2>&1
