@@ -15,4 +15,5 @@ libfuzzer_sys::fuzz_target!(|choices: &[u8]| {
     laws::fleet::hosts_differ_as_fleets_do(choices);
     laws::fleet::fates_equal_explanations(choices);
     laws::fleet::tests_equal_lookups(choices);
+    laws::samples::diffs_hold_for_all_that_fit(choices);
 });

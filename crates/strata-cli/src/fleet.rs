@@ -8,7 +8,7 @@ use strata_hiera::UnknownLevel;
 use strata_site::Fleet;
 use strata_workspace::{Options, Settings, Workspace};
 
-use crate::hosts::{SelectOptions, VariableOptions};
+use crate::hosts::{NewHostOptions, SelectOptions, VariableOptions};
 use crate::tree::TreeOptions;
 
 #[derive(clap::Args, Clone, Debug, Default)]
@@ -20,24 +20,27 @@ pub(crate) struct FleetOptions {
     #[command(flatten)]
     pub(crate) select: SelectOptions,
     #[command(flatten)]
+    new_host: NewHostOptions,
+    #[command(flatten)]
     variables: VariableOptions,
     #[command(flatten)]
     pub(crate) tree: TreeOptions,
 }
 
 impl FleetOptions {
-    pub(crate) fn plain(&self) -> Options {
+    pub(crate) fn plain(&self) -> Result<Options, Diagnostics> {
         let mut options = Options::default();
         options.facts.clone_from(&self.facts);
         options.select = self.select.plain();
         self.variables.add_to(&mut options);
+        self.new_host.add_to(&mut options)?;
         options.tree = self.tree.plain();
-        options
+        Ok(options)
     }
 
     /// Freeing a large site takes time, and the program is about to end. So the workspace is never dropped.
     pub(crate) fn open(&self, settings: &Settings) -> Result<&'static Workspace, Diagnostics> {
-        Ok(Box::leak(Box::new(Workspace::with_settings(settings.clone(), self.plain())?)))
+        Ok(Box::leak(Box::new(Workspace::with_settings(settings.clone(), self.plain()?)?)))
     }
 }
 

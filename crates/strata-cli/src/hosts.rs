@@ -47,6 +47,24 @@ impl VariableOptions {
 }
 
 #[derive(clap::Args, Clone, Debug, Default)]
+pub(crate) struct NewHostOptions {
+    /// Set a fact, for example `role=db` or `os.family=Debian`; with a new name in `--node`, it describes a new host; repeatable
+    #[arg(long, value_name = "NAME=VALUE", help_heading = "Hosts")]
+    fact: Vec<String>,
+    /// Ask for a new host that has the facts of this one, except for its name and those of `--fact`
+    #[arg(long, value_name = "HOST", help_heading = "Hosts", add = candidates::hosts())]
+    like: Option<String>,
+}
+
+impl NewHostOptions {
+    pub(crate) fn add_to(&self, options: &mut Options) -> Result<(), Diagnostics> {
+        options.overrides = nested(&self.fact, Map::default())?;
+        options.like.clone_from(&self.like);
+        Ok(())
+    }
+}
+
+#[derive(clap::Args, Clone, Debug, Default)]
 pub(crate) struct FactOptions {
     /// Override a fact, for example `role=db` or `os.family=Debian`; repeatable
     #[arg(long, value_name = "NAME=VALUE", help_heading = "Facts")]

@@ -19,36 +19,58 @@ pub trait FactSource: Send + Sync + RefUnwindSafe + UnwindSafe {
 
     /// Lists names of facts, to suggest one for a misspelled name. It need not list all.
     fn names(&self) -> Vec<&str>;
+
+    /// Returns the few known facts of a *sample*, which stands for all hosts that have them.
+    ///
+    /// Such a source also answers for `trusted`. A token with an unknown fact stays in its string.
+    fn sample(&self) -> Option<&Map> {
+        None
+    }
 }
 
 /// A [`FactSource`] cannot tell whether the host has a fact, or which value it has.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct UnknownFact {
-    is_not_fetched: bool,
+    cause: Cause,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Cause {
+    #[default]
+    Changed,
+    NotFetched,
+    Sample,
 }
 
 impl UnknownFact {
     /// For a fact that `strata fetch` has not asked for. The default is one that changed while it was read.
     pub const fn not_fetched() -> Self {
-        Self { is_not_fetched: true }
+        Self { cause: Cause::NotFetched }
+    }
+
+    /// For a fact that a [sample](FactSource::sample) leaves open.
+    pub const fn of_sample() -> Self {
+        Self { cause: Cause::Sample }
     }
 
     /// Says why the fact is unknown.
     pub const fn reason(self) -> &'static str {
-        if self.is_not_fetched {
-            "`strata fetch` has not asked for this fact"
-        } else {
-            "the host's facts have changed"
+        match self.cause {
+            Cause::Changed => "the host's facts have changed",
+            Cause::NotFetched => "`strata fetch` has not asked for this fact",
+            Cause::Sample => "the host is a sample",
         }
     }
 
     /// Says what to do.
     pub const fn help(self) -> &'static str {
-        if self.is_not_fetched {
-            "run `strata fetch hosts`; if that does not help, add it to `facts` under `[puppetdb]`"
-        } else {
-            "try again, or use a copy of the facts"
+        match self.cause {
+            Cause::Changed => "try again, or use a copy of the facts",
+            Cause::NotFetched => {
+                "run `strata fetch hosts`; if that does not help, add it to `facts` under `[puppetdb]`"
+            }
+            Cause::Sample => "run `strata fetch hosts`, or set the fact with `--fact`",
         }
     }
 }

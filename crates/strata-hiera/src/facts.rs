@@ -41,6 +41,7 @@ pub struct Facts {
     /// The host's environment, used if neither the tree nor a variable names one.
     pub environment: Option<String>,
     certname: Option<String>,
+    node: Option<Arc<str>>,
     source: Option<Arc<dyn FactSource>>,
     variables: Map,
     parameters: Map,
@@ -79,10 +80,51 @@ impl Facts {
         self
     }
 
+    /// Chooses the node definition, instead of the certname: by another name, or as `default` or `/pattern/`.
+    #[must_use]
+    pub fn with_node(mut self, node: &str) -> Self {
+        self.node = Some(node.into());
+        self
+    }
+
+    /// What [`Self::with_node`] has set.
+    pub fn node(&self) -> Option<&str> {
+        self.node.as_deref()
+    }
+
+    /// Whether its source [is a sample](FactSource::sample). Its name is then only for display.
+    pub fn is_sample(&self) -> bool {
+        self.source.as_ref().is_some_and(|source| source.sample().is_some())
+    }
+
+    /// Turns a sample into a host that has only the known facts. Any other host stays as it is.
+    #[must_use]
+    pub fn without_unknowns(mut self) -> Self {
+        let Some(source) = self.source.take_if(|source| source.sample().is_some()) else {
+            return self;
+        };
+        let known = Map::new(
+            source
+                .sample()
+                .into_iter()
+                .flatten()
+                .filter(|it| it.key.as_str() != Some("trusted"))
+                .cloned()
+                .collect(),
+        );
+        self.values = overlay(&known, &self.values);
+        self.name =
+            self.trusted.as_ref().and_then(|it| string_at(it, "certname")).map(str::to_owned);
+        self
+    }
+
     /// Reads the facts that [`Self::values`] lacks from `source`, when a lookup needs them.
     ///
     /// The facts that identify the host move to [`Self::values`] at once.
     pub fn with_source(mut self, source: Arc<dyn FactSource>) -> Result<Self, UnknownFact> {
+        if source.sample().is_some() {
+            return Ok(Self { source: Some(source), ..self });
+        }
         let mut identity = Vec::new();
         for name in ["clientcert", "trusted", "environment"].map(Key::new) {
             if let Some(value) = source.fact(name, &[])? {
@@ -123,6 +165,7 @@ impl Facts {
         let source = |facts: &Self| facts.source.as_ref().map(|it| Arc::as_ptr(it).cast::<()>());
         self.name == other.name
             && self.certname == other.certname
+            && self.node == other.node
             && self.environment == other.environment
             && self.trusted == other.trusted
             && is_shared(&self.values, &other.values)
@@ -174,6 +217,9 @@ impl Facts {
 
     /// Returns the variable `trusted`, or `None` if the host has neither a name nor a certificate.
     pub fn trusted_variable(&self) -> Option<Value> {
+        if self.is_sample() {
+            return self.trusted.clone().map(Value::map);
+        }
         let given_name = self.certname.as_deref().or(self.name.as_deref());
         let name = given_name.or_else(|| string_at(&self.values, "clientcert"));
         // PuppetDB stores certificate data as a fact. The name wins over it, because one host's
@@ -201,8 +247,9 @@ impl Facts {
             .or(of_fact)
             .or(default);
         let variables = overlay(&self.parameters, &self.variables);
-        MapScope::of_node(&self.values, &variables, self.trusted_variable(), environment)
-            .with_source(self.source.clone())
+        let trusted = if self.is_sample() { None } else { self.trusted_variable() };
+        MapScope::of_node(&self.values, &variables, trusted, environment)
+            .with_source(self.source.clone(), self.node.clone())
     }
 
     fn read(file: &SourceFile) -> Outcome<Self> {

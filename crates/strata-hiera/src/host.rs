@@ -1,6 +1,6 @@
 //! [`Host`] and its lookup methods. The search order is in [`crate::lookup`].
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 
 use strata_diagnostics::Report;
 use strata_value::{Key, Map, Value};
@@ -24,6 +24,8 @@ pub struct Host<'t> {
     pub(crate) index: Option<&'t dyn Index>,
     /// Whether a [`Session`](crate::Session) runs the lookups.
     pub(crate) is_in_session: bool,
+    /// Whether a token has had an unknown variable.
+    pub(crate) has_unresolved_token: Cell<bool>,
     pub(crate) providers: Providers,
     pub(crate) options: RefCell<OptionsCache>,
     pub(crate) warnings: RefCell<Warnings>,
@@ -116,6 +118,7 @@ impl<'t> Host<'t> {
             dialect,
             index: None,
             is_in_session: false,
+            has_unresolved_token: Cell::new(false),
             providers: Providers::default(),
             options: RefCell::default(),
             warnings: RefCell::default(),

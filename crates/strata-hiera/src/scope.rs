@@ -89,12 +89,13 @@ pub struct MapScope {
     source: Option<Arc<dyn FactSource>>,
     /// Has the variables that all of the above lack.
     code: Option<Arc<Assignments>>,
+    node: Option<Arc<str>>,
 }
 
 impl MapScope {
     /// Creates a scope with exactly these variables, which usually include `facts` and `trusted`.
     pub fn new(variables: Map) -> Self {
-        Self { variables, facts: None, source: None, code: None }
+        Self { variables, facts: None, source: None, code: None, node: None }
     }
 
     /// Builds Puppet's top scope, in which each fact is also a variable.
@@ -132,8 +133,22 @@ impl MapScope {
         dots.find_map(|(at, _)| Some((at, scope.lookup(&reference[..at])?.kind_name())))
     }
 
-    pub(crate) fn with_source(self, source: Option<Arc<dyn FactSource>>) -> Self {
-        Self { source, ..self }
+    pub(crate) fn with_source(
+        self,
+        source: Option<Arc<dyn FactSource>>,
+        node: Option<Arc<str>>,
+    ) -> Self {
+        Self { source, node, ..self }
+    }
+
+    /// See [`Facts::node`](crate::Facts::node).
+    pub fn node(&self) -> Option<&str> {
+        self.node.as_deref()
+    }
+
+    /// See [`Facts::is_sample`](crate::Facts::is_sample).
+    pub fn is_sample(&self) -> bool {
+        self.source.as_ref().is_some_and(|source| source.sample().is_some())
     }
 
     /// Returns the scope without the variables of the main manifest.
@@ -147,10 +162,18 @@ impl MapScope {
     }
 
     fn get(&self, name: &str, path: &[Segment], is_top: bool) -> Option<Value> {
-        match self.read(name, path).ok()? {
-            Some(value) => Some(value),
-            None => self.code.as_ref()?.get(self, Key::new(name), is_top)?.value.ok(),
+        match self.read(name, path) {
+            Ok(Some(value)) => Some(value),
+            Err(_) if !self.is_sample() => None,
+            _ => self.code.as_ref()?.get(self, Key::new(name), is_top)?.value.ok(),
         }
+    }
+
+    /// Says why the source does not know the fact of a reference.
+    fn failure(&self, reference: &str) -> Option<UnknownFact> {
+        self.source.as_ref()?;
+        let (root, path) = root_and_segments(reference)?;
+        self.read(root, &path).err()
     }
 
     /// Returns a scope that has only what one reference reads.
@@ -208,8 +231,9 @@ impl Scope for MapScope {
         let code = self.code.as_ref()?;
         let (name, path) = root_and_segments(reference)?;
         match self.read(name, &path) {
-            Ok(None) => code.get(self, Key::new(name), reference.starts_with("::")),
-            _ => None,
+            Ok(Some(_)) => None,
+            Err(_) if !self.is_sample() => None,
+            _ => code.get(self, Key::new(name), reference.starts_with("::")),
         }
     }
 
@@ -223,19 +247,16 @@ impl Scope for MapScope {
     }
 
     fn knows(&self, reference: &str) -> bool {
-        !self.cannot_read(reference)
+        self.failure(reference).is_none()
+            || self.assignment(reference).is_some_and(|it| it.value.is_ok())
     }
 
     fn cannot_read(&self, reference: &str) -> bool {
-        self.source.is_some()
-            && root_and_segments(reference)
-                .is_some_and(|(root, path)| self.read(root, &path).is_err())
+        !self.is_sample() && self.failure(reference).is_some()
     }
 
     fn why_unreadable(&self, reference: &str) -> UnknownFact {
-        let failure =
-            root_and_segments(reference).and_then(|(root, path)| self.read(root, &path).err());
-        failure.unwrap_or_default()
+        self.failure(reference).unwrap_or_default()
     }
 }
 

@@ -9,6 +9,7 @@ use crate::hierarchy::Providers;
 use crate::lookup::invocation::Invocation;
 use crate::lookup::query::KeyArg;
 use crate::lookup_options::OptionsCache;
+#[cfg(doc)]
 use crate::types::UNKNOWN;
 use crate::{Host, Layer, Query, Reference, Scope, Tree};
 
@@ -69,12 +70,15 @@ impl Session {
         })
     }
 
-    /// Lists the variables in the paths of the last lookup whose values are [`UNKNOWN`].
+    /// Lists the references in the paths of the last lookup whose values are [`UNKNOWN`], such as `facts.os.name`.
     pub fn unknown_variables(&mut self) -> impl Iterator<Item = (&str, &Value)> {
-        self.providers.variables.get_mut().iter().flatten().filter_map(|(name, value)| {
-            let value = value.as_ref().filter(|it| it.all_marks().contains(UNKNOWN))?;
-            Some((name.as_str(), value))
-        })
+        self.providers.unknown.get_mut().iter().map(|(name, value)| (name.as_str(), value))
+    }
+
+    /// Lists the variables in those paths that code can set, with their values.
+    pub fn variables(&mut self) -> impl Iterator<Item = (&str, Option<&Value>)> {
+        let readings = self.providers.variables.get_mut().iter().flatten();
+        readings.map(|(name, value)| (name.as_str(), value.as_ref()))
     }
 
     fn with_host<T>(

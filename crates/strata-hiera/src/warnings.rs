@@ -60,6 +60,17 @@ impl Warnings {
 }
 
 impl Host<'_> {
+    /// Lists the missing variables or directories of the warnings with this code so far.
+    pub fn missing(&self, code: Code) -> Vec<String> {
+        let warnings = self.warnings.borrow();
+        warnings
+            .missing
+            .keys()
+            .filter(|(own, _)| *own == code)
+            .map(|(_, name)| name.clone())
+            .collect()
+    }
+
     /// Records a warning, unless it is a duplicate or its code has reached the limit.
     pub(crate) fn warn(&self, code: Code, warning: impl FnOnce() -> Diagnostic) {
         let known = |w: &Warnings| w.kept.get(code).map_or(0, Diagnostics::len);

@@ -8,6 +8,16 @@ pub trait Host {
     /// The name that node definitions match.
     fn name(&self) -> &str;
 
+    /// Chooses the node definition: a name, `default`, or a `/pattern/` as it is written. `None` is unknown.
+    fn node(&self) -> Option<&str> {
+        Some(self.name())
+    }
+
+    /// Whether it stands for all hosts that have its variables. Code that assigns one of them does not change it.
+    fn is_sample(&self) -> bool {
+        false
+    }
+
     /// Returns a top-scope variable that no code sets, such as a fact, `facts`, `trusted` or `environment`.
     ///
     /// The caller only follows `path` into the value, so the maps on the way may lack their other entries.
@@ -31,6 +41,11 @@ pub trait Host {
     /// Whether the content of a file is a secret, such as a private key.
     fn is_secret(&self, _content: &str) -> bool {
         false
+    }
+
+    /// Returns an opaque value if data that is out of sight may have a key that the code cannot do without.
+    fn unseen_value(&self, _key: &str) -> Option<Value> {
+        None
     }
 
     /// Looks up a key. Paths and tokens read `variables` first, and then those of [`Self::variable`].

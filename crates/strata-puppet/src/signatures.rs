@@ -182,6 +182,17 @@ pub enum NodeMatch {
     Default,
 }
 
+/// Writes it as in a node definition, without quotes.
+impl std::fmt::Display for NodeMatch {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Name(name) => f.write_str(name),
+            Self::Regex(source) => write!(f, "/{source}/"),
+            Self::Default => f.write_str("default"),
+        }
+    }
+}
+
 /// `$name = …`
 #[derive(Clone, Debug)]
 #[non_exhaustive]

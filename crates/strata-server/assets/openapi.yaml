@@ -41,6 +41,20 @@ paths:
       responses:
         "200": {description: "The host, with one page of keys.", content: {application/json: {schema: {$ref: "#/components/schemas/Host"}}}}
         default: *error
+  /api/new-host:
+    get:
+      summary: Show what a host that does not exist yet would get
+      description: The other addresses take the `name` of the answer as a host.
+      parameters:
+        - {name: name, in: query, schema: {type: string}, description: The name of the new host.}
+        - {name: model, in: query, schema: {type: string}, description: "The host whose facts it starts from. Without one, its other facts are unknown."}
+        - {name: facts, in: query, schema: {type: string}, description: "Facts such as `role=web`, separated by spaces."}
+        - *q
+        - *page
+        - *limit
+      responses:
+        "200": {description: "The host, with one page of keys.", content: {application/json: {schema: {$ref: "#/components/schemas/Host"}}}}
+        default: *error
   /api/hosts/{host}/keys/{key}:
     get:
       summary: Show a host's value of a key, and where it comes from
@@ -233,7 +247,8 @@ components:
       properties:
         id: {type: string, description: Tells sites apart.}
         version: {type: integer, description: Changes whenever an answer may have.}
-        has_facts: {type: boolean, description: "If false, all answers and counts are those of one host without facts."}
+        has_facts: {type: boolean, description: "If false, the site has no real hosts."}
+        has_samples: {type: boolean, description: Whether the hosts are samples from the names in the repository.}
         hosts: *integer
         keys: *integer
         files: *integer
@@ -266,6 +281,7 @@ components:
           missing: {type: boolean, description: No level has the key.}
           unknown: {type: boolean, description: The value depends on a level that Strata cannot run.}
           error: {$ref: "#/components/schemas/Error"}
+          depends_on: {type: array, items: *string, description: "For a sample, the unknown variables that may give a host another result."}
     Host:
       type: object
       required: [name, environment, facts, total, page, pages, error, levels, keys]
@@ -439,7 +455,7 @@ components:
         unread: *strings
         hosts: *integer
         changed: {type: integer, description: "The hosts that change, whatever `q` is."}
-        may_change: {type: integer, description: "The further hosts that may change. Only a comparison of catalogs has this, `resources` and `no_effect`."}
+        may_change: {type: integer, description: "The further hosts that may change. Only a comparison of catalogs or of samples has this, and only the first has `resources` and `no_effect`."}
         groups: &groups {type: array, items: {type: object, required: [hosts, changes], properties: {hosts: *host_set, changes: *changes}}}
         resources:
           type: array

@@ -24,6 +24,8 @@ pub enum Route {
     Key(String, String),
     /// The classes and resources of a host.
     Catalog(String),
+    /// The form that describes a host that does not exist yet, with that host.
+    NewHost,
     /// The list of keys.
     Keys,
     /// A key over all hosts.
@@ -71,6 +73,7 @@ impl Route {
             ["hosts", host] | ["hosts", host, "keys"] => Self::Host(host.into()),
             ["hosts", host, "keys", ref key @ ..] => Self::Key(host.into(), key.join("/")),
             ["hosts", host, "catalog"] => Self::Catalog(host.into()),
+            ["new-host"] => Self::NewHost,
             ["keys"] => Self::Keys,
             ["keys", ref key @ ..] => Self::Values(key.join("/")),
             ["files"] => Self::Files,
@@ -91,6 +94,7 @@ impl Route {
                 "page", "limit",
             ],
             Self::Host(_) | Self::Catalog(_) | Self::Keys | Self::Files => &["q", "page", "limit"],
+            Self::NewHost => &["name", "model", "facts", "q", "page", "limit"],
             Self::Key(..) => &["merge", "page"],
             Self::Values(_) => &["q", "node", "where", "merge", "page", "limit"],
             Self::File(_) => &["page", "limit"],
@@ -193,6 +197,7 @@ impl fmt::Display for Route {
             Self::Host(host) => write!(f, "/hosts/{}", segment(host)),
             Self::Key(host, key) => write!(f, "/hosts/{}/keys/{}", segment(host), segment(key)),
             Self::Catalog(host) => write!(f, "/hosts/{}/catalog", segment(host)),
+            Self::NewHost => f.write_str("/new-host"),
             Self::Keys => f.write_str("/keys"),
             Self::Values(key) => write!(f, "/keys/{}", segment(key)),
             Self::Files => f.write_str("/files"),

@@ -111,6 +111,11 @@ impl Explorer {
         self.live.current().site.checkout.hosts.len()
     }
 
+    /// Whether the hosts are samples.
+    pub fn has_samples(&self) -> bool {
+        self.live.current().site.fleet.has_samples()
+    }
+
     /// Warns of levels that are empty for all hosts.
     pub fn warnings(&self) -> Vec<Report> {
         self.live.current().site.fleet.warnings()
@@ -210,6 +215,7 @@ impl Explorer {
             ("id", Value::string(&site.checkout.id)),
             ("version", Value::int(version)),
             ("has_facts", Value::bool(site.has_facts())),
+            ("has_samples", Value::bool(site.fleet.has_samples())),
             ("hosts", number(site.host_names.len())),
             ("keys", number(site.keys.len())),
             ("files", number(site.files.len())),

@@ -37,6 +37,7 @@ mod hdm;
 mod html;
 pub mod limits;
 mod live;
+mod new_host;
 mod pool;
 mod problem;
 mod request;

@@ -1,11 +1,11 @@
 //! One state of a site, indexed for the pages.
 
 use std::collections::{BTreeSet, HashMap};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 use strata_diagnostics::{Report, did_you_mean};
 use strata_hiera::{Layer, LookupKey};
-use strata_site::{DEFAULT_ENVIRONMENT, Fleet, HostId, host_name};
+use strata_site::{DEFAULT_ENVIRONMENT, Fleet, HostId, host_name, samples};
 use strata_sources::History;
 use strata_value::Key;
 
@@ -32,6 +32,8 @@ pub(crate) struct Snapshot {
     /// `None` outside a git repository.
     pub history: Option<History>,
     pub slow: SlowResults,
+    /// The same site with the new host that was asked for last.
+    pub with_new_host: Mutex<Option<Arc<Self>>>,
 }
 
 impl Snapshot {
@@ -62,6 +64,7 @@ impl Snapshot {
             environments: environments.into_iter().map(str::to_owned).collect(),
             history,
             slow: SlowResults::new(),
+            with_new_host: Mutex::default(),
             fleet,
             checkout,
         })
@@ -92,7 +95,9 @@ impl Snapshot {
     }
 
     pub(crate) fn find_host(&self, name: &str) -> Option<HostId> {
-        self.host_ids.get(name).copied()
+        let as_sample = || self.host_names.iter().position(|it| samples::label(it) == name);
+        let found = self.host_ids.get(name).copied();
+        found.or_else(|| Some(self.fleet.has_samples().then(as_sample)?? as HostId))
     }
 
     /// Like [`Self::find_host`], with a suggestion for a wrong name.
@@ -134,7 +139,7 @@ impl Snapshot {
         let similar = root.or_else(|| did_you_mean(text, self.keys.iter().map(String::as_str)));
         let has_suggestion = similar.is_some();
         let problem = Problem::not_found("key", text, similar.map(|it| (it, route(it.to_owned()))));
-        if self.has_facts() || has_suggestion {
+        if self.has_facts() || self.fleet.has_samples() || has_suggestion {
             return problem;
         }
         problem.with_hint("add facts; without them, only the keys that every host gets are known")

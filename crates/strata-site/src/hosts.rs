@@ -59,6 +59,8 @@ pub(crate) enum Assume {
 
 pub(crate) struct Hosts {
     pub assume: Assume,
+    /// Whether a file that a host only may read is left out of its result, which is then in doubt.
+    pub are_samples: bool,
     by_id: Vec<Host>,
     pub all: Arc<[HostId]>,
     columns: Columns,
@@ -117,6 +119,7 @@ impl Hosts {
         };
         Self {
             assume,
+            are_samples: assume == Assume::Complete && facts.iter().any(|it| it.is_sample()),
             all: (0..hosts.len() as HostId).collect(),
             by_id: hosts,
             columns: Columns::default(),
@@ -283,6 +286,8 @@ impl Host {
     /// Whether a token reads the same for both hosts. An undefined one can fail for only one of them.
     pub(crate) fn agrees_with(&self, other: &Self, reference: &str) -> bool {
         match (self.lookup(reference), other.lookup(reference)) {
+            // Each host that fits has the same value on both sides.
+            (None, None) if self.leaves_open(reference) && other.leaves_open(reference) => true,
             (None, None) => {
                 self.can_read(reference)
                     && other.can_read(reference)
@@ -292,11 +297,16 @@ impl Host {
         }
     }
 
+    /// Whether the host is a sample that does not have a variable.
+    fn leaves_open(&self, reference: &str) -> bool {
+        self.scope.as_ref().is_some_and(|scope| scope.is_sample() && !scope.knows(reference))
+    }
+
     fn kind_of_prefix(&self, reference: &str) -> Option<(usize, &'static str)> {
         self.scope.as_ref()?.defined_prefix(reference)
     }
 
-    /// It is false for a fact that had to be read from a file which has changed in the meantime.
+    /// It is false for a fact that a sample lacks, that was not fetched, or whose file has changed in the meantime.
     fn can_read(&self, reference: &str) -> bool {
         self.scope.as_ref().is_none_or(|scope| scope.knows(reference))
     }
@@ -377,7 +387,7 @@ impl Scope for Host {
 
     fn cannot_read(&self, reference: &str) -> bool {
         // For findings, it is one more unknown variable.
-        self.code.is_none() && !self.can_read(reference)
+        self.code.is_none() && self.scope.as_ref().is_some_and(|it| it.cannot_read(reference))
     }
 
     fn why_unreadable(&self, reference: &str) -> strata_hiera::UnknownFact {

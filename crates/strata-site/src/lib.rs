@@ -43,6 +43,7 @@ pub mod lint;
 pub mod parallel;
 mod question;
 pub mod records;
+pub mod samples;
 pub mod secrets;
 mod select;
 mod site;

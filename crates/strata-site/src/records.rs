@@ -158,6 +158,22 @@ fn description(value: &Value) -> String {
     format!("({})", value.kind_phrase())
 }
 
+/// The fields that only a diff of samples has.
+pub fn of_samples(diff: &Diff, names: &[&str]) -> Vec<Field> {
+    if !diff.has_samples {
+        return Vec::new();
+    }
+    let possible = diff.possible.iter().map(|(key, samples)| {
+        record([("key", Value::string(key)), ("hosts", hosts(samples, names))])
+    });
+    vec![("samples", Value::bool(true)), ("possible", list(possible))]
+}
+
+/// Returns `depends_on` for the result of a sample that is in doubt.
+pub fn depends_on(variables: &BTreeSet<String>) -> Option<Field> {
+    (!variables.is_empty()).then(|| ("depends_on", list(variables.iter().map(Value::string))))
+}
+
 /// The fields that say what a diff leaves out. Each is there only if it has something to say.
 pub fn omissions(diff: &Diff) -> Vec<Field> {
     let strings = |items: &BTreeSet<String>| list(items.iter().map(Value::string));

@@ -8,7 +8,7 @@ use strata_expr::{Environment, ExprError, Names, Program, Stage, Type};
 use strata_hiera::{Facts, UnknownFact};
 use strata_value::{Key, Kind, Map, Value};
 
-use crate::parallel;
+use crate::{parallel, samples};
 
 /// The environment of a host that names none.
 pub const DEFAULT_ENVIRONMENT: &str = "production";
@@ -33,6 +33,8 @@ pub(crate) struct Condition {
     pub program: Program,
     /// The paths into `facts` that it can read. An empty path stands for all facts.
     pub fact_paths: Vec<Vec<Key>>,
+    /// Likewise for the certificate. Each starts with `trusted`.
+    trusted_paths: Vec<Vec<Key>>,
     /// The length of the source, in bytes.
     length: usize,
 }
@@ -118,6 +120,9 @@ impl Selection {
         let Some((condition, file)) = &self.condition else { return Ok(candidates) };
         let results = parallel::map(&candidates, |at| {
             let Some(host) = facts(*at) else { return Ok(true) };
+            if !condition.is_decided_for(&host) {
+                return Ok(false);
+            }
             let variables = variables(&host, environment, &condition.fact_paths);
             let variables = variables.map_err(|it| Box::new(unknown_fact(names[*at], it)))?;
             let holds = condition.holds(&variables);
@@ -141,6 +146,7 @@ impl Selection {
     /// Returns the error for a name or glob that matches none of `names`.
     pub fn no_match(wanted: &str, names: &[&str]) -> Diagnostic {
         let error = Diagnostic::error(CODE, format!("no host matches `{wanted}`"));
+        let names: Vec<_> = names.iter().map(|it| samples::label(it)).collect();
         let in_full = names.iter().copied().find(|name| name.split('.').next() == Some(wanted));
         if let Some(close) = in_full.or_else(|| did_you_mean(wanted, names.iter().copied())) {
             error.hint(format!("did you mean `{close}`?"))
@@ -155,7 +161,9 @@ impl Selection {
         for (wanted, glob) in &self.names {
             let mut is_used = false;
             for (name, is_selected) in names.iter().zip(&mut is_selected) {
-                if name == wanted || glob.as_ref().is_some_and(|glob| glob.is_match(name)) {
+                let label = samples::label(name);
+                let is_match = glob.as_ref().is_some_and(|glob| glob.is_match(label));
+                if name == wanted || label == wanted || is_match {
                     *is_selected = true;
                     is_used = true;
                 }
@@ -203,7 +211,18 @@ impl Condition {
         if text.contains("$env") {
             fact_paths.push(Vec::new());
         }
-        Ok(Self { program, fact_paths, length: text.len() })
+        let trusted = Key::new("trusted");
+        let mut trusted_paths = program.paths_into(trusted);
+        for path in &mut trusted_paths {
+            path.insert(0, trusted);
+        }
+        Ok(Self { program, fact_paths, trusted_paths, length: text.len() })
+    }
+
+    /// It is false for a sample that lacks a fact of the condition.
+    pub(crate) fn is_decided_for(&self, host: &Facts) -> bool {
+        !host.is_sample()
+            || host.along(&self.fact_paths).is_ok() && host.along(&self.trusted_paths).is_ok()
     }
 
     /// `nil` is false, so that a boolean fact may be missing.
@@ -223,10 +242,11 @@ pub(crate) fn variables(
     fact_paths: &[Vec<Key>],
 ) -> Result<Map, UnknownFact> {
     let environment = host.environment.as_deref().or(environment).unwrap_or(DEFAULT_ENVIRONMENT);
+    let name = host_name(host);
     let variables = [
         ("facts", Value::map(host.along(fact_paths)?)),
         ("trusted", host.trusted_variable().unwrap_or_else(|| Value::map(Map::default()))),
-        ("name", Value::string(host_name(host))),
+        ("name", Value::string(samples::label(name))),
         ("environment", Value::string(environment)),
     ];
     Ok(variables.into_iter().map(|(name, value)| (Key::new(name), value)).collect())

@@ -197,7 +197,10 @@ impl Workspace {
         let reaches_all = reach.all_facts || reach.settings;
         // A pipe cannot be read again, so its hosts stay.
         let is_pipe = self.options.facts.as_deref().is_some_and(is_stream);
-        if is_pipe || !(reaches_all || reach.hosts) {
+        // Any file that comes or goes may name a sample.
+        let has_samples = self.hosts.get().is_some_and(|it| it.all.is_empty());
+        let reaches_samples = has_samples && (reach.has_other_file || reach.all_files);
+        if is_pipe || !(reaches_all || reach.hosts || reaches_samples) {
             return false;
         }
         self.hosts.take();

@@ -3,21 +3,24 @@
 use std::fmt::Write as _;
 use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
+use std::time::SystemTime;
 
 use sha2::{Digest as _, Sha256};
 use strata_diagnostics::{Diagnostics, Report};
 use strata_files::Files;
 use strata_hiera::{Facts, LookupKey, Tree};
 use strata_site::diff::Diff;
+use strata_site::samples::Sample;
 use strata_site::{Fleet, Site, lint};
 use strata_sources::{RevisionError, Version as GitVersion};
+use strata_value::Value;
 
-use crate::hosts::environment_of;
+use crate::hosts::{SiteHosts, environment_of};
 use crate::modules::Modules;
 use crate::repository::{real, revision_error};
 use crate::revisions::unlocated;
 use crate::version::Version;
-use crate::{Workspace, layout, revisions};
+use crate::{NewHost, Workspace, layout, revisions};
 
 type Open = dyn Fn(Option<&str>, Arc<dyn Files>) -> Result<Tree, Report> + Send + Sync;
 
@@ -26,9 +29,9 @@ type Open = dyn Fn(Option<&str>, Arc<dyn Files>) -> Result<Tree, Report> + Send 
 pub struct Checkout {
     /// Tells this site from others, so that a client can recognize its server.
     pub id: String,
-    /// The hosts, in the order to show them. Without any, the explorer shows one that has no facts.
+    /// The hosts or the samples, in the order to show them. Without any, the explorer shows one that has no facts.
     pub hosts: Arc<[Facts]>,
-    /// All hosts, if [`Self::hosts`] is a selection. Without them, `lint` would call their data unused.
+    /// All real hosts, if [`Self::hosts`] is a selection. Without them, `lint` would call their data unused.
     pub all_hosts: Arc<[Facts]>,
     /// The environments that have a tree of their own. It is empty if all hosts share one tree.
     pub environments: Vec<String>,
@@ -36,9 +39,12 @@ pub struct Checkout {
     pub lint: lint::Settings,
     /// The top directory of the git work tree, for comparing revisions.
     pub repository: Option<PathBuf>,
+    /// When `strata fetch` brought the hosts. `None` if they come from elsewhere.
+    pub fetched: Option<SystemTime>,
+    samples: Arc<[Sample]>,
     version: Version,
     modules: Modules,
-    open: Box<Open>,
+    open: Arc<Open>,
     fleet: OnceLock<Arc<Fleet>>,
 }
 
@@ -57,9 +63,11 @@ impl Checkout {
             environments: Vec::new(),
             lint: lint::Settings::default(),
             repository: None,
+            fetched: None,
+            samples: Arc::default(),
             version: Version::of(files),
             modules: Modules::default(),
-            open: Box::new(open),
+            open: Arc::new(open),
             fleet: OnceLock::new(),
         }
     }
@@ -71,6 +79,25 @@ impl Checkout {
         }
         let fleet = self.fleet_of(&self.version)?;
         Ok(Arc::clone(self.fleet.get_or_init(|| Arc::new(fleet))))
+    }
+
+    /// Returns the same site with a further host, which comes last and has the name `shown`.
+    pub fn with_new_host(&self, new: &NewHost, shown: &str) -> Result<Self, Report> {
+        let host = new.among(&self.all_hosts, &self.samples).map_err(unlocated)?.with_name(shown);
+        Ok(Self {
+            id: self.id.clone(),
+            hosts: self.hosts.iter().cloned().chain([host]).collect(),
+            all_hosts: Arc::clone(&self.all_hosts),
+            environments: self.environments.clone(),
+            lint: self.lint.clone(),
+            repository: self.repository.clone(),
+            fetched: self.fetched,
+            samples: Arc::clone(&self.samples),
+            version: self.version.clone(),
+            modules: self.modules.clone(),
+            open: Arc::clone(&self.open),
+            fleet: OnceLock::new(),
+        })
     }
 
     /// Returns a fleet of one host, as if it were in another environment.
@@ -103,7 +130,7 @@ impl Checkout {
         let versions = [commit(from), to.map_or(GitVersion::Working, commit)];
         let module_path: Vec<_> =
             fleet.trees().flat_map(|it| it.layout().module_path.clone()).collect();
-        let open = |version: &Version| self.fleet_of(version);
+        let open = |[old, new]: [&Version; 2]| Ok([self.fleet_of(old)?, self.fleet_of(new)?]);
         let mut diff = revisions::compare(
             root,
             &versions,
@@ -150,7 +177,8 @@ impl Workspace {
             paths.extend(configs.chain(&layout.module_path).map(PathBuf::from));
         }
         let paths: Vec<_> = paths.iter().map(real).collect();
-        let select = &self.options.select;
+        let select =
+            (&self.options.select, &self.options.like, Value::map(self.options.overrides.clone()));
         let parts =
             (paths, select, options.dialect(), &options.environment, &options.assume_missing);
         let digest = Sha256::digest(format!("{parts:?}"));
@@ -162,15 +190,8 @@ impl Workspace {
     }
 
     fn read_checkout(&self) -> Result<Checkout, Diagnostics> {
-        let all_hosts = &self.hosts()?.all;
-        let select = &self.options.select;
-        if all_hosts.is_empty() && select.is_broad() {
-            return Err(self.no_hosts()?.into());
-        }
-        let fleet = self.fleet_or_stand_in()?;
-        // Without facts, `--node` names the only host, as it does for `lookup`.
-        let has_hosts = !all_hosts.is_empty() || select.is_given();
-        let hosts = if has_hosts { fleet.hosts().into() } else { Arc::default() };
+        let SiteHosts { all: all_hosts, samples, .. } = self.hosts()?;
+        let fleet = self.fleet()?;
 
         let options = self.options.tree.clone();
         let open = move |environment: Option<&str>, files| {
@@ -181,14 +202,16 @@ impl Workspace {
         let has_several_trees = self.options.tree.has_several_trees();
         Ok(Checkout {
             id: self.id()?,
-            hosts,
+            hosts: fleet.hosts().into(),
             all_hosts: Arc::clone(all_hosts),
+            fetched: self.fetched_hosts_path().and_then(|_| *self.fetched.lock().ok()?),
+            samples: Arc::clone(samples),
             environments: if has_several_trees { self.environments() } else { Vec::new() },
             lint: self.settings.lint.clone(),
             repository: Some(self.repository()?.root).filter(|root| root.join(".git").exists()),
             version: self.version.clone(),
             modules: self.modules(),
-            open: Box::new(open),
+            open: Arc::new(open),
             fleet: fleet.into(),
         })
     }

@@ -35,12 +35,20 @@ pub(crate) fn open(
         tree = tree.with_environment(name);
     }
     if let Some(directory) = &options.datadir {
-        if !directory.is_dir() {
+        if !fixed_directory(&text(directory)).is_dir() {
             return Err(no_directory(directory));
         }
         tree = tree.with_datadir(text(directory));
     }
     Ok(tree)
+}
+
+/// Returns the directories of a `datadir` before its first token.
+pub(crate) fn fixed_directory(datadir: &str) -> PathBuf {
+    match datadir.split_once("%{") {
+        Some((start, _)) => start.rsplit_once('/').map_or(".", |(directory, _)| directory).into(),
+        None => datadir.into(),
+    }
 }
 
 pub(crate) fn disk() -> Arc<dyn Files> {
@@ -55,6 +63,18 @@ pub(crate) fn home(options: &TreeOptions) -> Result<PathBuf, Diagnostics> {
     }
     let config = environment_config(options, None)?.or_else(|| global_config(options));
     Ok(config.as_deref().and_then(Path::parent).map(Path::to_owned).unwrap_or_default())
+}
+
+/// Returns where `facts` or `tests` is by default: in the [`home`], unless only a global layer lies there, apart from the code.
+pub(crate) fn beside_tree(options: &TreeOptions, name: &str) -> Result<PathBuf, Diagnostics> {
+    let usual = home(options)?.join(name);
+    if usual.exists() || options.has_environments() || environment_config(options, None)?.is_some()
+    {
+        return Ok(usual);
+    }
+    let layout =
+        Layout { global: global_config(options).as_deref().map(text), ..Layout::default() };
+    Ok(strata_files::path::join(&layout.environment_directory(&*disk()), name).into())
 }
 
 /// Fails if there is a directory of environments, and it lacks this one.
@@ -164,40 +184,19 @@ fn environment_config(
         check_environment(options, name)?;
         return Ok(Some(base.join(name).join("hiera.yaml")));
     }
-    match &options.config {
-        Some(given) => {
+    match (&options.config, &options.search) {
+        // A module need not have data.
+        (Some(found), Some(_)) => Ok(Some(found.clone())),
+        (Some(given), None) => {
             let config = config_file(given);
             if config.is_file() { Ok(Some(config)) } else { Err(no_config(&config, "--config")) }
         }
-        None if options.directory.join("hiera.yaml").is_file() => {
+        (None, Some(Err(errors))) => Err(errors.clone()),
+        (None, None) if options.directory.join("hiera.yaml").is_file() => {
             Ok(Some(options.directory.join("hiera.yaml")))
         }
-        None if global_config(options).is_some() => Ok(None),
-        None => Err(no_tree_in(&options.directory)),
+        (None, _) => Ok(None),
     }
-}
-
-/// Points to a tree above or below the working directory, if there is one.
-fn no_tree_in(here: &Path) -> Diagnostics {
-    let error = Diagnostic::error("usage", "cannot find `hiera.yaml`");
-    // In an environment without one, any other hiera.yaml belongs to tests or a module.
-    if here.join("environment.conf").is_file() {
-        let hint = "pass the Puppet server's hiera.yaml with `--global-config FILE --datadir DIR`";
-        return error.hint(hint).into();
-    }
-    let above = crate::settings::find(here, "hiera.yaml").map(|directory| text(&directory));
-    let below = |parent: &str| {
-        let parent = here.join(parent);
-        Some(text(&parent.join(trees_in(&text(&parent)).first()?)))
-    };
-    let Some(directory) =
-        above.or_else(|| [".", "environments", "code/environments"].into_iter().find_map(below))
-    else {
-        return no_config(Path::new("hiera.yaml"), "--config");
-    };
-    error
-        .hint(format!("run Strata in `{directory}`, or pass `--config {directory}/hiera.yaml`"))
-        .into()
 }
 
 fn no_config(path: &Path, flag: &str) -> Diagnostics {

@@ -9,6 +9,7 @@ use strata_site::Selection;
 use strata_value::Map;
 
 use crate::Settings;
+use crate::search::{Extent, Found};
 
 /// Describes a site. The site file fills in whatever is not set.
 #[derive(Clone, Debug, Default)]
@@ -26,6 +27,8 @@ pub struct Options {
     pub scope: Option<PathBuf>,
     /// Facts that replace those of each host.
     pub overrides: Map,
+    /// A host whose facts a new one starts from.
+    pub like: Option<String>,
 }
 
 /// Each field is the option of `strata lookup` with the same name.
@@ -50,6 +53,8 @@ pub struct TreeOptions {
     pub(crate) assume_missing_of_site: Vec<String>,
     /// Where the user works, and where a tree is by default.
     pub(crate) directory: PathBuf,
+    /// The result of the search, if neither an option nor the site file names the tree.
+    pub(crate) search: Option<Result<Found, Diagnostics>>,
 }
 
 /// Selects hosts. The default is all of them.
@@ -86,6 +91,7 @@ impl TreeOptions {
     /// Takes the options that the command line leaves unset from the site file.
     fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
         if self.config.is_none() && self.environmentpath.is_none() && self.codedir.is_none() {
+            self.datadir = self.datadir.or_else(|| site.datadir.clone());
             self.config = site.existing("config", site.config.as_deref())?;
             self.environmentpath =
                 site.existing("environmentpath", site.environmentpath.as_deref())?;
@@ -99,6 +105,20 @@ impl TreeOptions {
         self.basemodulepath = self.basemodulepath.or_else(|| site.basemodulepath.clone());
         self.dialect = self.dialect.or(site.dialect);
         self.directory.clone_from(&site.directory);
+        let given = [
+            &self.config,
+            &self.global_config,
+            &self.environmentpath,
+            &self.confdir,
+            &self.codedir,
+        ];
+        if given.iter().all(|it| it.is_none()) {
+            let search = Found::from(&site.directory, Extent::Repository);
+            if let Ok(found) = &search {
+                found.add_to(&mut self);
+            }
+            self.search = Some(search);
+        }
         Ok(self)
     }
 
@@ -110,6 +130,11 @@ impl TreeOptions {
     /// Whether the tree is one of several environments, each with its own hosts.
     pub(crate) fn has_environments(&self) -> bool {
         self.environments().is_some()
+    }
+
+    /// Whether the tree was found in a git repository.
+    pub(crate) fn is_found_in_checkout(&self) -> bool {
+        matches!(&self.search, Some(Ok(found)) if found.is_checkout)
     }
 
     /// Whether each host reads the tree of its own environment.

@@ -9,10 +9,10 @@ use strata_files::path::PathExt as _;
 use strata_hiera::Facts;
 use strata_site::diff::{Diff, Gap, Gaps};
 use strata_site::secrets::Publication;
-use strata_site::{DEFAULT_ENVIRONMENT, Fleet, Selection, host_name};
+use strata_site::{DEFAULT_ENVIRONMENT, Fleet, Selection, host_name, samples};
 use strata_sources::{Revision, Version as GitVersion};
 
-use crate::hosts::environment_of;
+use crate::hosts::{environment_of, samples_of};
 use crate::modules::{Modules, on_control_branch};
 use crate::repository::{real, revision_error};
 use crate::version::Version;
@@ -83,24 +83,39 @@ impl Workspace {
     ) -> Result<Comparison, Diagnostics> {
         let root = self.repository()?.root;
         let versions = versions(revision_names(arguments, &root)?, is_staged)?;
-        let hosts = self.selected_hosts()?;
+        let site = self.hosts()?;
+        // The samples come from both sides, because a file that is gone has hosts too.
+        let has_samples = site.all.is_empty() && site.new.is_none();
+        let hosts = if has_samples {
+            self.hosts_of_samples(&site.samples)?
+        } else {
+            self.selected_hosts()?
+        };
         let mut module_path = Vec::new();
         for name in self.environments_of(&hosts) {
             let tree = self.version.tree(&self.options.tree, name.as_deref())?;
             module_path.extend_from_slice(&tree.layout().module_path);
         }
-        let open = |version: &Version| version.fleet(&self.options.tree, &hosts).map_err(unlocated);
+        let open = |[old, new]: [&Version; 2]| {
+            let options = &self.options.tree;
+            let hosts = if has_samples {
+                self.selected_samples(&samples_of(&[old, new], options)?)?
+            } else {
+                Arc::clone(&hosts)
+            };
+            Ok([old.fleet(options, &hosts)?, new.fleet(options, &hosts)?])
+        };
         let Compared { mut diff, fleets, changes } = compare(
             &root,
             &versions,
             (&module_path, &self.modules()),
             Some(&real(self.facts_path()?)),
-            &open,
+            &|versions| open(versions).map_err(unlocated),
             depth,
         )
         .map_err(Report::into_diagnostics)?;
         diff.gaps.extend(self.gaps_of_hosts(&changes)?);
-        if self.options.select.is_given() {
+        if self.options.select.is_given() || site.new.is_some() {
             // They are probably for the other hosts.
             diff.unread.clear();
         }
@@ -122,12 +137,18 @@ impl Workspace {
     }
 
     fn between(&self, names: [&str; 2], depth: Depth<'_>) -> Result<Comparison, Diagnostics> {
-        let hosts: Arc<[_]> = self.read_hosts(self.own_environment())?.into();
+        let mut hosts: Arc<[_]> = self.read_hosts(self.own_environment())?.into();
+        let samples = if hosts.is_empty() { self.samples()? } else { Vec::new() };
+        let new = self.new_host(&hosts, &samples)?;
         if hosts.is_empty() {
-            return Err(self.no_hosts()?.into());
+            hosts = self.hosts_of_samples(&samples)?;
         }
-        if !hosts.iter().any(|host| names.contains(&host_name(host))) {
-            let selected = self.selected(&hosts)?;
+        let hosts: Arc<[_]> = new.iter().chain(&*hosts).cloned().collect();
+        if !hosts.iter().any(|host| names.iter().any(|name| is_named(host, name))) {
+            let selected = match &new {
+                Some(new) => [new.clone()].into(),
+                None => self.selected(&hosts)?,
+            };
             let [a, b] = names.map(|name| self.in_environment(name, &hosts, &selected));
             if a.is_ok() || b.is_ok() {
                 let fleets = [a?, b?].map(Arc::new);
@@ -140,7 +161,7 @@ impl Workspace {
         }
         let [a, b] = names.map(|name| self.host_named(name, &hosts));
         let pair = [a?, b?].into();
-        if self.options.select.is_given() {
+        if self.options.select.is_given() && new.is_none() {
             let message = "`--between` with two hosts takes no `--node` or `--where`";
             return Err(Diagnostic::error("usage", message).hint("remove the selection").into());
         }
@@ -157,6 +178,9 @@ impl Workspace {
         let [old, new] = &comparison.fleets;
         layout::check_assumed(&self.options.tree, old.trees().chain(new.trees()))?;
         self.add_warnings(new.warnings());
+        if new.has_samples() {
+            self.note_samples()?;
+        }
         Ok(comparison)
     }
 
@@ -188,7 +212,7 @@ impl Workspace {
     fn host_named(&self, name: &str, hosts: &[Facts]) -> Result<Facts, Diagnostics> {
         // A host may have facts in several environments.
         let preferred = self.environment().unwrap_or(DEFAULT_ENVIRONMENT);
-        let found = hosts.iter().filter(|host| host_name(host) == name);
+        let found = hosts.iter().filter(|host| is_named(host, name));
         found.min_by_key(|host| environment_of(host) != preferred).cloned().ok_or_else(|| {
             let names: Vec<_> = hosts.iter().map(host_name).collect();
             let error = Selection::no_match(name, &names);
@@ -218,26 +242,28 @@ impl Workspace {
     }
 }
 
+type OpenBoth<'o> = dyn Fn([&Version; 2]) -> Result<[Fleet; 2], Report> + 'o;
+
 pub(crate) struct Compared {
     pub diff: Diff,
     fleets: [Fleet; 2],
     changes: Changes,
 }
 
-/// Compares two versions in the repository at `root`. `open` gives a version its hosts, which come from `facts`.
+/// Compares two versions in the repository at `root`. `open` gives both their hosts, which come from `facts`.
 pub(crate) fn compare(
     root: &Path,
     versions: &[GitVersion; 2],
     (module_path, modules): (&[String], &Modules),
     facts: Option<&Path>,
-    open: &dyn Fn(&Version) -> Result<Fleet, Report>,
+    open: &OpenBoth<'_>,
     depth: Depth<'_>,
 ) -> Result<Compared, Report> {
     let (revisions, mut changes) = Revision::compare(root, versions, module_path)
         .map_err(|error| unlocated(revision_error(&error)))?;
     let revisions = revisions.map(Arc::new);
     let [old, new] = modules.beside_both(&revisions, &mut changes).map(Version::of);
-    let fleets = [open(&old)?, open(&new)?];
+    let fleets = open([&old, &new])?;
     let mut diff = match depth {
         Depth::Keys(is_wanted) => fleets[0].diff_revisions(&fleets[1], &changes, is_wanted),
         Depth::Catalogs => {
@@ -258,6 +284,10 @@ pub(crate) fn compare(
         return Err(unlocated(revision_error(failure)));
     }
     Ok(Compared { diff, fleets, changes })
+}
+
+fn is_named(host: &Facts, name: &str) -> bool {
+    samples::label(host_name(host)) == samples::label(name)
 }
 
 /// Whether a version is named by something other than `HEAD` or the id of a commit.

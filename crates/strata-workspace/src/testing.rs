@@ -1,16 +1,17 @@
 //! Reads the tests of a site, and runs them for its hosts.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, one_line};
 use strata_files::path::PathExt as _;
-use strata_hiera::Facts;
+use strata_hiera::{Facts, UnknownFact};
 use strata_site::test::{self, Test, Verdict};
 use strata_site::{Fleet, HostId};
 
 use crate::hosts::SiteHosts;
 use crate::test_files::files_in;
-use crate::{Options, Repository, Workspace, input};
+use crate::{Options, Repository, Workspace, input, layout};
 
 /// The directory of the tests, next to the site file.
 const DIRECTORY: &str = "tests";
@@ -46,23 +47,25 @@ impl Workspace {
     /// Runs tests for the selected hosts.
     pub fn test(&self, options: &TestOptions) -> Result<Tested, Diagnostics> {
         let home = self.home()?;
-        let (tests, mut unchecked) = self.read_tests(options, &home)?;
+        let (tests, mut unchecked) = self.read_tests(options)?;
 
-        let SiteHosts { all: mut hosts, missing_environments, .. } = self.hosts()?.clone();
-        if hosts.is_empty() {
-            if self.options.select.is_given() {
-                return Err(self.no_hosts()?.into());
+        let SiteHosts { all, samples, new, missing_environments, .. } = self.hosts()?.clone();
+        let (hosts, selected) = match new {
+            Some(new) if new.is_sample() => ([new].into(), vec![0]),
+            Some(new) => (all.iter().cloned().chain([new]).collect(), vec![all.len()]),
+            None => {
+                let hosts = if all.is_empty() { self.hosts_of_samples(&samples)? } else { all };
+                let selected =
+                    self.options.select.compile(self.sources())?.of(&hosts, self.environment())?;
+                (hosts, selected)
             }
-            let message = "no facts, so the tests run for one host without any";
-            self.warn(self.no_facts_note(message.to_owned())?.into());
-            hosts = [Facts::default()].into();
-        }
-        let selection = self.options.select.compile(self.sources())?;
-        let selected = selection.of(&hosts, self.environment())?;
+        };
         let selected: Vec<_> = selected.into_iter().map(|at| at as HostId).collect();
+        self.note_samples()?;
         let fleet = self.checked_fleet(&hosts)?;
         let verdicts = fleet.test(&tests, &selected);
 
+        unchecked.extend(unfetched_facts(&tests, &hosts[0]));
         for name in &missing_environments {
             unchecked.push(not_checked("the hosts of the environment", name));
         }
@@ -85,18 +88,16 @@ impl Workspace {
             return None;
         }
         let workspace = Self::open(directory, Options::default()).ok();
-        let fleet = workspace.and_then(|workspace| workspace.fleet_or_stand_in().ok());
+        let fleet = workspace.and_then(|workspace| workspace.fleet().ok());
         Some((tests.join("site.yaml"), test::first(fleet.as_deref())))
     }
 
     /// Returns the tests, and notes about the files that are left out.
-    fn read_tests(
-        &self,
-        options: &TestOptions,
-        home: &Path,
-    ) -> Result<(Vec<Test>, Diagnostics), Diagnostics> {
-        let base = self.settings.file().and_then(Path::parent).unwrap_or(home);
-        let default = [base.join(DIRECTORY)];
+    fn read_tests(&self, options: &TestOptions) -> Result<(Vec<Test>, Diagnostics), Diagnostics> {
+        let default = [match self.settings.file().and_then(Path::parent) {
+            Some(base) => base.join(DIRECTORY),
+            None => layout::beside_tree(&self.options.tree, DIRECTORY)?,
+        }];
         let is_default = options.files.is_empty();
         let mut tests = Vec::new();
         let mut notes = Diagnostics::new();
@@ -121,6 +122,18 @@ impl Workspace {
         }
         if errors.is_empty() { Ok((tests, notes)) } else { Err(errors) }
     }
+}
+
+/// Names the facts of conditions that `strata fetch` has not asked for. They are the same for all hosts.
+fn unfetched_facts(tests: &[Test], host: &Facts) -> Vec<Diagnostic> {
+    let unfetched = UnknownFact::not_fetched();
+    let paths = tests.iter().flat_map(Test::fact_paths);
+    let missing =
+        paths.filter(|path| host.along(std::slice::from_ref(path)).err() == Some(unfetched));
+    let names: BTreeSet<_> =
+        missing.map(|path| path.first().map_or("*".to_owned(), ToString::to_string)).collect();
+    let hint = "add it to `facts` under `[puppetdb]`, and run `strata fetch hosts`";
+    names.iter().map(|name| not_checked("the unfetched fact", name).hint(hint)).collect()
 }
 
 fn not_checked(what: &str, name: &str) -> Diagnostic {

@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::time::SystemTime;
 
 use strata_diagnostics::{Diagnostics, Report, SourceMap};
 use strata_files::path::PathExt as _;
@@ -37,6 +38,8 @@ pub struct Workspace {
     pub(crate) fleet_of_old_hosts: Option<Arc<Fleet>>,
     /// The site that [`Self::findings_in`] checks.
     pub(crate) site: OnceLock<Site>,
+    /// When `strata fetch` brought the hosts that were read last.
+    pub(crate) fetched: Mutex<Option<SystemTime>>,
     warnings: Mutex<Vec<Report>>,
 }
 
@@ -67,19 +70,32 @@ impl Workspace {
             fleet: OnceLock::new(),
             fleet_of_old_hosts: None,
             site: OnceLock::new(),
+            fetched: Mutex::default(),
             warnings: Mutex::default(),
         };
-        workspace.warn(modules.outdated(&*workspace.overlay));
+        if let Some(Ok(found)) = &workspace.options.tree.search {
+            workspace.warn(
+                found
+                    .note(&workspace.settings.directory)
+                    .map(Diagnostics::from)
+                    .unwrap_or_default(),
+            );
+        }
+        workspace.warn(modules.outdated(&workspace.options.tree, &*workspace.overlay));
         Ok(workspace)
     }
 
     /// Reads the options as those of a question about one host, as far as they allow that.
     pub fn prefer_one_host(&mut self) -> Result<(), Diagnostics> {
+        if self.options.like.is_some() {
+            return Ok(());
+        }
         if self.options.select.is_broad() {
             // With no hosts to select from, `--node` names the only one.
             self.options.select.is_literal = match &self.options.facts {
                 Some(facts) => is_one_host(facts),
-                None => !self.facts_path()?.is_dir() && self.fetched_hosts_path().is_none(),
+                None if self.facts_path()?.is_dir() || self.fetched_hosts_path().is_some() => false,
+                None => self.selected_hosts().is_err(),
             };
         } else if self.given.facts.is_none() && !self.options.select.is_given() {
             // `--fact` or `--scope` without `--node` describes a host that is not in the fleet.
@@ -96,6 +112,11 @@ impl Workspace {
     /// The options, with the defaults from the site file.
     pub fn options(&self) -> &Options {
         &self.options
+    }
+
+    /// Whether the tree was found in a git repository, without an option or a site file that names it.
+    pub fn is_found_in_checkout(&self) -> bool {
+        self.options.tree.is_found_in_checkout()
     }
 
     /// The site file.
@@ -132,7 +153,7 @@ impl Workspace {
     /// Opens the tree of one host. It has no key to decrypt with.
     pub fn tree(&self, host: &Facts) -> Result<Tree, Diagnostics> {
         let tree = self.quiet_tree(host)?;
-        if let Some(note) = tree.relocation_note() {
+        if let Some(note) = tree.relocation_note().filter(|_| self.options.tree.datadir.is_none()) {
             self.warn(note.into());
         }
         Ok(tree)
@@ -145,16 +166,17 @@ impl Workspace {
         Ok(self.version.builder.fleet_of_one(self.quiet_tree(host)?, host.clone()))
     }
 
-    /// Returns the selected hosts with their trees. It is an error if the site has no facts.
+    /// Returns the selected hosts with their trees. If the site has no facts, they are [samples](strata_site::samples).
     pub fn fleet(&self) -> Result<Arc<Fleet>, Diagnostics> {
         if let Some(fleet) = self.fleet.get() {
             return Ok(Arc::clone(fleet));
         }
         let fleet = self.checked_fleet(&self.selected_hosts()?)?;
+        self.note_samples()?;
         Ok(Arc::clone(self.fleet.get_or_init(|| Arc::new(fleet))))
     }
 
-    /// Like [`Self::fleet`], but a site without facts gets one host that has none.
+    /// Like [`Self::fleet`], but instead of samples it has one host without facts.
     pub fn fleet_or_stand_in(&self) -> Result<Arc<Fleet>, Diagnostics> {
         if !self.hosts()?.all.is_empty() {
             return self.fleet();
@@ -186,9 +208,11 @@ impl Workspace {
     fn quiet_tree(&self, host: &Facts) -> Result<Tree, Diagnostics> {
         self.check_environment_of(host)?;
         let mut tree = self.version.tree(&self.options.tree, host.environment.as_deref())?;
-        // A host of a site must get what it gets in the fleet. Without any facts, a lookup takes
-        // `datadir` as Puppet does, and warns if it is missing.
-        if !host.values.is_empty() || self.facts_path().is_ok_and(|path| path.exists()) {
+        // A host of a site must get what it gets in the fleet. Outside a checkout and without
+        // any facts, a lookup takes `datadir` as Puppet does, and warns if it is missing.
+        let has_facts =
+            !host.values.is_empty() || self.facts_path().is_ok_and(|path| path.exists());
+        if has_facts || self.options.tree.is_found_in_checkout() {
             tree = tree.in_checkout();
         }
         layout::check_assumed(&self.options.tree, [&tree])?;
@@ -222,7 +246,9 @@ impl Workspace {
             None => self.version.fleet(&self.options.tree, hosts)?,
         };
         layout::check_assumed(&self.options.tree, fleet.trees())?;
-        if let Some(note) = fleet.trees().find_map(Tree::relocation_note) {
+        if let Some(note) = fleet.trees().find_map(Tree::relocation_note)
+            && self.options.tree.datadir.is_none()
+        {
             self.warn(note.into());
         }
         self.add_warnings(fleet.warnings());

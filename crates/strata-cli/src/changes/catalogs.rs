@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use strata_site::HostId;
-use strata_site::diff::{Change, Diff, Edit};
+use strata_site::diff::{Change, Diff, Edit, Kind};
 
 use super::lines::{self, Line};
 use super::{Heading, Section};
@@ -23,6 +23,7 @@ struct ShortChanges<'d> {
     all: BTreeMap<&'d str, &'d Change>,
     /// The hosts for which a key is shown above a resource.
     shown: BTreeMap<&'d str, BTreeSet<HostId>>,
+    possible: &'d BTreeMap<String, Vec<HostId>>,
 }
 
 impl<'d> ShortChanges<'d> {
@@ -33,7 +34,7 @@ impl<'d> ShortChanges<'d> {
         }
         by_key.retain(|_, changes| changes.len() == 1);
         let all = by_key.into_iter().map(|(key, changes)| (key, changes[0])).collect();
-        Self { all, shown: BTreeMap::new() }
+        Self { all, shown: BTreeMap::new(), possible: &diff.possible }
     }
 
     fn add_causes(&mut self, hosts: &[HostId], resources: &[&'d Change]) {
@@ -41,6 +42,11 @@ impl<'d> ShortChanges<'d> {
         for key in visible.filter_map(|it| it.edit.cause.as_deref()).collect::<BTreeSet<_>>() {
             self.shown.entry(key).or_default().extend(hosts);
         }
+    }
+
+    /// Whether one of these samples does not have the change of a key itself.
+    fn is_only_possible(&self, key: &str, hosts: &[HostId]) -> bool {
+        self.possible.get(key).is_some_and(|all| hosts.iter().any(|it| all.contains(it)))
     }
 
     /// Whether a key is shown above resources for all of these hosts.
@@ -64,7 +70,7 @@ pub(super) fn sections(diff: &Diff, brief: Brief<'_>) -> Vec<Section> {
     }
     let mut all = Vec::from_iter(by_hosts);
     all.sort_by_key(|(hosts, it)| {
-        (!it.has_failure, it.is_doubtful(), std::cmp::Reverse(hosts.len()))
+        (!it.has_failure, it.is_doubtful(), it.is_vague(), std::cmp::Reverse(hosts.len()))
     });
 
     let mut short = ShortChanges::new(diff);
@@ -118,7 +124,17 @@ pub(super) fn no_effect(diff: &Diff) -> Vec<String> {
 
 impl Reached<'_> {
     fn is_doubtful(&self) -> bool {
-        !self.resources.is_empty() && self.resources.iter().all(|it| it.edit.doubt.is_some())
+        if self.resources.is_empty() {
+            return self.keys.iter().all(|it| it.edit.doubt.is_some());
+        }
+        self.resources.iter().all(|it| it.edit.doubt.is_some())
+    }
+
+    /// Whether it says only that something may change, but not how.
+    fn is_vague(&self) -> bool {
+        let has_values = |edit: &Edit| edit.old.value().is_some() || edit.new.value().is_some();
+        let tells_how = |it: &&Change| it.edit.kind != Kind::Changed || has_values(&it.edit);
+        self.is_doubtful() && self.keys.is_empty() && !self.resources.iter().any(tells_how)
     }
 
     fn lines(
@@ -156,7 +172,7 @@ impl Reached<'_> {
             let caused = of_resources(changes);
             if !caused.is_empty() {
                 let key = cause.unwrap_or_default();
-                match short.all.get(key) {
+                match short.all.get(key).filter(|_| !short.is_only_possible(key, hosts)) {
                     Some(change) => {
                         all.extend(lines::of_changes(std::slice::from_ref(change), brief));
                     }

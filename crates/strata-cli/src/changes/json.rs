@@ -12,10 +12,12 @@ pub(super) fn write(changes: &Changes<'_>, is_stat: bool, out: &mut dyn Write) -
     let diff @ Diff { hosts, changed, unknown, .. } = changes.diff;
     let unknown = json(&list(unknown.iter().map(Value::string)));
     write!(out, r#"{{"hosts":{hosts},"changed":{changed},"unknown":{unknown},"#)?;
-    for (name, value) in records::omissions(changes.diff) {
+    for (name, value) in
+        [records::omissions(diff), records::of_samples(diff, changes.names)].concat()
+    {
         write!(out, r#""{name}":{},"#, json(&value))?;
     }
-    if diff.has_catalogs {
+    if diff.has_catalogs || diff.has_samples {
         write!(out, r#""may_change":{},"#, diff.may_change)?;
     }
     if is_stat {

@@ -65,7 +65,8 @@ pub(super) fn of_changes(changes: &[Change], brief: Brief<'_>) -> Vec<Vec<Line>>
     let runs: Vec<_> = changes.chunk_by(is_together).collect();
     let row = |run: &&[Change]| {
         let values: Vec<_> = run.iter().map(|change| values(&change.edit, brief)).collect();
-        [subject(&run[0].edit), values.join(", "), locations(&run[0], brief)]
+        let doubt = if run[0].edit.doubt.is_some() { " (not certain)" } else { "" };
+        [subject(&run[0].edit), values.join(", ") + doubt, locations(&run[0], brief)]
     };
     let lines = |(run, [subject, values, locations]): (&&[Change], [String; 3])| {
         let line = Line::new(sign(run[0].edit.kind), format!("{subject}  {values}"), locations);

@@ -62,7 +62,7 @@ fn rest(changes: usize) -> String {
 
 fn notes(changes: &Changes<'_>) -> String {
     let mut text = String::new();
-    for line in super::catalogs::no_effect(changes.diff) {
+    for line in super::catalogs::no_effect(changes.diff).into_iter().chain(changes.possible()) {
         let _ = writeln!(text, "{line}");
     }
     for note in &changes.notes {

@@ -6,6 +6,7 @@ mod lines;
 mod markdown;
 mod screen;
 
+use std::collections::BTreeSet;
 use std::io::{self, Write};
 
 use clap::ValueEnum;
@@ -14,7 +15,7 @@ use strata_site::HostId;
 use strata_site::diff::{Diff, Kind};
 
 use crate::global::Global;
-use crate::output::brief::{Brief, count, painted};
+use crate::output::brief::{Brief, count, first_of, host_noun, painted};
 use crate::output::print_result;
 use crate::report::{Failure, Report, Status, one_line};
 use lines::Line;
@@ -127,25 +128,27 @@ impl Changes<'_> {
             keys => format!("; {} may differ", count(keys, "unknown value")),
         };
         if !gaps.is_empty() {
-            let items = gaps.values().map(std::collections::BTreeSet::len).sum();
+            let items = gaps.values().map(BTreeSet::len).sum();
             unknown = format!("{unknown}; {} not compared", count(items, "item"));
         }
         let Some([old, new]) = self.pair.map(|names| names.map(one_line)) else {
             let compared = if self.diff.has_catalogs { "catalogs" } else { "data" };
             let may = if *may_change > 0 { format!(", {may_change} may") } else { String::new() };
+            let noun = host_noun(self.diff.has_samples);
+            let all = count(*hosts, noun);
             return match changed {
-                0 if *may_change > 0 => {
-                    format!("{may_change} of {} may change{unknown}", count(*hosts, "host"))
+                0 if *may_change > 0 => format!("{may_change} of {all} may change{unknown}"),
+                0 if !self.diff.is_complete() => {
+                    format!("hosts may change: no difference in the {compared} of {all}{unknown}")
                 }
-                0 if !self.diff.is_complete() => format!(
-                    "hosts may change: no difference in the {compared} of {}{unknown}",
-                    count(*hosts, "host")
-                ),
-                0 => format!("no host changes ({hosts} compared){unknown}"),
-                1 => format!("1 of {} changes{may}{unknown}", count(*hosts, "host")),
-                _ => format!("{changed} of {hosts} hosts change{may}{unknown}"),
+                0 => format!("no {noun} changes ({hosts} compared){unknown}"),
+                1 => format!("1 of {all} changes{may}{unknown}"),
+                _ => format!("{changed} of {all} change{may}{unknown}"),
             };
         };
+        if self.diff.has_samples {
+            unknown = format!(", as samples{unknown}");
+        }
         let changes = groups.iter().chain(resources).flat_map(|group| &group.changes);
         match changes.filter(|change| change.edit.kind != Kind::StillFails).count() {
             0 => format!("no differences between {old} and {new}{unknown}"),
@@ -170,7 +173,10 @@ impl Changes<'_> {
             );
         }
         Box::new(self.diff.groups.iter().map(move |group| Section {
-            heading: self.pair.is_none().then(|| Heading::new(&group.hosts, "", brief)),
+            heading: self.pair.is_none().then(|| {
+                let is_doubtful = group.changes.iter().all(|it| it.edit.doubt.is_some());
+                Heading::new(&group.hosts, if is_doubtful { " may change" } else { "" }, brief)
+            }),
             changes: lines::of_changes(&group.changes, brief),
         }))
     }
@@ -184,14 +190,31 @@ impl Changes<'_> {
     ) -> io::Result<()> {
         let color = global.colors(&io::stdout());
         writeln!(out, "{}", painted(&self.headline(), "1", color))?;
+        let mut last_lines = Vec::new();
         if !self.diff.has_catalogs || global.verbose {
-            return write_sections(sections, color, out);
+            write_sections(sections, color, out)?;
+        } else {
+            let mut sections: Vec<_> = sections.collect();
+            last_lines.extend(if is_stat { None } else { screen::shorten(&mut sections) });
+            write_sections(sections.into_iter(), color, out)?;
+            last_lines.extend(catalogs::no_effect(self.diff));
         }
-        let mut sections: Vec<_> = sections.collect();
-        let rest = if is_stat { None } else { screen::shorten(&mut sections) };
-        write_sections(sections.into_iter(), color, out)?;
-        let last_lines: Vec<_> = rest.into_iter().chain(catalogs::no_effect(self.diff)).collect();
+        last_lines.extend(self.possible());
         if last_lines.is_empty() { Ok(()) } else { writeln!(out, "\n{}", last_lines.join("\n")) }
+    }
+
+    /// Returns the line for the samples that only may read a change.
+    fn possible(&self) -> Option<String> {
+        let possible = &self.diff.possible;
+        let samples: BTreeSet<_> = possible.values().flatten().collect();
+        if samples.is_empty() {
+            return None;
+        }
+        Some(format!(
+            "{} may change for {}, depending on their unknown variables",
+            first_of(possible.keys()),
+            count(samples.len(), "sample")
+        ))
     }
 }
 

@@ -7,17 +7,19 @@ use std::path::Path;
 use strata_diagnostics::{Diagnostic, SourceMap};
 use strata_files::path::PathExt as _;
 use strata_sources::publish::PublishError;
-use strata_workspace::{Settings, Workspace};
+use strata_workspace::{Options, Settings, Survey, Workspace};
 
 use crate::files;
 use crate::global::Global;
+use crate::output::brief::{count, first_of};
 use crate::report::{Failure, Report, Status};
+use crate::tree::TreeOptions;
 
 /// Write a site file, so that other commands need no options
 ///
-/// Looks for a Hiera tree and for facts in the working directory, and describes them in
-/// `strata.toml`. Also writes a first test for `strata test`, unless there are tests. An existing
-/// file is never overwritten.
+/// Looks for a Hiera tree, its modules and facts in the working directory and below, and describes them
+/// in `strata.toml`. Also writes a first test for `strata test`, unless there are tests. It then says
+/// what is missing. An existing file is never overwritten.
 #[derive(clap::Args)]
 pub(crate) struct Args;
 
@@ -32,13 +34,48 @@ pub(crate) fn run(global: Global, report: &Report) -> Result<Status, Failure> {
         }
         Ok(Status::Success)
     };
-    let status = write(Path::new(Settings::FILE_NAME), &Settings::draft(Path::new(""))?)?;
+    let here = Path::new("");
+    let found = Settings::describe_draft(here)?;
+    let mut status = write(Path::new(Settings::FILE_NAME), &Settings::draft(here)?)?;
     if status == Status::Success
-        && let Some((path, text)) = Workspace::first_test(Path::new(""))
+        && let Some((path, text)) = Workspace::first_test(here)
     {
-        return write(&path, &text);
+        status = write(&path, &text)?;
+    }
+    if status == Status::Success && !global.quiet {
+        let mut options = Options::default();
+        options.tree = TreeOptions::default().plain();
+        // A broken site gets its site file too. Its errors are left to the commands that use it.
+        let survey = Workspace::open(here, options).ok().and_then(|it| it.survey().ok());
+        write!(io::stdout().lock(), "\nfound {found}\n{}", advice(survey.as_ref()))?;
     }
     Ok(status)
+}
+
+/// Says what the site lacks, and what to run next.
+fn advice(survey: Option<&Survey>) -> String {
+    let Some(survey) = survey else { return "next: strata lint\n".to_owned() };
+    let mut lines = Vec::new();
+    if let Some(samples) = survey.samples {
+        let samples = count(samples, "sample");
+        lines.push(format!("missing hosts: there are no facts, so commands use {samples}; `strata fetch hosts` brings the real ones"));
+    }
+    if !survey.missing_modules.is_empty() {
+        lines.push(format!(
+            "missing modules: {}; `strata fetch modules` brings them",
+            first_of(&survey.missing_modules)
+        ));
+    }
+    if !survey.missing_variables.is_empty() {
+        lines.push(format!(
+            "missing variables: {}; if a node classifier sets them, use `strata fetch hosts --classifier`",
+            first_of(&survey.missing_variables)
+        ));
+    }
+    let next =
+        if survey.missing_modules.is_empty() { "strata lint" } else { "strata fetch modules" };
+    lines.push(format!("next: {next}\n"));
+    lines.join("\n")
 }
 
 fn create(path: &Path, text: &str) -> Result<(), PublishError> {

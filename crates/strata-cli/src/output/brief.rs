@@ -89,6 +89,21 @@ impl Brief<'_> {
     }
 }
 
+pub(crate) const fn host_noun(are_samples: bool) -> &'static str {
+    if are_samples { "sample host" } else { "host" }
+}
+
+/// For example "`a`, `b`, `c` and 2 more".
+pub(crate) fn first_of<'n>(names: impl IntoIterator<Item = &'n String>) -> String {
+    const MOST: usize = 3;
+    let mut names = names.into_iter();
+    let shown: Vec<_> = names.by_ref().take(MOST).map(|it| format!("`{}`", one_line(it))).collect();
+    match names.count() {
+        0 => shown.join(", "),
+        more => format!("{} and {more} more", shown.join(", ")),
+    }
+}
+
 fn text(value: &Value) -> String {
     if value.marks().is_empty() { json(value) } else { SENSITIVE.to_owned() }
 }

@@ -127,7 +127,6 @@ fn errors_say_why_there_is_no_diff() {
     );
     site.run("rm -f .git/objects/$(git rev-parse HEAD:data/common.yaml | sed 's,..,&/,')");
     site.says(1, "strata diff", "cannot read the object");
-    site.says(2, "rm -r facts; strata diff", "there are no facts");
 }
 
 /// Each of 11 roles gets another number of workers.

@@ -7,6 +7,7 @@ mod diff;
 mod explorer;
 mod fetch;
 mod fix;
+mod fresh_clone;
 mod gpg;
 mod hidden_changes;
 mod laws;

@@ -50,7 +50,13 @@ fn allowed_files_are_relative_to_the_site_file() {
 
 #[test]
 fn an_environment_without_a_hierarchy_needs_the_global_one() {
-    Scratch::new().says(2, "mkdir spec; mv hiera.yaml spec; strata lint", "--global-config");
+    let site = Scratch::new();
+    site.says(
+        2,
+        "mkdir spec; mv hiera.yaml spec; strata lint --fix",
+        "which is probably for tests",
+    );
+    site.says(2, "rm -r spec; strata lint", "--global-config");
 }
 
 #[test]

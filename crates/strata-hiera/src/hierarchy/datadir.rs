@@ -54,9 +54,7 @@ impl Tree {
                 .map(|rest| join(root, rest));
             if let Some(local) = local.filter(|local| self.has_directory(local)) {
                 let message = format!("reading `{local}` instead of the server's `datadir`");
-                config.relocation_note = Some(
-                    Diagnostic::info("hiera-datadir", message).at(span(entry.datadir.origin), ""),
-                );
+                config.relocation_note = Some(Diagnostic::info("hiera-datadir", message));
                 entry.datadir.text = local.into();
             }
         }
@@ -105,7 +103,7 @@ impl Config {
         for entry in &mut self.hierarchy {
             if Some(&entry.datadir.text) == replaced.as_ref() {
                 entry.datadir.text = directory.into();
-                entry.datadir_has_tokens = false;
+                entry.datadir_has_tokens = directory.contains("%{");
             }
         }
     }

@@ -14,6 +14,7 @@ use crate::config::{Entry, Locations, Template};
 use crate::error::{Kind, Outcome, error, file_error, span};
 use crate::host::Host;
 use crate::lookup::invocation::Invocation;
+use crate::types::UNKNOWN;
 
 /// One file or URI of a level, with its cached data.
 pub(crate) struct Location {
@@ -156,8 +157,12 @@ pub(crate) fn resolve(
         Locations::Uris(uris) => uris
             .iter()
             .map(|uri| {
-                let text = host.template(uri, run)?;
-                check_uri(&text, uri)?;
+                let value =
+                    host.interpolate(&Value::string(uri.text.clone()).at(uri.origin), run)?;
+                let text = value.unmark().0.as_str().unwrap_or_default().to_owned();
+                if !value.marks().contains(UNKNOWN) {
+                    check_uri(&text, uri)?;
+                }
                 let undefined = std::mem::take(&mut run.undefined);
                 Ok(Location::new(uri.text.clone(), uri.origin, Target::Uri(text), undefined))
             })
@@ -221,6 +226,9 @@ fn mapped_elements(
     let Some(value) = host.follow_source(&source.text, source.origin, run)? else {
         return Ok(Vec::new());
     };
+    if value.marks().contains(UNKNOWN) {
+        return Ok(vec![value]);
+    }
     Ok(match value.kind() {
         ValueKind::Null => Vec::new(),
         ValueKind::String(text) if text.is_empty() => Vec::new(),

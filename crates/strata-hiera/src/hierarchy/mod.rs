@@ -90,12 +90,21 @@ pub(crate) struct Providers {
     module_of_key: RefCell<KeyMap<Option<Rc<Provider>>>>,
     /// The variables that these layers were resolved with. Only a [`Session`](crate::Session) keeps them.
     pub variables: RefCell<Option<Vec<Reading>>>,
+    /// The references in their paths that gave unknown values.
+    pub unknown: RefCell<Vec<(String, Value)>>,
 }
 
 /// The name of a variable, and its value.
 type Reading = (String, Option<Value>);
 
 impl Providers {
+    pub(crate) fn note_unknown(&self, reference: &str, value: &Value) {
+        let mut unknown = self.unknown.borrow_mut();
+        if unknown.iter().all(|(known, _)| known != reference) {
+            unknown.push((reference.to_owned(), value.clone()));
+        }
+    }
+
     /// Takes note of a reference such as `::site.name` in a path.
     pub(crate) fn depend_on(&self, reference: &str, scope: &dyn Scope) {
         let name = reference.split('.').next().unwrap_or(reference);

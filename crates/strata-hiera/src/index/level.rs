@@ -94,7 +94,7 @@ impl Tree {
             return Ok(vec![Place::Elsewhere]);
         }
         let host = Host::new(self, scope, self.dialect);
-        let resolved = Invocation::default().in_locations(|run| resolve(&host, entry, run))?;
+        let resolved = Invocation::with_gaps().in_locations(|run| resolve(&host, entry, run))?;
         if resolved.locations.len() > MAX_FILES {
             return Err(too_many_files(entry));
         }

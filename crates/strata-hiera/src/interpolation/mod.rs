@@ -118,8 +118,13 @@ impl Host<'_> {
             Some(text) if text.contains("%{") => {
                 let key = Value::string(text).at(entry.key_origin);
                 let key = self.interpolate(&key, run)?;
-                let is_unknown = self.has_unknowns() && key.marks().contains(UNKNOWN);
-                if is_unknown { Err(Unknown.into()) } else { Ok(Key::of(&key)) }
+                if !key.marks().contains(UNKNOWN) {
+                    Ok(Key::of(&key))
+                } else if self.has_unknowns() {
+                    Err(Unknown.into())
+                } else {
+                    Ok(Key::of(&key.reveal(UNKNOWN)))
+                }
             }
             _ => Ok(entry.key),
         }

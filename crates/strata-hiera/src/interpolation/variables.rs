@@ -19,7 +19,11 @@ use crate::lookup::dig::{DigError, dig};
 use crate::lookup::dotted_key::{Part, Segment, has_special, split};
 use crate::lookup::invocation::Invocation;
 use crate::scope::Scope;
+use crate::types::UNKNOWN;
 use crate::warnings::used_at;
+
+/// Stands for an opaque value in a path. The value's own text may be too long for a file name.
+const NO_FILE: &str = "%unknown%";
 
 impl Host<'_> {
     pub(super) fn resolve_variable(
@@ -53,7 +57,8 @@ impl Host<'_> {
                 let error = self.token_error(Kind::Io, message, at, run);
                 return Err(error.hint(unknown.help()).into());
             }
-            return Ok(Some(if run.in_location { Value::string(GAP) } else { at.unresolved() }));
+            self.has_unresolved_token.set(true);
+            return Ok(Some(if run.wants_gaps { Value::string(GAP) } else { at.unresolved() }));
         }
         if run.in_location {
             self.providers.depend_on(reference, self.scope());
@@ -75,7 +80,13 @@ impl Host<'_> {
             }
         })?;
         match found {
-            Found::Value(value) => Ok(Some(value)),
+            Found::Value(value) => {
+                if self.is_in_session && run.in_location && value.all_marks().contains(UNKNOWN) {
+                    self.providers.note_unknown(reference, &value);
+                    return Ok(Some(Value::string(NO_FILE).marked(UNKNOWN)));
+                }
+                Ok(Some(value))
+            }
             _ if run.in_location => {
                 run.undefined.push(reference.to_owned());
                 Ok(None)

@@ -31,6 +31,8 @@ pub(crate) struct Invocation<'q> {
     pub has_unknown_strings: bool,
     /// Set while interpolating `hiera.yaml`, where lookups are not allowed.
     pub in_location: bool,
+    /// Whether an unknown variable leaves a gap in a path, which makes it a pattern. Otherwise its token stays.
+    pub wants_gaps: bool,
     /// The current element of `mapped_paths`.
     pub local: Option<(ArcStr, Value)>,
     /// The undefined variables in the current path.
@@ -50,6 +52,11 @@ impl Invocation<'_> {
     /// Creates an invocation that records what an explanation needs.
     pub(crate) fn traced() -> Self {
         Self { log: Some(DecisionLog::new()), references: Some(Vec::new()), ..Self::default() }
+    }
+
+    /// Creates an invocation that turns paths with unknown variables into patterns.
+    pub(crate) fn with_gaps() -> Self {
+        Self { wants_gaps: true, ..Self::default() }
     }
 
     /// Runs `step` with `name` on the stack. Fails if it is already there, which means a cycle.

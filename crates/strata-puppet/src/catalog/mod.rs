@@ -179,6 +179,12 @@ impl Catalog {
             || self.resources.iter().any(may_be_named)
     }
 
+    /// Notes that any code may run at a place, and declare anything. `cause` is an opaque value.
+    pub fn add_unseen_code(&mut self, cause: Value, span: Span) {
+        self.blind_spots.push(BlindSpot { cause: cause.clone(), range: Range::Code, span });
+        self.gaps.push(Gap { cause, is_exported: false, collects: None, span, inside: None });
+    }
+
     /// Lists the opaque values that must have another type than in an old catalog, each with that type's place.
     pub fn retyped(&self, old: &Self) -> Vec<(&Value, Span)> {
         let mut retyped = Vec::new();

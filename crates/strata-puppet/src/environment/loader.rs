@@ -40,7 +40,7 @@ impl Environment {
         let Some(directory) = self.module(module, reads) else { return Ok(None) };
         loop {
             let below = namespace.split_once("::").map_or("init", |(_, rest)| rest);
-            let path = format!("{directory}/manifests/{}.pp", below.replace("::", "/"));
+            let path = manifest_path(&directory, "manifests", below);
             if let Some(manifest) = self.manifest(&path, Some(Key::new(module)), reads)? {
                 check_placement(&manifest, namespace)?;
                 let is_wanted =
@@ -94,7 +94,7 @@ impl Environment {
             Some(parts) => parts,
         };
         let Some(directory) = self.module(module, reads) else { return Ok(None) };
-        let path = format!("{directory}/{kind}/{}.pp", rest.replace("::", "/"));
+        let path = manifest_path(&directory, kind, rest);
         self.manifest(&path, Some(Key::new(module)), reads)
     }
 
@@ -134,10 +134,17 @@ impl Environment {
             let (module, rest) = name.split_once('/')?;
             let directory = self.module(module, reads)?;
             // A file must stay inside its module.
-            let path = path::clean(&format!("{directory}/{kind}/{rest}"));
-            path.starts_with(&format!("{}/", path::clean(&directory))).then(|| path.into())
+            let inside = path::clean(&format!("{kind}/{rest}"));
+            let is_inside = inside.split('/').next() != Some("..");
+            is_inside.then(|| path::clean(&format!("{directory}/{inside}")).into())
         })
     }
+}
+
+/// Returns the file of `a::b` in the directory `kind` of a module. A module's own repository is `.`.
+fn manifest_path(module: &str, kind: &str, name: &str) -> String {
+    let below = format!("{kind}/{}.pp", name.replace("::", "/"));
+    if module == "." { below } else { format!("{module}/{below}") }
 }
 
 /// Returns the first segment of a name or of a path.

@@ -37,6 +37,9 @@ impl Environment {
 
     fn read_main(&self) -> Loaded<MainManifest> {
         let mut main = MainManifest::default();
+        if self.layout.own_module.is_some() {
+            return Ok(main);
+        }
         let location = &self.layout.manifest;
         let pattern = path::join(&escape_glob(location), "**/*.pp");
         let mut paths =

@@ -38,6 +38,8 @@ pub struct Layout {
     pub directory: String,
     /// The main manifest: a file, or a directory of them.
     pub manifest: String,
+    /// The name of the module that [`Self::directory`] is, in a module's own repository. It has no main manifest.
+    pub own_module: Option<String>,
     /// The directories to search for modules. The first match wins.
     pub module_path: Vec<String>,
     /// The modules that the environment needs, but that are not installed. They are opaque.
@@ -193,6 +195,9 @@ impl Environment {
             return None;
         }
         self.modules.find(Key::new(name), reads, |reads| {
+            if self.layout.own_module.as_deref() == Some(name) {
+                return Some(self.layout.directory.as_str().into());
+            }
             let is_missing = self.layout.missing_modules.contains(name);
             for directory in self.layout.module_path.iter().map(|base| path::join(base, name)) {
                 if !is_missing && self.files.exists(&directory) {

@@ -9,14 +9,14 @@ use strata_value::{Key, Origin, Value};
 use super::{Environment, MainManifest};
 use crate::ast::{DefinitionKind, Expr};
 use crate::eval::Evaluator;
-use crate::eval::nodes::ChosenNode;
+use crate::eval::nodes::{ChosenNode, NodeChoice, unknown_node};
 use crate::eval::outline::{Outline, undeclared};
 use crate::eval::scopes::TOP;
 use crate::eval::stop::Outcome;
 use crate::eval::variables::RESERVED;
 use crate::slice::{Effects, Needs};
 use crate::value::text_of;
-use crate::{Host, opaque};
+use crate::{Host, NodeMatch};
 
 /// A piece of code that can declare classes.
 #[derive(Clone, Copy, Debug)]
@@ -51,6 +51,8 @@ pub(super) struct Selection {
 #[derive(Default)]
 pub(super) struct Assigned {
     names: HashSet<Key>,
+    /// Those of the names that node definitions set.
+    of_nodes: HashSet<Key>,
     reads_data: bool,
 }
 
@@ -70,7 +72,12 @@ impl Environment {
             let mut assigned = Assigned::default();
             let Ok(main) = self.main() else { return assigned };
             let of_nodes = main.nodes.iter().flat_map(|(_, node)| node.code.statements());
-            for effects in main.statements().chain(of_nodes).map(Effects::of) {
+            let statements = main.statements().map(|it| (it, false));
+            for (statement, is_of_node) in statements.chain(of_nodes.map(|it| (it, true))) {
+                let effects = Effects::of(statement);
+                if is_of_node {
+                    assigned.of_nodes.extend(effects.assigned.iter().copied());
+                }
                 assigned.reads_data |=
                     !effects.assigned.is_empty() && (effects.reads_scope || effects.reads_class);
                 assigned.names.extend(effects.assigned);
@@ -91,7 +98,11 @@ impl Environment {
         let find = |host: &mut dyn Host| -> Outcome<_> {
             let main = self.main()?;
             let mut evaluator = Evaluator::in_outline(self, host, Outline::default());
-            let node = if is_top { None } else { evaluator.choose_node(main)? };
+            let node = if is_top { NodeChoice::None } else { evaluator.choose_node(main)? };
+            if matches!(node, NodeChoice::Unknown) && self.assigned().of_nodes.contains(&name) {
+                return Ok(Some((unknown_node(), Span::NONE)));
+            }
+            let node = node.known();
             let selection = self.select(main, Some(name), node.as_ref());
             if selection.needs.classes {
                 evaluator = Evaluator::new(self, host, false);
@@ -109,6 +120,11 @@ impl Environment {
         self.main().map_or(0, |main| main.nodes.len())
     }
 
+    /// Lists those names and patterns in their order.
+    pub fn nodes(&self) -> impl Iterator<Item = &NodeMatch> {
+        self.main().into_iter().flat_map(|main| &main.nodes).map(|(node, _)| node)
+    }
+
     /// Returns the position of the name or the pattern that a host matches.
     ///
     /// A host whose name is unknown matches only if `node default` is the only definition.
@@ -118,7 +134,7 @@ impl Environment {
             return main.node_names.get("default").copied().filter(|_| main.nodes.len() == 1);
         };
         let mut host = super::keys::AnyHost(name);
-        Some(Evaluator::new(self, &mut host, false).choose_node(main).ok()??.position)
+        Some(Evaluator::new(self, &mut host, false).choose_node(main).ok()?.known()?.position)
     }
 
     /// Lists the classes that some code declares for certain, without running those classes.
@@ -143,10 +159,7 @@ impl Environment {
 
     fn outline_main(&self, evaluator: &mut Evaluator<'_>, node: Option<usize>) -> Outcome<()> {
         let main = self.main()?;
-        let groups = Some(opaque::value("it depends on the host's name", &[]));
-        let node = node
-            .filter(|at| *at < main.nodes.len())
-            .map(|position| ChosenNode { position, groups });
+        let node = node.filter(|at| *at < main.nodes.len()).map(ChosenNode::at);
         run_main(evaluator, main, &self.select(main, None, node.as_ref()), node)
     }
 

@@ -12,9 +12,9 @@ use super::resource_types::{ResourceType, TypeKind};
 use super::resources::{NAMES, Resource};
 use super::scopes::{Scope, TOP};
 use super::stop::{Outcome, Stop};
-use crate::NodeMatch;
 use crate::environment::MainManifest;
 use crate::environment::main_manifest::node_name;
+use crate::{NodeMatch, opaque};
 
 pub(crate) struct ChosenNode {
     /// In [`MainManifest::nodes`].
@@ -23,13 +23,49 @@ pub(crate) struct ChosenNode {
     pub groups: Option<Value>,
 }
 
+/// The node definition of a host.
+pub(crate) enum NodeChoice {
+    One(ChosenNode),
+    None,
+    /// The host is a sample, and does not say.
+    Unknown,
+}
+
+impl ChosenNode {
+    /// For a host whose name is unknown.
+    pub(crate) fn at(position: usize) -> Self {
+        Self { position, groups: Some(opaque::value("it depends on the host's name", &[])) }
+    }
+}
+
+impl NodeChoice {
+    pub(crate) fn known(self) -> Option<ChosenNode> {
+        if let Self::One(node) = self { Some(node) } else { None }
+    }
+}
+
+pub(crate) fn unknown_node() -> Value {
+    opaque::value("the sample does not choose a node definition", &[])
+}
+
 impl Evaluator<'_> {
     pub(super) fn run_node(&mut self, main: &MainManifest) -> Outcome<()> {
         let Some((_, first)) = main.nodes.first() else { return Ok(()) };
-        let Some(node) = self.choose_node(main)? else {
-            let message = format!("no node definition matches `{}`", self.host.name());
-            return Err(Stop::error(first.span, message)
+        let node = match self.choose_node(main)? {
+            NodeChoice::One(node) => node,
+            NodeChoice::None => {
+                let name = self.host.node().unwrap_or_default();
+                return Err(Stop::error(
+                    first.span,
+                    format!("no node definition matches `{name}`"),
+                )
                 .hint("add one for the host, or `node default { }`"));
+            }
+            NodeChoice::Unknown => {
+                self.add_wide_gap(unknown_node(), Span::NONE);
+                self.add_unseen_code(unknown_node(), Span::NONE);
+                return Ok(());
+            }
         };
         let statements = main.nodes[node.position].1.code.statements();
         self.enter_node(main, node)?;
@@ -38,21 +74,32 @@ impl Evaluator<'_> {
         Ok(())
     }
 
-    pub(crate) fn choose_node(&mut self, main: &MainManifest) -> Outcome<Option<ChosenNode>> {
-        match self.node_for(main, &self.host.name().to_lowercase())? {
-            Some(chosen) => Ok(Some(chosen)),
-            None => self.node_for(main, "default"),
-        }
+    pub(crate) fn choose_node(&mut self, main: &MainManifest) -> Outcome<NodeChoice> {
+        let written = |wanted: &str| main.nodes.iter().position(|(it, _)| it.to_string() == wanted);
+        let position = match self.host.node() {
+            None if main.nodes.is_empty() => return Ok(NodeChoice::None),
+            None => written("default").filter(|_| main.nodes.len() == 1),
+            Some(pattern) if pattern.starts_with('/') => written(pattern),
+            Some("default") if self.host.is_sample() => match written("default") {
+                None => return Ok(NodeChoice::None),
+                position => position,
+            },
+            Some(name) => {
+                let chosen = match self.node_for(main, &name.to_lowercase())? {
+                    None => self.node_for(main, "default")?,
+                    chosen => chosen,
+                };
+                return Ok(chosen.map_or(NodeChoice::None, NodeChoice::One));
+            }
+        };
+        Ok(position.map_or(NodeChoice::Unknown, |at| NodeChoice::One(ChosenNode::at(at))))
     }
 
     /// Starts the scope of a node definition.
     pub(crate) fn enter_node(&mut self, main: &MainManifest, node: ChosenNode) -> Outcome<()> {
         let (pattern, definition) = &main.nodes[node.position];
         let title = Value::string(node_name(pattern));
-        self.log.node_block = Some(match pattern {
-            NodeMatch::Regex(source) => format!("/{source}/"),
-            _ => node_name(pattern),
-        });
+        self.log.node_block = Some(pattern.to_string());
 
         let ty = ResourceType {
             name: Key::new("Node"),

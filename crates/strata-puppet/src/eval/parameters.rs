@@ -97,9 +97,11 @@ impl Evaluator<'_> {
                 Some(cause) => self.look_up_unless(&cause, question, span)?,
                 None => self.look_up(question, span)?,
             };
+            let is_required = parameter.default.is_none();
+            let found = found.or_else(|| is_required.then(|| self.host.unseen_value(&key))?);
             // A null in the data asks for the default, if there is one.
             if let Some(value) = found
-                && (parameter.default.is_none() || !value::is_undef(&value))
+                && (is_required || !value::is_undef(&value))
             {
                 self.resources[id].set_value(parameter.name, value);
             }

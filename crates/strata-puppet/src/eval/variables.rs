@@ -190,7 +190,7 @@ impl Evaluator<'_> {
         let is_fact = is_global
             && self.scopes.current == TOP
             && self.host.variable(name, &[]).is_some_and(|it| !opaque::is_any(&it));
-        if is_fact && self.outline.is_some() {
+        if is_fact && (self.outline.is_some() || self.host.is_sample()) {
             // A user may pass a variable to see what another value would do.
             return Ok(());
         }

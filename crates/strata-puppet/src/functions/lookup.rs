@@ -193,6 +193,9 @@ fn answer(call: &mut Call<'_, '_>, request: &Request<'_>) -> Outcome<Value> {
         (None, _, Some(_)) => call.yield_to(std::slice::from_ref(request.names))?,
         (None, Some(default), None) => default.clone(),
         (None, None, None) => {
+            if let Some(unseen) = call.evaluator.host.unseen_value(&shown(request.names)) {
+                return Ok(unseen);
+            }
             let message = format!("no level has the key `{}`", shown(request.names));
             return Err(
                 Stop::error(call.span, message).hint("set it in the data, or pass a default")

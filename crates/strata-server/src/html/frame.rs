@@ -10,6 +10,9 @@ use crate::{Address, Response, Route, assets};
 const NO_FACTS: &str = "This site has no facts, so pages show only what a host without facts gets. \
     To see real hosts, save `facter --json` of each as `facts/HOST.json`.";
 
+const SAMPLES: &str = "This site has no facts, so its hosts are samples from the names in the repository. \
+    To see the real ones, run `strata fetch hosts`.";
+
 const SHORTCUTS: [(&str, &str); 12] = [
     ("/", "Find a key, host or file"),
     ("f", "Filter this page"),
@@ -49,7 +52,9 @@ pub(crate) fn document(edition: &Edition, address: Option<&Address>, page: &Page
                                 (problem(error))
                             }
                         }
-                        @if !edition.site.has_facts() { p.sub { (prose(NO_FACTS)) } }
+                        @if !edition.site.has_facts() {
+                            p.sub { (prose(if edition.site.fleet.has_samples() { SAMPLES } else { NO_FACTS })) }
+                        }
                         (page.main)
                     }
                     @if let Some(side) = &page.side { aside { (side) } }
@@ -106,7 +111,9 @@ fn header(edition: &Edition, route: Option<&Route>) -> Markup {
 /// Returns the first page of the section that a page is in.
 fn section_of(route: &Route) -> Option<Route> {
     match route {
-        Route::Hosts | Route::Host(_) | Route::Catalog(_) | Route::Key(..) => Some(Route::Hosts),
+        Route::Hosts | Route::Host(_) | Route::NewHost | Route::Catalog(_) | Route::Key(..) => {
+            Some(Route::Hosts)
+        }
         Route::Keys | Route::Values(_) => Some(Route::Keys),
         Route::Files | Route::File(_) => Some(Route::Files),
         Route::CompareHosts | Route::CompareRevisions => Some(Route::CompareHosts),

@@ -7,6 +7,8 @@ mod frame;
 mod links;
 mod value;
 
+use std::collections::BTreeSet;
+
 use http::StatusCode;
 use maud::{Markup, Render, html};
 
@@ -69,6 +71,15 @@ pub(crate) fn prose(text: &str) -> Markup {
     }
 }
 
+/// Names the unknown variables that may give the hosts of a sample another value.
+pub(crate) fn depends_on(variables: &BTreeSet<String>) -> Markup {
+    html! {
+        @if !variables.is_empty() {
+            p.soft { "may differ by " @for (at, name) in variables.iter().enumerate() { @if at > 0 { ", " } code { (name) } } }
+        }
+    }
+}
+
 /// The script loads a page again while a part of it is pending.
 pub(crate) fn problem(problem: &Problem) -> Markup {
     if problem.is_pending() {
@@ -93,7 +104,7 @@ pub(crate) fn problem(problem: &Problem) -> Markup {
 /// A form that changes some of the page's parameters, and keeps the others. Each field has a name and a label.
 pub(crate) fn filter(address: &Address, fields: &[(&str, &str)]) -> Markup {
     // The script completes these fields from the list of hosts.
-    let names_host = |name: &str| matches!(name, "a" | "b");
+    let names_host = |name: &str| matches!(name, "a" | "b" | "model");
     // Another filter gives another list, which starts at its first page.
     let is_kept = |name: &str| name != "page" && fields.iter().all(|(field, _)| *field != name);
     html! {

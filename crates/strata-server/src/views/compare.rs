@@ -133,9 +133,9 @@ impl<'c> Comparison<'c> {
         html! {
             p.verdict {
                 @match (self.hosts, diff.changed) {
-                    (Some(_), _) if self.paging.total == 0 => "no differences",
+                    (Some(_), _) if self.paging.total == 0 && diff.possible.is_empty() => "no differences",
                     (Some(_), _) => (count(self.paging.total, "difference")),
-                    (None, 0) if !self.context.site().has_facts() => "hosts may change: no difference for a host without facts",
+                    (None, 0) if !self.context.site().has_facts() && !diff.has_samples => "hosts may change: no difference for a host without facts",
                     (None, 0) if diff.may_change > 0 => { (thousands(diff.may_change)) " of " (count(diff.hosts, "host")) " may change" }
                     (None, 0) if !diff.is_complete() => { "hosts may change: no difference in their " (if diff.has_catalogs { "catalogs" } else { "data" }) }
                     (None, 0) => { "no host changes " span.soft { "(" (thousands(diff.hosts)) " compared)" } }
@@ -143,6 +143,9 @@ impl<'c> Comparison<'c> {
                 }
                 @if diff.changed > 0 && diff.may_change > 0 { ", " (thousands(diff.may_change)) " may" }
                 @if !diff.unknown.is_empty() { span.soft { " · cannot compare " (count(diff.unknown.len(), "key")) " whose value is unknown" } }
+            }
+            @if !diff.possible.is_empty() {
+                p.soft { "Depending on their unknown variables, more samples may get other values of " (count(diff.possible.len(), "key")) "." }
             }
             @for note in diff.notes() { p.soft { (note.message) } }
         }
@@ -306,9 +309,11 @@ impl View for Comparison<'_> {
                 ("changed", number(diff.changed)),
                 ("groups", of_part(Part::Keys)),
             ]);
+            if diff.has_catalogs || diff.has_samples {
+                fields.push(("may_change", number(diff.may_change)));
+            }
             if diff.has_catalogs {
                 fields.extend([
-                    ("may_change", number(diff.may_change)),
                     ("resources", of_part(Part::Resources)),
                     ("no_effect", of_part(Part::NoEffect)),
                 ]);

@@ -1,6 +1,7 @@
 //! The facts that choose a host's files.
 
 use maud::{Markup, html};
+pub(super) use strata_site::samples::short_name as fact_name;
 use strata_site::{HostId, records};
 use strata_value::{Key, Map, Value};
 
@@ -23,12 +24,6 @@ pub(super) fn host_fields(
         ("environment", Value::string(site.environment(host))),
         ("facts", Value::map(variables.iter().map(fact).collect::<Map>())),
     ]
-}
-
-/// Shortens `::role` and `facts.role` to `role`.
-pub(super) fn fact_name(variable: &str) -> &str {
-    let name = variable.trim_start_matches("::");
-    name.strip_prefix("facts.").unwrap_or(name)
 }
 
 /// Shows a fact. A string links to the hosts that have the same.

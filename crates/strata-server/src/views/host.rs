@@ -1,5 +1,6 @@
 //! One host: its keys, its levels, and the facts that choose them.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use maud::{Markup, html};
@@ -22,11 +23,18 @@ pub(super) struct HostView<'c> {
     /// Before the filter.
     key_count: usize,
     /// The keys of this page, each with its result.
-    keys: Vec<(&'c str, State, Vec<Location>)>,
+    keys: Vec<KeyRow<'c>>,
     paging: Paging,
     levels: Vec<HostLevel<'c>>,
     /// An error that makes all lookups fail.
     failure: Option<Arc<Error>>,
+}
+
+struct KeyRow<'c> {
+    key: &'c str,
+    state: State,
+    locations: Vec<Location>,
+    depends_on: BTreeSet<String>,
 }
 
 impl<'c> HostView<'c> {
@@ -41,8 +49,10 @@ impl<'c> HostView<'c> {
         let paging = Paging::new(context, found.len(), ITEMS)?;
         let mut keys = Vec::new();
         for &key in &found[paging.range()] {
-            let (state, locations) = fleet.lookup(id, key, context.merge(key)?.as_ref())?;
-            keys.push((key.as_str(), state, locations));
+            let merge = context.merge(key)?;
+            let (state, locations) = fleet.lookup(id, key, merge.as_ref())?;
+            let depends_on = fleet.depends_on(id, key, merge.as_ref());
+            keys.push(KeyRow { key: key.as_str(), state, locations, depends_on });
         }
         let failure = fleet.failure(id);
         Ok(Self { context, id, key_count, keys, paging, levels: fleet.levels_of(id), failure })
@@ -71,10 +81,11 @@ impl<'c> HostView<'c> {
             }
             h2 { "Levels, highest first" }
             ol.stack {
-                @for HostLevel { level, paths, .. } in own {
+                @for HostLevel { level, paths, is_open, .. } in own {
                     li {
                         (level.name()) @if *level.layer() == Layer::Global { span.soft { " (global)" } }
                         @if level.reader().is_none() { p.soft { "Strata cannot run " code { (level.function().0) } } }
+                        @else if *is_open { p.soft { "depends on unknown variables" } }
                         @else if paths.is_empty() { p.soft { "no file" } }
                         @for path in paths { (self.path(path)) }
                     }
@@ -119,10 +130,10 @@ impl View for HostView<'_> {
                 table.stacked.keys {
                     thead { tr { th { "Key" } th { "Value" } th { "From" } } }
                     tbody {
-                        @for (key, state, locations) in &self.keys {
+                        @for KeyRow { key, state, locations, depends_on } in &self.keys {
                             tr {
                                 td { a.mono data-row href=(Route::Key(name.into(), (*key).into())) { (html::wrapping(key)) } }
-                                td { @if self.failure.is_none() { (html::state(state)) } }
+                                td { @if self.failure.is_none() { (html::state(state)) (html::depends_on(depends_on)) } }
                                 td {
                                     @match &locations[..] {
                                         [one] => (html::location(Some(site), one, false)),
@@ -158,10 +169,15 @@ impl View for HostView<'_> {
                 ("files", list(paths.iter().map(file))),
             ])
         });
-        let keys = self.keys.iter().map(|(key, state, locations)| {
+        let keys = self.keys.iter().map(|KeyRow { key, state, locations, depends_on }| {
             let fields =
                 [("key", Value::string(*key)), ("locations", records::locations(locations))];
-            record(fields.into_iter().chain(records::state(state)))
+            record(
+                fields
+                    .into_iter()
+                    .chain(records::state(state))
+                    .chain(records::depends_on(depends_on)),
+            )
         });
         let mut fields = Vec::from(host_fields(site, self.id, &site.fleet.variables()));
         fields.extend(self.paging.fields());

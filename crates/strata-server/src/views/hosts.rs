@@ -4,6 +4,7 @@ use maud::{Markup, html};
 use strata_site::HostId;
 use strata_site::records::{list, record};
 use strata_value::Value;
+use strata_workspace::hosts::age_in_words;
 
 use super::compare::Part;
 use super::facts::{fact, fact_name, host_fields};
@@ -38,6 +39,10 @@ impl<'c> HostList<'c> {
     /// Chooses the facts that most hosts have, that are short, and that say more than the name.
     fn columns(&self) -> Vec<&'c str> {
         let mut columns = Vec::new();
+        // The name of a sample has its facts.
+        if self.context.site().fleet.has_samples() {
+            return columns;
+        }
         for variable in self.context.site().fleet.variables() {
             let useful = self.shown.iter().filter(|host| self.is_useful(**host, variable)).count();
             if 2 * useful > self.shown.len() {
@@ -52,6 +57,12 @@ impl<'c> HostList<'c> {
         let site = self.context.site();
         let Some(value) = site.fleet.variable(host, variable) else { return false };
         value.as_seq().is_none() && value.as_str() != Some(site.name(host))
+    }
+
+    fn first_file(&self, host: HostId) -> Option<String> {
+        let fleet = &self.context.site().fleet;
+        let levels = fleet.levels_of(host).into_iter().filter(|it| !it.level.layer().is_module());
+        levels.flat_map(|it| it.paths).find(|path| fleet.file(path).is_some())
     }
 
     /// In a list of the hosts that share a value, a name leads to that value.
@@ -70,10 +81,15 @@ impl View for HostList<'_> {
         let context = self.context;
         let site = context.site();
         let columns = self.columns();
+        let has_samples = site.fleet.has_samples();
         let has_environments = site.environments.len() > 1;
         let summary = html! {
             @if self.paging.total < site.host_names.len() { (thousands(self.paging.total)) " of " }
-            (count(site.host_names.len(), "host")) (criteria(context))
+            (count(site.host_names.len(), if site.fleet.has_samples() { "sample host" } else { "host" })) (criteria(context))
+            @if let Some(age) = site.checkout.fetched.and_then(|it| it.elapsed().ok()) { ", fetched " (age_in_words(age)) " ago" }
+            " · " a href=(Route::Keys) { (count(site.keys.len(), "key")) }
+            " in " a href=(Route::Files) { (count(site.files.len(), "file")) }
+            " · " a href=(Route::NewHost) { "try a new host" }
         };
         let page = form(context, &summary);
         let main = html! {
@@ -84,6 +100,7 @@ impl View for HostList<'_> {
                         th { "Host" }
                         @if has_environments { th { "environment" } }
                         @for name in &columns { th { (fact_name(name)) } }
+                        @if has_samples { th { "Most specific file" } th { "Keys" } }
                     } }
                     tbody {
                         @for host in &self.shown {
@@ -91,6 +108,10 @@ impl View for HostList<'_> {
                                 td { a data-row href=(self.page_of(*host)) { (site.name(*host)) } }
                                 @if has_environments { td { (fact("environment", Some(&Value::string(site.environment(*host))))) } }
                                 @for name in &columns { td { (fact(name, site.fleet.variable(*host, name).as_ref())) } }
+                                @if has_samples {
+                                    td { @if let Some(path) = self.first_file(*host) { (html::file_link(&path)) } }
+                                    td { (thousands(site.fleet.keys_of(*host).len())) }
+                                }
                             }
                         }
                     }

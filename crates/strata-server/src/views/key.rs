@@ -1,5 +1,6 @@
 //! One key of one host: the answer, and then the reasons.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use maud::{Markup, html};
@@ -31,6 +32,7 @@ pub(super) struct KeyView<'c> {
     root: String,
     state: State,
     locations: Vec<Location>,
+    depends_on: BTreeSet<String>,
     /// The value as YAML.
     lines: Vec<(String, Option<Location>)>,
     paging: Paging,
@@ -98,6 +100,7 @@ impl<'c> KeyView<'c> {
         }
         Ok(Self {
             lines,
+            depends_on: fleet.depends_on(host, &key, merge.as_ref()),
             lookups: token_lookups(site, host, &key, &explanation),
             reasons: Reasons::new(site, host, &root, &explanation),
             parameter,
@@ -172,6 +175,7 @@ impl<'c> KeyView<'c> {
                     }
                 },
             }
+            (html::depends_on(&self.depends_on))
         }
     }
 
@@ -330,6 +334,7 @@ impl View for KeyView<'_> {
         let mut fields =
             vec![("host", Value::string(site.name(self.host))), ("key", Value::string(name))];
         fields.extend(records::state(&self.state));
+        fields.extend(records::depends_on(&self.depends_on));
         fields.extend([
             ("locations", records::locations(&self.locations)),
             ("leaves", list(leaves)),

@@ -12,6 +12,7 @@ mod key;
 mod levels;
 mod lists;
 mod neighbors;
+mod new_host_form;
 mod paging;
 mod search;
 mod selection;
@@ -29,7 +30,7 @@ use crate::html::Page;
 use crate::live::Edition;
 use crate::problem::Problem;
 use crate::snapshot::Snapshot;
-use crate::{Address, Route};
+use crate::{Address, Route, new_host};
 pub(crate) use file::LINES_PER_PAGE;
 use words::Words;
 
@@ -48,6 +49,7 @@ trait View {
 }
 
 pub(crate) fn page(edition: &Edition, address: &Address) -> Result<Page, Problem> {
+    let edition = &new_host::edition_for(edition, address)?;
     Ok(view(Context { edition, address, is_api: false })?.page())
 }
 
@@ -57,6 +59,7 @@ pub(crate) fn failed(edition: &Edition, address: &Address, problem: &Problem) ->
     let form = match &context.address.route {
         Route::Hosts => hosts::form(context, &html! {}),
         Route::Values(key) if context.site().has_key(key) => values::form(context, key, &html! {}),
+        Route::NewHost => new_host_form::form(context),
         Route::CompareHosts | Route::CompareRevisions => compare_form::form(context),
         _ => return Page::of_problem(problem),
     };
@@ -64,6 +67,7 @@ pub(crate) fn failed(edition: &Edition, address: &Address, problem: &Problem) ->
 }
 
 pub(crate) fn json(edition: &Edition, address: &Address) -> Result<Value, Problem> {
+    let edition = &new_host::edition_for(edition, address)?;
     Ok(view(Context { edition, address, is_api: true })?.json())
 }
 
@@ -73,6 +77,7 @@ fn view<'c>(context: Context<'c>) -> Result<Box<dyn View + 'c>, Problem> {
         Route::Host(host) => Box::new(host::HostView::new(context, host)?),
         Route::Key(host, key) => Box::new(key::KeyView::new(context, host, key)?),
         Route::Catalog(host) => Box::new(catalog::CatalogView::new(context, host)?),
+        Route::NewHost => Box::new(new_host_form::NewHostView::new(context)?),
         Route::Keys => Box::new(lists::KeyList::new(context)?),
         Route::Values(key) => Box::new(values::ValueList::new(context, key)?),
         Route::Files => Box::new(lists::FileList::new(context)?),

@@ -1,5 +1,6 @@
 //! One key over all hosts: who gets which value.
 
+use std::collections::HashSet;
 use std::sync::Arc;
 
 use maud::{Markup, html};
@@ -95,7 +96,8 @@ pub(super) fn form(context: Context<'_>, key: &str, summary: &Markup) -> Page {
 
 /// Says "2 values on 9 of 10 hosts; the lookup fails on 1".
 pub(super) fn summary(rows: &[Row]) -> String {
-    let mut values = 0;
+    // Samples have a second row for a value that is in doubt.
+    let mut values = HashSet::new();
     let mut all = 0;
     let mut with_value = 0;
     let mut failed = 0;
@@ -103,7 +105,7 @@ pub(super) fn summary(rows: &[Row]) -> String {
         all += row.hosts.len();
         match row.state {
             State::Value(_) => {
-                values += 1;
+                values.insert(&row.state);
                 with_value += row.hosts.len();
             }
             State::Failed(_) => failed += row.hosts.len(),
@@ -112,7 +114,7 @@ pub(super) fn summary(rows: &[Row]) -> String {
     }
     let text = format!(
         "{} on {} of {}",
-        count(values, "value"),
+        count(values.len(), "value"),
         thousands(with_value),
         count(all, "host")
     );
@@ -144,6 +146,7 @@ pub(super) fn table<'r>(
                             (None, Some(value)) => (html::folded(value)),
                             (None, None) => (html::state(&row.state)),
                         }
+                        (html::depends_on(&row.depends_on))
                         @let error = row.state.error().and_then(|error| error.location.as_ref());
                         @if !is_own { (html::locations(Some(site), row.locations.iter().chain(error))) }
                     }
@@ -165,7 +168,12 @@ pub(super) fn table<'r>(
 pub(super) fn row_record(context: Context<'_>, key: &str, row: &Row) -> Value {
     let hosts = hosts_of(context, key, row).record(context.site());
     let fields = [("locations", records::locations(&row.locations)), ("hosts", hosts)];
-    record(records::state(&row.state).into_iter().chain(fields))
+    record(
+        records::state(&row.state)
+            .into_iter()
+            .chain(fields)
+            .chain(records::depends_on(&row.depends_on)),
+    )
 }
 
 /// A value does not fit into an address, so the list names it by one of its hosts.

@@ -183,3 +183,41 @@ fn the_openapi_document_has_every_parameter() {
         assert_eq!(listed, known, "{path}");
     }
 }
+
+#[test]
+fn a_new_host_has_the_pages_of_any_other() {
+    let explorer = explorer(FILES);
+    let model = api(&explorer, 200, "/hosts")["hosts"][0]["name"].as_str().unwrap().to_owned();
+    let host = api(&explorer, 200, &format!("/new-host?model={model}&facts=role%3Dweb"));
+    assert_eq!(host["name"], format!("like:{model} role=web"));
+    assert!(host["facts"].as_object().unwrap().values().any(|it| it == "web"), "{host}");
+
+    let name = format!("like:{model}%20role%3Dweb");
+    let key = host["keys"][0]["key"].as_str().unwrap();
+    assert_eq!(
+        api(&explorer, 200, &format!("/hosts/{name}/keys/{key}"))["value"],
+        host["keys"][0]["value"]
+    );
+    api(&explorer, 200, &format!("/compare/hosts?a={model}&b={name}"));
+    assert_eq!(get(&explorer, "/new-host").status(), 200);
+    assert_eq!(get(&explorer, "/new-host?name=web9&facts=role%3Dweb").status(), 200);
+}
+
+#[test]
+fn the_facts_of_a_new_host_choose_no_file_outside_the_data() {
+    let explorer = explorer(FILES);
+    for facts in ["role=../../secret", "role=a/b", "role=*", "role=%25{x}", "role="] {
+        let error = api(
+            &explorer,
+            400,
+            &format!(
+                "/new-host?facts={}",
+                facts.replace('=', "%3D").replace('{', "%7B").replace('}', "%7D")
+            ),
+        );
+        assert!(
+            error["error"]["message"].as_str().unwrap().contains("not a plain word"),
+            "{error}"
+        );
+    }
+}

@@ -5,6 +5,7 @@
 //! | `ENC[…]` | that string |
 //! | an opaque variable in a token | that part of the string |
 //! | an opaque variable in a path | each key that some file of that level has |
+//! | a file that a sample only may read | each key that it can change |
 //! | a level such as Vault | each key whose search reaches it |
 //! | a module that is not installed | each key of its namespace, unless the site sets a single value |
 
@@ -22,10 +23,11 @@ use strata_puppet::{Found, Question, SECRET, Variables, opaque};
 use strata_value::{Key, Map, Value};
 
 use super::facts::HostFacts;
+use super::sample::{Doubts, Indexed, OTHER_DATA};
 use crate::Ciphertext;
-use crate::hierarchy::loose;
+use crate::hierarchy::{absent, loose};
+use crate::secrets::content;
 use crate::secrets::marks::replace_leaves;
-use crate::secrets::{Secrets, content};
 
 /// A tree as Puppet's compiler reads it. All hosts share it.
 pub(crate) struct Data {
@@ -34,6 +36,7 @@ pub(crate) struct Data {
     known_levels: OnceLock<Tree>,
     missing_modules: BTreeSet<String>,
     has_version_3: bool,
+    is_incomplete: OnceLock<bool>,
     /// For a variable, the content of all files that it can choose.
     choices: Mutex<HashMap<String, Arc<[Map]>>>,
 }
@@ -41,12 +44,15 @@ pub(crate) struct Data {
 /// The lookups of one host.
 pub(super) struct HostData<'d> {
     data: &'d Data,
-    secrets: Option<Secrets<'d>>,
+    /// `None` while the index is being built.
+    indexed: Option<Indexed<'d>>,
     session: Session,
     /// For [`Data::known_levels`].
     other_session: Session,
     /// The root keys that were found.
     pub found_keys: Vec<Key>,
+    /// Whether a file that a sample only may read could have changed a result.
+    pub is_in_doubt: bool,
 }
 
 /// The variables that tokens see: those of the code, and then those of the host.
@@ -65,6 +71,7 @@ impl Data {
             known_levels: OnceLock::new(),
             missing_modules: crate::missing_modules(&tree),
             has_version_3: global.iter().any(|level| level.version() == 3),
+            is_incomplete: OnceLock::new(),
             choices: Mutex::default(),
             tree,
         }
@@ -81,11 +88,8 @@ impl Data {
 
     fn choices_of(&self, variable: &str) -> Arc<[Map]> {
         let has_variable = |level: &Level| {
-            level
-                .tokens()
-                .variables
-                .iter()
-                .any(|used| used.name.split('.').next() == Some(variable))
+            let mut names = level.tokens().variables.iter().map(|used| &used.name);
+            names.any(|name| name == variable || name.split('.').next() == Some(variable))
         };
         let find = || {
             let layers = self.tree.layers().unwrap_or_default();
@@ -109,13 +113,23 @@ impl Data {
 }
 
 impl<'d> HostData<'d> {
-    pub(super) fn new(data: &'d Data, secrets: Option<Secrets<'d>>) -> Self {
+    pub(super) fn new(data: &'d Data, indexed: Option<Indexed<'d>>) -> Self {
         let (session, other_session) = Default::default();
-        Self { data, secrets, session, other_session, found_keys: Vec::new() }
+        Self { data, indexed, session, other_session, found_keys: Vec::new(), is_in_doubt: false }
     }
 
     pub(super) const fn has_version_3(&self) -> bool {
         self.data.has_version_3
+    }
+
+    /// Whether a level reads [data that is not there](absent).
+    pub(super) fn lacks_data(&self) -> bool {
+        let tree = &self.data.tree;
+        *self.data.is_incomplete.get_or_init(|| {
+            let layers = [Layer::Global, Layer::Environment];
+            let mut levels = layers.iter().flat_map(|it| tree.levels(it).unwrap_or_default().0);
+            levels.any(|level| !absent(tree, &level).is_empty())
+        })
     }
 
     pub(super) fn lookup(
@@ -132,9 +146,16 @@ impl<'d> HostData<'d> {
                 Err(errors) if Unknown::caused(&errors) => {
                     // A change of the other levels must change the identity.
                     let known = search(&mut self.other_session, data.known_levels(), &scope, asked);
-                    let known = known.ok().and_then(|it| it.value).unwrap_or(Value::NULL);
-                    let reason = "it may come from a level that Strata cannot read";
-                    let value = opaque::value(reason, &[&Value::string(asked.key), &known]);
+                    let known = known.ok().map(|it| it.value.unwrap_or(Value::NULL));
+                    let is_unseen = known.is_none() || self.sample().is_some();
+                    let written = self.indexed.and_then(|it| it.inputs(asked, |_| is_unseen));
+                    let reason = if data.tree.unknown_levels().is_empty() {
+                        "it is converted from an opaque value, or has one in a key"
+                    } else {
+                        "it may come from a level that Strata cannot read"
+                    };
+                    let inputs = [Some(Value::string(asked.key)), known, written];
+                    let value = opaque::value(reason, &inputs.iter().flatten().collect::<Vec<_>>());
                     return Ok(Found::new(Some(value), Vec::new()));
                 }
                 Err(errors) => return Err(errors),
@@ -144,13 +165,48 @@ impl<'d> HostData<'d> {
         let value = value.map(|value| self.marked(root_of(asked.key), &value));
         let keys = [asked.key].into_iter().chain(nested.iter().map(|(key, _)| key.as_str()));
         let doubt = self.doubt(keys, value.as_ref());
+        let doubt = self.doubt_of_sample(asked, doubt.as_ref().or(value.as_ref())).or(doubt);
         Ok(Found::new(doubt.or(value), nested))
+    }
+
+    fn sample(&self) -> Option<Indexed<'d>> {
+        self.indexed.filter(|it| it.site.hosts.are_samples)
+    }
+
+    /// Returns an opaque value if a file that a sample only may read can change the result.
+    fn doubt_of_sample(&mut self, asked: Question<'_>, value: Option<&Value>) -> Option<Value> {
+        let sample = self.sample().filter(|it| it.doubts == Doubts::Opaque || value.is_none())?;
+        let inputs = sample.inputs(asked, |it| it.depends_on_open_files(sample.host))?;
+        self.is_in_doubt = true;
+        Some(opaque::value(OTHER_DATA, &[value.unwrap_or(&Value::NULL), &inputs]))
+    }
+
+    /// Lists the variables in paths whose files the index does not account for, each with an opaque value.
+    fn unseen_choices(&mut self) -> Vec<(String, Value)> {
+        let sample = self.sample().map(|it| &it.site.hosts[it.host]);
+        let mut all = Vec::new();
+        for (name, value) in self.session.unknown_variables() {
+            if sample.is_none_or(|host| host.knows(name)) {
+                all.push((name.to_owned(), value.clone()));
+            }
+        }
+        let Some(host) = sample else { return all };
+        // A variable of the running class can hide one that the sample knows.
+        for (name, value) in self.session.variables() {
+            if host.knows(name) && host.lookup(name).is_some_and(|own| Some(&own) != value) {
+                all.push((
+                    name.to_owned(),
+                    opaque::value(OTHER_DATA, &[value.unwrap_or(&Value::NULL)]),
+                ));
+            }
+        }
+        all
     }
 
     fn marked(&mut self, key: Key, value: &Value) -> Value {
         self.found_keys.push(key);
         let value = with_encrypted_opaque(value);
-        let Some(secrets) = self.secrets else { return value };
+        let Some(secrets) = self.indexed.map(|it| it.site.secrets()) else { return value };
         if secrets.of_key(key) || content::has_secret_key(&value) {
             return value.marked(SECRET);
         }
@@ -171,8 +227,9 @@ impl<'d> HostData<'d> {
             plain.as_map().is_none() && plain.as_seq().is_none()
         });
         let found = &value.cloned().unwrap_or(Value::NULL);
+        let unseen_choices = self.unseen_choices();
         for key in keys {
-            for (name, variable) in self.session.unknown_variables() {
+            for (name, variable) in &unseen_choices {
                 let root = root_of(key);
                 let choices = data.choices_of(name);
                 let others: Vec<_> =

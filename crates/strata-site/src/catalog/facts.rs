@@ -27,6 +27,11 @@ impl HostFacts {
         Self { scope, read: Mutex::default(), may_read_all: false }
     }
 
+    pub(super) const fn scope(&self) -> &MapScope {
+        &self.scope
+    }
+
+    /// It is empty if the host has no name, or does not know it.
     pub(super) fn certname(&self) -> String {
         let name = self.scope.lookup("trusted.certname");
         name.as_ref().and_then(Value::as_str).unwrap_or_default().to_owned()
@@ -68,7 +73,7 @@ impl HostFacts {
             (_, None) if OF_SERVER.contains(&text) || text == "serverip6" => {
                 Some(opaque::string("it describes the Puppet server", &[&name.to_value()]))
             }
-            (_, None) if self.scope.cannot_read(&dotted(name, path)) => {
+            (_, None) if !self.scope.knows(&dotted(name, path)) => {
                 let reference = dotted(name, path);
                 let reason = format!(
                     "`{reference}` is unknown: {}",

@@ -6,6 +6,7 @@ mod data;
 mod explain;
 mod facts;
 mod record;
+mod sample;
 mod variables;
 
 use std::sync::{Arc, LazyLock};
@@ -24,6 +25,7 @@ use data::HostData;
 pub use explain::{Reason, Step};
 use facts::HostFacts;
 pub(crate) use facts::dotted;
+use sample::{Doubts, Indexed};
 pub use strata_puppet::catalog::{Catalog, Resource, forms};
 pub use variables::{Source, Variable, main_manifest};
 
@@ -82,17 +84,32 @@ impl Fleet {
         }
     }
 
-    fn evaluate(
+    fn evaluate(&self, host: HostId, run: Run) -> Result<HostCatalog, Diagnostics> {
+        let (catalog, is_in_doubt) = self.evaluate_with(host, run, Doubts::Opaque)?;
+        if !is_in_doubt || !sample::hides_classes(&catalog) {
+            return Ok(catalog);
+        }
+        Ok(match self.evaluate_with(host, run, Doubts::Ignored) {
+            Ok((likely, _)) => sample::more_telling(catalog, likely),
+            Err(_) => catalog,
+        })
+    }
+
+    /// Also returns whether a lookup of a sample was in doubt.
+    fn evaluate_with(
         &self,
         host: HostId,
-        run: fn(&Environment, &mut dyn strata_puppet::Host) -> Result<Catalog, Diagnostics>,
-    ) -> Result<HostCatalog, Diagnostics> {
-        let site = &self.place(host).0.site;
+        run: Run,
+        doubts: Doubts,
+    ) -> Result<(HostCatalog, bool), Diagnostics> {
+        let (part, local) = self.place(host);
+        let site = &part.site;
         let facts = &self.facts[host as usize];
         let data = site.data.get_or_init(|| Data::new(&site.tree));
+        let indexed = Indexed { site, host: local, doubts };
         let mut target = Target {
             classes: facts.classes().clone(),
-            ..Target::new(data.scope(facts), HostData::new(data, Some(site.secrets())))
+            ..Target::new(data.scope(facts), HostData::new(data, Some(indexed)))
         };
         let environment = site.code.environment();
         let result = if parallel::is_worker() {
@@ -106,14 +123,17 @@ impl Fleet {
         };
         let mut catalog = result.map_err(|errors| self.with_tokens_hidden(errors))?;
         mark_secrets(&mut catalog);
-        Ok(HostCatalog {
+        let catalog = HostCatalog {
             catalog,
             facts: target.facts.into_names(),
             sources: Arc::clone(site.sources()),
             found_keys: target.data.found_keys,
-        })
+        };
+        Ok((catalog, target.data.is_in_doubt))
     }
 }
+
+type Run = fn(&Environment, &mut dyn strata_puppet::Host) -> Result<Catalog, Diagnostics>;
 
 /// Says why a value is opaque, such as the condition of a resource or the cause of a gap.
 pub fn reason_of(value: &Value) -> String {
@@ -128,7 +148,9 @@ pub(crate) fn environment(tree: &Tree) -> Environment {
     layout.module_path.clone_from(&tree.layout().module_path);
     layout.missing_modules = crate::missing_modules(tree);
     layout.missing_modules.extend(code::empty_modules(tree));
-    layout.may_lack_modules = code::puppetfile::is_computed(tree);
+    layout.own_module = code::own_module(tree.files(), &layout.directory);
+    // A module does not list what its dependencies need.
+    layout.may_lack_modules = layout.own_module.is_some() || code::puppetfile::is_computed(tree);
     layout.is_strict = tree.dialect() == Dialect::Puppet8;
     Environment::new(layout, tree.shared_files(), Arc::clone(tree.sources()))
 }
@@ -189,6 +211,15 @@ impl strata_puppet::Host for Target<'_> {
         &self.name
     }
 
+    fn node(&self) -> Option<&str> {
+        let is_unnamed = self.is_sample() && self.name.is_empty();
+        self.facts.scope().node().or((!is_unnamed).then_some(&self.name))
+    }
+
+    fn is_sample(&self) -> bool {
+        self.facts.scope().is_sample()
+    }
+
     fn variable(&self, name: Key, path: &[Key]) -> Option<Value> {
         self.facts.get(name, path)
     }
@@ -210,6 +241,13 @@ impl strata_puppet::Host for Target<'_> {
 
     fn is_secret(&self, content: &str) -> bool {
         content::is_secret(content)
+    }
+
+    /// A fresh clone lacks private and generated data. With real hosts, the user can be asked to add it.
+    fn unseen_value(&self, key: &str) -> Option<Value> {
+        let reason = "it may come from data that the checkout lacks";
+        (self.is_sample() && self.data.lacks_data())
+            .then(|| strata_puppet::opaque::value(reason, &[&Value::string(key)]))
     }
 
     fn lookup(&mut self, asked: Question<'_>, code: &dyn Variables) -> Result<Found, Diagnostics> {

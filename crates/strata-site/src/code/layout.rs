@@ -186,13 +186,8 @@ impl<'a> Finder<'a> {
         found
     }
 
-    /// Recognizes a repository that is a module. Some control repositories have metadata too.
-    fn own_module(&mut self, root: &str) -> Option<Place> {
-        let has = |name| self.files.exists(&join(root, name));
-        if has("environment.conf") || has("manifests/site.pp") || !has("manifests") {
-            return None;
-        }
-        let name = settings::module_name(&self.text(&join(root, "metadata.json")))?;
+    fn own_module(&self, root: &str) -> Option<Place> {
+        let name = own_module(self.files, root)?;
         Some(Place { path: root.to_owned(), name: Some(name), ..Place::default() })
     }
 
@@ -280,6 +275,19 @@ impl<'a> Finder<'a> {
             }
         }
     }
+}
+
+/// Returns the name of a repository that is a module. Some control repositories have metadata too.
+pub(crate) fn own_module(files: &dyn Files, root: &str) -> Option<String> {
+    let has = |name| files.exists(&join(root, name));
+    if !has("metadata.json") || has("environment.conf") || !has("manifests") {
+        return None;
+    }
+    // In a module, `site.pp` defines something like `nginx::site`.
+    if has("manifests/site.pp") && !has("manifests/init.pp") {
+        return None;
+    }
+    settings::module_name(&lossy(&files.read(&join(root, "metadata.json"), u64::MAX).ok()??))
 }
 
 /// Lists the directory of each module in the module path, by its name.

@@ -28,7 +28,7 @@ pub(crate) use calls::{Precision, Wildcard};
 use clues::Unparsed;
 pub(crate) use file::CodeFile;
 use layout::Layout;
-pub(crate) use layout::{empty_modules, main_manifest_path, module_directories};
+pub(crate) use layout::{empty_modules, main_manifest_path, module_directories, own_module};
 pub(crate) use modules::{CLASSES, class_names, is_module_name};
 use modules::{Declared, Modules};
 use sensitive::Wrapped;

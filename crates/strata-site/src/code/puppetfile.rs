@@ -8,7 +8,7 @@ use strata_hiera::Tree;
 use strata_puppet::dependencies::{Dependencies, PUPPETFILE};
 
 use super::file::lossy;
-use super::layout::join;
+use super::layout::{join, own_module};
 use crate::diff::listed;
 
 /// How to get the modules that a tree lacks.
@@ -77,7 +77,15 @@ pub fn missing_modules(tree: &Tree) -> BTreeSet<String> {
 }
 
 pub(crate) fn modules(tree: &Tree) -> BTreeSet<String> {
-    read(tree).1.names().map(str::to_owned).collect()
+    let root = tree.layout().environment_directory(tree.files());
+    let listed = if own_module(tree.files(), &root).is_some() {
+        let read =
+            |name: &str| Some(lossy(&tree.files().read(&join(&root, name), u64::MAX).ok()??));
+        Dependencies::find(read).unwrap_or_default()
+    } else {
+        read(tree).1
+    };
+    listed.names().map(str::to_owned).collect()
 }
 
 /// Warns that a result depends on these [missing modules](missing_modules), if there are any.

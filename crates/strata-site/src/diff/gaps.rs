@@ -43,6 +43,8 @@ pub enum Gap {
     Environment,
     /// Hosts whose catalogs compile on neither side.
     Failing,
+    /// Directories of data that the checkout lacks, and that a changed hierarchy may read in another way.
+    Datadir,
 }
 
 /// The files, keys or modules of each kind of gap.
@@ -67,6 +69,7 @@ impl Gap {
             Self::Facts => "facts",
             Self::Environment => "missing-environment",
             Self::Failing => "failing-host",
+            Self::Datadir => "missing-datadir",
         }
     }
 
@@ -116,6 +119,10 @@ impl Gap {
             Self::Environment => (
                 "the hosts of environments that are not in the working tree",
                 "if an environment is removed, move its hosts to another one first",
+            ),
+            Self::Datadir => (
+                "what the changed hierarchy does with the data that is not in the checkout",
+                "check it out, or correct `datadir`",
             ),
             Self::Failing => (
                 "the catalogs of hosts that fail on both sides",

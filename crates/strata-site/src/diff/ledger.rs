@@ -15,7 +15,7 @@ use super::side::{Side, is_for_tests};
 use super::{Diff, is_same_order};
 use crate::code::puppetfile;
 use crate::fleet::Part;
-use crate::hierarchy::is_data;
+use crate::hierarchy::{absent, is_data};
 use crate::{Fleet, HostId};
 use strata_value::Value;
 
@@ -140,8 +140,15 @@ impl<'c> Ledger<'c> {
             self.data.entry(path).or_insert(unread).is_read |= file.is_read;
         } else if let Some(layer) = side.configs.get(path) {
             let levels = hierarchy.levels.iter().filter(|level| level.layer() == layer);
-            for gap in levels.filter_map(|level| side.gap_of(level)) {
-                self.add_gap(gap, name.clone());
+            for level in levels {
+                if let Some(gap) = side.gap_of(level) {
+                    self.add_gap(gap, name.clone());
+                }
+                for absent in
+                    absent(&side.site.tree, level).into_iter().filter(|it| it.position.is_none())
+                {
+                    self.add_gap(Gap::Datadir, absent.path);
+                }
             }
             self.data.insert(path, ChangedData { name, is_read: true });
         } else if let Some(gap) =

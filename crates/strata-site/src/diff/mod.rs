@@ -52,7 +52,7 @@ pub struct Diff {
     pub hosts: usize,
     /// The number of hosts with a change other than [`Kind::StillFails`]. With catalogs, it is one of a resource.
     pub changed: usize,
-    /// The number of further hosts whose resources may change.
+    /// The number of further hosts that may change.
     pub may_change: usize,
     /// The changes of keys by the hosts they reach, most hosts first. A host may be in several groups.
     ///
@@ -64,6 +64,10 @@ pub struct Diff {
     pub resources: Vec<Group>,
     /// The changes of keys that change no resource of their hosts.
     pub no_effect: Vec<Group>,
+    /// Whether the hosts are [samples](crate::samples).
+    pub has_samples: bool,
+    /// For each key, the samples for which it changes only if their unknown variables choose other files or strings.
+    pub possible: BTreeMap<String, Vec<HostId>>,
     /// The keys that may have changed, but whose value is [unknown](State::Unknown) for some host.
     pub unknown: BTreeSet<String>,
     /// The other things that may change hosts, but were not compared.
@@ -116,7 +120,7 @@ pub struct Edit {
     repeat: usize,
     /// For a resource, the changed root key that makes it change.
     pub cause: Option<String>,
-    /// For a resource, why the change is not certain.
+    /// For a resource or a sample, why the change is not certain.
     pub doubt: Option<String>,
     /// Whether the values are only those lines of two texts that differ.
     pub is_excerpt: bool,
@@ -174,7 +178,10 @@ impl Diff {
 
     /// Whether no key and no resource differs.
     pub fn is_empty(&self) -> bool {
-        self.groups.is_empty() && self.resources.is_empty() && self.no_effect.is_empty()
+        self.groups.is_empty()
+            && self.resources.is_empty()
+            && self.no_effect.is_empty()
+            && self.possible.is_empty()
     }
 
     /// Whether everything that could change a host was compared. Only then does an empty diff mean that nothing changes.
@@ -258,6 +265,30 @@ impl Diff {
         rows
     }
 
+    /// Counts the hosts that change and those that may. The keys of a host count if it has no catalog.
+    fn count(&mut self, has_catalog: impl Fn(HostId) -> bool) {
+        // For each host, whether its change is certain, if it has any.
+        let mut certainty = vec![None; self.hosts];
+        let mut add = |host: HostId, is_certain: bool| {
+            let known = &mut certainty[host as usize];
+            *known = Some(is_certain).max(*known);
+        };
+        for group in &self.resources {
+            let is_certain = group.is_certain();
+            group.hosts.iter().for_each(|host| add(*host, is_certain));
+        }
+        for group in &self.groups {
+            let changes = group.changes.iter().filter(|it| it.edit.kind != Kind::StillFails);
+            if let Some(is_certain) = changes.map(|it| it.edit.doubt.is_none()).max() {
+                let hosts = group.hosts.iter().filter(|host| !has_catalog(**host));
+                hosts.for_each(|host| add(*host, is_certain));
+            }
+        }
+        self.possible.values().flatten().for_each(|host| add(*host, false));
+        self.changed = certainty.iter().filter(|it| **it == Some(true)).count();
+        self.may_change = certainty.iter().filter(|it| **it == Some(false)).count();
+    }
+
     fn add_gaps(&mut self, gaps: Gaps) {
         for (gap, items) in gaps {
             self.gaps.entry(gap).or_default().extend(items);
@@ -274,10 +305,6 @@ impl Group {
     /// Whether its hosts start or stop failing.
     pub fn has_failure(&self) -> bool {
         self.changes.iter().any(|it| matches!(it.edit.kind, Kind::Fails | Kind::Recovers))
-    }
-
-    fn has_change(&self) -> bool {
-        self.changes.iter().any(|it| it.edit.kind != Kind::StillFails)
     }
 }
 
@@ -324,15 +351,16 @@ impl Edit {
     /// Returns the edit as it would be if its whole key were a secret.
     fn as_secret(&self) -> Self {
         let secret = redacted(&hidden_if(true, &Value::NULL));
+        let doubt = self.doubt.clone();
         let is_inside_value =
             self.path != self.key || matches!(self.kind, Kind::MemberAdded | Kind::MemberRemoved);
         if is_inside_value {
             let state = State::Value(secret);
-            return Self::whole(&self.key, Kind::Changed, state.clone(), state);
+            return Self { doubt, ..Self::whole(&self.key, Kind::Changed, state.clone(), state) };
         }
         let old = self.old.map(|_| secret.clone());
         let new = self.new.map(|_| secret.clone());
-        Self::whole(&self.key, self.kind, old, new)
+        Self { doubt, ..Self::whole(&self.key, self.kind, old, new) }
     }
 }
 
@@ -372,20 +400,22 @@ impl Groups {
     }
 
     fn finish(self, hosts: usize) -> Diff {
-        let groups = self.into_sorted();
-        let changed = count_hosts(hosts, groups.iter().filter(|it| it.has_change()));
-        Diff {
+        let mut diff = Diff {
             hosts,
-            changed,
+            changed: 0,
             may_change: 0,
-            groups,
+            groups: self.into_sorted(),
             has_catalogs: false,
             resources: Vec::new(),
             no_effect: Vec::new(),
+            has_samples: false,
+            possible: BTreeMap::new(),
             unknown: BTreeSet::new(),
             gaps: Gaps::new(),
             unread: BTreeSet::new(),
-        }
+        };
+        diff.count(|_| false);
+        diff
     }
 }
 

@@ -11,7 +11,7 @@ use super::compare::compare;
 use super::inputs::HostInputs;
 use super::ledger::Ledger;
 use super::tally::Tally;
-use super::unchanged::SitePair;
+use super::unchanged::{SitePair, is_same_order};
 use super::{Diff, Edit, Gap, Gaps, Groups, Kind, WHOLE_HOST, fold};
 use crate::fleet::Part;
 use crate::hierarchy::Failure;
@@ -48,6 +48,8 @@ impl Merges {
 struct Omissions {
     /// Whether the value is unknown for some host.
     is_unknown: bool,
+    /// The samples for which it may differ unseen.
+    possible: Vec<HostId>,
     gaps: Gaps,
 }
 
@@ -114,6 +116,8 @@ impl Fleet {
         for (key, omissions) in touched.into_iter().zip(omissions) {
             omissions.add_to(&mut diff, key);
         }
+        diff.has_samples = new.has_samples();
+        diff.count(|_| false);
         diff
     }
 
@@ -173,8 +177,9 @@ impl Fleet {
             let asked = [(&old, old_host), (&new, new_host)];
             let mut omissions = Omissions::of_hosts(asked, new_part);
             match edits(key.as_str(), asked, || self.is_secret(key)) {
-                Some(edits) => tally.add(&[0], edits, Some(sources)),
-                None => omissions.is_unknown = true,
+                Difference::Edits(edits) => tally.add(&[0], edits, Some(sources)),
+                Difference::Possible => omissions.possible.push(0),
+                Difference::Unknown => omissions.is_unknown = true,
             }
             all_omissions.push((key, omissions));
         }
@@ -185,6 +190,8 @@ impl Fleet {
         for (key, omissions) in all_omissions {
             omissions.add_to(&mut diff, key);
         }
+        diff.has_samples = self.has_samples();
+        diff.count(|_| false);
         diff
     }
 
@@ -229,8 +236,7 @@ fn compare_key(
     let mut variables = BTreeSet::new();
     for pair in pairs {
         let Some([old, new]) = pair.differing_questions(key) else { continue };
-        let is_known = pair.add_changes(key, [&old, &new], &mut tally);
-        omissions.is_unknown |= !is_known;
+        pair.add_changes(key, [&old, &new], &mut tally, &mut omissions);
         variables.extend(old.inputs.variables.union(&new.inputs.variables));
 
         omissions.add_missing_modules(pair.new, &new);
@@ -257,17 +263,17 @@ impl<'f> PartPair<'f> {
         if self.sites.is_unchanged(&old, &new) { None } else { Some([old, new]) }
     }
 
-    /// Looks up a key once for each group of hosts that agree on both sides. Returns whether all values are known.
+    /// Looks up a key once for each group of hosts that agree on both sides.
     fn add_changes(
         &self,
         key: &LookupKey,
         [old, new]: [&Question<'_>; 2],
         tally: &mut Tally,
-    ) -> bool {
+        omissions: &mut Omissions,
+    ) {
         let old_variables = old.variables();
         let new_variables = new.variables();
         let sources = Some([old.sources(), new.sources()]);
-        let mut is_known = true;
         for cohort in new.site.hosts.by_sets(old.sets().chain(new.sets())) {
             // The edits of the broken layers stand for their keys.
             if old.failure(cohort[0]).is_some() || new.failure(cohort[0]).is_some() {
@@ -277,14 +283,18 @@ impl<'f> PartPair<'f> {
             for old_group in old.site.hosts.by_variables(&cohort, &old_variables) {
                 for hosts in new.site.hosts.by_variables(&old_group, &new_variables) {
                     match edits(key.as_str(), [(old, hosts[0]), (new, hosts[0])], || false) {
-                        Some(edits) if edits.is_empty() => {}
-                        Some(edits) => tally.add(&self.new.in_fleet(&hosts), edits, sources),
-                        None => is_known = false,
+                        Difference::Edits(edits) if edits.is_empty() => {}
+                        Difference::Edits(edits) => {
+                            tally.add(&self.new.in_fleet(&hosts), edits, sources);
+                        }
+                        Difference::Possible => {
+                            omissions.possible.extend(self.new.in_fleet(&hosts));
+                        }
+                        Difference::Unknown => omissions.is_unknown = true,
                     }
                 }
             }
         }
-        is_known
     }
 
     fn add_broken_layers(&self, keys: &[LookupKey], tally: &mut Tally) {
@@ -329,7 +339,11 @@ impl Omissions {
         self.gaps.entry(gap).or_default().insert(item.to_owned());
     }
 
-    fn add_to(self, diff: &mut Diff, key: &LookupKey) {
+    fn add_to(mut self, diff: &mut Diff, key: &LookupKey) {
+        if !self.possible.is_empty() {
+            self.possible.sort_unstable();
+            diff.possible.insert(key.as_str().to_owned(), self.possible);
+        }
         if self.is_unknown {
             diff.unknown.insert(key.as_str().to_owned());
         }
@@ -337,19 +351,35 @@ impl Omissions {
     }
 }
 
-/// Compares the results of one host on each side. Returns `None` if one is unknown.
+/// How the results of one key differ for one host.
+enum Difference {
+    Edits(Vec<Edit>),
+    /// A sample gets the same, but a host that fits it may not.
+    Possible,
+    Unknown,
+}
+
+/// Compares the results of one host on each side.
 fn edits(
     key: &str,
     sides: [(&Question<'_>, HostId); 2],
     is_secret_elsewhere: impl Fn() -> bool,
-) -> Option<Vec<Edit>> {
-    let Some(states) = Question::differing_states(sides, is_secret_elsewhere) else {
-        return Some(Vec::new());
+) -> Difference {
+    let mut edits = match Question::differing_states(sides, is_secret_elsewhere) {
+        Some(states) if states.contains(&State::Unknown) => return Difference::Unknown,
+        Some(states) => compare(key, states.each_ref()),
+        None => Vec::new(),
     };
-    if states.contains(&State::Unknown) {
-        return None;
+    if sides.iter().any(|(question, host)| question.is_in_doubt(*host)) {
+        let [old, new] = sides.map(|(question, host)| question.inputs_of(host));
+        if edits.is_empty() && (old != new || !is_same_order(&old, &new)) {
+            return Difference::Possible;
+        }
+        for edit in &mut edits {
+            edit.doubt = Some("it depends on variables that the sample does not have".to_owned());
+        }
     }
-    Some(compare(key, states.each_ref()))
+    Difference::Edits(edits)
 }
 
 /// Returns one edit for the host, or for each of its modules, if all lookups fail on some side.

@@ -30,10 +30,12 @@ impl<'s> SitePair<'s> {
     pub(super) fn new(sites: [&'s Site; 2]) -> Self {
         let mut signatures = Vec::new();
         for site in sites {
-            for source in site.hierarchy.sources.iter() {
+            for (id, source) in (0..).zip(site.hierarchy.sources.iter()) {
                 let level = &site.hierarchy.levels[source.level];
                 let kind = (level.section(), level.reader(), level.is_only(), source.slot.is_only);
-                signatures.push((level.layer(), kind, &source.hosts));
+                // All samples may read two files that no host reads together.
+                let choice = site.is_open(id).then(|| site.hierarchy.choice_of(id));
+                signatures.push((level.layer(), kind, &source.hosts, choice));
             }
         }
         // Both sides are numbered together, so that their numbers can be compared.

@@ -131,5 +131,8 @@ impl<'f> File<'f> {
 
 /// Lists the places in the hierarchy at which some hosts read a file.
 fn sources(part: &Part, file: FileId) -> impl Iterator<Item = &Source> {
-    part.site.hierarchy.sources.iter().filter(move |source| source.file == Some(file))
+    let site = &part.site;
+    let all = (0..).zip(site.hierarchy.sources.iter());
+    all.filter(move |(id, source)| source.file == Some(file) && !site.is_open(*id))
+        .map(|(_, it)| it)
 }

@@ -12,6 +12,7 @@ use super::{Error, Fleet, Location, State};
 use crate::HostId;
 use crate::question::{FleetQuestion, Merge};
 use crate::records::SENSITIVE;
+use crate::samples::short_name;
 use crate::secrets::{content, suggests_secret};
 
 /// A level, resolved for one host.
@@ -23,6 +24,8 @@ pub struct HostLevel<'f> {
     pub datadir: String,
     /// The paths that it searches, highest first. The files need not exist.
     pub paths: Vec<String>,
+    /// Whether it has further paths, whose variables the host does not know.
+    pub is_open: bool,
 }
 
 /// The class parameter that a key is for.
@@ -58,6 +61,21 @@ impl Fleet {
         let state = question.state(host);
         let locations = question.locations(host, &state);
         Ok((state, locations))
+    }
+
+    /// For a sample, lists the unknown variables that may give a host another result than [`Self::lookup`].
+    pub fn depends_on(
+        &self,
+        host: HostId,
+        key: &LookupKey,
+        merge: Option<&Value>,
+    ) -> BTreeSet<String> {
+        if !self.has_samples() {
+            return BTreeSet::new();
+        }
+        let merge = merge.and_then(|it| Merge::new(it).ok());
+        let doubts = FleetQuestion::new(self, key, merge.as_ref()).doubts(host);
+        doubts.into_iter().map(|it| short_name(it).to_owned()).collect()
     }
 
     /// Returns the error of a broken file, if it makes all of a host's lookups fail.
@@ -139,13 +157,16 @@ impl Fleet {
         let mut levels = Vec::new();
         for level in part.levels() {
             let mut paths = Vec::new();
+            let mut is_open = false;
             for place in tree.places(level, scope).unwrap_or_default() {
-                if let Place::Path(path) = place {
-                    paths.push(path);
+                match place {
+                    Place::Path(path) => paths.push(path),
+                    Place::Pattern(_) => is_open = true,
+                    Place::Elsewhere => {}
                 }
             }
             let datadir = tree.resolved_datadir(level, scope).unwrap_or_default();
-            levels.push(HostLevel { level, datadir, paths });
+            levels.push(HostLevel { level, datadir, paths, is_open });
         }
         levels
     }

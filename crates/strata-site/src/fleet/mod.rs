@@ -99,6 +99,11 @@ impl Fleet {
         &self.facts
     }
 
+    /// Whether the hosts are [samples](crate::samples).
+    pub fn has_samples(&self) -> bool {
+        self.parts.iter().any(|part| part.site.hosts.are_samples)
+    }
+
     /// Lists the [names](host_name) of the hosts.
     pub fn names(&self) -> Vec<&str> {
         self.facts.iter().map(host_name).collect()

@@ -11,6 +11,7 @@ use strata_value::Value;
 use super::{Fleet, Location, State};
 use crate::HostId;
 use crate::question::{FleetQuestion, Merge};
+use crate::samples::short_name;
 
 /// One result of a lookup, with the hosts that get it.
 #[derive(Debug)]
@@ -22,6 +23,8 @@ pub struct Row {
     pub state: State,
     /// Where the value is written, for any of the hosts.
     pub locations: BTreeSet<Location>,
+    /// For samples, the unknown variables that may give a host another result.
+    pub depends_on: BTreeSet<String>,
 }
 
 impl Fleet {
@@ -57,12 +60,15 @@ impl Fleet {
                 (state, _) => state,
             };
             let locations = question.locations(hosts[0], &state);
-            let at = *positions.entry(state.clone()).or_insert_with(|| {
-                rows.push(Row { hosts: Vec::new(), state, locations: BTreeSet::new() });
+            let doubts = question.doubts(hosts[0]);
+            let at = *positions.entry((state.clone(), doubts.is_empty())).or_insert_with(|| {
+                let (locations, depends_on) = Default::default();
+                rows.push(Row { hosts: Vec::new(), state, locations, depends_on });
                 rows.len() - 1
             });
             rows[at].hosts.extend(hosts);
             rows[at].locations.extend(locations);
+            rows[at].depends_on.extend(doubts.into_iter().map(|it| short_name(it).to_owned()));
         }
         for row in &mut rows {
             row.hosts.sort_unstable();

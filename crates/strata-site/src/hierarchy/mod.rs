@@ -121,6 +121,16 @@ impl Hierarchy {
         level.has_plain_paths() && own.is_some_and(|(path, _)| !path.contains("%{"))
     }
 
+    /// Says which values of which variables make a host read a source, as the file and the paths of its level.
+    pub(crate) fn choice_of(&self, id: SourceId) -> String {
+        let level = self.level_of(id);
+        let file = self.source(id).file.map_or("", |file| self.files[file].text.name());
+        let mut parts = vec![file, level.datadir().0];
+        parts.extend(level.paths().map(|(path, _)| path));
+        parts.extend(level.tokens().variables.iter().map(|used| used.name.as_str()));
+        format!("{} {}", self.source(id).slot.position, parts.join("\0"))
+    }
+
     /// Orders sources as far as that is known. The matches of one pattern have the same rank.
     pub(crate) fn rank(&self, id: SourceId) -> (LevelId, usize) {
         (self.source(id).level, self.source(id).slot.position)

@@ -235,7 +235,8 @@ impl Site {
     pub(crate) fn keys_of(&self, host: HostId) -> Vec<&LookupKey> {
         let mut positions = Vec::new();
         for &source in &self.hierarchy.sources_of[host as usize] {
-            let Some(file) = self.hierarchy.source(source).file else { continue };
+            let file = self.hierarchy.source(source).file.filter(|_| !self.is_open(source));
+            let Some(file) = file else { continue };
             let level = self.hierarchy.level_of(source);
             for (_, name, entry) in self.hierarchy.files[file].entries() {
                 if level.is_asked_for(name) {

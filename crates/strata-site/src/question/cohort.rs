@@ -14,6 +14,7 @@ use strata_merge::Strategy;
 use strata_value::Key;
 
 use crate::Site;
+use crate::hierarchy::{LevelId, SourceId};
 use crate::hosts::HostId;
 use crate::keys::{IndexedKey, Inputs, Link};
 
@@ -33,6 +34,15 @@ pub(crate) struct View<'a> {
     host: HostId,
     /// A key, and the values that the host is assumed to read for it.
     assumed: Option<(Key, &'a [Link])>,
+    open_files: OpenFiles,
+}
+
+/// Which of the files that a sample only may read count as unknown data. The others are left out.
+#[derive(Clone, Copy)]
+pub(super) enum OpenFiles {
+    None,
+    OfLevel(LevelId),
+    All,
 }
 
 impl Site {
@@ -45,18 +55,27 @@ impl Site {
     ) -> Vec<Cohort<'a>> {
         let readers = inputs.sources.iter().map(|id| &*self.hierarchy.source(*id).hosts);
         let cohort = |hosts: Arc<[HostId]>| {
-            let chain = self.links_of(hosts[0], &key.values);
+            let chain = self.view(hosts[0]).links(&key.values);
             Cohort { site: self, key, inputs, hosts, chain, groups: OnceCell::new() }
         };
         self.hosts.by_sets(readers.chain(apart)).into_iter().map(cohort).collect()
     }
 
     pub(crate) fn view(&self, host: HostId) -> View<'_> {
-        View { site: self, host, assumed: None }
+        self.view_with(host, OpenFiles::None)
+    }
+
+    pub(super) fn view_with(&self, host: HostId, open_files: OpenFiles) -> View<'_> {
+        View { site: self, host, assumed: None, open_files }
+    }
+
+    /// Whether the hosts of a source are samples that only may read it.
+    pub(crate) fn is_open(&self, source: SourceId) -> bool {
+        self.hosts.are_samples && !self.hierarchy.source(source).slot.is_certain
     }
 
     /// Selects the links to a host's sources. It walks the shorter list and searches the longer.
-    fn links_of(&self, host: HostId, links: &[Link]) -> Vec<Link> {
+    pub(super) fn links_of(&self, host: HostId, links: &[Link]) -> Vec<Link> {
         let sources = &self.hierarchy.sources_of[host as usize];
         if links.len() <= sources.len() {
             let is_read = |link: &Link| sources.binary_search(&link.source).is_ok();
@@ -108,11 +127,24 @@ impl Cohort<'_> {
     }
 
     pub(crate) fn view<'v>(&'v self, host: HostId, assumed: Option<&'v [Link]>) -> View<'v> {
-        View { site: self.site, host, assumed: assumed.map(|chain| (self.key.name.root(), chain)) }
+        View { assumed: assumed.map(|chain| (self.key.name.root(), chain)), ..self.site.view(host) }
     }
 }
 
 impl View<'_> {
+    /// Selects the links that count for the host.
+    fn links(&self, links: &[Link]) -> Vec<Link> {
+        let site = self.site;
+        let mut links = site.links_of(self.host, links);
+        links.retain(|link| match self.open_files {
+            _ if !site.is_open(link.source) => true,
+            OpenFiles::None => false,
+            OpenFiles::OfLevel(level) => site.hierarchy.source(link.source).level == level,
+            OpenFiles::All => true,
+        });
+        links
+    }
+
     /// Whether the host reads a link's source for sure, or is assumed to.
     fn reads(&self, link: Link) -> bool {
         if self.site.is_certain(link) {
@@ -129,10 +161,10 @@ impl View<'_> {
 
 impl Index for View<'_> {
     fn entries(&self, key: Key, section: Section) -> Vec<Found<'_>> {
-        let Self { site, host, .. } = *self;
+        let site = self.site;
         let chain = match self.assumed {
             Some((assumed, chain)) if assumed == key => chain,
-            _ => &site.links_of(host, &site.key(key).values),
+            _ => &self.links(&site.key(key).values),
         };
         let mut found = Vec::new();
         for &link in chain.iter().filter(|link| self.is_in(**link, section)) {
@@ -148,7 +180,7 @@ impl Index for View<'_> {
     }
 
     fn options(&self, key: Key, section: Section) -> Result<Option<&OptionsEntry>, Unknown> {
-        let mut links = self.site.links_of(self.host, &self.site.key(key).options);
+        let mut links = self.links(&self.site.key(key).options);
         links.retain(|link| self.is_in(*link, section));
         let entry = |&link: &Link| {
             self.site.options_entry(link).filter(|_| self.reads(link)).ok_or(Unknown)

@@ -1,9 +1,11 @@
 //! A question to all sites of a fleet.
 
+use std::collections::BTreeSet;
+
 use strata_hiera::{Explanation, LookupKey};
 use strata_value::Value;
 
-use super::{Merge, Question};
+use super::{Merge, Question, with_tokens_as_text};
 use crate::hosts::{Column, HostId};
 use crate::secrets::marks::hidden_if;
 use crate::{Fleet, Location, State};
@@ -67,9 +69,29 @@ impl<'f> FleetQuestion<'f> {
         state.map(|value| hidden_if(self.is_secret(), value))
     }
 
+    /// See [`Question::doubts`].
+    pub(crate) fn doubts(&self, host: HostId) -> BTreeSet<&'f str> {
+        let (part, local) = self.fleet.places[host as usize];
+        self.parts[part].doubts(local)
+    }
+
+    /// Like [`Self::state`], but unknown if it may be that no host that fits a sample gets this result.
+    ///
+    /// A sample lacks a key that its real hosts get from another level, and shows tokens where they have text.
+    pub(crate) fn state_to_judge(&self, host: HostId) -> State {
+        let (part, local) = self.fleet.places[host as usize];
+        let question = &self.parts[part];
+        match self.state(host) {
+            state if !question.is_in_doubt(local) => state,
+            state @ State::Value(_) if !question.has_unknown_tokens(local) => state,
+            _ => State::Unknown,
+        }
+    }
+
     /// Marks the secrets in a value that came from a host's own lookup.
     pub(crate) fn marked(&self, value: &Value) -> Value {
-        let mut value = value.clone();
+        let mut value =
+            if self.fleet.has_samples() { with_tokens_as_text(value) } else { value.clone() };
         for question in &self.parts {
             value = question.site.secrets().mark_leaves(&value);
         }

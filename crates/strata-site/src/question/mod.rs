@@ -21,6 +21,7 @@ mod cohort;
 mod fleet;
 mod limit;
 mod options;
+mod sample;
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -44,6 +45,7 @@ pub(crate) use fleet::FleetQuestion;
 pub(crate) use limit::{Counted, has_too_many_tokens};
 use options::ExpandedIndex;
 pub(crate) use options::{ComputedOptions, failures_of_options};
+use sample::with_tokens_as_text;
 
 /// A merge that overrides `lookup_options`, as written and as parsed.
 #[derive(Clone)]
@@ -225,9 +227,18 @@ impl<'s> Question<'s> {
     }
 
     /// Returns what a plain lookup gives, in which only Hiera's own secrets are marked. No output may use it.
-    ///
-    /// This alone chooses between the index and the host's own lookup.
     pub(crate) fn plain_outcome(&self, host: HostId) -> Outcome {
+        let outcome = self.decided_outcome(host);
+        match outcome {
+            Outcome::Value(value) if self.site.hosts.are_samples => {
+                Outcome::Value(with_tokens_as_text(&value))
+            }
+            outcome => outcome,
+        }
+    }
+
+    /// This alone chooses between the index and the host's own lookup.
+    fn decided_outcome(&self, host: HostId) -> Outcome {
         let site = self.site;
         let is_complete = site.hosts.assume == Assume::Complete;
         if let Some(failure) = self.failure(host) {
@@ -255,6 +266,12 @@ impl<'s> Question<'s> {
         };
         if is_decided || !is_complete {
             found.outcome
+        } else if site.hosts.are_samples {
+            // The index cannot merge a map that has an unknown token in a key. The error of a guess means nothing.
+            match self.look_up(host) {
+                Outcome::Failed(_) => Outcome::Unknown,
+                outcome => outcome,
+            }
         } else if self.has_computed_options() {
             self.look_up(host)
         } else {

@@ -154,6 +154,7 @@ impl Index for ExpandedIndex<'_> {
         links.retain(|link| {
             site.hierarchy.level_of(link.source).section() == section
                 && super::reads(site, self.host, *link)
+                && !site.is_open(link.source)
         });
         let mut files = Vec::new();
         for of_file in links.chunk_by(|a, b| a.source == b.source) {

@@ -11,7 +11,7 @@ use strata_expr::{Environment, ExprError, Reference, Signature, Stage, Type};
 use strata_hiera::{DECRYPTED, Dialect, LookupKey};
 use strata_value::{Capsule, CapsuleData, Key, Map, Marks, Value};
 
-use super::{Check, Observed, Problem, Test};
+use super::{Observed, Problem, Test};
 use crate::hosts::{Column, Columns, by_columns};
 use crate::question::FleetQuestion;
 use crate::secrets::content;
@@ -24,7 +24,7 @@ const LOOKUP: &str = "lookup";
 pub(super) struct Expression {
     pub location: Location,
     text: String,
-    condition: Condition,
+    pub condition: Condition,
     dialect: Dialect,
     variables: Vec<Variable>,
     pub keys: Vec<LookupKey>,
@@ -127,7 +127,7 @@ impl Expression {
     ) -> Vec<(Vec<HostId>, Truth)> {
         let question = |key| FleetQuestion::as_code_asks(subjects.fleet, key);
         let questions: Vec<_> = self.keys.iter().map(question).collect();
-        let groups = if self.is_dynamic {
+        let groups = if self.is_dynamic || subjects.fleet.has_samples() {
             hosts.iter().map(|host| vec![*host]).collect()
         } else {
             let variables = self.variables.iter().map(|variable| subjects.column(*variable));
@@ -151,22 +151,20 @@ impl Expression {
 impl<'f> Subjects<'f> {
     pub(super) fn new(fleet: &'f Fleet, tests: &[Test]) -> Self {
         let mut paths = Vec::new();
-        for test in tests {
-            let assertions = test.checks.iter().filter_map(|check| match check {
-                Check::Assertion(expression) => Some(expression),
-                Check::Value { .. } | Check::Catalog(..) => None,
-            });
-            for expression in test.condition.iter().chain(assertions) {
-                for path in &expression.condition.fact_paths {
-                    if !paths.contains(path) {
-                        paths.push(path.clone());
-                    }
-                }
+        for path in tests.iter().flat_map(Test::fact_paths) {
+            if !paths.contains(path) {
+                paths.push(path.clone());
             }
         }
         let hosts: Vec<_> = (0..).zip(fleet.hosts()).collect();
         let variables = parallel::map(&hosts, |(id, host)| {
-            variables(host, fleet.tree(*id).environment(), &paths).unwrap_or_default()
+            let environment = fleet.tree(*id).environment();
+            if !host.is_sample() {
+                return variables(host, environment, &paths).unwrap_or_default();
+            }
+            let mut known = paths.clone();
+            known.retain(|path| host.along(std::slice::from_ref(path)).is_ok());
+            variables(host, environment, &known).unwrap_or_default()
         });
         Self { fleet, variables, columns: Columns::default() }
     }
@@ -192,6 +190,13 @@ impl Evaluation<'_> {
     fn run(self) -> Truth {
         let is_unreadable = self.subjects.variables[self.host as usize].is_empty();
         if is_unreadable && (self.expression.is_dynamic || !self.expression.variables.is_empty()) {
+            return Truth::Unknown;
+        }
+        if !self
+            .expression
+            .condition
+            .is_decided_for(&self.subjects.fleet.hosts()[self.host as usize])
+        {
             return Truth::Unknown;
         }
         let result = self.expression.condition.holds(&self);
@@ -239,7 +244,7 @@ impl Evaluation<'_> {
             let key = LookupKey::parse(text, self.expression.dialect).map_err(|it| it.message)?;
             &FleetQuestion::as_code_asks(self.subjects.fleet, &key)
         };
-        let state = question.state(self.host);
+        let state = question.state_to_judge(self.host);
         let mut lookups = self.lookups.borrow_mut();
         if !lookups.iter().any(|lookup| lookup.key == text) {
             let is_secret = question.is_secret();

@@ -44,6 +44,9 @@ fn shared_line(fleet: &Fleet, key: &str) -> Option<String> {
     }
     let rows = fleet.rows(&LookupKey::root_only(key), None, None).ok()?;
     let [row] = &rows[..] else { return None };
+    if !row.depends_on.is_empty() {
+        return None;
+    }
     let value = row.state.value()?;
     // A secret has the kind `Marked`, so this leaves it out too.
     if !matches!(value.kind(), Kind::Bool(_) | Kind::Int(_) | Kind::String(_)) {

@@ -55,6 +55,8 @@ pub struct Verdict {
     pub failures: Vec<Failure>,
     /// Whether some check was left out, because a value is [unknown](State::Unknown).
     pub is_incomplete: bool,
+    /// The samples that lack the variables for a check which other samples decide.
+    pub undecided: std::collections::BTreeSet<HostId>,
 }
 
 /// A check that fails for some hosts.
@@ -112,6 +114,15 @@ impl Test {
             Check::Assertion(expression) => &expression.keys,
             Check::Catalog(..) => &[],
         })
+    }
+
+    /// Lists the paths into `facts` that its conditions read. An empty one stands for all facts.
+    pub fn fact_paths(&self) -> impl Iterator<Item = &Vec<strata_value::Key>> {
+        let assertions = self.checks.iter().filter_map(|check| match check {
+            Check::Assertion(expression) => Some(expression),
+            Check::Value { .. } | Check::Catalog(..) => None,
+        });
+        self.condition.iter().chain(assertions).flat_map(|it| &it.condition.fact_paths)
     }
 
     /// The test's `name`.

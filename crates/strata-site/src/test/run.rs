@@ -57,7 +57,7 @@ impl Fleet {
             }
         }
         for ((at, _, location), results) in checks.into_iter().zip(results) {
-            verdicts[at].add(location, results);
+            verdicts[at].add_check(self, location, results);
         }
         for verdict in verdicts {
             verdict.failures.sort_by_key(|failure| failure.location.line);
@@ -82,10 +82,11 @@ fn run(test: &Test, subjects: &Subjects<'_>, selected: &[HostId]) -> (Verdict, V
                     let truth = check_value(&question, key, expected.as_ref(), group[0]);
                     results.push((group, truth));
                 }
-                verdict.add(location, results);
+                verdict.add_check(subjects.fleet, location, results);
             }
             Check::Assertion(assertion) => {
-                verdict.add(&assertion.location, assertion.evaluate(subjects, &hosts));
+                let results = assertion.evaluate(subjects, &hosts);
+                verdict.add_check(subjects.fleet, &assertion.location, results);
             }
             Check::Catalog(..) => {}
         }
@@ -118,6 +119,8 @@ fn hosts_of(
                     errors.push((hosts, truth));
                 }
             }
+            // Most samples lack the facts of a condition.
+            Truth::Unknown if subjects.fleet.has_samples() => {}
             Truth::Unknown => {
                 hosts.retain(|host| selected.binary_search(host).is_ok());
                 errors.push((hosts, truth));
@@ -126,7 +129,7 @@ fn hosts_of(
             Truth::Fails(_) => {}
         }
     }
-    if errors.is_empty() && !matches.contains(&true) {
+    if errors.is_empty() && !matches.contains(&true) && !subjects.fleet.has_samples() {
         errors.push((Vec::new(), Truth::Fails(Problem::NoHost)));
     }
     verdict.add(&condition.location, errors);
@@ -142,7 +145,7 @@ fn check_value(
     mut expected: Option<&Value>,
     host: HostId,
 ) -> Truth {
-    let mut state = question.state(host);
+    let mut state = question.state_to_judge(host);
     if state == State::Unknown {
         return Truth::Unknown;
     }
@@ -183,6 +186,21 @@ fn is_equal(expected: Option<&Value>, actual: Option<&Value>) -> bool {
 }
 
 impl Verdict {
+    /// Like [`Self::add`], but a check counts as done if it is decided for some sample.
+    fn add_check(
+        &mut self,
+        fleet: &Fleet,
+        location: &Location,
+        mut results: Vec<(Vec<HostId>, Truth)>,
+    ) {
+        let is_decided = |(_, truth): &(Vec<HostId>, Truth)| !matches!(truth, Truth::Unknown);
+        if fleet.has_samples() && results.iter().any(is_decided) {
+            let undecided = results.extract_if(.., |it| !is_decided(it));
+            self.undecided.extend(undecided.flat_map(|(hosts, _)| hosts));
+        }
+        self.add(location, results);
+    }
+
     /// Records the results of one check, and joins the hosts that fail in the same way.
     fn add(
         &mut self,

@@ -1,7 +1,8 @@
 //! The hosts that `strata fetch` has brought. They count if the site has no facts of its own.
 
 use std::path::PathBuf;
-use std::time::Duration;
+use std::sync::PoisonError;
+use std::time::{Duration, SystemTime};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, count};
 use strata_facts::Classification;
@@ -38,7 +39,8 @@ impl Workspace {
     pub(crate) fn fetched_hosts_path(&self) -> Option<PathBuf> {
         let cache = self.options.tree.cache.as_ref().filter(|_| self.options.facts.is_none())?;
         let home = self.home().ok()?;
-        Some(cache.hosts_path(&home)).filter(|path| path.exists() && !home.join("facts").is_dir())
+        Some(cache.hosts_path(&home))
+            .filter(|path| path.exists() && !self.facts_path().is_ok_and(|it| it.is_dir()))
     }
 
     pub(super) fn fetched_hosts(&self, notes: &mut Diagnostics) -> Result<Vec<Facts>, Diagnostics> {
@@ -65,7 +67,9 @@ impl Workspace {
         let Some(cached) = cache.hosts(&self.home()?).map_err(|it| Diagnostics::from(*it))? else {
             return Ok(None);
         };
-        let age = in_words(cached.age());
+        *self.fetched.lock().unwrap_or_else(PoisonError::into_inner) =
+            SystemTime::now().checked_sub(cached.age());
+        let age = age_in_words(cached.age());
         // `--verbose` lists this among the files that were read.
         let hosts = count(cached.count(), "host");
         self.sources().add_name(format!("{hosts} from the cache, fetched {age} ago"));
@@ -88,7 +92,8 @@ fn host(cached: &CachedHosts, at: usize) -> Result<Facts, Diagnostics> {
     }
 }
 
-fn in_words(age: Duration) -> String {
+/// For example `3 hours`.
+pub fn age_in_words(age: Duration) -> String {
     let minutes = usize::try_from(age.as_secs() / 60).unwrap_or(usize::MAX);
     match minutes {
         0..60 => count(minutes, "minute"),

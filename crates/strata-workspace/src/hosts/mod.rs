@@ -11,8 +11,10 @@ mod directory;
 mod fetched;
 mod fleet;
 mod input;
+pub(crate) mod new_host;
 mod on_demand;
 mod record;
+mod samples;
 mod site;
 mod stream;
 mod summary;
@@ -32,9 +34,11 @@ use strata_value::{Key, Map, Value};
 
 pub use directory::{HostFile, files};
 pub(crate) use directory::{has_host, only_host};
+pub use fetched::age_in_words;
 pub(crate) use fleet::FactsFiles;
 use input::FactsInput;
 use on_demand::Deferrer;
+pub(crate) use samples::samples_of;
 pub(crate) use site::{SiteHosts, environment_of};
 use stream::{BLOCK, Stream, StreamError};
 

@@ -5,28 +5,34 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use strata_codec::yaml::Flavor;
-use strata_diagnostics::{Code, Diagnostic, Diagnostics, Span, count};
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, Span, count, one_line};
 use strata_facts::Classification;
 use strata_files::path::PathExt as _;
 use strata_hiera::{Facts, Kind, code};
+use strata_site::samples::{self, Sample};
 use strata_site::{DEFAULT_ENVIRONMENT, host_name};
-use strata_value::{Map, Value};
+use strata_value::Map;
 
 use super::classifier::{self, classify};
 use super::fleet::belongs;
-use super::{Reader, natural_order, with_clientcert};
-use crate::{Select, Workspace, layout};
+use super::new_host::overridden;
+use super::{Reader, has_host, is_fleet, natural_order, with_clientcert};
+use crate::{NewHost, Select, Workspace, layout};
 
 /// The errors of a directory that is empty or holds something other than facts.
 const NOT_HOSTS: [&str; 2] = ["manifest-hosts", "facts-host"];
 
 const NO_FACTS: Code = "site-no-facts";
 
-/// The hosts that have a tree here. There are none if the site has no facts.
+/// The hosts that have a tree here.
 #[derive(Clone)]
 pub(crate) struct SiteHosts {
-    /// Sorted by name.
+    /// Sorted by name. There are none if the site has no facts.
     pub all: Arc<[Facts]>,
+    /// They stand in if there are no facts.
+    pub samples: Arc<[Sample]>,
+    /// The host that the options add and select.
+    pub new: Option<Facts>,
     /// The environments that only the other hosts have.
     pub missing_environments: Vec<String>,
     /// Those other hosts.
@@ -38,39 +44,98 @@ impl Workspace {
     pub fn facts_path(&self) -> Result<PathBuf, Diagnostics> {
         match &self.options.facts {
             Some(path) => Ok(path.clone()),
-            None => Ok(layout::home(&self.options.tree)?.join("facts")),
+            None => layout::beside_tree(&self.options.tree, "facts"),
         }
     }
 
     /// Lists the names of all hosts, selected or not.
     pub fn host_names(&self) -> Result<Vec<String>, Diagnostics> {
         let hosts = self.read_hosts(self.own_environment())?;
+        if hosts.is_empty() {
+            return Ok(self.samples()?.iter().map(|it| it.label().to_owned()).collect());
+        }
         Ok(hosts.into_iter().filter_map(|host| host.name).collect())
     }
 
     /// Returns the one host that the options describe, and the warnings about its files.
     ///
-    /// `option` is what needs a single host, for the error if several are selected.
+    /// `option` is what needs a single host, for the error if several are selected. The host is never
+    /// a sample: a variable that it lacks is undefined.
     pub fn one_host(&self, option: &str) -> Result<(Facts, Diagnostics), Diagnostics> {
+        let (host, warnings) = self.single_host(option, None)?;
+        Ok((host.without_unknowns(), warnings))
+    }
+
+    /// Like [`Self::one_host`], but a host that has only a name and the facts of `--fact` is a sample.
+    pub fn one_host_or_sample(&self, option: &str) -> Result<(Facts, Diagnostics), Diagnostics> {
+        self.single_host(option, self.options.select.name().map(Sample::named))
+    }
+
+    /// Whether the [one host](Self::one_host) has no facts but those of the command line or of a sample.
+    pub fn lacks_facts(&self) -> bool {
+        match self.hosts.get() {
+            Some(hosts) => hosts.all.is_empty() || hosts.new.as_ref().is_some_and(Facts::is_sample),
+            None => self.options.facts.is_none() && self.fetched_hosts_path().is_none(),
+        }
+    }
+
+    /// `unlisted` stands for a name that has neither facts nor a sample.
+    fn single_host(
+        &self,
+        option: &str,
+        unlisted: Option<Sample>,
+    ) -> Result<(Facts, Diagnostics), Diagnostics> {
         let mut warnings = Diagnostics::new();
-        if self.options.select.is_broad() {
+        if self.options.select.is_broad() || self.needs_all_hosts() {
             let host = Select::the_one(self.selected_hosts()?.to_vec(), option)?;
             return Ok((host, warnings));
         }
         let name = self.options.select.name();
-        let host = match &self.options.facts {
-            Some(path) => {
-                with_clientcert(self.reader().one_for_hiera(path, name, &mut warnings)?)
+        let host = if let Some(path) = &self.options.facts {
+            with_clientcert(self.reader().one_for_hiera(path, name, &mut warnings)?)
+        } else if let Some(name) = name {
+            if let Some(fetched) = self.fetched_host(name, &mut warnings)? {
+                fetched
+            } else if let Some(sample) = self.sample_named(name).or(unlisted) {
+                return self.host_of_sample(sample, warnings);
+            } else {
+                Facts::default().with_name(name)
             }
-            None => match name {
-                Some(name) => self
-                    .fetched_host(name, &mut warnings)?
-                    .unwrap_or_else(|| Facts::default().with_name(name)),
-                None => Facts::default(),
-            },
+        } else {
+            let mut host = Facts::default();
+            if self.options.tree.is_found_in_checkout() {
+                host.environment = Some(DEFAULT_ENVIRONMENT.to_owned());
+            }
+            host
         };
         let host = self.completed(vec![host], &mut warnings)?.swap_remove(0);
         Ok((host, warnings))
+    }
+
+    /// Whether the one host may be a new one, which only the others can tell.
+    fn needs_all_hosts(&self) -> bool {
+        let (Some(name), Some(facts)) = (self.options.select.name(), &self.options.facts) else {
+            return self.options.like.is_some();
+        };
+        let may_be_new =
+            !self.options.overrides.is_empty() && is_fleet(facts) && !has_host(facts, name);
+        self.options.like.is_some() || may_be_new
+    }
+
+    fn sample_named(&self, name: &str) -> Option<Sample> {
+        self.samples().ok()?.into_iter().find(|it| it.label() == samples::label(name))
+    }
+
+    fn host_of_sample(
+        &self,
+        sample: Sample,
+        mut warnings: Diagnostics,
+    ) -> Result<(Facts, Diagnostics), Diagnostics> {
+        let mut hosts = vec![sample.with_facts(&self.options.overrides).host()];
+        if let Some(directory) = &self.options.classified {
+            hosts = classify(hosts, directory, self.reader(), &mut warnings)?;
+        }
+        Ok((self.with_scope(hosts, &mut warnings)?.swap_remove(0), warnings))
     }
 
     /// Whether [`Self::fleet`] lacks a selected host, because its environment is missing.
@@ -85,17 +150,78 @@ impl Workspace {
         if let Some(hosts) = self.hosts.get() {
             return Ok(hosts);
         }
-        let hosts = self.with_trees(self.read_hosts(self.own_environment())?)?;
+        let mut hosts = self.with_trees(self.read_hosts(self.own_environment())?)?;
+        if hosts.all.is_empty() {
+            hosts.samples = self.samples()?.into();
+        }
+        hosts.new = self.new_host(&hosts.all, &hosts.samples)?;
         Ok(self.hosts.get_or_init(|| hosts))
     }
 
-    /// Returns the selected hosts, for a question that has no answer without any.
+    /// Returns the selected hosts. Without facts, they are samples.
     pub(crate) fn selected_hosts(&self) -> Result<Arc<[Facts]>, Diagnostics> {
-        let hosts = &self.hosts()?.all;
-        if hosts.is_empty() {
-            return Err(self.no_hosts()?.into());
+        match self.hosts()? {
+            SiteHosts { new: Some(new), .. } => Ok([new.clone()].into()),
+            SiteHosts { all, .. } if !all.is_empty() => self.selected(all),
+            SiteHosts { samples, .. } => self.selected_samples(samples),
         }
-        self.selected(hosts)
+    }
+
+    pub(crate) fn selected_samples(&self, samples: &[Sample]) -> Result<Arc<[Facts]>, Diagnostics> {
+        let selected = self.selected(&self.hosts_of_samples(samples)?);
+        selected.map_err(|errors| {
+            let mut explained = Diagnostics::new();
+            explained.extend(
+                errors
+                    .into_iter()
+                    .map(|it| it.note("there are no facts, so the hosts are samples")),
+            );
+            explained
+        })
+    }
+
+    /// Returns the host that the options describe, if it is not one of these.
+    pub(crate) fn new_host(
+        &self,
+        hosts: &[Facts],
+        samples: &[Sample],
+    ) -> Result<Option<Facts>, Diagnostics> {
+        let name = self.options.select.name();
+        let is_sample = samples.iter().any(|it| Some(it.label()) == name.map(samples::label));
+        if !self.describes_new_host(hosts) || is_sample && self.options.like.is_none() {
+            return Ok(None);
+        }
+        if self.options.select.is_broad() {
+            let error = Diagnostic::error("usage", "`--like` describes one new host");
+            return Err(error.hint("give it one name with `--node`, or none").into());
+        }
+        let new = NewHost {
+            name: name.map(str::to_owned),
+            like: self.options.like.clone(),
+            facts: self.options.overrides.clone(),
+        };
+        if new.like.is_none() && !hosts.is_empty() {
+            let message = format!(
+                "`{}` is a new host, which has only the facts of `--fact`",
+                one_line(name.unwrap_or_default())
+            );
+            self.warn(
+                Diagnostic::info(NO_FACTS, message)
+                    .hint("to start from the facts of another host, add `--like HOST`")
+                    .into(),
+            );
+        }
+        let mut warnings = Diagnostics::new();
+        let host = self.with_scope(vec![new.among(hosts, samples)?], &mut warnings)?.pop();
+        self.warn(warnings);
+        Ok(host)
+    }
+
+    /// Then `--fact` is for the new host only.
+    fn describes_new_host(&self, hosts: &[Facts]) -> bool {
+        let is_new = |name| hosts.iter().all(|host| host_name(host) != name);
+        self.options.like.is_some()
+            || !self.options.overrides.is_empty() && self.options.select.name().is_some_and(is_new)
     }
 
     pub(crate) fn selected(&self, hosts: &Arc<[Facts]>) -> Result<Arc<[Facts]>, Diagnostics> {
@@ -170,6 +296,17 @@ impl Workspace {
         Ok(Diagnostic::info(NO_FACTS, message).hint(self.facts_hint()?))
     }
 
+    /// Says how to get from samples to real hosts.
+    pub(crate) fn note_samples(&self) -> Result<(), Diagnostics> {
+        let SiteHosts { all, new, .. } = self.hosts()?;
+        if all.is_empty() && new.is_none() {
+            let message =
+                "there are no facts, so the hosts are samples from the names in the repository";
+            self.warn(self.no_facts_note(message.to_owned())?.into());
+        }
+        Ok(())
+    }
+
     pub(crate) fn environment(&self) -> Option<&str> {
         self.options.tree.environment.as_deref()
     }
@@ -209,13 +346,19 @@ impl Workspace {
             let warning = Diagnostic::warning(error.code, error.message);
             self.warn(Diagnostic { notes: error.notes, ..warning }.into());
         }
-        Ok(SiteHosts { all: hosts.into(), missing_environments, left_out: left_out.into() })
+        Ok(SiteHosts {
+            all: hosts.into(),
+            samples: Arc::default(),
+            new: None,
+            missing_environments,
+            left_out: left_out.into(),
+        })
     }
 
     fn facts_hint(&self) -> Result<String, Diagnostics> {
         Ok(format!(
             "run `strata fetch hosts`, or save `facter --json` of each host as `{}/HOST.json`",
-            layout::home(&self.options.tree)?.join("facts").slashed()
+            layout::beside_tree(&self.options.tree, "facts")?.slashed()
         ))
     }
 
@@ -236,7 +379,20 @@ impl Workspace {
         {
             hosts = classify(hosts, directory, self.reader(), warnings)?;
         }
-        if !self.options.has_overrides() {
+        let hosts = self.with_scope(hosts, warnings)?;
+        if self.describes_new_host(&hosts) {
+            return Ok(hosts);
+        }
+        hosts.into_iter().map(|host| overridden(host, &self.options.overrides)).collect()
+    }
+
+    /// Adds what `--scope` says.
+    pub(super) fn with_scope(
+        &self,
+        mut hosts: Vec<Facts>,
+        warnings: &mut Diagnostics,
+    ) -> Result<Vec<Facts>, Diagnostics> {
+        if self.options.scope.is_none() {
             return Ok(hosts);
         }
         let mut variables = self.variables(warnings)?;
@@ -248,26 +404,7 @@ impl Workspace {
                 variables = Map::default();
             }
         }
-        hosts.into_iter().map(|host| self.overridden(host, &variables)).collect()
-    }
-
-    fn overridden(&self, host: Facts, variables: &Map) -> Result<Facts, Diagnostics> {
-        let mut facts = host.with_variables(variables);
-        let overrides = &self.options.overrides;
-        if overrides.is_empty() {
-            return Ok(facts);
-        }
-        // An override is merged into the fact of its name, so that fact must be complete.
-        let names: Vec<_> = overrides.iter().map(|entry| vec![entry.key]).collect();
-        let own =
-            facts.along(&names).map_err(|it| strata_site::unknown_fact(host_name(&facts), it))?;
-        let merged = strata_facts::merged(&Value::map(own), &Value::map(overrides.clone()));
-        let merged = merged.map_err(|why| {
-            let message = format!("cannot apply `--fact`: {why}");
-            Diagnostic::error("usage", message).hint("use fewer dots in the name")
-        })?;
-        facts.values = merged.as_map().cloned().unwrap_or_default();
-        Ok(facts)
+        Ok(hosts.into_iter().map(|host| host.with_variables(&variables)).collect())
     }
 
     /// Reads the file of `--scope`.

@@ -135,9 +135,17 @@ impl<'a> Linter<'a> {
         let repository = workspace.repository()?;
         if options.fix && !options.diff {
             repository.check_site_file(&home, &workspace.settings)?;
+            if matches!(&trees.search, Some(Ok(found)) if found.is_a_guess()) {
+                let error = Diagnostic::error(
+                    "usage",
+                    "`--fix` needs to know which hierarchy the hosts read",
+                );
+                return Err(error
+                    .hint("if it is this one, run `strata init`; otherwise pass `--config`")
+                    .into());
+            }
         }
-        let hosts = hosts(workspace, &tree, options.catalogs)?;
-        let selected = workspace.options.select.is_given().then(|| workspace.selected(&hosts));
+        let (hosts, selected) = hosts(workspace, &tree, options.catalogs)?;
 
         let layout = tree.layout();
         let mut directories: Vec<_> = layout.module_path.iter().map(PathBuf::from).collect();
@@ -156,7 +164,7 @@ impl<'a> Linter<'a> {
             options,
             ignored,
             hosts,
-            selected: selected.transpose()?,
+            selected,
             repository,
             settings,
             paths,
@@ -273,6 +281,7 @@ impl<'a> Linter<'a> {
         });
         lint::join_variables(&mut report.findings);
         report.notices.extend(self.notices.iter().cloned());
+        report.notices.extend(site.unfetched_facts());
         report.notices.extend(self.baseline.iter().filter_map(Baseline::notice));
         Ok(Checked { site, report, older })
     }
@@ -310,16 +319,20 @@ impl Checked {
     }
 }
 
+type Hosts = Arc<[Facts]>;
+
+/// Returns all hosts, and the selected ones. Samples prove nothing, so they are not among the first.
 fn hosts(
     workspace: &Workspace,
     tree: &Tree,
     needs_hosts: bool,
-) -> Result<Arc<[Facts]>, Diagnostics> {
+) -> Result<(Hosts, Option<Hosts>), Diagnostics> {
     let environment = tree.environment().filter(|_| workspace.options.tree.has_environments());
-    let hosts = workspace.read_hosts(environment)?;
-    if hosts.is_empty() && (needs_hosts || workspace.options.select.is_given()) {
+    let hosts: Hosts = workspace.read_hosts(environment)?.into();
+    let is_selected = workspace.options.select.is_given() || workspace.options.like.is_some();
+    if hosts.is_empty() && needs_hosts {
         return Err(workspace.no_hosts()?.into());
-    } else if hosts.is_empty() {
+    } else if hosts.is_empty() && !is_selected {
         let of = environment.map(|name| format!(" for `{name}`")).unwrap_or_default();
         let note =
             workspace.no_facts_note(format!("no facts{of}, so checks per host are skipped"))?;
@@ -327,7 +340,16 @@ fn hosts(
             note.note("if a host is left out, the data that only it reads looks unused").into(),
         );
     }
-    Ok(hosts.into())
+    if !is_selected {
+        return Ok((hosts, None));
+    }
+    let samples = if hosts.is_empty() { workspace.samples()? } else { Vec::new() };
+    let selected = match workspace.new_host(&hosts, &samples)? {
+        Some(new) => [new].into(),
+        None if hosts.is_empty() => workspace.selected_samples(&samples)?,
+        None => workspace.selected(&hosts)?,
+    };
+    Ok((hosts, Some(selected)))
 }
 
 /// `select` wins over the site file.

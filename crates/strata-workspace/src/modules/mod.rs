@@ -119,13 +119,13 @@ impl Modules {
     }
 
     /// Warns of each installed module that hides the release which the Puppetfile asks for.
-    pub(crate) fn outdated(&self, files: &dyn Files) -> Diagnostics {
+    pub(crate) fn outdated(&self, options: &TreeOptions, files: &dyn Files) -> Diagnostics {
         let mut outdated = Vec::new();
-        for home in &self.homes {
-            for module in dependencies(files, home).modules {
-                let place = place(home, &module);
-                if let Some(wanted) = exact_version(&module)
-                    && let Some(installed) = installed_version(files, &place)
+        for home in if self.cache.is_some() { self.homes.clone() } else { homes(options) } {
+            let text = text_of(files, &home.join(PUPPETFILE).slashed()).unwrap_or_default();
+            for module in Dependencies::of_puppetfile(&text).modules {
+                let place = place(&home, &module);
+                if let Some((installed, wanted)) = self.versions(files, &module, &home)
                     && installed != wanted
                 {
                     outdated
@@ -142,6 +142,29 @@ impl Modules {
         warning
             .hint("install it again, or remove it to use what `strata fetch modules` brings")
             .into()
+    }
+
+    /// Returns the installed release or commit of a module and the wanted one, if both are known.
+    fn versions(
+        &self,
+        files: &dyn Files,
+        module: &Module,
+        home: &Path,
+    ) -> Option<(String, String)> {
+        const ABBREVIATED: usize = 7;
+        let place = place(home, module);
+        let Source::Git { reference, .. } = &module.source else {
+            return Some((installed_version(files, &place)?, exact_version(module)?.to_owned()));
+        };
+        let commit = |text: &str| {
+            let is_commit = text.len() >= 40 && text.bytes().all(|it| it.is_ascii_hexdigit());
+            is_commit.then(|| text[..ABBREVIATED].to_ascii_lowercase())
+        };
+        // r10k leaves the `HEAD` of a module detached.
+        let installed = commit(text_of(files, &format!("{place}/.git/HEAD"))?.trim())?;
+        let pinned = if let Reference::Named(name) = reference { commit(name) } else { None };
+        let fetched = || Some(self.cache.as_ref()?.module(&module.source, home)?.version);
+        Some((installed, pinned.or_else(fetched)?))
     }
 
     fn mounted(&self, files: &Arc<dyn Files>) -> Mounted {

@@ -1,75 +1,46 @@
 //! Writes the first site file.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_files::path::PathExt as _;
+use strata_diagnostics::Diagnostics;
+use strata_files::path::{PathExt as _, clean};
 
 use super::Settings;
-use crate::layout::{needs_global_layer, trees_in};
+use crate::search::{Extent, Found};
 
 impl Settings {
     /// Looks for a Hiera tree and for facts in a directory, and returns the text of a site file for them.
     pub fn draft(directory: &Path) -> Result<String, Diagnostics> {
-        Ok(Found::in_directory(directory)?.site_file())
+        Ok(Found::from(directory, Extent::Below)?.site_file(directory))
     }
-}
 
-/// The parts of a site.
-#[derive(Default)]
-struct Found {
-    config: Option<String>,
-    global_config: Option<String>,
-    environmentpath: Option<&'static str>,
-    environment: Option<String>,
-    facts: Option<&'static str>,
+    /// Says in a few words which tree a [draft](Self::draft) names.
+    pub fn describe_draft(directory: &Path) -> Result<String, Diagnostics> {
+        Ok(Found::from(directory, Extent::Below)?.description())
+    }
 }
 
 impl Found {
-    fn in_directory(here: &Path) -> Result<Self, Diagnostics> {
-        let facts = ["facts", "facts.json", "facts.yaml", "facts.yml"];
-        let facts = facts.into_iter().find(|name| here.join(name).exists());
-        let found = Self { facts, ..Self::default() };
-        let config = here.join("hiera.yaml").is_file().then(|| "hiera.yaml".to_owned());
-        for path in ["environments", "code/environments"] {
-            let names = trees_in(&here.join(path).slashed());
-            if let Some(first) = names.first() {
-                // Left unset, each host chooses its environment, with `production` as the default.
-                let has_default = names.iter().any(|name| name == "production");
-                return Ok(Self {
-                    environmentpath: Some(path),
-                    environment: (!has_default).then(|| first.clone()),
-                    global_config: config,
-                    ..found
-                });
-            }
-        }
-        let of_config = |config: String, found: Self| {
-            if needs_global_layer(&here.join(&config).slashed()) {
-                Self { global_config: Some(config), ..found }
-            } else {
-                Self { config: Some(config), ..found }
-            }
+    fn site_file(&self, directory: &Path) -> String {
+        let relative = |path: &Path| clean(&path.strip_prefix(directory).unwrap_or(path).slashed());
+        let path = |name, path: &Option<PathBuf>, example| {
+            setting(name, path.as_deref().map(relative).as_deref(), example)
         };
-        if let Some(config) = config {
-            return Ok(of_config(config, found));
-        }
-        let error = match trees_in(&here.join(".").slashed()).as_slice() {
-            [only] => return Ok(of_config(format!("{only}/hiera.yaml"), found)),
-            [] => Diagnostic::error("usage", "cannot find a Hiera tree here")
-                .hint("run `strata init` in the directory that has `hiera.yaml` or `environments`"),
-            several => Diagnostic::error("usage", "found more than one Hiera tree")
-                .hint(format!("run `strata init` in one of `{}`", several.join("`, `"))),
-        };
-        Err(error.into())
-    }
-
-    fn site_file(&self) -> String {
-        let config = setting("config", self.config.as_deref(), "hiera.yaml");
-        let environmentpath = setting("environmentpath", self.environmentpath, "environments");
+        let config = path("config", &self.config.clone().filter(|it| it.is_file()), "hiera.yaml");
+        let environmentpath = path("environmentpath", &self.environmentpath, "environments");
         let environment = setting("environment", self.environment.as_deref(), "production");
-        let global = setting("global-config", self.global_config.as_deref(), "puppet/hiera.yaml");
-        let facts = setting("facts", self.facts, "facts");
+        let global = path("global-config", &self.global_config, "puppet/hiera.yaml");
+        let datadir = path("datadir", &self.datadir, "hieradata");
+        let modules: Vec<_> =
+            self.modulepath.iter().map(|it| quoted(&relative(Path::new(it)))).collect();
+        let modulepath = if modules.is_empty() {
+            r#"# modulepath = ["site", "modules"]"#.to_owned()
+        } else {
+            format!("modulepath = [{}]", modules.join(", "))
+        };
+        let facts = ["facts", "facts.json", "facts.yaml", "facts.yml"];
+        let facts =
+            setting("facts", facts.into_iter().find(|it| directory.join(it).exists()), "facts");
         format!(
             r#"# Strata reads this file when it runs in this directory or below it.
 # Paths are relative to this file. Options on the command line win.
@@ -83,8 +54,11 @@ impl Found {
 # The global layer, which wins over the environment.
 {global}
 
+# Where the data is, if `datadir` in hiera.yaml names its place on a server.
+{datadir}
+
 # Where modules are. The default comes from environment.conf, or is "modules".
-# modulepath = ["site", "modules"]
+{modulepath}
 
 # A facts file, or a directory with one file per host. Choose a host with --node.
 {facts}
@@ -112,7 +86,11 @@ impl Found {
 /// Returns the line that sets a value, or a commented example.
 fn setting(name: &str, value: Option<&str>, example: &str) -> String {
     match value {
-        Some(value) => format!("{name} = \"{}\"", value.replace('\\', r"\\").replace('"', "\\\"")),
+        Some(value) => format!("{name} = {}", quoted(value)),
         None => format!("# {name} = \"{example}\""),
     }
+}
+
+fn quoted(value: &str) -> String {
+    format!("\"{}\"", value.replace('\\', r"\\").replace('"', "\\\""))
 }

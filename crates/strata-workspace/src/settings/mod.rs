@@ -25,6 +25,7 @@ pub struct Settings {
     pub(crate) global_config: Option<PathBuf>,
     pub(crate) environmentpath: Option<PathBuf>,
     pub(crate) environment: Option<String>,
+    pub(crate) datadir: Option<PathBuf>,
     pub(crate) modulepath: Option<String>,
     pub(crate) basemodulepath: Option<String>,
     pub(crate) facts: Option<PathBuf>,

@@ -14,12 +14,11 @@ use strata_site::catalog::forms::Secrets;
 use strata_site::catalog::{Catalog, HostCatalog, Resource, reason_of};
 use strata_site::records::{self, record};
 use strata_site::{Fleet, HostId, Location, parallel};
-use strata_value::{Map, Value};
+use strata_value::Value;
 use strata_workspace::{Settings, Workspace};
 
 use crate::fleet::FleetOptions;
 use crate::global::Global;
-use crate::hosts::FactOptions;
 use crate::output;
 use crate::report::{Failure, Report, Status, one_line};
 use select::ResourceGlob;
@@ -42,8 +41,6 @@ pub(crate) struct Args {
     /// Output format
     #[arg(long, value_enum, default_value_t = Format::Text)]
     format: Format,
-    #[command(flatten)]
-    fact: FactOptions,
     #[command(flatten)]
     fleet: FleetOptions,
 }
@@ -72,8 +69,7 @@ pub(crate) fn run(
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
-    let mut options = args.fleet.plain();
-    options.overrides = args.fact.over(Map::default())?;
+    let options = args.fleet.plain()?;
     // Freeing a large site takes time, and the program is about to end.
     let mut workspace = ManuallyDrop::new(Workspace::with_settings(site.clone(), options)?);
     workspace.prefer_one_host()?;
@@ -116,12 +112,19 @@ fn open(workspace: &Workspace) -> Result<(Arc<Fleet>, Diagnostics), Diagnostics>
     let (fleet, warnings) = if workspace.options().select.is_broad() {
         (workspace.fleet()?, Diagnostics::new())
     } else {
-        let (host, mut warnings) = workspace.one_host("--node")?;
-        if host.trusted_variable().is_none() && host.values.is_empty() {
+        let (host, mut warnings) = workspace.one_host_or_sample("--node")?;
+        if host.is_sample() {
+            let note = Diagnostic::info(
+                "site-no-facts",
+                "the host is a sample, so its other facts are opaque",
+            );
+            warnings.push(note.hint(
+                "run `strata fetch hosts`, or pass the output of `puppet facts` with `--facts`",
+            ));
+        } else if host.trusted_variable().is_none() && host.values.is_empty() {
             let error = Diagnostic::error("usage", "a catalog needs a host");
             return Err(error.hint("pass `--node NAME`, or `--facts FILE`").into());
-        }
-        if host.values.is_empty() {
+        } else if host.values.is_empty() {
             let warning =
                 Diagnostic::warning("site-no-facts", "the host has no facts, so each is undef");
             warnings.push(warning.hint("pass the output of `puppet facts` with `--facts`"));

@@ -99,7 +99,7 @@ fn workspace() -> Option<Workspace> {
         }
     }
     let options = Typed::try_parse_from(words).ok()?.options;
-    Workspace::open(Path::new(""), options.plain()).ok()
+    Workspace::open(Path::new(""), options.plain().ok()?).ok()
 }
 
 fn values(matches: &ArgMatches, id: &str) -> Vec<OsString> {

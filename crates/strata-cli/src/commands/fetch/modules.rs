@@ -1,5 +1,6 @@
 //! `strata fetch modules`.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -12,6 +13,7 @@ use strata_files::path::{PathExt as _, clean};
 use strata_puppet::dependencies::{Dependencies, FILES, Module, Source};
 
 use super::{Context, Ending};
+use crate::output::brief::first_of;
 use crate::remote::variable;
 use crate::report::{Failure, Status};
 
@@ -76,6 +78,9 @@ pub(super) fn fetch(context: &Context<'_>) -> Result<Ending, Failure> {
             let hint = "install such modules by other means; Strata fetches the rest";
             context.show(Diagnostic::warning(FETCH, message).hint(hint));
         }
+        if let Some(warning) = context.out().and_then(|out| left_over(out, &listed)) {
+            context.show(warning);
+        }
         let mut wanted = Wanted::default();
         for module in listed.modules {
             let asker = Asker::WorkingTree(format!("{file}:{}", module.line));
@@ -87,6 +92,22 @@ pub(super) fn fetch(context: &Context<'_>) -> Result<Ending, Failure> {
     let Tally { fetched, unchanged, has_failed } = tally;
     context.say(&format!("fetched {}, {unchanged} up to date", count(fetched, "module")))?;
     Ok(Ending::Done(if has_failed { Status::Operational } else { Status::Success }))
+}
+
+/// Warns of the modules in the directory of `--out` that are not listed. They may be the user's own, so they stay.
+fn left_over(out: &Path, listed: &Dependencies) -> Option<Diagnostic> {
+    let entries = fs::read_dir(out).ok()?.flatten().filter(|it| it.path().is_dir());
+    let mut names: BTreeSet<_> =
+        entries.filter_map(|it| it.file_name().into_string().ok()).collect();
+    names.retain(|name| !name.starts_with('.') && listed.names().all(|it| it != name));
+    let message = format!(
+        "`{}` also has {}, which {} does not list",
+        out.slashed(),
+        first_of(&names),
+        listed.file
+    );
+    (!names.is_empty())
+        .then(|| Diagnostic::warning(FETCH, message).hint("remove what is no longer needed"))
 }
 
 fn read(home: &Path) -> Result<Option<Dependencies>, Diagnostics> {

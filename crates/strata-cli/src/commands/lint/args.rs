@@ -41,10 +41,10 @@ pub(crate) struct Args {
     #[arg(long, conflicts_with_all = ["fix", "diff"])]
     catalogs: bool,
     /// Remove unused, redundant and duplicate keys, and rename misspelled parameters
-    #[arg(long)]
+    #[arg(long, conflicts_with_all = ["fact", "like"])]
     pub(super) fix: bool,
     /// Write nothing; show what `--fix` would change, without the values
-    #[arg(long, conflicts_with = "format")]
+    #[arg(long, conflicts_with_all = ["format", "fact", "like"])]
     pub(super) diff: bool,
     /// Exit with status 4 for notes too
     #[arg(long)]

@@ -11,7 +11,7 @@ use strata_value::{Key, Map, Value};
 use strata_workspace::{Options, Settings, Workspace};
 
 use crate::commands::completions::candidates;
-use crate::hosts::{FactOptions, SelectOptions, VariableOptions};
+use crate::hosts::{NewHostOptions, SelectOptions, VariableOptions};
 use crate::output::Format;
 use crate::tree::TreeOptions;
 
@@ -42,7 +42,7 @@ pub(crate) struct Args {
     #[arg(short, long, value_name = "FILE", help_heading = "Hosts")]
     pub(crate) facts: Option<PathBuf>,
     #[command(flatten)]
-    pub(crate) fact: FactOptions,
+    new_host: NewHostOptions,
     #[command(flatten)]
     variables: VariableOptions,
 
@@ -88,7 +88,7 @@ pub(crate) struct Args {
         help_heading = "Explanation")]
     pub(crate) blame: bool,
     /// Show the value in the browser, and start `strata serve` in the background if none runs
-    #[arg(long, help_heading = "Explanation", conflicts_with_all = ["explain_options", "fact", "scope", "classified",
+    #[arg(long, help_heading = "Explanation", conflicts_with_all = ["explain_options", "fact", "like", "scope", "classified",
         "knockout_prefix", "sort_merged_arrays", "merge_hash_arrays", "default", "value_type", "format",
         "render_as", "reveal", "strict"])]
     pub(crate) open: bool,
@@ -153,7 +153,7 @@ impl Args {
         options.facts.clone_from(&self.facts);
         options.select = self.select.plain();
         self.variables.add_to(&mut options);
-        options.overrides = self.fact.over(Map::default())?;
+        self.new_host.add_to(&mut options)?;
         Ok(options)
     }
 

@@ -13,7 +13,7 @@ use strata_workspace::Workspace;
 
 use super::{Args, merge_in_code, variables};
 use crate::global::Global;
-use crate::output::brief::{Brief, aligned, count, painted};
+use crate::output::brief::{Brief, aligned, count, first_of, host_noun, painted};
 use crate::report::{Failure, Report, Status, one_line};
 use crate::{fleet, output};
 
@@ -79,7 +79,8 @@ impl<'a> Table<'a> {
     /// The status is that of `lookup` for the worst row, but some hosts may lack the key.
     fn verdict(&self) -> (Status, Diagnostics) {
         let hosts = |wanted: State| {
-            self.rows.iter().find(|row| row.state == wanted).map(|row| row.hosts.len())
+            let rows = self.rows.iter().filter(|row| row.state == wanted);
+            Some(rows.map(|row| row.hosts.len()).sum()).filter(|hosts: &usize| *hosts > 0)
         };
         let unknown = hosts(State::Unknown).map(|hosts| {
             fleet::unknown(
@@ -122,10 +123,18 @@ impl<'a> Table<'a> {
             ]
         };
         let mut out = String::new();
+        if self.fleet.has_samples() {
+            let _ =
+                writeln!(out, "{}\n", painted(&count(names.len(), host_noun(true)), "1", color));
+        }
         let lines = aligned(self.rows.iter().map(cells).collect());
         for (row, [count, state, locations, hosts]) in self.rows.iter().zip(lines) {
             let (count, locations) = (painted(&count, "1", color), painted(&locations, "2", color));
             let _ = writeln!(out, "{count}  {state}  {locations}  {hosts}");
+            if !row.depends_on.is_empty() {
+                let line = format!("may differ by {}", first_of(&row.depends_on));
+                let _ = writeln!(out, "  {}", painted(&line, "2", color));
+            }
             if let Some(hint) = row.state.error().and_then(|error| error.hint.as_ref()) {
                 let _ = writeln!(out, "  help: {}", one_line(hint));
             }
@@ -147,6 +156,7 @@ impl<'a> Table<'a> {
             let mut fields = records::state(&row.state);
             fields.push(("locations", records::locations(&row.locations)));
             fields.push(("hosts", records::hosts(&row.hosts, &names)));
+            fields.extend(records::depends_on(&row.depends_on));
             if self.args.explain.is_some() {
                 let (explanation, sources) = self.explain(row);
                 fields.push((
@@ -156,11 +166,15 @@ impl<'a> Table<'a> {
             }
             record(fields)
         };
-        record([
+        let mut fields = vec![
             ("hosts", number(names.len())),
             ("key", Value::string(self.key.as_str())),
             ("values", list(self.rows.iter().map(row))),
-        ])
+        ];
+        if self.fleet.has_samples() {
+            fields.push(("samples", Value::bool(true)));
+        }
+        record(fields)
     }
 
     /// Explains the value of a row's first host.

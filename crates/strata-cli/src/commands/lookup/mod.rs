@@ -5,11 +5,13 @@ mod args;
 mod blame;
 mod hosts;
 mod merge_in_code;
+mod missing;
 pub(crate) mod open;
 mod options;
 mod variables;
 mod vault;
 
+use std::collections::BTreeSet;
 use std::io::{self, Write as _};
 use std::mem::ManuallyDrop;
 use std::sync::Arc;
@@ -26,8 +28,9 @@ use strata_value::{Marks, Value};
 use strata_workspace::{Settings, Workspace};
 
 pub(crate) use args::Args;
+use missing::Summary;
 
-use crate::global::Global;
+use crate::global::{Global, MessageFormat};
 use crate::output;
 use crate::report::{Failure, Report, Status};
 
@@ -51,6 +54,10 @@ pub(crate) fn run(
         Ok(host) => host,
         Err(errors) => return failed(errors),
     };
+    let is_for_people =
+        !args.strict() && !global.verbose && global.message_format == MessageFormat::Full;
+    let summary = (is_for_people && workspace.lacks_facts())
+        .then(|| Summary::new(workspace.is_found_in_checkout()));
     if args.strict() {
         warnings.deny_warnings();
     }
@@ -76,7 +83,8 @@ pub(crate) fn run(
                 Some(vault) => tree.with_functions(vault.functions()),
                 None => tree,
             };
-            let command = Command { args, global, report, tree: &tree, judge, vault, vault_paths };
+            let command =
+                Command { args, global, report, tree: &tree, judge, vault, vault_paths, summary };
             command.run(&tree.host(facts), merge.as_ref())
         }
         Err(errors) => failed(errors),
@@ -107,6 +115,8 @@ struct Command<'a> {
     vault: Option<Vault>,
     /// For `--explain`.
     vault_paths: Vec<String>,
+    /// For a host without facts.
+    summary: Option<Summary>,
 }
 
 impl Command<'_> {
@@ -127,7 +137,11 @@ impl Command<'_> {
         }?;
         let warnings = self.warnings(host);
         self.report.show(&warnings, self.tree.sources());
-        self.report.show(&self.missing_modules(), self.tree.sources());
+        if !self.summary.as_ref().is_some_and(Summary::is_given) {
+            let warning = strata_site::missing_modules_warning(&self.missing_modules());
+            self.report
+                .show(&warning.map(Diagnostics::from).unwrap_or_default(), self.tree.sources());
+        }
         if let ([key], None, Status::Success) = (&self.args.keys[..], &self.args.merge, outcome)
             && let Some(note) = merge_in_code::note(self.tree, host, key)
         {
@@ -142,19 +156,23 @@ impl Command<'_> {
         })
     }
 
-    /// Warns if the lookup needed a module that the Puppetfile lists and the checkout lacks.
-    fn missing_modules(&self) -> Diagnostics {
+    /// Lists the modules that the lookup needed, and that the Puppetfile has and the checkout lacks.
+    fn missing_modules(&self) -> BTreeSet<String> {
         let needed = self.tree.absent_modules();
         if needed.is_empty() {
-            return Diagnostics::new();
+            return BTreeSet::new();
         }
         let mut missing = strata_site::missing_modules(self.tree);
         missing.retain(|name| needed.contains(name));
-        strata_site::missing_modules_warning(&missing).map(Diagnostics::from).unwrap_or_default()
+        missing
     }
 
     fn warnings(&self, host: &Host<'_>) -> Diagnostics {
-        let mut warnings = self.safe_to_show(host.take_warnings().into_diagnostics());
+        let warnings = match &self.summary {
+            Some(summary) => summary.warnings(host, self.judge.as_ref(), &self.missing_modules()),
+            None => host.take_warnings().into_diagnostics(),
+        };
+        let mut warnings = self.safe_to_show(warnings);
         warnings.extend(self.vault.iter().flat_map(Vault::take_warnings));
         if self.args.strict() {
             warnings.deny_warnings();

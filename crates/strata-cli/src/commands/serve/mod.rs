@@ -16,7 +16,7 @@ use strata_server::{Access, Explorer};
 use strata_workspace::{Change, Checkout, Options, Settings, Watcher, Workspace};
 
 use crate::fleet::FleetOptions;
-use crate::output::brief::count;
+use crate::output::brief::{count, host_noun};
 use crate::report::{Failure, Report, Status};
 use access::AccessOptions;
 use registry::Record;
@@ -60,15 +60,12 @@ pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
         Err(errors) => return Ok(report.errors(&errors, &SourceMap::default())),
     };
     let server =
-        match Server::start(args.fleet.plain(), &[args.access.listen], access, None, report) {
+        match Server::start(args.fleet.plain()?, &[args.access.listen], access, None, report) {
             Ok(server) => server,
             Err(status) => return Ok(status),
         };
     writeln!(io::stdout(), "http://{}/", server.record.address)?;
-    let hosts = match server.explorer.hosts() {
-        0 => "a site without facts".to_owned(),
-        hosts => count(hosts, "host"),
-    };
+    let hosts = count(server.explorer.hosts(), host_noun(server.explorer.has_samples()));
     let ready = Diagnostic::info("serve-ready", format!("serving {hosts}; press Ctrl-C to stop"));
     report.show(&ready.into(), &SourceMap::default());
     Ok(server.follow(Duration::MAX))

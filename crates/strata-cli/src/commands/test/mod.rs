@@ -91,6 +91,7 @@ impl Args {
             unchecked,
             all: tests.iter().zip(verdicts).collect(),
             hosts: tested.selected,
+            has_samples: fleet.has_samples(),
             brief: Brief { names: &fleet.names(), is_verbose: global.verbose },
             repository,
         };
@@ -111,7 +112,12 @@ fn status(verdicts: &[Verdict]) -> Status {
 fn unfinished(tests: &[&Test], fleet: &Fleet) -> Diagnostic {
     let message = format!("cannot finish {}", count(tests.len(), "test"));
     let mut note = fleet::unknown(message, &[fleet]);
-    if tests.iter().all(|test| test.keys().next().is_none()) {
+    if fleet.has_samples() && fleet.unknown_level_flags().is_empty() {
+        note.notes = vec!["no sample has the variables that decide it".to_owned()];
+        note.hint = Some(
+            "run `strata fetch hosts`, or describe a host with `--node` and `--fact`".to_owned(),
+        );
+    } else if tests.iter().all(|test| test.keys().next().is_none()) {
         note.notes = vec!["the result depends on an opaque value".to_owned()];
         note.hint = Some("`strata catalog --node HOST` shows it".to_owned());
     }

@@ -1,5 +1,7 @@
 //! The formats of test results.
 
+use std::collections::BTreeSet;
+
 use clap::ValueEnum;
 use strata_site::Location;
 use strata_site::records::{self, list, number, record};
@@ -8,7 +10,7 @@ use strata_value::Value;
 use strata_workspace::Repository;
 
 use super::problem::{self, problems};
-use crate::output::brief::{Brief, count, painted};
+use crate::output::brief::{Brief, count, host_noun, painted};
 use crate::output::place::Place;
 use crate::output::{github, junit};
 use crate::report::one_line;
@@ -30,6 +32,7 @@ pub(super) struct Results<'a> {
     /// What the tests could not see, or which files did not run.
     pub(super) unchecked: &'a strata_diagnostics::Diagnostics,
     pub(super) hosts: usize,
+    pub(super) has_samples: bool,
     pub(super) brief: Brief<'a>,
     pub(super) repository: &'a Repository,
 }
@@ -96,7 +99,12 @@ impl Results<'_> {
                     });
                     unchecked = format!(",\"not_checked\":{}", records::json(&list(notes)));
                 }
-                format!("{{\"hosts\":{},\"tests\":[{}]{unchecked}}}\n", self.hosts, tests.join(","))
+                let samples = if self.has_samples { ",\"samples\":true" } else { "" };
+                format!(
+                    "{{\"hosts\":{}{samples},\"tests\":[{}]{unchecked}}}\n",
+                    self.hosts,
+                    tests.join(",")
+                )
             }
         }
     }
@@ -111,13 +119,17 @@ impl Results<'_> {
         if self.all.is_empty() {
             counts.push_str("there are none");
         }
+        let undecided: BTreeSet<_> = self.all.iter().flat_map(|(_, it)| &it.undecided).collect();
+        if !undecided.is_empty() {
+            counts = format!("{counts}; not decided for {}", count(undecided.len(), "sample"));
+        }
         if !self.unchecked.is_empty() {
             counts.push_str("; not everything was checked");
         }
         format!(
             "ran {} for {}: {counts}\n",
             count(self.all.len(), "test"),
-            count(self.hosts, "host")
+            count(self.hosts, host_noun(self.has_samples))
         )
     }
 

@@ -101,6 +101,15 @@ fn a_fact_that_was_not_fetched_is_unknown() {
     );
     site.run(r#"echo 'place: "%{facts.rack}"' >>data/Debian.yaml"#);
     site.says(1, "strata lookup place --node web1.example.com", "run `strata fetch hosts`");
+    site.says(0, "strata lookup place --node web1.example.com --fact rack=a", "\"a\"");
+    site.says(0, "strata lint --select syntax", "`facts.rack` is unknown");
+    site.says(
+        1,
+        "commit; sed -i 's/rack}/rack}!/' data/Debian.yaml; strata diff",
+        "`facts.rack` is unknown",
+    );
+    let test = "mkdir tests; echo '[{name: a, where: facts.row == 1, absent: [b]}]' >tests/a.yaml";
+    site.says(1, &format!("{test}; strata test"), "the unfetched fact `row`");
     site.says(1, "strata lookup port --where 'facts.rack == \"a\"'", "run `strata fetch hosts`");
 }
 

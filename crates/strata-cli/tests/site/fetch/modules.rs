@@ -315,3 +315,22 @@ fn each_control_branch_has_its_own_module() {
     site.says(0, "strata diff HEAD", "no host changes");
     site.says(0, "git switch main; zone", "\"zone-2.0.0\"");
 }
+
+#[test]
+fn an_installed_module_of_another_version_gets_a_warning_without_any_fetch() {
+    let site = Scratch::new();
+    site.run(&format!(
+        r#"mkdir -p modules/ntp modules/own/.git; echo '{{"version": "1.0.0"}}' >modules/ntp/metadata.json
+        echo {} >modules/own/.git/HEAD; echo "mod 'a/ntp', '1.0.0'" >Puppetfile"#,
+        "a".repeat(40)
+    ));
+    let lookup = "strata lookup --all --node web01.example.com";
+    assert!(!site.run(lookup).contains("differs"));
+    let pinned = format!("echo \"mod 'own', git: 'x', commit: '{}'\" >>Puppetfile", "b".repeat(40));
+    site.says(0, &format!("{pinned}; {lookup}"), "`modules/own` is aaaaaaa, not bbbbbbb");
+    site.says(
+        0,
+        &format!("sed -i s/1.0.0/2.0.0/ Puppetfile; {lookup}"),
+        "`modules/ntp` is 1.0.0, not 2.0.0",
+    );
+}

@@ -24,7 +24,11 @@ const SPLICED: Code = "hiera-spliced";
 impl Host<'_> {
     /// Appends a value to a string and returns the marks that the string inherits.
     pub(super) fn splice(&self, value: &Value, at: Occurrence<'_>, out: &mut String) -> Marks {
-        let inherited = if self.has_unknowns() { DECRYPTED | UNKNOWN | SECRET } else { DECRYPTED };
+        let inherited = if self.has_unknowns() || self.has_unresolved_token.get() {
+            DECRYPTED | UNKNOWN | SECRET
+        } else {
+            DECRYPTED
+        };
         let is_inherited = inherited.contains(value.all_marks());
         let (value, marks) =
             if is_inherited { value.unmark_deep() } else { (value.clone(), Marks::NONE) };

@@ -16,7 +16,7 @@ mod order;
 mod reach;
 mod served;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use hashbrown::{HashMap, HashSet};
@@ -40,6 +40,8 @@ struct Sides<'f> {
     /// Whether anything but manifests may.
     has_other_files: bool,
     changed_names: BTreeSet<String>,
+    /// Whether the patterns of node definitions are in another order, so that a host may run another one.
+    has_reordered_nodes: bool,
     reads: Mutex<Reads>,
 }
 
@@ -74,6 +76,7 @@ impl Fleet {
                 has_other_code,
                 has_other_files,
                 changed_names,
+                has_reordered_nodes: new.has_samples() && reach::has_reordered_nodes([self, new]),
                 reads: Mutex::default(),
             };
             let pairs: Vec<_> = hosts.into_iter().map(|id| (id, [id, id])).collect();
@@ -97,6 +100,7 @@ impl Fleet {
             has_other_code,
             has_other_files: has_other_code,
             changed_names: BTreeSet::new(),
+            has_reordered_nodes: false,
             reads: Mutex::default(),
         };
         sides.add_catalogs(&mut diff, &[(0, hosts)], &[self.names()[hosts[1] as usize]]);
@@ -145,7 +149,7 @@ impl Sides<'_> {
         groups.add(fold::without_values(fold::by_name(tally, names)));
         diff.resources = by_certainty(groups.into_sorted());
         split_by_effect(diff, &verdicts);
-        count_hosts(diff, &verdicts);
+        diff.count(|host| !matches!(verdicts.get(&host), Some(Verdict::NoCatalog)));
         diff.has_catalogs = true;
     }
 
@@ -156,7 +160,14 @@ impl Sides<'_> {
     ) -> (HashMap<HostId, Verdict>, Tally) {
         let tally = Mutex::new(Tally::default());
         let verdicts = parallel::map_deep(pairs, |(id, hosts)| {
-            let (verdict, changes) = HostPair::compare(self, *hosts, &changed_keys.of(*id));
+            let (verdict, mut changes) = HostPair::compare(self, *hosts, &changed_keys.of(*id));
+            // The sample that reads the changed file for certain shows what it does.
+            let is_only_possible = !self.has_other_code
+                && changed_keys.groups[*id as usize].is_empty()
+                && verdict.compared().is_some_and(|it| !it.keys.is_empty());
+            if is_only_possible {
+                changes.retain(|it| it.edit.doubt.is_none());
+            }
             let mut tally = tally.lock().unwrap_or_else(PoisonError::into_inner);
             for (at, change) in changes.into_iter().enumerate() {
                 tally.merge(Tallied::new(vec![*id], change, at));
@@ -194,11 +205,16 @@ struct ChangedKeys<'d> {
     of_groups: Vec<HashSet<&'d str>>,
     /// For each host, the positions of its groups.
     groups: Vec<Vec<usize>>,
+    possible: &'d BTreeMap<String, Vec<HostId>>,
 }
 
 impl<'d> ChangedKeys<'d> {
     fn new(diff: &'d Diff) -> Self {
-        let mut all = Self { of_groups: Vec::new(), groups: vec![Vec::new(); diff.hosts] };
+        let mut all = Self {
+            of_groups: Vec::new(),
+            groups: vec![Vec::new(); diff.hosts],
+            possible: &diff.possible,
+        };
         for (at, group) in diff.groups.iter().enumerate() {
             all.of_groups.push(group.changes.iter().map(|it| it.edit.key.as_str()).collect());
             for host in &group.hosts {
@@ -209,7 +225,9 @@ impl<'d> ChangedKeys<'d> {
     }
 
     fn of(&self, host: HostId) -> HashSet<&'d str> {
-        self.groups[host as usize].iter().flat_map(|at| &self.of_groups[*at]).copied().collect()
+        let changed = self.groups[host as usize].iter().flat_map(|at| &self.of_groups[*at]);
+        let possible = self.possible.iter().filter(|(_, hosts)| hosts.binary_search(&host).is_ok());
+        changed.copied().chain(possible.map(|(key, _)| key.as_str())).collect()
     }
 }
 
@@ -249,20 +267,10 @@ fn split_by_effect(diff: &mut Diff, verdicts: &HashMap<HostId, Verdict>) {
             with_effect.add_change(reached, change);
         }
     }
+    diff.possible.retain(|key, hosts| {
+        hosts.retain(|host| verdicts[host].compared().is_none_or(|it| it.keys.contains(key)));
+        !hosts.is_empty()
+    });
     diff.groups = with_effect.into_sorted();
     diff.no_effect = without_effect.into_sorted();
-}
-
-fn count_hosts(diff: &mut Diff, verdicts: &HashMap<HostId, Verdict>) {
-    let mut certain = HashSet::new();
-    let mut possible = HashSet::new();
-    for group in &diff.resources {
-        let set = if group.is_certain() { &mut certain } else { &mut possible };
-        set.extend(group.hosts.iter().copied());
-    }
-    for group in diff.groups.iter().filter(|group| group.has_change()) {
-        certain.extend(group.hosts.iter().filter(|it| matches!(verdicts[*it], Verdict::NoCatalog)));
-    }
-    diff.changed = certain.len();
-    diff.may_change = possible.difference(&certain).count();
 }

@@ -7,6 +7,7 @@ use std::path::Path;
 use hashbrown::HashSet;
 use strata_files::Changes;
 use strata_hiera::Tree;
+use strata_puppet::NodeMatch;
 use strata_puppet::catalog::Range;
 
 use crate::catalog::HostCatalog;
@@ -45,7 +46,19 @@ pub(super) fn hosts(
         ledger.filter(|_| !has_other_code && !has_unknown_readers).and_then(Ledger::readers);
     let Some(mut hosts) = readers else { return (0..fleets[1].hosts().len() as HostId).collect() };
     hosts.extend(diff.groups.iter().flat_map(|group| &group.hosts));
+    hosts.extend(diff.possible.values().flatten());
     hosts.into_iter().collect()
+}
+
+/// Whether the patterns that both sides have in their node definitions come in another order.
+pub(super) fn has_reordered_nodes([old, new]: [&Fleet; 2]) -> bool {
+    old.parts.iter().zip(&new.parts).any(|(old, new)| {
+        let [old, new] = [old, new].map(|part| {
+            let nodes = part.site.code.environment().nodes();
+            nodes.filter(|it| matches!(it, NodeMatch::Regex(_))).collect::<Vec<_>>()
+        });
+        !old.iter().filter(|it| new.contains(it)).eq(new.iter().filter(|it| old.contains(it)))
+    })
 }
 
 /// Adds the hosts for which Ruby or the server may read a file with one of these names.

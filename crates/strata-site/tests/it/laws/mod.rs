@@ -64,3 +64,13 @@ proptest! {
         sites::edits_equal_new_sites(&choices);
     }
 }
+
+proptest! {
+    // Each case compiles about 150 catalogs.
+    #![proptest_config(Config { cases: 40, rng_seed: RngSeed::Fixed(14), failure_persistence: None, max_shrink_iters: 0, ..Config::default() })]
+
+    #[test]
+    fn diffs_of_samples_hold_for_all_that_fit(choices in prop::collection::vec(any::<u8>(), 70)) {
+        sites::samples::diffs_hold_for_all_that_fit(&choices);
+    }
+}

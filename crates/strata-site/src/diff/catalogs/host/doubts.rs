@@ -61,6 +61,14 @@ impl HostPair<'_> {
         }
     }
 
+    pub(super) fn add_other_node(&mut self) {
+        let node = self.sides.fleets[NEW].hosts()[self.hosts[NEW] as usize].node();
+        if self.sides.has_reordered_nodes && node.is_some_and(|it| it.starts_with('/')) {
+            let doubt = "the node definitions are in another order, so a host may run another one";
+            self.push_doubt(doubt.to_owned(), None, (NEW, None));
+        }
+    }
+
     pub(super) fn add_unseen_reads(&mut self) {
         for name in reach::read_unseen(self.catalogs[NEW], &self.sides.changed_names) {
             self.push_doubt(

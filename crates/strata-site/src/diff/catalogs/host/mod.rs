@@ -92,6 +92,7 @@ impl<'p> HostPair<'p> {
         pair.add_gaps();
         pair.add_possible_errors();
         pair.add_unseen_reads();
+        pair.add_other_node();
         pair.add_failure_conditions();
         let mut keys = HashSet::new();
         if !pair.changes.is_empty() {
@@ -161,6 +162,15 @@ impl<'p> HostPair<'p> {
             // The other side has it too, if only the inputs of its title have changed.
             kind = Kind::Changed;
             doubt = Some(reason_of(&resource.title));
+        }
+        // Most samples have a gap, and the resource may have come from there.
+        let other = &self.catalogs[1 - side].catalog;
+        if doubt.is_none()
+            && self.sides.fleets[NEW].has_samples()
+            && other.may_have(&resource.reference())
+        {
+            let gap = other.gaps.first().map(|gap| reason_of(&gap.cause));
+            doubt = Some(gap.unwrap_or_else(|| "an opaque title may be the same".to_owned()));
         }
         let cause = self.causes.of_resource(self.catalogs[side], resource);
         let edit = Edit::whole(&resource.reference(), kind, State::Missing, State::Missing);

@@ -2,6 +2,7 @@
 
 mod case;
 pub(crate) mod fleet;
+pub(crate) mod samples;
 
 use std::sync::Arc;
 

@@ -1,0 +1,118 @@
+//! A repository without a site file, facts or modules.
+
+use crate::Scratch;
+
+/// Leaves only what a control repository has in git, in the directory `puppet`.
+const IN_SUBFOLDER: &str = "
+    rm -rf strata.toml facts tests
+    mkdir ../puppet; mv ./* ../puppet; mv ../puppet .
+    mkdir -p vagrant spec/fixtures
+    cp puppet/hiera.yaml vagrant; cp puppet/hiera.yaml spec/fixtures
+    commit";
+
+/// A site whose own files name only the places on its server.
+const DEPLOYED: &str = r#"
+    rm -rf ./*
+    mkdir -p manifests hieradata/roles site/profile/manifests site/profile/files
+    echo 'include profile' >manifests/site.pp
+    echo 'class profile ($port) { notify { port: message => $port } }' >site/profile/manifests/init.pp
+    echo 'profile::port: 80' >hieradata/common.yaml
+    echo 'profile::port: 443' >hieradata/roles/web.yaml
+    printf ':backends: [yaml]\n:yaml:\n  :datadir: /etc/puppet/environments/%%{environment}/hieradata\n' >site/profile/files/hiera.yaml
+    echo ':hierarchy: ["roles/%{role}", common]' >>site/profile/files/hiera.yaml
+    commit"#;
+
+#[test]
+fn the_site_is_found_from_anywhere_and_named() {
+    let scratch = Scratch::new();
+    scratch.run(IN_SUBFOLDER);
+    let using = "using `puppet/hiera.yaml` (not `vagrant/hiera.yaml`, `spec/fixtures/hiera.yaml`)";
+    scratch.says(0, "strata lookup --all", using);
+    scratch.says(0, "cd puppet/data; strata lookup --all", "using `../hiera.yaml`;");
+    scratch.says(0, "strata diff", "no sample host changes");
+    assert!(!scratch.run("cd puppet; strata lookup --all").contains("using"));
+}
+
+#[test]
+fn several_sites_are_listed_with_those_for_tests_last() {
+    let scratch = Scratch::new();
+    scratch.run(IN_SUBFOLDER);
+    let text = scratch.expect(2, "cp -R puppet windows; strata lint");
+    let listed: Vec<_> = text.lines().filter_map(|it| it.strip_prefix(" = note: ")).collect();
+    let wanted = [
+        "`puppet/hiera.yaml`",
+        "`windows/hiera.yaml`",
+        "`vagrant/hiera.yaml`, probably for tests",
+        "`spec/fixtures/hiera.yaml`, probably for tests",
+    ];
+    assert_eq!(listed, wanted);
+}
+
+#[test]
+fn a_first_lookup_says_in_five_lines_what_is_missing() {
+    let scratch = Scratch::new();
+    scratch.run(DEPLOYED);
+    let text = scratch
+        .run("echo \"mod 'puppetlabs/ntp'\" >Puppetfile; strata lookup ntp::servers profile::port");
+    assert!(
+        text.contains("\n80\n") && text.contains("`role`") && text.contains("module `ntp`"),
+        "{text}"
+    );
+    assert!(text.lines().count() <= 6, "{text}");
+}
+
+#[test]
+fn init_saves_what_the_search_finds() {
+    let scratch = Scratch::new();
+    scratch.run(DEPLOYED);
+    let catalog = "strata catalog --node role=web Notify --quiet";
+    let before = scratch.run(catalog);
+    assert!(before.contains("443"), "{before}");
+
+    let text = scratch.run("echo \"mod 'puppetlabs/ntp'\" >Puppetfile; strata init");
+    for wanted in [
+        "with the data in `hieradata` and modules in `site`",
+        "missing hosts",
+        "missing modules: `ntp`",
+        "missing variables: `role`",
+        "next: strata fetch modules",
+    ] {
+        assert!(text.contains(wanted), "no `{wanted}` in\n{text}");
+    }
+    assert_eq!(scratch.run(catalog), before);
+    assert!(!scratch.run("strata test").contains("using"));
+}
+
+#[test]
+fn a_diff_has_the_samples_of_both_sides() {
+    let scratch = Scratch::new();
+    scratch.run(DEPLOYED);
+    let text = scratch
+        .expect(4, "mv hieradata/roles/web.yaml hieradata/roles/proxy.yaml; strata diff --quiet");
+    assert!(text.starts_with("2 of 3 sample hosts change, 1 may\n"), "{text}");
+    assert!(text.contains("role=web\n  ~ profile::port  443 → 80"), "{text}");
+    assert!(text.contains("role=proxy\n  ~ profile::port  80 → 443"), "{text}");
+    assert!(text.contains("`profile::port` may change for 1 sample"), "{text}");
+    let query = "strata diff --quiet --format json | jq -c '[.samples, .may_change, .possible]'";
+    assert_eq!(
+        scratch.run(query),
+        "[true,1,[{\"key\":\"profile::port\",\"hosts\":[\"any host\"]}]]\n"
+    );
+}
+
+#[test]
+fn a_changed_hierarchy_over_absent_data_is_not_compared() {
+    let scratch = Scratch::new();
+    scratch
+        .run("rm -rf ./*; echo '{version: 5, defaults: {datadir: private, data_hash: yaml_data}}' >hiera.yaml; commit");
+    let edit = "echo '{version: 5, defaults: {datadir: private, data_hash: yaml_data}, hierarchy: [{name: A, path: a.yaml}]}' >hiera.yaml";
+    scratch.says(1, &format!("{edit}; strata diff"), "data that is not in the checkout: `private`");
+}
+
+#[test]
+fn samples_prove_nothing_for_fixes() {
+    let scratch = Scratch::new();
+    scratch.run(DEPLOYED);
+    // No sample reads the value of `common.yaml` for sure, but a host with another role does.
+    scratch.run("strata lint --fix --node role=web; git diff --exit-code");
+}

@@ -1,0 +1,72 @@
+//! Catalogs of [samples](crate::samples).
+//!
+//! A lookup is opaque if a file that the sample only may read can change it. Many sites look up their classes,
+//! so that would hide the whole catalog. It is then evaluated again with the sample's own values. That shows
+//! what a host probably gets, and each resource is only a maybe.
+
+use strata_diagnostics::Span;
+use strata_hiera::{Dialect, LookupKey};
+use strata_puppet::catalog::Range;
+use strata_puppet::opaque;
+use strata_value::Value;
+
+use super::HostCatalog;
+use crate::question::{Merge, Question};
+use crate::{HostId, Site};
+
+pub(super) const OTHER_DATA: &str = "the sample's unknown variables may choose other data";
+
+/// A host in the index of its site.
+#[derive(Clone, Copy)]
+pub(super) struct Indexed<'s> {
+    pub site: &'s Site,
+    pub host: HostId,
+    pub doubts: Doubts,
+}
+
+/// What a lookup gives if its value is in doubt.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Doubts {
+    Opaque,
+    Ignored,
+}
+
+impl Indexed<'_> {
+    /// Returns the [inputs](Question::inputs_of) of a lookup that `is_wanted`.
+    pub(super) fn inputs(
+        self,
+        asked: strata_puppet::Question<'_>,
+        is_wanted: impl FnOnce(&Question<'_>) -> bool,
+    ) -> Option<Value> {
+        let key = LookupKey::parse(asked.key, Dialect::Puppet7).ok()?;
+        let merge = asked.merge.and_then(|it| Merge::new(it).ok());
+        let question = Question::new(self.site, &key, merge.as_ref());
+        is_wanted(&question).then(|| question.inputs_of(self.host))
+    }
+}
+
+pub(super) fn hides_classes(catalog: &HostCatalog) -> bool {
+    catalog.catalog.blind_spots.iter().any(|it| it.range == Range::Code)
+}
+
+/// Returns the `likely` catalog with nothing certain in it, if it shows more than the `certain` one.
+pub(super) fn more_telling(certain: HostCatalog, mut likely: HostCatalog) -> HostCatalog {
+    if likely.catalog.resources.len() <= certain.catalog.resources.len() {
+        return certain;
+    }
+    let cause = opaque::value(OTHER_DATA, &[]);
+    let catalog = &mut likely.catalog;
+    for resource in &mut catalog.resources {
+        resource.condition.get_or_insert_with(|| cause.clone());
+    }
+    for class in &mut catalog.classes {
+        class.is_certain = false;
+    }
+    for lookup in &mut catalog.lookups {
+        lookup.is_certain = false;
+    }
+    catalog.has_unseen_reader |= certain.catalog.has_unseen_reader;
+    let spot = certain.catalog.blind_spots.iter().find(|it| it.range == Range::Code);
+    catalog.add_unseen_code(cause, spot.map_or(Span::NONE, |it| it.span));
+    likely
+}

@@ -1,0 +1,69 @@
+//! The few facts that a sample knows.
+
+use strata_hiera::{FactSource, UnknownFact};
+use strata_value::{Key, Map, Value};
+
+/// Facts of which only some parts are known. With `os.family`, both `os.name` and `os` as a whole are unknown.
+#[derive(Clone, Default)]
+pub(super) struct KnownFacts {
+    pub values: Map,
+    /// The paths whose whole values are known.
+    paths: Vec<Vec<Key>>,
+}
+
+impl KnownFacts {
+    /// `name` may have dots.
+    pub(super) fn set(&mut self, name: &str, value: Value) {
+        self.set_at(&steps(name), value);
+    }
+
+    pub(super) fn set_at(&mut self, path: &[Key], value: Value) {
+        self.values = with_value(&self.values, path, value);
+        self.paths.push(path.to_vec());
+    }
+}
+
+impl FactSource for KnownFacts {
+    fn fact(&self, name: Key, path: &[Key]) -> Result<Option<Value>, UnknownFact> {
+        let covers = |known: &Vec<Key>| known[0] == name && path.starts_with(&known[1..]);
+        if self.paths.iter().any(covers) {
+            Ok(self.values.get(name).cloned())
+        } else {
+            Err(UnknownFact::of_sample())
+        }
+    }
+
+    fn all(&self) -> Result<Map, UnknownFact> {
+        Err(UnknownFact::of_sample())
+    }
+
+    fn names(&self) -> Vec<&str> {
+        self.values.iter().filter_map(|entry| entry.key.as_str()).collect()
+    }
+
+    fn sample(&self) -> Option<&Map> {
+        Some(&self.values)
+    }
+}
+
+/// Splits `os.family` or `ec2.'a.b'` into its keys.
+pub(super) fn steps(name: &str) -> Vec<Key> {
+    let mut is_quoted = false;
+    let parts = name.split(|c| {
+        is_quoted ^= c == '\'' || c == '"';
+        c == '.' && !is_quoted
+    });
+    parts.map(|part| Key::new(part.trim_matches(['\'', '"']))).collect()
+}
+
+/// Returns a map that has a value at a path, and maps on the way there.
+pub(super) fn with_value(map: &Map, path: &[Key], value: Value) -> Map {
+    let Some((first, rest)) = path.split_first() else { return map.clone() };
+    let value = if rest.is_empty() {
+        value
+    } else {
+        let inner = map.get(*first).and_then(Value::as_map).cloned().unwrap_or_default();
+        Value::map(with_value(&inner, rest, value))
+    };
+    map.iter().map(|entry| (entry.key, entry.value.clone())).chain([(*first, value)]).collect()
+}

@@ -1,0 +1,55 @@
+//! The samples that stand in for the hosts of a site without facts.
+
+use std::sync::Arc;
+
+use strata_diagnostics::Diagnostics;
+use strata_hiera::Facts;
+use strata_site::samples::{self, Sample};
+use strata_value::Map;
+
+use super::natural_order;
+use crate::version::Version;
+use crate::{TreeOptions, Workspace, layout};
+
+/// Makes the samples that any of the versions names.
+pub(crate) fn samples_of(
+    versions: &[&Version],
+    options: &TreeOptions,
+) -> Result<Vec<Sample>, Diagnostics> {
+    let in_environment = |name: Option<&str>| {
+        let trees = versions.iter().map(|version| version.tree(options, name));
+        Ok::<_, Diagnostics>(samples::of_trees(&trees.collect::<Result<Vec<_>, _>>()?))
+    };
+    let mut all = Vec::new();
+    if options.has_several_trees() {
+        for name in layout::environments(options)? {
+            all.extend(in_environment(Some(&name))?.into_iter().map(|it| it.in_environment(&name)));
+        }
+    } else {
+        all = in_environment(None)?;
+    }
+    all.sort_by_cached_key(|sample| natural_order(sample.label()));
+    Ok(all)
+}
+
+impl Workspace {
+    /// Makes the samples of the working tree.
+    pub(crate) fn samples(&self) -> Result<Vec<Sample>, Diagnostics> {
+        samples_of(&[&self.version], &self.options.tree)
+    }
+
+    /// Returns the hosts of some samples, with what the command line adds.
+    pub(crate) fn hosts_of_samples(&self, samples: &[Sample]) -> Result<Arc<[Facts]>, Diagnostics> {
+        let is_for_new =
+            self.options.like.is_some()
+                || self.options.select.name().is_some_and(|name| {
+                    samples.iter().all(|it| it.label() != samples::label(name))
+                });
+        let overrides = if is_for_new { &Map::default() } else { &self.options.overrides };
+        let hosts = samples.iter().map(|it| it.clone().with_facts(overrides).host()).collect();
+        let mut warnings = Diagnostics::new();
+        let hosts = self.with_scope(hosts, &mut warnings)?;
+        self.warn(warnings);
+        Ok(hosts.into())
+    }
+}

@@ -1,0 +1,248 @@
+//! Finds the site in a repository that has no site file.
+//!
+//! The search starts with `hiera.yaml` in the working directory or above it, and then looks through the whole
+//! repository. Around that file it finds what only the server's settings say: where the data and the modules
+//! are. `strata init` writes the same result into a site file.
+
+mod candidates;
+mod parts;
+
+use std::path::{Path, PathBuf};
+
+use strata_diagnostics::{Diagnostic, Diagnostics, one_line};
+use strata_files::path::{PathExt as _, clean};
+use strata_site::DEFAULT_ENVIRONMENT;
+
+use crate::layout::{needs_global_layer, trees_in};
+use crate::repository::real;
+use crate::{TreeOptions, settings};
+use candidates::Candidate;
+
+/// The most paths that a message lists.
+const MAX_LISTED: usize = 8;
+
+/// Where to look.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Extent {
+    Repository,
+    /// The directory and those below it, for a site file that is written there.
+    Below,
+}
+
+/// The parts of a site. Each field is the option with the same name.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Found {
+    pub config: Option<PathBuf>,
+    pub global_config: Option<PathBuf>,
+    pub environmentpath: Option<PathBuf>,
+    pub environment: Option<String>,
+    pub datadir: Option<PathBuf>,
+    pub modulepath: Vec<String>,
+    /// Whether the files are in a git repository, and so not where a server has them.
+    pub is_checkout: bool,
+    /// The directories in `modulepath` that Puppet would not search by default.
+    more_modules: Vec<String>,
+    /// The hierarchies that were passed over.
+    others: Vec<PathBuf>,
+    is_for_tests: bool,
+}
+
+impl Found {
+    /// `directory` is where the user works, and starts all paths.
+    pub(crate) fn from(directory: &Path, extent: Extent) -> Result<Self, Diagnostics> {
+        let repository = settings::find(directory, ".git");
+        let top =
+            repository.as_deref().filter(|_| extent == Extent::Repository).unwrap_or(directory);
+        let mut found = match nearest(directory, top) {
+            Some(found) => found,
+            None => among_candidates(directory, top)?,
+        };
+        found.is_checkout = repository.is_some();
+        if found.is_checkout || extent == Extent::Below {
+            parts::complete(&mut found, directory);
+        }
+        Ok(found)
+    }
+
+    /// Sets the options that are not given.
+    pub(crate) fn add_to(&self, options: &mut TreeOptions) {
+        options.config.clone_from(&self.config);
+        options.global_config.clone_from(&self.global_config);
+        options.environmentpath.clone_from(&self.environmentpath);
+        options.environment = options.environment.take().or_else(|| self.environment.clone());
+        options.datadir = options.datadir.take().or_else(|| self.datadir.clone());
+        if options.modulepath.is_none()
+            && options.basemodulepath.is_none()
+            && !self.modulepath.is_empty()
+        {
+            options.modulepath = Some(self.modulepath.join(":"));
+        }
+    }
+
+    /// Whether real hosts may read another hierarchy.
+    pub(crate) fn is_a_guess(&self) -> bool {
+        self.is_for_tests || !self.others.is_empty()
+    }
+
+    /// Says in one line what is used, unless that is simply `hiera.yaml` in `directory`.
+    pub(crate) fn note(&self, directory: &Path) -> Option<Diagnostic> {
+        let is_plain = self.config.as_ref().is_some_and(|it| *it == directory.join("hiera.yaml"));
+        if is_plain && self.datadir.is_none() && self.more_modules.is_empty() {
+            return None;
+        }
+        let message = format!("using {}; `strata init` saves this", self.description());
+        Some(Diagnostic::info("site-found", message))
+    }
+
+    /// For example "`puppet/hiera.yaml`, with the modules in `vendor`".
+    pub(crate) fn description(&self) -> String {
+        let mut text = listed(self.main_path());
+        if self.is_for_tests {
+            text.push_str(", which is probably for tests");
+        } else if self.global_config.is_some() && self.environmentpath.is_none() {
+            text.push_str(" as the global layer");
+        }
+        if !self.others.is_empty() {
+            text = format!("{text} (not {})", listed(self.others.iter().map(PathBuf::as_path)));
+        }
+        let mut parts = Vec::new();
+        if let Some(datadir) = &self.datadir {
+            parts.push(format!("the data in {}", listed([datadir.as_path()])));
+        }
+        if !self.more_modules.is_empty() {
+            parts.push(format!("modules in {}", listed(self.more_modules.iter().map(Path::new))));
+        }
+        if parts.is_empty() { text } else { format!("{text}, with {}", parts.join(" and ")) }
+    }
+
+    fn main_path(&self) -> Option<&Path> {
+        self.environmentpath.as_deref().or(self.config.as_deref()).or(self.global_config.as_deref())
+    }
+
+    /// Takes a file as the layer that it can be. One that lies apart from the code is what a server gets as its global layer.
+    fn of_config(config: PathBuf) -> Self {
+        let directory = config.parent().unwrap_or(Path::new(""));
+        let is_deployed = !is_environment(directory) && directory.iter().any(|it| it == "files");
+        if is_deployed || needs_global_layer(&config.slashed()) {
+            Self { global_config: Some(config), ..Self::default() }
+        } else {
+            Self { config: Some(config), ..Self::default() }
+        }
+    }
+
+    /// Looks for `hiera.yaml` and for a directory of environments in one directory.
+    fn in_directory(directory: &Path) -> Option<Self> {
+        let config = Some(directory.join("hiera.yaml")).filter(|it| it.is_file());
+        for name in ["environments", "code/environments"] {
+            let base = directory.join(name);
+            let names = trees_in(&base.slashed());
+            let has_default = names.iter().any(|it| it == DEFAULT_ENVIRONMENT);
+            // With Hiera 3, the environments have only the code.
+            let has_code = base.join(DEFAULT_ENVIRONMENT).join("manifests").is_dir();
+            // With code beside it, `hiera.yaml` is an environment's own.
+            let is_global = config.is_some() && !is_environment(directory);
+            if !names.is_empty() && config.is_none() || is_global && (!names.is_empty() || has_code)
+            {
+                return Some(Self {
+                    // Left unset, each host chooses its environment.
+                    environment: names.first().filter(|_| !has_default).cloned(),
+                    environmentpath: Some(base),
+                    global_config: config,
+                    ..Self::default()
+                });
+            }
+        }
+        config.map(Self::of_config)
+    }
+}
+
+/// Whether a directory has the code of an environment.
+fn is_environment(directory: &Path) -> bool {
+    directory.join("environment.conf").is_file()
+        || directory.join("manifests/site.pp").is_file()
+            && !directory.join("manifests/init.pp").is_file()
+}
+
+/// Looks in the working directory, and in those above it up to `top`.
+fn nearest(directory: &Path, top: &Path) -> Option<Found> {
+    let steps = real(directory).strip_prefix(real(top)).map_or(0, |rest| rest.iter().count());
+    let mut current = directory.to_owned();
+    for step in 0..=steps {
+        // A user below a module of a control repository means the site.
+        let is_inner_module = 0 < step && step < steps && candidates::is_module(&real(&current));
+        if !is_inner_module && let Some(found) = Found::in_directory(&current) {
+            return Some(found);
+        }
+        // The `hiera.yaml` above an environment is not its own.
+        if is_environment(&current) {
+            break;
+        }
+        current.push("..");
+    }
+    None
+}
+
+fn among_candidates(directory: &Path, top: &Path) -> Result<Found, Diagnostics> {
+    let mut all = candidates::below(directory);
+    if all.iter().all(|it| it.is_for_tests) && top != directory {
+        all = candidates::below(top);
+    }
+    let is_module = candidates::is_module(&real(top)) && all.iter().all(|it| it.is_for_tests);
+    if is_module {
+        return Ok(Found { config: Some(top.join("hiera.yaml")), ..Found::default() });
+    }
+    let own: Vec<_> = all.iter().filter(|it| !it.is_for_tests).collect();
+    let beside_code: Vec<_> = own.iter().copied().filter(|it| it.is_beside_code()).collect();
+    let chosen = match (&all[..], &own[..], &beside_code[..]) {
+        ([], ..) => return Err(nothing_in(directory)),
+        ([only], ..) => only,
+        (_, [only], _) | (.., [only]) => *only,
+        _ => return Err(several(&all)),
+    };
+    let parent = chosen.path.parent().unwrap_or(top);
+    let found = match Found::in_directory(parent) {
+        Some(found) if chosen.path.ends_with("hiera.yaml") || chosen.path.is_dir() => found,
+        _ => Found::of_config(chosen.path.clone()),
+    };
+    let others = all.iter().filter(|it| it.path != chosen.path).map(|it| it.path.clone());
+    Ok(Found { others: others.collect(), is_for_tests: chosen.is_for_tests, ..found })
+}
+
+fn nothing_in(directory: &Path) -> Diagnostics {
+    let hint = match settings::find(directory, "hiera.yaml") {
+        _ if is_environment(directory) => {
+            "pass the Puppet server's hiera.yaml with `--global-config FILE --datadir DIR`"
+                .to_owned()
+        }
+        Some(above) => {
+            format!("run Strata in `{0}`, or pass `--config {0}/hiera.yaml`", above.slashed())
+        }
+        None => "pass the environment's hiera.yaml with `--config`".to_owned(),
+    };
+    Diagnostic::error("usage", "cannot find `hiera.yaml`").hint(hint).into()
+}
+
+fn several(all: &[Candidate]) -> Diagnostics {
+    let mut error = Diagnostic::error("usage", "found more than one Hiera tree");
+    for candidate in all.iter().take(MAX_LISTED) {
+        let remark = if candidate.is_for_tests { ", probably for tests" } else { "" };
+        error = error.note(format!("{}{remark}", listed([candidate.path.as_path()])));
+    }
+    if all.len() > MAX_LISTED {
+        error = error.note(format!("and {} more", all.len() - MAX_LISTED));
+    }
+    error
+        .hint("run Strata in the directory of one, or pass it with `--config` or `--global-config`")
+        .into()
+}
+
+fn listed<'p>(paths: impl IntoIterator<Item = &'p Path>) -> String {
+    let quoted = |path: &Path| format!("`{}`", one_line(&clean(&path.slashed())));
+    let all: Vec<_> = paths.into_iter().map(quoted).collect();
+    match all.split_at_checked(MAX_LISTED / 2) {
+        Some((first, rest)) if !rest.is_empty() => {
+            format!("{} and {} more", first.join(", "), rest.len())
+        }
+        _ => all.join(", "),
+    }
+}

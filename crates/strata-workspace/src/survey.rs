@@ -1,0 +1,31 @@
+//! What a site lacks for exact answers.
+
+use std::collections::BTreeSet;
+
+use strata_diagnostics::Diagnostics;
+
+use crate::Workspace;
+
+/// The result of [`Workspace::survey`].
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Survey {
+    /// The number of samples, if the site has no hosts.
+    pub samples: Option<usize>,
+    /// The modules that the Puppetfile lists, and that are neither installed nor fetched.
+    pub missing_modules: BTreeSet<String>,
+    /// The variables of levels that neither a host nor the code sets. Without hosts, Facter's own facts do not count.
+    pub missing_variables: BTreeSet<String>,
+}
+
+impl Workspace {
+    /// Finds out which hosts, modules and variables are missing.
+    pub fn survey(&self) -> Result<Survey, Diagnostics> {
+        let fleet = self.fleet()?;
+        Ok(Survey {
+            samples: fleet.has_samples().then(|| fleet.hosts().len()),
+            missing_modules: fleet.trees().flat_map(strata_site::missing_modules).collect(),
+            missing_variables: fleet.missing_variables(),
+        })
+    }
+}
