@@ -104,13 +104,13 @@ fn parse(description: &str) -> Result<NewHost, Problem> {
 
 /// Facts become parts of paths, and a visitor must not choose a file outside the data.
 fn plain(text: &str) -> Result<&str, Problem> {
-    let is_plain = |c: char| c.is_alphanumeric() || "._-+@".contains(c);
+    let is_plain = |c: char| c.is_alphanumeric() || "._-+@/".contains(c);
     if text.starts_with(char::is_alphanumeric) && text.chars().all(is_plain) && !text.contains("..")
     {
         return Ok(text);
     }
     Err(Problem::invalid(
         format!("`{text}` is not a plain word"),
-        "use letters, digits, `.`, `_` and `-`",
+        "use letters, digits, `.`, `_`, `-` and `/`",
     ))
 }

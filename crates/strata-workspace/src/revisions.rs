@@ -97,13 +97,14 @@ impl Workspace {
             module_path.extend_from_slice(&tree.layout().module_path);
         }
         let open = |[old, new]: [&Version; 2]| {
-            let options = &self.options.tree;
             let hosts = if has_samples {
-                self.selected_samples(&samples_of(&[old, new], options)?)?
+                self.selected_samples(&samples_of(&[old, new], &self.options.tree)?)?
             } else {
                 Arc::clone(&hosts)
             };
-            Ok([old.fleet(options, &hosts)?, new.fleet(options, &hosts)?])
+            let fleet =
+                |version: &Version| version.fleet(&version.own_options(&self.options.tree), &hosts);
+            Ok([fleet(old)?, fleet(new)?])
         };
         let Compared { mut diff, fleets, changes } = compare(
             &root,
@@ -179,7 +180,7 @@ impl Workspace {
         layout::check_assumed(&self.options.tree, old.trees().chain(new.trees()))?;
         self.add_warnings(new.warnings());
         if new.has_samples() {
-            self.note_samples()?;
+            self.note_samples(new)?;
         }
         Ok(comparison)
     }

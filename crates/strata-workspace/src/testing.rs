@@ -61,8 +61,8 @@ impl Workspace {
             }
         };
         let selected: Vec<_> = selected.into_iter().map(|at| at as HostId).collect();
-        self.note_samples()?;
         let fleet = self.checked_fleet(&hosts)?;
+        self.note_samples(&fleet)?;
         let verdicts = fleet.test(&tests, &selected);
 
         unchecked.extend(unfetched_facts(&tests, &hosts[0]));

@@ -32,6 +32,16 @@ impl Version {
         Ok(tree.with_store(Arc::clone(&self.store)))
     }
 
+    /// Adapts what was guessed from the working tree to this version.
+    pub(crate) fn own_options(&self, options: &TreeOptions) -> TreeOptions {
+        let mut own = options.clone();
+        // `fleet` reports a tree that does not open.
+        if let (Some(Ok(found)), Ok(tree)) = (&options.search, self.tree(options, None)) {
+            found.add_modules_of(&tree, &mut own);
+        }
+        own
+    }
+
     /// Opens the tree, or with several environments, that of each host.
     pub(crate) fn fleet(
         &self,

@@ -172,7 +172,7 @@ impl Workspace {
             return Ok(Arc::clone(fleet));
         }
         let fleet = self.checked_fleet(&self.selected_hosts()?)?;
-        self.note_samples()?;
+        self.note_samples(&fleet)?;
         Ok(Arc::clone(self.fleet.get_or_init(|| Arc::new(fleet))))
     }
 

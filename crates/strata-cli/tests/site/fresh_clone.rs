@@ -116,3 +116,66 @@ fn samples_prove_nothing_for_fixes() {
     // No sample reads the value of `common.yaml` for sure, but a host with another role does.
     scratch.run("strata lint --fix --node role=web; git diff --exit-code");
 }
+
+#[test]
+fn a_variable_that_is_computed_in_another_way_may_change_hosts() {
+    let scratch = Scratch::new();
+    scratch.run(DEPLOYED);
+    let manifest = |text: &str| format!("printf '{text}' >manifests/site.pp");
+    scratch.run(&(manifest(r"$role = $facts[a]\ninclude profile") + "; commit"));
+    let edit = manifest(r"$role = $facts[b]\ninclude profile");
+    scratch.says(4, &format!("{edit}; strata diff"), "2 of 2 sample hosts may change");
+    scratch.says(4, "strata diff --node role=web", "`$role` is computed in another way");
+    let edit = manifest(r"include profile\n$role = $facts[a]");
+    scratch.says(4, &format!("{edit}; strata diff"), "may change  any host");
+}
+
+#[test]
+fn a_first_type_may_refuse_data_that_a_sample_may_read() {
+    let scratch = Scratch::new();
+    scratch.run(DEPLOYED);
+    scratch.run("sed -i 's/($port)/(Integer[1, 99] $port)/' site/profile/manifests/init.pp");
+    scratch.says(4, "strata diff --node 'any host'", "it may start failing on this type");
+}
+
+#[test]
+fn a_file_in_a_subdirectory_has_a_sample() {
+    let scratch = Scratch::new();
+    scratch.run(DEPLOYED);
+    scratch
+        .run("mkdir hieradata/roles/app; echo 'profile::port: 5432' >hieradata/roles/app/db.yaml");
+    assert_eq!(scratch.run("strata lookup profile::port --node role=app/db --quiet"), "5432\n");
+    scratch.says(1, "strata lookup profile::port --node role=app", "role=app/db");
+}
+
+#[test]
+fn a_secret_of_a_file_that_a_sample_may_read_stays_hidden() {
+    let scratch = Scratch::new();
+    scratch.run(DEPLOYED);
+    scratch.run(
+        r#"echo 'lookup_options: {password: {convert_to: Sensitive}}' >>hieradata/roles/web.yaml
+        printf 'password: hunter2\nlogin: "app:%%{lookup(\x27password\x27)}"\n' >>hieradata/common.yaml"#,
+    );
+    let text = scratch.run("strata lookup login --hosts --node 'any host'");
+    assert!(text.contains("(sensitive)") && !text.contains("hunter2"), "{text}");
+}
+
+#[test]
+fn a_revision_keeps_a_directory_of_modules_that_has_moved() {
+    let scratch = Scratch::new();
+    scratch.run(DEPLOYED);
+    scratch.run("git mv site/profile/files/hiera.yaml .; commit; git mv site site-modules");
+    scratch.says(0, "strata diff", "no sample host changes");
+}
+
+#[test]
+fn changed_code_of_a_module_is_never_all_clear() {
+    let scratch = Scratch::new();
+    scratch.run(
+        r#"rm -rf ./*; mkdir manifests; echo 'version: 5' >hiera.yaml
+        echo '{"name": "acme-web", "operatingsystem_support": [{"operatingsystem": "Debian"}]}' >metadata.json
+        echo 'class web ($tls = false) { if $tls { notify { old: } } }' >manifests/init.pp
+        commit; sed -i s/old/new/ manifests/init.pp"#,
+    );
+    scratch.says(1, "strata diff", "with other parameters, or through its other classes");
+}

@@ -22,6 +22,8 @@ pub use compare::differs;
 pub struct Catalog {
     /// The variables that code has set in the top scope.
     pub variables: Map,
+    /// What the code would set instead of the variables that a [sample](crate::Host::is_sample) has.
+    pub overruled: Vec<(Key, Value)>,
     /// The name or the `/pattern/` of the node definition that matched.
     pub node_block: Option<String>,
     /// The classes, in the order in which they began.
@@ -196,6 +198,12 @@ impl Catalog {
             }
         }
         retyped
+    }
+
+    /// Like [`Self::retyped`], for the opaque values that need no type in an old catalog.
+    pub fn newly_typed(&self, old: &Self) -> Vec<(&Value, Span)> {
+        let is_new = |new: &&AssumedType| old.assumed_types.iter().all(|it| it.value != new.value);
+        self.assumed_types.iter().filter(is_new).map(|it| (&it.value, it.span)).collect()
     }
 
     /// Replaces each variable, notice, title and parameter for which `change` has a new value.

@@ -113,11 +113,20 @@ impl Evaluator<'_> {
         let failed = self.conditions.failed();
         let failure_conditions =
             failed.map(|it| self.conditions.identity(it, &mut identities)).collect();
+        let mut overruled = Vec::new();
+        for (name, mut value, condition) in log.overruled {
+            if !self.is_certain(condition) {
+                let condition = self.conditions.identity(condition, &mut identities);
+                value = opaque::derived("condition", &[&condition, &value]);
+            }
+            overruled.push((name, value));
+        }
         let mut files: Vec<_> = log.reads.iter().filter_map(|path| path.as_str()).collect();
         files.sort_unstable();
         let variables = self.scopes.all[TOP].variables.iter().skip(BUILT_IN_VARIABLES);
         Catalog {
             variables: variables.map(|it| (it.name, it.value.clone())).collect(),
+            overruled,
             node_block: log.node_block,
             classes,
             lookups: self.distinct_lookups(log.lookups),

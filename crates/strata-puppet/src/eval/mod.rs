@@ -116,6 +116,8 @@ pub(crate) struct Log {
     pub reads: Reads,
     /// Those outside classes, defined types and lambdas.
     pub assignments: Vec<(Key, Span)>,
+    /// Those that have no effect, because the host brings the variable.
+    overruled: Vec<(Key, Value, ConditionId)>,
     missing_modules: BTreeSet<String>,
 }
 

@@ -192,6 +192,7 @@ impl Evaluator<'_> {
             && self.host.variable(name, &[]).is_some_and(|it| !opaque::is_any(&it));
         if is_fact && (self.outline.is_some() || self.host.is_sample()) {
             // A user may pass a variable to see what another value would do.
+            self.log.overruled.push((name, value, self.conditions.current));
             return Ok(());
         }
         if is_global {

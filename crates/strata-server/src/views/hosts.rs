@@ -61,8 +61,11 @@ impl<'c> HostList<'c> {
 
     fn first_file(&self, host: HostId) -> Option<String> {
         let fleet = &self.context.site().fleet;
-        let levels = fleet.levels_of(host).into_iter().filter(|it| !it.level.layer().is_module());
-        levels.flat_map(|it| it.paths).find(|path| fleet.file(path).is_some())
+        let mut levels = fleet.levels_of(host);
+        levels.retain(|it| !it.level.layer().is_module());
+        // A file of secrets may come first, but all hosts read it.
+        levels.sort_by_key(|it| it.level.tokens().variables.is_empty());
+        levels.into_iter().flat_map(|it| it.paths).find(|path| fleet.file(path).is_some())
     }
 
     /// In a list of the hosts that share a value, a name leads to that value.

@@ -206,7 +206,7 @@ fn a_new_host_has_the_pages_of_any_other() {
 #[test]
 fn the_facts_of_a_new_host_choose_no_file_outside_the_data() {
     let explorer = explorer(FILES);
-    for facts in ["role=../../secret", "role=a/b", "role=*", "role=%25{x}", "role="] {
+    for facts in ["role=../../secret", "role=/etc/secret", "role=*", "role=%25{x}", "role="] {
         let error = api(
             &explorer,
             400,

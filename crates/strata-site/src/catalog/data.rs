@@ -148,7 +148,8 @@ impl<'d> HostData<'d> {
                     let known = search(&mut self.other_session, data.known_levels(), &scope, asked);
                     let known = known.ok().map(|it| it.value.unwrap_or(Value::NULL));
                     let is_unseen = known.is_none() || self.sample().is_some();
-                    let written = self.indexed.and_then(|it| it.inputs(asked, |_| is_unseen));
+                    let written =
+                        self.indexed.and_then(|it| it.inputs(asked, &scope, |_| is_unseen));
                     let reason = if data.tree.unknown_levels().is_empty() {
                         "it is converted from an opaque value, or has one in a key"
                     } else {
@@ -165,7 +166,8 @@ impl<'d> HostData<'d> {
         let value = value.map(|value| self.marked(root_of(asked.key), &value));
         let keys = [asked.key].into_iter().chain(nested.iter().map(|(key, _)| key.as_str()));
         let doubt = self.doubt(keys, value.as_ref());
-        let doubt = self.doubt_of_sample(asked, doubt.as_ref().or(value.as_ref())).or(doubt);
+        let doubt =
+            self.doubt_of_sample(asked, &scope, doubt.as_ref().or(value.as_ref())).or(doubt);
         Ok(Found::new(doubt.or(value), nested))
     }
 
@@ -174,9 +176,14 @@ impl<'d> HostData<'d> {
     }
 
     /// Returns an opaque value if a file that a sample only may read can change the result.
-    fn doubt_of_sample(&mut self, asked: Question<'_>, value: Option<&Value>) -> Option<Value> {
+    fn doubt_of_sample(
+        &mut self,
+        asked: Question<'_>,
+        scope: &dyn Scope,
+        value: Option<&Value>,
+    ) -> Option<Value> {
         let sample = self.sample().filter(|it| it.doubts == Doubts::Opaque || value.is_none())?;
-        let inputs = sample.inputs(asked, |it| it.depends_on_open_files(sample.host))?;
+        let inputs = sample.inputs(asked, scope, |it| it.depends_on_open_files(sample.host))?;
         self.is_in_doubt = true;
         Some(opaque::value(OTHER_DATA, &[value.unwrap_or(&Value::NULL), &inputs]))
     }

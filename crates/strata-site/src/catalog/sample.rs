@@ -5,7 +5,7 @@
 //! what a host probably gets, and each resource is only a maybe.
 
 use strata_diagnostics::Span;
-use strata_hiera::{Dialect, LookupKey};
+use strata_hiera::{Dialect, LookupKey, Scope};
 use strata_puppet::catalog::Range;
 use strata_puppet::opaque;
 use strata_value::Value;
@@ -33,15 +33,23 @@ pub(super) enum Doubts {
 
 impl Indexed<'_> {
     /// Returns the [inputs](Question::inputs_of) of a lookup that `is_wanted`.
+    ///
+    /// Code may compute a variable that the sample lacks, so the value that `scope` has for it is an input too.
     pub(super) fn inputs(
         self,
         asked: strata_puppet::Question<'_>,
+        scope: &dyn Scope,
         is_wanted: impl FnOnce(&Question<'_>) -> bool,
     ) -> Option<Value> {
         let key = LookupKey::parse(asked.key, Dialect::Puppet7).ok()?;
         let merge = asked.merge.and_then(|it| Merge::new(it).ok());
         let question = Question::new(self.site, &key, merge.as_ref());
-        is_wanted(&question).then(|| question.inputs_of(self.host))
+        if !is_wanted(&question) {
+            return None;
+        }
+        let mut inputs = vec![question.inputs_of(self.host)];
+        inputs.extend(question.open_variables(self.host).iter().filter_map(|it| scope.lookup(it)));
+        Some(Value::list(inputs))
     }
 }
 

@@ -45,6 +45,8 @@ pub enum Gap {
     Failing,
     /// Directories of data that the checkout lacks, and that a changed hierarchy may read in another way.
     Datadir,
+    /// Changed code of a module in its own repository, which other sites may use in any way.
+    OtherUses,
 }
 
 /// The files, keys or modules of each kind of gap.
@@ -70,6 +72,7 @@ impl Gap {
             Self::Environment => "missing-environment",
             Self::Failing => "failing-host",
             Self::Datadir => "missing-datadir",
+            Self::OtherUses => "other-uses",
         }
     }
 
@@ -123,6 +126,10 @@ impl Gap {
             Self::Datadir => (
                 "what the changed hierarchy does with the data that is not in the checkout",
                 "check it out, or correct `datadir`",
+            ),
+            Self::OtherUses => (
+                "what the module does with other parameters, or through its other classes",
+                "run `strata diff` in a site that uses it",
             ),
             Self::Failing => (
                 "the catalogs of hosts that fail on both sides",

@@ -140,6 +140,13 @@ impl Fleet {
         self.parts.iter().any(Part::has_environment_data)
     }
 
+    /// Whether the path of some level has the name of the environment.
+    pub fn chooses_files_by_environment(&self) -> bool {
+        let mut paths =
+            self.parts.iter().flat_map(|it| it.site.hierarchy.levels.iter()).flat_map(Level::paths);
+        paths.any(|(path, _)| path.contains("environment}"))
+    }
+
     /// Lists the data files that hosts read, but that hold a string or a list instead of keys.
     pub fn files_without_keys(&self) -> impl Iterator<Item = &str> {
         let files = self.parts.iter().flat_map(|part| part.site.hierarchy.files_in_use());

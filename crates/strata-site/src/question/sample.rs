@@ -89,6 +89,19 @@ impl<'s> Question<'s> {
         Value::list(inputs)
     }
 
+    /// Lists the variables that choose among the open files or stand in tokens, and that a sample lacks.
+    pub(crate) fn open_variables(&self, host: HostId) -> BTreeSet<&'s str> {
+        let mut variables = self.inputs.variables.clone();
+        for (link, _) in self.deciding_links(host) {
+            if self.site.is_open(link.source) {
+                let used = &self.site.hierarchy.level_of(link.source).tokens().variables;
+                variables.extend(used.iter().map(|it| it.name.as_str()));
+            }
+        }
+        variables.retain(|name| !self.site.hosts[host].knows(name));
+        variables
+    }
+
     pub(super) fn has_unknown_tokens(&self, host: HostId) -> bool {
         if self.inputs.variables.iter().all(|name| self.site.hosts[host].knows(name)) {
             return false;

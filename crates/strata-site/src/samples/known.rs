@@ -67,3 +67,13 @@ pub(super) fn with_value(map: &Map, path: &[Key], value: Value) -> Map {
     };
     map.iter().map(|entry| (entry.key, entry.value.clone())).chain([(*first, value)]).collect()
 }
+
+/// Whether two maps have different values at a path that both have.
+pub(super) fn differ(one: &Map, other: &Map) -> bool {
+    one.iter().any(|entry| {
+        other.get(entry.key).is_some_and(|it| match (entry.value.as_map(), it.as_map()) {
+            (Some(one), Some(other)) => differ(one, other),
+            _ => entry.value != *it,
+        })
+    })
+}

@@ -130,6 +130,11 @@ impl Sample {
         self
     }
 
+    /// Whether it has another value for one of these facts, so that no host with them fits it.
+    pub fn contradicts(&self, facts: &Map) -> bool {
+        known::differ(&self.facts.values, facts) || known::differ(&self.variables, facts)
+    }
+
     /// Puts it into one of several environments.
     #[must_use]
     pub fn in_environment(mut self, name: &str) -> Self {
@@ -244,6 +249,10 @@ impl Sample {
             self.facts.set(fact, Value::string(text));
         }
     }
+}
+
+fn is_of_name(variable: &str) -> bool {
+    FULL_NAMES.iter().chain(&SHORT_NAMES).chain(&DOMAINS).any(|it| *it == variable)
 }
 
 fn is_environment(variable: &str) -> bool {

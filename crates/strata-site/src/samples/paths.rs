@@ -2,7 +2,7 @@
 //!
 //! `os/Debian-12.yaml` matches `os/%{name}-%{major}.yaml`, and so gives `name=Debian` and `major=12`. It
 //! also matches `os/%{name}.yaml`. The path with the most fixed text wins, then that with the fewest
-//! variables, then the higher level.
+//! variables, then the higher level. A value with a slash, such as `role=app/db`, is the last resort.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -12,7 +12,8 @@ use strata_hiera::index::{AnyHost, Level, Place, Section};
 use strata_hiera::{Layer, Tree};
 use strata_value::Value;
 
-use super::{is_environment, short_name, systems};
+use super::{is_environment, is_of_name, short_name, systems};
+use crate::hierarchy::loose;
 
 /// Bounds the search for a match, which can try each split of a name.
 const MAX_STEPS: usize = 10_000;
@@ -90,8 +91,14 @@ pub(super) fn matches(tree: &Tree) -> Vec<Vec<Assignment>> {
             }
             let is_plausible =
                 found.iter().all(|it| systems::is_plausible(short_name(&it.variable), &it.text));
-            let rank =
-                (is_plausible, template.fixed_length(), Reverse(found.len()), Reverse(position));
+            let is_flat = found.iter().all(|it| !it.text.contains('/'));
+            let rank = (
+                is_flat,
+                is_plausible,
+                template.fixed_length(),
+                Reverse(found.len()),
+                Reverse(position),
+            );
             if best.get(&path).is_none_or(|(other, _)| rank > *other) {
                 best.insert(path, (rank, found));
             }
@@ -131,7 +138,7 @@ impl Template {
             pieces.push(Piece::Variable(variable));
             pieces.extend(pieces_of(part));
         }
-        Some(Self { glob: parts.join("*"), pieces })
+        Some(Self { glob: loose(parts), pieces })
     }
 
     fn fixed_length(&self) -> usize {
@@ -188,7 +195,9 @@ fn is_match(pieces: &[Piece], text: &str, found: &mut Vec<Assignment>, steps: &m
     }
     // Two variables in a row, as in `el9`, are taken for a name and a number.
     let needs_digit = matches!(others.first(), Some(Piece::Variable(_)));
-    for end in ends.skip(1).take_while(|end| !text[..*end].ends_with('/')) {
+    // A host's name has no slash.
+    let may_span = !is_of_name(short_name(&variable.variable));
+    for end in ends.skip(1).take_while(|end| may_span || !text[..*end].ends_with('/')) {
         if needs_digit && !text[end..].starts_with(|it: char| it.is_ascii_digit()) {
             continue;
         }

@@ -100,6 +100,9 @@ pub(super) fn supported(tree: &Tree, directory: &str) -> Vec<Vec<Assignment>> {
         let name = Assignment::new("facts.os.name", name);
         let releases = elements(member(&system, "operatingsystemrelease"));
         for release in releases.iter().filter_map(Value::as_str) {
+            // People write `15 SP4` and `Server 2019`, and Facter has only the number.
+            let release =
+                release.trim_start_matches("Server ").split(" SP").next().unwrap_or(release);
             all.push(vec![name.clone(), Assignment::new("facts.os.release.major", release)]);
         }
         if releases.is_empty() {

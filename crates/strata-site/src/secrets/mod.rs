@@ -145,7 +145,10 @@ impl<'s> Secrets<'s> {
         }
         // Hiera gives a token only a placeholder for a converted value.
         let is_always_converted = key.options.iter().all(|link| self.may_convert(*link))
-            && key.options.iter().any(|link| self.site.is_read_by_all(*link));
+            && key
+                .options
+                .iter()
+                .any(|link| self.site.is_read_by_all(*link) && self.site.is_certain(*link));
         !is_always_converted
             && (self.is_whole(key) || self.has_leaf(key, |leaf| self.is_copy(leaf)))
     }

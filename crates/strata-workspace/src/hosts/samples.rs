@@ -46,7 +46,11 @@ impl Workspace {
                     samples.iter().all(|it| it.label() != samples::label(name))
                 });
         let overrides = if is_for_new { &Map::default() } else { &self.options.overrides };
-        let hosts = samples.iter().map(|it| it.clone().with_facts(overrides).host()).collect();
+        // With `--fact role=db`, `role=web` would have a wrong name.
+        let fits =
+            |it: &&Sample| self.options.select.name().is_some() || !it.contradicts(overrides);
+        let hosts =
+            samples.iter().filter(fits).map(|it| it.clone().with_facts(overrides).host()).collect();
         let mut warnings = Diagnostics::new();
         let hosts = self.with_scope(hosts, &mut warnings)?;
         self.warn(warnings);

@@ -10,7 +10,7 @@ use strata_facts::Classification;
 use strata_files::path::PathExt as _;
 use strata_hiera::{Facts, Kind, code};
 use strata_site::samples::{self, Sample};
-use strata_site::{DEFAULT_ENVIRONMENT, host_name};
+use strata_site::{DEFAULT_ENVIRONMENT, Fleet, Selection, host_name};
 use strata_value::Map;
 
 use super::classifier::{self, classify};
@@ -96,7 +96,14 @@ impl Workspace {
         } else if let Some(name) = name {
             if let Some(fetched) = self.fetched_host(name, &mut warnings)? {
                 fetched
-            } else if let Some(sample) = self.sample_named(name).or(unlisted) {
+            } else if let Some(sample) = self.sample_named(name) {
+                return self.host_of_sample(sample, warnings);
+            } else if name.contains('=') {
+                // No host has such a name, so it is meant as a sample's.
+                let names = self.host_names()?;
+                let names: Vec<_> = names.iter().map(String::as_str).collect();
+                return Err(Selection::no_match(name, &names).into());
+            } else if let Some(sample) = unlisted {
                 return self.host_of_sample(sample, warnings);
             } else {
                 Facts::default().with_name(name)
@@ -297,12 +304,18 @@ impl Workspace {
     }
 
     /// Says how to get from samples to real hosts.
-    pub(crate) fn note_samples(&self) -> Result<(), Diagnostics> {
+    pub(crate) fn note_samples(&self, fleet: &Fleet) -> Result<(), Diagnostics> {
         let SiteHosts { all, new, .. } = self.hosts()?;
         if all.is_empty() && new.is_none() {
             let message =
                 "there are no facts, so the hosts are samples from the names in the repository";
-            self.warn(self.no_facts_note(message.to_owned())?.into());
+            let mut note = self.no_facts_note(message.to_owned())?;
+            if self.environment().is_none() && fleet.chooses_files_by_environment() {
+                note = note.note(format!(
+                    "they are in `{DEFAULT_ENVIRONMENT}` unless their name has an environment; for another, pass `--environment`"
+                ));
+            }
+            self.warn(note.into());
         }
         Ok(())
     }

@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, one_line};
 use strata_files::path::{PathExt as _, clean};
+use strata_hiera::Tree;
 use strata_site::DEFAULT_ENVIRONMENT;
 
 use crate::layout::{needs_global_layer, trees_in};
@@ -42,6 +43,8 @@ pub(crate) struct Found {
     pub is_checkout: bool,
     /// The directories in `modulepath` that Puppet would not search by default.
     more_modules: Vec<String>,
+    /// The environment's directory, if no file says where its modules are.
+    unconfigured: Option<PathBuf>,
     /// The hierarchies that were passed over.
     others: Vec<PathBuf>,
     is_for_tests: bool,
@@ -76,6 +79,20 @@ impl Found {
             && !self.modulepath.is_empty()
         {
             options.modulepath = Some(self.modulepath.join(":"));
+        }
+    }
+
+    /// If the module path of the options is a guess, adds the directories that only another version has.
+    pub(crate) fn add_modules_of(&self, tree: &Tree, options: &mut TreeOptions) {
+        let own = self.modulepath.join(":");
+        let is_guessed = options.basemodulepath.is_none()
+            && options.modulepath.as_ref().is_none_or(|it| *it == own);
+        let Some(root) = self.unconfigured.as_ref().filter(|_| is_guessed) else { return };
+        let mut all = tree.layout().module_path.clone();
+        let known = all.len();
+        all.extend(parts::vanished_module_directories(root, tree.files()));
+        if all.len() > known {
+            options.modulepath = Some(all.join(":"));
         }
     }
 

@@ -1,9 +1,11 @@
 //! Finds the data and the modules of a checkout, if its own files name only their places on a server.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use strata_files::path::{PathExt as _, clean, is_absolute};
+use strata_files::path::{PathExt as _, clean, is_absolute, join};
+use strata_files::{Files, escape_glob};
 use strata_hiera::{Layer, Tree};
 use strata_puppet::dependencies::{Dependencies, PUPPETFILE};
 
@@ -33,6 +35,7 @@ pub(super) fn complete(found: &mut Found, directory: &Path) {
         return;
     }
     found.more_modules = module_directories(&root);
+    found.unconfigured = Some(root.clone());
     found.more_modules.retain(|it| usual.iter().all(|other| real(other) != real(it)));
     if !found.more_modules.is_empty() {
         let existing = usual.iter().filter(|it| is_own(it) || Path::new(it).is_dir());
@@ -97,6 +100,20 @@ fn module_directories(root: &Path) -> Vec<String> {
     names.sort();
     names.dedup();
     names
+}
+
+/// Lists the directories that have modules in a revision, and none in the working tree.
+pub(super) fn vanished_module_directories(root: &Path, files: &dyn Files) -> BTreeSet<String> {
+    let root = root.slashed();
+    let manifests =
+        files.glob(&join(&escape_glob(&root), "*/*/manifests/**/*.pp")).unwrap_or_default();
+    let directory = |path: &String| {
+        let (module, _) = path.rsplit_once("/manifests/")?;
+        Some(clean(module.rsplit_once('/')?.0))
+    };
+    let mut all: BTreeSet<_> = manifests.iter().filter_map(directory).collect();
+    all.retain(|it| subdirectories(Path::new(it), MAX_ENTRIES).is_empty());
+    all
 }
 
 fn subdirectories(directory: &Path, most: usize) -> Vec<PathBuf> {

@@ -134,11 +134,18 @@ pub(super) fn remove_compared(diff: &mut Diff, fleets: [&Fleet; 2], reads: &Read
         has_unknown_level: fleets.iter().any(|it| !it.unknown_level_flags().is_empty()),
         own_files: homes.map(|it| strata_files::path::clean(&format!("{it}/files"))).collect(),
     };
+    let is_module = fleets[1].has_samples()
+        && fleets[1]
+            .parts
+            .iter()
+            .any(|it| it.site.code.environment().layout().own_module.is_some());
     for gap in [Gap::Code, Gap::Template, Gap::File] {
         for path in diff.gaps.remove(&gap).unwrap_or_default() {
             let is_hidden = || coverage.may_be_read_unseen(gap, &path) && !is_read(&path);
             if !coverage.includes(gap, &path) || is_hidden() {
                 diff.gaps.entry(gap).or_default().insert(path);
+            } else if is_module {
+                diff.gaps.entry(Gap::OtherUses).or_default().insert(path);
             } else if !reads.is_partial && !is_read(&path) {
                 diff.unread.insert(path);
             }

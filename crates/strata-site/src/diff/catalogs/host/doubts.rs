@@ -1,8 +1,11 @@
 //! The reasons why a host may change besides its listed resources.
 
+use std::collections::BTreeSet;
+
 use hashbrown::HashSet;
 use strata_diagnostics::Span;
 use strata_puppet::catalog::{BlindSpot, Range, differs};
+use strata_value::{Key, Value};
 
 use super::{HostPair, NEW, OLD, Place, change};
 use crate::catalog::{HostCatalog, reason_of};
@@ -33,8 +36,7 @@ impl HostPair<'_> {
 
     pub(super) fn add_possible_errors(&mut self) {
         for (value, span) in self.catalogs[NEW].catalog.retyped(&self.catalogs[OLD].catalog) {
-            let doubt = format!("it may start failing on this type: {}", reason_of(value));
-            self.push_doubt(doubt, None, self.place(NEW, span));
+            self.add_type(value, span);
         }
         for (side, verb) in [(NEW, "start"), (OLD, "stop")] {
             let others = &self.catalogs[1 - side].catalog.possible_errors;
@@ -46,6 +48,21 @@ impl HostPair<'_> {
                 }
             }
         }
+    }
+
+    /// An opaque value may need a type for the first time. It is usually new itself, and then the host has a line already.
+    pub(super) fn add_new_types(&mut self) {
+        if self.changes.is_empty() {
+            let [old, new] = self.catalogs.map(|it| &it.catalog);
+            for (value, span) in new.newly_typed(old) {
+                self.add_type(value, span);
+            }
+        }
+    }
+
+    fn add_type(&mut self, value: &Value, span: Span) {
+        let doubt = format!("it may start failing on this type: {}", reason_of(value));
+        self.push_doubt(doubt, None, self.place(NEW, span));
     }
 
     /// The same error may now have another condition. That is worth a line only if the host has no other.
@@ -66,6 +83,27 @@ impl HostPair<'_> {
         if self.sides.has_reordered_nodes && node.is_some_and(|it| it.starts_with('/')) {
             let doubt = "the node definitions are in another order, so a host may run another one";
             self.push_doubt(doubt.to_owned(), None, (NEW, None));
+        }
+    }
+
+    /// If the main manifest computes a variable of the hierarchy in another way, a host may move to another sample.
+    pub(super) fn add_other_variables(&mut self) {
+        let [old, new] = self.sides.fleets;
+        if !new.has_samples() || std::ptr::eq(old, new) {
+            return;
+        }
+        let roots = new.variables().into_iter().filter_map(|it| it.split('.').next());
+        for name in roots.map(|it| it.trim_start_matches("::")).collect::<BTreeSet<_>>() {
+            let key = Key::new(name);
+            let [before, after] = self.catalogs.map(|HostCatalog { catalog, .. }| {
+                let overruled = catalog.overruled.iter().filter(|it| it.0 == key).map(|it| &it.1);
+                overruled.chain(catalog.variables.get(key)).collect::<Vec<_>>()
+            });
+            if before != after {
+                let doubt =
+                    format!("`${name}` is computed in another way, so a host may read other data");
+                self.push_doubt(doubt, self.causes.only_key(), (NEW, None));
+            }
         }
     }
 

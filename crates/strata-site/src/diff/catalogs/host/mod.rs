@@ -93,6 +93,8 @@ impl<'p> HostPair<'p> {
         pair.add_possible_errors();
         pair.add_unseen_reads();
         pair.add_other_node();
+        pair.add_other_variables();
+        pair.add_new_types();
         pair.add_failure_conditions();
         let mut keys = HashSet::new();
         if !pair.changes.is_empty() {

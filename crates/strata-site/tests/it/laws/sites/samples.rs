@@ -43,6 +43,7 @@ const STATEMENTS: [&[&str]; 6] = [
     &[
         "$tier = 'front'",
         "$tier = $facts['zone'] ? { 'a' => 'front', default => 'back' }",
+        "$tier = $facts['zone'] ? { 'b' => 'front', default => 'back' }",
         "$tier = lookup('m::tier', undef, undef, 'back')",
     ],
     &[
@@ -61,6 +62,7 @@ const CLASSES: [(&str, &[&str]); 2] = [
         "init",
         &[
             "class m($port = 0, $users = {}) { notify { 'port': message => $port } $users.each |$k, $v| { user { $k: uid => $v } } }",
+            "class m(Integer $port = 9, $users = {}) { notify { 'port': message => $port } }",
             "class m($port = 9, $users = {}) { notify { 'port': message => $port } }",
             "class m($port = 0) { if $facts['zone'] == 'a' { notify { 'port': message => $port } } }",
         ],
