@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 use std::ptr;
 
+use smallvec::SmallVec;
+
 use super::{Aliases, Type};
 
 /// A type in its context.
@@ -30,7 +32,8 @@ impl<'t> Branch<'t> {
         aliases: Option<&'t Aliases>,
         is_undef: bool,
     ) -> impl Iterator<Item = Self> {
-        let (mut next, mut pending, mut seen) = (Some(self), vec![], BTreeSet::new());
+        let (mut next, mut pending, mut seen) =
+            (Some(self), SmallVec::<[Self; 4]>::new(), BTreeSet::new());
         std::iter::from_fn(move || {
             loop {
                 let branch = next.take().or_else(|| pending.pop())?;

@@ -17,7 +17,7 @@ pub(crate) struct Expr {
 
 pub(crate) enum Form {
     Literal(Value),
-    Variable(Box<Variable>),
+    Variable(Variable),
     /// `$1`
     MatchGroup(usize),
     Interpolated(Vec<Expr>),
@@ -57,7 +57,7 @@ pub(crate) struct Variable {
     pub name: Key,
     pub place: Place,
     /// The constant keys that follow, as in `$facts['os']['family']`. Only that part of a fact is read.
-    pub path: Vec<Key>,
+    pub path: Box<[Key]>,
     /// The name and the path, joined.
     pub id: Key,
 }
@@ -144,6 +144,8 @@ pub(crate) struct Declaration {
     pub ty: Expr,
     pub is_virtual: bool,
     pub is_exported: bool,
+    /// Whether it is a statement whose references no code reads.
+    pub is_discarded: bool,
     /// Each title with its attributes.
     pub bodies: Vec<(Expr, Vec<Setting>)>,
 }
@@ -262,11 +264,11 @@ impl Variable {
             None => (Place::Nearest, written),
         };
         let name = Key::new(name);
-        Self { name, place, path: Vec::new(), id: name }
+        Self { name, place, path: Box::default(), id: name }
     }
 
     pub(crate) fn follow(&mut self, key: &str) {
-        self.path.push(Key::new(key));
+        self.path = [&self.path[..], &[Key::new(key)]].concat().into();
         // A dot in a key must not look like the next step.
         self.id = Key::new(&format!("{}.{}", self.id, key.replace('.', "\\.")));
     }

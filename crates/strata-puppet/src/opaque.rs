@@ -12,11 +12,13 @@
 //! Interpolation then needs no rule of its own, and `==` on values compares identities. A value that is
 //! certain to be a string is one. Any other is a capsule with such a text.
 
-use sha2::{Digest as _, Sha256};
+use arcstr::ArcStr;
+use blake3::Hasher;
 pub use strata_puppet_types::UNKNOWN;
 use strata_puppet_types::code::OPAQUE;
 use strata_value::{CapsuleData, Kind, Marks, Value};
 
+use crate::value::text::joined;
 use crate::value::{capsule, content, marks_in};
 use crate::{Part, Pattern, SECRET};
 
@@ -26,12 +28,16 @@ const CLOSE: char = '\u{fdd1}';
 
 /// Returns an opaque value of any type. If an input is a secret, so is the result.
 pub fn value(reason: &str, inputs: &[&Value]) -> Value {
-    capsule(OPAQUE, text(reason, inputs)).marked(marks(inputs))
+    of_any_type(text(reason, "", inputs)).marked(marks(inputs))
 }
 
 /// Like [`value`], for a string.
 pub fn string(reason: &str, inputs: &[&Value]) -> Value {
-    Value::string(text(reason, inputs)).marked(marks(inputs))
+    Value::string(text(reason, "", inputs)).marked(marks(inputs))
+}
+
+fn of_any_type(text: ArcStr) -> Value {
+    capsule(OPAQUE, text)
 }
 
 /// Says why a value, or its first opaque part, is opaque.
@@ -73,12 +79,12 @@ pub fn is_any(value: &Value) -> bool {
 
 /// Returns the result of an operation on inputs of which some are opaque. It has the reason of the first.
 pub(crate) fn derived(operation: &str, inputs: &[&Value]) -> Value {
-    with_operation(value, operation, inputs)
+    with_operation(of_any_type, operation, inputs)
 }
 
 /// Like [`derived`], for a string.
 pub(crate) fn derived_string(operation: &str, inputs: &[&Value]) -> Value {
-    with_operation(string, operation, inputs)
+    with_operation(Value::string, operation, inputs)
 }
 
 /// Returns the value that is `first` or `second`, as `cause` decides.
@@ -89,18 +95,16 @@ pub(crate) fn either(cause: &Value, first: &Value, second: &Value) -> Value {
     let is_string = |value: &Value| {
         !value.marks().contains(Marks::SENSITIVE) && matches!(content(value), Kind::String(_))
     };
-    let make = if is_string(first) && is_string(second) { string } else { value };
+    let make = if is_string(first) && is_string(second) { Value::string } else { of_any_type };
     with_operation(make, "either", &[cause, first, second])
 }
 
-fn with_operation(make: fn(&str, &[&Value]) -> Value, operation: &str, inputs: &[&Value]) -> Value {
-    let first = inputs.iter().find_map(|input| Some((reason_in(input)?, input.origin())));
-    let name = Value::string(operation);
-    let inputs = [&[&name], inputs].concat();
-    match first {
-        Some((reason, origin)) => make(reason, &inputs).at(origin),
-        None => make(&format!("Strata cannot compute this `{operation}`"), &inputs),
-    }
+fn with_operation(make: fn(ArcStr) -> Value, operation: &str, inputs: &[&Value]) -> Value {
+    let value = match inputs.iter().find_map(|input| Some((reason_in(input)?, input.origin()))) {
+        Some((reason, origin)) => make(text(reason, operation, inputs)).at(origin),
+        None => make(text(&format!("Strata cannot compute this `{operation}`"), operation, inputs)),
+    };
+    value.marked(marks(inputs))
 }
 
 fn marks(inputs: &[&Value]) -> Marks {
@@ -111,51 +115,44 @@ fn marks(inputs: &[&Value]) -> Marks {
     if inputs.iter().any(is_secret) { UNKNOWN | SECRET } else { UNKNOWN }
 }
 
-fn text(reason: &str, inputs: &[&Value]) -> String {
-    let mut digest = Sha256::new();
-    digest.update(reason);
+fn text(reason: &str, operation: &str, inputs: &[&Value]) -> ArcStr {
+    let mut digest = Hasher::new();
+    for part in [reason, operation] {
+        feed_bytes(&mut digest, 0, part.as_bytes());
+    }
     for input in inputs {
         feed(&mut digest, input);
     }
-    let mut text = String::with_capacity(reason.len() + 32);
-    text.push(OPEN);
-    if reason.is_ascii() {
-        text.push_str(reason);
-    } else {
-        text.push_str(&reason.replace([OPEN, CLOSE], ""));
+    let mut digits = [0; 2 * IDENTITY_BYTES];
+    for (pair, byte) in digits.chunks_exact_mut(2).zip(digest.finalize().as_bytes()) {
+        pair.copy_from_slice(
+            &[byte >> 4, byte & 15].map(|it| b"0123456789abcdef"[usize::from(it)]),
+        );
     }
-    text.push_str(" #");
-    for byte in &digest.finalize()[..IDENTITY_BYTES] {
-        for digit in [byte >> 4, byte & 15] {
-            text.push(char::from(b"0123456789abcdef"[usize::from(digit)]));
-        }
-    }
-    text.push(CLOSE);
-    text
+    let reason = if reason.is_ascii() { reason } else { &reason.replace([OPEN, CLOSE], "") };
+    joined(&[
+        OPEN.encode_utf8(&mut [0; 4]),
+        reason,
+        " #",
+        str::from_utf8(&digits).unwrap_or_default(),
+        CLOSE.encode_utf8(&mut [0; 4]),
+    ])
 }
 
 /// Each part starts with its kind and its length, so that different values give different bytes.
-fn feed(digest: &mut Sha256, value: &Value) {
-    let flags = u8::from(is(value)) + 2 * u8::from(value.marks().contains(Marks::SENSITIVE));
-    let mut start = |kind: u8, number: u64| {
-        let mut header = [kind, flags, 0, 0, 0, 0, 0, 0, 0, 0];
-        header[2..].copy_from_slice(&number.to_le_bytes());
-        digest.update(header);
-    };
+fn feed(digest: &mut Hasher, value: &Value) {
+    let flags = 16 * u8::from(is(value)) + 32 * u8::from(value.marks().contains(Marks::SENSITIVE));
     match content(value) {
-        Kind::Bool(bool) => start(1, bool.into()),
-        Kind::Int(number) => start(2, number.cast_unsigned()),
-        Kind::Float(number) => start(3, number.to_bits()),
-        Kind::String(text) => {
-            start(4, text.len() as u64);
-            digest.update(text.as_bytes());
-        }
+        Kind::Bool(bool) => feed_number(digest, flags + 1, bool.into()),
+        Kind::Int(number) => feed_number(digest, flags + 2, number.cast_unsigned()),
+        Kind::Float(number) => feed_number(digest, flags + 3, number.to_bits()),
+        Kind::String(text) => feed_bytes(digest, flags + 4, text.as_bytes()),
         Kind::List(list) => {
-            start(5, list.len() as u64);
+            feed_number(digest, flags + 5, list.len() as u64);
             list.iter().for_each(|element| feed(digest, element));
         }
         Kind::Map(map) => {
-            start(6, map.len() as u64);
+            feed_number(digest, flags + 6, map.len() as u64);
             for entry in map {
                 feed(digest, &entry.key.to_value());
                 feed(digest, &entry.value);
@@ -166,16 +163,25 @@ fn feed(digest: &mut Sha256, value: &Value) {
                 CapsuleData::Text(text) => text.as_bytes(),
                 CapsuleData::Bytes(bytes) => bytes,
             };
-            start(7, bytes.len() as u64);
-            digest.update(capsule.type_name);
-            digest.update(bytes);
+            feed_bytes(digest, flags + 7, capsule.type_name.as_bytes());
+            feed_bytes(digest, 0, bytes);
         }
-        Kind::Big(_) => {
-            start(8, 0);
-            digest.update(crate::value::text::ruby(value));
-        }
-        _ => start(0, 0),
+        Kind::Big(_) => feed_bytes(digest, flags + 8, crate::value::text::ruby(value).as_bytes()),
+        _ => feed_number(digest, flags, 0),
     }
+}
+
+fn feed_bytes(digest: &mut Hasher, kind: u8, bytes: &[u8]) {
+    feed_number(digest, kind, bytes.len() as u64);
+    digest.update(bytes);
+}
+
+/// Most numbers are short lengths, and take one byte. The highest bit of the kind marks the others.
+fn feed_number(digest: &mut Hasher, kind: u8, number: u64) {
+    match u8::try_from(number) {
+        Ok(byte) => digest.update(&[kind, byte]),
+        Err(_) => digest.update(&[kind | 128]).update(&number.to_le_bytes()),
+    };
 }
 
 /// Whether an opaque string has a known part, and so is not empty.

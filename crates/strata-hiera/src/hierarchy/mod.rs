@@ -151,6 +151,12 @@ impl Host<'_> {
         key: &LookupKey,
         run: &mut Invocation<'_>,
     ) -> Outcome<Option<Rc<Provider>>> {
+        // Running code asks for most keys only once.
+        if self.is_in_session {
+            let Some(module) = key.module() else { return Ok(None) };
+            let known = self.providers.modules.borrow().get(module).cloned();
+            return known.unwrap_or_else(|| self.provider(&Layer::Module(module.to_owned()), run));
+        }
         if let Some(known) = self.providers.module_of_key.borrow().get(&key.root()) {
             return Ok(known.clone());
         }

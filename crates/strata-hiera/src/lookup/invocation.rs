@@ -1,6 +1,7 @@
 //! The state of a running lookup, including cycle detection.
 
 use arcstr::ArcStr;
+use smallvec::SmallVec;
 use strata_diagnostics::Diagnostic;
 use strata_merge::DecisionLog;
 use strata_value::{Key, Map, Origin, Value};
@@ -37,7 +38,7 @@ pub(crate) struct Invocation<'q> {
     pub local: Option<(ArcStr, Value)>,
     /// The undefined variables in the current path.
     pub undefined: Vec<String>,
-    frames: Vec<Frame>,
+    frames: SmallVec<[Frame; 2]>,
     budget: Budget,
 }
 

@@ -70,6 +70,9 @@ impl Host<'_> {
         if run.global_only {
             return self.find_options(key, None, run);
         }
+        if self.is_in_session {
+            return self.find_options(key, key.module(), run);
+        }
         if let Some(known) = self.options.borrow().by_key.get(&key.root()) {
             return Ok(known.clone());
         }

@@ -17,6 +17,21 @@ use crate::value::{
 
 impl Evaluator<'_> {
     pub(super) fn access(&mut self, target: &Expr, keys: &[Expr], span: Span) -> Outcome<Value> {
+        if let (Form::Type(written), [title]) = (&target.kind, keys)
+            && !matches!(title.kind, Form::Splat(_))
+            && let View::Type(name) = view(&self.written_type(written, target.span)?.value)
+            && !is_data_type(name)
+        {
+            let title = self.eval(title)?;
+            return match view(&title) {
+                View::String(text) if name != "Resource" => {
+                    let text = reference::of_type(name, text);
+                    let reference = reference::new(text, secrecy(title.marks()));
+                    Ok(self.provenance.computed(reference, span, [title.origin()]))
+                }
+                _ => self.references(name, &[title], span),
+            };
+        }
         let target = self.eval(target)?;
         if let (View::Hash(map), [Expr { kind: Form::Literal(key), .. }]) = (view(&target), keys) {
             let value = map.get(key_of(key)).cloned().unwrap_or(Value::NULL);

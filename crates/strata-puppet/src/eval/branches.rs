@@ -16,7 +16,6 @@ use super::Evaluator;
 use super::conditions::ConditionId;
 use super::stop::{Exit, Outcome, Stop};
 use crate::opaque;
-use crate::value::text::Text;
 
 /// Each opaque test costs more than a known one, because later questions walk its conditions.
 const STEPS_OF_A_TEST: usize = 200;
@@ -183,7 +182,7 @@ impl Evaluator<'_> {
             let is_certain = is_in_both && !opaque::is_any(&a) && !opaque::is_any(&b);
             self.scopes.current_mut().bind(name, value, is_certain);
         }
-        if first.rendered != Text::default().into_value() || second.rendered != first.rendered {
+        if first.rendered.as_str() != Some("") || second.rendered != first.rendered {
             self.rendered.0.push(&opaque::either(cause, &first.rendered, &second.rendered));
         }
         match (first.result, second.result) {

@@ -18,10 +18,7 @@ impl Evaluator<'_> {
     pub(crate) fn spend(&mut self, steps: usize, span: Span) -> Outcome<()> {
         self.steps = self.steps.saturating_add(steps as u64);
         if self.steps > MAX_STEPS {
-            return Err(Stop::limit(
-                span,
-                format!("the catalog takes more than {MAX_STEPS} steps"),
-            ));
+            return Err(too_many_steps(span));
         }
         Ok(())
     }
@@ -39,16 +36,23 @@ impl Evaluator<'_> {
         run: impl FnOnce(&mut Self) -> Outcome<T>,
     ) -> Outcome<T> {
         if self.nesting == MAX_NESTING {
-            return Err(Stop::limit(
-                span,
-                format!("evaluation is nested more than {MAX_NESTING} levels deep"),
-            ));
+            return Err(too_deep(span));
         }
         self.nesting += 1;
         let result = run(self);
         self.nesting -= 1;
         result
     }
+}
+
+#[cold]
+fn too_many_steps(span: Span) -> Stop {
+    Stop::limit(span, format!("the catalog takes more than {MAX_STEPS} steps"))
+}
+
+#[cold]
+fn too_deep(span: Span) -> Stop {
+    Stop::limit(span, format!("evaluation is nested more than {MAX_NESTING} levels deep"))
 }
 
 /// Refuses a new value that is too large.

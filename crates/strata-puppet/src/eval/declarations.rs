@@ -12,7 +12,7 @@ use super::stop::{Outcome, Stop};
 use crate::ast::{Declaration, Setting};
 use crate::opaque;
 use crate::value::text::shown;
-use crate::value::{self, View, flattened, secrecy, type_phrase, view};
+use crate::value::{self, View, flat, secrecy, type_phrase, view};
 
 /// The attributes that one statement sets.
 #[derive(Clone, Default)]
@@ -29,6 +29,8 @@ pub(crate) struct Statement<'s> {
     pub ty: &'s Value,
     pub is_virtual: bool,
     pub is_exported: bool,
+    /// Whether the caller does not need the reference.
+    pub is_discarded: bool,
     pub span: Span,
 }
 
@@ -63,10 +65,11 @@ impl Attributes {
 impl Evaluator<'_> {
     pub(super) fn declaration(&mut self, declaration: &Declaration, span: Span) -> Outcome<Value> {
         let ty = self.eval(&declaration.ty)?;
+        let Declaration { is_virtual, is_exported, is_discarded, .. } = *declaration;
         let mut bodies = SmallVec::<[_; 1]>::new();
         let mut defaults = None;
         for (title, settings) in &declaration.bodies {
-            let mut titles = flattened([&self.eval(title)?]);
+            let mut titles: SmallVec<[_; 1]> = flat(&self.eval(title)?).iter().cloned().collect();
             let attributes = self.attributes(settings)?;
             if let Some(at) = titles.iter().position(|title| matches!(view(title), View::Default)) {
                 titles.remove(at);
@@ -79,13 +82,14 @@ impl Evaluator<'_> {
                 if declaration.bodies.len() == 1 { span } else { title.span },
             ));
         }
-        let Declaration { is_virtual, is_exported, .. } = *declaration;
+        let has_siblings = bodies.iter().map(|it| it.0.len()).sum::<usize>() > 1;
+        let is_discarded = is_discarded && !has_siblings;
         let mut references = SmallVec::<[_; 1]>::new();
         for (titles, mut attributes, at) in bodies {
             if let Some(defaults) = &defaults {
                 attributes.fill_from(defaults);
             }
-            let statement = Statement { ty: &ty, is_virtual, is_exported, span: at };
+            let statement = Statement { ty: &ty, is_virtual, is_exported, is_discarded, span: at };
             let Some((last, titles)) = titles.split_last() else { continue };
             let mut declare = |title, attributes| {
                 self.declare(statement, title, attributes).map_err(|it| it.via(span, ""))
@@ -95,10 +99,14 @@ impl Evaluator<'_> {
             }
             references.push(declare(last, attributes)?);
         }
-        if references.len() > 1 {
+        if has_siblings {
             self.note_siblings(&references);
         }
-        Ok(Value::list(Seq::of_exact(references.into_iter())))
+        Ok(if is_discarded {
+            Value::NULL
+        } else {
+            Value::list(Seq::of_exact(references.into_iter()))
+        })
     }
 
     /// Declares one resource, and returns its reference.
@@ -182,15 +190,14 @@ impl Evaluator<'_> {
             is_exported: statement.is_exported,
             ..Resource::new(ty, title_of(title), self.scopes.current, source, statement.span)
         })?;
-        let reference = self.resources[id].as_value();
         // The condition may be that it is not declared yet.
         if !self.conditions.holds_given(
             self.conditions.current,
             self.resources[self.scopes.current().resource].condition,
         ) {
-            self.join_with_candidates(&reference);
+            self.join_with_candidates(&self.resources[id].as_value());
         }
-        Ok(reference)
+        Ok(if statement.is_discarded { Value::NULL } else { self.resources[id].as_value() })
     }
 
     pub(super) fn attributes(&mut self, settings: &[Setting]) -> Outcome<Attributes> {

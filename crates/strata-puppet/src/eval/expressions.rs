@@ -69,11 +69,11 @@ impl Evaluator<'_> {
     }
 
     fn block(&mut self, statements: &[Expr]) -> Outcome<Value> {
-        let mut last = Value::NULL;
-        for statement in statements {
-            last = self.eval(statement)?;
+        let Some((last, others)) = statements.split_last() else { return Ok(Value::NULL) };
+        for statement in others {
+            self.eval(statement)?;
         }
-        Ok(last)
+        self.eval(last)
     }
 
     fn assignment(&mut self, [target, source]: &[Expr; 2], span: Span) -> Outcome<Value> {
@@ -170,6 +170,11 @@ impl Evaluator<'_> {
     }
 
     fn render(&mut self, part: &Expr) -> Outcome<Value> {
+        if let Form::Literal(literal) = &part.kind {
+            self.rendered.0.push(literal);
+            check_length(self.rendered.0.text.len(), part.span)?;
+            return self.spend_on(literal, part.span).map(|()| Value::NULL);
+        }
         let mut value = self.eval(part)?;
         if matches!(view(&value), View::Sensitive) {
             // The whole result of the template becomes Sensitive instead.
@@ -179,7 +184,7 @@ impl Evaluator<'_> {
         let mut text = std::mem::take(&mut self.rendered.0);
         let result = self.append(&mut text, &value, part.span);
         self.rendered.0 = text;
-        if self.provenance.is_kept() && !matches!(part.kind, Form::Literal(_)) {
+        if self.provenance.is_kept() {
             self.rendered.1.push(value.origin());
         }
         result.map(|()| Value::NULL)
@@ -270,7 +275,7 @@ impl Evaluator<'_> {
         }
     }
 
-    fn written_type<'t>(
+    pub(super) fn written_type<'t>(
         &mut self,
         written: &'t WrittenType,
         span: Span,

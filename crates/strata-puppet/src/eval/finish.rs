@@ -1,19 +1,21 @@
 //! Checks the resources after all code has run, and turns them into a [`Catalog`].
 
+use std::mem;
+
 use hashbrown::HashMap;
 use strata_files::escape_glob;
-use strata_value::{Entry, Key, Map, Origin, Value};
+use strata_value::{Entry, Key, Map, Origin, Seq, Value};
 
 use super::Evaluator;
 use super::conditions::{ALWAYS, ConditionId};
 use super::resource_types::{RELATIONSHIPS, TypeKind};
-use super::resources::{FIRST_DECLARED, MAIN, NAMES, Resource, ResourceId, plain_title};
+use super::resources::{Attribute, FIRST_DECLARED, MAIN, NAMES, Resource, ResourceId, plain_title};
 use super::scopes::TOP;
 use super::stop::{Outcome, Stop};
 use crate::catalog::{self, Catalog, Class, Gap};
 use crate::opaque;
 use crate::value::compare::same;
-use crate::value::{self, View, flattened, is_undef, view};
+use crate::value::{self, View, flat, flattened, is_undef, view};
 
 /// The variables that the top scope starts with.
 const BUILT_IN_VARIABLES: usize = 3;
@@ -86,11 +88,13 @@ impl Evaluator<'_> {
             positions[*id] = Some(position);
         }
         let mut identities = HashMap::new();
-        let resources = listed
-            .iter()
-            .map(|id| self.listed_resource(*id, &positions, &mut identities))
-            .collect();
-        let log = std::mem::take(&mut self.log);
+        let mut entries = Vec::new();
+        let mut resources = Vec::with_capacity(listed.len());
+        for id in listed {
+            let parameters = take_parameters(&mut self.resources[id], &mut entries);
+            resources.push(self.listed_resource(id, parameters, &positions, &mut identities));
+        }
+        let log = mem::take(&mut self.log);
         let is_possible = |condition| self.conditions.is_possible(condition);
 
         let mut classes = Vec::new();
@@ -183,6 +187,9 @@ impl Evaluator<'_> {
 
     /// A class that only may contain this one is opaque.
     fn containers_of(&self, class: &Resource) -> Vec<Value> {
+        if class.containers.is_empty() {
+            return Vec::new();
+        }
         let mut containers = Vec::new();
         for &(id, condition) in
             class.containers.iter().filter(|it| self.conditions.is_possible(it.1))
@@ -203,6 +210,7 @@ impl Evaluator<'_> {
     fn listed_resource(
         &self,
         id: ResourceId,
+        mut parameters: Map,
         positions: &[Option<usize>],
         identities: &mut HashMap<ConditionId, Value>,
     ) -> catalog::Resource {
@@ -213,7 +221,6 @@ impl Evaluator<'_> {
             .map(|it| self.conditions.identity(it, identities))
             .reduce(|declared, realized| opaque::derived("condition", &[&declared, &realized]));
         let cause = condition.as_ref();
-        let mut parameters = parameters(resource);
         let mut other_parameters = resource.others.clone().or_else(|| from_title(resource));
         if let Some(cause) = cause.filter(|_| self.conditions.is_blurred(resource.condition)) {
             other_parameters.get_or_insert_with(|| cause.clone());
@@ -258,35 +265,54 @@ fn as_reference(value: &Value) -> Value {
     }
 }
 
-/// Returns the attributes as a catalog has them.
-fn parameters(resource: &Resource) -> Map {
+/// Returns the value of `require` or its kin as a flat array of references.
+fn as_references(value: Value) -> Value {
+    let is_reference = |it: &Value| matches!(view(it), View::Reference(_));
+    let list = match view(&value) {
+        View::Array(list) if value.marks().is_empty() && list.iter().all(is_reference) => {
+            return value;
+        }
+        View::Array(_) => flat(&value)
+            .iter()
+            .filter(|it| !is_undef(it))
+            .map(as_reference)
+            .collect::<Vec<_>>()
+            .into(),
+        View::Reference(_) | View::String(_) => Seq::of_exact([as_reference(&value)].into_iter()),
+        _ => return value,
+    };
+    Value::list(list).at(value.origin())
+}
+
+/// Moves the attributes out, as a catalog has them. `entries` is empty, and only lends its memory.
+fn take_parameters(resource: &mut Resource, entries: &mut Vec<Entry>) -> Map {
     let namevar = match &resource.ty.kind {
         TypeKind::Core(core) => core.namevar_key(),
         TypeKind::Ruby(Some(namevar)) => *namevar,
         _ => NAMES.name,
     };
-    let mut entries = Vec::with_capacity(resource.attributes.len());
-    let path = plain_title(resource.ty.name.as_str().unwrap_or_default(), resource.title_text());
-    if path.len() < resource.title_text().len() {
-        let value = Value::string(path).marked(resource.title.marks());
-        entries.push(Entry { key: namevar, key_origin: Origin::NONE, value });
+    if resource.reference.ends_with("/]") {
+        let path =
+            plain_title(resource.ty.name.as_str().unwrap_or_default(), resource.title_text());
+        if path.len() < resource.title_text().len() {
+            let value = Value::string(path).marked(resource.title.marks());
+            entries.push(Entry { key: namevar, key_origin: Origin::NONE, value });
+        }
     }
-    for attribute in resource.attributes.iter().filter(|it| !is_undef(&it.value)) {
-        let key = if attribute.name == NAMES.name { namevar } else { attribute.name };
-        let mut value = attribute.value.clone();
+    let (own_name, relationships) = (NAMES.name, *RELATIONSHIPS);
+    for Attribute { name, mut value, span, .. } in mem::take(&mut resource.attributes) {
+        if is_undef(&value) {
+            continue;
+        }
+        let key = if name == own_name { namevar } else { name };
         if key == namevar && same(&value, &resource.title) {
             entries.retain(|entry| entry.key != namevar);
             continue;
         }
-        if RELATIONSHIPS.contains(&key)
-            && matches!(view(&value), View::Array(_) | View::Reference(_) | View::String(_))
-        {
-            value = value::array(
-                flattened([&value]).iter().filter(|it| !is_undef(it)).map(as_reference),
-            )
-            .at(value.origin());
+        if relationships.contains(&key) {
+            value = as_references(value);
         }
-        entries.push(Entry { key, key_origin: Origin::at(attribute.span.start), value });
+        entries.push(Entry { key, key_origin: Origin::at(span.start), value });
     }
-    Map::new(entries)
+    Map::take_distinct(entries, 0).unwrap_or_else(|| Map::new(mem::take(entries)))
 }

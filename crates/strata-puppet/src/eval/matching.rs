@@ -139,8 +139,8 @@ impl Evaluator<'_> {
     /// `needle in haystack`
     pub(super) fn includes(&mut self, haystack: &Value, needle: &Value, span: Span) -> Answer {
         let elements = match (view(haystack), view(needle)) {
-            (View::Array(list), _) => list.to_vec(),
-            (View::Hash(map), _) => map.iter().map(key_value).collect(),
+            (View::Array(list), _) => &list[..],
+            (View::Hash(map), _) => &map.iter().map(key_value).collect::<Vec<_>>(),
             (View::String(_) | View::Opaque, View::Regexp(source)) => {
                 return self.search(haystack, source, span);
             }
@@ -155,7 +155,7 @@ impl Evaluator<'_> {
             _ => return Ok(Some(false)),
         };
         let mut result = Some(false);
-        for element in &elements {
+        for element in elements {
             let answer = match view(needle) {
                 View::Regexp(_) | View::Type(_) => self.matches(element, needle, span)?,
                 // A reference is a type that has no instances.

@@ -171,7 +171,7 @@ impl<'e> Evaluator<'e> {
 
     fn run(&mut self) -> Outcome<()> {
         let main = self.environment.main()?;
-        self.resources.reserve();
+        self.reserve();
         self.log.reads.extend(&main.reads);
         self.run_statements(main.statements())?;
         self.run_node(main)?;
@@ -185,6 +185,18 @@ impl<'e> Evaluator<'e> {
         let message =
             format!("defined types declare each other more than {MAX_ROUNDS} times in a row");
         Err(Stop::limit(self.resources.last_span(), message))
+    }
+
+    /// Makes room for a catalog of a usual size.
+    fn reserve(&mut self) {
+        const RESOURCES: usize = 512;
+        self.resources.reserve(RESOURCES);
+        self.scopes.all.reserve(RESOURCES / 2);
+        self.log.lookups.reserve(RESOURCES);
+        self.log.reads.reserve(RESOURCES / 2);
+        self.known.definitions.reserve(RESOURCES / 8);
+        self.known.functions.reserve(RESOURCES / 16);
+        self.known.resource_types.reserve(RESOURCES / 16);
     }
 
     /// Returns an opaque value with the reason, if a name or a path belongs to a module that is not installed.

@@ -14,7 +14,7 @@ use super::stop::{Outcome, Stop};
 use crate::ast::{Arrow, Expr};
 use crate::opaque;
 use crate::value::text::shown;
-use crate::value::{self, View, flattened, is_undef, reference, type_phrase, view};
+use crate::value::{self, View, flat, flattened, is_undef, reference, type_phrase, view};
 
 /// One arrow between two references or collectors.
 pub(super) struct Relationship {
@@ -65,8 +65,8 @@ impl Evaluator<'_> {
 
     fn operand(&mut self, expr: &Expr) -> Outcome<Vec<Value>> {
         let mut operands = Vec::new();
-        for value in flattened([&self.eval(expr)?]) {
-            let operand = match view(&value) {
+        for value in flat(&self.eval(expr)?).iter() {
+            let operand = match view(value) {
                 View::Reference(_) | View::Opaque | View::Other(COLLECTOR, _) => {
                     Some(value.clone())
                 }
@@ -81,7 +81,7 @@ impl Evaluator<'_> {
             let refusal = || {
                 Stop::error(
                     expr.span,
-                    format!("an arrow needs a resource, not {}", type_phrase(&value)),
+                    format!("an arrow needs a resource, not {}", type_phrase(value)),
                 )
             };
             let operand = operand.ok_or_else(refusal)?;
@@ -271,7 +271,7 @@ impl Evaluator<'_> {
     pub(super) fn check_relationships(&mut self, id: ResourceId) -> Outcome<()> {
         let is_relationship = |it: &&Attribute| RELATIONSHIPS.contains(&it.name);
         for attribute in self.resources[id].attributes.iter().filter(is_relationship) {
-            for target in flattened([&attribute.value]).iter().filter(|it| !is_undef(it)) {
+            for target in flat(&attribute.value).iter().filter(|it| !is_undef(it)) {
                 self.resolve_reference(target, attribute.span)?;
             }
         }

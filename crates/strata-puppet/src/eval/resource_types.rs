@@ -45,8 +45,8 @@ pub(super) static METAPARAMETERS: LazyLock<Vec<Key>> = LazyLock::new(|| {
     keys("alias audit before loglevel name noop notify require schedule stage subscribe tag")
 });
 
-pub(super) static RELATIONSHIPS: LazyLock<Vec<Key>> =
-    LazyLock::new(|| keys("before notify require subscribe"));
+pub(super) static RELATIONSHIPS: LazyLock<[Key; 4]> =
+    LazyLock::new(|| ["before", "notify", "require", "subscribe"].map(Key::new));
 
 fn keys(names: &str) -> Vec<Key> {
     names.split(' ').map(Key::new).collect()
@@ -169,8 +169,8 @@ impl Evaluator<'_> {
             return Ok(Some(TypeKind::Core(core)));
         }
         let is_plain = name.bytes().all(crate::lexer::is_word);
-        let file = format!("lib/puppet/type/{name}.rb");
-        if is_plain && let Some(path) = self.environment.plugin(&file, &mut self.log.reads) {
+        let file = || format!("lib/puppet/type/{name}.rb");
+        if is_plain && let Some(path) = self.environment.plugin(&file(), &mut self.log.reads) {
             let text = self.environment.text(&path, &mut self.log.reads).ok().flatten();
             let text = text.as_ref().map_or("", |file| file.text());
             let find = || {
@@ -178,7 +178,7 @@ impl Evaluator<'_> {
             };
             return Ok(Some(TypeKind::Ruby(self.environment.namevars.get(Key::new(name), find))));
         }
-        if VENDORED.split(' ').any(|it| it == name) {
+        if is_plain && VENDORED.split(' ').any(|it| it == name) {
             return Ok(Some(TypeKind::Ruby((name != "sshkey").then_some(NAMES.name))));
         }
         if let Some(definition) = self.definition(Key::new(name))?

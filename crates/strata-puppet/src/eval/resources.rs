@@ -19,7 +19,7 @@ use super::unseen_classes::Declarer;
 use crate::ast::{Definition, DefinitionKind};
 use crate::limits::MAX_RESOURCES;
 use crate::opaque;
-use crate::value::text::{Text, shown};
+use crate::value::text::{Text, joined, shown};
 use crate::value::{self, flattened, reference, text_of};
 
 pub(crate) type ResourceId = usize;
@@ -133,11 +133,9 @@ impl Resources {
         resources
     }
 
-    /// Makes room for a catalog of a usual size.
-    pub(super) fn reserve(&mut self) {
-        const USUAL: usize = 512;
-        self.all.reserve(USUAL);
-        self.by_reference.reserve(USUAL);
+    pub(super) fn reserve(&mut self, resources: usize) {
+        self.all.reserve(resources);
+        self.by_reference.reserve(resources);
     }
 
     fn push(&mut self, resource: Resource) -> ResourceId {
@@ -178,11 +176,11 @@ impl Resource {
         let text =
             if let strata_value::Kind::String(text) = value::content(&title) { text } else { "" };
         // The name of the type and the title of a class are capitalized already.
-        let reference = [ty.name.as_str().unwrap_or_default(), "[", text, "]"].concat();
+        let reference = joined(&[ty.name.as_str().unwrap_or_default(), "[", text, "]"]);
         Self {
             ty,
             title,
-            reference: reference.into(),
+            reference,
             attributes: Vec::new(),
             others: None,
             scope,
@@ -289,14 +287,21 @@ impl Resource {
 
     /// Lists the further references that lead to this resource, and that no other may have.
     fn aliases(&self) -> Vec<String> {
+        let is_named = |it: &Attribute| it.name == NAMES.alias || it.name == NAMES.name;
+        let has_other_name = match &self.ty.kind {
+            TypeKind::Core(core) => self.may_have_other_name(core),
+            _ => false,
+        };
+        // Most resources have no name but their title.
+        if !has_other_name && !self.attributes.iter().any(is_named) {
+            return Vec::new();
+        }
         let ty = self.ty.name.as_str().unwrap_or_default();
         let mut titles: Vec<_> =
             flattened(self.value(NAMES.alias)).iter().map(|it| Text::of(it).text).collect();
         let name = || self.value(NAMES.name).map(|name| Text::of(name).text);
         match &self.ty.kind {
-            // Most resources have no name but their title.
-            TypeKind::Core(core) if !self.may_have_other_name(core) => {}
-            TypeKind::Core(core) if !core.identity.is_empty() => {
+            TypeKind::Core(core) if has_other_name && !core.identity.is_empty() => {
                 let own = |attribute: &&str| match self.value(Key::new(attribute)) {
                     Some(value) => Text::of(value).text,
                     None if *attribute != core.namevar => String::new(),

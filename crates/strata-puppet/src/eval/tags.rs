@@ -11,7 +11,7 @@ use super::resources::{MAIN, Resource, ResourceId};
 use super::stop::{Outcome, Stop};
 use crate::opaque;
 use crate::value::text::{Text, shown};
-use crate::value::{compare, flattened, is_undef};
+use crate::value::{compare, flat, is_undef, text_of};
 
 /// The text is in lower case.
 pub(crate) enum Tag {
@@ -31,12 +31,13 @@ impl Tag {
 }
 
 pub(super) fn add(resource: &mut Resource, tags: &Value, is_certain: bool) -> Outcome<()> {
-    for tag in flattened([tags]).iter().filter(|tag| !is_undef(tag)) {
+    for tag in flat(tags).iter().filter(|tag| !is_undef(tag)) {
         if opaque::is(tag) {
             resource.tags.push(Tag::Opaque);
             continue;
         }
-        let text = Text::of(tag).text.to_lowercase();
+        let text =
+            text_of(tag).map_or_else(|| Text::of(tag).text.to_lowercase(), |it| it.to_lowercase());
         if !is_valid(&text) {
             return Err(Stop::error(resource.span, format!("`{}` is not a valid tag", shown(tag))));
         }

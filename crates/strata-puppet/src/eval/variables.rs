@@ -17,13 +17,19 @@ pub(crate) static RESERVED: LazyLock<[Key; 3]> =
     LazyLock::new(|| ["facts", "trusted", "server_facts"].map(Key::new));
 
 impl Evaluator<'_> {
+    #[inline]
     pub(super) fn variable(&mut self, variable: &Variable, span: Span) -> Outcome<Value> {
-        let scope = self.scopes.current();
         if variable.place == Place::Nearest
-            && let Some(binding) = scope.find(variable.name)
+            && let Some(binding) = self.scopes.current().find(variable.name)
         {
             return Ok(binding.value.clone());
         }
+        self.outer_variable(variable, span)
+    }
+
+    #[inline(never)]
+    fn outer_variable(&mut self, variable: &Variable, span: Span) -> Outcome<Value> {
+        let scope = self.scopes.current();
         if variable.place == Place::Nearest && scope.pending.contains(&variable.name) {
             let message =
                 format!("a default cannot use `${}`, which has no value yet", variable.name);
@@ -54,7 +60,12 @@ impl Evaluator<'_> {
 
     /// Like [`Self::find_variable`], for a plain name.
     pub(crate) fn visible(&mut self, name: Key) -> Option<Value> {
-        self.find_variable(&Variable { name, place: Place::Nearest, path: Vec::new(), id: name })
+        self.find_variable(&Variable {
+            name,
+            place: Place::Nearest,
+            path: Box::default(),
+            id: name,
+        })
     }
 
     fn host_variable(&mut self, variable: &Variable) -> Option<Value> {

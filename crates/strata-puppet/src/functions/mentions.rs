@@ -110,7 +110,7 @@ impl Mentions {
 
     fn add_expression(&mut self, expr: &Expr) {
         match &expr.kind {
-            Form::Variable(variable) => self.add_variable((**variable).clone()),
+            Form::Variable(variable) => self.add_variable(variable.clone()),
             Form::Type(written) => self.data_types.push(written.text.clone()),
             Form::Call(call) => {
                 self.add_puppet_call(call);
@@ -197,7 +197,8 @@ fn literal_start(expr: &Expr) -> &str {
 
 impl Evaluator<'_> {
     pub(super) fn reach(&mut self, first: &Arc<Mentions>) -> Outcome<Reach> {
-        let mut reach = Reach { inputs: Vec::new(), visited: vec![Arc::clone(first)] };
+        let inputs = Vec::with_capacity(first.variables.len() + 1);
+        let mut reach = Reach { inputs, visited: vec![Arc::clone(first)] };
         let mut at = 0;
         while let Some(mentions) = reach.visited.get(at).cloned() {
             at += 1;

@@ -14,7 +14,7 @@ impl Lowering<'_> {
     pub(super) fn add_definition(&mut self, node: &Node<'_>) -> bool {
         let third = node.children.get(2);
         let lower_case = |node: &Node<'_>| Key::new(&node.name().to_ascii_lowercase());
-        let (kind, code) = match node.kind {
+        let (kind, mut code) = match node.kind {
             Kind::Class => (DefinitionKind::Class, self.callable(node, None)),
             Kind::Define => (DefinitionKind::Define, self.callable(node, None)),
             Kind::Function => (DefinitionKind::Function, self.callable(node, third)),
@@ -30,6 +30,9 @@ impl Lowering<'_> {
             }
             _ => return false,
         };
+        if kind != DefinitionKind::Function {
+            super::discard(&mut code.body);
+        }
         let parent = if kind == DefinitionKind::Class { third.map(lower_case) } else { None };
         let name = lower_case(node);
         let span = self.span(node);
@@ -41,7 +44,7 @@ impl Lowering<'_> {
     /// The node has parameters and a block.
     pub(super) fn callable(&mut self, node: &Node<'_>, returns: Option<&Node<'_>>) -> Callable {
         let written = &node.children[0];
-        let mut parameters = Vec::new();
+        let mut parameters = Vec::with_capacity(written.children.len());
         for parameter in &written.children {
             parameters.push(Parameter {
                 name: Key::new(&parameter.text),

@@ -60,12 +60,13 @@ impl Lowering<'_> {
 
     /// Definitions leave the statements, because they hold before any code runs.
     fn statements(&mut self, nodes: &[Node<'_>]) -> Vec<Expr> {
-        let mut statements = Vec::new();
+        let mut statements = Vec::with_capacity(nodes.len());
         for node in nodes {
             if !self.add_definition(node) {
                 statements.push(self.expr(node));
             }
         }
+        statements.iter_mut().rev().skip(1).for_each(discard);
         statements
     }
 
@@ -93,7 +94,7 @@ impl Lowering<'_> {
             Kind::Keyword if text == "default" => literal(value::default()),
             Kind::Variable => match text.parse() {
                 Ok(group) => Form::MatchGroup(group),
-                Err(_) => Form::Variable(Box::new(Variable::named(text))),
+                Err(_) => Form::Variable(Variable::named(text)),
             },
             Kind::Interpolated => {
                 let parts = node.children.iter().filter(|part| !part.is(Kind::String, ""));
@@ -223,6 +224,7 @@ impl Lowering<'_> {
             ty: self.expr(&node.children[0]),
             is_virtual: !node.text.is_empty(),
             is_exported: node.text == "@@",
+            is_discarded: false,
             bodies,
         }))
     }
@@ -235,6 +237,17 @@ impl Lowering<'_> {
             span: self.span(node),
         };
         nodes.iter().map(setting).collect()
+    }
+}
+
+/// Notes that no code reads the value of a statement.
+fn discard(statement: &mut Expr) {
+    match &mut statement.kind {
+        Form::Resource(declaration) => declaration.is_discarded = true,
+        Form::Block(statements) => statements.last_mut().into_iter().for_each(discard),
+        Form::If(parts) => parts.chunks_mut(2).filter_map(<[_]>::last_mut).for_each(discard),
+        Form::Case(choice) => choice.arms.iter_mut().for_each(|arm| discard(&mut arm.result)),
+        _ => {}
     }
 }
 

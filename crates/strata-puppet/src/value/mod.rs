@@ -13,6 +13,7 @@ pub(crate) mod compare;
 pub(crate) mod reference;
 pub(crate) mod text;
 
+use std::borrow::Cow;
 use std::convert::Infallible;
 
 use arcstr::ArcStr;
@@ -87,10 +88,12 @@ pub(crate) fn content(value: &Value) -> Kind<'_> {
 }
 
 /// Collects the marks at all depths.
+#[inline]
 pub(crate) fn marks_in(value: &Value) -> Marks {
-    if !value.contains_marks() {
-        return Marks::NONE;
-    }
+    if value.contains_marks() { all_marks(value) } else { Marks::NONE }
+}
+
+fn all_marks(value: &Value) -> Marks {
     match content(value) {
         Kind::List(list) => list.iter().fold(value.marks(), |all, it| all | marks_in(it)),
         Kind::Map(map) => map.iter().fold(value.marks(), |all, it| all | marks_in(&it.value)),
@@ -134,7 +137,8 @@ pub(crate) fn integer(count: usize) -> Value {
 /// Builds a hash, in which the last of equal keys wins. Keys have no marks, so theirs go to the hash.
 pub(crate) fn hash(pairs: impl IntoIterator<Item = (Value, Value)>) -> Value {
     let mut marks = Marks::NONE;
-    let mut entries = Vec::new();
+    let pairs = pairs.into_iter();
+    let mut entries = Vec::with_capacity(pairs.size_hint().0);
     for (key, value) in pairs {
         marks |= marks_in(&key);
         entries.push(Entry { key: key_of(&key), key_origin: key.origin(), value });
@@ -163,8 +167,13 @@ pub(crate) fn text_of(value: &Value) -> Option<&ArcStr> {
     if let View::String(text) = view(value) { Some(text) } else { None }
 }
 
+#[inline]
 pub(crate) fn is_undef(value: &Value) -> bool {
-    value.is_null() || value.as_str().is_none() && matches!(view(value), View::Undef)
+    match value.kind() {
+        Kind::Null => true,
+        Kind::Marked(_) | Kind::Capsule(_) => matches!(view(value), View::Undef),
+        _ => false,
+    }
 }
 
 /// Whether a condition takes the value as true, or `None` if that is opaque.
@@ -198,6 +207,15 @@ pub(crate) fn flattened<'v>(values: impl IntoIterator<Item = &'v Value>) -> Vec<
         flatten_into(value, &mut flat);
     }
     flat
+}
+
+/// Like [`flattened`], for one value. It copies nothing if that is flat already.
+pub(crate) fn flat(value: &Value) -> Cow<'_, [Value]> {
+    match view(value) {
+        View::Array(list) if value.depth() == 1 && value.marks().is_empty() => Cow::Borrowed(list),
+        View::Array(_) => Cow::Owned(flattened([value])),
+        _ => Cow::Borrowed(std::slice::from_ref(value)),
+    }
 }
 
 /// Names the type of a value with its article, for a message.

@@ -4,7 +4,7 @@ use arcstr::ArcStr;
 use strata_puppet_types::code::{PASSED_REFERENCE, REFERENCE};
 use strata_value::{Capsule, CapsuleData, Kind, Marks, Value};
 
-use super::text::quoted;
+use super::text::{joined, quoted};
 use super::{View, array, capsule, content, view};
 
 /// `marks` are those of the title.
@@ -25,6 +25,11 @@ pub(crate) fn text(ty: &str, title: &str) -> String {
     }
     text.push(']');
     text
+}
+
+/// Like [`text`], for a type that is capitalized already.
+pub(crate) fn of_type(ty: &str, title: &str) -> ArcStr {
+    if ty == "Class" { text(ty, title).into() } else { joined(&[ty, "[", title, "]"]) }
 }
 
 /// Returns the text of a reference, even if its title is opaque.

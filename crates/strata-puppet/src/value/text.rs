@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use arcstr::ArcStr;
 use strata_puppet_types::{UNKNOWN, ruby};
 use strata_value::{CapsuleData, Kind, Marks, Value};
 
@@ -87,6 +88,18 @@ impl Text {
     pub(crate) fn into_value(self) -> Value {
         Value::string(self.text).marked(self.marks)
     }
+}
+
+/// Concatenates strings with one allocation.
+pub(crate) fn joined(parts: &[&str]) -> ArcStr {
+    let fill = |mut rest: &mut [u8]| {
+        for part in parts {
+            let own;
+            (own, rest) = rest.split_at_mut(part.len());
+            own.copy_from_slice(part.as_bytes());
+        }
+    };
+    ArcStr::init_with(parts.iter().map(|it| it.len()).sum(), fill).expect("strings are UTF-8")
 }
 
 /// Ruby's `to_s`, which functions in Ruby use. The caller passes the marks on.

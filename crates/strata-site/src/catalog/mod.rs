@@ -174,8 +174,8 @@ fn mark_secrets(catalog: &mut Catalog) {
         is_copy() || text.as_str().is_some_and(content::is_secret)
     };
     catalog.change_values(|value| {
-        if value.as_bool().is_some() && wrapped.is_empty() {
-            return None;
+        if value.depth() == 0 {
+            return is_secret(value).then(|| value.clone().marked(SECRET));
         }
         if content::has_secret_key(value) {
             return Some(value.clone().marked(SECRET));

@@ -49,9 +49,11 @@ pub(crate) fn is_secret(text: &str) -> bool {
     may_have_secret(text) && !secrets_in(text).is_empty()
 }
 
-/// Each kind of secret has one of these characters, and most strings have none.
+/// Each kind of secret has `[`, `@` or `-----`, and most strings have none.
 fn may_have_secret(text: &str) -> bool {
-    text.len() >= ENCRYPTED.len() && memchr::memchr3(b'[', b'@', b'-', text.as_bytes()).is_some()
+    let bytes = text.as_bytes();
+    let is_start = |at: usize| bytes[at] != b'-' || bytes[at..].starts_with(b"-----");
+    text.len() >= ENCRYPTED.len() && memchr::memchr3_iter(b'[', b'@', b'-', bytes).any(is_start)
 }
 
 /// Returns the offsets at which secrets start.

@@ -70,7 +70,13 @@ fn ensure(
         if existing.is_some_and(|id| has_attributes(call, id, attributes) != Some(false)) {
             continue;
         }
-        let statement = Statement { ty, is_virtual: false, is_exported: false, span: call.span };
+        let statement = Statement {
+            ty,
+            is_virtual: false,
+            is_exported: false,
+            is_discarded: false,
+            span: call.span,
+        };
         let reference = call.evaluator.declare(statement, &title, attributes.clone())?;
         call.evaluator.join_with_candidates(&reference);
     }

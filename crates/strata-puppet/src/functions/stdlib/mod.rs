@@ -13,6 +13,7 @@ mod yaml;
 use std::sync::LazyLock;
 
 use strata_codec::{Limits, json as codec};
+use strata_diagnostics::SourceFile;
 use strata_value::Key;
 
 use super::{Builtin, Builtins, by_name};
@@ -58,22 +59,15 @@ impl Evaluator<'_> {
                     .is_missing("stdlib", &mut self.log.reads)
                     .then_some(USUAL_VERSION);
             };
-            let mut declared = || {
-                let file = environment
-                    .text(&format!("{directory}/metadata.json"), &mut self.log.reads)
-                    .ok()??;
-                let metadata =
-                    codec::read(&file, codec::Mode::Strict, &Limits::default()).ok()?.value;
-                metadata
-                    .as_map()?
-                    .get(Key::new("version"))?
-                    .as_str()?
-                    .split('.')
-                    .next()?
-                    .parse()
-                    .ok()
-            };
-            Some(declared().unwrap_or(USUAL_VERSION))
+            let path = format!("{directory}/metadata.json");
+            let file = environment.text(&path, &mut self.log.reads).ok().flatten();
+            let declared = environment.stdlib_version.get_or_init(|| major_version(&*file?));
+            Some(declared.unwrap_or(USUAL_VERSION))
         })
     }
+}
+
+fn major_version(metadata: &SourceFile) -> Option<u32> {
+    let metadata = codec::read(metadata, codec::Mode::Strict, &Limits::default()).ok()?.value;
+    metadata.as_map()?.get(Key::new("version"))?.as_str()?.split('.').next()?.parse().ok()
 }
