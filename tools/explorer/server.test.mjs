@@ -105,7 +105,7 @@ describe("strata serve", { concurrency: 3 }, () => {
     ];
     for (const [template, { get }] of Object.entries(document.paths)) {
       for (const sample of samples) {
-        const query = { "/api/compare/hosts": `?a=db01.example.com&b=${sample.host}`, "/api/search": "?q=web" }[template] ?? "";
+        const query = { "/api/compare/hosts": `?a=db01.example.com&b=${sample.host}`, "/api/search": "?q=web", "/api/new-host": `?model=${sample.host}&facts=role=db` }[template] ?? "";
         const response = await fetch(site.url + template.replace(/{(\w+)}/g, (_, name) => sample[name]) + query);
         assert.ok(response.ok || sample === samples[2], response.url);
         const { schema } = (get.responses[response.status] ?? get.responses.default).content["application/json"];

@@ -211,7 +211,7 @@ impl Changes<'_> {
             return None;
         }
         Some(format!(
-            "{} may change for {}, depending on their unknown variables",
+            "{} may change for {}, depending on unknown variables",
             first_of(possible.keys()),
             count(samples.len(), "sample")
         ))

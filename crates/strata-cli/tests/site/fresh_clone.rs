@@ -145,7 +145,7 @@ fn a_file_in_a_subdirectory_has_a_sample() {
     scratch
         .run("mkdir hieradata/roles/app; echo 'profile::port: 5432' >hieradata/roles/app/db.yaml");
     assert_eq!(scratch.run("strata lookup profile::port --node role=app/db --quiet"), "5432\n");
-    scratch.says(1, "strata lookup profile::port --node role=app", "role=app/db");
+    scratch.says(2, "strata lookup profile::port --node role=app", "role=app/db");
 }
 
 #[test]

@@ -28,6 +28,7 @@ use std::collections::BTreeSet;
 use std::sync::OnceLock;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap};
+use strata_hiera::Scope as _;
 use strata_hiera::index::{MAX_TOKENS, OptionsEntry, Outcome, Resolution, merge_strategy};
 use strata_hiera::{Host, Kind, LookupKey, Query, UnknownLevel, code};
 use strata_merge::Strategy;
@@ -164,8 +165,8 @@ impl<'s> Question<'s> {
         is_secret_elsewhere: impl Fn() -> bool,
     ) -> Option<[State; 2]> {
         let [(old, old_host), (new, new_host)] = sides;
-        let old_state = State::of(old.unmarked_outcome(old_host), old.sources());
-        let new_state = State::of(new.unmarked_outcome(new_host), new.sources());
+        let old_state = old.state_to_compare(old_host);
+        let new_state = new.state_to_compare(new_host);
         if old_state == new_state && old_state != State::Unknown {
             return None;
         }
@@ -178,6 +179,16 @@ impl<'s> Question<'s> {
             state.map(|value| hidden_if(is_secret, &question.site.secrets().mark_leaves(value)))
         };
         Some([marked(old, &old_state), marked(new, &new_state)])
+    }
+
+    /// A lookup fails on a fact that Strata cannot read. Puppet has that fact, so the value is unknown.
+    fn state_to_compare(&self, host: HostId) -> State {
+        let state = State::of(self.unmarked_outcome(host), self.sources());
+        let is_unreadable = |name: &&str| self.site.hosts[host].cannot_read(name);
+        if state.error().is_some() && self.inputs.variables.iter().any(is_unreadable) {
+            return State::Unknown;
+        }
+        state
     }
 
     /// Whether the key's whole value is a secret.

@@ -114,6 +114,17 @@ fn a_fact_that_was_not_fetched_is_unknown() {
 }
 
 #[test]
+fn a_level_with_an_unfetched_fact_is_never_all_clear() {
+    let site = fetched_site();
+    site.run(r#"sed -i 's/paths: ./&"%{facts.rack}.yaml", /' hiera.yaml; echo 'port: 4' >data/r1.yaml; commit"#);
+    for edit in ["s/4/5/", "s/1/6/"] {
+        site.run(&format!("git checkout -q .; sed -i '{edit}' data/*.yaml"));
+        site.says(1, "strata diff", "hosts may change");
+        site.says(1, "strata diff --data-only", "hosts may change");
+    }
+}
+
+#[test]
 fn names_that_cannot_be_columns_bring_whole_facts() {
     let site = Scratch::new();
     let whole = r#"[{"certname": "a", "facts": {"AppTier": "gold", "apptier": "tin", "serial": "orchid"}}]"#;
