@@ -169,7 +169,7 @@ fn a_revision_keeps_a_directory_of_modules_that_has_moved() {
 }
 
 #[test]
-fn changed_code_of_a_module_is_never_all_clear() {
+fn a_change_of_a_module_is_never_all_clear() {
     let scratch = Scratch::new();
     scratch.run(
         r#"rm -rf ./*; mkdir manifests; echo 'version: 5' >hiera.yaml
@@ -178,4 +178,7 @@ fn changed_code_of_a_module_is_never_all_clear() {
         commit; sed -i s/old/new/ manifests/init.pp"#,
     );
     scratch.says(1, "strata diff", "with other parameters, or through its other classes");
+    scratch.run("mkdir data; echo 'web::proxy::port: 1' >data/common.yaml; commit");
+    scratch.run("sed -i s/1/2/ data/common.yaml");
+    scratch.says(4, "strata diff", "through its other classes: `web::proxy::port`");
 }

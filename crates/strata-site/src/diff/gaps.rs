@@ -45,7 +45,7 @@ pub enum Gap {
     Failing,
     /// Directories of data that the checkout lacks, and that a changed hierarchy may read in another way.
     Datadir,
-    /// Changed code of a module in its own repository, which other sites may use in any way.
+    /// Changed code or keys of a module in its own repository, which other sites may use in any way.
     OtherUses,
 }
 

@@ -148,7 +148,14 @@ impl Sides<'_> {
         let groups = Groups::default();
         groups.add(fold::without_values(fold::by_name(tally, names)));
         diff.resources = by_certainty(groups.into_sorted());
+        let changed_keys = keys_of(diff);
         split_by_effect(diff, &verdicts);
+        if reach::is_own_module(self.fleets[1]) {
+            // Another class of the module may read a key that has no effect on the samples.
+            for key in changed_keys.difference(&keys_of(diff)) {
+                diff.gaps.entry(Gap::OtherUses).or_default().insert(key.clone());
+            }
+        }
         diff.count(|host| !matches!(verdicts.get(&host), Some(Verdict::NoCatalog)));
         diff.has_catalogs = true;
     }
@@ -229,6 +236,12 @@ impl<'d> ChangedKeys<'d> {
         let possible = self.possible.iter().filter(|(_, hosts)| hosts.binary_search(&host).is_ok());
         changed.copied().chain(possible.map(|(key, _)| key.as_str())).collect()
     }
+}
+
+/// Lists the root keys that change for some host, or may.
+fn keys_of(diff: &Diff) -> BTreeSet<String> {
+    let changes = diff.groups.iter().flat_map(|group| &group.changes);
+    changes.map(|change| &change.edit.key).chain(diff.possible.keys()).cloned().collect()
 }
 
 /// Splits each group into its certain changes and the others. Hosts that start or stop failing come first.

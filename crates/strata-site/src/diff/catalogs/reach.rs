@@ -134,11 +134,7 @@ pub(super) fn remove_compared(diff: &mut Diff, fleets: [&Fleet; 2], reads: &Read
         has_unknown_level: fleets.iter().any(|it| !it.unknown_level_flags().is_empty()),
         own_files: homes.map(|it| strata_files::path::clean(&format!("{it}/files"))).collect(),
     };
-    let is_module = fleets[1].has_samples()
-        && fleets[1]
-            .parts
-            .iter()
-            .any(|it| it.site.code.environment().layout().own_module.is_some());
+    let is_module = is_own_module(fleets[1]);
     for gap in [Gap::Code, Gap::Template, Gap::File] {
         for path in diff.gaps.remove(&gap).unwrap_or_default() {
             let is_hidden = || coverage.may_be_read_unseen(gap, &path) && !is_read(&path);
@@ -151,6 +147,12 @@ pub(super) fn remove_compared(diff: &mut Diff, fleets: [&Fleet; 2], reads: &Read
             }
         }
     }
+}
+
+/// Whether the hosts are the samples of a module's own repository. They declare only its main class.
+pub(super) fn is_own_module(fleet: &Fleet) -> bool {
+    let mut layouts = fleet.parts.iter().map(|part| part.site.code.environment().layout());
+    fleet.has_samples() && layouts.any(|layout| layout.own_module.is_some())
 }
 
 /// Decides which changed files a comparison of catalogs speaks for.
