@@ -62,8 +62,12 @@ impl Fleet {
             let locations = question.locations(hosts[0], &state);
             let doubts = question.doubts(hosts[0]);
             let at = *positions.entry((state.clone(), doubts.is_empty())).or_insert_with(|| {
-                let (locations, depends_on) = Default::default();
-                rows.push(Row { hosts: Vec::new(), state, locations, depends_on });
+                rows.push(Row {
+                    hosts: Vec::new(),
+                    state,
+                    locations: BTreeSet::new(),
+                    depends_on: BTreeSet::new(),
+                });
                 rows.len() - 1
             });
             rows[at].hosts.extend(hosts);

@@ -89,7 +89,7 @@ impl<'s> Question<'s> {
         Value::list(inputs)
     }
 
-    /// Lists the variables that choose among the open files or stand in tokens, and that a sample lacks.
+    /// Lists the variables that a sample lacks, in the paths of its open files and in tokens.
     pub(crate) fn open_variables(&self, host: HostId) -> BTreeSet<&'s str> {
         let mut variables = self.inputs.variables.clone();
         for (link, _) in self.deciding_links(host) {

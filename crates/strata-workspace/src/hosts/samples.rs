@@ -1,4 +1,4 @@
-//! The samples that stand in for the hosts of a site without facts.
+//! Makes sample hosts for a site without facts.
 
 use std::sync::Arc;
 

@@ -29,7 +29,7 @@ const NO_FACTS: Code = "site-no-facts";
 pub(crate) struct SiteHosts {
     /// Sorted by name. There are none if the site has no facts.
     pub all: Arc<[Facts]>,
-    /// They stand in if there are no facts.
+    /// Commands use them if there are no facts.
     pub samples: Arc<[Sample]>,
     /// The host that the options add and select.
     pub new: Option<Facts>,

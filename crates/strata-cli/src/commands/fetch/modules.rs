@@ -106,8 +106,9 @@ fn left_over(out: &Path, listed: &Dependencies) -> Option<Diagnostic> {
         first_of(&names),
         listed.file
     );
-    (!names.is_empty())
-        .then(|| Diagnostic::warning(FETCH, message).hint("remove what is no longer needed"))
+    (!names.is_empty()).then(|| {
+        Diagnostic::warning(FETCH, message).hint("remove the modules that you no longer need")
+    })
 }
 
 fn read(home: &Path) -> Result<Option<Dependencies>, Diagnostics> {
