@@ -89,7 +89,11 @@ impl<'t> Checker<'t> {
         if depth >= MAX_DEPTH && *branch.ty != Type::Any {
             return self.doubt();
         }
-        let address = match view(value) {
+        let seen = view(value);
+        if is_plain_fit(branch.ty, &seen, self.is_unknown(value)) {
+            return Fit::YES;
+        }
+        let address = match seen {
             View::Array(elements) if depth > 1 => elements.as_ptr().addr(),
             View::Hash(map) if depth > 1 => map.entries().as_ptr().addr(),
             _ => return self.best(branch, value, depth),
@@ -212,6 +216,20 @@ impl<'t> Checker<'t> {
 
     const fn doubt(&self) -> Fit {
         if self.aliases.is_some() { Fit::UNRESOLVED } else { Fit::NO }
+    }
+}
+
+/// Answers most checks without weighing the alternatives. `false` decides nothing.
+fn is_plain_fit(ty: &Type, value: &View<'_>, is_unknown: bool) -> bool {
+    match (ty, value) {
+        (Type::Any, _) | (Type::Optional(_) | Type::Undef, View::Undef) => true,
+        (Type::Optional(Some(ty)), _) => is_plain_fit(ty, value, is_unknown),
+        (Type::Variant(types), _) => types.iter().any(|ty| is_plain_fit(ty, value, is_unknown)),
+        (Type::String(size), View::Text(_)) if size.is_open() => true,
+        (Type::String(_) | Type::Enum { .. }, View::Text(_))
+        | (Type::Boolean(_), View::Bool(_))
+        | (Type::Integer(_), View::Int(_)) => !is_unknown && allows(ty, value) == Some(true),
+        _ => false,
     }
 }
 

@@ -64,6 +64,10 @@ impl Pattern {
     /// Finds the first match at or after an offset. It fails like [`Self::try_match`].
     pub fn search(&self, text: &str, from: usize) -> Result<Option<Groups>, BadPattern> {
         let regex = self.regex(text.ends_with('\n')).map_err(Clone::clone)?;
+        if regex.captures_len() == 1 {
+            let found = regex.find_from_pos(text, from).map_err(|it| BadPattern(it.to_string()))?;
+            return Ok(found.map(|whole| vec![Some(whole.range())]));
+        }
         let found = regex.captures_from_pos(text, from).map_err(|it| BadPattern(it.to_string()))?;
         let Some(found) = found else { return Ok(None) };
         // In Ruby, plain groups capture nothing once a group has a name.

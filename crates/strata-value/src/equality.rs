@@ -6,6 +6,9 @@ use crate::{Kind, Map, Seq, Value};
 
 impl PartialEq for Value {
     fn eq(&self, other: &Self) -> bool {
+        if let (Some(a), Some(b)) = (self.as_str(), other.as_str()) {
+            return a == b;
+        }
         let mut pending = Vec::new();
         shallow_eq(self, other, &mut pending) && all_equal(pending)
     }
@@ -80,7 +83,12 @@ fn shallow_eq_maps<'a>(a: &'a Map, b: &'a Map, pending: &mut Pending<'a>) -> boo
     a.ptr_eq(b)
         || a.len() == b.len()
             && a.summary().depth() == b.summary().depth()
-            && a.iter().all(|e| b.get(e.key).is_some_and(|v| shallow_eq(&e.value, v, pending)))
+            && a.iter().zip(b).all(|(own, beside)| {
+                // Equal maps mostly have one order.
+                let other =
+                    if own.key == beside.key { Some(&beside.value) } else { b.get(own.key) };
+                other.is_some_and(|other| shallow_eq(&own.value, other, pending))
+            })
 }
 
 /// Only this many levels contribute to a hash.

@@ -70,6 +70,7 @@ impl Key {
     }
 
     /// Returns the content of the key.
+    #[inline]
     pub fn name(self) -> KeyName {
         name_of(self.0)
     }
@@ -80,6 +81,7 @@ impl Key {
     }
 
     /// Returns the content of a string key.
+    #[inline]
     pub fn as_str(self) -> Option<&'static str> {
         match self.name() {
             KeyName::Text(text) => Some(text),
@@ -88,6 +90,7 @@ impl Key {
     }
 
     /// Converts the key to a value.
+    #[inline]
     pub fn to_value(self) -> Value {
         match stored(self.0) {
             Stored::Text(text) => Value::string(text.clone()),
@@ -141,14 +144,15 @@ impl fmt::Display for Key {
     }
 }
 
-/// The process-wide key table.
-///
-/// Reading a name needs no lock, because names are stored in chunks that never move. Each chunk is
-/// twice as large as the previous one. Only a new key takes the write lock.
+/// The names by id. Reading one needs no lock, because the chunks never move. Each is twice as large as
+/// the previous one.
+static CHUNKS: [OnceLock<Box<[OnceLock<Stored>]>>; 31 - FIRST_CHUNK_BITS] =
+    [const { OnceLock::new() }; 31 - FIRST_CHUNK_BITS];
+
+/// The ids by name. Only a new key takes the write lock.
 struct Table {
     hasher: DefaultHashBuilder,
     ids: RwLock<HashTable<u32>>,
-    chunks: [OnceLock<Box<[OnceLock<Stored>]>>; 31 - FIRST_CHUNK_BITS],
 }
 
 enum Stored {
@@ -170,20 +174,18 @@ thread_local! {
 
 fn table() -> &'static Table {
     static TABLE: OnceLock<Table> = OnceLock::new();
-    TABLE.get_or_init(|| Table {
-        hasher: DefaultHashBuilder::default(),
-        ids: RwLock::default(),
-        chunks: [const { OnceLock::new() }; 31 - FIRST_CHUNK_BITS],
-    })
+    TABLE.get_or_init(|| Table { hasher: DefaultHashBuilder::default(), ids: RwLock::default() })
 }
 
 /// Returns the chunk and the index within it.
+#[inline]
 fn slot_of(id: u32) -> (usize, usize) {
     let shifted = (id & !NON_STRING) as usize + (1 << FIRST_CHUNK_BITS);
     let chunk = shifted.ilog2() as usize - FIRST_CHUNK_BITS;
     (chunk, shifted - (1 << (FIRST_CHUNK_BITS + chunk)))
 }
 
+#[inline]
 fn name_of(id: u32) -> KeyName {
     match stored(id) {
         Stored::Text(text) => KeyName::Text(text),
@@ -191,9 +193,10 @@ fn name_of(id: u32) -> KeyName {
     }
 }
 
+#[inline]
 fn stored(id: u32) -> &'static Stored {
     let (chunk, at) = slot_of(id);
-    table().chunks[chunk]
+    CHUNKS[chunk]
         .get()
         .and_then(|names| names[at].get())
         .expect("a key exists only after its name was stored")
@@ -214,6 +217,7 @@ fn intern(
     })
 }
 
+#[inline(never)]
 fn intern_shared(
     kind: u32,
     hash: u64,
@@ -232,7 +236,7 @@ fn intern_shared(
     let number = u32::try_from(ids.len()).ok().filter(|n| n & NON_STRING == 0);
     let id = number.expect("memory runs out long before 2^31 keys") | kind;
     let (chunk, at) = slot_of(id);
-    let names = table.chunks[chunk]
+    let names = CHUNKS[chunk]
         .get_or_init(|| (0..1 << (FIRST_CHUNK_BITS + chunk)).map(|_| OnceLock::new()).collect());
     names[at].get_or_init(make);
     ids.insert_unique(hash, id, |&id| match name_of(id) {

@@ -48,6 +48,7 @@ impl<'a> Marked<'a> {
     }
 
     /// Returns the content if `marks` includes every mark of the value.
+    #[inline]
     pub fn reveal(self, marks: Marks) -> Option<Kind<'a>> {
         marks.contains(self.0.marks()).then(|| self.0.content())
     }

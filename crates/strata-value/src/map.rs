@@ -87,6 +87,7 @@ impl Map {
     }
 
     /// Looks up the value for a key.
+    #[inline]
     pub fn get(&self, key: Key) -> Option<&Value> {
         self.position(key).map(|at| &self.entries()[at].value)
     }
@@ -97,6 +98,7 @@ impl Map {
     }
 
     /// Returns the index of a key in [`Map::entries`].
+    #[inline]
     pub fn position(&self, key: Key) -> Option<usize> {
         let Some(index) = &self.0.header.header.index else {
             return self.iter().position(|e| e.key == key);

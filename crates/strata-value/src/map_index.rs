@@ -1,6 +1,6 @@
 //! The key index of a map, and duplicate detection.
 
-use triomphe::ThinArc;
+use triomphe::{Arc, ThinArc};
 
 use crate::map::{Duplicate, Entry};
 
@@ -12,15 +12,30 @@ pub(crate) type Index = Option<ThinArc<(), (u32, u32)>>;
 const SMALL: usize = 8;
 
 pub(crate) fn index_of(entries: &[Entry]) -> Index {
-    (entries.len() > SMALL).then(|| ThinArc::from_header_and_slice((), &sorted(entries, 0)))
+    if entries.len() <= SMALL {
+        return None;
+    }
+    let mut index = ThinArc::from_header_and_iter((), pairs(entries, 0));
+    index.with_arc_mut(|arc| {
+        sort(Arc::get_mut(arc).expect("the index is not shared yet").slice_mut());
+    });
+    Some(index)
 }
 
 /// Positions start at `base`.
+fn pairs(entries: &[Entry], base: usize) -> impl ExactSizeIterator<Item = (u32, u32)> {
+    entries.iter().enumerate().map(move |(at, entry)| (entry.key.id(), (base + at) as u32))
+}
+
 fn sorted(entries: &[Entry], base: usize) -> Vec<(u32, u32)> {
-    let mut index: Vec<(u32, u32)> =
-        (base as u32..).zip(entries).map(|(at, entry)| (entry.key.id(), at)).collect();
-    index.sort_unstable();
+    let mut index: Vec<_> = pairs(entries, base).collect();
+    sort(&mut index);
     index
+}
+
+fn sort(index: &mut [(u32, u32)]) {
+    // One comparison of numbers needs no branch, unlike that of pairs.
+    index.sort_unstable_by_key(|(id, at)| u64::from(*id) << 32 | u64::from(*at));
 }
 
 /// Extends `old`, which covers the first `len` entries, to all entries.

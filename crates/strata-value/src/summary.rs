@@ -56,6 +56,7 @@ impl Summary {
 
 impl BitOr for Summary {
     type Output = Self;
+    #[inline]
     fn bitor(self, other: Self) -> Self {
         Self {
             flags: self.flags | other.flags,

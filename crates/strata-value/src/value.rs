@@ -154,6 +154,7 @@ impl Value {
     }
 
     /// Creates a string without normalizing it.
+    #[inline]
     pub fn string(text: impl Into<ArcStr>) -> Self {
         Self::plain(Repr::String(text.into()))
     }
@@ -210,12 +211,14 @@ impl Value {
     }
 
     /// Creates a value of a dialect-specific type.
+    #[inline]
     pub fn capsule(capsule: Capsule) -> Self {
         Self::plain(Repr::Capsule(Arc::new(capsule)))
     }
 
     /// Adds marks.
     #[must_use]
+    #[inline]
     pub fn marked(mut self, marks: Marks) -> Self {
         self.marks |= marks;
         self
@@ -239,11 +242,13 @@ impl Value {
     }
 
     /// Returns a view to match on. A marked value gives [`Kind::Marked`].
+    #[inline]
     pub fn kind(&self) -> Kind<'_> {
         if self.marks.is_empty() { self.content() } else { Kind::Marked(Marked(self)) }
     }
 
     /// Like [`Value::kind`], ignoring marks. Only for operations that never expose the content.
+    #[inline]
     pub(crate) fn content(&self) -> Kind<'_> {
         match &self.repr {
             Repr::Null(_) => Kind::Null,
@@ -268,6 +273,7 @@ impl Value {
 
     /// Removes the given marks and keeps any others.
     #[must_use]
+    #[inline]
     pub fn reveal(&self, marks: Marks) -> Self {
         Self { marks: self.marks.without(marks), ..self.clone() }
     }
@@ -281,26 +287,31 @@ impl Value {
     }
 
     /// Whether this is an unmarked null.
+    #[inline]
     pub fn is_null(&self) -> bool {
         matches!(self.kind(), Kind::Null)
     }
 
     /// Returns the content of an unmarked boolean.
+    #[inline]
     pub fn as_bool(&self) -> Option<bool> {
         if let Kind::Bool(b) = self.kind() { Some(b) } else { None }
     }
 
     /// Returns the content of an unmarked 64-bit integer.
+    #[inline]
     pub fn as_int(&self) -> Option<i64> {
         if let Kind::Int(n) = self.kind() { Some(n) } else { None }
     }
 
     /// Returns the content of an unmarked string.
+    #[inline]
     pub fn as_str(&self) -> Option<&str> {
         if let Kind::String(s) = self.kind() { Some(s) } else { None }
     }
 
     /// Returns the elements of an unmarked list, tuple or set.
+    #[inline]
     pub fn as_seq(&self) -> Option<&Seq> {
         match self.kind() {
             Kind::List(s) | Kind::Tuple(s) | Kind::Set(s) => Some(s),
@@ -309,6 +320,7 @@ impl Value {
     }
 
     /// Returns the entries of an unmarked map or object.
+    #[inline]
     pub fn as_map(&self) -> Option<&Map> {
         match self.kind() {
             Kind::Map(m) | Kind::Object(m) => Some(m),
@@ -317,6 +329,7 @@ impl Value {
     }
 
     /// Whether the value or anything in it is marked, including keys. Takes constant time.
+    #[inline]
     pub fn contains_marks(&self) -> bool {
         self.summary().has(Summary::MARKS)
     }
@@ -327,6 +340,7 @@ impl Value {
     }
 
     /// Whether the value or anything in it is a capsule. Takes constant time.
+    #[inline]
     pub fn contains_capsule(&self) -> bool {
         self.summary().has(Summary::CAPSULE)
     }
@@ -337,6 +351,7 @@ impl Value {
     /// This crate drops, compares, hashes, walks and writes values of any depth without overflowing
     /// the stack. Check the depth before you recurse over a value. Readers limit it to
     /// [`Value::MAX_DEPTH`], even across aliases.
+    #[inline]
     pub fn depth(&self) -> u32 {
         self.summary().depth()
     }
@@ -345,6 +360,7 @@ impl Value {
     ///
     /// A scalar has 0, and a shared value counts once per occurrence. Takes constant time and
     /// saturates at `u32::MAX`.
+    #[inline]
     pub fn content_len(&self) -> u32 {
         self.summary().values()
     }
@@ -368,6 +384,7 @@ impl Value {
         is_plain && self.marks.is_empty()
     }
 
+    #[inline]
     pub(crate) fn summary(&self) -> Summary {
         let own = if self.marks.is_empty() { Summary::NONE } else { Summary::MARKS };
         own | match &self.repr {

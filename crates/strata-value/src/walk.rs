@@ -22,6 +22,9 @@ impl Value {
 
     /// Returns the marks at every depth, including on keys and inside marked values.
     pub fn all_marks(&self) -> Marks {
+        if self.depth() == 0 || !self.contains_marks() {
+            return self.marks();
+        }
         let mut marks = Marks::NONE;
         let mut pending = vec![self];
         while let Some(value) = pending.pop() {
