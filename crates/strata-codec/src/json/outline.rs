@@ -51,7 +51,9 @@ impl Outline {
     /// It ignores what follows the value, and does not check that strings are UTF-8. The error is the
     /// offset of the first byte that does not fit, or the length if the value is cut off.
     pub fn of(bytes: &[u8], levels: u32) -> Result<Self, usize> {
-        let mut scanner = Scanner { bytes, members: Vec::new() };
+        // Growing the list would copy it several times. `bytes` may go on far beyond the value.
+        let expected = (bytes.len() / 16).min(4096);
+        let mut scanner = Scanner { bytes, members: Vec::with_capacity(expected) };
         let end = scanner.value(skip_space(bytes, 0), 0, levels)?;
         Ok(Self { members: scanner.members, end })
     }
@@ -101,8 +103,17 @@ impl Scanner<'_> {
     /// `depth` counts the collections around the value, and `levels` those that are still to be listed.
     #[inline]
     fn value(&mut self, at: usize, depth: u32, levels: u32) -> Checked {
+        // Most values are strings, which then need no call.
+        if self.bytes.get(at) == Some(&b'"') {
+            string(self.bytes, at)
+        } else {
+            self.other_value(at, depth, levels)
+        }
+    }
+
+    #[inline(never)]
+    fn other_value(&mut self, at: usize, depth: u32, levels: u32) -> Checked {
         match self.bytes.get(at) {
-            Some(b'"') => string(self.bytes, at),
             Some(b'{' | b'[') if depth >= Limits::DEPTH => Err(at),
             Some(b'{') => self.object(at, depth + 1, levels),
             Some(b'[') => self.array(at, depth + 1),
@@ -113,6 +124,7 @@ impl Scanner<'_> {
         }
     }
 
+    #[inline(never)]
     fn object(&mut self, open: usize, depth: u32, levels: u32) -> Checked {
         let bytes = self.bytes;
         let mut at = skip_space(bytes, open + 1);
@@ -150,6 +162,7 @@ impl Scanner<'_> {
         }
     }
 
+    #[inline(never)]
     fn array(&mut self, open: usize, depth: u32) -> Checked {
         let bytes = self.bytes;
         let mut at = skip_space(bytes, open + 1);

@@ -178,7 +178,7 @@ impl FactSource for DeferredFacts {
         let Some(text) = name.as_str() else { return Ok(None) };
         let entry = path.first().and_then(|key| key.as_str());
         let (path, value) = match self.summary.find(text, entry) {
-            Known::Absent => return Ok(None),
+            Known::Absent => (&path[..0], Ok(None)),
             Known::Entry(None) => return Ok(Some(Value::map(Map::default()))),
             Known::Fact(json) => (&path[..0], parse(json).map(Some)),
             Known::Entry(Some(json)) => {

@@ -13,7 +13,7 @@ use strata_value::Key;
 
 use super::hiera_facts;
 use super::on_demand::{Deferrer, Extent, SMALL_HOST};
-use super::summary::Summary;
+use super::summary::{Summary, has_escaped_name};
 
 /// A wrapper, the facts, and the entries of each fact.
 const LEVELS: u32 = 3;
@@ -58,8 +58,8 @@ fn without_building(
     offset: u64,
     deferrer: &Deferrer,
 ) -> Option<Facts> {
-    let may_be_wrapper =
-        names(text, members).any(|name| may_be_wrapper_key(name) || name.contains('\\'));
+    let may_be_wrapper = members.clone().any(|it| may_be_wrapper_key(&text[it.name]))
+        || has_escaped_name(text, members);
     let (host, range, facts) = if may_be_wrapper {
         let largest = members.clone().max_by_key(|member| member.value.len())?;
         (host_around(text, &largest)?, largest.value, largest.members)
@@ -67,10 +67,11 @@ fn without_building(
         (Host::default(), 0..text.len(), members.clone())
     };
     // A factset has `href` and a list in place of the facts.
-    let is_factset = names(text, &facts).any(|name| name == "href");
+    let is_factset = facts.clone().any(|it| &text.as_bytes()[it.name] == b"href");
     // Facts that Strata has gathered get Facter's names, which are computed from `host.info`.
-    let is_gathered =
-        facts.clone().any(|it| &text[it.name] == "host" && text[it.value].starts_with('{'));
+    let is_gathered = facts
+        .clone()
+        .any(|it| &text.as_bytes()[it.name] == b"host" && text[it.value].starts_with('{'));
     if is_factset || is_gathered {
         return None;
     }
@@ -98,8 +99,4 @@ fn only_host(json: &str) -> Option<Host> {
         [host] => Some(host.clone()),
         _ => None,
     }
-}
-
-fn names<'t>(text: &'t str, members: &Members<'t>) -> impl Iterator<Item = &'t str> {
-    members.clone().map(|member| &text[member.name])
 }

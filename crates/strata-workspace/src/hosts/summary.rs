@@ -56,7 +56,7 @@ impl Summary {
     /// `facts` are two levels of an outline of `json`.
     pub(super) fn new(json: &str, facts: &Members<'_>) -> Self {
         // A name with an escape has several spellings, so a search could miss it.
-        if facts.clone().any(|fact| json[fact.name].contains('\\')) {
+        if has_escaped_name(json, facts) {
             return Self { text: Box::default(), name_limit: 0 };
         }
         let name_limit = name_limit(json, facts);
@@ -95,6 +95,23 @@ impl Summary {
     }
 }
 
+/// Whether the name of any member has a backslash. Those are rare, so one search passes most members.
+pub(super) fn has_escaped_name(json: &str, members: &Members<'_>) -> bool {
+    let mut backslash = 0;
+    for Member { name, .. } in members.clone() {
+        if backslash < name.start {
+            let Some(distance) = memchr::memchr(b'\\', &json.as_bytes()[name.start..]) else {
+                return false;
+            };
+            backslash = name.start + distance;
+        }
+        if backslash < name.end {
+            return true;
+        }
+    }
+    false
+}
+
 /// Returns the shortest length of names whose facts no longer fit.
 fn name_limit(json: &str, facts: &Members<'_>) -> usize {
     let mut bytes_by_name_length = [0; LONGEST_NAME];
@@ -122,7 +139,7 @@ fn write_fact(json: &str, fact: &Member<'_>, write: &mut impl FnMut(&str)) {
         return write_all(&[value]);
     }
     let is_small_map = value.starts_with('{') && fact.members.clone().nth(FEW_ENTRIES).is_none();
-    if !is_small_map || fact.members.clone().any(|entry| json[entry.name].contains('\\')) {
+    if !is_small_map || has_escaped_name(&json[..fact.value.end], &fact.members) {
         return;
     }
     write_all(&[ENTRIES]);
