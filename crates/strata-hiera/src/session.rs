@@ -1,9 +1,12 @@
 //! Lookups for a host whose variables change between them, as they do while Puppet code runs.
 
+mod shortcut;
+
+use std::cell::OnceCell;
 use std::mem;
 
 use strata_diagnostics::Diagnostics;
-use strata_value::Value;
+use strata_value::{Key, Value};
 
 use crate::hierarchy::Providers;
 use crate::lookup::invocation::Invocation;
@@ -12,6 +15,7 @@ use crate::lookup_options::OptionsCache;
 #[cfg(doc)]
 use crate::types::UNKNOWN;
 use crate::{Host, Layer, Query, Reference, Scope, Tree};
+use shortcut::Shortcut;
 
 /// What one host keeps from a lookup to the next.
 ///
@@ -25,6 +29,8 @@ use crate::{Host, Layer, Query, Reference, Scope, Tree};
 pub struct Session {
     providers: Providers,
     options: OptionsCache,
+    /// What [`Self::lookup_sibling`] has found out about the module of the last lookup.
+    shortcut: OnceCell<Option<Shortcut>>,
 }
 
 /// The result of [`Session::lookup`].
@@ -47,6 +53,25 @@ impl Session {
         merge: Option<&Value>,
     ) -> Result<Searched, Diagnostics> {
         self.with_host(tree, scope, |host| search(host, key, merge, Invocation::default()))
+    }
+
+    /// Like [`Self::lookup`] without a merge, and mostly much faster.
+    ///
+    /// The last lookup must have had the same tree, the same variables, and a key of the same module.
+    /// `key` is a name such as `web::port`.
+    pub fn lookup_sibling(
+        &mut self,
+        tree: &Tree,
+        scope: &dyn Scope,
+        key: Key,
+    ) -> Result<Searched, Diagnostics> {
+        let text = key.as_str().unwrap_or_default();
+        let shortcut =
+            self.shortcut.get_or_init(|| Shortcut::new(&self.providers, &self.options, text));
+        match shortcut.as_ref().and_then(|it| it.lookup(key)) {
+            Some(searched) => Ok(searched),
+            None => self.lookup(tree, scope, text, None),
+        }
     }
 
     /// Looks up a key as `hiera`, `hiera_array` and `hiera_hash` do.
@@ -87,6 +112,7 @@ impl Session {
         scope: &dyn Scope,
         run: impl FnOnce(&Host<'_>) -> T,
     ) -> T {
+        self.shortcut.take();
         let variables = self.providers.variables.get_mut();
         let is_same = |(name, value): &(String, _)| crate::scope::read(scope, name, &[]) == *value;
         if !variables.as_ref().is_some_and(|variables| variables.iter().all(is_same)) {

@@ -98,6 +98,16 @@ pub(crate) struct Providers {
 type Reading = (String, Option<Value>);
 
 impl Providers {
+    /// Returns the layers for the keys of a module, if all three are resolved and valid.
+    pub(crate) fn resolved(&self, module: &str) -> Option<[Option<Rc<Provider>>; 3]> {
+        let valid = |layer: Option<&Outcome<_>>| layer?.as_ref().ok().cloned();
+        Some([
+            valid(self.global.get())?,
+            valid(self.environment.get())?,
+            valid(self.modules.borrow().get(module))?,
+        ])
+    }
+
     pub(crate) fn note_unknown(&self, reference: &str, value: &Value) {
         let mut unknown = self.unknown.borrow_mut();
         if unknown.iter().all(|(known, _)| known != reference) {

@@ -38,7 +38,7 @@ pub(crate) struct OptionsCache {
     /// The global and environment options, merged.
     environment: Option<Known>,
     /// By module; `None` is for keys without one.
-    compiled: BTreeMap<Option<&'static str>, Option<Arc<KeyOptions>>>,
+    pub compiled: BTreeMap<Option<&'static str>, Option<Arc<KeyOptions>>>,
     /// The options in each module's `default_hierarchy`.
     module_default: BTreeMap<&'static str, Option<Arc<KeyOptions>>>,
     /// The matching entry of `compiled` for each root key.
