@@ -4,6 +4,7 @@ use std::iter::once;
 use std::sync::{Arc, OnceLock};
 
 use arcstr::ArcStr;
+use hashbrown::HashMap;
 use strata_diagnostics::Span;
 use strata_value::{Key, Value};
 
@@ -77,6 +78,8 @@ pub(crate) struct WrittenType {
     pub text: ArcStr,
     /// A file belongs to one environment, so its types are resolved once.
     pub resolved: OnceLock<Arc<TypeInfo>>,
+    /// The result of `Package['nginx']`, if a literal title follows the type.
+    pub reference: OnceLock<Value>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -109,7 +112,7 @@ pub(crate) struct Call {
     pub name: Key,
     /// A method's receiver comes first.
     pub arguments: Vec<Expr>,
-    pub block: Option<Callable>,
+    pub block: Option<Box<Callable>>,
 }
 
 /// The common part of lambdas, functions, templates, classes and defined types.
@@ -126,8 +129,8 @@ pub(crate) struct Parameter {
     pub default: Option<Expr>,
     /// Whether it takes all remaining arguments.
     pub is_rest: bool,
-    /// Is set once a literal default is known to have a literal type.
-    pub default_fits: OnceLock<()>,
+    /// Is set once a literal default is known to have a literal type, to whether that type names an alias.
+    pub default_fits: OnceLock<bool>,
 }
 
 pub(crate) struct Choice {
@@ -142,6 +145,8 @@ pub(crate) struct Arm {
 
 pub(crate) struct Declaration {
     pub ty: Expr,
+    /// The type, if it is a literal name other than `class`.
+    pub type_name: Option<Key>,
     pub is_virtual: bool,
     pub is_exported: bool,
     /// Whether it is a statement whose references no code reads.
@@ -175,6 +180,10 @@ pub(crate) struct Definition {
     pub parent: Option<Key>,
     pub code: Callable,
     pub span: Span,
+    /// The position of each parameter. A scope starts with a copy.
+    pub positions: HashMap<Key, u32>,
+    /// Of a class, the key of each parameter in the data.
+    pub keys: OnceLock<Vec<Key>>,
 }
 
 #[derive(Clone, PartialEq, Eq)]
@@ -196,6 +205,10 @@ pub(crate) struct Manifest {
 }
 
 impl Expr {
+    pub(crate) fn literal_text(&self) -> Option<&ArcStr> {
+        if let Form::Literal(value) = &self.kind { crate::value::text_of(value) } else { None }
+    }
+
     pub(crate) fn for_each_child<'e>(&'e self, visit: &mut dyn FnMut(&'e Self)) {
         let values = |settings: &'e [Setting]| settings.iter().map(|setting| &setting.value);
         match &self.kind {
@@ -215,7 +228,7 @@ impl Expr {
             }
             Form::Assign(sides) => sides.iter().for_each(visit),
             Form::Call(call) => {
-                let parameters = call.block.iter().flat_map(Callable::parameters);
+                let parameters = call.block.iter().flat_map(|block| block.parameters());
                 let defaults = parameters.filter_map(|it| it.default.as_ref());
                 let body = call.block.iter().map(|block| &block.body);
                 call.arguments.iter().chain(defaults).chain(body).for_each(visit);
@@ -258,9 +271,10 @@ impl Variable {
     /// Takes a name such as `port`, `::port` or `web::port`.
     pub(crate) fn named(written: &str) -> Self {
         let bare = written.strip_prefix("::");
-        let (place, name) = match bare.unwrap_or(written).rsplit_once("::") {
+        let rest = bare.unwrap_or(written);
+        let (place, name) = match split_class(rest) {
             Some((class, name)) => (Place::Class(Key::new(class)), name),
-            None if bare.is_some() => (Place::Top, &written[2..]),
+            None if bare.is_some() => (Place::Top, rest),
             None => (Place::Nearest, written),
         };
         let name = Key::new(name);
@@ -272,4 +286,11 @@ impl Variable {
         // A dot in a key must not look like the next step.
         self.id = Key::new(&format!("{}.{}", self.id, key.replace('.', "\\.")));
     }
+}
+
+/// Splits `web::site::port` into `web::site` and `port`.
+pub(crate) fn split_class(name: &str) -> Option<(&str, &str)> {
+    // A search for a string takes longer to set up than this takes to run.
+    let at = name.as_bytes().windows(2).rposition(|pair| pair == b"::")?;
+    Some((&name[..at], &name[at + 2..]))
 }

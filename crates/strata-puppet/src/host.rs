@@ -66,6 +66,14 @@ pub struct Question<'q> {
     pub merge: Option<&'q Value>,
     /// Whether a function of Hiera 3 asks, such as `hiera_hash`.
     pub is_legacy: bool,
+    /// The key again, if the last question was for another parameter of its class. No variable has changed since.
+    pub sibling: Option<Key>,
+}
+
+impl<'q> Question<'q> {
+    pub(crate) const fn plain(key: &'q str) -> Self {
+        Self { key, merge: None, is_legacy: false, sibling: None }
+    }
 }
 
 /// The variables that code has set, as the caller of a lookup sees them.

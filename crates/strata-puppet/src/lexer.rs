@@ -71,7 +71,7 @@ impl<'a> Lexer<'a> {
         loop {
             match self.bytes() {
                 [] => return Ok(false),
-                [b' ' | b'\t' | b'\r', ..] => self.at += 1,
+                [b' ' | b'\t' | b'\r', rest @ ..] => self.at += 1 + run(rest, |byte| byte == b' '),
                 [b'\n', ..] => {
                     self.at = self.after_heredocs.take().unwrap_or(0).max(self.at + 1);
                     self.line_start = self.at;

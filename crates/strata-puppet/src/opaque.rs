@@ -12,28 +12,29 @@
 //! Interpolation then needs no rule of its own, and `==` on values compares identities. A value that is
 //! certain to be a string is one. Any other is a capsule with such a text.
 
+mod identity;
+
 use arcstr::ArcStr;
-use blake3::Hasher;
 pub use strata_puppet_types::UNKNOWN;
 use strata_puppet_types::code::OPAQUE;
 use strata_value::{CapsuleData, Kind, Marks, Value};
 
-use crate::value::text::joined;
+use crate::value::text::built;
 use crate::value::{capsule, content, marks_in};
 use crate::{Part, Pattern, SECRET};
 
-const IDENTITY_BYTES: usize = 8;
+const IDENTITY_DIGITS: usize = 16;
 const OPEN: char = '\u{fdd0}';
 const CLOSE: char = '\u{fdd1}';
 
 /// Returns an opaque value of any type. If an input is a secret, so is the result.
 pub fn value(reason: &str, inputs: &[&Value]) -> Value {
-    of_any_type(text(reason, "", inputs)).marked(marks(inputs))
+    of_any_type(text(reason, identity::of(reason, "", inputs))).marked(marks(inputs))
 }
 
 /// Like [`value`], for a string.
 pub fn string(reason: &str, inputs: &[&Value]) -> Value {
-    Value::string(text(reason, "", inputs)).marked(marks(inputs))
+    Value::string(text(reason, identity::of(reason, "", inputs))).marked(marks(inputs))
 }
 
 fn of_any_type(text: ArcStr) -> Value {
@@ -59,20 +60,31 @@ fn reason_in(value: &Value) -> Option<&str> {
         Kind::Map(map) => return map.iter().find_map(|entry| reason_in(&entry.value)),
         _ => return None,
     };
+    // The usual text is nothing but one opaque part.
+    if let Some(marker) = text.strip_prefix(OPEN).and_then(|it| it.strip_suffix(CLOSE))
+        && marker.is_ascii()
+        && let Some(reason) =
+            marker[..marker.len().saturating_sub(IDENTITY_DIGITS)].strip_suffix(" #")
+    {
+        return Some(reason);
+    }
     pieces(text).find_map(|(_, reason)| reason)
 }
 
 /// Whether nothing is known about a value's content. A known list may still have opaque elements.
+#[inline]
 pub(crate) fn is(value: &Value) -> bool {
     value.marks().contains(UNKNOWN)
 }
 
 /// Whether any part of a value is opaque.
+#[inline]
 pub(crate) fn is_in(value: &Value) -> bool {
     marks_in(value).contains(UNKNOWN)
 }
 
 /// Whether a value is opaque, and may even be undef or false.
+#[inline]
 pub fn is_any(value: &Value) -> bool {
     is(value) && matches!(content(value), Kind::Capsule(capsule) if capsule.type_name == OPAQUE)
 }
@@ -100,9 +112,10 @@ pub(crate) fn either(cause: &Value, first: &Value, second: &Value) -> Value {
 }
 
 fn with_operation(make: fn(ArcStr) -> Value, operation: &str, inputs: &[&Value]) -> Value {
+    let identity = identity::of("", operation, inputs);
     let value = match inputs.iter().find_map(|input| Some((reason_in(input)?, input.origin()))) {
-        Some((reason, origin)) => make(text(reason, operation, inputs)).at(origin),
-        None => make(text(&format!("Strata cannot compute this `{operation}`"), operation, inputs)),
+        Some((reason, origin)) => make(text(reason, identity)).at(origin),
+        None => make(text(&format!("Strata cannot compute this `{operation}`"), identity)),
     };
     value.marked(marks(inputs))
 }
@@ -115,73 +128,17 @@ fn marks(inputs: &[&Value]) -> Marks {
     if inputs.iter().any(is_secret) { UNKNOWN | SECRET } else { UNKNOWN }
 }
 
-fn text(reason: &str, operation: &str, inputs: &[&Value]) -> ArcStr {
-    let mut digest = Hasher::new();
-    for part in [reason, operation] {
-        feed_bytes(&mut digest, 0, part.as_bytes());
-    }
-    for input in inputs {
-        feed(&mut digest, input);
-    }
-    let mut digits = [0; 2 * IDENTITY_BYTES];
-    for (pair, byte) in digits.chunks_exact_mut(2).zip(digest.finalize().as_bytes()) {
-        pair.copy_from_slice(
-            &[byte >> 4, byte & 15].map(|it| b"0123456789abcdef"[usize::from(it)]),
-        );
-    }
+fn text(reason: &str, identity: u64) -> ArcStr {
+    let digits: [u8; IDENTITY_DIGITS] =
+        std::array::from_fn(|at| b"0123456789abcdef"[(identity >> (4 * at)) as usize % 16]);
     let reason = if reason.is_ascii() { reason } else { &reason.replace([OPEN, CLOSE], "") };
-    joined(&[
-        OPEN.encode_utf8(&mut [0; 4]),
-        reason,
-        " #",
-        str::from_utf8(&digits).unwrap_or_default(),
-        CLOSE.encode_utf8(&mut [0; 4]),
-    ])
-}
-
-/// Each part starts with its kind and its length, so that different values give different bytes.
-fn feed(digest: &mut Hasher, value: &Value) {
-    let flags = 16 * u8::from(is(value)) + 32 * u8::from(value.marks().contains(Marks::SENSITIVE));
-    match content(value) {
-        Kind::Bool(bool) => feed_number(digest, flags + 1, bool.into()),
-        Kind::Int(number) => feed_number(digest, flags + 2, number.cast_unsigned()),
-        Kind::Float(number) => feed_number(digest, flags + 3, number.to_bits()),
-        Kind::String(text) => feed_bytes(digest, flags + 4, text.as_bytes()),
-        Kind::List(list) => {
-            feed_number(digest, flags + 5, list.len() as u64);
-            list.iter().for_each(|element| feed(digest, element));
-        }
-        Kind::Map(map) => {
-            feed_number(digest, flags + 6, map.len() as u64);
-            for entry in map {
-                feed(digest, &entry.key.to_value());
-                feed(digest, &entry.value);
-            }
-        }
-        Kind::Capsule(capsule) => {
-            let bytes = match &capsule.data {
-                CapsuleData::Text(text) => text.as_bytes(),
-                CapsuleData::Bytes(bytes) => bytes,
-            };
-            feed_bytes(digest, flags + 7, capsule.type_name.as_bytes());
-            feed_bytes(digest, 0, bytes);
-        }
-        Kind::Big(_) => feed_bytes(digest, flags + 8, crate::value::text::ruby(value).as_bytes()),
-        _ => feed_number(digest, flags, 0),
-    }
-}
-
-fn feed_bytes(digest: &mut Hasher, kind: u8, bytes: &[u8]) {
-    feed_number(digest, kind, bytes.len() as u64);
-    digest.update(bytes);
-}
-
-/// Most numbers are short lengths, and take one byte. The highest bit of the kind marks the others.
-fn feed_number(digest: &mut Hasher, kind: u8, number: u64) {
-    match u8::try_from(number) {
-        Ok(byte) => digest.update(&[kind, byte]),
-        Err(_) => digest.update(&[kind | 128]).update(&number.to_le_bytes()),
-    };
+    built(|text| {
+        text.push(OPEN);
+        text.push_str(reason);
+        text.push_str(" #");
+        text.push_str(str::from_utf8(&digits).unwrap_or_default());
+        text.push(CLOSE);
+    })
 }
 
 /// Whether an opaque string has a known part, and so is not empty.

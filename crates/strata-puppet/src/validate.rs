@@ -6,6 +6,7 @@ mod definitions;
 
 use strata_diagnostics::SourceFile;
 
+use crate::ast::split_class;
 use crate::tree::{Expr, Kind};
 use crate::{Language, Refusal};
 
@@ -215,8 +216,7 @@ fn variable_issue(variable: &Expr<'_>) -> Option<&'static str> {
     }
     let name = variable.name();
     let valid = is_local_name(name)
-        || name
-            .rsplit_once("::")
+        || split_class(name)
             .is_some_and(|(class, last)| is_class_name(class) && is_local_name(last));
     (!valid).then_some("ILLEGAL_VAR_NAME")
 }
@@ -225,8 +225,14 @@ fn is_local_name(name: &str) -> bool {
     matches!(name.as_bytes(), [b'a'..=b'z' | b'_', ..]) && name.bytes().all(crate::lexer::is_word)
 }
 
-fn is_class_name(name: &str) -> bool {
-    name.split("::").all(|segment| is_local_name(segment) && !segment.starts_with('_'))
+fn is_class_name(mut name: &str) -> bool {
+    let is_segment = |segment: &str| is_local_name(segment) && !segment.starts_with('_');
+    while let Some((outer, last)) = split_class(name)
+        && is_segment(last)
+    {
+        name = outer;
+    }
+    is_segment(name)
 }
 
 fn is_digits(text: &str) -> bool {

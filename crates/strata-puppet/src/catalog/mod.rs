@@ -69,7 +69,7 @@ pub struct Class {
 #[non_exhaustive]
 pub struct Lookup {
     /// As the code wrote it.
-    pub key: String,
+    pub key: Key,
     /// `None` leaves the merge to `lookup_options`.
     pub merge: Option<Value>,
     /// Whether some level has the key.

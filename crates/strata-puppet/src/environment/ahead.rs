@@ -1,18 +1,21 @@
-//! Parses manifests on a second thread, before the evaluation asks for them.
+//! Reads code on a second thread, before the evaluation asks for it.
 //!
-//! The first catalog spends half of its time parsing. Each class or defined type that is loaded goes to a reader,
+//! The first catalog spends most of its time reading. Each class or defined type that is loaded goes to a reader,
 //! which loads those that it names. The reader starts with the last name, since the evaluation starts with the first.
+//! With no name left, it goes on to types, templates, functions and patterns.
 //! It only fills the caches, so no result depends on how far it gets.
 
 use std::sync::mpsc::{Receiver, Sender, TryRecvError, channel};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use arcstr::ArcStr;
 use strata_value::Key;
 
 use super::{Environment, Reads};
 use crate::ast::{Definition, Expr, Form};
+use crate::functions::is_builtin;
 use crate::slice::is_class;
-use crate::value::text_of;
+use crate::value::{View, view};
 
 /// The way to the reader, while there is one.
 #[derive(Default)]
@@ -51,43 +54,93 @@ impl Environment {
     }
 
     fn read_ahead(&self, loaded: &Receiver<Arc<Definition>>) {
-        let mut names = Vec::new();
+        let mut backlog = Backlog::default();
         loop {
             let next = match loaded.try_recv() {
-                Err(TryRecvError::Empty) => match names.pop() {
-                    Some(name) => {
-                        // The evaluation finds any error in the cache, if it gets there.
-                        let _ = self.definition(name, &mut Reads::new());
-                        continue;
+                Err(TryRecvError::Empty) => {
+                    match backlog.definitions.pop().or_else(|| backlog.others.pop()) {
+                        Some(need) => {
+                            self.prepare(need);
+                            continue;
+                        }
+                        None => loaded.recv().ok(),
                     }
-                    None => loaded.recv().ok(),
-                },
+                }
                 other => other.ok(),
             };
             let Some(definition) = next else { return };
-            add_names(&definition.code.body, &mut names);
-            names.extend(definition.parent);
+            backlog.add(&definition.code.body);
+            for ty in definition.code.parameters().iter().filter_map(|it| it.ty.as_ref()) {
+                backlog.add(ty);
+            }
+            backlog.definitions.extend(definition.parent.map(Need::Definition));
+        }
+    }
+
+    /// The evaluation finds any error in the cache, if it gets there.
+    fn prepare(&self, need: Need) {
+        let reads = &mut Reads::new();
+        match need {
+            Need::Definition(name) => drop(self.definition(name, reads)),
+            Need::ResourceType(name) => drop(self.resource_type(name, reads)),
+            Need::Function(name) => drop(self.ruby_function(name, reads)),
+            Need::DataType(text) => drop(self.type_info(&text)),
+            Need::Template(name) => drop(self.erb_file(&name, reads)),
+            Need::Pattern(source) => drop(self.reader.pattern(&source).check()),
         }
     }
 }
 
-/// Adds the classes and the defined types that code names literally.
-fn add_names(expr: &Expr, names: &mut Vec<Key>) {
-    let literal = |expr: &Expr| match &expr.kind {
-        Form::Literal(value) => Some(Key::new(text_of(value)?.trim_start_matches("::"))),
-        _ => None,
-    };
-    match &expr.kind {
-        Form::Call(call)
-            if matches!(call.name.as_str(), Some("include" | "contain" | "require")) =>
-        {
-            names.extend(call.arguments.iter().filter_map(literal));
+/// Something that code names literally.
+enum Need {
+    Definition(Key),
+    ResourceType(Key),
+    Function(Key),
+    DataType(ArcStr),
+    Template(ArcStr),
+    Pattern(ArcStr),
+}
+
+#[derive(Default)]
+struct Backlog {
+    definitions: Vec<Need>,
+    others: Vec<Need>,
+}
+
+impl Backlog {
+    fn add(&mut self, expr: &Expr) {
+        let class = |expr: &Expr| {
+            Some(Need::Definition(Key::new(expr.literal_text()?.trim_start_matches("::"))))
+        };
+        match &expr.kind {
+            Form::Call(call) => match call.name.as_str().unwrap_or_default() {
+                "include" | "contain" | "require" => {
+                    self.definitions.extend(call.arguments.iter().filter_map(class));
+                }
+                "template" => self.others.extend(
+                    call.arguments
+                        .iter()
+                        .filter_map(Expr::literal_text)
+                        .cloned()
+                        .map(Need::Template),
+                ),
+                name if !is_builtin(name) && name.contains("::") => {
+                    self.others.push(Need::Function(call.name));
+                }
+                _ => {}
+            },
+            Form::Resource(it) if is_class(&it.ty) => {
+                self.definitions.extend(it.bodies.iter().filter_map(|(title, _)| class(title)));
+            }
+            Form::Resource(it) => self.definitions.extend(it.type_name.map(Need::ResourceType)),
+            Form::Type(written) => self.others.push(Need::DataType(written.text.clone())),
+            Form::Literal(value) => {
+                if let View::Regexp(source) = view(value) {
+                    self.others.push(Need::Pattern(source.clone()));
+                }
+            }
+            _ => {}
         }
-        Form::Resource(it) if is_class(&it.ty) => {
-            names.extend(it.bodies.iter().filter_map(|(title, _)| literal(title)));
-        }
-        Form::Resource(it) => names.extend(literal(&it.ty)),
-        _ => {}
+        expr.for_each_child(&mut |child| self.add(child));
     }
-    expr.for_each_child(&mut |child| add_names(child, names));
 }

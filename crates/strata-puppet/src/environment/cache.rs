@@ -1,6 +1,6 @@
 //! A map that threads fill on demand.
 
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::{Arc, OnceLock, PoisonError, RwLock};
 
 use hashbrown::HashMap;
 use strata_value::Key;
@@ -25,6 +25,12 @@ impl<T: Clone> Searches<T> {
         reads: &mut Reads,
         search: impl FnOnce(&mut Reads) -> T,
     ) -> T {
+        if let Some((found, paths)) =
+            self.0.read().unwrap_or_else(PoisonError::into_inner).get(&key)
+        {
+            reads.extend(paths.iter());
+            return found.clone();
+        }
         let (found, paths) = self.get(key, || {
             let mut own = Reads::new();
             (search(&mut own), own.into_iter().collect())
@@ -42,5 +48,14 @@ impl<T: Clone> Cache<T> {
         }
         let value = make();
         self.0.write().unwrap_or_else(PoisonError::into_inner).entry(key).or_insert(value).clone()
+    }
+}
+
+/// A cache of results that are slow to make. A second thread waits for the first, so `make` must not use this cache.
+pub(crate) type Slow<T> = Cache<Arc<OnceLock<T>>>;
+
+impl<T: Clone> Slow<T> {
+    pub(crate) fn once(&self, key: Key, make: impl FnOnce() -> T) -> T {
+        self.get(key, Arc::default).get_or_init(make).clone()
     }
 }

@@ -123,6 +123,14 @@ impl Environment {
         })
     }
 
+    /// The reverse of [`Self::module_path_of`].
+    pub(crate) fn name_in_module(&self, kind: &str, path: &str) -> Option<String> {
+        let mut bases = self.layout.module_path.iter();
+        let below = bases.find_map(|base| path.strip_prefix(base.as_str())?.strip_prefix('/'))?;
+        let (module, rest) = below.split_once('/')?;
+        Some(format!("{module}/{}", rest.strip_prefix(kind)?.strip_prefix('/')?))
+    }
+
     /// Returns the path of `web/site.conf` in the directory `kind` of its module, whether or not it exists.
     pub(crate) fn module_path_of(
         &self,

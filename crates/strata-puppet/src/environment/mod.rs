@@ -19,12 +19,14 @@ use strata_value::Key;
 
 use crate::ast::{Callable, Definition, Manifest};
 use crate::eval::Evaluator;
+use crate::eval::resource_types::ResourceType;
+use crate::functions::erb::ErbFile;
 use crate::functions::mentions::Mentions;
 use crate::functions::ruby::RubyFunction;
 use crate::limits::MAX_FILE_BYTES;
 use crate::{Catalog, Host, lower};
 use ahead::Ahead;
-use cache::{Cache, Searches};
+use cache::{Cache, Searches, Slow};
 pub(crate) use main_manifest::MainManifest;
 use questions::{Assigned, Selection};
 pub use questions::{Body, Declared};
@@ -58,11 +60,14 @@ impl Layout {
 
 /// Adds a file of code to a source map. One with a literal secret is never quoted, since any excerpt could show it.
 pub fn add_source(sources: &SourceMap, name: &str, text: &str) -> Arc<SourceFile> {
+    const NAME: &str = "Sensitive";
     let is_literal = |after: &str| {
         let argument = after.trim_start_matches(".new").strip_prefix('(');
         argument.is_some_and(|argument| argument.trim_start().starts_with(['\'', '"']))
     };
-    if text.split("Sensitive").skip(1).any(is_literal) {
+    if memchr::memmem::find_iter(text.as_bytes(), NAME)
+        .any(|at| is_literal(&text[at + NAME.len()..]))
+    {
         sources.add_private(name, text.into())
     } else {
         sources.add(name, text.into())
@@ -87,13 +92,18 @@ pub struct Environment {
     /// The file that some module has at a path below its directory.
     plugins: Searches<Option<String>>,
     texts: Cache<Loaded<Option<Arc<SourceFile>>>>,
-    manifests: Cache<Loaded<Option<Arc<Manifest>>>>,
+    manifests: Slow<Loaded<Option<Arc<Manifest>>>>,
     templates: Cache<Loaded<Arc<Callable>>>,
     pub(crate) mentions: Cache<Arc<Mentions>>,
-    /// By their paths.
-    pub(crate) ruby_functions: Cache<RubyFunction>,
-    pub(crate) libraries: Cache<strata_value::Value>,
-    pub(crate) namevars: Cache<Option<Key>>,
+    pub(crate) ruby_functions: Searches<Loaded<Option<Arc<RubyFunction>>>>,
+    /// Those of texts, by the path of a file, or of a module for all its Ruby.
+    pub(crate) identities: Cache<strata_value::Value>,
+    /// For `web::site`, the texts `Web::Site` and `Class[Web::Site]`.
+    pub(crate) class_titles: Cache<[Key; 2]>,
+    /// By their names as written.
+    pub(crate) resource_types: Searches<Loaded<Option<ResourceType>>>,
+    /// By the name that `template` gets, such as `web/site.erb`.
+    pub(crate) erb_files: Searches<Option<Arc<ErbFile>>>,
     pub(crate) stdlib_version: OnceLock<Option<u32>>,
     types: Cache<Arc<TypeInfo>>,
     assigned: OnceLock<Assigned>,
@@ -126,8 +136,10 @@ impl Environment {
             templates: Cache::default(),
             mentions: Cache::default(),
             ruby_functions: Cache::default(),
-            libraries: Cache::default(),
-            namevars: Cache::default(),
+            identities: Cache::default(),
+            class_titles: Cache::default(),
+            resource_types: Cache::default(),
+            erb_files: Cache::default(),
             stdlib_version: OnceLock::new(),
             types: Cache::default(),
             assigned: OnceLock::new(),
@@ -177,7 +189,7 @@ impl Environment {
         reads: &mut Reads,
     ) -> Loaded<Option<Arc<Manifest>>> {
         let Some(file) = self.text(path, reads)? else { return Ok(None) };
-        self.manifests.get(Key::new(path), || Ok(Some(Arc::new(lower::manifest(&file, module)?))))
+        self.manifests.once(Key::new(path), || Ok(Some(Arc::new(lower::manifest(&file, module)?))))
     }
 
     /// Parses an EPP template. `name` tells it from all others.

@@ -13,7 +13,8 @@ use strata_value::{Key, Value};
 
 use super::{Environment, Reads};
 use crate::functions::mentions::Mentions;
-use crate::value::{capsule, marks_in, reference, without_secrecy};
+use crate::lower::is_data_type;
+use crate::value::{View, capsule, marks_in, reference, view, without_secrecy};
 
 /// Aliases that each use the next twice would otherwise grow without bound.
 const MAX_EXPANSIONS: usize = 2000;
@@ -26,6 +27,8 @@ pub(crate) struct TypeInfo {
     pub alias: Option<String>,
     aliases: Aliases,
     is_decidable: bool,
+    /// Whether a title after it makes a reference, as in `File['/a']`.
+    pub takes_title: bool,
     /// Whether it has any name besides Puppet's own types.
     pub has_names: bool,
     /// The names in the type that are no aliases. They must be resource types.
@@ -58,6 +61,7 @@ impl Environment {
                 alias: None,
                 aliases: Aliases::default(),
                 is_decidable: false,
+                takes_title: false,
                 has_names: false,
                 other_names: Vec::new(),
                 error: None,
@@ -74,6 +78,7 @@ impl Environment {
             } else if let Some(name) = &info.alias {
                 info.value = capsule(TYPE, name.as_str());
             }
+            info.takes_title = matches!(view(&info.value), View::Type(name) if !is_data_type(name));
             Arc::new(info)
         })
     }

@@ -6,6 +6,7 @@ use strata_diagnostics::Span;
 use strata_value::{Key, Value};
 
 use super::Evaluator;
+use super::budget::BYTES_OF_A_STEP;
 use super::stop::{Outcome, Stop};
 use crate::ast::{Expr, Form};
 use crate::lower::is_data_type;
@@ -16,21 +17,23 @@ use crate::value::{
 };
 
 impl Evaluator<'_> {
+    #[inline(never)]
     pub(super) fn access(&mut self, target: &Expr, keys: &[Expr], span: Span) -> Outcome<Value> {
         if let (Form::Type(written), [title]) = (&target.kind, keys)
             && !matches!(title.kind, Form::Splat(_))
-            && let View::Type(name) = view(&self.written_type(written, target.span)?.value)
-            && !is_data_type(name)
+            && let ty = self.written_type(written, target.span)?
+            && ty.takes_title
+            && let View::Type(name) = view(&ty.value)
         {
+            let is_literal = matches!(title.kind, Form::Literal(_));
             let title = self.eval(title)?;
-            return match view(&title) {
-                View::String(text) if name != "Resource" => {
-                    let text = reference::of_type(name, text);
-                    let reference = reference::new(text, secrecy(title.marks()));
-                    Ok(self.provenance.computed(reference, span, [title.origin()]))
-                }
-                _ => self.references(name, &[title], span),
+            let Some(text) = value::text_of(&title).filter(|_| name != "Resource") else {
+                return self.references(name, &[title], span);
             };
+            let make = || reference::new(reference::of_type(name, text), secrecy(title.marks()));
+            let reference =
+                if is_literal { written.reference.get_or_init(make).clone() } else { make() };
+            return Ok(self.provenance.computed(reference, span, [title.origin()]));
         }
         let target = self.eval(target)?;
         if let (View::Hash(map), [Expr { kind: Form::Literal(key), .. }]) = (view(&target), keys) {
@@ -63,7 +66,7 @@ impl Evaluator<'_> {
                 _ => return Err(Stop::error(span, "an Array takes one or two indexes")),
             },
             View::String(text) => {
-                self.spend(text.len() / 64, span)?;
+                self.spend(text.len() / BYTES_OF_A_STEP, span)?;
                 let length = text.chars().count();
                 let range = match self.positions(&keys, span)?[..] {
                     [at] => index(at, length).map_or(0..0, |at| at..at + 1),

@@ -12,6 +12,7 @@ use crate::value::{self, View, flattened, key_value, secrecy, type_phrase, view}
 use crate::{lower, opaque};
 
 impl Evaluator<'_> {
+    #[inline(never)]
     pub(super) fn negate(&mut self, operand: &Expr, span: Span) -> Outcome<Value> {
         let value = self.eval(operand)?;
         if let View::Float(number) = view(&value) {

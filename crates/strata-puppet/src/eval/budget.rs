@@ -8,6 +8,9 @@ use super::stop::{Outcome, Stop};
 use crate::limits::{MAX_ELEMENTS, MAX_NESTING, MAX_STEPS, MAX_STRING_BYTES};
 use crate::value::content;
 
+/// Reading or writing so much text counts as one step.
+pub(super) const BYTES_OF_A_STEP: usize = 64;
+
 impl Evaluator<'_> {
     /// Leaves only some of the steps that a catalog may take.
     pub(crate) const fn limit_steps(&mut self, steps: u64) {
@@ -24,9 +27,12 @@ impl Evaluator<'_> {
     }
 
     /// Pays for an operation that may read all of a value.
+    #[inline]
     pub(crate) fn spend_on(&mut self, value: &Value, span: Span) -> Outcome<()> {
-        let bytes = if let Kind::String(text) = content(value) { text.len() } else { 0 };
-        self.spend(value.content_len() as usize / 16 + bytes / 64, span)
+        match content(value) {
+            Kind::String(text) => self.spend(text.len() / BYTES_OF_A_STEP, span),
+            _ => self.spend(value.content_len() as usize / 16, span),
+        }
     }
 
     #[inline]

@@ -2,6 +2,7 @@
 
 use std::mem;
 
+use smallvec::SmallVec;
 use strata_diagnostics::Span;
 use strata_value::{Map, Value};
 
@@ -14,21 +15,16 @@ use crate::opaque;
 use crate::value::{self, View, view};
 
 impl Evaluator<'_> {
+    #[inline(never)]
     pub(super) fn call(&mut self, call: &Call, span: Span) -> Outcome<Value> {
+        let block = call.block.as_deref();
         // Most calls have so few arguments that they need no heap.
-        let block = call.block.as_ref();
         if !call.arguments.iter().any(|it| matches!(it.kind, Form::Splat(_))) {
-            match &call.arguments[..] {
-                [only] => {
-                    let arguments = [self.eval(only)?];
-                    return self.call_function(call.name, &arguments, block, span);
-                }
-                [first, second] => {
-                    let arguments = [self.eval(first)?, self.eval(second)?];
-                    return self.call_function(call.name, &arguments, block, span);
-                }
-                _ => {}
+            let mut arguments = SmallVec::<[_; 4]>::new();
+            for argument in &call.arguments {
+                arguments.push(self.eval(argument)?);
             }
+            return self.call_function(call.name, &arguments, block, span);
         }
         match self.unfolded(&call.arguments)? {
             Ok(arguments) => self.call_function(call.name, &arguments, block, span),
@@ -199,11 +195,6 @@ impl Evaluator<'_> {
         span: Span,
     ) -> Outcome<()> {
         let Some(ty) = &parameter.ty else { return Ok(()) };
-        let is_constant = matches!(ty.kind, Form::Type(_)) && is_literal_default(parameter, value);
-        if is_constant && parameter.default_fits.get().is_some() {
-            // This notes the files of its aliases.
-            return self.type_of(ty).map(drop);
-        }
         let mismatch = match view(value) {
             // The agent checks the result.
             View::Deferred => None,
@@ -217,12 +208,7 @@ impl Evaluator<'_> {
             }
             _ => self.mismatch(ty, value)?,
         };
-        let Some(mismatch) = mismatch else {
-            if is_constant {
-                parameter.default_fits.get_or_init(|| ());
-            }
-            return Ok(());
-        };
+        let Some(mismatch) = mismatch else { return Ok(()) };
         let error = Stop::error(
             span,
             format!("wrong type for the parameter `{}`: {mismatch}", parameter.name),
@@ -244,21 +230,19 @@ impl Evaluator<'_> {
         self.spend_on(value, ty.span)?;
         let span = ty.span;
         let Some(ty) = self.type_of(ty)? else { return Ok(None) };
-        if opaque::is_in(value) && ty.test(value).is_none() {
-            self.log.assumed_types.push(AssumedType {
-                value: value.clone(),
-                ty: ty.into_owned(),
-                span,
-            });
-            return Ok(None);
+        match ty.test(value) {
+            Some(false) => return Ok(ty.mismatch(value).map(|it| it.to_string())),
+            None if opaque::is_in(value) => {
+                self.log.assumed_types.push(AssumedType {
+                    value: value.clone(),
+                    ty: ty.into_owned(),
+                    span,
+                });
+            }
+            _ => {}
         }
-        Ok(ty.mismatch(value).map(|it| it.to_string()))
+        Ok(None)
     }
-}
-
-fn is_literal_default(parameter: &Parameter, value: &Value) -> bool {
-    let Some(Expr { kind: Form::Literal(default), .. }) = &parameter.default else { return false };
-    default.origin() == value.origin() && default == value
 }
 
 pub(super) fn missing(parameter: &Parameter, span: Span) -> Stop {

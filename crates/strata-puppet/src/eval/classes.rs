@@ -4,7 +4,7 @@ use std::mem;
 use std::sync::Arc;
 
 use strata_diagnostics::Span;
-use strata_value::{Key, Value};
+use strata_value::{Key, Origin, Value};
 
 use super::Evaluator;
 use super::conditions::ALWAYS;
@@ -15,8 +15,8 @@ use super::scopes::Scope;
 use super::stop::{Exit, Outcome, Stop};
 use crate::ast::{Definition, DefinitionKind};
 use crate::opaque;
-use crate::value::text::shown;
-use crate::value::{self, View, flattened, reference, type_phrase, view};
+use crate::value::text::{is_lower_case, shown};
+use crate::value::{self, View, flat, reference, type_phrase, view};
 
 impl Evaluator<'_> {
     /// Runs `include`. Returns each class that is not opaque.
@@ -26,17 +26,19 @@ impl Evaluator<'_> {
             return Ok(classes);
         }
         // All are declared before the first one runs.
-        for (name, argument) in
-            names.iter().flat_map(|it| flattened([it]).into_iter().map(move |name| (name, it)))
-        {
-            let name = self.provenance.part_of(name, argument);
-            if opaque::is(&name) {
-                self.add_unseen_class(&name, name.clone(), false, span);
-            } else {
+        for argument in names {
+            for name in flat(argument).iter() {
+                let name = self.provenance.part_of(name.clone(), argument);
+                if opaque::is(&name) {
+                    self.add_unseen_class(&name, name.clone(), false, span);
+                    continue;
+                }
                 let class = self.add_class(&name, None, span)?;
                 // An explanation says where the first declaration has the name from.
                 let title = &mut self.resources[class].title;
-                *title = title.clone().at(title.origin().or(name.origin()));
+                if title.origin() == Origin::NONE {
+                    *title = title.clone().at(name.origin());
+                }
                 classes.push(class);
             }
         }
@@ -75,8 +77,11 @@ impl Evaluator<'_> {
     ) -> Outcome<ResourceId> {
         let key = class_name(name, span)?;
         let text = key.as_str().unwrap_or_default();
+        let [title, wanted] = self.environment.class_titles.get(key, || {
+            [reference::capitalized(text), reference::text("Class", text)].map(|it| Key::new(&it))
+        });
         if attributes.is_none()
-            && let Some(id) = self.find_resource(&reference::text("Class", text))
+            && let Some(id) = self.find_resource(wanted.as_str().unwrap_or_default())
         {
             let Resource { condition, has_arguments, .. } = self.resources[id];
             if !self.conditions.holds(condition) {
@@ -107,14 +112,19 @@ impl Evaluator<'_> {
                 .map_err(|it| it.via(class.span, "inherits it"))?;
         }
         let ty = ResourceType { name: NAMES.class, kind };
-        let title = Value::string(reference::capitalized(text));
         let must_be_new = attributes.is_some();
         let attributes = attributes.unwrap_or_default();
         let mut class = Resource {
             has_arguments: !attributes.is_empty(),
             attributes: attributes.known,
             others: attributes.others,
-            ..Resource::new(ty, title, self.scopes.current, self.scopes.current().source, span)
+            ..Resource::new(
+                ty,
+                title.to_value(),
+                self.scopes.current,
+                self.scopes.current().source,
+                span,
+            )
         };
         if !must_be_new {
             self.allow_for_unseen(&mut class, text);
@@ -124,13 +134,14 @@ impl Evaluator<'_> {
 
     /// Runs the bodies that are waiting. Returns whether there were any.
     pub(super) fn run_new_bodies(&mut self) -> Outcome<bool> {
-        let is_waiting = |resource: &Resource| {
-            !resource.has_begun
-                && !resource.is_virtual
-                && matches!(resource.ty.kind, TypeKind::Written(_) | TypeKind::Missing(_))
-        };
-        let waiting: Vec<_> =
-            (0..self.resources.all.len()).filter(|id| is_waiting(&self.resources[*id])).collect();
+        let mut waiting = Vec::with_capacity(self.resources.with_bodies.len());
+        for id in mem::take(&mut self.resources.with_bodies) {
+            match self.resources[id] {
+                Resource { has_begun: true, .. } => {}
+                Resource { is_virtual: true, .. } => self.resources.with_bodies.push(id),
+                _ => waiting.push(id),
+            }
+        }
         self.spend(self.resources.all.len() / 16, self.resources.last_span())?;
         for &id in &waiting {
             let Resource { condition, realized, span, .. } = self.resources[id];
@@ -249,8 +260,7 @@ fn class_name(value: &Value, span: Span) -> Outcome<Key> {
         Some("") => Err(Stop::error(span, "the name of a class cannot be empty")),
         Some(name) => {
             let name = name.strip_prefix("::").unwrap_or(name);
-            let is_lower_case = name.bytes().all(|it| it.is_ascii() && !it.is_ascii_uppercase());
-            Ok(if is_lower_case { Key::new(name) } else { Key::new(&name.to_lowercase()) })
+            Ok(if is_lower_case(name) { Key::new(name) } else { Key::new(&name.to_lowercase()) })
         }
         None => Err(Stop::error(
             span,

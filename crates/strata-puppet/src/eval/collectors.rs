@@ -53,6 +53,7 @@ enum Query {
 }
 
 impl Evaluator<'_> {
+    #[inline(never)]
     pub(super) fn collector(&mut self, collector: &Collector, span: Span) -> Outcome<Value> {
         if collector.ty.eq_ignore_ascii_case("class") {
             return Err(Stop::error(span, "classes cannot be collected"));

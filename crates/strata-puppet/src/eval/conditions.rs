@@ -12,6 +12,7 @@
 //! branch called `fail`, the first would hold: a host that compiles has taken it.
 
 use hashbrown::{HashMap, HashSet};
+use smallvec::SmallVec;
 use strata_value::Value;
 
 use crate::opaque;
@@ -28,7 +29,7 @@ pub(crate) struct Conditions {
 
 struct Condition {
     /// Of a branch, the condition around it. Of a join, its alternatives.
-    within: Vec<ConditionId>,
+    within: SmallVec<[ConditionId; 2]>,
     /// Of a branch, the other one.
     sibling: Option<ConditionId>,
     /// The opaque value that decides.
@@ -41,25 +42,30 @@ struct Condition {
 impl Conditions {
     pub(super) fn new() -> Self {
         let mut conditions = Self { all: Vec::new(), current: ALWAYS };
-        conditions.push(Vec::new(), None, Value::NULL);
+        conditions.push(&[], None, Value::NULL);
         conditions
     }
 
     fn push(
         &mut self,
-        within: Vec<ConditionId>,
+        within: &[ConditionId],
         sibling: Option<ConditionId>,
         cause: Value,
     ) -> ConditionId {
-        self.all.push(Condition { within, sibling, cause, has_failed: false, is_blurred: false });
+        self.all.push(Condition {
+            within: SmallVec::from_slice(within),
+            sibling,
+            cause,
+            has_failed: false,
+            is_blurred: false,
+        });
         self.all.len() - 1
     }
 
     /// Adds the two branches of a test below the current condition.
     pub(crate) fn split(&mut self, cause: &Value) -> [ConditionId; 2] {
         let first = self.all.len();
-        [first + 1, first]
-            .map(|sibling| self.push(vec![self.current], Some(sibling), cause.clone()))
+        [first + 1, first].map(|sibling| self.push(&[self.current], Some(sibling), cause.clone()))
     }
 
     /// Returns the condition for something that the running code declares.
@@ -67,7 +73,7 @@ impl Conditions {
         if self.current == ALWAYS {
             return ALWAYS;
         }
-        self.push(vec![self.current], None, self.cause(self.current).clone())
+        self.push(&[self.current], None, self.cause(self.current).clone())
     }
 
     /// Makes a join hold under the current condition too.
@@ -90,6 +96,7 @@ impl Conditions {
     }
 
     /// Whether a condition holds wherever the current one does.
+    #[inline]
     pub(crate) fn holds(&self, id: ConditionId) -> bool {
         self.holds_given(id, self.current)
     }
@@ -99,10 +106,13 @@ impl Conditions {
         if self.holds_given(id, given) { None } else { Some(self.cause(id)) }
     }
 
+    #[inline]
     pub(super) fn holds_given(&self, id: ConditionId, given: ConditionId) -> bool {
-        if id == ALWAYS || id == given {
-            return true;
-        }
+        id == ALWAYS || id == given || self.is_implied(id, given)
+    }
+
+    #[inline(never)]
+    fn is_implied(&self, id: ConditionId, given: ConditionId) -> bool {
         let mut implied: HashSet<_> = HashSet::from([ALWAYS, given]);
         let mut next = given;
         while let [outer] = self.all[next].within[..] {
@@ -168,6 +178,7 @@ impl Conditions {
     }
 
     /// Whether a host that compiles can be under a condition.
+    #[inline]
     pub(crate) fn is_possible(&self, id: ConditionId) -> bool {
         id == ALWAYS
             || self.reaches(id, |id, condition, next| {
@@ -186,6 +197,7 @@ impl Conditions {
     }
 
     /// Searches the graph. `visit` says whether it has arrived, and adds the conditions to go on with.
+    #[inline(never)]
     fn reaches(
         &self,
         start: ConditionId,

@@ -63,14 +63,28 @@ impl Attributes {
 }
 
 impl Evaluator<'_> {
+    #[inline(never)]
     pub(super) fn declaration(&mut self, declaration: &Declaration, span: Span) -> Outcome<Value> {
         let ty = self.eval(&declaration.ty)?;
         let Declaration { is_virtual, is_exported, is_discarded, .. } = *declaration;
+        let statement = Statement { ty: &ty, is_virtual, is_exported, is_discarded, span };
         let mut bodies = SmallVec::<[_; 1]>::new();
         let mut defaults = None;
         for (title, settings) in &declaration.bodies {
-            let mut titles: SmallVec<[_; 1]> = flat(&self.eval(title)?).iter().cloned().collect();
+            let value = self.eval(title)?;
             let attributes = self.attributes(settings)?;
+            // Most statements declare one resource, and need none of the lists below.
+            if declaration.bodies.len() == 1
+                && is_discarded
+                && value.as_str().is_some_and(|title| !title.is_empty())
+                && let Some(name) = declaration.type_name
+                && let Ok(Some(ty)) = self.resource_type_of(name)
+            {
+                return self
+                    .declare_resource(statement, ty, value, attributes)
+                    .map_err(|it| it.via(span, ""));
+            }
+            let mut titles: SmallVec<[_; 1]> = flat(&value).iter().cloned().collect();
             if let Some(at) = titles.iter().position(|title| matches!(view(title), View::Default)) {
                 titles.remove(at);
                 defaults = Some(attributes.clone());
@@ -89,7 +103,7 @@ impl Evaluator<'_> {
             if let Some(defaults) = &defaults {
                 attributes.fill_from(defaults);
             }
-            let statement = Statement { ty: &ty, is_virtual, is_exported, is_discarded, span: at };
+            let statement = Statement { is_discarded, span: at, ..statement };
             let Some((last, titles)) = titles.split_last() else { continue };
             let mut declare = |title, attributes| {
                 self.declare(statement, title, attributes).map_err(|it| it.via(span, ""))
@@ -164,11 +178,11 @@ impl Evaluator<'_> {
             ));
         };
         if !opaque::is_any(title) {
-            return self.declare_resource(statement, ty, title, attributes);
+            return self.declare_resource(statement, ty, title_of(title), attributes);
         }
         // The title may be an array of any length.
         self.perhaps(title, span, &mut |this| {
-            this.declare_resource(statement, ty.clone(), title, attributes.clone())
+            this.declare_resource(statement, ty.clone(), title_of(title), attributes.clone())
         })
     }
 
@@ -176,20 +190,19 @@ impl Evaluator<'_> {
         &mut self,
         statement: Statement<'_>,
         ty: ResourceType,
-        title: &Value,
+        title: Value,
         attributes: Attributes,
     ) -> Outcome<Value> {
         if let TypeKind::Missing(cause) = &ty.kind {
             self.add_wide_gap(cause.clone(), statement.span);
         }
         let source = self.scopes.current().source;
-        let id = self.add_resource(Resource {
-            attributes: attributes.known,
-            others: attributes.others,
-            is_virtual: statement.is_virtual,
-            is_exported: statement.is_exported,
-            ..Resource::new(ty, title_of(title), self.scopes.current, source, statement.span)
-        })?;
+        let mut resource = Resource::new(ty, title, self.scopes.current, source, statement.span);
+        resource.attributes = attributes.known;
+        resource.others = attributes.others;
+        resource.is_virtual = statement.is_virtual;
+        resource.is_exported = statement.is_exported;
+        let id = self.add_resource(resource)?;
         // The condition may be that it is not declared yet.
         if !self.conditions.holds_given(
             self.conditions.current,
@@ -202,7 +215,9 @@ impl Evaluator<'_> {
 
     pub(super) fn attributes(&mut self, settings: &[Setting]) -> Outcome<Attributes> {
         let source = self.scopes.current().source;
-        let mut attributes = Attributes { known: Vec::with_capacity(settings.len()), others: None };
+        // A default or an arrow often adds one.
+        let mut attributes =
+            Attributes { known: Vec::with_capacity(settings.len() + 1), others: None };
         for setting in settings {
             let value = self.eval(&setting.value)?;
             let start = attributes.known.len();

@@ -14,6 +14,7 @@ use crate::opaque;
 use crate::value::{View, reference, view};
 
 impl Evaluator<'_> {
+    #[inline(never)]
     pub(super) fn set_defaults(
         &mut self,
         ty: &Expr,
@@ -36,6 +37,7 @@ impl Evaluator<'_> {
         };
         let ty = Key::new(&reference::capitalized(name));
         let attributes = self.attributes(settings)?;
+        self.scopes.types_with_defaults.insert(ty);
         if let Some(others) = attributes.others {
             self.add_gap(others, span);
         }
@@ -67,6 +69,9 @@ impl Evaluator<'_> {
 
     /// Adds the defaults that a scope sees for a type. The nearest one wins.
     pub(super) fn add_defaults(&self, scope: ScopeId, ty: Key, attributes: &mut Vec<Attribute>) {
+        if !self.scopes.types_with_defaults.contains(&ty) {
+            return;
+        }
         for (_, default) in self.scopes.defaults(scope).filter(|it| it.0 == ty) {
             if attributes.iter().all(|own| own.name != default.name) {
                 attributes.push(default.clone());

@@ -3,11 +3,12 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
+use smallvec::SmallVec;
 use strata_diagnostics::Span;
 use strata_value::{Origin, Value};
 
 use super::Evaluator;
-use super::budget::{bounded, check_length};
+use super::budget::{BYTES_OF_A_STEP, bounded, check_length};
 use super::stop::{Outcome, Stop};
 use crate::ast::{Expr, Form, WrittenType};
 use crate::environment::types::TypeInfo;
@@ -16,22 +17,22 @@ use crate::value::text::Text;
 use crate::value::{self, View, key_value, secrecy, truth, view};
 
 impl Evaluator<'_> {
-    #[inline]
+    #[inline(never)]
     pub(crate) fn eval(&mut self, expr: &Expr) -> Outcome<Value> {
         self.spend(1, expr.span)?;
-        match &expr.kind {
-            Form::Literal(value) => Ok(value.clone()),
-            Form::Variable(variable) => self.variable(variable, expr.span),
-            _ => self.nested(expr.span, |this| this.compound(expr)),
+        if let Some(value) = self.at_hand(expr) {
+            return Ok(value.clone());
         }
+        self.nested(expr.span, |this| this.compound(expr))
     }
 
-    /// This is apart from [`Self::eval`], so that a literal or a variable needs no large stack frame.
-    #[inline(never)]
+    /// The larger rules are never inlined here, so that the smaller ones need no large stack frame.
+    #[inline]
     fn compound(&mut self, expr: &Expr) -> Outcome<Value> {
         let span = expr.span;
         match &expr.kind {
-            Form::Literal(_) | Form::Variable(_) => self.eval(expr),
+            Form::Literal(value) => Ok(value.clone()),
+            Form::Variable(variable) => self.variable(variable, span),
             Form::MatchGroup(number) => Ok(self.match_group(*number)),
             Form::Interpolated(parts) => self.interpolate(parts, span),
             Form::Array(elements) => self.array(elements, span),
@@ -68,14 +69,24 @@ impl Evaluator<'_> {
         }
     }
 
+    #[inline(never)]
     fn block(&mut self, statements: &[Expr]) -> Outcome<Value> {
         let Some((last, others)) = statements.split_last() else { return Ok(Value::NULL) };
         for statement in others {
-            self.eval(statement)?;
+            if let Form::Assign(sides) = &statement.kind
+                && let [Expr { kind: Form::Variable(variable), .. }, source] = &**sides
+            {
+                // No code reads the result, so the variable can take the value itself.
+                let value = self.eval(source)?;
+                self.set_variable(variable.name, value, statement.span)?;
+            } else {
+                self.eval(statement)?;
+            }
         }
         self.eval(last)
     }
 
+    #[inline(never)]
     fn assignment(&mut self, [target, source]: &[Expr; 2], span: Span) -> Outcome<Value> {
         let value = self.eval(source)?;
         self.assign(target, &value, span)?;
@@ -113,6 +124,7 @@ impl Evaluator<'_> {
         Ok(Ok(values))
     }
 
+    #[inline(never)]
     fn array(&mut self, elements: &[Expr], span: Span) -> Outcome<Value> {
         match self.unfolded(elements)? {
             Ok(elements) => bounded(Value::list(elements).at(Origin::at(span.start)), span),
@@ -120,8 +132,9 @@ impl Evaluator<'_> {
         }
     }
 
+    #[inline(never)]
     fn hash(&mut self, pairs: &[(Expr, Expr)], span: Span) -> Outcome<Value> {
-        let mut entries = Vec::with_capacity(pairs.len());
+        let mut entries = SmallVec::<[_; 4]>::with_capacity(pairs.len());
         for (key, value) in pairs {
             entries.push((self.eval(key)?, self.eval(value)?));
         }
@@ -134,19 +147,26 @@ impl Evaluator<'_> {
         bounded(hash.at(Origin::at(span.start)), span)
     }
 
+    #[inline(never)]
     fn interpolate(&mut self, parts: &[Expr], span: Span) -> Outcome<Value> {
         let mut text = std::mem::take(&mut self.spare_text);
-        let mut origins = Vec::new();
+        let mut origins = SmallVec::<[_; 4]>::new();
         for part in parts {
             if let Form::Literal(literal) = &part.kind {
                 text.push(literal);
                 continue;
             }
+            if let Some(value) = self.at_hand(part)
+                && let Some(plain) = value.as_str().filter(|it| it.len() < BYTES_OF_A_STEP)
+            {
+                text.text.push_str(plain);
+                origins.push(value.origin());
+                self.spend(1, span)?;
+                continue;
+            }
             let value = self.eval(part)?;
             self.append(&mut text, &value, span)?;
-            if self.provenance.is_kept() {
-                origins.push(value.origin());
-            }
+            origins.push(value.origin());
         }
         check_length(text.text.len(), span)?;
         let value = text.take_value();
@@ -166,9 +186,10 @@ impl Evaluator<'_> {
             }
         }
         check_length(text.text.len(), span)?;
-        self.spend((text.text.len() - before) / 64, span)
+        self.spend((text.text.len() - before) / BYTES_OF_A_STEP, span)
     }
 
+    #[inline(never)]
     fn render(&mut self, part: &Expr) -> Outcome<Value> {
         if let Form::Literal(literal) = &part.kind {
             self.rendered.0.push(literal);
@@ -190,12 +211,26 @@ impl Evaluator<'_> {
         result.map(|()| Value::NULL)
     }
 
+    /// Like [`Self::eval`], for a caller that needs only the truth and the origin of a known value.
+    #[inline]
+    fn test(&mut self, expr: &Expr) -> Outcome<Value> {
+        if let Some(value) = self.at_hand(expr)
+            && let Some(truth) = truth(value)
+        {
+            let answer = Value::bool(truth).at(value.origin());
+            return self.spend(1, expr.span).map(|()| answer);
+        }
+        self.eval(expr)
+    }
+
+    #[inline(never)]
     fn not(&mut self, operand: &Expr, span: Span) -> Outcome<Value> {
-        let value = self.eval(operand)?;
+        let value = self.test(operand)?;
         Ok(self.answer(truth(&value).map(|it| !it), "!", &[&value], span))
     }
 
     /// Turns the result of a test into a value.
+    #[inline]
     pub(crate) fn answer(
         &mut self,
         answer: Option<bool>,
@@ -208,9 +243,10 @@ impl Evaluator<'_> {
     }
 
     /// `decisive` is the truth at which the evaluation stops: true for `or`.
+    #[inline(never)]
     fn logical(&mut self, operands: &[Expr], decisive: bool, span: Span) -> Outcome<Value> {
         for (at, operand) in operands.iter().enumerate() {
-            let value = self.eval(operand)?;
+            let value = self.test(operand)?;
             match truth(&value) {
                 Some(truth) if truth == decisive => {
                     return Ok(self.answer(Some(truth), "", &[&value], span));
@@ -233,7 +269,7 @@ impl Evaluator<'_> {
     /// Takes conditions and blocks in turn, and then any `else` block.
     fn conditional(&mut self, mut parts: &[Expr]) -> Outcome<Value> {
         while let [test, block, rest @ ..] = parts {
-            let value = self.eval(test)?;
+            let value = self.test(test)?;
             self.provenance.tested(&value, test.span);
             match truth(&value) {
                 Some(true) => return self.eval(block),
@@ -252,6 +288,7 @@ impl Evaluator<'_> {
     }
 
     /// A test and the groups of its match hold until the end of its statement.
+    #[inline(never)]
     fn with_tests(&mut self, run: impl FnOnce(&mut Self) -> Outcome<Value>) -> Outcome<Value> {
         let groups = self.scopes.current().local.groups.clone();
         let guard = self.provenance.guard;
@@ -275,6 +312,7 @@ impl Evaluator<'_> {
         }
     }
 
+    #[inline]
     pub(super) fn written_type<'t>(
         &mut self,
         written: &'t WrittenType,
@@ -297,11 +335,16 @@ impl Evaluator<'_> {
     }
 
     /// On the first use of a type, notes its files, and makes sure that each name in it exists.
+    #[inline]
     fn check_type(&mut self, ty: &Arc<TypeInfo>, span: Span) -> Outcome<()> {
-        let address = Arc::as_ptr(ty).addr();
-        if !ty.has_names || self.known.checked_types.contains(&address) {
+        if !ty.has_names || self.known.checked_types.contains(&Arc::as_ptr(ty).addr()) {
             return Ok(());
         }
+        self.check_new_type(ty, span)
+    }
+
+    #[inline(never)]
+    fn check_new_type(&mut self, ty: &Arc<TypeInfo>, span: Span) -> Outcome<()> {
         self.log.reads.extend(&ty.reads);
         if let Some(error) = &ty.error {
             return Err(error.clone().into());
@@ -311,7 +354,7 @@ impl Evaluator<'_> {
                 return Err(Stop::error(span, format!("unknown type `{name}`")));
             }
         }
-        self.known.checked_types.insert(address);
+        self.known.checked_types.insert(Arc::as_ptr(ty).addr());
         Ok(())
     }
 }

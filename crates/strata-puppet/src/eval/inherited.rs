@@ -16,19 +16,21 @@ static INHERITED: LazyLock<[Key; 6]> =
 impl Evaluator<'_> {
     /// Puppet goes breadth first from the top scope, and does not pass through a class unless it is contained.
     pub(super) fn hand_down_attributes(&mut self) {
-        let mut contents = self.contents();
+        let contents = self.contents();
+        let mut is_done = vec![false; self.resources.all.len()];
         // Each has the opaque value that decides whether the walk gets there.
         let mut pending = VecDeque::from([(MAIN, None)]);
         while let Some((source, doubt)) = pending.pop_front() {
-            let targets = std::mem::take(&mut contents[source]);
-            if targets.is_empty() {
+            let rest = &contents[contents.partition_point(|it| it.0 < source)..];
+            let targets = &rest[..rest.partition_point(|it| it.0 == source)];
+            if std::mem::replace(&mut is_done[source], true) || targets.is_empty() {
                 continue;
             }
             let resource = &self.resources[source];
             let own = |name: &Key| Some((*name, resource.value(*name)?.clone()));
             let gifts: Vec<_> = INHERITED.iter().filter_map(own).collect();
             let others = resource.others.clone();
-            for (id, condition) in targets {
+            for &(_, id, condition) in targets {
                 let own_doubt = self.conditions.doubt(condition, self.resources[id].condition);
                 let doubt: Option<Value> = own_doubt.or(doubt.as_ref()).cloned();
                 let target = &mut self.resources[id];
@@ -47,19 +49,20 @@ impl Evaluator<'_> {
         }
     }
 
-    /// Lists for each resource the ones that it contains, each with the condition for that.
-    fn contents(&self) -> Vec<Vec<(ResourceId, ConditionId)>> {
-        let mut contents = vec![Vec::new(); self.resources.all.len()];
+    /// Lists each container with a resource in it, and the condition for that. They are sorted by container.
+    fn contents(&self) -> Vec<(ResourceId, ResourceId, ConditionId)> {
+        let mut contents = Vec::with_capacity(self.resources.all.len());
         for (id, resource) in self.resources.all.iter().enumerate().skip(FIRST_DECLARED) {
             if !resource.is_class() {
-                contents[self.scopes.all[resource.scope].resource].push((id, ALWAYS));
+                contents.push((self.scopes.all[resource.scope].resource, id, ALWAYS));
             }
             for &(container, condition) in &resource.containers {
                 if self.conditions.is_possible(condition) {
-                    contents[container].push((id, condition));
+                    contents.push((container, id, condition));
                 }
             }
         }
+        contents.sort_by_key(|it| it.0);
         contents
     }
 }

@@ -16,6 +16,7 @@ use crate::value::{self, UNDEF, View, key_value, secrecy, type_phrase, view};
 type Answer = Outcome<Option<bool>>;
 
 impl Evaluator<'_> {
+    #[inline(never)]
     pub(super) fn binary(
         &mut self,
         operator: Operator,
@@ -24,6 +25,14 @@ impl Evaluator<'_> {
     ) -> Outcome<Value> {
         let mut left = self.eval(&operands[0])?;
         for operand in &operands[1..] {
+            if let (Operator::Match, Form::Type(written)) = (operator, &operand.kind)
+                && let Some(answer) = self.written_type(written, operand.span)?.test(&left)
+            {
+                // This saves finding the type again by its text.
+                self.spend_on(&left, span)?;
+                left = self.answer(Some(answer), "", &[&left], span);
+                continue;
+            }
             let right = self.eval(operand)?;
             self.spend_on(&left, span)?;
             self.spend_on(&right, span)?;
@@ -199,7 +208,10 @@ impl Evaluator<'_> {
         span: Span,
     ) -> Outcome<Option<Option<Groups>>> {
         const STEPS_OF_GIVING_UP: usize = 1_000_000;
-        let found = self.pattern(source, span)?.search(text, from).ok();
+        let found = match self.known.patterns.get(source) {
+            Some(pattern) => pattern.search(text, from).ok(),
+            None => self.pattern(source, span)?.search(text, from).ok(),
+        };
         self.spend(if found.is_some() { 4 } else { STEPS_OF_GIVING_UP }, span)?;
         Ok(found)
     }
@@ -211,7 +223,7 @@ impl Evaluator<'_> {
             let pattern = self.environment.reader.pattern(source);
             // The reason may quote a part of the pattern, which may be a secret.
             pattern.check().map_err(|_| Stop::error(span, "the regular expression is invalid"))?;
-            self.known.patterns.insert(source.into(), pattern);
+            self.known.patterns.insert(pattern.source().clone(), pattern);
         }
         Ok(&self.known.patterns[source])
     }
@@ -239,25 +251,29 @@ impl Evaluator<'_> {
         for (at, arm) in choice.arms.iter().enumerate().skip(first) {
             let mut undecided = Vec::new();
             for option in arm.options.iter().filter(|option| !is_default(option)) {
-                let values = match &option.kind {
+                let values: &[Value] = match &option.kind {
+                    Form::Literal(value) => {
+                        self.spend(1, option.span)?;
+                        std::slice::from_ref(value)
+                    }
                     // It runs only if no earlier option has matched.
                     Form::Call(_) | Form::Access(..) | Form::Interpolated(_) | Form::Splat(_)
                         if !undecided.is_empty() =>
                     {
                         let cause =
                             opaque::derived("case", &[subject, &Value::list(undecided.clone())]);
-                        vec![self.perhaps(&cause, option.span, &mut |this| this.eval(option))?]
+                        &[self.perhaps(&cause, option.span, &mut |this| this.eval(option))?]
                     }
                     Form::Splat(_) => {
-                        self.unfolded(std::slice::from_ref(option))?.unwrap_or_else(|it| vec![it])
+                        &self.unfolded(std::slice::from_ref(option))?.unwrap_or_else(|it| vec![it])
                     }
-                    _ => vec![self.eval(option)?],
+                    _ => &[self.eval(option)?],
                 };
                 for value in values {
-                    match self.matches(subject, &value, option.span)? {
+                    match self.matches(subject, value, option.span)? {
                         Some(true) => return self.eval(&arm.result),
                         Some(false) => {}
-                        None => undecided.push(value),
+                        None => undecided.push(value.clone()),
                     }
                 }
             }

@@ -125,7 +125,7 @@ pub(crate) struct Log {
 #[derive(Default)]
 pub(crate) struct Known {
     definitions: HashMap<Key, Option<Arc<Definition>>>,
-    resource_types: HashMap<ArcStr, Option<ResourceType>>,
+    resource_types: HashMap<Key, Option<ResourceType>>,
     pub functions: HashMap<Key, Callee>,
     #[expect(clippy::option_option, reason = "the outer one says whether it is known")]
     pub stdlib_version: Option<Option<u32>>,
@@ -194,6 +194,9 @@ impl<'e> Evaluator<'e> {
         self.scopes.all.reserve(RESOURCES / 2);
         self.log.lookups.reserve(RESOURCES);
         self.log.reads.reserve(RESOURCES / 2);
+        self.scopes.of_classes.reserve(RESOURCES / 8);
+        self.known.checked_types.reserve(RESOURCES / 8);
+        self.known.facts.reserve(RESOURCES / 16);
         self.known.definitions.reserve(RESOURCES / 8);
         self.known.functions.reserve(RESOURCES / 16);
         self.known.resource_types.reserve(RESOURCES / 16);
@@ -201,6 +204,9 @@ impl<'e> Evaluator<'e> {
 
     /// Returns an opaque value with the reason, if a name or a path belongs to a module that is not installed.
     pub(crate) fn missing_module(&mut self, name: &str) -> Option<Value> {
+        if !self.environment.layout.lacks_modules() {
+            return None;
+        }
         let module = module_of(name);
         if !self.environment.is_missing(module, &mut self.log.reads) {
             return None;

@@ -41,6 +41,7 @@ impl<'e> Evaluator<'e> {
     }
 
     /// Stands in for a statement about resources.
+    #[inline(never)]
     pub(super) fn outlined(&mut self, expr: &Expr) -> Outcome<Value> {
         let mut parts = Vec::new();
         let wants_keys = self.outline.as_ref().is_some_and(|it| it.keys.is_some());

@@ -32,6 +32,7 @@ pub(super) struct Change {
 }
 
 impl Evaluator<'_> {
+    #[inline(never)]
     pub(super) fn override_statement(
         &mut self,
         target: &Expr,

@@ -5,15 +5,16 @@
 
 use std::sync::LazyLock;
 
+use smallvec::SmallVec;
 use strata_diagnostics::Span;
 use strata_value::{Key, Value};
 
 use super::Evaluator;
 use super::calls::missing;
 use super::resource_types::METAPARAMETERS;
-use super::resources::{NAMES, ResourceId};
+use super::resources::{NAMES, Resource, ResourceId};
 use super::stop::{Outcome, Stop};
-use crate::ast::{Definition, DefinitionKind};
+use crate::ast::{Definition, DefinitionKind, Expr, Form, Parameter};
 use crate::{Question, opaque, value};
 
 static MODULE_NAMES: LazyLock<[Key; 2]> =
@@ -29,17 +30,16 @@ impl Evaluator<'_> {
         let parameters = definition.code.parameters();
         let caller = self.scopes.current().parent.and_then(|parent| self.scopes.all[parent].module);
         let scope = self.scopes.current_mut();
-        scope.reserve(parameters.len() + 8);
+        scope.add_parameters(definition);
         for (name, module) in MODULE_NAMES.iter().zip([definition.module, caller]) {
             if let Some(module) = module {
                 scope.bind(*name, module.to_value(), true);
             }
         }
-        let attributes = &mut self.resources[id].attributes;
-        attributes.reserve_exact(parameters.len().saturating_sub(attributes.len()));
         let is_class = definition.kind == DefinitionKind::Class;
         if is_class {
             self.log.classes.push(id);
+            self.resources[id].attributes.reserve(parameters.len());
             self.look_up_parameters(id, definition)?;
         }
         self.bind_given(id, definition);
@@ -48,41 +48,80 @@ impl Evaluator<'_> {
             self.scopes.of_classes.insert(definition.name, self.scopes.current);
         }
 
-        let span = self.resources[id].span;
-        for parameter in parameters.iter().filter(|parameter| parameter.default.is_some()) {
-            let given = self.scopes.current().own(parameter.name).map(|it| &it.value);
-            if given.is_some_and(|it| !value::is_undef(it) && !opaque::is_any(it)) {
-                continue;
-            }
-            let is_new = given.is_none();
-            if let Some(value) = self.or_default(parameter, given.cloned())? {
-                if is_new && !value::is_undef(&value) {
-                    self.resources[id].add_value(parameter.name, value.clone());
-                } else if !value::is_undef(&value) {
-                    self.resources[id].set_value(parameter.name, value.clone());
-                }
-                self.scopes.current_mut().bind(parameter.name, value, true);
+        let mut unchecked = SmallVec::<[_; 16]>::new();
+        for (at, parameter) in parameters.iter().enumerate() {
+            let is_literal = self.bind_default(id, at, parameter)?;
+            // The check of an alias also notes its files.
+            let is_settled = is_literal && parameter.default_fits.get() == Some(&false);
+            if !is_settled && (parameter.ty.is_some() || parameter.default.is_none()) {
+                unchecked.push((at, is_literal));
             }
         }
-        self.scopes.current_mut().pending.clear();
-
         self.check_names(id, definition, given)?;
-        for parameter in parameters.iter().filter(|it| it.ty.is_some() || it.default.is_none()) {
-            let value = self.scopes.current().own(parameter.name).map(|it| it.value.clone());
-            let checked = match value {
-                Some(value) => self.check_argument(parameter, &value, span),
-                None => Err(missing(parameter, span)),
-            };
-            checked.map_err(|stop| self.about(id, stop))?;
+        let span = self.resources[id].span;
+        for (at, is_literal) in unchecked {
+            self.check_parameter(at, &parameters[at], is_literal, span)
+                .map_err(|stop| self.about(id, stop))?;
+        }
+        Ok(())
+    }
+
+    /// Gives a parameter its default, if it needs one. Returns whether its value is now that literal.
+    fn bind_default(&mut self, id: ResourceId, at: usize, parameter: &Parameter) -> Outcome<bool> {
+        let Some(default) = &parameter.default else { return Ok(false) };
+        let given = self.scopes.current().parameter(at);
+        let is_new = given.is_none();
+        let (value, is_literal) = match (given, &default.kind) {
+            (Some(given), _) if !value::is_undef(given) && !opaque::is_any(given) => {
+                return Ok(false);
+            }
+            (None, Form::Literal(value)) => {
+                self.spend(1, default.span)?;
+                (self.provenance.of_default(value.clone(), parameter.name, default.span), true)
+            }
+            _ => (self.or_default(parameter, given.cloned())?.unwrap_or(Value::NULL), false),
+        };
+        if !value::is_undef(&value) {
+            let store = if is_new { Resource::add_value } else { Resource::set_value };
+            store(&mut self.resources[id], parameter.name, value.clone());
+        }
+        self.scopes.current_mut().set_parameter(at, value);
+        Ok(is_literal)
+    }
+
+    /// A literal default is checked against a literal type only once, for all hosts.
+    fn check_parameter(
+        &mut self,
+        at: usize,
+        parameter: &Parameter,
+        is_literal: bool,
+        span: Span,
+    ) -> Outcome<()> {
+        let constant = match &parameter.ty {
+            Some(Expr { kind: Form::Type(written), span }) if is_literal => {
+                Some(self.written_type(written, *span)?)
+            }
+            _ => None,
+        };
+        if constant.is_some() && parameter.default_fits.get().is_some() {
+            return Ok(());
+        }
+        let value = self.scopes.current().parameter(at).cloned();
+        self.check_argument(parameter, &value.ok_or_else(|| missing(parameter, span))?, span)?;
+        if let Some(ty) = constant {
+            parameter.default_fits.get_or_init(|| ty.has_names);
         }
         Ok(())
     }
 
     fn look_up_parameters(&mut self, id: ResourceId, class: &Definition) -> Outcome<()> {
         let span = self.resources[id].span;
-        let mut key = [class.name.as_str().unwrap_or_default(), "::"].concat();
-        let prefix = key.len();
-        for parameter in class.code.parameters() {
+        let parameters = class.code.parameters();
+        let key_of =
+            |parameter: &Parameter| Key::new(&format!("{}::{}", class.name, parameter.name));
+        let keys = class.keys.get_or_init(|| parameters.iter().map(key_of).collect());
+        let mut is_first = true;
+        for (parameter, key) in parameters.iter().zip(keys) {
             let resource = &self.resources[id];
             let doubt = match resource.value(parameter.name) {
                 // It may turn out to be undef.
@@ -90,15 +129,18 @@ impl Evaluator<'_> {
                 Some(_) => continue,
                 None => resource.others.clone(),
             };
-            key.truncate(prefix);
-            key.push_str(parameter.name.as_str().unwrap_or_default());
-            let question = Question { key: &key, merge: None, is_legacy: false };
+            let question = Question {
+                sibling: (!is_first).then_some(*key),
+                ..Question::plain(key.as_str().unwrap_or_default())
+            };
+            is_first = false;
             let found = match doubt {
                 Some(cause) => self.look_up_unless(&cause, question, span)?,
                 None => self.look_up(question, span)?,
             };
             let is_required = parameter.default.is_none();
-            let found = found.or_else(|| is_required.then(|| self.host.unseen_value(&key))?);
+            let found =
+                found.or_else(|| is_required.then(|| self.host.unseen_value(question.key))?);
             // A null in the data asks for the default, if there is one.
             if let Some(value) = found
                 && (is_required || !value::is_undef(&value))
@@ -135,25 +177,18 @@ impl Evaluator<'_> {
         {
             scope.bind(attribute.name, value::reference::as_passed(&attribute.value), true);
         }
-        for parameter in definition.code.parameters() {
-            match &resource.others {
-                Some(others) => {
-                    let known = resource.value(parameter.name).cloned();
-                    let is_written = resource
-                        .attribute(parameter.name)
-                        .is_some_and(|it| it.span != resource.span);
-                    let value = match known {
-                        Some(known) if is_written => known,
-                        known => opaque::derived(
-                            "[]",
-                            &[others, &parameter.name.to_value(), &known.unwrap_or(Value::NULL)],
-                        ),
-                    };
-                    scope.bind(parameter.name, value, true);
-                }
-                None if scope.own(parameter.name).is_none() => scope.pending.push(parameter.name),
-                None => {}
-            }
+        let Some(others) = &resource.others else { return };
+        for (at, parameter) in definition.code.parameters().iter().enumerate() {
+            let is_written =
+                resource.attribute(parameter.name).is_some_and(|it| it.span != resource.span);
+            let value = match resource.value(parameter.name) {
+                Some(known) if is_written => known.clone(),
+                known => opaque::derived(
+                    "[]",
+                    &[others, &parameter.name.to_value(), known.unwrap_or(&value::UNDEF)],
+                ),
+            };
+            scope.set_parameter(at, value);
         }
     }
 
@@ -179,14 +214,8 @@ impl Evaluator<'_> {
     /// Checks the first `count` attributes. The others are defaults.
     fn check_names(&self, id: ResourceId, definition: &Definition, count: usize) -> Outcome<()> {
         let resource = &self.resources[id];
-        let scope = self.scopes.current();
-        let parameters = definition.code.parameters();
-        // Usually each attribute is a parameter, and then they come in the same order.
-        let mut rest = if scope.resource == id { parameters } else { &[] };
         for attribute in &resource.attributes[..count] {
-            if let Some(at) = rest.iter().position(|it| it.name == attribute.name) {
-                rest = &rest[at + 1..];
-            } else if parameters.iter().all(|it| it.name != attribute.name)
+            if !definition.positions.contains_key(&attribute.name)
                 && !METAPARAMETERS.contains(&attribute.name)
             {
                 let message =

@@ -46,6 +46,7 @@ impl Provenance {
     }
 
     /// Gives a result the origin of the expression that has computed it from some inputs.
+    #[inline]
     pub(crate) fn computed(
         &mut self,
         value: Value,
@@ -53,6 +54,9 @@ impl Provenance {
         inputs: impl IntoIterator<Item = Origin>,
     ) -> Value {
         let place = Origin::at(span.start);
+        if !self.is_kept() {
+            return value.at(place);
+        }
         self.step(value.at(place), Cause::Code(place), inputs)
     }
 
@@ -72,6 +76,7 @@ impl Provenance {
         self.step(value, cause, [])
     }
 
+    #[inline]
     pub(super) fn of_default(&mut self, value: Value, parameter: Key, span: Span) -> Value {
         let place = Origin::at(span.start);
         let input = Some(value.origin()).filter(|origin| *origin != place);
@@ -83,6 +88,7 @@ impl Provenance {
     }
 
     /// Lets an element keep the key or the fact that its collection came by.
+    #[inline]
     pub(crate) fn part_of(&mut self, element: Value, collection: &Value) -> Value {
         match self.record(collection.origin()) {
             _ if self.record(element.origin()).is_some() => element,
@@ -114,6 +120,7 @@ impl Provenance {
         causes
     }
 
+    #[inline]
     fn step(
         &mut self,
         value: Value,

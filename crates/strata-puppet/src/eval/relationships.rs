@@ -29,6 +29,7 @@ pub(super) struct Relationship {
 type End = (Option<ResourceId>, Value, ConditionId);
 
 impl Evaluator<'_> {
+    #[inline(never)]
     pub(super) fn arrows(
         &mut self,
         arrows: &[Arrow],

@@ -8,6 +8,7 @@ use super::Evaluator;
 use super::resources::NAMES;
 use super::stop::Outcome;
 use crate::ast::{Definition, DefinitionKind};
+use crate::environment::{Environment, Loaded, Reads};
 use crate::value::reference::capitalized;
 
 #[derive(Clone)]
@@ -32,11 +33,11 @@ pub(crate) enum TypeKind {
 pub(crate) struct CoreType {
     name: &'static str,
     /// The attribute that the title stands for.
-    pub namevar: &'static str,
+    namevar: &'static str,
     /// The attributes that together must differ between two resources.
-    pub identity: &'static [&'static str],
+    identity: &'static [&'static str],
     attributes: &'static str,
-    /// The attributes, and first the namevar.
+    /// The namevar, the identity, the attributes and the metaparameters, in this order.
     keys: OnceLock<Vec<Key>>,
 }
 
@@ -121,17 +122,30 @@ static TIDY: CoreType = CoreType {
     keys: OnceLock::new(),
 };
 
+impl ResourceType {
+    fn new(written: Key, kind: TypeKind) -> Self {
+        Self { name: Key::new(&capitalized(written.as_str().unwrap_or_default())), kind }
+    }
+}
+
 impl CoreType {
     pub(super) fn has(&self, attribute: Key) -> bool {
-        self.keys().contains(&attribute) || METAPARAMETERS.contains(&attribute)
+        self.keys().contains(&attribute)
     }
 
     pub(super) fn namevar_key(&self) -> Key {
         self.keys()[0]
     }
 
+    pub(super) fn identity_keys(&self) -> &[Key] {
+        &self.keys()[1..=self.identity.len()]
+    }
+
     fn keys(&self) -> &[Key] {
-        self.keys.get_or_init(|| keys(&[self.namevar, self.attributes].join(" ")))
+        self.keys.get_or_init(|| {
+            let names = [&[self.namevar], self.identity, &[self.attributes]].concat();
+            [keys(&names.join(" ")), METAPARAMETERS.clone()].concat()
+        })
     }
 }
 
@@ -152,46 +166,74 @@ fn namevar_in(ruby: &str) -> Option<Key> {
     if let [only] = found[..] { Some(Key::new(only)) } else { None }
 }
 
-impl Evaluator<'_> {
-    /// Finds a type by its name in any spelling. Classes are none.
-    pub(crate) fn resource_type(&mut self, name: &str) -> Outcome<Option<ResourceType>> {
-        if let Some(known) = self.known.resource_types.get(name) {
-            return Ok(known.clone());
-        }
-        let kind = self.find_type(&name.strip_prefix("::").unwrap_or(name).to_ascii_lowercase())?;
-        let found = kind.map(|kind| ResourceType { name: Key::new(&capitalized(name)), kind });
-        self.known.resource_types.insert(name.into(), found.clone());
-        Ok(found)
+impl Environment {
+    /// Finds an installed type by its name in any spelling.
+    pub(crate) fn resource_type(
+        &self,
+        written: Key,
+        reads: &mut Reads,
+    ) -> Loaded<Option<ResourceType>> {
+        self.resource_types.find(written, reads, |reads| {
+            Ok(self
+                .find_type(&lower_case(written), reads)?
+                .map(|kind| ResourceType::new(written, kind)))
+        })
     }
 
-    fn find_type(&mut self, name: &str) -> Outcome<Option<TypeKind>> {
+    fn find_type(&self, name: &str, reads: &mut Reads) -> Loaded<Option<TypeKind>> {
         if let Some(core) = CORE.iter().chain([&STAGE, &TIDY]).find(|core| core.name == name) {
             return Ok(Some(TypeKind::Core(core)));
         }
-        let is_plain = name.bytes().all(crate::lexer::is_word);
-        let file = || format!("lib/puppet/type/{name}.rb");
-        if is_plain && let Some(path) = self.environment.plugin(&file(), &mut self.log.reads) {
-            let text = self.environment.text(&path, &mut self.log.reads).ok().flatten();
-            let text = text.as_ref().map_or("", |file| file.text());
-            let find = || {
-                (!text.contains("title_patterns")).then(|| namevar_in(text).unwrap_or(NAMES.name))
-            };
-            return Ok(Some(TypeKind::Ruby(self.environment.namevars.get(Key::new(name), find))));
+        if is_plain(name)
+            && let Some(path) = self.plugin(&format!("lib/puppet/type/{name}.rb"), reads)
+        {
+            let file = self.text(&path, reads).ok().flatten();
+            let text = file.as_ref().map_or("", |file| file.text());
+            let namevar =
+                (!text.contains("title_patterns")).then(|| namevar_in(text).unwrap_or(NAMES.name));
+            return Ok(Some(TypeKind::Ruby(namevar)));
         }
-        if is_plain && VENDORED.split(' ').any(|it| it == name) {
+        if VENDORED.split(' ').any(|it| it == name) {
             return Ok(Some(TypeKind::Ruby((name != "sshkey").then_some(NAMES.name))));
         }
-        if let Some(definition) = self.definition(Key::new(name))?
-            && definition.kind == DefinitionKind::Define
-        {
-            return Ok(Some(TypeKind::Written(definition)));
+        let definition = self.definition(Key::new(name), reads)?;
+        Ok(definition.filter(|it| it.kind == DefinitionKind::Define).map(TypeKind::Written))
+    }
+}
+
+fn lower_case(name: Key) -> String {
+    let name = name.as_str().unwrap_or_default();
+    name.strip_prefix("::").unwrap_or(name).to_ascii_lowercase()
+}
+
+fn is_plain(name: &str) -> bool {
+    name.bytes().all(crate::lexer::is_word)
+}
+
+impl Evaluator<'_> {
+    /// Finds a type by its name in any spelling. Classes are none.
+    pub(crate) fn resource_type(&mut self, name: &str) -> Outcome<Option<ResourceType>> {
+        self.resource_type_of(Key::new(name))
+    }
+
+    pub(super) fn resource_type_of(&mut self, key: Key) -> Outcome<Option<ResourceType>> {
+        if let Some(known) = self.known.resource_types.get(&key) {
+            return Ok(known.clone());
         }
+        let installed = self.environment.resource_type(key, &mut self.log.reads)?;
+        let found = installed
+            .or_else(|| Some(ResourceType::new(key, self.missing_type(&lower_case(key))?)));
+        self.known.resource_types.insert(key, found.clone());
+        Ok(found)
+    }
+
+    fn missing_type(&mut self, name: &str) -> Option<TypeKind> {
         if let Some(cause) = self.missing_module(name) {
-            return Ok(Some(TypeKind::Missing(cause)));
+            return Some(TypeKind::Missing(cause));
         }
         // Any missing module may have a type in Ruby.
-        let may_be_ruby = is_plain && self.environment.layout.lacks_modules();
-        Ok(may_be_ruby.then_some(TypeKind::Ruby(Some(NAMES.name))))
+        let may_be_ruby = is_plain(name) && self.environment.layout.lacks_modules();
+        may_be_ruby.then_some(TypeKind::Ruby(Some(NAMES.name)))
     }
 
     /// Finds a class or a defined type by its name in lower case.

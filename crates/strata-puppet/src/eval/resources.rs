@@ -1,10 +1,12 @@
 //! The resources so far, and the names by which they are found.
 
+use std::borrow::Cow;
 use std::ops::{Index, IndexMut};
 use std::sync::LazyLock;
 
 use arcstr::ArcStr;
 use hashbrown::HashMap;
+use smallvec::SmallVec;
 use strata_diagnostics::Span;
 use strata_value::{Key, Marks, Origin, Value};
 
@@ -19,8 +21,8 @@ use super::unseen_classes::Declarer;
 use crate::ast::{Definition, DefinitionKind};
 use crate::limits::MAX_RESOURCES;
 use crate::opaque;
-use crate::value::text::{Text, joined, shown};
-use crate::value::{self, flattened, reference, text_of};
+use crate::value::text::{Text, as_text, shown};
+use crate::value::{self, flat, reference, text_of};
 
 pub(crate) type ResourceId = usize;
 
@@ -58,6 +60,8 @@ pub(crate) struct Resources {
     /// By their references, and by those with an alias as the title.
     by_reference: HashMap<ArcStr, ResourceId>,
     pub by_type: HashMap<Key, Vec<ResourceId>>,
+    /// The classes and instances whose bodies may not have begun.
+    pub with_bodies: Vec<ResourceId>,
     /// The types of which there may be more resources, each with an opaque value as the reason.
     pub open_types: HashMap<Key, Value>,
     /// The same for all types.
@@ -83,7 +87,7 @@ pub(crate) struct Resource {
     /// Whether the declaration of a class has passed parameters.
     pub has_arguments: bool,
     /// Those from `tag`.
-    pub tags: Vec<Tag>,
+    pub tags: SmallVec<[Tag; 1]>,
     /// How many of them stand in the declaration.
     pub declared_tags: usize,
     /// Of a class, the further places that may have declared it first.
@@ -119,6 +123,7 @@ impl Resources {
             all: Vec::new(),
             by_reference: HashMap::new(),
             by_type: HashMap::new(),
+            with_bodies: Vec::new(),
             open_types: HashMap::new(),
             unseen: None,
         };
@@ -136,12 +141,17 @@ impl Resources {
     pub(super) fn reserve(&mut self, resources: usize) {
         self.all.reserve(resources);
         self.by_reference.reserve(resources);
+        self.by_type.reserve(resources / 16);
     }
 
+    #[inline]
     fn push(&mut self, resource: Resource) -> ResourceId {
         let id = self.all.len();
         self.by_reference.insert(resource.reference.clone(), id);
         self.by_type.entry(resource.ty.name).or_default().push(id);
+        if matches!(resource.ty.kind, TypeKind::Written(_) | TypeKind::Missing(_)) {
+            self.with_bodies.push(id);
+        }
         self.all.push(resource);
         id
     }
@@ -166,6 +176,7 @@ impl IndexMut<ResourceId> for Resources {
 }
 
 impl Resource {
+    #[inline]
     pub(super) fn new(
         ty: ResourceType,
         title: Value,
@@ -176,7 +187,7 @@ impl Resource {
         let text =
             if let strata_value::Kind::String(text) = value::content(&title) { text } else { "" };
         // The name of the type and the title of a class are capitalized already.
-        let reference = joined(&[ty.name.as_str().unwrap_or_default(), "[", text, "]"]);
+        let reference = reference::joined(ty.name.as_str().unwrap_or_default(), text);
         Self {
             ty,
             title,
@@ -190,7 +201,7 @@ impl Resource {
             is_exported: false,
             has_begun: false,
             has_arguments: false,
-            tags: Vec::new(),
+            tags: SmallVec::new(),
             declared_tags: 0,
             other_declarers: Vec::new(),
             containers: Vec::new(),
@@ -228,11 +239,13 @@ impl Resource {
         if let TypeKind::Written(definition) = &self.ty.kind { Some(definition) } else { None }
     }
 
+    #[inline]
     pub(super) fn attribute(&self, name: Key) -> Option<&Attribute> {
         self.attributes.iter().find(|attribute| attribute.name == name)
     }
 
     /// Returns an attribute that is set, and not to undef.
+    #[inline]
     pub(crate) fn value(&self, name: Key) -> Option<&Value> {
         self.attribute(name).map(|it| &it.value).filter(|value| !value::is_undef(value))
     }
@@ -250,6 +263,7 @@ impl Resource {
     }
 
     /// Like [`Self::set_value`], for an attribute that is not set yet.
+    #[inline]
     pub(super) fn add_value(&mut self, name: Key, value: Value) {
         self.attributes.push(Attribute {
             name,
@@ -277,46 +291,40 @@ impl Resource {
     }
 
     fn may_have_other_name(&self, core: &CoreType) -> bool {
-        core.identity.len() > 1
-            || self.reference.ends_with("/]")
-            || self
-                .attributes
-                .iter()
-                .any(|it| it.name == NAMES.name || it.name == core.namevar_key())
+        let identity = core.identity_keys();
+        let is_part = |it: &Attribute| it.name == NAMES.name || identity.contains(&it.name);
+        !identity.is_empty()
+            && (self.reference.ends_with("/]") || self.attributes.iter().any(is_part))
     }
 
     /// Lists the further references that lead to this resource, and that no other may have.
-    fn aliases(&self) -> Vec<String> {
-        let is_named = |it: &Attribute| it.name == NAMES.alias || it.name == NAMES.name;
-        let has_other_name = match &self.ty.kind {
-            TypeKind::Core(core) => self.may_have_other_name(core),
-            _ => false,
-        };
-        // Most resources have no name but their title.
-        if !has_other_name && !self.attributes.iter().any(is_named) {
-            return Vec::new();
-        }
+    fn aliases(&self) -> SmallVec<[ArcStr; 2]> {
         let ty = self.ty.name.as_str().unwrap_or_default();
-        let mut titles: Vec<_> =
-            flattened(self.value(NAMES.alias)).iter().map(|it| Text::of(it).text).collect();
-        let name = || self.value(NAMES.name).map(|name| Text::of(name).text);
+        let mut aliases = SmallVec::new();
+        let mut add = |title: &str| {
+            if title != self.title_text() {
+                aliases.push(reference::of_type(ty, title));
+            }
+        };
+        if let Some(titles) = self.value(NAMES.alias) {
+            flat(titles).iter().for_each(|title| add(&as_text(title)));
+        }
+        let name = || self.value(NAMES.name).map(as_text);
         match &self.ty.kind {
-            TypeKind::Core(core) if has_other_name && !core.identity.is_empty() => {
-                let own = |attribute: &&str| match self.value(Key::new(attribute)) {
-                    Some(value) => Text::of(value).text,
-                    None if *attribute != core.namevar => String::new(),
-                    None => name().unwrap_or_else(|| plain_title(ty, self.title_text()).to_owned()),
+            TypeKind::Core(core) if self.may_have_other_name(core) => {
+                let own = |attribute: &Key| match self.value(*attribute) {
+                    Some(value) => as_text(value),
+                    None if *attribute != core.namevar_key() => Cow::Borrowed(""),
+                    None => name().unwrap_or_else(|| plain_title(ty, self.title_text()).into()),
                 };
                 // A package with no other part of its identity is found by its name alone.
-                let parts: Vec<_> =
-                    core.identity.iter().map(own).filter(|part| !part.is_empty()).collect();
-                titles.push(parts.join("\n"));
+                let parts = core.identity_keys().iter().map(own).filter(|part| !part.is_empty());
+                add(&parts.reduce(|all, part| all + "\n" + part).unwrap_or_default());
             }
-            TypeKind::Written(_) if !self.is_class() => titles.extend(name()),
+            TypeKind::Written(_) if !self.is_class() => name().iter().for_each(|name| add(name)),
             _ => {}
         }
-        titles.retain(|title| title != self.title_text());
-        titles.iter().map(|title| reference::text(ty, title)).collect()
+        aliases
     }
 }
 
@@ -426,10 +434,13 @@ impl Evaluator<'_> {
         }
         resource.condition = self.conditions.join();
         let id = self.resources.push(resource);
-        self.resources.by_reference.extend(aliases.into_iter().map(|alias| (alias.into(), id)));
+        for alias in aliases {
+            self.resources.by_reference.insert(alias, id);
+        }
         Ok(id)
     }
 
+    #[cold]
     fn declare_again(&mut self, id: ResourceId, new: Resource) -> Outcome<ResourceId> {
         let earlier = &mut self.resources.all[id];
         // An opaque title may be an empty array.

@@ -6,10 +6,11 @@
 
 use std::mem;
 
-use hashbrown::HashMap;
+use hashbrown::{HashMap, HashSet};
 use strata_value::{Key, Value};
 
 use super::resources::{Attribute, MAIN, ResourceId};
+use crate::ast::{Definition, split_class};
 use crate::{Variables, opaque};
 
 pub(crate) type ScopeId = usize;
@@ -27,15 +28,16 @@ pub(crate) struct Scopes {
     /// The scope of the node definition, or else the top scope.
     pub of_node: ScopeId,
     /// The memory of the last instance. The next one finds it in the processor's cache.
-    spare: (Vec<Binding>, HashMap<Key, u32>, Vec<Key>),
+    spare: (Vec<Binding>, HashMap<Key, u32>),
+    /// The types for which any scope has a default.
+    pub types_with_defaults: HashSet<Key>,
 }
 
 pub(crate) struct Scope {
+    /// The parameters come first, in their order.
     pub variables: Vec<Binding>,
     positions: HashMap<Key, u32>,
     pub local: Local,
-    /// The parameters that have no value yet.
-    pub pending: Vec<Key>,
     pub outer: Option<ScopeId>,
     pub parent: Option<ScopeId>,
     /// The nearest scope of a node, or the top scope.
@@ -67,6 +69,8 @@ pub(crate) struct Binding {
     pub value: Value,
     /// It is false if an opaque branch may have left the variable unset.
     pub is_certain: bool,
+    /// Whether this is a parameter that has no value yet.
+    pub is_pending: bool,
 }
 
 impl Scopes {
@@ -76,13 +80,22 @@ impl Scopes {
             top.bind(Key::new(name), Value::string(value), true);
         }
         let spare = Default::default();
-        Self { all: vec![top], current: TOP, of_classes: HashMap::new(), of_node: TOP, spare }
+        Self {
+            all: vec![top],
+            current: TOP,
+            of_classes: HashMap::new(),
+            of_node: TOP,
+            spare,
+            types_with_defaults: HashSet::new(),
+        }
     }
 
+    #[inline]
     pub(crate) fn current(&self) -> &Scope {
         &self.all[self.current]
     }
 
+    #[inline]
     pub(crate) fn current_mut(&mut self) -> &mut Scope {
         &mut self.all[self.current]
     }
@@ -99,16 +112,14 @@ impl Scopes {
     /// Starts the variables of an instance of a defined type.
     pub(super) fn begin_instance(&mut self, id: ScopeId) {
         let scope = &mut self.all[id];
-        (scope.variables, scope.positions, scope.pending) = mem::take(&mut self.spare);
+        (scope.variables, scope.positions) = mem::take(&mut self.spare);
     }
 
     /// Drops them again. Unlike those of a class, no later code can read them.
     pub(super) fn end_instance(&mut self, id: ScopeId) {
-        let Scope { variables, positions, pending, .. } = &mut self.all[id];
+        let Scope { variables, positions, .. } = &mut self.all[id];
         variables.clear();
-        positions.clear();
-        pending.clear();
-        self.spare = (mem::take(variables), mem::take(positions), mem::take(pending));
+        self.spare = (mem::take(variables), mem::take(positions));
     }
 
     /// Lists a scope and its outer ones.
@@ -145,8 +156,7 @@ impl Scopes {
 
 impl Variables for Scopes {
     fn get(&self, name: &str, is_top: bool) -> Option<Value> {
-        let is_qualified = name.as_bytes().contains(&b':');
-        let binding = match is_qualified.then(|| name.rsplit_once("::")).flatten() {
+        let binding = match split_class(name) {
             Some((class, name)) => {
                 self.in_class(*self.of_classes.get(&Key::new(class))?, Key::new(name))
             }
@@ -169,7 +179,6 @@ impl Scope {
             variables: Vec::new(),
             positions: HashMap::new(),
             local: Local::default(),
-            pending: Vec::new(),
             outer: None,
             parent: None,
             global: TOP,
@@ -182,17 +191,38 @@ impl Scope {
         }
     }
 
-    pub(super) fn reserve(&mut self, variables: usize) {
-        self.variables.reserve(variables);
-        self.positions.reserve(variables);
-        self.pending.reserve(variables);
+    /// Starts the variables with the parameters, all of them pending.
+    pub(super) fn add_parameters(&mut self, definition: &Definition) {
+        self.positions.clone_from(&definition.positions);
+        self.variables.reserve(self.positions.capacity());
+        let pending =
+            |name| Binding { name, value: Value::NULL, is_certain: true, is_pending: true };
+        self.variables.extend(definition.code.parameters().iter().map(|it| pending(it.name)));
+    }
+
+    /// Returns the value of the parameter at a position, unless it is pending.
+    pub(super) fn parameter(&self, at: usize) -> Option<&Value> {
+        let binding = &self.variables[at];
+        if binding.is_pending { None } else { Some(&binding.value) }
+    }
+
+    pub(super) fn set_parameter(&mut self, at: usize, value: Value) {
+        let binding = &mut self.variables[at];
+        binding.value = value;
+        binding.is_pending = false;
+    }
+
+    pub(super) fn is_pending(&self, name: Key) -> bool {
+        self.positions.get(&name).is_some_and(|at| self.variables[*at as usize].is_pending)
     }
 
     /// Finds a variable outside all lambdas.
+    #[inline]
     pub(super) fn own(&self, name: Key) -> Option<&Binding> {
-        self.positions.get(&name).map(|at| &self.variables[*at as usize])
+        Some(&self.variables[*self.positions.get(&name)? as usize]).filter(|it| !it.is_pending)
     }
 
+    #[inline]
     pub(super) fn find(&self, name: Key) -> Option<&Binding> {
         self.local.variables.iter().rfind(|it| it.name == name).or_else(|| self.own(name))
     }
@@ -212,7 +242,7 @@ impl Scope {
 
     /// Sets a variable in the innermost lambda, or else in the scope itself.
     pub(crate) fn bind(&mut self, name: Key, value: Value, is_certain: bool) {
-        let binding = Binding { name, value, is_certain };
+        let binding = Binding { name, value, is_certain, is_pending: false };
         if self.local.frame.is_some() {
             return self.local.variables.push(binding);
         }

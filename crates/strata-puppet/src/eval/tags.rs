@@ -3,6 +3,7 @@
 //! A resource has its own, and those of its type and its title. It also has all those of the class or
 //! the instance that declares it. A qualified tag such as `web::site` brings `web` and `site` with it.
 
+use arcstr::ArcStr;
 use hashbrown::HashSet;
 use strata_value::Value;
 
@@ -10,21 +11,21 @@ use super::Evaluator;
 use super::resources::{MAIN, Resource, ResourceId};
 use super::stop::{Outcome, Stop};
 use crate::opaque;
-use crate::value::text::{Text, shown};
+use crate::value::text::{Text, is_lower_case, shown};
 use crate::value::{compare, flat, is_undef, text_of};
 
 /// The text is in lower case.
 pub(crate) enum Tag {
-    Certain(String),
+    Certain(ArcStr),
     /// It was added under an opaque condition.
-    Possible(String),
+    Possible(ArcStr),
     Opaque,
 }
 
 impl Tag {
     pub(crate) fn to_value(&self) -> Value {
         match self {
-            Self::Certain(name) | Self::Possible(name) => Value::string(name.as_str()),
+            Self::Certain(name) | Self::Possible(name) => Value::string(name.clone()),
             Self::Opaque => Value::NULL,
         }
     }
@@ -36,8 +37,10 @@ pub(super) fn add(resource: &mut Resource, tags: &Value, is_certain: bool) -> Ou
             resource.tags.push(Tag::Opaque);
             continue;
         }
-        let text =
-            text_of(tag).map_or_else(|| Text::of(tag).text.to_lowercase(), |it| it.to_lowercase());
+        let text = match text_of(tag) {
+            Some(text) if is_lower_case(text) => text.clone(),
+            _ => Text::of(tag).text.to_lowercase().into(),
+        };
         if !is_valid(&text) {
             return Err(Stop::error(resource.span, format!("`{}` is not a valid tag", shown(tag))));
         }

@@ -17,20 +17,21 @@ pub(crate) static RESERVED: LazyLock<[Key; 3]> =
     LazyLock::new(|| ["facts", "trusted", "server_facts"].map(Key::new));
 
 impl Evaluator<'_> {
+    /// Returns a literal or a variable of the current scope without a copy. It is `None` for all else.
     #[inline]
-    pub(super) fn variable(&mut self, variable: &Variable, span: Span) -> Outcome<Value> {
-        if variable.place == Place::Nearest
-            && let Some(binding) = self.scopes.current().find(variable.name)
-        {
-            return Ok(binding.value.clone());
+    pub(super) fn at_hand<'v>(&'v self, expr: &'v Expr) -> Option<&'v Value> {
+        match &expr.kind {
+            Form::Literal(value) => Some(value),
+            Form::Variable(Variable { name, place: Place::Nearest, .. }) => {
+                Some(&self.scopes.current().find(*name)?.value)
+            }
+            _ => None,
         }
-        self.outer_variable(variable, span)
     }
 
     #[inline(never)]
-    fn outer_variable(&mut self, variable: &Variable, span: Span) -> Outcome<Value> {
-        let scope = self.scopes.current();
-        if variable.place == Place::Nearest && scope.pending.contains(&variable.name) {
+    pub(super) fn variable(&mut self, variable: &Variable, span: Span) -> Outcome<Value> {
+        if variable.place == Place::Nearest && self.scopes.current().is_pending(variable.name) {
             let message =
                 format!("a default cannot use `${}`, which has no value yet", variable.name);
             return Err(Stop::error(span, message).hint("declare that parameter earlier"));
@@ -124,6 +125,7 @@ impl Evaluator<'_> {
         }
     }
 
+    #[inline(never)]
     pub(super) fn match_group(&self, number: usize) -> Value {
         let mut scopes = self.scopes.outwards(self.scopes.current);
         let Some(groups) = scopes.find_map(|scope| scope.local.groups.as_ref()) else {
@@ -189,7 +191,7 @@ impl Evaluator<'_> {
         })
     }
 
-    fn set_variable(&mut self, name: Key, value: Value, span: Span) -> Outcome<()> {
+    pub(super) fn set_variable(&mut self, name: Key, value: Value, span: Span) -> Outcome<()> {
         if RESERVED.contains(&name) {
             return Err(Stop::error(
                 span,

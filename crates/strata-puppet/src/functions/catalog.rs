@@ -1,6 +1,6 @@
 //! Functions that declare, ask about the catalog, log, or end the evaluation.
 
-use strata_value::{Key, Value};
+use strata_value::{Key, Seq, Value};
 
 use super::Flow::Own;
 use super::{Builtin, Call, MANY, builtin};
@@ -58,7 +58,9 @@ pub(super) fn include(
     if call.arguments.iter().any(opaque::is_in) {
         return Err(Stop::Unsupported);
     }
-    Ok(value::array(classes.iter().map(|class| call.evaluator.resources[*class].as_value())))
+    Ok(Value::list(Seq::of_exact(
+        classes.iter().map(|class| call.evaluator.resources[*class].as_value()),
+    )))
 }
 
 fn contain(call: &mut Call<'_, '_>) -> Outcome<Value> {

@@ -9,35 +9,80 @@
 
 use std::sync::Arc;
 
+use smallvec::SmallVec;
+use strata_diagnostics::SourceFile;
 use strata_value::{Key, Origin, Value};
 
 use super::Call;
 use super::mentions::Mentions;
 use super::ruby::keys_in;
 use crate::ast::Variable;
+use crate::environment::loader::module_of;
+use crate::environment::{Environment, Reads};
 use crate::eval::stop::Outcome;
 use crate::lexer::{is_word, run};
 use crate::{Language, opaque};
 
-/// Returns the result of a template. `id` tells its text from all others, and `origins` gets those of its inputs.
+/// A template, as all hosts share it.
+pub(crate) struct ErbFile {
+    mentions: Arc<Mentions>,
+    reason: String,
+    /// The result, if it has no code.
+    plain: Option<Value>,
+    origin: Origin,
+}
+
+impl ErbFile {
+    /// `id` tells its text from all others.
+    pub(super) fn new(environment: &Environment, name: &str, id: Key, text: &str) -> Self {
+        let mentions = environment.mentions.get(id, || Arc::new(Mentions::of_erb(text)));
+        let plain = mentions.text.is_none().then(|| Value::string(text));
+        Self { mentions, reason: format!("{name} is ERB"), plain, origin: Origin::NONE }
+    }
+
+    pub(super) fn of_file(environment: &Environment, name: &str, file: &SourceFile) -> Self {
+        Self {
+            origin: Origin::at(file.base()),
+            ..Self::new(environment, name, Key::new(file.name()), file.text())
+        }
+    }
+}
+
+impl Environment {
+    /// Finds a readable template in an installed module, by a name such as `web/site.erb`.
+    pub(crate) fn erb_file(&self, name: &str, reads: &mut Reads) -> Option<Arc<ErbFile>> {
+        self.erb_files.find(Key::new(name), reads, |reads| {
+            if self.name_in_module("templates", name).is_some()
+                || self.is_missing(module_of(name), reads)
+            {
+                return None;
+            }
+            let path = self.module_path_of("templates", name, reads)?;
+            let file = self.text(&path, reads).ok()??;
+            Some(Arc::new(ErbFile::of_file(self, name, &file)))
+        })
+    }
+}
+
+/// Returns the result of a template. `origins` gets those of its inputs.
 pub(super) fn render(
     call: &mut Call<'_, '_>,
-    name: &str,
-    id: Key,
-    text: &str,
+    template: &ErbFile,
     origins: &mut Vec<Origin>,
 ) -> Outcome<Value> {
-    let mentions = call.evaluator.environment.mentions.get(id, || Arc::new(Mentions::of_erb(text)));
-    if mentions.text.is_none() {
-        return Ok(Value::string(text));
+    if call.evaluator.provenance.is_kept() {
+        origins.push(template.origin);
     }
-    let mut reach = call.evaluator.reach(&mentions)?;
+    if let Some(text) = &template.plain {
+        return Ok(text.clone());
+    }
+    let reach = call.evaluator.reach(&template.mentions)?;
     if call.evaluator.provenance.is_kept() {
         origins.extend(reach.inputs.iter().map(Value::origin));
     }
-    let inputs = Value::list(std::mem::take(&mut reach.inputs));
-    call.spend(inputs.content_len() as usize)?;
-    let result = opaque::string(&format!("{name} is ERB"), &[&inputs]);
+    call.spend(reach.inputs.iter().map(|it| 1 + it.content_len() as usize).sum())?;
+    let inputs: SmallVec<[_; 16]> = reach.inputs.iter().collect();
+    let result = opaque::string(&template.reason, &inputs);
     call.evaluator.add_blind_spots(&reach, &result, call.span);
     for name in reach.visited.iter().flat_map(|it| &it.changed) {
         call.evaluator.blur_variable(*name, &result);
@@ -58,7 +103,7 @@ impl Mentions {
     pub(super) fn add_erb(&mut self, text: &str) {
         let tags = text.split("<%").skip(1).filter(|tag| !tag.starts_with(['#', '%']));
         let code: Vec<_> =
-            tags.map(|tag| tag.split_once("%>").map_or(tag, |(code, _)| code)).collect();
+            tags.map(|tag| &tag[..positions(tag, "%>").next().unwrap_or(tag.len())]).collect();
         for tag in &code {
             for rest in after(tag, "@") {
                 let (name, rest) = rest.split_at(run(rest.as_bytes(), is_word));
@@ -87,10 +132,10 @@ impl Mentions {
             }
         }
         let readers = ["File.", "IO.", "Dir.", "Dir[", "load_file", "ERB.new", "`", "%x"];
-        let lines = code.lines().filter(|line| readers.iter().any(|word| line.contains(word)));
+        let lines = code.lines().filter(|line| has_any(line, &readers));
         self.disk_reads.extend(lines.map(Value::string));
         let lists_variables = ["instance_variable", "scope.to_hash", "has_variable?", "binding"];
-        self.reads_everything |= lists_variables.iter().any(|word| code.contains(word));
+        self.reads_everything |= has_any(code, &lists_variables);
     }
 
     /// `rest` may start with keys, as in `['os']['family']`.
@@ -130,7 +175,7 @@ impl Mentions {
                 None => self.add_computed_call(),
             }
         }
-        for (at, _) in code.match_indices("function_") {
+        for at in positions(code, "function_") {
             if !code[..at].bytes().next_back().is_some_and(is_word) {
                 let rest = &code[at + "function_".len()..];
                 calls.push(rest.split_at(run(rest.as_bytes(), is_word)));
@@ -168,12 +213,22 @@ fn is_function_name(text: &str) -> bool {
 
 /// Lists the rest of the code after each occurrence of a word.
 fn after<'c>(code: &'c str, word: &'static str) -> impl Iterator<Item = &'c str> {
-    code.match_indices(word).map(move |(at, _)| &code[at + word.len()..])
+    positions(code, word).map(move |at| &code[at + word.len()..])
+}
+
+/// Finds a word that is not empty. Tags are so short that `match_indices` would take longer to set up.
+fn positions(code: &str, word: &str) -> impl Iterator<Item = usize> {
+    let starts = memchr::memchr_iter(word.as_bytes()[0], code.as_bytes());
+    starts.filter(move |at| code[*at..].starts_with(word))
+}
+
+fn has_any(code: &str, words: &[&str]) -> bool {
+    words.iter().any(|word| positions(code, word).next().is_some())
 }
 
 /// Whether the code has a bare name that it does not assign.
 fn is_called(code: &str, name: &'static str) -> bool {
-    code.match_indices(name).any(|(at, _)| {
+    positions(code, name).any(|at| {
         let rest = &code[at + name.len()..];
         let is_start = |byte: u8| !is_word(byte) && !b".@:'\"|".contains(&byte);
         code[..at].bytes().next_back().is_none_or(is_start)

@@ -26,6 +26,9 @@ pub(super) fn argument(value: &Value) -> Value {
     if is_undef(value) {
         return Value::string("").at(value.origin());
     }
+    if !value.contains_capsule() {
+        return value.clone();
+    }
     let Ok(converted) = value.replace_leaves::<Infallible>(&mut |_, leaf| {
         Ok(match view(leaf) {
             View::Regexp(_) => Some(Text::of(leaf).into_value().at(leaf.origin())),

@@ -1,7 +1,7 @@
 //! `lookup`, and the functions of Hiera 3.
 
 use strata_diagnostics::{Severity, Span};
-use strata_value::{Entry, Value};
+use strata_value::{Entry, Key, Value};
 
 use super::Flow::Own;
 use super::collections::option;
@@ -79,11 +79,18 @@ impl Evaluator<'_> {
         )?;
         // An opaque result does not even say whether the key exists.
         let is_certain = !found.value.as_ref().is_some_and(opaque::is_any);
-        let own = (question.key.to_owned(), question.merge.cloned(), found.value.is_some(), false);
-        let nested = found.nested.into_iter().map(|(key, is_found)| (key, None, is_found, true));
-        for (key, merge, is_found, is_nested) in [own].into_iter().chain(nested) {
-            let lookup = Lookup { key, merge, is_found, is_nested, is_certain };
-            self.log.lookups.push((lookup, self.conditions.current));
+        let own = Lookup {
+            key: question.sibling.unwrap_or_else(|| Key::new(question.key)),
+            merge: question.merge.cloned(),
+            is_found: found.value.is_some(),
+            is_nested: false,
+            is_certain,
+        };
+        self.log.lookups.push((own, self.conditions.current));
+        for (key, is_found) in found.nested {
+            let nested =
+                Lookup { key: Key::new(&key), merge: None, is_found, is_nested: true, is_certain };
+            self.log.lookups.push((nested, self.conditions.current));
         }
         Ok(found.value.map(|value| self.provenance.of_data(value, question.key)))
     }
@@ -236,7 +243,7 @@ fn search(
         let found = match given("override", name) {
             Some(value) => Some(value),
             None => call.evaluator.look_up_with(
-                Question { key, merge, is_legacy: request.is_legacy },
+                Question { key, merge, is_legacy: request.is_legacy, sibling: None },
                 &extra,
                 call.span,
             )?,
@@ -244,7 +251,7 @@ fn search(
         if name.contains_marks()
             && let Some((lookup, _)) = call.evaluator.log.lookups.get_mut(logged)
         {
-            lookup.key = shown(name);
+            lookup.key = Key::new(&shown(name));
         }
         if let Some(found) = found {
             return Ok(Some(found.marked(secrecy(name.marks()))));

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use arcstr::ArcStr;
+use smallvec::{SmallVec, smallvec};
 use strata_diagnostics::Span;
 use strata_value::{Key, Value};
 
@@ -57,7 +58,7 @@ pub(crate) struct Mentions {
 /// All that some code may read, directly or not.
 pub(super) struct Reach {
     pub inputs: Vec<Value>,
-    pub visited: Vec<Arc<Mentions>>,
+    pub visited: SmallVec<[Arc<Mentions>; 2]>,
 }
 
 impl Mentions {
@@ -187,7 +188,7 @@ impl Mentions {
 }
 
 fn literal(expr: &Expr) -> Option<&str> {
-    if let Form::Literal(value) = &expr.kind { text_of(value).map(ArcStr::as_str) } else { None }
+    expr.literal_text().map(ArcStr::as_str)
 }
 
 fn literal_start(expr: &Expr) -> &str {
@@ -198,7 +199,7 @@ fn literal_start(expr: &Expr) -> &str {
 impl Evaluator<'_> {
     pub(super) fn reach(&mut self, first: &Arc<Mentions>) -> Outcome<Reach> {
         let inputs = Vec::with_capacity(first.variables.len() + 1);
-        let mut reach = Reach { inputs, visited: vec![Arc::clone(first)] };
+        let mut reach = Reach { inputs, visited: smallvec![Arc::clone(first)] };
         let mut at = 0;
         while let Some(mentions) = reach.visited.get(at).cloned() {
             at += 1;
@@ -220,7 +221,7 @@ impl Evaluator<'_> {
             }
             for name in &mentions.functions {
                 match self.function(*name)? {
-                    Some(Callee::Ruby(function)) => reach.add(function.mentions),
+                    Some(Callee::Ruby(function)) => reach.add(Arc::clone(&function.mentions)),
                     Some(Callee::Written(function)) => reach.add(self.mentions_of(&function)),
                     _ => {}
                 }
@@ -340,9 +341,9 @@ impl Evaluator<'_> {
             }
             Source::Missing => return Ok(()),
         };
-        reach.inputs.push(Value::string(&**file.text()));
         let environment = self.environment;
         let id = Key::new(file.name());
+        reach.inputs.push(environment.identities.get(id, || Mentions::identity_of(file.text())));
         if reader == "template" {
             reach.add(environment.mentions.get(id, || Arc::new(Mentions::of_erb(file.text()))));
         } else if reader == "epp"

@@ -6,7 +6,7 @@
 mod call;
 mod catalog;
 mod collections;
-mod erb;
+pub(crate) mod erb;
 mod iteration;
 mod legacy;
 mod lookup;
@@ -25,6 +25,7 @@ use std::ops::RangeInclusive;
 use std::sync::{Arc, LazyLock};
 
 use hashbrown::HashMap;
+use smallvec::SmallVec;
 use strata_diagnostics::Span;
 use strata_puppet_types::UNKNOWN;
 use strata_value::{Key, Marks, Origin, Value};
@@ -44,7 +45,7 @@ pub(crate) enum Callee {
     /// See [`legacy`].
     Legacy(&'static Builtin),
     Written(Arc<Definition>),
-    Ruby(RubyFunction),
+    Ruby(Arc<RubyFunction>),
 }
 
 pub(crate) struct Builtin {
@@ -96,8 +97,19 @@ static CORE: [&[Builtin]; 10] = [
 ];
 
 /// Puppet's own functions that run a program, read the clock, or that Strata does not implement.
-const OPAQUE_CORE: &str = "annotate digest eyaml_lookup_key generate hocon_data \
-    json_data module_directory scanf strftime tree_each yaml_data";
+const OPAQUE_CORE: [&str; 11] = [
+    "annotate",
+    "digest",
+    "eyaml_lookup_key",
+    "generate",
+    "hocon_data",
+    "json_data",
+    "module_directory",
+    "scanf",
+    "strftime",
+    "tree_each",
+    "yaml_data",
+];
 
 /// Whether Strata has a function by this name itself.
 pub(crate) fn is_builtin(name: &str) -> bool {
@@ -146,7 +158,7 @@ impl Evaluator<'_> {
         let result = match callee {
             Callee::Builtin(builtin) => self.call_builtin(builtin, arguments, block, span)?,
             Callee::Legacy(builtin) => {
-                let converted: Vec<_> = arguments.iter().map(legacy::argument).collect();
+                let converted: SmallVec<[_; 4]> = arguments.iter().map(legacy::argument).collect();
                 self.call_builtin(builtin, &converted, block, span)?
             }
             Callee::Written(function) => {
@@ -192,7 +204,7 @@ impl Evaluator<'_> {
             Ok(value) => Ok(value.marked(secrecy(marks))),
             Err(Stop::Unsupported) => {
                 let code = block.map_or(Ok(Value::NULL), |block| self.identity_of_block(block))?;
-                let inputs: Vec<_> = arguments.iter().chain([&code]).collect();
+                let inputs: SmallVec<[_; 4]> = arguments.iter().chain([&code]).collect();
                 let is_string = *flow == Flow::Writes
                     && !arguments.first().is_some_and(|it| may_return_collection(name, it));
                 let derive = if is_string { opaque::derived_string } else { opaque::derived };
@@ -202,6 +214,7 @@ impl Evaluator<'_> {
         }
     }
 
+    #[inline]
     pub(crate) fn function(&mut self, name: Key) -> Outcome<Option<Callee>> {
         if let Some(known) = self.known.functions.get(&name) {
             return Ok(Some(known.clone()));
@@ -211,16 +224,17 @@ impl Evaluator<'_> {
         Ok(callee)
     }
 
+    #[inline(never)]
     fn find_function(&mut self, key: Key) -> Outcome<Option<Callee>> {
         let name = key.as_str().unwrap_or_default();
         if let Some(core) = core_function(name) {
             return Ok(Some(Callee::of(core)));
         }
-        if OPAQUE_CORE.split(' ').any(|it| it == name) {
+        if OPAQUE_CORE.contains(&name) {
             let code = opaque::value(&format!("Strata does not run `{name}`"), &[]);
             let function =
                 if name == "generate" { RubyFunction::program } else { RubyFunction::pure };
-            return Ok(Some(Callee::Ruby(function(code))));
+            return Ok(Some(Callee::Ruby(function(code).into())));
         }
         if let Some(written) = self.environment.function(key, &mut self.log.reads)? {
             return Ok(Some(Callee::Written(written)));
@@ -228,7 +242,7 @@ impl Evaluator<'_> {
         if let Some(builtin) = self.stdlib_function(name) {
             return Ok(Some(Callee::of(builtin)));
         }
-        if let Some(function) = self.ruby_function(name)? {
+        if let Some(function) = self.environment.ruby_function(key, &mut self.log.reads)? {
             return Ok(Some(Callee::Ruby(function)));
         }
         let code = if name.contains("::") {
@@ -238,7 +252,7 @@ impl Evaluator<'_> {
                 opaque::value(&format!("`{name}` may be in a module that is not installed"), &[])
             })
         };
-        Ok(code.map(|code| Callee::Ruby(RubyFunction::unseen(code))))
+        Ok(code.map(|code| Callee::Ruby(RubyFunction::unseen(code).into())))
     }
 }
 

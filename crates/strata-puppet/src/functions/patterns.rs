@@ -1,5 +1,8 @@
 //! Puppet's functions that search with a regular expression.
 
+use std::borrow::Cow;
+
+use arcstr::ArcStr;
 use strata_puppet_types::{Groups, Type};
 use strata_value::{Key, Value};
 
@@ -33,12 +36,12 @@ fn for_strings(
 }
 
 /// Returns the regular expression in the second argument.
-fn source(call: &mut Call<'_, '_>) -> Outcome<String> {
+fn source(call: &mut Call<'_, '_>) -> Outcome<ArcStr> {
     match call.view(1) {
-        View::String(source) | View::Regexp(source) => Ok(source.to_string()),
+        View::String(source) | View::Regexp(source) => Ok(source.clone()),
         View::Type(text) => match &call.evaluator.type_named(text, call.span)?.ty {
-            Type::Regexp(Some(source)) => Ok(source.to_string()),
-            Type::Pattern(patterns) if patterns.len() == 1 => Ok(patterns[0].source().to_string()),
+            Type::Regexp(Some(source)) => Ok(source.clone()),
+            Type::Pattern(patterns) if patterns.len() == 1 => Ok(patterns[0].source().clone()),
             _ => Err(Stop::Unsupported),
         },
         View::Array(_) => Err(Stop::Unsupported),
@@ -84,26 +87,19 @@ fn first_match(call: &mut Call<'_, '_>, text: &str) -> Outcome<Value> {
 
 fn regsubst(call: &mut Call<'_, '_>, text: &str) -> Outcome<Value> {
     let flags = if call.has(3) { call.string(3)? } else { "" };
-    let mut source = source(call)?;
+    let written = source(call)?;
+    let mut source = Cow::Borrowed(written.as_str());
+    let is_string = matches!(call.view(1), View::String(_));
     for flag in flags.chars() {
         match flag {
             'G' => {}
-            'E' | 'I' | 'M' if matches!(call.view(1), View::String(_)) => {
-                source.insert_str(
-                    0,
-                    if flag == 'E' {
-                        "(?x)"
-                    } else if flag == 'I' {
-                        "(?i)"
-                    } else {
-                        "(?m)"
-                    },
-                );
-            }
+            'E' if is_string => source = ["(?x)", &source].concat().into(),
+            'I' if is_string => source = ["(?i)", &source].concat().into(),
+            'M' if is_string => source = ["(?m)", &source].concat().into(),
             _ => return Err(call.error("cannot take these flags")),
         }
     }
-    let mut result = String::new();
+    let mut result = String::with_capacity(text.len());
     let mut done = 0;
     for groups in matches(call, &source, text, if flags.contains('G') { usize::MAX } else { 1 })? {
         let whole = groups[0].clone().unwrap_or_default();

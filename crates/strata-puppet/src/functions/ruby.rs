@@ -12,6 +12,7 @@ use strata_value::{Key, Value};
 
 use super::mentions::Mentions;
 use crate::ast::Callable;
+use crate::environment::{Environment, Loaded, Reads};
 use crate::eval::Evaluator;
 use crate::eval::scopes::{ScopeId, TOP};
 use crate::eval::stop::{Exit, Outcome};
@@ -36,7 +37,6 @@ const DECLARES: [&str; 9] = [
 /// These declare only resources that have no code.
 const DECLARES_PLAINLY: [&str; 2] = ["ensure_packages", "add_resource"];
 
-#[derive(Clone)]
 pub(crate) struct RubyFunction {
     /// Its text is an opaque value with the reason, and the identity of the code.
     pub(super) mentions: Arc<Mentions>,
@@ -137,40 +137,52 @@ impl RubyFunction {
     }
 }
 
-impl Evaluator<'_> {
-    pub(super) fn ruby_function(&mut self, name: &str) -> Outcome<Option<RubyFunction>> {
-        let environment = self.environment;
+impl Environment {
+    pub(crate) fn ruby_function(
+        &self,
+        name: Key,
+        reads: &mut Reads,
+    ) -> Loaded<Option<Arc<RubyFunction>>> {
+        self.ruby_functions.find(name, reads, |reads| {
+            self.search_ruby_function(name.as_str().unwrap_or_default(), reads)
+        })
+    }
+
+    fn search_ruby_function(
+        &self,
+        name: &str,
+        reads: &mut Reads,
+    ) -> Loaded<Option<Arc<RubyFunction>>> {
         let file = format!("{}.rb", name.replace("::", "/"));
         let mut places = ["lib/puppet/functions/", "lib/puppet/parser/functions/"].into_iter();
-        let found = places.find_map(|place| {
-            Some((place, environment.plugin(&format!("{place}{file}"), &mut self.log.reads)?))
-        });
+        let found =
+            places.find_map(|place| Some((place, self.plugin(&format!("{place}{file}"), reads)?)));
         let Some((place, path)) = found else { return Ok(None) };
-        let Some(source) = environment.text(&path, &mut self.log.reads)? else { return Ok(None) };
+        let Some(source) = self.text(&path, reads)? else { return Ok(None) };
 
         let home = &path[..path.len() - place.len() - file.len()];
         let pattern = format!("{}lib/**/*.rb", escape_glob(home));
-        self.log.reads.insert(Key::new(&pattern));
+        reads.insert(Key::new(&pattern));
         let texts = |pattern: &str| -> Vec<String> {
-            let read = |path: &String| environment.files.read(path, MAX_FILE_BYTES).ok().flatten();
-            let paths = environment.files.glob(pattern).unwrap_or_default();
+            let read = |path: &String| self.files.read(path, MAX_FILE_BYTES).ok().flatten();
+            let paths = self.files.glob(pattern).unwrap_or_default();
             paths
                 .iter()
                 .filter_map(read)
                 .map(|it| String::from_utf8_lossy(&it).into_owned())
                 .collect()
         };
-        Ok(Some(environment.ruby_functions.get(Key::new(&path), || {
-            let library = environment.libraries.get(Key::new(home), || {
-                let all = value::array(texts(&pattern).into_iter().map(Value::string));
-                opaque::value("", &[&all]).reveal(opaque::UNKNOWN)
-            });
-            let identity = opaque::value(&format!("`{name}` is Ruby"), &[&library]);
-            let helpers = || texts(&format!("{}lib/puppet_x/**/*.rb", escape_glob(home)));
-            RubyFunction::read(source.text(), identity, helpers)
-        })))
+        let library = self.identities.get(Key::new(home), || {
+            let all = value::array(texts(&pattern).into_iter().map(Value::string));
+            opaque::value("", &[&all]).reveal(opaque::UNKNOWN)
+        });
+        let identity = opaque::value(&format!("`{name}` is Ruby"), &[&library]);
+        let helpers = || texts(&format!("{}lib/puppet_x/**/*.rb", escape_glob(home)));
+        Ok(Some(Arc::new(RubyFunction::read(source.text(), identity, helpers))))
     }
+}
 
+impl Evaluator<'_> {
     pub(super) fn call_ruby(
         &mut self,
         function: &RubyFunction,
@@ -211,7 +223,7 @@ impl Evaluator<'_> {
     /// Returns a value that changes whenever the result of a lookup in Ruby may.
     pub(super) fn read_by_ruby(&mut self, key: &str) -> Value {
         // The merge is not known, and this one reads every level.
-        let question = Question { key, merge: Some(&Value::string("deep")), is_legacy: false };
+        let question = Question { merge: Some(&Value::string("deep")), ..Question::plain(key) };
         let found = self.host.lookup(question, &self.scopes).ok().and_then(|it| it.value);
         found.map_or(Value::NULL, |value| self.provenance.of_data(value, key))
     }

@@ -7,6 +7,7 @@ use strata_files::path;
 use strata_value::{Key, Map, Origin, Value};
 
 use super::Flow::{Names, Own};
+use super::erb::{ErbFile, render};
 use super::{Builtin, Call, MANY, builtin};
 use crate::ast::Callable;
 use crate::eval::Evaluator;
@@ -62,12 +63,7 @@ impl Evaluator<'_> {
             return Ok(Source::Unseen(opaque::derived_string(kind, &[&cause])));
         }
         // `find_file` returns paths in modules, and only those are Strata's to read.
-        let module_path = &self.environment.layout.module_path;
-        let below =
-            module_path.iter().find_map(|base| text.strip_prefix(base.as_str())?.strip_prefix('/'));
-        let in_module = below.and_then(|it| it.split_once('/')).and_then(|(module, rest)| {
-            Some(format!("{module}/{}", rest.strip_prefix(kind)?.strip_prefix('/')?))
-        });
+        let in_module = self.environment.name_in_module(kind, text);
         if in_module.is_none() && path::is_absolute(text) {
             self.log.unseen_paths.push(name.clone());
             return Ok(Source::Unseen(opaque::string(
@@ -197,6 +193,7 @@ fn arguments(call: &mut Call<'_, '_>, template: &Callable) -> Outcome<Map> {
             let unknown = |name: Key| (name, opaque::derived("[]", &[hash, &name.to_value()]));
             Ok(template.parameters().iter().map(|it| unknown(it.name)).collect())
         }
+        View::Hash(map) if hash.marks().is_empty() => Ok(map.clone()),
         _ => Ok(call
             .hash(1)?
             .map_values(|_, entry| entry.value.clone().marked(secrecy(hash.marks())))),
@@ -204,25 +201,33 @@ fn arguments(call: &mut Call<'_, '_>, template: &Callable) -> Outcome<Map> {
 }
 
 fn template(call: &mut Call<'_, '_>) -> Outcome<Value> {
-    let mut text = Text::default();
     let mut origins = Vec::new();
-    for name in call.arguments {
-        match source(call, "templates", name)? {
-            Source::File(file) => {
-                origins.push(Origin::at(file.base()));
-                text.push(&super::erb::render(
-                    call,
-                    &shown(name),
-                    Key::new(file.name()),
-                    file.text(),
-                    &mut origins,
-                )?);
-            }
-            Source::Unseen(content) => text.push(&content),
-            Source::Missing => return Err(not_found(call, name)),
+    let result = if let [name] = call.arguments {
+        render_file(call, name, &mut origins)?
+    } else {
+        let mut text = Text::default();
+        for name in call.arguments {
+            text.push(&render_file(call, name, &mut origins)?);
         }
+        text.into_value()
+    };
+    Ok(call.evaluator.provenance.computed(result, call.span, origins))
+}
+
+fn render_file(call: &mut Call<'_, '_>, name: &Value, origins: &mut Vec<Origin>) -> Outcome<Value> {
+    let environment = call.evaluator.environment;
+    if let Some(template) =
+        name.as_str().and_then(|name| environment.erb_file(name, &mut call.evaluator.log.reads))
+    {
+        return render(call, &template, origins);
     }
-    Ok(call.evaluator.provenance.computed(text.into_value(), call.span, origins))
+    match source(call, "templates", name)? {
+        Source::File(file) => {
+            render(call, &ErbFile::of_file(environment, &shown(name), &file), origins)
+        }
+        Source::Unseen(content) => Ok(content),
+        Source::Missing => Err(not_found(call, name)),
+    }
 }
 
 fn inline_template(call: &mut Call<'_, '_>) -> Outcome<Value> {
@@ -232,10 +237,9 @@ fn inline_template(call: &mut Call<'_, '_>) -> Outcome<Value> {
         // An opaque part stays in the text, and so in the identity.
         let template = Text::of(argument);
         let id = Key::new(&format!("\0{}", template.text));
-        text.push(
-            &super::erb::render(call, "an inline template", id, &template.text, &mut origins)?
-                .marked(template.marks),
-        );
+        let inline =
+            ErbFile::new(call.evaluator.environment, "an inline template", id, &template.text);
+        text.push(&render(call, &inline, &mut origins)?.marked(template.marks));
     }
     Ok(call.evaluator.provenance.computed(text.into_value(), call.span, origins))
 }

@@ -2,12 +2,16 @@
 
 use std::sync::{Arc, OnceLock};
 
+use hashbrown::HashMap;
 use strata_value::Key;
 
 use super::Lowering;
 use crate::NodeMatch;
 use crate::ast::{Callable, Definition, DefinitionKind, Parameter};
 use crate::tree::{Expr as Node, Kind};
+
+/// How many variables a scope has room for besides its parameters.
+const USUAL_VARIABLES: usize = 16;
 
 impl Lowering<'_> {
     /// Returns whether the node is a definition.
@@ -36,7 +40,18 @@ impl Lowering<'_> {
         let parent = if kind == DefinitionKind::Class { third.map(lower_case) } else { None };
         let name = lower_case(node);
         let span = self.span(node);
-        let definition = Definition { kind, name, module: self.module, parent, code, span };
+        let mut positions = HashMap::with_capacity(code.parameters().len() + USUAL_VARIABLES);
+        positions.extend(code.parameters().iter().map(|it| it.name).zip(0..));
+        let definition = Definition {
+            kind,
+            name,
+            module: self.module,
+            parent,
+            code,
+            span,
+            positions,
+            keys: OnceLock::new(),
+        };
         self.manifest.definitions.push(Arc::new(definition));
         true
     }

@@ -193,7 +193,7 @@ impl Lowering<'_> {
         Form::Call(Box::new(Call {
             name: Key::new(name),
             arguments,
-            block: lambda.map(|lambda| self.callable(lambda, lambda.children.get(2))),
+            block: lambda.map(|lambda| self.callable(lambda, lambda.children.get(2)).into()),
         }))
     }
 
@@ -220,7 +220,10 @@ impl Lowering<'_> {
         for body in &node.children[1..] {
             bodies.push((self.expr(&body.children[0]), self.settings(&body.children[1..])));
         }
+        let type_name =
+            node.children[0].string().filter(|name| !name.eq_ignore_ascii_case("class"));
         Form::Resource(Box::new(Declaration {
+            type_name: type_name.map(Key::new),
             ty: self.expr(&node.children[0]),
             is_virtual: !node.text.is_empty(),
             is_exported: node.text == "@@",
@@ -261,7 +264,11 @@ fn path_start(expr: &mut Expr, keys: usize) -> Option<&mut Variable> {
 }
 
 fn written_type(text: &str) -> Form {
-    Form::Type(Box::new(WrittenType { text: text.into(), resolved: OnceLock::new() }))
+    Form::Type(Box::new(WrittenType {
+        text: text.into(),
+        resolved: OnceLock::new(),
+        reference: OnceLock::new(),
+    }))
 }
 
 /// Whether a name with parameters is a type rather than a reference.

@@ -5,7 +5,7 @@ use std::cmp::Ordering;
 use strata_puppet_types::Version;
 use strata_value::Value;
 
-use super::{UNDEF, View, view, without_secrecy};
+use super::{SECRET, UNDEF, View, marks_in, view, without_secrecy};
 use crate::opaque;
 
 /// Puppet's `==`, which ignores the case of ASCII letters. It is `None` if an opaque value decides.
@@ -51,7 +51,7 @@ fn opaque_equals(left: &Value, right: &Value) -> Option<bool> {
 
 /// Ruby's `eql?`, which hashes and most functions use. `'a'` is not `'A'`, and `1` is not `1.0`.
 pub(crate) fn same(left: &Value, right: &Value) -> bool {
-    if left.contains_marks() || right.contains_marks() {
+    if (marks_in(left) | marks_in(right)).contains(SECRET) {
         without_secrecy(left) == without_secrecy(right)
     } else {
         left == right

@@ -48,6 +48,17 @@ pub(crate) enum View<'v> {
 
 #[inline]
 pub(crate) fn view(value: &Value) -> View<'_> {
+    match value.kind() {
+        Kind::String(text) => View::String(text),
+        Kind::Null => View::Undef,
+        Kind::Bool(bool) => View::Bool(bool),
+        _ => any_view(value),
+    }
+}
+
+/// This is apart from [`view`], so that the most common values need no call.
+#[inline(never)]
+fn any_view(value: &Value) -> View<'_> {
     let marks = value.marks();
     if !marks.is_empty() {
         if marks.contains(Marks::SENSITIVE) {
@@ -163,6 +174,7 @@ pub(crate) fn key_value(entry: &Entry) -> Value {
     entry.key.to_value().at(entry.key_origin)
 }
 
+#[inline]
 pub(crate) fn text_of(value: &Value) -> Option<&ArcStr> {
     if let View::String(text) = view(value) { Some(text) } else { None }
 }
@@ -171,12 +183,14 @@ pub(crate) fn text_of(value: &Value) -> Option<&ArcStr> {
 pub(crate) fn is_undef(value: &Value) -> bool {
     match value.kind() {
         Kind::Null => true,
+        Kind::Capsule(capsule) if capsule.type_name != "symbol" => false,
         Kind::Marked(_) | Kind::Capsule(_) => matches!(view(value), View::Undef),
         _ => false,
     }
 }
 
 /// Whether a condition takes the value as true, or `None` if that is opaque.
+#[inline]
 pub(crate) fn truth(value: &Value) -> Option<bool> {
     match view(value) {
         View::Undef | View::Bool(false) => Some(false),

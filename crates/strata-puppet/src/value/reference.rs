@@ -4,7 +4,7 @@ use arcstr::ArcStr;
 use strata_puppet_types::code::{PASSED_REFERENCE, REFERENCE};
 use strata_value::{Capsule, CapsuleData, Kind, Marks, Value};
 
-use super::text::{joined, quoted};
+use super::text::{built, quoted};
 use super::{View, array, capsule, content, view};
 
 /// `marks` are those of the title.
@@ -29,7 +29,17 @@ pub(crate) fn text(ty: &str, title: &str) -> String {
 
 /// Like [`text`], for a type that is capitalized already.
 pub(crate) fn of_type(ty: &str, title: &str) -> ArcStr {
-    if ty == "Class" { text(ty, title).into() } else { joined(&[ty, "[", title, "]"]) }
+    if ty == "Class" { text(ty, title).into() } else { joined(ty, title) }
+}
+
+/// Like [`text`], and changes neither part.
+pub(crate) fn joined(ty: &str, title: &str) -> ArcStr {
+    built(|text| {
+        text.push_str(ty);
+        text.push('[');
+        text.push_str(title);
+        text.push(']');
+    })
 }
 
 /// Returns the text of a reference, even if its title is opaque.
@@ -51,6 +61,9 @@ pub(crate) fn parts(text: &str) -> Option<(&str, &str)> {
 
 /// Returns a value as a class or a defined type gets it for a parameter.
 pub(crate) fn as_passed(value: &Value) -> Value {
+    if !value.contains_capsule() {
+        return value.clone();
+    }
     let passed = match view(value) {
         View::Reference(text) => capsule(PASSED_REFERENCE, text.clone()),
         View::Array(list) if list.iter().any(|it| text_of(it).is_some()) => {

@@ -1,5 +1,7 @@
 //! Writes values as text, as Puppet and Ruby each do.
 
+use std::borrow::Cow;
+use std::cell::RefCell;
 use std::fmt::Write as _;
 
 use arcstr::ArcStr;
@@ -25,7 +27,15 @@ impl Text {
     }
 
     /// Appends a value as `"${value}"` does: `[a, 1]`, `{a => 1}`, and nothing for undef.
+    #[inline]
     pub(crate) fn push(&mut self, value: &Value) {
+        match value.as_str() {
+            Some(text) => self.text.push_str(text),
+            None => self.push_other(value),
+        }
+    }
+
+    fn push_other(&mut self, value: &Value) {
         self.marks |= secrecy(value.marks());
         match view(value) {
             View::Undef => {}
@@ -90,16 +100,27 @@ impl Text {
     }
 }
 
-/// Concatenates strings with one allocation.
-pub(crate) fn joined(parts: &[&str]) -> ArcStr {
-    let fill = |mut rest: &mut [u8]| {
-        for part in parts {
-            let own;
-            (own, rest) = rest.split_at_mut(part.len());
-            own.copy_from_slice(part.as_bytes());
-        }
-    };
-    ArcStr::init_with(parts.iter().map(|it| it.len()).sum(), fill).expect("strings are UTF-8")
+/// Returns `"${value}"` without its marks.
+pub(crate) fn as_text(value: &Value) -> Cow<'_, str> {
+    value.as_str().map_or_else(|| Text::of(value).text.into(), Cow::Borrowed)
+}
+
+/// Whether a text is ASCII without a capital letter, and so needs no conversion.
+pub(crate) fn is_lower_case(text: &str) -> bool {
+    text.bytes().all(|it| it.is_ascii() && !it.is_ascii_uppercase())
+}
+
+/// Builds a short string with one allocation. `write` must not build another.
+#[inline]
+pub(crate) fn built(write: impl FnOnce(&mut String)) -> ArcStr {
+    thread_local! {
+        static BUFFER: RefCell<String> = const { RefCell::new(String::new()) };
+    }
+    BUFFER.with_borrow_mut(|text| {
+        text.clear();
+        write(text);
+        ArcStr::from(text.as_str())
+    })
 }
 
 /// Ruby's `to_s`, which functions in Ruby use. The caller passes the marks on.

@@ -27,7 +27,7 @@ use super::sample::{Doubts, Indexed, OTHER_DATA};
 use crate::Ciphertext;
 use crate::hierarchy::{absent, loose};
 use crate::secrets::content;
-use crate::secrets::marks::replace_leaves;
+use crate::secrets::marks::{has_leaf, replace_leaves};
 
 /// A tree as Puppet's compiler reads it. All hosts share it.
 pub(crate) struct Data {
@@ -134,7 +134,7 @@ impl<'d> HostData<'d> {
 
     pub(super) fn lookup(
         &mut self,
-        asked: Question<'_>,
+        mut asked: Question<'_>,
         facts: &HostFacts,
         code: &dyn Variables,
     ) -> Result<Found, Diagnostics> {
@@ -144,7 +144,8 @@ impl<'d> HostData<'d> {
             match search(&mut self.session, &data.tree, &scope, asked) {
                 Ok(searched) => searched,
                 Err(errors) if Unknown::caused(&errors) => {
-                    // A change of the other levels must change the identity.
+                    // A change of the other levels must change the identity. Their session has not seen each sibling.
+                    asked.sibling = None;
                     let known = search(&mut self.other_session, data.known_levels(), &scope, asked);
                     let known = known.ok().map(|it| it.value.unwrap_or(Value::NULL));
                     let is_unseen = known.is_none() || self.sample().is_some();
@@ -163,7 +164,8 @@ impl<'d> HostData<'d> {
             };
         let nested: Vec<_> =
             references.into_iter().map(|it| (it.key, it.found_at.is_some())).collect();
-        let value = value.map(|value| self.marked(root_of(asked.key), &value));
+        let value = value
+            .map(|value| self.marked(asked.sibling.unwrap_or_else(|| root_of(asked.key)), &value));
         let keys = [asked.key].into_iter().chain(nested.iter().map(|(key, _)| key.as_str()));
         let doubt = self.doubt(keys, value.as_ref());
         let doubt =
@@ -217,6 +219,9 @@ impl<'d> HostData<'d> {
         if secrets.of_key(key) || content::has_secret_key(&value) {
             return value.marked(SECRET);
         }
+        if !has_leaf(&value, &|leaf| secrets.is_secret_leaf(leaf)) {
+            return value;
+        }
         replace_leaves(&value, |leaf| {
             secrets.is_secret_leaf(leaf).then(|| leaf.clone().marked(SECRET))
         })
@@ -229,12 +234,15 @@ impl<'d> HostData<'d> {
         value: Option<&Value>,
     ) -> Option<Value> {
         let data = self.data;
+        let unseen_choices = self.unseen_choices();
+        if unseen_choices.is_empty() && data.missing_modules.is_empty() {
+            return None;
+        }
         let is_single = value.is_some_and(|it| {
             let plain = it.unmark().0;
             plain.as_map().is_none() && plain.as_seq().is_none()
         });
         let found = &value.cloned().unwrap_or(Value::NULL);
-        let unseen_choices = self.unseen_choices();
         for key in keys {
             for (name, variable) in &unseen_choices {
                 let root = root_of(key);
@@ -266,7 +274,9 @@ fn search(
     scope: &dyn Scope,
     asked: Question<'_>,
 ) -> Result<Searched, Diagnostics> {
-    if asked.is_legacy {
+    if let Some(key) = asked.sibling {
+        session.lookup_sibling(tree, scope, key)
+    } else if asked.is_legacy {
         session.legacy_lookup(tree, scope, asked.key, asked.merge)
     } else {
         session.lookup(tree, scope, asked.key, asked.merge)
@@ -274,7 +284,7 @@ fn search(
 }
 
 pub(super) fn root_of(key: &str) -> Key {
-    if !key.contains(['.', '\'', '"']) {
+    if !key.bytes().any(|byte| matches!(byte, b'.' | b'\'' | b'"')) {
         return Key::new(key);
     }
     LookupKey::parse(key, Dialect::Puppet7).map_or_else(|_| Key::new(key), |key| key.root())

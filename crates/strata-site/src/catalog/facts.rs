@@ -1,5 +1,6 @@
 //! The top scope of a host before any code runs, as a Puppet server makes it.
 
+use std::borrow::Cow;
 use std::sync::{Mutex, PoisonError};
 
 use hashbrown::HashMap;
@@ -7,7 +8,7 @@ use strata_hiera::{MapScope, Scope, Segment};
 use strata_puppet::opaque;
 use strata_value::{Key, Map, Value};
 
-use crate::secrets::marks::replace_leaves;
+use crate::secrets::marks::{has_leaf, replace_leaves};
 
 /// The variables that describe the server, besides its environment.
 const OF_SERVER: [&str; 3] = ["servername", "serverip", "serverversion"];
@@ -82,9 +83,7 @@ impl HostFacts {
                 // Another host may have another value.
                 Some(opaque::value(&reason, &[&Value::string(self.certname())]))
             }
-            (_, Some(given))
-                if given.leaves().any(|(_, it)| it.is_null()) && self.is_fact(name, &given) =>
-            {
+            (_, Some(given)) if has_leaf(&given, &Value::is_null) && self.is_fact(name, &given) => {
                 // The server turns each null in the facts into an empty string.
                 Some(replace_leaves(&given, |leaf| leaf.is_null().then(|| Value::string(""))))
             }
@@ -126,7 +125,8 @@ fn of_certificate(trusted: &Value) -> Value {
 
 pub(crate) fn dotted(name: Key, path: &[Key]) -> String {
     let mut text = name.to_string();
-    for step in path.iter().map(Key::to_string) {
+    for key in path {
+        let step = key.as_str().map_or_else(|| Cow::Owned(key.to_string()), Cow::Borrowed);
         // Hiera would take these for several steps, or for an index.
         let needs_quotes = step.contains('.') || step.starts_with(|c: char| c.is_ascii_digit());
         let quote = if needs_quotes { "'" } else { "" };

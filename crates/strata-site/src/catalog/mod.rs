@@ -15,10 +15,10 @@ use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_hiera::{Dialect, MapScope, Tree};
 use strata_puppet::{Environment, Found, Layout, Question, SECRET, Variables};
-use strata_value::{Key, Map, Marks, Value};
+use strata_value::{Key, Kind, Map, Marks, Value};
 
 use crate::secrets::content;
-use crate::secrets::marks::replace_leaves;
+use crate::secrets::marks::{has_leaf, replace_leaves};
 use crate::{Fleet, HostId, State, code, parallel};
 pub(crate) use data::Data;
 use data::HostData;
@@ -45,7 +45,7 @@ pub struct HostCatalog {
 impl HostCatalog {
     /// Lists the root keys that the code has asked for. A key may come more than once.
     pub(crate) fn root_keys(&self) -> impl Iterator<Item = &'static str> {
-        let asked = self.catalog.lookups.iter().map(|it| data::root_of(&it.key));
+        let asked = self.catalog.lookups.iter().filter_map(|it| it.key.as_str()).map(data::root_of);
         asked.chain(self.found_keys.iter().copied()).filter_map(Key::as_str)
     }
 }
@@ -159,7 +159,7 @@ pub(crate) fn environment(tree: &Tree) -> Environment {
 fn mark_secrets(catalog: &mut Catalog) {
     let mut wrapped = HashMap::new();
     for entry in catalog.resources.iter().flat_map(|it| &it.parameters).chain(&catalog.variables) {
-        if entry.value.contains_marks() {
+        if entry.value.contains_marks() && entry.value.all_marks().contains(Marks::SENSITIVE) {
             let leaves = entry.value.leaves().map(|(_, leaf)| leaf);
             let sensitive = leaves.filter(|leaf| leaf.marks().contains(Marks::SENSITIVE));
             wrapped.extend(sensitive.map(|leaf| (leaf.origin(), leaf.unmark().0)));
@@ -170,8 +170,11 @@ fn mark_secrets(catalog: &mut Catalog) {
     }
     let is_secret = |leaf: &Value| {
         let is_copy = || !wrapped.is_empty() && wrapped.get(&leaf.origin()) == Some(leaf);
-        let text = if leaf.contains_marks() { &leaf.unmark().0 } else { leaf };
-        is_copy() || text.as_str().is_some_and(content::is_secret)
+        let content = match leaf.kind() {
+            Kind::Marked(marked) => marked.reveal(marked.marks()),
+            plain => Some(plain),
+        };
+        is_copy() || matches!(content, Some(Kind::String(text)) if content::is_secret(text))
     };
     catalog.change_values(|value| {
         if value.depth() == 0 {
@@ -189,14 +192,6 @@ fn mark_secrets(catalog: &mut Catalog) {
 pub(crate) fn hides_content(resource: &Resource) -> bool {
     static SHOW_DIFF: LazyLock<Key> = LazyLock::new(|| Key::new("show_diff"));
     resource.parameters.get(*SHOW_DIFF).and_then(Value::as_bool) == Some(false)
-}
-
-fn has_leaf(value: &Value, is_wanted: &impl Fn(&Value) -> bool) -> bool {
-    match (value.as_seq(), value.as_map()) {
-        (Some(list), _) => list.iter().any(|it| has_leaf(it, is_wanted)),
-        (_, Some(map)) => map.iter().any(|it| has_leaf(&it.value, is_wanted)),
-        _ => is_wanted(value),
-    }
 }
 
 impl<'t> Target<'t> {

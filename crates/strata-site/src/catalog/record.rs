@@ -119,7 +119,7 @@ fn resource_fields(resource: &Resource, secrets: Secrets) -> Vec<Field> {
 
 fn lookup(lookup: &Lookup, secrets: Secrets) -> Value {
     let mut fields = vec![
-        ("key", Value::string(&lookup.key)),
+        ("key", lookup.key.to_value()),
         ("merge", lookup.merge.as_ref().map_or(Value::NULL, |merge| data(merge, secrets))),
         ("found", Value::bool(lookup.is_found)),
     ];

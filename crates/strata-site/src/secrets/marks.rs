@@ -39,3 +39,12 @@ pub(crate) fn replace_leaves(value: &Value, change: impl Fn(&Value) -> Option<Va
     let Ok(changed) = value.replace_leaves::<Infallible>(&mut |_, leaf| Ok(change(leaf)));
     changed
 }
+
+/// Searches [`Value::leaves`] without building their paths.
+pub(crate) fn has_leaf(value: &Value, is_wanted: &impl Fn(&Value) -> bool) -> bool {
+    match (value.as_seq(), value.as_map()) {
+        (Some(list), _) if !list.is_empty() => list.iter().any(|it| has_leaf(it, is_wanted)),
+        (_, Some(map)) if !map.is_empty() => map.iter().any(|it| has_leaf(&it.value, is_wanted)),
+        _ => is_wanted(value),
+    }
+}

@@ -76,8 +76,11 @@ impl<'p> HostPair<'p> {
         if catalogs.iter().all(|it| it.catalog.resources.is_empty() && it.catalog.gaps.is_empty()) {
             return (Verdict::NoCatalog, Vec::new());
         }
-        let read = catalogs.iter().flat_map(HostCatalog::root_keys);
-        let read_keys: HashSet<_> = read.filter_map(|key| changed_keys.get(key).copied()).collect();
+        let mut read_keys = HashSet::new();
+        if !changed_keys.is_empty() {
+            let read = catalogs.iter().flat_map(HostCatalog::root_keys);
+            read_keys.extend(read.filter_map(|key| changed_keys.get(key).copied()));
+        }
 
         let mut pair = HostPair {
             sides,
