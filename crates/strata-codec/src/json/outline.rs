@@ -101,7 +101,8 @@ struct Scanner<'b> {
 
 impl Scanner<'_> {
     /// `depth` counts the collections around the value, and `levels` those that are still to be listed.
-    #[inline]
+    #[expect(clippy::inline_always, reason = "the call costs more than the usual case")]
+    #[inline(always)]
     fn value(&mut self, at: usize, depth: u32, levels: u32) -> Checked {
         // Most values are strings, which then need no call.
         if self.bytes.get(at) == Some(&b'"') {

@@ -18,7 +18,8 @@ pub(crate) static RESERVED: LazyLock<[Key; 3]> =
 
 impl Evaluator<'_> {
     /// Returns a literal or a variable of the current scope without a copy. It is `None` for all else.
-    #[inline]
+    #[expect(clippy::inline_always, reason = "the call costs more than the usual case")]
+    #[inline(always)]
     pub(super) fn at_hand<'v>(&'v self, expr: &'v Expr) -> Option<&'v Value> {
         match &expr.kind {
             Form::Literal(value) => Some(value),
