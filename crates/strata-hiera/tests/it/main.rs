@@ -6,4 +6,5 @@ mod laws;
 mod memory;
 mod open;
 mod random;
+mod session;
 mod types;
