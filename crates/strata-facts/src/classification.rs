@@ -27,11 +27,16 @@ pub struct Classification {
     pub classes: Map,
     /// The environment that it chooses.
     pub environment: Option<String>,
+    /// The parameters that `strata fetch` has left out of the saved output. Their values are unknown.
+    pub dropped_parameters: Vec<Key>,
 }
 
 impl Classification {
     /// The code of its errors.
     pub const CODE: &str = "site-classifier";
+
+    /// The member that has [`Self::dropped_parameters`].
+    pub const DROPPED: &str = "dropped_parameters";
 
     /// Reads the map that a classifier prints.
     pub fn of_output(members: &Map) -> Result<Self, Diagnostics> {
@@ -71,6 +76,8 @@ impl Classification {
         if let Some(classes) = member("classes") {
             classification.classes = classes_in(classes)?;
         }
+        let dropped = member(Self::DROPPED).and_then(Value::as_seq);
+        classification.dropped_parameters.extend(dropped.into_iter().flatten().map(Key::of));
         if let Some(environment) = member("environment") {
             let name = environment
                 .as_str()

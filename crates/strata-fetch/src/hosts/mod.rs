@@ -81,6 +81,10 @@ impl Hosts {
     ///
     /// It fails if the directory has a file that no earlier call has written.
     pub fn write_to(&self, directory: &Path) -> Result<()> {
-        out::write(&self.rows, directory)
+        out::write(
+            &self.rows,
+            &self.header.dropped_parameters.clone().unwrap_or_default(),
+            directory,
+        )
     }
 }

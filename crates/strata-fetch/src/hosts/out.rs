@@ -1,7 +1,10 @@
 //! Writes hosts as plain files, for `--out`.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::{fs, io};
+
+use strata_facts::Classification;
 
 use crate::Result;
 use crate::cache::Row;
@@ -10,7 +13,7 @@ use crate::plain::replace_directory;
 /// A directory of facts has no hosts in its hidden entries.
 const CLASSIFIED: &str = ".classified";
 
-pub(super) fn write(rows: &[Row], directory: &Path) -> Result<()> {
+pub(super) fn write(rows: &[Row], dropped: &BTreeSet<String>, directory: &Path) -> Result<()> {
     replace_directory(directory, |new| {
         let mut builder = fs::DirBuilder::new();
         // Facts can be private.
@@ -22,11 +25,17 @@ pub(super) fn write(rows: &[Row], directory: &Path) -> Result<()> {
             fs::write(new.join(&name), inventory_entry(row)?)?;
             if let Some(classification) = &row.classification {
                 fs::create_dir_all(new.join(CLASSIFIED))?;
-                fs::write(new.join(CLASSIFIED).join(name), format!("{classification}\n"))?;
+                fs::write(new.join(CLASSIFIED).join(name), with_dropped(classification, dropped)?)?;
             }
         }
         Ok(())
     })
+}
+
+/// Adds the names of the dropped parameters to a JSON object, so that they do not count as undefined.
+fn with_dropped(classification: &str, dropped: &BTreeSet<String>) -> io::Result<String> {
+    let members = classification.strip_suffix('}').unwrap_or(classification);
+    Ok(format!("{members},\"{}\":{}}}\n", Classification::DROPPED, serde_json::to_string(dropped)?))
 }
 
 fn inventory_entry(row: &Row) -> io::Result<String> {

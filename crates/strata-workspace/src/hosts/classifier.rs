@@ -2,13 +2,14 @@
 
 use std::collections::HashMap;
 use std::path::Path;
+use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, count};
 use strata_facts::Classification;
 use strata_files::path::PathExt as _;
-use strata_hiera::Facts;
+use strata_hiera::{FactSource, Facts, UnknownFact};
 use strata_site::{host_name, parallel, samples};
-use strata_value::Map;
+use strata_value::{Key, Map, Value};
 
 use super::{HostFile, Reader, directory};
 
@@ -20,7 +21,41 @@ pub(super) fn apply(classification: &Classification, mut host: Facts) -> Facts {
     let parameters = joined(host.parameters(), &classification.parameters);
     let classes = joined(host.classes(), &classification.classes);
     host.environment = classification.environment.clone().or(host.environment);
-    host.with_classification(parameters, classes)
+    with_unknown(&classification.dropped_parameters, host).with_classification(parameters, classes)
+}
+
+/// Makes some variables unknown. All those of a sample are already.
+fn with_unknown(dropped: &[Key], host: Facts) -> Facts {
+    if dropped.is_empty() || host.is_sample() {
+        return host;
+    }
+    let mut bare = host.clone();
+    bare.values = Map::default();
+    let source = PartlyDropped { host: host.clone(), dropped: dropped.to_vec() };
+    // This fails only for the facts that identify a host, which `strata fetch` never drops.
+    bare.with_source(Arc::new(source)).unwrap_or(host)
+}
+
+struct PartlyDropped {
+    host: Facts,
+    dropped: Vec<Key>,
+}
+
+impl FactSource for PartlyDropped {
+    fn fact(&self, name: Key, path: &[Key]) -> Result<Option<Value>, UnknownFact> {
+        if self.dropped.contains(&name) {
+            return Err(UnknownFact::not_fetched());
+        }
+        Ok(self.host.along(&[[&[name], path].concat()])?.get(name).cloned())
+    }
+
+    fn all(&self) -> Result<Map, UnknownFact> {
+        self.host.all()
+    }
+
+    fn names(&self) -> Vec<&str> {
+        self.host.values.iter().filter_map(|entry| entry.key.as_str()).collect()
+    }
 }
 
 /// Gives each host the output that is saved for it in a directory.
