@@ -183,6 +183,11 @@ pub(crate) fn readable(text: &str) -> String {
     readable
 }
 
+/// Replaces each opaque part of a text.
+pub fn filled(text: &str, filler: &str) -> String {
+    pieces(text).flat_map(|(known, reason)| [known, reason.map_or("", |_| filler)]).collect()
+}
+
 /// Splits a text into its known parts, each with the reason of the opaque part that follows.
 fn pieces(text: &str) -> impl Iterator<Item = (&str, Option<&str>)> {
     text.split(CLOSE).map(|piece| match piece.split_once(OPEN) {

@@ -51,6 +51,7 @@ pub mod test;
 mod variables_in_use;
 
 pub use builder::Builder;
+pub use code::module_directories;
 pub use code::puppetfile::{missing_modules, missing_modules_warning};
 pub use fleet::{
     Call, Error, Fate, File, Fleet, HostLevel, Line, Location, Parameter, Row, State, merging_call,

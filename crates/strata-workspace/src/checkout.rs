@@ -20,7 +20,7 @@ use crate::modules::Modules;
 use crate::repository::{real, revision_error};
 use crate::revisions::unlocated;
 use crate::version::Version;
-use crate::{NewHost, Workspace, layout, revisions};
+use crate::{NewHost, TreeOptions, Workspace, layout, revisions};
 
 type Open = dyn Fn(Option<&str>, Arc<dyn Files>) -> Result<Tree, Report> + Send + Sync;
 
@@ -45,6 +45,8 @@ pub struct Checkout {
     version: Version,
     modules: Modules,
     open: Arc<Open>,
+    /// Those that `open` uses, if the checkout is of a [`Workspace`].
+    options: Option<TreeOptions>,
     fleet: OnceLock<Arc<Fleet>>,
 }
 
@@ -67,6 +69,7 @@ impl Checkout {
             samples: Arc::default(),
             version: Version::of(files),
             modules: Modules::default(),
+            options: None,
             open: Arc::new(open),
             fleet: OnceLock::new(),
         }
@@ -96,6 +99,7 @@ impl Checkout {
             version: self.version.clone(),
             modules: self.modules.clone(),
             open: Arc::clone(&self.open),
+            options: self.options.clone(),
             fleet: OnceLock::new(),
         })
     }
@@ -130,11 +134,18 @@ impl Checkout {
         let versions = [commit(from), to.map_or(GitVersion::Working, commit)];
         let module_path: Vec<_> =
             fleet.trees().flat_map(|it| it.layout().module_path.clone()).collect();
-        let open = |[old, new]: [&Version; 2]| Ok([self.fleet_of(old)?, self.fleet_of(new)?]);
+        let side = |version: &Version| match &self.options {
+            Some(options) => version
+                .fleet(&version.own_options(options), &fleet.hosts().into())
+                .map_err(unlocated),
+            None => self.fleet_of(version),
+        };
+        let open = |[old, new]: [&Version; 2]| Ok([side(old)?, side(new)?]);
         let mut diff = revisions::compare(
             root,
             &versions,
             (&module_path, &self.modules),
+            self.options.as_ref(),
             None,
             &open,
             revisions::Depth::Catalogs,
@@ -212,6 +223,7 @@ impl Workspace {
             version: self.version.clone(),
             modules: self.modules(),
             open: Arc::new(open),
+            options: Some(self.options.tree.clone()),
             fleet: fleet.into(),
         })
     }

@@ -23,6 +23,7 @@ pub mod input;
 mod layout;
 pub mod lint;
 mod modules;
+mod moved;
 mod options;
 mod overlay;
 mod repository;

@@ -16,7 +16,7 @@ use crate::hosts::{environment_of, samples_of};
 use crate::modules::{Modules, on_control_branch};
 use crate::repository::{real, revision_error};
 use crate::version::Version;
-use crate::{Settings, Workspace, layout};
+use crate::{Settings, TreeOptions, Workspace, layout, moved};
 
 const HEAD: &str = "HEAD";
 
@@ -110,6 +110,7 @@ impl Workspace {
             &root,
             &versions,
             (&module_path, &self.modules()),
+            Some(&self.options.tree),
             Some(&real(self.facts_path()?)),
             &|versions| open(versions).map_err(unlocated),
             depth,
@@ -256,6 +257,7 @@ pub(crate) fn compare(
     root: &Path,
     versions: &[GitVersion; 2],
     (module_path, modules): (&[String], &Modules),
+    options: Option<&TreeOptions>,
     facts: Option<&Path>,
     open: &OpenBoth<'_>,
     depth: Depth<'_>,
@@ -274,6 +276,13 @@ pub(crate) fn compare(
             fleets[0].diff_catalogs(&fleets[1], Some(&of_site))
         }
     };
+    if let Some(options) = options {
+        for trees in fleets[0].trees().zip(fleets[1].trees()) {
+            for item in moved::between([&old, &new], trees.into(), options) {
+                diff.gaps.entry(Gap::Layout).or_default().insert(item);
+            }
+        }
+    }
     // Both sides have the modules of the current branch, but r10k would give each its own.
     if versions.iter().any(may_be_other_branch) {
         for line in fleets.iter().flat_map(Fleet::trees).flat_map(on_control_branch) {

@@ -165,7 +165,107 @@ fn a_revision_keeps_a_directory_of_modules_that_has_moved() {
     let scratch = Scratch::new();
     scratch.run(DEPLOYED);
     scratch.run("git mv site/profile/files/hiera.yaml .; commit; git mv site site-modules");
-    scratch.says(0, "strata diff", "no sample host changes");
+    let text = scratch.expect(1, "strata diff");
+    assert!(text.contains("places of data or modules: `site-modules/profile`"), "{text}");
+    assert!(!text.contains("fail"), "{text}");
+}
+
+#[test]
+fn a_guess_hides_no_change_of_the_layout() {
+    let scratch = Scratch::new();
+    scratch.run(DEPLOYED);
+    scratch.run("echo 'modulepath = site' >environment.conf; commit");
+    for (edit, item) in [
+        ("git mv hieradata data", "hieradata/common.yaml"),
+        ("git rm -rq hieradata", "hieradata/common.yaml"),
+        ("sed -i s,/etc/puppet,/srv, site/profile/files/hiera.yaml", "datadir"),
+        ("sed -i 's/^/#/' environment.conf", "modulepath"),
+        ("git rm -q environment.conf", "modulepath"),
+    ] {
+        let script = format!("git reset -q --hard; {edit}; strata diff");
+        scratch.says(1, &script, &format!("changed places of data or modules: `{item}`"));
+    }
+}
+
+/// Gives the class `profile` another body, and commits it.
+fn with_body(scratch: &Scratch, body: &str) {
+    scratch
+        .run(&format!("echo 'class profile {{ {body} }}' >site/profile/manifests/init.pp; commit"));
+}
+
+#[test]
+fn another_check_of_an_unknown_fact_may_fail() {
+    let scratch = Scratch::new();
+    scratch.run(DEPLOYED);
+    scratch.run("echo \"mod 'puppetlabs/stdlib'\" >Puppetfile");
+    for [old, new] in [
+        ["assert_type(Enum[a, b], $facts[site])", "assert_type(Enum[a], $facts[site])"],
+        [r#"validate_re($facts[site], "a|b")"#, "validate_re($facts[site], a)"],
+        ["", "$id = $facts[ec2][id]"],
+        ["$size = $facts[cores]", "$size = 8 / $facts[cores]"],
+    ] {
+        with_body(&scratch, old);
+        with_body(&scratch, new);
+        scratch.says(4, "strata diff HEAD~1 --node role=web", "it may start");
+    }
+}
+
+#[test]
+fn a_number_in_the_name_of_a_file_may_be_an_integer() {
+    let scratch = Scratch::new();
+    scratch.run(DEPLOYED);
+    scratch.run("git mv hieradata/roles/web.yaml hieradata/roles/4.yaml");
+    with_body(&scratch, "if $role == 4 { notify { old: } }");
+    with_body(&scratch, "if $role == 4 { notify { new: } }");
+    scratch.says(4, "strata diff HEAD~1 --node role=4", "whether `role` is a string");
+}
+
+#[test]
+fn an_unknown_fact_uncovers_no_secret() {
+    let scratch = Scratch::new();
+    scratch.run(DEPLOYED);
+    for body in [
+        r#"file { "/a": content => orchid, show_diff => $facts[debug] }"#,
+        r#"file { "/a": content => "orchid ${facts[site]}", show_diff => false }"#,
+        r#"file { "/a": content => orchid, * => $facts[more] }"#,
+        r#"if $facts[strict] { File { show_diff => false } } file { "/a": content => orchid }"#,
+        r#"file { "/a": content => "mysql://${facts[user]}:orchid@db" }"#,
+    ] {
+        with_body(&scratch, body);
+        let text = scratch.run("strata catalog --node role=web");
+        assert!(text.contains("content") && !text.contains("orchid"), "{text}");
+    }
+}
+
+#[test]
+fn a_test_says_what_the_samples_leave_open() {
+    let scratch = Scratch::new();
+    scratch.run(DEPLOYED);
+    let test = |text: &str| format!("mkdir -p tests; echo '- {text}' >tests/a.yaml; strata test");
+    scratch.says(
+        0,
+        &test(r#"assert: [lookup("profile::port") > 1]"#),
+        "1 passed; not decided for 1 sample",
+    );
+    scratch.says(0, &test("compiles: true"), "1 passed\n");
+
+    with_body(&scratch, "include lookup(classes)");
+    scratch.run("echo 'classes: [typo]' >hieradata/common.yaml; echo 'classes: []' >hieradata/roles/web.yaml");
+    scratch.says(1, "strata test --node 'any host'", "1 unknown");
+    scratch.says(0, "strata catalog --node 'any host'", "cannot find the class `typo`");
+}
+
+#[test]
+fn a_sample_has_one_catalog_however_it_is_selected() {
+    let scratch = Scratch::new();
+    scratch.run(DEPLOYED);
+    scratch.run(
+        r#"sed -i 's|\["roles|["sites/%{site}/%{role}", "sites/%{site}", "roles|' site/profile/files/hiera.yaml
+        mkdir -p hieradata/sites/fra; echo 'profile::port: 1' >hieradata/sites/fra/db.yaml"#,
+    );
+    let catalog =
+        |node| scratch.run(&format!("strata catalog --quiet --format json --node '{node}'"));
+    assert_eq!(catalog("role=web"), catalog("role=we*"));
 }
 
 #[test]
@@ -181,4 +281,6 @@ fn a_change_of_a_module_is_never_all_clear() {
     scratch.run("mkdir data; echo 'web::proxy::port: 1' >data/common.yaml; commit");
     scratch.run("sed -i s/1/2/ data/common.yaml");
     scratch.says(4, "strata diff", "through its other classes: `web::proxy::port`");
+    scratch.run("commit; echo 'lookup_options: {web::tls: {merge: deep}}' >>data/common.yaml");
+    scratch.says(1, "strata diff", "through its other classes: `lookup_options`");
 }

@@ -45,7 +45,7 @@ pub struct Catalog {
     pub(crate) assumed_types: Vec<AssumedType>,
     /// The errors in branches that an opaque value chooses.
     pub possible_errors: Diagnostics,
-    /// For each of those branches, an opaque value with the identity of its condition.
+    /// For each of those branches, an opaque value with the identity of its condition. Opaque checks follow.
     pub failure_conditions: Vec<Value>,
     /// The paths of the code, templates and files that were read or looked for, sorted. Some are globs.
     pub files: Vec<&'static str>,

@@ -1,9 +1,11 @@
 //! Calls lambdas, and the functions and templates that are written in Puppet.
 
 use std::mem;
+use std::sync::Arc;
 
 use smallvec::SmallVec;
 use strata_diagnostics::Span;
+use strata_puppet_types::Mismatch;
 use strata_value::{Map, Value};
 
 use super::Evaluator;
@@ -11,6 +13,7 @@ use super::scopes::{ScopeId, TOP};
 use super::stop::{Exit, Outcome, Stop};
 use crate::ast::{Call, Callable, Expr, Form, Parameter};
 use crate::catalog::AssumedType;
+use crate::environment::types::TypeInfo;
 use crate::opaque;
 use crate::value::{self, View, view};
 
@@ -230,18 +233,28 @@ impl Evaluator<'_> {
         self.spend_on(value, ty.span)?;
         let span = ty.span;
         let Some(ty) = self.type_of(ty)? else { return Ok(None) };
+        Ok(self.require_type(&ty, value, span).map(|it| it.to_string()))
+    }
+
+    /// Returns the reason if a value is certain to have another type. If that is opaque, it notes the type.
+    pub(crate) fn require_type(
+        &mut self,
+        ty: &Arc<TypeInfo>,
+        value: &Value,
+        span: Span,
+    ) -> Option<Mismatch> {
         match ty.test(value) {
-            Some(false) => return Ok(ty.mismatch(value).map(|it| it.to_string())),
+            Some(false) => return ty.mismatch(value),
             None if opaque::is_in(value) => {
                 self.log.assumed_types.push(AssumedType {
                     value: value.clone(),
-                    ty: ty.into_owned(),
+                    ty: Arc::clone(ty),
                     span,
                 });
             }
             _ => {}
         }
-        Ok(None)
+        None
     }
 }
 

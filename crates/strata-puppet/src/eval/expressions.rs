@@ -10,7 +10,7 @@ use strata_value::{Origin, Value};
 use super::Evaluator;
 use super::budget::{BYTES_OF_A_STEP, bounded, check_length};
 use super::stop::{Outcome, Stop};
-use crate::ast::{Expr, Form, WrittenType};
+use crate::ast::{Expr, Form, Operator, WrittenType};
 use crate::environment::types::TypeInfo;
 use crate::opaque;
 use crate::value::text::Text;
@@ -23,7 +23,31 @@ impl Evaluator<'_> {
         if let Some(value) = self.at_hand(expr) {
             return Ok(value.clone());
         }
-        self.nested(expr.span, |this| this.compound(expr))
+        let result = self.nested(expr.span, |this| this.compound(expr));
+        if self.is_sample
+            && let Ok(value) = &result
+        {
+            self.note_check(expr, value)?;
+        }
+        result
+    }
+
+    /// A sample's unknown facts can be anything, so any operation on one may fail for some host.
+    #[cold]
+    fn note_check(&mut self, expr: &Expr, result: &Value) -> Outcome<()> {
+        const STEPS_OF_A_CHECK: usize = 20;
+        let may_fail = match expr.kind {
+            Form::Binary(operator, _) => {
+                !matches!(operator, Operator::Equal | Operator::NotEqual | Operator::In)
+            }
+            Form::Access(..) | Form::Call(_) | Form::Negate(_) => true,
+            _ => false,
+        };
+        if may_fail && opaque::is(result) {
+            self.log.checks.push(result.clone());
+            self.spend(STEPS_OF_A_CHECK, expr.span)?;
+        }
+        Ok(())
     }
 
     /// The larger rules are never inlined here, so that the smaller ones need no large stack frame.

@@ -115,8 +115,10 @@ impl Evaluator<'_> {
             gaps.push(Gap { inside: positions[inside], ..gap });
         }
         let failed = self.conditions.failed();
-        let failure_conditions =
-            failed.map(|it| self.conditions.identity(it, &mut identities)).collect();
+        let failure_conditions = failed
+            .map(|it| self.conditions.identity(it, &mut identities))
+            .chain(log.checks)
+            .collect();
         let mut overruled = Vec::new();
         for (name, mut value, condition) in log.overruled {
             if !self.is_certain(condition) {

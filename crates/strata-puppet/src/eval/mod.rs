@@ -83,6 +83,7 @@ pub(crate) struct Evaluator<'e> {
     pub known: Known,
     /// Is set if the code is to declare nothing.
     pub outline: Option<Outline>,
+    is_sample: bool,
     steps: u64,
     nesting: u32,
 }
@@ -111,6 +112,8 @@ pub(crate) struct Log {
     pub has_unseen_reader: bool,
     pub unseen_paths: Vec<Value>,
     assumed_types: Vec<AssumedType>,
+    /// The opaque results of operations that may fail.
+    pub checks: Vec<Value>,
     blind_spots: Vec<BlindSpot>,
     possible_errors: Diagnostics,
     pub reads: Reads,
@@ -144,6 +147,7 @@ impl<'e> Evaluator<'e> {
     ) -> Self {
         Self {
             environment,
+            is_sample: host.is_sample(),
             host,
             scopes: Scopes::new(),
             resources: Resources::new(),

@@ -209,7 +209,7 @@ fn answer(call: &mut Call<'_, '_>, request: &Request<'_>) -> Outcome<Value> {
             );
         }
     };
-    match ty.and_then(|ty| ty.mismatch(&value)) {
+    match ty.and_then(|ty| call.evaluator.require_type(&ty, &value, call.span)) {
         Some(mismatch) => Err(Stop::error(
             call.span,
             format!("wrong type for `{}`: {mismatch}", shown(request.names)),

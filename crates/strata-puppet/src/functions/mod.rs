@@ -168,6 +168,9 @@ impl Evaluator<'_> {
             }
             Callee::Ruby(function) => self.call_ruby(&function, arguments, block, span)?,
         };
+        if opaque::is_any(&result) && name.as_str().is_some_and(is_check) {
+            self.log.checks.push(result.clone());
+        }
         if result.origin() != Origin::NONE {
             return Ok(result);
         }
@@ -254,6 +257,12 @@ impl Evaluator<'_> {
         };
         Ok(code.map(|code| Callee::Ruby(RubyFunction::unseen(code).into())))
     }
+}
+
+/// Whether a function's name says that it is there to fail.
+fn is_check(name: &str) -> bool {
+    let last = name.rsplit(':').next().unwrap_or(name);
+    last.starts_with("validate") || last.starts_with("assert")
 }
 
 /// Many functions of strings take a collection too, and then return one.

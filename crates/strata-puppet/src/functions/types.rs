@@ -94,7 +94,11 @@ fn assert_type(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let ty = call.evaluator.type_named(text, call.span)?;
     let value = call.get(1);
     match (ty.test(value), call.block) {
-        (Some(true), _) | (None, None) => Ok(value.clone()),
+        (Some(true), _) => Ok(value.clone()),
+        (None, None) => {
+            call.evaluator.require_type(&ty, value, call.span);
+            Ok(value.clone())
+        }
         (Some(false), None) => {
             let reason =
                 ty.mismatch(value).map_or_else(|| format!("expected {text}"), |it| it.to_string());

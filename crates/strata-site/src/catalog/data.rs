@@ -173,7 +173,7 @@ impl<'d> HostData<'d> {
         Ok(Found::new(doubt.or(value), nested))
     }
 
-    fn sample(&self) -> Option<Indexed<'d>> {
+    pub(super) fn sample(&self) -> Option<Indexed<'d>> {
         self.indexed.filter(|it| it.site.hosts.are_samples)
     }
 
@@ -214,7 +214,10 @@ impl<'d> HostData<'d> {
 
     fn marked(&mut self, key: Key, value: &Value) -> Value {
         self.found_keys.push(key);
-        let value = with_encrypted_opaque(value);
+        self.with_secrets_marked(key, with_encrypted_opaque(value))
+    }
+
+    pub(super) fn with_secrets_marked(&self, key: Key, value: Value) -> Value {
         let Some(secrets) = self.indexed.map(|it| it.site.secrets()) else { return value };
         if secrets.of_key(key) || content::has_secret_key(&value) {
             return value.marked(SECRET);

@@ -7,25 +7,27 @@ mod explain;
 mod facts;
 mod record;
 mod sample;
+mod secrets;
 mod variables;
 
-use std::sync::{Arc, LazyLock};
+use std::sync::Arc;
 
-use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_hiera::{Dialect, MapScope, Tree};
-use strata_puppet::{Environment, Found, Layout, Question, SECRET, Variables};
-use strata_value::{Key, Kind, Map, Marks, Value};
+use strata_puppet::{Environment, Found, Layout, Question, Variables};
+use strata_value::{Key, Map, Value};
 
 use crate::secrets::content;
-use crate::secrets::marks::{has_leaf, replace_leaves};
 use crate::{Fleet, HostId, State, code, parallel};
 pub(crate) use data::Data;
 use data::HostData;
 pub use explain::{Reason, Step};
 use facts::HostFacts;
 pub(crate) use facts::dotted;
+pub(crate) use sample::hides_classes;
 use sample::{Doubts, Indexed};
+pub(crate) use secrets::hides_content;
+use secrets::mark_secrets;
 pub use strata_puppet::catalog::{Catalog, Resource, forms};
 pub use variables::{Source, Variable, main_manifest};
 
@@ -85,13 +87,16 @@ impl Fleet {
     }
 
     fn evaluate(&self, host: HostId, run: Run) -> Result<HostCatalog, Diagnostics> {
-        let (catalog, is_in_doubt) = self.evaluate_with(host, run, Doubts::Opaque)?;
-        if !is_in_doubt || !sample::hides_classes(&catalog) {
+        let (mut catalog, is_in_doubt) = self.evaluate_with(host, run, Doubts::Opaque)?;
+        if !is_in_doubt || !hides_classes(&catalog) {
             return Ok(catalog);
         }
         Ok(match self.evaluate_with(host, run, Doubts::Ignored) {
             Ok((likely, _)) => sample::more_telling(catalog, likely),
-            Err(_) => catalog,
+            Err(errors) => {
+                catalog.catalog.possible_errors.extend(errors);
+                catalog
+            }
         })
     }
 
@@ -155,45 +160,6 @@ pub(crate) fn environment(tree: &Tree) -> Environment {
     Environment::new(layout, tree.shared_files(), Arc::clone(tree.sources()))
 }
 
-/// Marks the strings that are secrets by their content, and those that code also uses as `Sensitive` or hides from logs.
-fn mark_secrets(catalog: &mut Catalog) {
-    let mut wrapped = HashMap::new();
-    for entry in catalog.resources.iter().flat_map(|it| &it.parameters).chain(&catalog.variables) {
-        if entry.value.contains_marks() && entry.value.all_marks().contains(Marks::SENSITIVE) {
-            let leaves = entry.value.leaves().map(|(_, leaf)| leaf);
-            let sensitive = leaves.filter(|leaf| leaf.marks().contains(Marks::SENSITIVE));
-            wrapped.extend(sensitive.map(|leaf| (leaf.origin(), leaf.unmark().0)));
-        }
-    }
-    for resource in catalog.resources.iter().filter(|it| hides_content(it)) {
-        wrapped.extend(resource.parameter("content").map(|it| (it.origin(), it.unmark().0)));
-    }
-    let is_secret = |leaf: &Value| {
-        let is_copy = || !wrapped.is_empty() && wrapped.get(&leaf.origin()) == Some(leaf);
-        let content = match leaf.kind() {
-            Kind::Marked(marked) => marked.reveal(marked.marks()),
-            plain => Some(plain),
-        };
-        is_copy() || matches!(content, Some(Kind::String(text)) if content::is_secret(text))
-    };
-    catalog.change_values(|value| {
-        if value.depth() == 0 {
-            return is_secret(value).then(|| value.clone().marked(SECRET));
-        }
-        if content::has_secret_key(value) {
-            return Some(value.clone().marked(SECRET));
-        }
-        let mark = |leaf: &Value| is_secret(leaf).then(|| leaf.clone().marked(SECRET));
-        has_leaf(value, &is_secret).then(|| replace_leaves(value, mark))
-    });
-}
-
-/// With `show_diff => false`, Puppet keeps the content of a file out of its logs.
-pub(crate) fn hides_content(resource: &Resource) -> bool {
-    static SHOW_DIFF: LazyLock<Key> = LazyLock::new(|| Key::new("show_diff"));
-    resource.parameters.get(*SHOW_DIFF).and_then(Value::as_bool) == Some(false)
-}
-
 impl<'t> Target<'t> {
     fn new(scope: MapScope, data: HostData<'t>) -> Self {
         let facts = HostFacts::new(scope);
@@ -216,7 +182,8 @@ impl strata_puppet::Host for Target<'_> {
     }
 
     fn variable(&self, name: Key, path: &[Key]) -> Option<Value> {
-        self.facts.get(name, path)
+        let value = self.facts.get(name, path)?;
+        Some(self.data.sample().and_then(|it| it.untyped(name, path, &value)).unwrap_or(value))
     }
 
     /// Both sides of a diff have the same facts for a name, and most facts then stay on the disk.
@@ -226,8 +193,16 @@ impl strata_puppet::Host for Target<'_> {
     }
 
     fn classes(&self) -> Vec<(String, Map)> {
-        let parameters = |value: &Value| value.as_map().cloned().unwrap_or_default();
-        self.classes.iter().map(|class| (class.key.to_string(), parameters(&class.value))).collect()
+        let mut classes = Vec::new();
+        for class in &self.classes {
+            let parameters =
+                class.value.as_map().cloned().unwrap_or_default().map_values(|_, parameter| {
+                    let key = Key::new(&format!("{}::{}", class.key, parameter.key));
+                    self.data.with_secrets_marked(key, parameter.value.clone())
+                });
+            classes.push((class.key.to_string(), parameters));
+        }
+        classes
     }
 
     fn has_hiera_3(&self) -> bool {

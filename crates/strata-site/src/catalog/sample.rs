@@ -8,10 +8,12 @@ use strata_diagnostics::Span;
 use strata_hiera::{Dialect, LookupKey, Scope};
 use strata_puppet::catalog::Range;
 use strata_puppet::opaque;
-use strata_value::Value;
+use strata_value::{Key, Value};
 
-use super::HostCatalog;
+use super::{HostCatalog, dotted};
 use crate::question::{Merge, Question};
+use crate::samples::short_name;
+use crate::secrets::marks::has_leaf;
 use crate::{HostId, Site};
 
 pub(super) const OTHER_DATA: &str = "the sample's unknown variables may choose other data";
@@ -32,6 +34,32 @@ pub(super) enum Doubts {
 }
 
 impl Indexed<'_> {
+    /// Returns an opaque value for a variable whose type the name of a file does not tell.
+    ///
+    /// A host reads `racks/4.yaml` both with the string and with the integer, and code tells them apart.
+    pub(super) fn untyped(self, name: Key, path: &[Key], value: &Value) -> Option<Value> {
+        let may_be_other =
+            |text: &str| matches!(text, "true" | "false") || text.parse::<i64>().is_ok();
+        let leaf = path.iter().try_fold(value, |outer, key| outer.as_map()?.get(*key))?;
+        if !has_leaf(leaf, &|it| it.as_str().is_some_and(may_be_other)) {
+            return None;
+        }
+        let reference = dotted(name, path);
+        let own = short_name(&reference);
+        // Certificates and Facter's versions have only strings.
+        let is_string =
+            own.starts_with("trusted.") || own.contains("release") || own.contains("version");
+        let mut in_paths =
+            self.site.hierarchy.levels.iter().flat_map(|level| &level.tokens().variables);
+        if is_string || !in_paths.any(|used| short_name(&used.name) == own) {
+            return None;
+        }
+        Some(opaque::value(
+            &format!("the sample does not say whether `{own}` is a string"),
+            &[leaf],
+        ))
+    }
+
     /// Returns the [inputs](Question::inputs_of) of a lookup that `is_wanted`.
     ///
     /// Code may compute a variable that the sample lacks, so the value that `scope` has for it is an input too.
@@ -53,7 +81,8 @@ impl Indexed<'_> {
     }
 }
 
-pub(super) fn hides_classes(catalog: &HostCatalog) -> bool {
+/// Whether some code that Strata has not run may declare classes.
+pub(crate) fn hides_classes(catalog: &HostCatalog) -> bool {
     catalog.catalog.blind_spots.iter().any(|it| it.range == Range::Code)
 }
 

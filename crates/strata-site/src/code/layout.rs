@@ -291,7 +291,7 @@ pub(crate) fn own_module(files: &dyn Files, root: &str) -> Option<String> {
 }
 
 /// Lists the directory of each module in the module path, by its name.
-pub(crate) fn module_directories(tree: &Tree) -> BTreeMap<String, String> {
+pub fn module_directories(tree: &Tree) -> BTreeMap<String, String> {
     let mut all = BTreeMap::new();
     for base in &tree.layout().module_path {
         let names = tree.files().list(base, Entries::All).ok().flatten().unwrap_or_default();

@@ -47,6 +47,8 @@ pub enum Gap {
     Datadir,
     /// Changed code or keys of a module in its own repository, which other sites may use in any way.
     OtherUses,
+    /// Changed places of data or modules, where an option or a guess stands in for the server's settings.
+    Layout,
 }
 
 /// The files, keys or modules of each kind of gap.
@@ -73,6 +75,7 @@ impl Gap {
             Self::Failing => "failing-host",
             Self::Datadir => "missing-datadir",
             Self::OtherUses => "other-uses",
+            Self::Layout => "layout",
         }
     }
 
@@ -130,6 +133,10 @@ impl Gap {
             Self::OtherUses => (
                 "what the module does with other parameters, or through its other classes",
                 "run `strata diff` in a site that uses it",
+            ),
+            Self::Layout => (
+                "changed places of data or modules",
+                "check that the server finds them; Strata has used options or a guess instead",
             ),
             Self::Failing => (
                 "the catalogs of hosts that fail on both sides",

@@ -155,6 +155,11 @@ impl<'c> Ledger<'c> {
             side.gap_of_unnamed(path).or_else(|| side.gap_of_linked_code(path, self.changes))
         {
             self.add_gap(gap, name);
+        } else if is_data(path)
+            && !is_incidental(path, self.changes)
+            && may_be_deployed(side, &name)
+        {
+            self.add_gap(Gap::Layout, name);
         } else if is_data(path) && side.is_in_some_tree(path) {
             self.data.entry(path).or_insert(ChangedData { name, is_read: false });
         }
@@ -201,6 +206,18 @@ impl<'c> Ledger<'c> {
     fn add_gap(&mut self, gap: Gap, item: String) {
         self.gaps.entry(gap).or_default().insert(item);
     }
+}
+
+/// Whether a file may end up in a `datadir` that the checkout lacks, as `hieradata/a.yaml` in `/etc/puppet/hieradata`.
+fn may_be_deployed(side: &Side<'_>, path: &str) -> bool {
+    let mut levels = side.site.hierarchy.levels.iter().filter(|level| !level.layer().is_module());
+    levels.any(|level| {
+        let datadir = level.datadir().0;
+        let last = datadir.rsplit('/').find(|name| !name.is_empty() && !name.contains("%{"));
+        path.split('/').any(|name| Some(name) == last)
+            && !Path::new(path).starts_with(datadir)
+            && absent(&side.site.tree, level).iter().any(|it| it.position.is_none())
+    })
 }
 
 /// Whether a file is a document or a test, or has a name such as `.github`.

@@ -73,7 +73,8 @@ impl<'a> Locator<'a> {
                 }
             }
         }
-        if reach == Reach::OwnFiles {
+        // The matches decide which files a sample may read.
+        if reach == Reach::OwnFiles && !hosts.are_samples {
             patterns.clear();
         }
         let matched =

@@ -88,6 +88,12 @@ impl<'f> FleetQuestion<'f> {
         }
     }
 
+    /// Whether a host that fits a sample may get another result.
+    pub(crate) fn is_in_doubt(&self, host: HostId) -> bool {
+        let (part, local) = self.fleet.places[host as usize];
+        self.parts[part].is_in_doubt(local)
+    }
+
     /// Marks the secrets in a value that came from a host's own lookup.
     pub(crate) fn marked(&self, value: &Value) -> Value {
         let mut value =

@@ -50,7 +50,7 @@ pub(crate) fn is_secret(text: &str) -> bool {
 }
 
 /// Each kind of secret has `[`, `@` or `-----`, and most strings have none.
-fn may_have_secret(text: &str) -> bool {
+pub(crate) fn may_have_secret(text: &str) -> bool {
     let bytes = text.as_bytes();
     let is_start = |at: usize| bytes[at] != b'-' || bytes[at..].starts_with(b"-----");
     text.len() >= ENCRYPTED.len() && memchr::memchr3_iter(b'[', b'@', b'-', bytes).any(is_start)

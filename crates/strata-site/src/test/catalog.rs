@@ -5,7 +5,7 @@ use strata_value::{Key, Map, Step, Value};
 
 use super::expression::Truth;
 use super::{Observed, Problem};
-use crate::catalog::{HostCatalog, Resource};
+use crate::catalog::{HostCatalog, Resource, hides_classes};
 use crate::secrets::content;
 use crate::secrets::marks::{hidden_if, redacted};
 use crate::{Fleet, HostId, Location, State};
@@ -37,6 +37,7 @@ pub(super) fn check(fleet: &Fleet, host: HostId, expectations: &[&Expectation]) 
         }
     };
     let one = |expectation: &&Expectation| match expectation {
+        Expectation::Compiles if fleet.has_samples() && hides_classes(&catalog) => Truth::Unknown,
         Expectation::Compiles => Truth::Holds,
         Expectation::Resource { reference, attributes } => {
             check_resource(&catalog, reference, attributes.as_ref())

@@ -55,7 +55,7 @@ pub struct Verdict {
     pub failures: Vec<Failure>,
     /// Whether some check was left out, because a value is [unknown](State::Unknown).
     pub is_incomplete: bool,
-    /// The samples that lack the variables for a check which other samples decide.
+    /// The samples whose unknown variables may give a host another result, although a check counts as done.
     pub undecided: std::collections::BTreeSet<HostId>,
 }
 

@@ -91,6 +91,13 @@ fn run(test: &Test, subjects: &Subjects<'_>, selected: &[HostId]) -> (Verdict, V
             Check::Catalog(..) => {}
         }
     }
+    if subjects.fleet.has_samples() && verdict.failures.is_empty() && !verdict.is_incomplete {
+        // The test holds for a sample's own files, but a host that fits may read others.
+        for key in test.keys() {
+            let question = FleetQuestion::as_code_asks(subjects.fleet, key);
+            verdict.undecided.extend(hosts.iter().filter(|host| question.is_in_doubt(**host)));
+        }
+    }
     (verdict, hosts)
 }
 

@@ -82,12 +82,17 @@ impl Found {
         }
     }
 
-    /// If the module path of the options is a guess, adds the directories that only another version has.
-    pub(crate) fn add_modules_of(&self, tree: &Tree, options: &mut TreeOptions) {
+    /// Returns the environment's directory, if the module path of the options is a guess.
+    pub(crate) fn guessed_root(&self, options: &TreeOptions) -> Option<&Path> {
         let own = self.modulepath.join(":");
         let is_guessed = options.basemodulepath.is_none()
             && options.modulepath.as_ref().is_none_or(|it| *it == own);
-        let Some(root) = self.unconfigured.as_ref().filter(|_| is_guessed) else { return };
+        if is_guessed { self.unconfigured.as_deref() } else { None }
+    }
+
+    /// If the module path of the options is a guess, adds the directories that only another version has.
+    pub(crate) fn add_modules_of(&self, tree: &Tree, options: &mut TreeOptions) {
+        let Some(root) = self.guessed_root(options) else { return };
         let mut all = tree.layout().module_path.clone();
         let known = all.len();
         all.extend(parts::vanished_module_directories(root, tree.files()));

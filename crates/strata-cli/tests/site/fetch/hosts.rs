@@ -207,6 +207,23 @@ END"#,
     );
     site.says(0, "strata lookup port --node a --facts ~/out", "1");
     site.says(0, "strata lookup port --node a --facts ~/out --classified ~/out/.classified", "3");
+    site.run("commit; echo 'if $root_pw { notify { new: } }' >>manifests/site.pp; ! grep -r orchid ~/out");
+    site.says(
+        4,
+        "strata diff --facts ~/out --classified ~/out/.classified",
+        "`root_pw` is unknown",
+    );
+}
+
+#[test]
+fn a_secret_parameter_from_a_classifier_stays_hidden() {
+    let site = fetched_site();
+    site.run(
+        r#"echo 'class db (Variant[String, Sensitive] $a, $b, $c) { notify { "$a": message => Sensitive($b) } }' >>manifests/site.pp
+        echo 'classes: {db: {a: orchid, b: tulip, c: rose}}' >~/scope.yaml"#,
+    );
+    let text = site.run("strata catalog --node db1.example.com --scope ~/scope.yaml --format json");
+    assert!(text.contains("rose") && !text.contains("orchid") && !text.contains("tulip"), "{text}");
 }
 
 #[test]

@@ -81,6 +81,9 @@ impl Fleet {
             };
             let pairs: Vec<_> = hosts.into_iter().map(|id| (id, [id, id])).collect();
             sides.add_catalogs(&mut diff, &pairs, &new.names());
+            if reach::is_own_module(new) && reach::has_other_options([self, new]) {
+                diff.gaps.entry(Gap::OtherUses).or_default().insert("lookup_options".to_owned());
+            }
             diff.add_gaps(beside::gaps([self, new], changes));
         }
         diff

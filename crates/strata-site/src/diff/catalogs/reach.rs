@@ -155,6 +155,15 @@ pub(super) fn is_own_module(fleet: &Fleet) -> bool {
     fleet.has_samples() && layouts.any(|layout| layout.own_module.is_some())
 }
 
+/// Whether the `lookup_options` of any file differ.
+pub(super) fn has_other_options(fleets: [&Fleet; 2]) -> bool {
+    let [old, new] = fleets.map(|fleet| {
+        let files = fleet.parts.iter().flat_map(|part| &part.site.hierarchy.files);
+        files.filter_map(|file| Some((file.text.name(), file.map.get("lookup_options".into())?)))
+    });
+    !old.eq(new)
+}
+
 /// Decides which changed files a comparison of catalogs speaks for.
 struct Coverage {
     has_unseen_reader: bool,

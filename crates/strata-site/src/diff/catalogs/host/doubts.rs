@@ -68,11 +68,12 @@ impl HostPair<'_> {
     /// The same error may now have another condition. That is worth a line only if the host has no other.
     pub(super) fn add_failure_conditions(&mut self) {
         let [old, new] = self.catalogs.map(|it| &it.catalog.failure_conditions);
-        let added = new.iter().find(|it| !old.contains(it));
-        let removed = old.iter().find(|it| !new.contains(it));
-        if self.changes.is_empty()
-            && let Some(condition) = added.or(removed)
-        {
+        if !self.changes.is_empty() || old == new {
+            return;
+        }
+        let [in_old, in_new] = [old, new].map(|all| all.iter().collect::<HashSet<_>>());
+        let added = new.iter().find(|it| !in_old.contains(it));
+        if let Some(condition) = added.or_else(|| old.iter().find(|it| !in_new.contains(it))) {
             let doubt = format!("it may start or stop failing: {}", reason_of(condition));
             self.push_doubt(doubt, self.causes.only_key(), (NEW, None));
         }
