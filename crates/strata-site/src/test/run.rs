@@ -113,6 +113,7 @@ fn hosts_of(
     let all: Vec<_> = (0..subjects.fleet.hosts().len() as HostId).collect();
     let mut matches = vec![false; all.len()];
     let mut errors = Vec::new();
+    let mut may_match = false;
     for (mut hosts, truth) in condition.evaluate(subjects, &all) {
         match truth {
             Truth::Holds => {
@@ -127,7 +128,7 @@ fn hosts_of(
                 }
             }
             // Most samples lack the facts of a condition.
-            Truth::Unknown if subjects.fleet.has_samples() => {}
+            Truth::Unknown if subjects.fleet.has_samples() => may_match = true,
             Truth::Unknown => {
                 hosts.retain(|host| selected.binary_search(host).is_ok());
                 errors.push((hosts, truth));
@@ -139,6 +140,7 @@ fn hosts_of(
     if errors.is_empty() && !matches.contains(&true) && !subjects.fleet.has_samples() {
         errors.push((Vec::new(), Truth::Fails(Problem::NoHost)));
     }
+    verdict.is_incomplete |= may_match && !matches.contains(&true);
     verdict.add(&condition.location, errors);
     selected.iter().copied().filter(|host| matches[*host as usize]).collect()
 }
