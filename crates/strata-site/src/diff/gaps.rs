@@ -47,7 +47,7 @@ pub enum Gap {
     Datadir,
     /// Changed code or keys of a module in its own repository, which other sites may use in any way.
     OtherUses,
-    /// Changed places of data or modules, where an option or a guess stands in for the server's settings.
+    /// Data or modules have moved, and Strata found them through an option or a guess. The server may not.
     Layout,
 }
 
