@@ -13,7 +13,9 @@ pub trait MainManifest: Send + Sync + RefUnwindSafe + UnwindSafe {
     fn may_set(&self, name: Key) -> bool;
 
     /// Runs as much of the code as a variable needs. With `is_top`, the node definition does not count.
-    fn assignment(&self, host: &MapScope, name: Key, is_top: bool) -> Option<Assignment>;
+    ///
+    /// The result lacks the variable if it stays unset. It may have others that need exactly the same code.
+    fn assignments(&self, host: &MapScope, name: Key, is_top: bool) -> Vec<(Key, Assignment)>;
 }
 
 /// What the main manifest does with one variable for one host.
@@ -57,8 +59,12 @@ impl Assignments {
         if let Some((_, assignment)) = known.iter().find(|(own, _)| *own == (name, is_top)) {
             return assignment.clone();
         }
-        let assignment = self.manifest.assignment(&host.without_code(), name, is_top);
-        known.push(((name, is_top), assignment.clone()));
+        let found = self.manifest.assignments(&host.without_code(), name, is_top);
+        let assignment = found.iter().find(|(own, _)| *own == name).map(|(_, it)| it.clone());
+        if assignment.is_none() {
+            known.push(((name, is_top), None));
+        }
+        known.extend(found.into_iter().map(|(name, it)| ((name, is_top), Some(it))));
         assignment
     }
 }

@@ -29,7 +29,7 @@ use ahead::Ahead;
 use cache::{Cache, Searches, Slow};
 pub(crate) use main_manifest::MainManifest;
 use questions::{Assigned, Selection};
-pub use questions::{Body, Declared};
+pub use questions::{Body, Declared, GlobalVariable};
 use types::TypeInfo;
 
 /// Where the code of an environment is.

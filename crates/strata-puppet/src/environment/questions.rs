@@ -1,6 +1,6 @@
 //! Questions that need only a part of the code: one variable, or the classes that one body declares.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use hashbrown::HashSet;
 use strata_diagnostics::{Diagnostics, Span};
@@ -40,11 +40,25 @@ pub struct Declared {
     pub span: Span,
 }
 
+/// A variable that the main manifest or a node definition has set.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct GlobalVariable {
+    /// Without the `$`.
+    pub name: Key,
+    /// It may be opaque.
+    pub value: Value,
+    /// The assignment.
+    pub span: Span,
+}
+
 /// Whether each statement must run: those of the main manifest, and those of a node or a class.
 pub(super) struct Selection {
     top: Vec<bool>,
     body: Vec<bool>,
     needs: Needs,
+    /// The variables whose values these statements give.
+    served: OnceLock<Vec<Key>>,
 }
 
 /// The variables that the main manifest may set.
@@ -54,6 +68,26 @@ pub(super) struct Assigned {
     /// Those of the names that node definitions set.
     of_nodes: HashSet<Key>,
     reads_data: bool,
+}
+
+impl GlobalVariable {
+    fn of(evaluator: &Evaluator<'_>, name: Key) -> Option<Self> {
+        let value = evaluator.scopes.nearest(name)?.value.clone();
+        let (_, span) = evaluator.log.assignments.iter().rfind(|it| it.0 == name)?;
+        Some(Self { name, value, span: *span })
+    }
+}
+
+impl Selection {
+    fn new(top: Vec<bool>, body: Vec<bool>, needs: Needs) -> Arc<Self> {
+        Arc::new(Self { top, body, needs, served: OnceLock::new() })
+    }
+
+    fn runs_like(&self, other: &Self) -> bool {
+        self.top == other.top
+            && self.body == other.body
+            && self.needs.classes == other.needs.classes
+    }
 }
 
 impl Environment {
@@ -86,33 +120,53 @@ impl Environment {
         })
     }
 
-    /// Runs as much of the main manifest as one variable needs. Returns its value and its assignment.
+    /// Runs as much of the main manifest as one variable needs. Returns it, unless it stays unset.
     ///
+    /// One `case` often sets several variables. Those that need exactly the same statements come with it.
     /// Unless `is_top`, a variable of the host's node definition wins.
-    pub fn variable(
+    pub fn variables(
         &self,
         host: &mut dyn Host,
         name: Key,
         is_top: bool,
-    ) -> Result<Option<(Value, Span)>, Diagnostics> {
+    ) -> Result<Vec<GlobalVariable>, Diagnostics> {
         let find = |host: &mut dyn Host| -> Outcome<_> {
             let main = self.main()?;
             let mut evaluator = Evaluator::in_outline(self, host, Outline::default());
             let node = if is_top { NodeChoice::None } else { evaluator.choose_node(main)? };
-            if matches!(node, NodeChoice::Unknown) && self.assigned().of_nodes.contains(&name) {
-                return Ok(Some((unknown_node(), Span::NONE)));
+            let has_unknown_node = matches!(node, NodeChoice::Unknown);
+            let is_unknown = |name| has_unknown_node && self.assigned().of_nodes.contains(&name);
+            if is_unknown(name) {
+                return Ok(vec![GlobalVariable { name, value: unknown_node(), span: Span::NONE }]);
             }
             let node = node.known();
-            let selection = self.select(main, Some(name), node.as_ref());
+            let position = node.as_ref().map(|node| node.position);
+            let selection = self.select(main, Some(name), position);
             if selection.needs.classes {
                 evaluator = Evaluator::new(self, host, false);
             }
             run_main(&mut evaluator, main, &selection, node)?;
-            let binding = evaluator.scopes.nearest(name);
-            let assignment = evaluator.log.assignments.iter().rfind(|it| it.0 == name);
-            Ok(binding.zip(assignment).map(|(binding, it)| (binding.value.clone(), it.1)))
+            let names = selection.served.get_or_init(|| self.served(main, name, position));
+            let names = names.iter().copied().filter(|it| !is_unknown(*it));
+            Ok(names.filter_map(|name| GlobalVariable::of(&evaluator, name)).collect())
         };
         find(host).map_err(|stop| stop.into_diagnostic().into())
+    }
+
+    /// Lists a variable, and the others that need the same statements. The last of those assigns to each.
+    fn served(&self, main: &MainManifest, name: Key, node: Option<usize>) -> Vec<Key> {
+        let own = self.select(main, Some(name), node);
+        let body = node.map_or(&[][..], |at| main.nodes[at].1.code.statements());
+        let statements =
+            selected(main.statements(), &own.top).chain(selected(body.iter(), &own.body));
+        let mut seen: HashSet<_> = [name].into();
+        let mut names = vec![name];
+        for other in statements.last().map(|it| Effects::of(it).assigned).unwrap_or_default() {
+            if seen.insert(other) && self.select(main, Some(other), node).runs_like(&own) {
+                names.push(other);
+            }
+        }
+        names
     }
 
     /// Returns the number of names and patterns in all node definitions.
@@ -159,8 +213,8 @@ impl Environment {
 
     fn outline_main(&self, evaluator: &mut Evaluator<'_>, node: Option<usize>) -> Outcome<()> {
         let main = self.main()?;
-        let node = node.filter(|at| *at < main.nodes.len()).map(ChosenNode::at);
-        run_main(evaluator, main, &self.select(main, None, node.as_ref()), node)
+        let node = node.filter(|at| *at < main.nodes.len());
+        run_main(evaluator, main, &self.select(main, None, node), node.map(ChosenNode::at))
     }
 
     fn outline_class(&self, evaluator: &mut Evaluator<'_>, name: Key) -> Outcome<()> {
@@ -170,7 +224,7 @@ impl Environment {
         let selection = self.selections.get(name, || {
             let mut needs = Needs { classes: true, ..Needs::default() };
             let body = needs.select(statements.iter(), false);
-            Arc::new(Selection { top: Vec::new(), body, needs })
+            Selection::new(Vec::new(), body, needs)
         });
         if class.parent.is_some() {
             // Any variable may be that of the parent.
@@ -188,9 +242,8 @@ impl Environment {
         &self,
         main: &MainManifest,
         variable: Option<Key>,
-        node: Option<&ChosenNode>,
+        node: Option<usize>,
     ) -> Arc<Selection> {
-        let node = node.map(|node| node.position);
         let name = variable.and_then(Key::as_str).unwrap_or_default();
         self.selections.get(Key::new(&format!("${name} {node:?}")), || {
             let mut needs = Needs { classes: variable.is_none(), ..Needs::default() };
@@ -198,7 +251,7 @@ impl Environment {
             let body = node.map_or(&[][..], |at| main.nodes[at].1.code.statements());
             let body = needs.select(body.iter(), variable.is_some());
             let top = needs.select(main.statements(), variable.is_some());
-            Arc::new(Selection { top, body, needs })
+            Selection::new(top, body, needs)
         })
     }
 }

@@ -4,9 +4,10 @@ use std::panic::AssertUnwindSafe;
 use std::sync::{Arc, OnceLock};
 
 use hashbrown::HashSet;
+use strata_diagnostics::Diagnostic;
 use strata_hiera::index::Level;
 use strata_hiera::{Assignment, DECRYPTED, MainManifest, MapScope, Scope as _, Tree};
-use strata_puppet::{Environment, opaque};
+use strata_puppet::{Environment, GlobalVariable, opaque};
 use strata_value::{Key, Origin, Value};
 
 use super::data::{Data, HostData};
@@ -68,35 +69,43 @@ impl MainManifest for Shared {
         self.environment().may_set(name)
     }
 
-    fn assignment(&self, host: &MapScope, name: Key, is_top: bool) -> Option<Assignment> {
+    fn assignments(&self, host: &MapScope, name: Key, is_top: bool) -> Vec<(Key, Assignment)> {
         let data = self.0.data.get_or_init(|| Data::new(&self.0.tree));
         let mut target = Target::new(host.clone(), HostData::new(data, None));
-        let (value, span) = match self.environment().variable(&mut target, name, is_top) {
-            Ok(assignment) => assignment?,
-            Err(errors) => {
-                let error = errors.iter().next()?;
-                let place =
-                    error.primary.as_ref().map_or(Origin::NONE, |it| Origin::at(it.span.start));
-                return Some(Assignment::new(Err(format!("it fails: {}", error.message)), place));
+        match self.environment().variables(&mut target, name, is_top) {
+            Ok(variables) => {
+                let keys = &target.data.found_keys;
+                variables.into_iter().map(|it| (it.name, assignment(it, keys))).collect()
             }
-        };
-        // The judge of secrets needs these variables itself, so a guess must do.
-        let keys = target.data.found_keys;
-        let is_secret =
-            keys.iter().chain([&name]).filter_map(|it| it.as_str()).any(suggests_secret);
-        let value = match opaque::reason(&value) {
-            Some(reason) => Err(reason),
-            // The paths of levels are shown.
-            None if value.contains_marks() => Err("it is a secret".to_owned()),
-            None if is_secret => {
-                Ok(replace_leaves(&value, |leaf| Some(leaf.clone().marked(DECRYPTED))))
-            }
-            None => Ok(value),
-        };
-        let mut assignment = Assignment::new(value, Origin::at(span.start));
-        assignment.keys = keys;
-        Some(assignment)
+            Err(errors) => errors.iter().take(1).map(|error| (name, failure(error))).collect(),
+        }
     }
+}
+
+/// `keys` are those that the variable's code has found.
+fn assignment(
+    GlobalVariable { name, value, span, .. }: GlobalVariable,
+    keys: &[Key],
+) -> Assignment {
+    // The judge of secrets needs these variables itself, so a guess must do.
+    let is_secret = keys.iter().chain([&name]).filter_map(|it| it.as_str()).any(suggests_secret);
+    let value = match opaque::reason(&value) {
+        Some(reason) => Err(reason),
+        // The paths of levels are shown.
+        None if value.contains_marks() => Err("it is a secret".to_owned()),
+        None if is_secret => {
+            Ok(replace_leaves(&value, |leaf| Some(leaf.clone().marked(DECRYPTED))))
+        }
+        None => Ok(value),
+    };
+    let mut assignment = Assignment::new(value, Origin::at(span.start));
+    assignment.keys = keys.to_vec();
+    assignment
+}
+
+fn failure(error: &Diagnostic) -> Assignment {
+    let place = error.primary.as_ref().map_or(Origin::NONE, |it| Origin::at(it.span.start));
+    Assignment::new(Err(format!("it fails: {}", error.message)), place)
 }
 
 impl Fleet {
