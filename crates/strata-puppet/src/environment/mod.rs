@@ -10,7 +10,7 @@ pub(crate) mod types;
 mod unset;
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_files::{Files, path};
@@ -20,6 +20,7 @@ use strata_value::Key;
 use crate::ast::{Callable, Definition, Manifest};
 use crate::eval::Evaluator;
 use crate::eval::resource_types::ResourceType;
+use crate::eval::sizes::Sizes;
 use crate::functions::erb::ErbFile;
 use crate::functions::mentions::Mentions;
 use crate::functions::ruby::RubyFunction;
@@ -109,6 +110,8 @@ pub struct Environment {
     assigned: OnceLock<Assigned>,
     selections: Cache<Arc<Selection>>,
     ahead: Ahead,
+    /// The largest of the catalogs so far.
+    pub(crate) sizes: Mutex<Sizes>,
 }
 
 pub(crate) type Loaded<T> = Result<T, Box<Diagnostic>>;
@@ -145,6 +148,7 @@ impl Environment {
             assigned: OnceLock::new(),
             selections: Cache::default(),
             ahead: Ahead::default(),
+            sizes: Mutex::default(),
         }
     }
 

@@ -46,6 +46,14 @@ impl Conditions {
         conditions
     }
 
+    pub(super) fn reserve(&mut self, conditions: usize) {
+        self.all.reserve(conditions);
+    }
+
+    pub(super) const fn count(&self) -> usize {
+        self.all.len()
+    }
+
     fn push(
         &mut self,
         within: &[ConditionId],

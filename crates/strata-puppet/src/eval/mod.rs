@@ -29,6 +29,7 @@ mod relationships;
 pub(crate) mod resource_types;
 pub(crate) mod resources;
 pub(crate) mod scopes;
+pub(crate) mod sizes;
 pub(crate) mod stop;
 pub(crate) mod tags;
 mod unseen_classes;
@@ -168,7 +169,10 @@ impl<'e> Evaluator<'e> {
 
     pub(crate) fn compile(mut self) -> Result<Catalog, Diagnostics> {
         match self.run() {
-            Ok(()) => Ok(self.into_catalog()),
+            Ok(()) => {
+                self.note_sizes();
+                Ok(self.into_catalog())
+            }
             Err(stop) => Err(stop.into_diagnostic().into()),
         }
     }
@@ -189,21 +193,6 @@ impl<'e> Evaluator<'e> {
         let message =
             format!("defined types declare each other more than {MAX_ROUNDS} times in a row");
         Err(Stop::limit(self.resources.last_span(), message))
-    }
-
-    /// Makes room for a catalog of a usual size.
-    fn reserve(&mut self) {
-        const RESOURCES: usize = 512;
-        self.resources.reserve(RESOURCES);
-        self.scopes.all.reserve(RESOURCES / 2);
-        self.log.lookups.reserve(RESOURCES);
-        self.log.reads.reserve(RESOURCES / 2);
-        self.scopes.of_classes.reserve(RESOURCES / 8);
-        self.known.checked_types.reserve(RESOURCES / 8);
-        self.known.facts.reserve(RESOURCES / 16);
-        self.known.definitions.reserve(RESOURCES / 8);
-        self.known.functions.reserve(RESOURCES / 16);
-        self.known.resource_types.reserve(RESOURCES / 16);
     }
 
     /// Returns an opaque value with the reason, if a name or a path belongs to a module that is not installed.

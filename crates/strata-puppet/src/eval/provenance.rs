@@ -29,7 +29,7 @@ pub enum Cause {
 
 pub(crate) struct Provenance {
     /// `None` if no explanation is wanted.
-    steps: Option<Vec<(Cause, Range<usize>)>>,
+    steps: Option<Vec<(Cause, Range<u32>)>>,
     /// The inputs of all steps. Each step has a range of them.
     inputs: Vec<Origin>,
     /// Stands for the tests of `if` and `case` that have led to the running code.
@@ -39,6 +39,18 @@ pub(crate) struct Provenance {
 impl Provenance {
     pub(super) fn new(explains: bool) -> Self {
         Self { steps: explains.then(Vec::new), inputs: Vec::new(), guard: Origin::NONE }
+    }
+
+    pub(super) fn reserve(&mut self, count: usize) {
+        if let Some(steps) = &mut self.steps {
+            steps.reserve(count);
+            self.inputs.reserve(2 * count);
+        }
+    }
+
+    /// The number of steps so far.
+    pub(super) fn count(&self) -> usize {
+        self.steps.as_ref().map_or(0, Vec::len)
     }
 
     pub(crate) const fn is_kept(&self) -> bool {
@@ -112,7 +124,9 @@ impl Provenance {
             match self.record(origin) {
                 Some((cause, inputs)) => {
                     causes.push(*cause);
-                    pending.extend(self.inputs[inputs.clone()].iter().rev());
+                    pending.extend(
+                        self.inputs[inputs.start as usize..inputs.end as usize].iter().rev(),
+                    );
                 }
                 None => causes.push(Cause::Code(origin)),
             }
@@ -129,13 +143,13 @@ impl Provenance {
     ) -> Value {
         let Some(steps) = &mut self.steps else { return value };
         let origin = Origin::at(FIRST_ADDRESS.saturating_add(steps.len() as u32));
-        let start = self.inputs.len();
+        let start = self.inputs.len() as u32;
         self.inputs.extend(inputs);
-        steps.push((cause, start..self.inputs.len()));
+        steps.push((cause, start..self.inputs.len() as u32));
         value.at(origin)
     }
 
-    fn record(&self, origin: Origin) -> Option<&(Cause, Range<usize>)> {
+    fn record(&self, origin: Origin) -> Option<&(Cause, Range<u32>)> {
         self.steps.as_ref()?.get(origin.address()?.checked_sub(FIRST_ADDRESS)? as usize)
     }
 }

@@ -109,12 +109,15 @@ impl Mentions {
                 let (name, rest) = rest.split_at(run(rest.as_bytes(), is_word));
                 self.add_ruby_variable(name, rest);
             }
-            self.reads_tags |=
-                ["classes", "tags", "all_tags"].into_iter().any(|name| is_called(tag, name));
-            self.add_ruby_reads(tag);
-            self.add_ruby_calls(tag);
+            if tag.contains("function") {
+                self.add_ruby_calls(tag);
+            }
         }
-        self.changed.extend(changed_variables(&code.join("\n")));
+        let code = code.join("\n");
+        self.reads_tags |=
+            ["classes", "tags", "all_tags"].into_iter().any(|name| is_called(&code, name));
+        self.add_ruby_reads(&code);
+        self.changed.extend(changed_variables(&code));
         let keys = keys_in(text, Language::Erb);
         self.may_read_any_key |= keys.is_none();
         self.keys.extend(keys.unwrap_or_default());
@@ -132,8 +135,10 @@ impl Mentions {
             }
         }
         let readers = ["File.", "IO.", "Dir.", "Dir[", "load_file", "ERB.new", "`", "%x"];
-        let lines = code.lines().filter(|line| has_any(line, &readers));
-        self.disk_reads.extend(lines.map(Value::string));
+        if has_any(code, &readers) {
+            let lines = code.lines().filter(|line| has_any(line, &readers));
+            self.disk_reads.extend(lines.map(Value::string));
+        }
         let lists_variables = ["instance_variable", "scope.to_hash", "has_variable?", "binding"];
         self.reads_everything |= has_any(code, &lists_variables);
     }
@@ -223,7 +228,7 @@ fn positions(code: &str, word: &str) -> impl Iterator<Item = usize> {
 }
 
 fn has_any(code: &str, words: &[&str]) -> bool {
-    words.iter().any(|word| positions(code, word).next().is_some())
+    words.iter().any(|word| code.contains(word))
 }
 
 /// Whether the code has a bare name that it does not assign.

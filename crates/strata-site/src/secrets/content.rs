@@ -52,8 +52,11 @@ pub(crate) fn is_secret(text: &str) -> bool {
 /// Each kind of secret has `[`, `@` or `-----`, and most strings have none.
 pub(crate) fn may_have_secret(text: &str) -> bool {
     let bytes = text.as_bytes();
-    let is_start = |at: usize| bytes[at] != b'-' || bytes[at..].starts_with(b"-----");
-    text.len() >= ENCRYPTED.len() && memchr::memchr3_iter(b'[', b'@', b'-', bytes).any(is_start)
+    // Most strings are short words and paths, for which `memchr` takes longer to start than to search.
+    if bytes.len() < "-----BEGIN OpenVPN".len() {
+        return bytes.iter().any(|byte| matches!(byte, b'[' | b'@'));
+    }
+    memchr::memchr2(b'[', b'@', bytes).is_some() || text.contains("-----")
 }
 
 /// Returns the offsets at which secrets start.
