@@ -5,9 +5,9 @@ use std::fmt;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use arcstr::ArcStr;
-use fancy_regex::{Regex, RegexBuilder};
+use fancy_regex::{BytesMode, Regex, RegexBuilder};
 
-use super::pattern_syntax::translate;
+use super::pattern_syntax::{translate, translate_for_ascii};
 
 /// A regular expression in Ruby's syntax.
 ///
@@ -16,8 +16,16 @@ use super::pattern_syntax::translate;
 #[derive(Clone, Debug)]
 pub struct Pattern {
     source: ArcStr,
-    /// Compiled on first use, for strings without and with a final newline.
-    compiled: Arc<[OnceLock<Result<Regex, BadPattern>>; 2]>,
+    /// For strings without and with a final newline.
+    compiled: Arc<[Compiled; 2]>,
+}
+
+/// The forms of a pattern, each compiled on first use.
+#[derive(Debug, Default)]
+struct Compiled {
+    /// For strings of ASCII characters, if the pattern names no others. It compiles several times faster.
+    ascii: OnceLock<Option<Regex>>,
+    unicode: OnceLock<Result<Regex, BadPattern>>,
 }
 
 /// Patterns by source, so that each is compiled at most once.
@@ -41,7 +49,7 @@ impl Pattern {
     /// Compiles a pattern, given without its delimiters.
     pub fn new(source: &str) -> Result<Self, BadPattern> {
         let pattern = Self::lazy(source);
-        pattern.regex(false).map_err(Clone::clone)?;
+        pattern.check()?;
         Ok(pattern)
     }
 
@@ -58,12 +66,12 @@ impl Pattern {
 
     /// Returns the reason if the pattern does not compile.
     pub fn check(&self) -> Result<(), BadPattern> {
-        self.regex(false).map(drop).map_err(Clone::clone)
+        self.regex("").map(drop).map_err(Clone::clone)
     }
 
     /// Finds the first match at or after an offset. It fails like [`Self::try_match`].
     pub fn search(&self, text: &str, from: usize) -> Result<Option<Groups>, BadPattern> {
-        let regex = self.regex(text.ends_with('\n')).map_err(Clone::clone)?;
+        let regex = self.regex(text).map_err(Clone::clone)?;
         if regex.captures_len() == 1 {
             let found = regex.find_from_pos(text, from).map_err(|it| BadPattern(it.to_string()))?;
             return Ok(found.map(|whole| vec![Some(whole.range())]));
@@ -83,13 +91,13 @@ impl Pattern {
 
     /// Returns the position of a named group among the [`Groups`].
     pub fn group_named(&self, name: &str) -> Option<usize> {
-        let position = self.regex(false).ok()?.capture_names().flatten().position(|it| it == name);
+        let position = self.regex("").ok()?.capture_names().flatten().position(|it| it == name);
         position.map(|at| at + 1)
     }
 
     /// Returns `None` if the pattern does not compile or exceeds the backtracking limit.
     pub fn try_match(&self, text: &str) -> Option<bool> {
-        self.regex(text.ends_with('\n')).ok()?.is_match(text).ok()
+        self.regex(text).ok()?.is_match(text).ok()
     }
 
     /// Takes a pattern from the cache without compiling it. Without a cache, it must compile now.
@@ -101,20 +109,37 @@ impl Pattern {
         Self { source: source.into(), compiled: Arc::default() }
     }
 
-    fn regex(&self, final_newline: bool) -> Result<&Regex, &BadPattern> {
-        let compile = || {
-            if self.source.len() > MAX_SOURCE {
+    /// Returns the form that suits a string.
+    fn regex(&self, text: &str) -> Result<&Regex, &BadPattern> {
+        let final_newline = text.ends_with('\n');
+        let Compiled { ascii, unicode } = &self.compiled[usize::from(final_newline)];
+        let is_short = self.source.len() <= MAX_SOURCE;
+        let compile_for_ascii =
+            || compile(&translate_for_ascii(&self.source, final_newline)?, BytesMode::Ascii).ok();
+        if is_short
+            && text.is_ascii()
+            && let Some(regex) = ascii.get_or_init(compile_for_ascii)
+        {
+            return Ok(regex);
+        }
+        let compile_for_unicode = || {
+            if !is_short {
                 return Err(BadPattern(format!("longer than {MAX_SOURCE} bytes")));
             }
-            RegexBuilder::new(&translate(&self.source, final_newline))
-                .multi_line(true)
-                .oniguruma_mode(true)
-                .backtrack_limit(BACKTRACK_LIMIT)
-                .build()
-                .map_err(|error| BadPattern(error.to_string()))
+            compile(&translate(&self.source, final_newline), BytesMode::Unicode)
         };
-        self.compiled[usize::from(final_newline)].get_or_init(compile).as_ref()
+        unicode.get_or_init(compile_for_unicode).as_ref()
     }
+}
+
+fn compile(translated: &str, mode: BytesMode) -> Result<Regex, BadPattern> {
+    RegexBuilder::new(translated)
+        .multi_line(true)
+        .oniguruma_mode(true)
+        .bytes_mode(mode)
+        .backtrack_limit(BACKTRACK_LIMIT)
+        .build()
+        .map_err(|error| BadPattern(error.to_string()))
 }
 
 impl Patterns {
@@ -143,7 +168,7 @@ impl std::error::Error for BadPattern {}
 
 #[cfg(test)]
 mod tests {
-    use super::Pattern;
+    use super::*;
 
     #[test]
     fn patterns_follow_ruby() {
@@ -179,6 +204,30 @@ mod tests {
             let pattern = Pattern::new(source).expect(source);
             assert_eq!(pattern.is_match(text), expected, "{source} on {text:?}");
         }
+    }
+
+    #[test]
+    fn the_form_for_ascii_finds_what_that_for_unicode_does() {
+        let classes =
+            "alnum alpha ascii blank cntrl digit graph lower print punct space upper word xdigit";
+        let classes =
+            classes.split(' ').flat_map(|it| ["", "^"].map(|not| format!("[[:{not}{it}:]]")));
+        let others =
+            [".", "(?m).", r"\W", r"\S", r"\H", r"[^\0/]", r"\b.", r".\B", "(?i)[^k]", r"(?<!\d)."];
+        for source in classes.chain(others.map(str::to_owned)) {
+            for source in [format!("(?i){source}"), source] {
+                let ascii = translate_for_ascii(&source, false).expect(&source);
+                let ascii = compile(&ascii, BytesMode::Ascii).expect(&source);
+                let unicode = compile(&translate(&source, false), BytesMode::Unicode).unwrap();
+                let all: String = ('\0'..='\x7f').collect();
+                let [found, expected] = [ascii, unicode].map(|regex| {
+                    regex.find_iter(all.as_str()).map(|it| it.unwrap().range()).collect::<Vec<_>>()
+                });
+                assert_eq!(found, expected, "{source}");
+            }
+        }
+        // The Kelvin sign is a capital `k`.
+        assert!(Pattern::new(r"(?i)\u212a").unwrap().is_match("k"));
     }
 
     #[test]

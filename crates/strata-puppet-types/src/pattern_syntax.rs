@@ -7,23 +7,21 @@ use std::fmt::Write as _;
 /// Translates a pattern for strings that end in a newline, or for those that do not. Only the
 /// former need look-ahead for `^` and `\Z`, which rules out the linear-time engine.
 pub(super) fn translate(source: &str, final_newline: bool) -> String {
-    let mut translator = Translator {
-        rest: source,
-        out: String::with_capacity(source.len() + 16),
-        final_newline,
-        group: Group::default(),
-        outer: vec![],
-    };
-    while let Some(c) = translator.next() {
-        translator.item(c);
-    }
-    translator.out + &")".repeat(translator.group.switches)
+    Translator::run(source, final_newline, false).out
+}
+
+/// Like [`translate`], for strings of ASCII characters. Returns `None` if the pattern may name another character.
+pub(super) fn translate_for_ascii(source: &str, final_newline: bool) -> Option<String> {
+    let translator = Translator::run(source, final_newline, true);
+    if translator.needs_unicode { None } else { Some(translator.out) }
 }
 
 struct Translator<'s> {
     rest: &'s str,
     out: String,
     final_newline: bool,
+    is_for_ascii: bool,
+    needs_unicode: bool,
     group: Group,
     outer: Vec<Group>,
 }
@@ -36,7 +34,24 @@ struct Group {
     switches: usize,
 }
 
-impl Translator<'_> {
+impl<'s> Translator<'s> {
+    fn run(source: &'s str, final_newline: bool, is_for_ascii: bool) -> Self {
+        let mut translator = Self {
+            rest: source,
+            out: String::with_capacity(source.len() + 16),
+            final_newline,
+            is_for_ascii,
+            needs_unicode: !source.is_ascii(),
+            group: Group::default(),
+            outer: vec![],
+        };
+        while let Some(c) = translator.next() {
+            translator.item(c);
+        }
+        translator.out.push_str(&")".repeat(translator.group.switches));
+        translator
+    }
+
     fn next(&mut self) -> Option<char> {
         let c = self.rest.chars().next()?;
         self.rest = &self.rest[c.len_utf8()..];
@@ -52,8 +67,10 @@ impl Translator<'_> {
     }
 
     fn literal(&mut self, code: impl Into<u32>) {
+        let code = code.into();
+        self.needs_unicode |= code > 0x7f;
         // Writing to a string cannot fail.
-        let _ = write!(self.out, r"\x{{{:x}}}", code.into());
+        let _ = write!(self.out, r"\x{{{code:x}}}");
     }
 
     fn item(&mut self, c: char) {
@@ -147,7 +164,11 @@ impl Translator<'_> {
         for (name, members) in POSIX_CLASSES {
             if let Some(rest) = rest.strip_prefix(name).and_then(|rest| rest.strip_prefix(":]")) {
                 self.rest = rest;
-                self.out.extend([open, members, "]"]);
+                if self.is_for_ascii {
+                    self.out.extend([open, "[:", name, ":]]"]);
+                } else {
+                    self.out.extend([open, members, "]"]);
+                }
                 return true;
             }
         }
@@ -164,6 +185,7 @@ impl Translator<'_> {
             return self.literal(code);
         }
         let Some(c) = self.next() else { return self.out.push('\\') };
+        self.needs_unicode |= "pPuxRXMcC".contains(c);
         let members = match c {
             'd' | 'D' => "0-9",
             'w' | 'W' => "a-zA-Z0-9_",
