@@ -10,7 +10,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use std::ffi::OsString;
 use std::io;
 use std::path::{Component, Path, PathBuf};
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, OnceLock, PoisonError, RwLock};
 
 use strata_files::limits::MAX_FILE_BYTES;
 use strata_files::path::PathExt as _;
@@ -34,6 +34,17 @@ pub struct Revision {
     /// The files that a filter may decrypt.
     secret: HashSet<PathBuf>,
     failure: OnceLock<RevisionError>,
+    /// The directories that paths have led through, as written. `None` if one does not exist.
+    directories: RwLock<HashMap<PathBuf, Option<Reached>>>,
+}
+
+/// The end of a walk along a path.
+#[derive(Clone)]
+struct Reached {
+    /// Absolute, and without links.
+    real: PathBuf,
+    /// How many more links the walk may follow.
+    links: usize,
 }
 
 /// A state of the files of a repository.
@@ -164,6 +175,7 @@ impl Revision {
             nodes: HashMap::from([(root.to_owned(), Node::Directory(BTreeSet::new()))]),
             secret: HashSet::new(),
             failure: OnceLock::new(),
+            directories: RwLock::default(),
         })
     }
 
@@ -199,12 +211,33 @@ impl Revision {
     }
 
     fn find(&self, path: &str) -> Option<(String, &Node)> {
+        let Reached { real, .. } = self.reach(Path::new(path))?;
+        Some((real.slashed().into_owned(), self.node(&real)?))
+    }
+
+    /// Follows a path. The files of a directory share the walk to it, which asks the disk at each step.
+    fn reach(&self, path: &Path) -> Option<Reached> {
+        let (Some(directory), Some(name)) = (path.parent(), path.file_name()) else {
+            return self.reach_from_start(path);
+        };
+        let known =
+            self.directories.read().unwrap_or_else(PoisonError::into_inner).get(directory).cloned();
+        let Reached { mut real, mut links } = known.unwrap_or_else(|| {
+            let reached = self.reach_from_start(directory);
+            let mut all = self.directories.write().unwrap_or_else(PoisonError::into_inner);
+            all.entry(directory.to_owned()).or_insert(reached).clone()
+        })?;
+        self.walk(&mut real, Path::new(name), &mut links)?;
+        Some(Reached { real, links })
+    }
+
+    fn reach_from_start(&self, path: &Path) -> Option<Reached> {
         let mut real = self.working_directory.clone();
         let mut links = MAX_LINKS;
-        self.walk(&mut real, Path::new(path), &mut links)?;
+        self.walk(&mut real, path, &mut links)?;
         // The working directory may be newer than the commit.
         let exists = real.ancestors().all(|step| self.node(step).is_some());
-        Some((real.slashed().into_owned(), self.node(&real).filter(|_| exists)?))
+        exists.then_some(Reached { real, links })
     }
 
     /// Moves `real` along a path. Links may lead out of the repository and back in.
