@@ -161,6 +161,14 @@ fn a_module_that_is_not_added_is_named() {
 }
 
 #[test]
+fn ruby_that_raises_is_a_check_by_any_name() {
+    let main = "package { 'p': }\na::f(7)";
+    let edit = "sed -i s/7/1/ manifests/site.pp";
+    check(main, "ruby 'raise Puppet::Error if n < 5'", edit, 4, "may start or stop failing");
+    check(main, "ruby 'Puppet.debug(n)'", edit, 0, "no host changes");
+}
+
+#[test]
 fn a_new_condition_for_the_same_error_may_fail() {
     let main = "package { 'p': }\nif a::f() == 7 { fail('no') }";
     check(main, "true", "sed -i s/7/1/ manifests/site.pp", 4, "may start or stop failing");

@@ -155,6 +155,7 @@ impl Evaluator<'_> {
         for argument in arguments {
             self.spend_on(argument, span)?;
         }
+        let may_raise = matches!(&callee, Callee::Ruby(function) if function.may_raise);
         let result = match callee {
             Callee::Builtin(builtin) => self.call_builtin(builtin, arguments, block, span)?,
             Callee::Legacy(builtin) => {
@@ -168,7 +169,7 @@ impl Evaluator<'_> {
             }
             Callee::Ruby(function) => self.call_ruby(&function, arguments, block, span)?,
         };
-        if opaque::is_any(&result) && name.as_str().is_some_and(is_check) {
+        if opaque::is_any(&result) && (may_raise || name.as_str().is_some_and(is_check)) {
             self.log.checks.push(result.clone());
         }
         if result.origin() != Origin::NONE {

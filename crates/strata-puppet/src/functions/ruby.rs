@@ -41,6 +41,8 @@ pub(crate) struct RubyFunction {
     /// Its text is an opaque value with the reason, and the identity of the code.
     pub(super) mentions: Arc<Mentions>,
     may_declare: bool,
+    /// Whether its code can make the host fail on purpose.
+    pub(super) may_raise: bool,
     /// The top-scope variables that it may set.
     sets: Vec<Key>,
 }
@@ -88,7 +90,7 @@ fn without_comments(text: &str) -> String {
 impl RubyFunction {
     pub(super) fn pure(code: Value) -> Self {
         let mentions = Arc::new(Mentions { text: Some(code), ..Mentions::default() });
-        Self { mentions, may_declare: false, sets: Vec::new() }
+        Self { mentions, may_declare: false, may_raise: false, sets: Vec::new() }
     }
 
     /// A function that runs the program which its arguments name.
@@ -132,6 +134,7 @@ impl RubyFunction {
         Self {
             mentions: Arc::new(mentions),
             may_declare: has_any(&DECLARES) || has_any(&DECLARES_PLAINLY),
+            may_raise: has_any(&["raise", "fail"]),
             sets: variables_set_by_ruby(text).iter().map(|it| Key::new(it)).collect(),
         }
     }
