@@ -5,7 +5,7 @@ use std::io::{self, Write};
 
 #[cfg(feature = "http")]
 use crate::http::{self, HttpFailure};
-use crate::{HttpAddress, Options};
+use crate::{Address, HttpAddress, Options};
 
 /// A GET request for a file of any size. It uses no cache and ignores `Content-Encoding`.
 ///
@@ -58,6 +58,58 @@ impl Download {
         http::download(&self.address, &self.headers, out, options)?;
         Ok(())
     }
+
+    /// Like [`Self::write_to`], into memory. The file may have up to `limit` bytes.
+    pub fn read(&self, limit: u64, options: &Options) -> Result<Vec<u8>, DownloadError> {
+        let mut out = Bounded { bytes: Vec::new(), limit };
+        match self.write_to(&mut out, options) {
+            Err(DownloadError::Write(_)) => Err(DownloadError::TooLarge(limit)),
+            result => result.map(|()| out.bytes),
+        }
+    }
+}
+
+/// Reads a file of up to `limit` bytes from `http(s)://…` or `s3://…` into memory.
+pub fn download_whole(
+    address: &str,
+    limit: u64,
+    options: &Options,
+) -> Result<Vec<u8>, DownloadError> {
+    Download::require_possible(options)?;
+    #[cfg(feature = "s3")]
+    if let Some((bucket, key)) = crate::S3::split(address).filter(|(_, key)| !key.is_empty()) {
+        let object = crate::S3::open(bucket, options).and_then(|it| it.get(key, limit));
+        let object = object.map_err(DownloadError::S3)?;
+        let content = object.ok_or(DownloadError::Http(HttpFailure::NotFound))?.content;
+        return if content.len() as u64 > limit {
+            Err(DownloadError::TooLarge(limit))
+        } else {
+            Ok(content)
+        };
+    }
+    let Ok(Address::Http(address)) = Address::parse(address) else {
+        return Err(DownloadError::Address);
+    };
+    Download::new(address).read(limit, options)
+}
+
+/// Takes bytes up to a limit.
+struct Bounded {
+    bytes: Vec<u8>,
+    limit: u64,
+}
+
+impl Write for Bounded {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        if (self.bytes.len() + bytes.len()) as u64 > self.limit {
+            return Err(io::ErrorKind::FileTooLarge.into());
+        }
+        self.bytes.write(bytes)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
 }
 
 /// Checks a header, and trims its value (RFC 9110, sections 5.5 and 5.6.2).
@@ -92,6 +144,13 @@ pub enum DownloadError {
     Http(HttpFailure),
     /// Writing the file failed.
     Write(io::Error),
+    /// The address is malformed.
+    Address,
+    /// The file has more than this many bytes.
+    TooLarge(u64),
+    /// The request to S3 failed.
+    #[cfg(feature = "s3")]
+    S3(crate::S3Failure),
 }
 
 impl DownloadError {
@@ -110,6 +169,14 @@ impl DownloadError {
             ) => (&failure.message(), "check the credentials; they go to the first host only"),
             #[cfg(feature = "http")]
             Self::Http(failure) => (&failure.message(), &failure.help()),
+            #[cfg(feature = "s3")]
+            Self::S3(failure) => (&failure.message(), &failure.help()),
+            Self::Address => {
+                ("the address is not valid", "write `https://HOST/PATH` or `s3://BUCKET/KEY`")
+            }
+            Self::TooLarge(limit) => {
+                (&format!("the file is larger than {limit} bytes"), "use a smaller file")
+            }
             Self::Write(error) => {
                 (&format!("cannot write the file: {error}"), "check the free disk space")
             }

@@ -2,6 +2,7 @@
 //!
 //! * [`Fetcher`] returns the [`Document`] at an [`Address`]: a file, `http(s)://…` or `kv://BUCKET/KEY`.
 //! * [`Download`] streams a file of any size from a web server, and `Post` the answer to a query.
+//! * `S3` and `Nats` read and write buckets.
 //! * [`ManifestFiles`] and [`ConfigurationFiles`] read layers and modules without following symbolic links.
 //! * [`Revision`] reads files as they were at a git commit.
 //! * [`publish`] writes files atomically, and [`temporary`] keeps signals from leaving partial files.
@@ -51,20 +52,24 @@ pub mod publish;
 mod revision;
 #[cfg(any(feature = "http", feature = "nats"))]
 mod runtime;
+#[cfg(feature = "s3")]
+mod s3;
 pub mod temporary;
 #[cfg(any(feature = "http", feature = "nats"))]
 mod tls;
 
-pub use address::{Address, AddressError, HttpAddress};
+pub use address::{Address, AddressError, HttpAddress, object as object_address};
 #[doc(hidden)]
 #[expect(deprecated, reason = "the former path")]
 pub use compat::Files;
-pub use download::{Download, DownloadError};
+pub use download::{Download, DownloadError, download_whole};
 pub use fetch::{Archive, Document, FetchError, Fetcher, Freshness, Options};
 #[cfg(feature = "http")]
 pub use http::{HttpFailure, Post, PostResponse};
 #[cfg(feature = "nats")]
-pub use nats::{NatsFailure, NatsOptions};
+pub use nats::{Nats, NatsEntry, NatsFailure, NatsOptions};
 pub use project::{ConfigurationFiles, DecryptSops, ManifestFiles};
 pub use revision::{Commit, History, Revision, RevisionError, Version};
+#[cfg(feature = "s3")]
+pub use s3::{S3, S3Failure, S3Object};
 pub use strata_files::SourceError;

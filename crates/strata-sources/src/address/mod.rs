@@ -65,7 +65,7 @@ impl Address {
 /// Parses `obj://BUCKET/NAME`, or returns `None` for any other address.
 ///
 /// This is not an [`Address`] because NATS objects hold manifest archives rather than documents.
-pub(crate) fn object(text: &str) -> Result<Option<(String, String)>, AddressError> {
+pub fn object(text: &str) -> Result<Option<(String, String)>, AddressError> {
     match url::parse(text) {
         Ok(url) if url.scheme == "obj" => bucket_and_key(text, &url).map(Some),
         _ => Ok(None),

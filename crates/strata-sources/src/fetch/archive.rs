@@ -8,7 +8,7 @@ use std::sync::Arc;
 use flate2::read::MultiGzDecoder;
 use tar::EntryType;
 
-use super::document::Fetched;
+use super::document::{Fetched, Freshness};
 use super::error::FetchError;
 use crate::limits::MAX_ARCHIVE_FILES;
 
@@ -29,6 +29,11 @@ pub struct Archive {
 }
 
 impl Archive {
+    /// Unpacks what [`Fetcher::archive`](super::Fetcher::archive) would, to at most `limit` bytes.
+    pub fn of_bytes(name: &str, bytes: Vec<u8>, limit: u64) -> Result<Archive, FetchError> {
+        Self::unpack(Fetched::new(name.to_owned(), bytes, Freshness::Fresh), limit)
+    }
+
     /// Returns a file's contents. The path may contain `.` and `..` but cannot leave the archive.
     pub fn read(&self, path: &str) -> Option<&[u8]> {
         self.files.get(&normalize(Path::new(path))?).map(Vec::as_slice)

@@ -59,6 +59,11 @@ impl Fetcher {
         Ok(document)
     }
 
+    /// Fetches the bytes at an address, again on every call. See [`Address`] for the syntax.
+    pub fn bytes(&self, address: &str) -> Result<Vec<u8>, FetchError> {
+        Ok(self.fetch_bytes(&Address::parse(address)?)?.content)
+    }
+
     /// Reads a key from a NATS bucket. Unlike `kv://BUCKET/KEY`, this needs no URL escaping and
     /// reads the key again on every call.
     pub fn key_value(&self, bucket: &str, key: &str) -> Result<Document, FetchError> {

@@ -91,20 +91,7 @@ impl<'a> Client<'a> {
         proxy: Option<&Proxy>,
         time_left: Duration,
     ) -> reqwest::Result<reqwest::Client> {
-        let mut builder = reqwest::Client::builder()
-            .user_agent(concat!("strata/", env!("CARGO_PKG_VERSION")))
-            .tls_backend_preconfigured(self.tls.clone())
-            .redirect(redirect::Policy::none())
-            .no_proxy()
-            // Another crate of the program may enable reqwest's own decoders.
-            .no_gzip()
-            .no_deflate()
-            .no_brotli()
-            .no_zstd()
-            .http1_max_headers(MAX_HEADERS)
-            // RFC 9112, sections 5.1 and 5.2.
-            .http1_allow_spaces_after_header_name_in_responses(true)
-            .http1_allow_obsolete_multiline_headers_in_responses(true);
+        let mut builder = builder(self.tls.clone());
         if self.options.connect_limit < time_left {
             builder = builder.connect_timeout(self.options.connect_limit);
         }
@@ -164,7 +151,25 @@ impl<'a> Client<'a> {
     }
 }
 
-fn client_tls(options: &Options) -> Result<ClientConfig, HttpFailure> {
+/// The settings of every request. There is no proxy yet.
+pub(super) fn builder(tls: ClientConfig) -> reqwest::ClientBuilder {
+    reqwest::Client::builder()
+        .user_agent(concat!("strata/", env!("CARGO_PKG_VERSION")))
+        .tls_backend_preconfigured(tls)
+        .redirect(redirect::Policy::none())
+        .no_proxy()
+        // Another crate of the program may enable reqwest's own decoders.
+        .no_gzip()
+        .no_deflate()
+        .no_brotli()
+        .no_zstd()
+        .http1_max_headers(MAX_HEADERS)
+        // RFC 9112, sections 5.1 and 5.2.
+        .http1_allow_spaces_after_header_name_in_responses(true)
+        .http1_allow_obsolete_multiline_headers_in_responses(true)
+}
+
+pub(super) fn client_tls(options: &Options) -> Result<ClientConfig, HttpFailure> {
     let bad_ca = |BadFile { path, source }| HttpFailure::CaFile { path, why: source.to_string() };
     let bad_identity =
         |BadFile { path, source }| HttpFailure::ClientCertificate { path, why: source.to_string() };

@@ -6,6 +6,8 @@
 mod body;
 mod client;
 mod failure;
+#[cfg(feature = "s3")]
+mod pool;
 mod post;
 mod proxy;
 mod response;
@@ -23,6 +25,8 @@ use crate::limits::MAX_REDIRECTS;
 
 use client::Client;
 pub use failure::HttpFailure;
+#[cfg(feature = "s3")]
+pub(crate) use pool::Pool;
 pub use post::{Post, PostResponse};
 use response::Response;
 

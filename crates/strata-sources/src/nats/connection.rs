@@ -3,13 +3,16 @@
 //! `async-nats` reports a lost connection or a missing permission as an event, and lets the request
 //! wait for its timeout. So each wait here also watches the events.
 
+use std::collections::HashSet;
 use std::future::ready;
+use std::pin::pin;
+use std::sync::Arc;
 use std::time::Duration;
 
 use async_nats::connection::State;
 use async_nats::{
-    Client, ClientError, ConnectError, ConnectErrorKind, ConnectOptions, Event, Message,
-    RequestErrorKind, ServerAddr, ServerError, Subscriber,
+    Client, ClientError, ConnectError, ConnectErrorKind, ConnectOptions, Event, HeaderMap, Message,
+    Request, RequestErrorKind, ServerAddr, ServerError, Subscriber,
 };
 use futures_util::StreamExt as _;
 use tokio::sync::broadcast;
@@ -25,10 +28,18 @@ const MAX_RETRIES: u32 = 3;
 
 const KEPT_EVENTS: usize = 64;
 
+/// After this time without an answer, the server that had the request is probably gone.
+pub(super) const MAX_SILENCE: Duration = Duration::from_secs(10);
+
+/// On a slow link, one large message can take longer. More bytes than these are no pings.
+const PING_BYTES: u64 = 1024;
+
 pub(super) struct Connection {
     client: Client,
     events: broadcast::Receiver<Event>,
     api_prefix: String,
+    /// The subjects of [`Self::listen`].
+    listening: HashSet<String>,
 }
 
 impl Connection {
@@ -48,7 +59,8 @@ impl Connection {
             (None, Some(domain)) => format!("$JS.{domain}.API"),
             (None, None) => "$JS.API".to_owned(),
         };
-        Ok(Self { client: settings.connect(pool).await?, events, api_prefix })
+        let client = settings.connect(pool).await?;
+        Ok(Self { client, events, api_prefix, listening: HashSet::new() })
     }
 
     /// Runs `read`, and again if it is interrupted. The client reconnects by itself in between.
@@ -83,16 +95,79 @@ impl Connection {
         body: String,
     ) -> Result<Message, NatsFailure> {
         let subject = format!("{}.{endpoint}", self.api_prefix);
-        let reply = self.client.request(checked(&subject)?.to_owned(), body.into());
-        let reply = tokio::select! {
-            biased;
-            reply = reply => reply,
-            failure = obstacle(&mut self.events, Some(&subject)) => return Err(failure),
-        };
-        reply.map_err(|error| match error.kind() {
-            RequestErrorKind::NoResponders => NatsFailure::NoJetStream,
-            _ => broken(&error),
-        })
+        self.exchange(&subject, HeaderMap::new(), body.into()).await
+    }
+
+    /// Publishes a message and waits for the reply.
+    ///
+    /// No event tells of a request that a cluster loses with its leader, so silence counts as an interruption.
+    pub(super) async fn exchange(
+        &mut self,
+        subject: &str,
+        headers: HeaderMap,
+        body: Vec<u8>,
+    ) -> Result<Message, NatsFailure> {
+        let mut request = Request::new().payload(body.into());
+        if !headers.is_empty() {
+            request = request.headers(headers);
+        }
+        let mut reply = pin!(self.client.send_request(checked(subject)?.to_owned(), request));
+        loop {
+            let received = received_bytes(&self.client);
+            let reply = tokio::select! {
+                biased;
+                reply = timeout(MAX_SILENCE, &mut reply) => reply,
+                failure = obstacle(&mut self.events, Some(subject)) => return Err(failure),
+            };
+            match reply {
+                Ok(Ok(message)) => return Ok(message),
+                Ok(Err(error)) if error.kind() == RequestErrorKind::NoResponders => {
+                    return Err(NatsFailure::NoJetStream);
+                }
+                Ok(Err(error)) => return Err(broken(&error)),
+                // While the client reconnects, the request has not left yet.
+                Err(_elapsed) if self.client.connection_state() != State::Connected => {}
+                Err(_elapsed) if received_bytes(&self.client) > received + PING_BYTES => {}
+                Err(_elapsed) => {
+                    return Err(NatsFailure::Connection("the server does not answer".to_owned()));
+                }
+            }
+        }
+    }
+
+    /// Publishes a message, and waits until the server has it.
+    pub(super) async fn announce(&self, subject: &str, payload: &[u8]) -> Result<(), NatsFailure> {
+        let published = self.client.publish(checked(subject)?.to_owned(), payload.to_vec().into());
+        published.await.map_err(|it| broken(&it))?;
+        self.client.flush().await.map_err(|it| broken(&it))
+    }
+
+    /// See [`Nats::listen`](super::Nats::listen).
+    pub(super) async fn listen(
+        &mut self,
+        subject: &str,
+        wake: Arc<dyn Fn() + Send + Sync>,
+    ) -> Result<(), NatsFailure> {
+        if self.listening.contains(subject) {
+            return Ok(());
+        }
+        let messages = self.client.subscribe(checked(subject)?.to_owned()).await;
+        let mut messages = messages.map_err(|it| broken(&it))?;
+        let mut events = self.events.resubscribe();
+        tokio::spawn(async move {
+            loop {
+                tokio::select! {
+                    Some(_) = messages.next() => wake(),
+                    event = events.recv() => match event {
+                        Ok(Event::Connected) | Err(RecvError::Lagged(_)) => wake(),
+                        Ok(_) => {}
+                        Err(RecvError::Closed) => return,
+                    },
+                }
+            }
+        });
+        self.listening.insert(subject.to_owned());
+        Ok(())
     }
 
     /// Subscribes to a new inbox, and returns its subject too.
@@ -102,25 +177,23 @@ impl Connection {
         Ok((subject, messages))
     }
 
-    /// Treats the connection as broken if no message arrives within `max_silence`. `published` is
+    /// Treats the connection as broken if no message arrives within [`MAX_SILENCE`]. `published` is
     /// the subject of a message that must get through first.
     pub(super) async fn next_message(
         &mut self,
         messages: &mut Subscriber,
-        max_silence: Duration,
         published: Option<&str>,
     ) -> Result<Message, NatsFailure> {
         loop {
-            let received = self.received_bytes();
+            let received = received_bytes(&self.client);
             let next = tokio::select! {
                 biased;
-                next = timeout(max_silence, messages.next()) => next,
+                next = timeout(MAX_SILENCE, messages.next()) => next,
                 failure = obstacle(&mut self.events, published) => return Err(failure),
             };
             match next {
                 Ok(message) => return message.ok_or_else(interrupted),
-                // On a slow link, one large message can take that long. Pings are far smaller.
-                Err(_elapsed) if self.received_bytes() > received + 1024 => {}
+                Err(_elapsed) if received_bytes(&self.client) > received + PING_BYTES => {}
                 Err(_elapsed) => {
                     self.client.force_reconnect().await.map_err(|it| broken(&it))?;
                     return Err(interrupted());
@@ -137,10 +210,10 @@ impl Connection {
     pub(super) fn unique_name(&self) -> String {
         self.client.new_inbox().rsplit('.').next().unwrap_or_default().to_owned()
     }
+}
 
-    fn received_bytes(&self) -> u64 {
-        self.client.statistics().in_bytes.load(std::sync::atomic::Ordering::Relaxed)
-    }
+fn received_bytes(client: &Client) -> u64 {
+    client.statistics().in_bytes.load(std::sync::atomic::Ordering::Relaxed)
 }
 
 /// Waits for an event that rules out an answer. `published` is the subject of the request.

@@ -13,6 +13,8 @@ use crate::tls;
 pub enum NatsFailure {
     /// No option, environment variable or context specifies a server.
     NoServer,
+    /// The cluster has no leader for the request at present.
+    Unavailable,
     /// The server URL is invalid.
     BadServer {
         /// The server without credentials.
@@ -220,6 +222,10 @@ impl NatsFailure {
             Self::BadCredentials => {
                 ("invalid NATS credentials".to_owned(), "check the nkey or creds file")
             }
+            Self::Unavailable => (
+                "JetStream is temporarily unavailable".to_owned(),
+                "check that more than half of the cluster's servers run",
+            ),
             Self::NoJetStream => (
                 "JetStream is not available for this NATS account".to_owned(),
                 "enable it, or set the JetStream domain",

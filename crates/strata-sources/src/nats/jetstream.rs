@@ -12,6 +12,7 @@ use super::connection::{Connection, is_subject};
 use super::failure::NatsFailure;
 use crate::limits::MAX_SUBJECTS;
 
+const UNAVAILABLE: u64 = 10008;
 const MESSAGE_NOT_FOUND: u64 = 10037;
 const NOT_ENABLED_FOR_ACCOUNT: u64 = 10039;
 pub(super) const STREAM_NOT_FOUND: u64 = 10059;
@@ -19,6 +20,8 @@ const NOT_ENABLED: u64 = 10076;
 
 /// The header that says whether an entry of a bucket was written or removed.
 const OPERATION: &str = "KV-Operation";
+
+const SEQUENCE: &str = "Nats-Sequence";
 
 /// The header on the tombstone that the server leaves for an expired entry (ADR-43).
 const MARKER: &str = "Nats-Marker-Reason";
@@ -29,9 +32,9 @@ struct ApiReply {
 }
 
 #[derive(Deserialize)]
-struct ApiError {
-    err_code: Option<u64>,
-    description: String,
+pub(super) struct ApiError {
+    pub err_code: Option<u64>,
+    pub description: String,
 }
 
 #[derive(Deserialize)]
@@ -72,10 +75,11 @@ struct MessageReply {
     message: EncodedMessage,
 }
 
-/// Both fields are in Base64.
+/// Both strings are in Base64.
 #[derive(Default, Deserialize)]
 #[serde(default)]
 struct EncodedMessage {
+    seq: u64,
     hdrs: String,
     data: String,
 }
@@ -83,6 +87,8 @@ struct EncodedMessage {
 /// A message from a stream.
 pub(super) struct StoredMessage {
     pub payload: Vec<u8>,
+    /// Its position in the stream.
+    pub sequence: u64,
     operation: Option<String>,
     is_marker: bool,
 }
@@ -160,9 +166,19 @@ impl Connection {
         info: &StreamInfo,
         subject: &str,
     ) -> Result<Option<StoredMessage>, NatsFailure> {
-        if !info.config.allow_direct {
-            return self.last_from_leader(stream, subject).await;
+        if info.config.allow_direct {
+            self.last_from_any(stream, subject).await
+        } else {
+            self.last_from_leader(stream, subject).await
         }
+    }
+
+    /// Any replica may answer a direct get (ADR-31).
+    pub(super) async fn last_from_any(
+        &mut self,
+        stream: &str,
+        subject: &str,
+    ) -> Result<Option<StoredMessage>, NatsFailure> {
         let reply = self.request(&format!("DIRECT.GET.{stream}.{subject}"), String::new()).await?;
         match reply.status {
             None => {}
@@ -172,12 +188,13 @@ impl Connection {
         let headers = reply.headers.unwrap_or_default();
         Ok(Some(StoredMessage {
             payload: reply.payload.into(),
+            sequence: headers.get(SEQUENCE).and_then(|it| it.as_str().parse().ok()).unwrap_or(0),
             operation: headers.get(OPERATION).map(ToString::to_string),
             is_marker: headers.get(MARKER).is_some(),
         }))
     }
 
-    async fn last_from_leader(
+    pub(super) async fn last_from_leader(
         &mut self,
         stream: &str,
         subject: &str,
@@ -197,6 +214,7 @@ impl Connection {
         };
         Ok(Some(StoredMessage {
             payload: decode(&message.data)?,
+            sequence: message.seq,
             operation: header(OPERATION).map(str::to_owned),
             is_marker: header(MARKER).is_some(),
         }))
@@ -215,6 +233,11 @@ impl Connection {
         };
         match error.err_code {
             Some(code) if code == not_found => Ok(None),
+            Some(STREAM_NOT_FOUND) => {
+                let stream = endpoint.rsplit('.').next().unwrap_or_default().to_owned();
+                Err(NatsFailure::NoStream { stream })
+            }
+            Some(UNAVAILABLE) => Err(NatsFailure::Unavailable),
             Some(NOT_ENABLED | NOT_ENABLED_FOR_ACCOUNT) => Err(NatsFailure::NoJetStream),
             _ => Err(NatsFailure::Server(error.description)),
         }

@@ -1,4 +1,4 @@
-//! Reads key-value buckets, object stores and streams from NATS.
+//! Reads key-value buckets, object stores and streams from NATS, and writes buckets.
 //!
 //! `async-nats` connects, logs in, reconnects and carries the messages. Users' permissions and
 //! contexts are written for nats.go, which `ccm` and the `nats` CLI use, so nats.go decides where
@@ -8,6 +8,7 @@
 //! ADR numbers refer to nats-io/nats-architecture-and-design, and "client protocol" to
 //! <https://docs.nats.io/reference/reference-protocols/nats-protocol>.
 
+mod buckets;
 mod connect;
 mod connection;
 mod context;
@@ -27,6 +28,7 @@ use jiff::SignedDuration;
 use crate::fetch::Options;
 use crate::runtime::Runtime;
 
+pub use buckets::{Nats, NatsEntry};
 use connect::Connector;
 use connection::Connection;
 pub use failure::NatsFailure;

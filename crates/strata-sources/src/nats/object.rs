@@ -8,15 +8,13 @@ use serde::Deserialize;
 use serde_json::json;
 use sha2::{Digest as _, Sha256};
 
-use super::connection::{Connection, interrupted};
+use super::connection::{Connection, MAX_SILENCE, interrupted};
 use super::failure::NatsFailure;
 use super::jetstream::{STREAM_NOT_FOUND, invalid_reply, is_bucket_name, parse};
 use crate::limits::MAX_REDIRECTS;
 
-const HEARTBEAT_NANOS: u64 = 5_000_000_000;
-
 /// After two missed heartbeats the consumer is gone, probably with the cluster member that ran it.
-const MAX_SILENCE: Duration = Duration::from_nanos(2 * HEARTBEAT_NANOS);
+const HEARTBEAT_NANOS: u64 = MAX_SILENCE.as_nanos() as u64 / 2;
 
 /// The time to wait for the server to delete a consumer.
 const DELETE_TIME: Duration = Duration::from_secs(2);
@@ -46,6 +44,20 @@ struct Link {
 #[derive(Deserialize)]
 struct Consumer {
     name: String,
+    /// The messages that it has yet to send, and those that it has sent.
+    num_pending: Option<u64>,
+    delivered: Option<Delivered>,
+}
+
+#[derive(Deserialize)]
+struct Delivered {
+    consumer_seq: u64,
+}
+
+/// One message of a stream.
+pub(super) struct Delivery<'m> {
+    pub subject: &'m str,
+    pub payload: &'m [u8],
 }
 
 impl Connection {
@@ -56,12 +68,31 @@ impl Connection {
         name: &str,
         limit: u64,
     ) -> Result<Vec<u8>, NatsFailure> {
+        let (bucket, metadata) = self.follow(bucket, name).await?;
+        self.download(&bucket, &metadata, limit).await
+    }
+
+    /// Each upload has a new id.
+    pub(super) async fn object_version(
+        &mut self,
+        bucket: &str,
+        name: &str,
+    ) -> Result<String, NatsFailure> {
+        Ok(self.follow(bucket, name).await?.1.nuid)
+    }
+
+    /// Returns the bucket and the metadata at the end of an object's links.
+    async fn follow(
+        &mut self,
+        bucket: &str,
+        name: &str,
+    ) -> Result<(String, Metadata), NatsFailure> {
         let mut bucket = bucket.to_owned();
         let mut name = name.to_owned();
         for _ in 0..=MAX_REDIRECTS {
             let mut metadata = self.metadata(&bucket, &name).await?;
             let Some(link) = metadata.options.take().and_then(|options| options.link) else {
-                return self.download(&bucket, &metadata, limit).await;
+                return Ok((bucket, metadata));
             };
             bucket = link.bucket;
             name = link.name.ok_or_else(|| refusal("the object is a link to a bucket"))?;
@@ -107,18 +138,33 @@ impl Connection {
         Ok(content)
     }
 
-    /// Reads the chunks through an ordered consumer (ADR-17).
     async fn chunks(&mut self, bucket: &str, id: &str, limit: u64) -> Result<Vec<u8>, NatsFailure> {
-        let stream = format!("OBJ_{bucket}");
+        let mut content = Vec::new();
+        let take = |chunk: Delivery<'_>| {
+            content.extend_from_slice(chunk.payload);
+            content.len() as u64 <= limit
+        };
+        self.consume(&format!("OBJ_{bucket}"), &format!("$O.{bucket}.C.{id}"), take).await?;
+        Ok(content)
+    }
+
+    /// Reads the messages on some subjects through an ordered consumer (ADR-17), while `take` returns true.
+    pub(super) async fn consume(
+        &mut self,
+        stream: &str,
+        filter: &str,
+        take: impl FnMut(Delivery<'_>) -> bool,
+    ) -> Result<(), NatsFailure> {
         let (inbox, mut messages) = self.inbox().await?;
-        let consumer =
-            self.create_consumer(&stream, &format!("$O.{bucket}.C.{id}"), &inbox).await?;
-        let content = self.receive(&mut messages, limit).await;
+        let consumer = self.create_consumer(stream, filter, &inbox).await?;
+        let sent = consumer.delivered.map(|it| it.consumer_seq);
+        let is_empty = consumer.num_pending == Some(0) && sent == Some(0);
+        let result = if is_empty { Ok(()) } else { self.receive(&mut messages, take).await };
         drop(messages);
         // An account may limit its consumers. If this one cannot be deleted, it expires in seconds.
         let endpoint = format!("CONSUMER.DELETE.{stream}.{}", consumer.name);
         let _ = tokio::time::timeout(DELETE_TIME, self.request(&endpoint, String::new())).await;
-        content
+        result
     }
 
     /// Permissions for nats.go allow the endpoint with a name and a filter. The short one serves
@@ -159,18 +205,19 @@ impl Connection {
     async fn receive(
         &mut self,
         messages: &mut Subscriber,
-        limit: u64,
-    ) -> Result<Vec<u8>, NatsFailure> {
-        let mut content = Vec::new();
+        mut take: impl FnMut(Delivery<'_>) -> bool,
+    ) -> Result<(), NatsFailure> {
+        let mut wants_more = true;
         let mut received = 0;
         // The permission for flow control matters only once the consumer has stalled. Until then, the
         // rest of the object may fit in its window.
         let mut stalled_on: Option<String> = None;
-        while content.len() as u64 <= limit {
-            let message = self.next_message(messages, MAX_SILENCE, stalled_on.as_deref()).await?;
+        while wants_more {
+            let message = self.next_message(messages, stalled_on.as_deref()).await?;
             let (sent, pending) = match message.status {
                 None => {
-                    content.extend_from_slice(&message.payload);
+                    wants_more =
+                        take(Delivery { subject: &message.subject, payload: &message.payload });
                     received += 1;
                     progress(&message).ok_or_else(invalid_reply)?
                 }
@@ -196,7 +243,7 @@ impl Connection {
                 break;
             }
         }
-        Ok(content)
+        Ok(())
     }
 }
 
