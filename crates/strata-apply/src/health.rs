@@ -1,10 +1,12 @@
 //! Health checks. Exit statuses follow the Monitoring Plugins guidelines, "Plugin Return Codes".
 
 use std::thread;
+use std::time::Instant;
 
 use crate::host::Host;
 use crate::problem::{Problem, Result};
 use crate::schema::command::HealthCheck;
+use crate::{Health, HealthResult};
 
 impl HealthCheck {
     pub(crate) fn prepare(&self, host: &Host) -> Result<()> {
@@ -16,7 +18,8 @@ impl HealthCheck {
     }
 
     /// Repeats the check until it is OK. Otherwise the last try decides.
-    pub(crate) fn run(&self, host: &mut Host) -> Result<()> {
+    pub(crate) fn run(&self, host: &mut Host, results: &mut Vec<HealthResult>) -> Result<()> {
+        let start = Instant::now();
         let mut result = host.run(&self.command);
         for _ in 1..self.tries {
             if result.as_ref().is_ok_and(|output| output.status == 0) {
@@ -25,19 +28,25 @@ impl HealthCheck {
             thread::sleep(self.pause);
             result = host.run(&self.command);
         }
-        let name = self.name.as_ref().map(|name| format!(" `{name}`")).unwrap_or_default();
-        let mut problem = match result {
-            Ok(output) if output.status == 0 => return Ok(()),
+        let health = match result.as_ref().map(|output| output.status) {
+            Ok(0) => Health::Ok,
             // goss exits with 1 when a rule fails.
-            Ok(output) if output.status == 1 && !self.is_goss => {
-                let warning = output.failure();
-                host.note(format!("warning: health check{name}: {}", warning.message));
-                host.note_output(warning.output);
-                return Ok(());
-            }
-            Ok(output) => output.failure(),
-            Err(problem) => problem,
+            Ok(1) if !self.is_goss => Health::Warning,
+            Ok(1 | 2) => Health::Critical,
+            _ => Health::Unknown,
         };
+        let name = self.name.clone().unwrap_or_default();
+        results.push(HealthResult { name, health, duration: start.elapsed() });
+        if health == Health::Ok {
+            return Ok(());
+        }
+        let name = self.name.as_ref().map(|name| format!(" `{name}`")).unwrap_or_default();
+        let mut problem = result.map_or_else(|problem| problem, |output| output.failure());
+        if health == Health::Warning {
+            host.note(format!("warning: health check{name}: {}", problem.message));
+            host.note_output(problem.output);
+            return Ok(());
+        }
         problem.message = format!("health check{name} failed: {}", problem.message);
         Err(problem)
     }

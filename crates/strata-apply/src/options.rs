@@ -41,7 +41,8 @@ impl Options {
         }
     }
 
-    pub(crate) fn is_interrupted(&self) -> bool {
+    /// Whether [`Self::interrupt`] is set.
+    pub fn is_interrupted(&self) -> bool {
         self.interrupt.is_some_and(|flag| flag.load(std::sync::atomic::Ordering::Relaxed))
     }
 }

@@ -23,6 +23,7 @@ mod hosts;
 mod jobs;
 mod manager;
 mod options;
+mod ssh;
 
 pub use classification::Classification;
 pub use facter::with_facter_names;
@@ -31,6 +32,7 @@ pub use gather::{Gathered, Provider, merged};
 pub use hosts::{Host, Hosts, choose, may_be_wrapper_key, read_document};
 pub use manager::{Manager, NotAMap};
 pub use options::Options;
+pub use ssh::SshKeys;
 pub use strata_diagnostics::messages::FACTS as PAGES;
 
 /// Message codes; `docs/messages/facts.md` explains each.

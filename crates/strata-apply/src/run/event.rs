@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use strata_value::Value;
+
 use crate::secret::Secrets;
 
 /// The result for one resource. It contains no secrets, but may contain control characters.
@@ -36,6 +38,36 @@ pub struct Event {
     pub is_recheck: bool,
     /// The time that the resource took.
     pub duration: Duration,
+    /// The health checks that ran. They end with the first that fails.
+    pub health: Vec<HealthResult>,
+    /// The entries of `register_when_stable`, whatever the outcome. Secrets in them are marked.
+    pub registrations: Vec<Value>,
+}
+
+/// The last try of one health check.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct HealthResult {
+    /// It is empty if the check has none.
+    pub name: String,
+    /// What the check says.
+    pub health: Health,
+    /// The time that all tries took.
+    pub duration: Duration,
+}
+
+/// The exit status of a health check.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Health {
+    /// 0.
+    Ok,
+    /// 1. The resource does not fail.
+    Warning,
+    /// 2, or a rule of `goss` that fails.
+    Critical,
+    /// Any other, or the check did not run to its end.
+    Unknown,
 }
 
 /// What happens to a resource.
@@ -67,6 +99,7 @@ impl Event {
 
     pub(super) fn hide(&mut self, secrets: &Secrets) {
         let texts = self.actions.iter_mut().chain(&mut self.messages);
+        let texts = texts.chain(self.health.iter_mut().map(|check| &mut check.name));
         for text in texts.chain(&mut self.subject).chain(&mut self.reason) {
             secrets.hide(text);
         }
@@ -117,5 +150,7 @@ impl Event {
             self.diff.get_or_insert_default().extend(["+++ ", &name, "\n", &diff]);
         }
         self.duration += part.duration;
+        self.health.extend(part.health);
+        self.registrations.extend(part.registrations);
     }
 }

@@ -1,12 +1,14 @@
 //! Starts a run and takes its resources in order.
 
 mod conflicts;
+mod directory;
 mod event;
 mod owed;
 mod recheck;
 mod select;
 mod state;
 mod subscriptions;
+mod tally;
 mod turn;
 
 use std::collections::{BTreeMap, HashMap};
@@ -21,9 +23,11 @@ use crate::problem::Problem;
 use crate::source::{Body, Resource, Resources};
 use crate::{Mode, Options};
 
-pub use event::{Event, Outcome};
+pub use directory::StateDirectory;
+pub use event::{Event, Health, HealthResult, Outcome};
 use owed::Owed;
 use subscriptions::Subscriptions;
+pub use tally::Tally;
 use turn::{Record, Turn};
 
 const LOCKED: Code = "apply-locked";
@@ -168,7 +172,12 @@ impl<'a> Run<'a> {
             self.rehearsal = None;
             (&mut self.host, &mut self.owed)
         };
-        let event = Event { resource: resource.id.to_string(), noop, ..Event::default() };
+        let event = Event {
+            resource: resource.id.to_string(),
+            noop,
+            registrations: resource.registrations.clone(),
+            ..Event::default()
+        };
         let (subscriptions, records) = (&self.subscriptions, &self.records);
         let (event, record) = Turn {
             index,
@@ -268,8 +277,8 @@ fn open_state(host: &mut Host, list: &[Resource<'_>]) -> Result<Owed, Diagnostic
     host.state.clone_from(&directory);
     let unlisted = list.iter().find(|it| it.desired().is_some_and(|it| !it.knows_paths()));
     host.unlisted = unlisted.map(|resource| resource.id.clone());
-    let record = directory.join("owed.json");
-    let own = [record.clone(), directory.join("lock"), directory];
+    let record = directory.join(state::OWED);
+    let own = [record.clone(), directory.join(state::LOCK), directory];
     let paths: Vec<_> = list.iter().flat_map(Resource::paths).chain(own.clone()).collect();
     state::remove_leftovers(host, &paths).map_err(failed)?;
     host.pending.current = Rc::default();

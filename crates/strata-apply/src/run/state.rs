@@ -17,6 +17,9 @@ use crate::types::path::{PathStep, missing_directories};
 
 const SYSTEM: &str = "/var/lib/strata";
 
+pub(super) const LOCK: &str = "lock";
+pub(super) const OWED: &str = "owed.json";
+
 /// Returns the resolved state directory.
 ///
 /// An image keeps its own state. Root can set `XDG_STATE_HOME` for a trial, but only until the host
@@ -45,20 +48,25 @@ pub(super) fn assume_directory(host: &mut Host, directory: &Path) {
 }
 
 pub(super) fn lock(host: &Host, directory: &Path) -> Result<Lock, Diagnostics> {
-    let path = directory.join("lock");
+    let path = directory.join(LOCK);
     let file = open_lock(host, directory, &path).map_err(|problem| problem.diagnostic(STATE))?;
     Lock::take(file, &host.files.on_disk(&path), &host.options)
         .map_err(|problem| problem.diagnostic(LOCKED).into())
 }
 
 fn open_lock(host: &Host, directory: &Path, path: &Path) -> Result<File> {
+    create_directories(host, directory)?;
+    disk::open(&host.files, path, OFlags::RDWR | OFlags::CREATE).or_cannot("open", path)
+}
+
+pub(super) fn create_directories(host: &Host, directory: &Path) -> Result<()> {
     for (missing, _) in missing_directories(host, directory)? {
         // Not through a temporary name: two first runs would replace each other's directory.
         fs::create_dir_all(host.files.on_disk(&missing))
             .and_then(|()| disk::open_parent(&host.files, &missing)?.sync_all())
             .or_cannot("create", &missing)?;
     }
-    disk::open(&host.files, path, OFlags::RDWR | OFlags::CREATE).or_cannot("open", path)
+    Ok(())
 }
 
 /// Removes the temporary files that a killed run left for these paths or their directories.

@@ -92,7 +92,10 @@ impl<'r> Turn<'r> {
         if self.host.is_plan() {
             return Ok(());
         }
-        resource.health_checks.iter().try_for_each(|check| check.run(self.host))
+        resource
+            .health_checks
+            .iter()
+            .try_for_each(|check| check.run(self.host, &mut self.event.health))
     }
 
     fn is_managed(&mut self) -> Result<bool> {

@@ -9,6 +9,8 @@ mod resource;
 
 pub use bundle::Warnings;
 #[cfg(unix)]
+pub use bundle::is_same_host;
+#[cfg(unix)]
 pub use manifest::{LoadedManifest, ManifestFiles, ManifestSource};
 #[cfg(unix)]
 pub(crate) use relations::Relations;

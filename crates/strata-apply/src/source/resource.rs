@@ -4,6 +4,7 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
+use strata_value::Value;
 
 use crate::Mode;
 use crate::properties::{Properties, one_of, suggestion};
@@ -41,6 +42,8 @@ pub(crate) struct Resource<'a> {
     /// A subscription to a group lists its members.
     pub(crate) subscribes: Vec<usize>,
     pub(crate) health_checks: Vec<HealthCheck>,
+    /// The entries of `register_when_stable`.
+    pub(crate) registrations: Vec<Value>,
     /// The most that a run may do with this resource. A child manifest can lower it.
     pub(crate) mode: Mode,
     /// The index at which the run continues after a failure, if not the next one.
@@ -73,6 +76,7 @@ impl<'a> Resource<'a> {
             requires: Vec::new(),
             subscribes: Vec::new(),
             health_checks: Vec::new(),
+            registrations: Vec::new(),
             mode: Mode::Apply,
             after_failure: None,
             is_part: false,

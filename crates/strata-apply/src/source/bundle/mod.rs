@@ -18,6 +18,8 @@ use super::resource::{Body, Resource, Resources, declared_paths, unknown_type};
 use crate::properties::{Dialect, Properties};
 use crate::schema::{self, TYPES};
 
+#[cfg(unix)]
+pub use host::is_same_host;
 pub use warnings::Warnings;
 
 /// An earlier release skipped these as unknown, so a project may use the names for types of its own.

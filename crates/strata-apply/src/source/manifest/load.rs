@@ -96,11 +96,14 @@ impl<'a> Loader<'a> {
         let Some(kind) = ResourceKind::of_name(item.declaration.kind()) else {
             return item.of_unknown_type();
         };
-        if let Some(value) = item.get("register_when_stable") {
+        let registrations = item.get("register_when_stable");
+        if let Some(value) = registrations.filter(|_| !item.scope.source.registers) {
             let warning =
                 Diagnostic::warning("resource-property", "`register_when_stable` is ignored");
             self.warnings.push(
-                warning.at(item.span_of(value), "").hint("register the service with an `exec`"),
+                warning
+                    .at(item.span_of(value), "")
+                    .hint("only `strata agent` registers services, if it has `registration`"),
             );
         }
         self.resources.secrets.add_marked(&Value::map(item.declaration.properties().clone()));
@@ -126,7 +129,9 @@ impl<'a> Loader<'a> {
             return Ok(Resource::new(&item.id, body));
         }
         let mode = if inherited.mode == Mode::Apply { resource.mode } else { inherited.mode };
-        Ok(Resource { gates, requires, subscribes, mode, ..resource })
+        let registrations =
+            registrations.and_then(Value::as_seq).into_iter().flatten().cloned().collect();
+        Ok(Resource { gates, requires, subscribes, registrations, mode, ..resource })
     }
 
     fn references(&mut self, item: &Item<'_>, name: &str) -> Vec<usize> {

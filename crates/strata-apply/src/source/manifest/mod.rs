@@ -41,6 +41,8 @@ pub trait ManifestFiles: World {
 pub struct ManifestSource<'a> {
     /// Whether resources of unknown types count as met.
     pub skip_unknown: bool,
+    /// Whether the caller publishes [registrations](crate::Event::registrations). Otherwise they get a warning.
+    pub registers: bool,
     inputs: Inputs<'a>,
     files: &'a dyn ManifestFiles,
 }
@@ -59,7 +61,7 @@ pub struct LoadedManifest<'a> {
 impl<'a> ManifestSource<'a> {
     /// `files` takes the place of the world in `inputs`.
     pub fn new(inputs: Inputs<'a>, files: &'a dyn ManifestFiles) -> Self {
-        Self { skip_unknown: false, inputs, files }
+        Self { skip_unknown: false, registers: false, inputs, files }
     }
 
     /// Validates a manifest for a run with these options.

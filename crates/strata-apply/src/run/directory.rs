@@ -1,0 +1,124 @@
+//! The state directory, for programs that keep their own files beside those of a run.
+
+use std::fs::TryLockError;
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
+
+use rustix::fs::OFlags;
+use strata_diagnostics::Diagnostics;
+
+use super::owed::Owed;
+use super::{STATE, resolve_root, state};
+use crate::host::Host;
+use crate::host::disk::{self, Temporary};
+use crate::problem::{Context as _, Result};
+use crate::{Mode, Options};
+
+/// The directory in which a host keeps its lock and its owed refreshes. `purge` spares it.
+///
+/// Names are relative, and may have a `/`. No access leaves an image, whatever links it has.
+#[derive(Clone, Debug)]
+pub struct StateDirectory {
+    root: Option<PathBuf>,
+}
+
+impl StateDirectory {
+    /// That of the running system, or of an image. It need not exist yet.
+    pub fn new(root: Option<&Path>) -> Result<Self, Diagnostics> {
+        Ok(Self { root: root.map(resolve_root).transpose()? })
+    }
+
+    /// Returns where a name is for this process.
+    pub fn path(&self, name: &str) -> Result<PathBuf, Diagnostics> {
+        self.at(name, |host, path| Ok(host.files.on_disk(path)))
+    }
+
+    /// Reads a file, or returns `None` if there is none.
+    pub fn read(&self, name: &str) -> Result<Option<Vec<u8>>, Diagnostics> {
+        self.at(name, |host, path| {
+            if host.files.target(path)?.exists() {
+                host.files.read(path).map(Some)
+            } else {
+                Ok(None)
+            }
+        })
+    }
+
+    /// Lists a directory by name. A missing one is empty.
+    pub fn list(&self, name: &str) -> Result<Vec<String>, Diagnostics> {
+        self.at(name, |host, path| {
+            let entries =
+                if host.files.target(path)?.exists() { host.files.list(path)? } else { Vec::new() };
+            let names = entries.iter().filter_map(|entry| entry.path.file_name()?.to_str());
+            Ok(names.map(str::to_owned).collect())
+        })
+    }
+
+    /// Replaces a file atomically and durably. Only its owner can read it.
+    pub fn write(&self, name: &str, content: &[u8]) -> Result<(), Diagnostics> {
+        self.at(name, |host, path| {
+            let directory = path.parent().unwrap_or(path);
+            state::create_directories(host, directory)?;
+            let prefix = Temporary::prefix(path);
+            for entry in
+                std::fs::read_dir(host.files.on_disk(directory)).into_iter().flatten().flatten()
+            {
+                // A killed writer has left it. If it stays, the next one tries again.
+                if Temporary::prefix_in(&entry.file_name()) == Some(&prefix) {
+                    let _ = disk::remove(&host.files, &directory.join(entry.file_name()), false);
+                }
+            }
+            let written = Temporary::file(&host.files, path).and_then(|(new, mut file)| {
+                file.write_all(content)?;
+                file.sync_all()?;
+                new.commit()
+            });
+            written.or_cannot("write", path)
+        })
+    }
+
+    /// Removes a file. Returns whether there was one.
+    pub fn remove(&self, name: &str) -> Result<bool, Diagnostics> {
+        self.at(name, |host, path| {
+            let exists = host.files.entry(path)?.exists();
+            if exists {
+                disk::remove(&host.files, path, false).or_cannot("remove", path)?;
+            }
+            Ok(exists)
+        })
+    }
+
+    /// Whether a run holds the lock.
+    pub fn is_locked(&self) -> Result<bool, Diagnostics> {
+        self.at(state::LOCK, |host, path| {
+            if !host.files.entry(path)?.exists() {
+                return Ok(false);
+            }
+            let file = disk::open(&host.files, path, OFlags::RDONLY).or_cannot("open", path)?;
+            Ok(matches!(file.try_lock_shared(), Err(TryLockError::WouldBlock)))
+        })
+    }
+
+    /// Lists the refreshes that the next run makes: each subscriber, with the resource that has changed.
+    pub fn owed(&self) -> Result<Vec<(String, String)>, Diagnostics> {
+        self.at(state::OWED, |host, path| {
+            let owed = Owed::load(host, path.to_owned())?;
+            Ok(owed.all().map(|(name, cause, _)| (name.to_owned(), cause.to_owned())).collect())
+        })
+    }
+
+    fn at<T>(
+        &self,
+        name: &str,
+        act: impl FnOnce(&Host, &Path) -> Result<T>,
+    ) -> Result<T, Diagnostics> {
+        let host = self.host();
+        let result =
+            state::directory(&host).and_then(|directory| act(&host, &directory.join(name)));
+        result.map_err(|problem| problem.diagnostic(STATE).into())
+    }
+
+    fn host(&self) -> Host {
+        Host::new(Options { root: self.root.clone(), ..Options::new(Mode::Apply) })
+    }
+}

@@ -1,0 +1,74 @@
+//! The public keys of a host's SSH server, which `strata publish` encrypts its bundle to.
+
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use strata_value::{Key, Map, Value};
+
+use crate::Provider;
+use crate::families::record;
+
+/// Provides `ssh.ed25519.key`, `ssh.rsa.key` and `ssh.ecdsa.key`, each with its `type`, as Facter does.
+///
+/// A host without such keys has no `ssh`.
+pub struct SshKeys {
+    directory: PathBuf,
+}
+
+impl SshKeys {
+    /// Reads `etc/ssh` below a root, which is usually `/`.
+    pub fn below(root: &Path) -> Self {
+        Self { directory: root.join("etc/ssh") }
+    }
+
+    /// Returns the key that Strata, Facter or Ansible reports in a host's facts, as a line of `authorized_keys`.
+    ///
+    /// It is one that age can encrypt to: Ed25519, or else RSA.
+    pub fn of_host(facts: &Map) -> Option<String> {
+        let at = |path: &[&str]| {
+            let first = facts.get(Key::new(path[0]))?;
+            path[1..].iter().try_fold(first, |it, name| it.as_map()?.get(Key::new(name)))?.as_str()
+        };
+        ["ed25519", "rsa"].into_iter().find_map(|kind| {
+            let key = at(&["ssh", kind, "key"])
+                .or_else(|| at(&[&format!("ssh{kind}key")]))
+                .or_else(|| at(&[&format!("ssh_host_key_{kind}_public")]))
+                .or_else(|| at(&[&format!("ansible_ssh_host_key_{kind}_public")]))?;
+            Some(format!("ssh-{kind} {key}"))
+        })
+    }
+}
+
+impl Provider for SshKeys {
+    fn name(&self) -> &'static str {
+        "ssh"
+    }
+
+    fn facts(&self) -> Result<Value, String> {
+        let mut keys = Vec::new();
+        for kind in ["ecdsa", "ed25519", "rsa"] {
+            let path = self.directory.join(format!("ssh_host_{kind}_key.pub"));
+            let line = match fs::read_to_string(&path) {
+                Ok(line) => line,
+                Err(error)
+                    if matches!(
+                        error.kind(),
+                        io::ErrorKind::NotFound | io::ErrorKind::PermissionDenied
+                    ) =>
+                {
+                    continue;
+                }
+                Err(error) => return Err(format!("cannot read `{}`: {error}", path.display())),
+            };
+            let mut words = line.split_whitespace().map(Value::string);
+            if let (Some(name), Some(key)) = (words.next(), words.next()) {
+                keys.push((kind, record([("key", key), ("type", name)])));
+            }
+        }
+        Ok(if keys.is_empty() {
+            Value::map(Map::default())
+        } else {
+            record([("ssh", record(keys))])
+        })
+    }
+}
