@@ -27,7 +27,7 @@ for word; do
 done
 
 case $words in
-    'plan '* | 'apply '* | 'bundle extract '*)
+    'plan '* | 'apply '* | 'agent '* | 'deploy '* | 'deploy-host '* | 'bundle extract '*)
         [ -n "$root" ] && scratch=$(realpath -e -- "$GUARD_SCRATCH") || refuse
         case $(cd -- "$directory" && realpath -m -- "$root")/ in "$scratch"/*) ;; *) refuse ;; esac
 esac

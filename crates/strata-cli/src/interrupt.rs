@@ -22,6 +22,14 @@ pub(crate) fn catch() -> io::Result<()> {
     system::signals().try_for_each(set_flag)
 }
 
+/// Like [`catch`], and calls `wake` once the flag is set.
+pub(crate) fn catch_and_wake(wake: impl FnOnce() + Send + 'static) -> io::Result<()> {
+    catch()?;
+    let wait = system::waiter()?;
+    thread::spawn(move || wait().map(|_| wake()));
+    Ok(())
+}
+
 /// Like [`catch`], for Ctrl-C only. At the prompt, the line editor handles the key.
 pub(crate) fn catch_key() -> io::Result<()> {
     set_flag(SIGINT)

@@ -1,6 +1,9 @@
 //! The `strata` program: parses the arguments, runs a command and sets the exit status.
 
-#![cfg_attr(windows, allow(dead_code, reason = "the options of `plan` and `apply` go unused"))]
+#![cfg_attr(
+    windows,
+    allow(dead_code, reason = "the options of the commands that need Unix go unused")
+)]
 
 mod browser;
 mod changes;
@@ -92,6 +95,12 @@ enum Command {
     Bundle(commands::bundle::Args),
     Plan(Box<commands::apply::PlanArgs>),
     Apply(Box<commands::apply::ApplyArgs>),
+    Deploy(Box<commands::rollout::DeployArgs>),
+    #[command(hide = true)]
+    DeployHost(commands::rollout::DeployHostArgs),
+    Publish(Box<commands::rollout::PublishArgs>),
+    Agent(Box<commands::rollout::AgentArgs>),
+    Status(Box<commands::rollout::StatusArgs>),
     Completions(commands::completions::Args),
     Man(commands::man::Args),
 }
@@ -153,7 +162,11 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
             Ok(Settings::default())
         }
         // These work on the real host, so a site's facts must not reach them.
-        Command::Plan(_) | Command::Apply(_) => Ok(Settings::default()),
+        Command::Plan(_) | Command::Apply(_) | Command::DeployHost(_) | Command::Agent(_) => {
+            Ok(Settings::default())
+        }
+        #[cfg(unix)]
+        Command::Status(ref args) if !args.needs_site() => Ok(Settings::default()),
         Command::Lint(_) | Command::Serve(_) => {
             Settings::load(Path::new(""), &sources).and_then(Settings::for_lint)
         }
@@ -193,6 +206,26 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
         Command::Plan(_) => Err(commands::apply::needs_unix("plan")),
         #[cfg(windows)]
         Command::Apply(_) => Err(commands::apply::needs_unix("apply")),
+        #[cfg(windows)]
+        Command::Deploy(_) | Command::DeployHost(_) => Err(commands::apply::needs_unix("deploy")),
+        #[cfg(windows)]
+        Command::Publish(_) => Err(commands::apply::needs_unix("publish")),
+        #[cfg(windows)]
+        Command::Agent(_) => Err(commands::apply::needs_unix("agent")),
+        #[cfg(windows)]
+        Command::Status(_) => Err(commands::apply::needs_unix("status")),
+        #[cfg(unix)]
+        Command::Deploy(args) => commands::rollout::deploy::run(&args, &site, global, report),
+        #[cfg(unix)]
+        Command::DeployHost(_) => commands::rollout::deploy::serve(),
+        #[cfg(unix)]
+        Command::Publish(args) => {
+            commands::rollout::publish::run(&args.in_site(&site)?, &site, global, report)
+        }
+        #[cfg(unix)]
+        Command::Agent(args) => Ok(commands::rollout::agent::run(&args, global, report)),
+        #[cfg(unix)]
+        Command::Status(args) => commands::rollout::status::run(&args, &site, global, report),
         #[cfg(unix)]
         Command::Plan(args) => commands::apply::plan(&args, global, report),
         #[cfg(unix)]

@@ -15,7 +15,7 @@ use crate::{input, interrupt};
 pub(crate) const FETCH: &str = "fetch";
 
 /// No option takes a password. Credentials come from the URL, the environment or a file.
-#[derive(clap::Args, Debug)]
+#[derive(clap::Args, Clone, Debug, Default)]
 #[command(next_help_heading = "Servers")]
 #[group(skip)]
 pub(crate) struct Args {
@@ -59,6 +59,19 @@ impl Args {
         // If this fails, a signal may leave a harmless temporary file in the cache.
         let _ = interrupt::finish_files();
         Fetcher::new(self.options())
+    }
+
+    /// Uses this NATS context, unless the command line names one.
+    #[cfg_attr(
+        not(feature = "nats"),
+        expect(unused_mut, unused_variables, reason = "only NATS has contexts")
+    )]
+    pub(crate) fn or_context(mut self, name: Option<&str>) -> Self {
+        #[cfg(feature = "nats")]
+        {
+            self.context = self.context.or_else(|| name.map(str::to_owned));
+        }
+        self
     }
 
     pub(crate) fn options(&self) -> Options {

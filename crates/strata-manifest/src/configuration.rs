@@ -14,7 +14,7 @@ use crate::graph::{self, PathTask};
 use crate::limits::MAX_ERRORS;
 use crate::module::{self, Tree};
 use crate::reference::{Resolver, Target, message};
-use crate::{Catalog, Failure, Files, Resource, Variables, evaluate};
+use crate::{Catalog, Draft, Failure, Files, Resource, Variables, evaluate};
 
 /// A root module and the modules it calls. Load it once, then compile it for any number of hosts.
 #[derive(Debug)]
@@ -62,13 +62,27 @@ impl Configuration {
     /// marked, as [`Inputs::resolve`](crate::Inputs::resolve) returns them.
     ///
     /// Set `interrupt` to cancel. The running time is linear in the number of declarations and
-    /// instances, which the [limits](crate::limits) bound.
+    /// instances, which the [limits](crate::limits) bound. An asset from a server is an error; see [`Self::draft`].
     pub fn compile(
         &self,
         facts: &Value,
         values: &Map,
         interrupt: &AtomicBool,
     ) -> Result<Catalog, Failure> {
+        self.draft(facts, values, interrupt)?.finish(|asset| {
+            let message = format!("this program cannot fetch `{asset}`");
+            let error = Diagnostic::error("config-asset-fetch", message);
+            Err(Failure::of_operation(error.hint("put the file into the module")))
+        })
+    }
+
+    /// Like [`Self::compile`], but leaves it to the caller to fetch the assets from servers.
+    pub fn draft(
+        &self,
+        facts: &Value,
+        values: &Map,
+        interrupt: &AtomicBool,
+    ) -> Result<Draft, Failure> {
         evaluate::run(self, facts, values, interrupt).map_err(failure)
     }
 

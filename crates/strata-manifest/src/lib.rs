@@ -45,6 +45,7 @@ mod compat;
 mod configuration;
 pub mod credentials;
 mod declaration;
+mod draft;
 mod evaluate;
 mod expression;
 mod failure;
@@ -62,6 +63,7 @@ pub use catalog::{Asset, Catalog, InstanceKey, Output, Resource};
 #[expect(deprecated, reason = "the former path")]
 pub use compat::{LayerFiles, ModuleFiles};
 pub use configuration::Configuration;
+pub use draft::{Draft, RemoteAsset};
 pub use failure::Failure;
 pub use layers::{Explanation, Inputs, Resolved, check_facts, read_facts};
 pub use strata_diagnostics::messages::CONFIGURATIONS as PAGES;

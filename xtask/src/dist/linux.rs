@@ -105,7 +105,10 @@ fn version() -> String {
 }
 
 fn installed(contents: &Contents) -> Result<Vec<File>> {
-    let mut files = vec![contents.program.below("usr/bin")];
+    let unit = include_str!("../../../examples/agent/strata-agent.service");
+    // No script of the package enables it.
+    let unit = File::new("usr/lib/systemd/system/strata-agent.service", unit);
+    let mut files = vec![contents.program.below("usr/bin"), unit];
     for file in contents.shared.iter().map(|file| file.below("usr")) {
         if file.path.contains("/man1/") {
             files.push(File::new(file.path + ".gz", archive::gzip(&file.bytes)?));

@@ -21,6 +21,7 @@ pub(crate) mod man;
 pub(crate) mod query;
 pub(crate) mod render;
 pub(crate) mod resolve;
+pub(crate) mod rollout;
 pub(crate) mod serve;
 pub(crate) mod test;
 pub(crate) mod validate;

@@ -76,7 +76,12 @@ impl Args {
         global: Global,
         report: &Report,
     ) -> Result<Status, Failure> {
-        let project = match Project::load(&self.project, sources, interrupt::flag()) {
+        let project = match Project::load(
+            &self.project,
+            strata_sources::Options::default(),
+            sources,
+            interrupt::flag(),
+        ) {
             Ok(project) => project,
             Err(failure) => return Ok(show(failure, report, sources)),
         };
@@ -93,7 +98,7 @@ impl Args {
                 };
                 let fleet = Fleet { project: &project, hosts: &hosts, sources };
                 let outcome =
-                    fleet.run(global, |host, facts| project.compile(&host.name, facts).map(drop));
+                    fleet.run(global, |host, facts| project.validate(&host.name, facts).map(drop));
                 Ok(outcome.report("validated", Vec::new(), report, sources))
             }
             (None, None) => unreachable!("one of them is required"),
@@ -113,7 +118,7 @@ impl Args {
             Err(failure) => return Ok(Err(failure)),
         };
         if !self.explain_inputs {
-            return Ok(project.compile("", &facts).map(drop));
+            return Ok(project.validate("", &facts).map(drop));
         }
         let (explanation, compiled) = project.explain(&facts, self.explain_skipped_layers);
         if let Some(explanation) = explanation {

@@ -83,6 +83,10 @@ impl<'a> Fleet<'a> {
 }
 
 impl Outcome<'_> {
+    pub(crate) const fn is_complete(&self) -> bool {
+        self.done == self.all
+    }
+
     /// Shows the warnings, the errors and a summary, such as `compiled 9 of 10 hosts`.
     pub(crate) fn report(
         mut self,

@@ -1,4 +1,4 @@
-//! Reads the hosts of `validate` and `compile`.
+//! Reads the hosts of a configuration.
 
 use std::path::Path;
 
@@ -22,12 +22,12 @@ const NAME_FACTS: [&str; 4] = ["networking.fqdn", "fqdn", "networking.hostname",
 pub(crate) struct Host {
     /// Empty for a plain facts file without `--node`.
     pub(crate) name: String,
-    facts: Facts,
-    given: FactOptions,
+    pub(super) facts: Facts,
+    pub(super) given: FactOptions,
 }
 
 /// Facts in a directory are read on demand, to save memory.
-enum Facts {
+pub(super) enum Facts {
     Read { source: String, host: strata_facts::Host },
     In(HostFile),
 }
@@ -69,7 +69,7 @@ impl HostArgs {
         Ok(self)
     }
 
-    fn select(&self) -> Select {
+    pub(super) fn select(&self) -> Select {
         let mut select = self.select.plain();
         select.is_literal = self.is_literal;
         select
@@ -89,26 +89,15 @@ impl HostArgs {
         }
         let hosts = if self.is_literal { vec![only()?] } else { self.listed(facts, sources)? };
         let option = self.single_host_option.unwrap_or("--facts");
-        Select::the_one(self.selected(hosts, sources)?, option).map_err(failure)
+        Select::the_one(selected(&self.select(), hosts, sources)?, option).map_err(failure)
     }
 
     /// Returns the selected hosts of a directory or an inventory file.
     pub(crate) fn all(&self, from: &Path, sources: &SourceMap) -> Result<Vec<Host>, Failure> {
-        self.selected(self.listed(from, sources)?, sources)
+        selected(&self.select(), self.listed(from, sources)?, sources)
     }
 
-    fn selected(&self, hosts: Vec<Host>, sources: &SourceMap) -> Result<Vec<Host>, Failure> {
-        let selection = self.select().compile(sources).map_err(failure)?;
-        let names: Vec<_> = hosts.iter().map(|host| host.name.as_str()).collect();
-        let facts = |at: usize| {
-            Some(hiera_facts(hosts[at].read(reader(sources).without_locations()).ok()?.1))
-        };
-        let selected = selection.of_names(&names, None, facts).map_err(failure)?;
-        let is_selected = |(at, _): &(usize, Host)| selected.binary_search(at).is_ok();
-        Ok(hosts.into_iter().enumerate().filter(is_selected).map(|(_, host)| host).collect())
-    }
-
-    fn listed(&self, from: &Path, sources: &SourceMap) -> Result<Vec<Host>, Failure> {
+    pub(super) fn listed(&self, from: &Path, sources: &SourceMap) -> Result<Vec<Host>, Failure> {
         if from.is_dir() {
             let given = || self.given.clone();
             let host = |file: HostFile| Host {
@@ -159,6 +148,11 @@ impl Host {
         self.facts_by(reader(sources).without_locations())
     }
 
+    /// Returns the facts as `--where` sees them, or `None` if they cannot be read.
+    pub(super) fn for_condition(&self, sources: &SourceMap) -> Option<strata_hiera::Facts> {
+        Some(hiera_facts(self.read(reader(sources).without_locations()).ok()?.1))
+    }
+
     fn facts_by(&self, reader: Reader<'_>) -> Result<Value, Failure> {
         let (source, host) = self.read(reader).map_err(failure)?;
         check_facts(&source, &host.facts)
@@ -166,24 +160,44 @@ impl Host {
 
     /// Returns the name of the facts file, and the host with `--fact` applied.
     fn read(&self, reader: Reader<'_>) -> Result<(String, strata_facts::Host), Diagnostics> {
-        let (source, host) = match &self.facts {
+        let (source, host) = self.as_written(reader)?;
+        let facts = self.given.over(with_facter_names(&host.facts))?;
+        Ok((source, strata_facts::Host { facts, ..host }))
+    }
+
+    pub(super) fn as_written(
+        &self,
+        reader: Reader<'_>,
+    ) -> Result<(String, strata_facts::Host), Diagnostics> {
+        Ok(match &self.facts {
             Facts::Read { source, host } => (source.clone(), host.clone()),
             Facts::In(file) => {
                 (file.path.slashed().into_owned(), reader.file(file, &mut Diagnostics::new())?)
             }
-        };
-        let facts = self.given.over(with_facter_names(&host.facts))?;
-        Ok((source, strata_facts::Host { facts, ..host }))
+        })
     }
 }
 
+pub(super) fn selected(
+    select: &Select,
+    hosts: Vec<Host>,
+    sources: &SourceMap,
+) -> Result<Vec<Host>, Failure> {
+    let selection = select.compile(sources).map_err(failure)?;
+    let names: Vec<_> = hosts.iter().map(|host| host.name.as_str()).collect();
+    let facts = |at: usize| hosts[at].for_condition(sources);
+    let selected = selection.of_names(&names, None, facts).map_err(failure)?;
+    let is_selected = |(at, _): &(usize, Host)| selected.binary_search(at).is_ok();
+    Ok(hosts.into_iter().enumerate().filter(is_selected).map(|(_, host)| host).collect())
+}
+
 /// The strict flavor turns every warning into an error.
-fn reader(sources: &SourceMap) -> Reader<'_> {
+pub(super) fn reader(sources: &SourceMap) -> Reader<'_> {
     Reader::new(Flavor::Strict, sources).at_most(limits::MAX_FACTS)
 }
 
 /// Bundles are named after their hosts. On Windows, `:` would start a data stream of another file.
-fn is_file_name(name: &str) -> bool {
+pub(super) fn is_file_name(name: &str) -> bool {
     Path::new(name).file_name().is_some_and(|file| file == name)
         && !(cfg!(windows) && name.contains(':'))
 }
@@ -195,7 +209,7 @@ fn nameless(source: &str) -> Diagnostic {
         .hint("give each host its `certname`, or use `--facts` for a single host")
 }
 
-fn failure(diagnostics: Diagnostics) -> Failure {
+pub(super) fn failure(diagnostics: Diagnostics) -> Failure {
     match Status::of_errors(&diagnostics, &["io"]) {
         Status::Operational => Failure::of_operation(diagnostics),
         _ => Failure::of_configuration(diagnostics),

@@ -1,13 +1,18 @@
-//! The shared parts of `validate` and `compile`: the project, its hosts and the parallel run.
+//! The shared parts of `validate`, `compile`, `deploy` and `publish`: the project, its hosts and the parallel run.
 
+mod assets;
 mod failures;
 mod fleet;
 mod hosts;
 mod project;
 mod read;
+#[cfg(unix)]
+mod targets;
 
 use std::path::PathBuf;
 
+#[cfg(unix)]
+pub(crate) use failures::Failures;
 pub(crate) use failures::show;
 pub(crate) use fleet::Fleet;
 pub(crate) use hosts::Host;

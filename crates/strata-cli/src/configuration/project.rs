@@ -9,12 +9,13 @@ use strata_apply::Warnings;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_files::path::PathExt as _;
 use strata_files::{Contents, Entries, FileError, Files};
-use strata_manifest::{Catalog, Cause, Configuration, Explanation, Failure, Inputs, limits};
+use strata_manifest::{Catalog, Cause, Configuration, Draft, Explanation, Failure, Inputs, limits};
 use strata_secrets::sops::Sops;
 use strata_sources::{ConfigurationFiles, DecryptSops, ManifestFiles};
 use strata_value::{Map, Value};
 
 use super::ProjectArgs;
+use super::assets::Assets;
 use super::read;
 
 /// A project, read once for all hosts.
@@ -24,12 +25,14 @@ pub(crate) struct Project<'s> {
     interrupt: &'static AtomicBool,
     warnings: Warnings,
     is_strict: bool,
+    assets: Assets,
 }
 
 impl<'s> Project<'s> {
     /// Layers are read later, when a host needs them.
     pub(crate) fn load(
         args: &ProjectArgs,
+        servers: strata_sources::Options,
         sources: &'s Arc<SourceMap>,
         interrupt: &'static AtomicBool,
     ) -> Result<Self, Failure> {
@@ -66,20 +69,26 @@ impl<'s> Project<'s> {
             interrupt,
             warnings: Warnings::default(),
             is_strict: args.strict,
+            assets: Assets::new(servers),
         })
     }
 
     /// `host` tells the hosts of a fleet apart in [`Project::warnings`].
-    pub(crate) fn compile(&self, host: &str, facts: &Value) -> Result<Catalog, Failure> {
+    pub(crate) fn validate(&self, host: &str, facts: &Value) -> Result<Draft, Failure> {
         self.evaluate(host, facts, &self.inputs.resolve(facts)?.values)
     }
 
-    /// Like [`Project::compile`], with an explanation if the inputs resolve.
+    /// Validates a host, and only then fetches its assets.
+    pub(crate) fn compile(&self, host: &str, facts: &Value) -> Result<Catalog, Failure> {
+        self.validate(host, facts)?.finish(|asset| self.assets.get(asset))
+    }
+
+    /// Like [`Project::validate`], with an explanation if the inputs resolve.
     pub(crate) fn explain(
         &self,
         facts: &Value,
         skipped: bool,
-    ) -> (Option<Explanation>, Result<Catalog, Failure>) {
+    ) -> (Option<Explanation>, Result<Draft, Failure>) {
         match self.inputs.explain(facts, skipped) {
             Ok((resolved, explanation)) => {
                 (Some(explanation), self.evaluate("", facts, &resolved.values))
@@ -97,14 +106,14 @@ impl<'s> Project<'s> {
         self.warnings.list()
     }
 
-    fn evaluate(&self, host: &str, facts: &Value, values: &Map) -> Result<Catalog, Failure> {
-        let catalog = self.configuration.compile(facts, values, self.interrupt)?;
+    fn evaluate(&self, host: &str, facts: &Value, values: &Map) -> Result<Draft, Failure> {
+        let draft = self.configuration.draft(facts, values, self.interrupt)?;
         if !self.is_strict {
-            self.warnings.check(host, &catalog, &self.configuration);
-            return Ok(catalog);
+            self.warnings.check(host, draft.catalog(), &self.configuration);
+            return Ok(draft);
         }
-        let errors = Warnings::as_errors(&catalog, &self.configuration);
-        if errors.is_empty() { Ok(catalog) } else { Err(Failure::of_configuration(errors)) }
+        let errors = Warnings::as_errors(draft.catalog(), &self.configuration);
+        if errors.is_empty() { Ok(draft) } else { Err(Failure::of_configuration(errors)) }
     }
 }
 

@@ -12,9 +12,13 @@ use crate::document::File;
 /// Codes that a short example cannot trigger. They depend on raw bytes, large inputs, the machine
 /// or the library API.
 const NO_EXAMPLE: &[&str] = &[
+    "agent-config",
+    "agent-input",
     "apply-locked",
     "apply-state",
     "bundle-value",
+    "config-asset",
+    "config-asset-fetch",
     "config-file-encoding",
     "config-file-refused",
     "config-file-unreadable",
@@ -72,6 +76,10 @@ const NO_EXAMPLE: &[&str] = &[
     "puppet-limit",
     "puppet-no-code",
     "puppet-syntax",
+    "release-key",
+    "release-plaintext",
+    "release-refused",
+    "run-record",
     "serve-access",
     "serve-busy",
     "serve-limit",
@@ -90,6 +98,7 @@ const NO_EXAMPLE: &[&str] = &[
     "site-untracked",
     "sops-decrypt",
     "sops-output",
+    "store",
     "test-not-checked",
     "vault-denied",
 ];

@@ -12,10 +12,10 @@ use super::instance::Instance;
 use super::keys::KEYS;
 use super::notify::LateEdges;
 use super::resource::Evaluated;
-use crate::functions::{self, Assets};
+use crate::functions::{self, Assets, Collected};
 use crate::graph::Task;
 use crate::limits::MAX_ERRORS;
-use crate::{Catalog, Configuration};
+use crate::{Catalog, Configuration, Draft};
 
 /// The evaluation state for one host.
 pub(super) struct Run<'r> {
@@ -50,7 +50,7 @@ pub(crate) fn run(
     facts: &Value,
     values: &Map,
     interrupt: &AtomicBool,
-) -> Result<Catalog, Vec<Diagnostic>> {
+) -> Result<Draft, Vec<Diagnostic>> {
     let mut run = Run::new(configuration, facts, interrupt);
     run.root(values);
     for (path, task) in &configuration.order {
@@ -67,7 +67,7 @@ pub(crate) fn run(
         }
     }
     if run.errors.is_empty() && run.connect_notified().is_ok() {
-        Ok(run.catalog())
+        Ok(run.draft())
     } else {
         Err(run.errors.into_list())
     }
@@ -159,10 +159,11 @@ impl<'r> Run<'r> {
         &configuration.modules[path.module]
     }
 
-    fn catalog(self) -> Catalog {
+    fn draft(self) -> Draft {
         let outputs = self.outputs();
-        let assets = self.collected.take();
-        Catalog { outputs, resources: super::resource::in_order(self.resources), assets }
+        let Collected { assets, remote } = self.collected.take();
+        let resources = super::resource::in_order(self.resources);
+        Draft { catalog: Catalog { outputs, resources, assets }, remote }
     }
 }
 

@@ -1,5 +1,6 @@
 //! Functions that read a module's files.
 
+mod asset;
 mod cache;
 mod file;
 mod file_set;
@@ -11,8 +12,8 @@ use std::sync::Arc;
 use strata_eval::{Accepts, Function, Functions, OwnedParameter};
 use strata_value::Type;
 
+pub(crate) use asset::{Assets, Collected};
 pub(crate) use cache::FileCache;
-pub(crate) use file::Assets;
 
 /// Builds a module's host-independent functions.
 pub(crate) fn shared(cache: &Arc<FileCache>, directory: &str) -> Functions {
@@ -34,8 +35,8 @@ pub(crate) fn per_host(
     shared: &Arc<Functions>,
     collected: &Assets,
 ) -> Functions {
-    let asset = Function::Custom(Arc::new(file::asset(cache, directory, collected)));
-    let assets = Function::Custom(Arc::new(file::assets(cache, directory, collected)));
+    let asset = Function::Custom(Arc::new(asset::file(cache, directory, collected)));
+    let assets = Function::Custom(Arc::new(asset::tree(cache, directory, collected)));
     let mut in_templates = Functions::new();
     in_templates.insert("asset", asset.clone());
     let template_file = template_file::function(cache, directory, shared, in_templates);

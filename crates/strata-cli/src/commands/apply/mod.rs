@@ -1,6 +1,8 @@
 //! `strata plan` and `strata apply`.
 
 #[cfg(unix)]
+pub(super) mod lines;
+#[cfg(unix)]
 mod print;
 #[cfg(unix)]
 mod run;
@@ -97,13 +99,24 @@ enum Format {
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
-enum Diff {
+pub(super) enum Diff {
     /// Files that every user of the host can read
     Public,
     /// All files
     All,
     /// No diffs
     None,
+}
+
+#[cfg(unix)]
+impl From<Diff> for strata_apply::Diffs {
+    fn from(diff: Diff) -> Self {
+        match diff {
+            Diff::Public => Self::Public,
+            Diff::All => Self::All,
+            Diff::None => Self::None,
+        }
+    }
 }
 
 /// Parses the command line again if `--diff` took the source for its optional value.

@@ -5,12 +5,13 @@ use std::time::Duration;
 
 use strata_apply::{Diffs, Mode, Options, Outcome, Resources, Run};
 use strata_diagnostics::SourceMap;
+use strata_rollout::{HostState, Record, Recorder, Trigger};
 
 use super::print::Printer;
-use super::{ApplyArgs, Diff, PlanArgs};
+use super::{ApplyArgs, PlanArgs};
 use crate::global::Global;
-use crate::interrupt;
 use crate::report::{Failure, Report, Status};
+use crate::{input, interrupt};
 
 pub(crate) fn plan(args: &PlanArgs, global: Global, report: &Report) -> Result<Status, Failure> {
     args.run(Options::new(Mode::Plan), global, report)
@@ -37,14 +38,12 @@ impl PlanArgs {
         options.root.clone_from(&self.root);
         options.guards = !self.no_guards;
         options.interrupt = Some(interrupt::flag());
-        options.diffs = self.diff.map_or(options.diffs, |diff| match diff {
-            Diff::Public => Diffs::Public,
-            Diff::All => Diffs::All,
-            Diff::None => Diffs::None,
-        });
+        options.diffs = self.diff.map_or(options.diffs, Diffs::from);
         let printer = Printer::new(self.format, options.mode, global);
-        self.source.load(options, global, report, |resources, options, sources| {
-            execute(resources, options, printer, sources, report)
+        self.source.load(options, global, report, |resources, digest, options, sources| {
+            let mut record = Record::new(Trigger::Apply, &input::name(&self.source.file), options);
+            record.digest = Some(digest);
+            execute(resources, options, record, printer, sources, report)
         })
     }
 }
@@ -52,6 +51,7 @@ impl PlanArgs {
 fn execute(
     resources: &Resources<'_>,
     options: &Options,
+    record: Record,
     mut printer: Printer,
     sources: &SourceMap,
     report: &Report,
@@ -64,13 +64,21 @@ fn execute(
             return Ok(Status::of_errors(&errors, Run::OPERATIONAL));
         }
     };
+    let state = HostState::new(options.root.as_deref())?;
+    let mut recorder = (options.mode == Mode::Apply).then(|| Recorder::start(&state, record));
     let (mut has_failed, mut has_work) = (false, false);
     for event in &mut run {
         has_failed |= event.outcome == Outcome::Failed;
         has_work |= !event.noop && (event.changed || event.outcome == Outcome::Unknown);
+        if let Some(recorder) = &mut recorder {
+            recorder.add(&event);
+        }
         printer.event(&event);
     }
     let is_interrupted = interrupt::flag().load(Ordering::Relaxed);
+    if let Some(recorder) = recorder {
+        report.show(&recorder.finish(is_interrupted).1, sources);
+    }
     printer.finish(&run, is_interrupted)?;
     Ok(match options.mode {
         _ if has_failed || is_interrupted => Status::Operational,

@@ -7,6 +7,7 @@ use strata_apply::{ManifestSource, Options, Resources};
 use strata_ccm::{Document, Manifest};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_manifest::bundle::Bundle;
+use strata_rollout::Record;
 use strata_sources::Fetcher;
 
 use super::SourceArgs;
@@ -23,18 +24,19 @@ const COMPILE: &str =
     "compile the project with `strata compile DIR --out FILE`, then pass that file";
 
 enum Source {
-    Bundle(Resources<'static>),
+    /// With its digest.
+    Bundle(Resources<'static>, String),
     Manifest(Arc<SourceFile>),
 }
 
 impl SourceArgs {
-    /// Validates the source and calls `run` with its resources.
+    /// Validates the source and calls `run` with its resources and its digest.
     pub(super) fn load(
         &self,
         mut options: Options,
         global: Global,
         report: &Report,
-        run: impl FnOnce(&Resources<'_>, &Options, &SourceMap) -> Result<Status, Failure>,
+        run: impl FnOnce(&Resources<'_>, String, &Options, &SourceMap) -> Result<Status, Failure>,
     ) -> Result<Status, Failure> {
         options.fetch = self.context.servers.options();
         // Not `servers.fetcher()`, which would let a signal end the run in the middle of a resource.
@@ -45,7 +47,9 @@ impl SourceArgs {
             Status::of_errors(errors, &["io", remote::FETCH])
         };
         let file = match self.read(&mut outside, &options, &sources) {
-            Ok(Source::Bundle(resources)) => return run(&resources, &options, &sources),
+            Ok(Source::Bundle(resources, digest)) => {
+                return run(&resources, digest, &options, &sources);
+            }
             Ok(Source::Manifest(file)) => file,
             Err(errors) => return Ok(refuse(&errors)),
         };
@@ -66,7 +70,8 @@ impl SourceArgs {
             Err(status) => return Ok(status),
         };
         show_message(&manifest.pre_message, global, report);
-        let status = run(&manifest.resources, &options, &sources)?;
+        let digest = Record::digest_of(file.text().as_bytes());
+        let status = run(&manifest.resources, digest, &options, &sources)?;
         report.show(&outside.warnings(), &sources);
         if status != Status::Invalid {
             show_message(&manifest.post_message, global, report);
@@ -102,7 +107,7 @@ impl SourceArgs {
             return wrong("compressed", "unpack it first");
         }
         if is_bundle(&bytes) {
-            return self.bundle(&bytes, options).map(Source::Bundle);
+            return self.bundle(&bytes, options);
         }
         Ok(Source::Manifest(sources.add(&name, strata_codec::decode(&name, bytes)?)))
     }
@@ -124,7 +129,7 @@ impl SourceArgs {
         Some(usage(format!("`{name}` {problem}"), help))
     }
 
-    fn bundle(&self, bytes: &[u8], options: &Options) -> Result<Resources<'static>, Diagnostics> {
+    fn bundle(&self, bytes: &[u8], options: &Options) -> Result<Source, Diagnostics> {
         let bundle =
             Bundle::read(bytes).map_err(|damage| damage.diagnostic(&input::name(&self.file)))?;
         if let Some(option) = self.context.rendering_option() {
@@ -134,7 +139,8 @@ impl SourceArgs {
         if !self.any_host {
             options.check_host(&bundle)?;
         }
-        Resources::of_catalog(bundle.catalog(), self.skip_unknown)
+        let resources = Resources::of_catalog(bundle.catalog(), self.skip_unknown)?;
+        Ok(Source::Bundle(resources, bundle.digest().to_string()))
     }
 }
 

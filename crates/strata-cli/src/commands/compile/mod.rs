@@ -15,8 +15,8 @@ use strata_workspace::Settings;
 
 use crate::configuration::{Fleet, Host, HostArgs, Project, ProjectArgs, show};
 use crate::global::Global;
-use crate::interrupt;
 use crate::report::{Failure, Report, Status};
+use crate::{interrupt, remote};
 
 use store::Store;
 
@@ -56,6 +56,8 @@ pub(crate) struct Args {
     /// Replace existing bundles that differ; never a link or any other file
     #[arg(long, help_heading = "Result")]
     replace: bool,
+    #[command(flatten)]
+    servers: remote::Args,
 }
 
 const EXAMPLES: &str = "\
@@ -103,7 +105,8 @@ impl Args {
         sources: &Arc<SourceMap>,
         report: &Report,
     ) -> Result<Status, manifest::Failure> {
-        let project = Project::load(&self.project, sources, interrupt::flag())?;
+        let project =
+            Project::load(&self.project, self.servers.options(), sources, interrupt::flag())?;
         let host = self.host.one(facts, sources)?;
         let bundle = compile(&project, &host, &host.facts(sources)?)?;
         report.show(&project.warnings(), sources);
@@ -118,7 +121,8 @@ impl Args {
         global: Global,
         report: &Report,
     ) -> Result<Status, manifest::Failure> {
-        let project = Project::load(&self.project, sources, interrupt::flag())?;
+        let project =
+            Project::load(&self.project, self.servers.options(), sources, interrupt::flag())?;
         let hosts = self.host.all(directory, sources)?;
         let is_new = !out.exists();
         let store = Store::create(out, self.replace)?;

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostics, SourceMap};
-use strata_facts::{Gathered, Manager, Options};
+use strata_facts::{Gathered, Manager, Options, SshKeys};
 use strata_files::path::PathExt as _;
 use strata_value::Map;
 use strata_workspace::Settings;
@@ -55,7 +55,8 @@ impl HostArgs {
             let mut warnings = Diagnostics::new();
             return Ok((self.file(&path, sources, &mut warnings)?, warnings));
         }
-        let manager = Manager::new(Options::default());
+        let manager =
+            Manager::new(Options::default()).with_provider(SshKeys::below(Path::new("/")));
         let Gathered { facts, warnings } = manager.cached();
         for path in manager.files() {
             // Lets `--verbose` list the file.

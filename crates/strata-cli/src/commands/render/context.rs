@@ -8,12 +8,11 @@ use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_sources::Fetcher;
 use strata_value::{Map, Value};
 
+use super::world::STREAM;
 use super::{Outside, environ};
 use crate::commands::facts::FactArgs;
 use crate::commands::now;
 use crate::{input, remote};
-
-const STREAM: &str = "REGISTRATION";
 
 #[derive(clap::Args, Debug)]
 pub(in crate::commands) struct ContextArgs {

@@ -14,7 +14,7 @@ const FILE: &str = ".env";
 const LINE_ENDS: [char; 2] = ['\n', '\r'];
 
 /// Skips variables that are empty or not valid UTF-8.
-pub(super) fn of_process() -> Map {
+pub(in crate::commands) fn of_process() -> Map {
     let text = |(name, value): (OsString, OsString)| {
         Some((name.into_string().ok()?, value.into_string().ok()?))
     };

@@ -1,7 +1,7 @@
 //! `strata render`: renders a template or a CCM manifest.
 
 mod context;
-mod environ;
+pub(super) mod environ;
 mod registrations;
 mod template;
 mod world;

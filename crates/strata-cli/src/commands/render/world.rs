@@ -15,6 +15,9 @@ use super::registrations::{filter, registrations};
 use crate::input::{self, ReadError};
 use crate::remote;
 
+/// The stream that `ccm` keeps registrations in.
+pub(super) const STREAM: &str = "REGISTRATION";
+
 /// Relative paths start at the main file's directory, on disk or in its archive.
 pub(in crate::commands) struct Outside {
     dir: PathBuf,
@@ -39,6 +42,15 @@ impl Outside {
             has_failed: Cell::new(false),
             has_server_failed: Cell::new(false),
         }
+    }
+
+    /// For a manifest that the caller has read, in this directory of the disk or of its archive.
+    pub(in crate::commands) fn within(
+        dir: &Path,
+        archive: Option<Archive>,
+        fetcher: Fetcher,
+    ) -> Self {
+        Self { dir: dir.to_owned(), archive, ..Self::of(dir, fetcher, STREAM) }
     }
 
     /// Reads or fetches the main file. The returned path's extension decides how to render it.

@@ -148,7 +148,7 @@ fn the_next_run_completes_a_killed_one() {
         host.hcl(&asset("a.tgz", more));
         host.sh("mkdir -p var/lib/strata; cp -a var/lib/strata state; cp -a srv before");
         host.apply().exits(0);
-        let snapshot = || [host.snapshot("/srv"), host.snapshot("/var/lib/strata")];
+        let snapshot = || [host.snapshot("/srv"), host.state()];
         let complete = snapshot();
         for call in ["/^rename", "unlinkat"] {
             for count in 1.. {
@@ -174,7 +174,8 @@ fn absent_cleans_up_after_a_killed_run() {
     host.hcl(&asset("a.tgz", &[]));
     host.apply().exits(0);
     host.sh("rm srv/t/a.tgz");
-    assert!(is_killed_at(&host, "/^rename", 2));
+    // The record of the run and the archive have their names by then.
+    assert!(is_killed_at(&host, "/^rename", 3));
     host.hcl(&asset("a.tgz", &["ensure = \"absent\""]));
     host.plan().exits(4).says("did not finish extracting");
     host.apply().exits(0);

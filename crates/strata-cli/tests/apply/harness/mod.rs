@@ -118,6 +118,13 @@ impl Host {
         found
     }
 
+    /// Describes the state directory without the records of runs, which differ each time.
+    pub(crate) fn state(&self) -> BTreeMap<String, String> {
+        let mut all = self.snapshot("/var/lib/strata");
+        all.retain(|path, _| !path.starts_with("/var/lib/strata/runs"));
+        all
+    }
+
     /// Runs a shell line that must succeed, and returns its output.
     #[track_caller]
     pub(crate) fn sh(&self, line: &str) -> String {

@@ -104,7 +104,7 @@ fn kill_and_recover(scenario: &Scenario, moments: &[Moment]) -> (BTreeSet<usize>
         host.apply().exits(0);
         assert_eq!(host.snapshot("/srv/t"), *new, "{moment:?}");
         assert_eq!(host.snapshot("/srv/seen"), *seen, "{moment:?} loses a refresh");
-        let state: Vec<_> = host.snapshot("/var/lib/strata").into_keys().collect();
+        let state: Vec<_> = host.state().into_keys().collect();
         assert_eq!(state, ["/var/lib/strata/lock"], "{moment:?}");
     }
     (progress, leftovers)

@@ -1,0 +1,151 @@
+//! `strata agent`.
+
+use std::io::{self, Write as _};
+use std::path::Path;
+
+use strata_apply::{ManifestFiles, Mode, Options};
+use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_rollout::HostState;
+use strata_rollout::agent::{Agent, Config, Level, Surroundings};
+use strata_sources::{Archive, Fetcher};
+use strata_value::Map;
+
+use super::{AgentArgs, status_of};
+use crate::commands::apply::lines::shown;
+use crate::commands::render::{Outside, environ};
+use crate::global::{Global, MessageFormat};
+use crate::remote::variable;
+use crate::report::{Report, Status};
+use crate::{input, interrupt};
+
+/// The agent logs to standard error.
+enum Process {
+    Text,
+    Json,
+    /// The journal has its own times, and reads a level before each line (`sd-daemon(3)`).
+    Journal,
+}
+
+pub(crate) fn run(args: &AgentArgs, global: Global, report: &Report) -> Status {
+    let sources = SourceMap::default();
+    args.run(&sources, global, report).unwrap_or_else(|errors| {
+        report.show(&errors, &sources);
+        status_of(&errors)
+    })
+}
+
+impl AgentArgs {
+    fn run(
+        &self,
+        sources: &SourceMap,
+        global: Global,
+        report: &Report,
+    ) -> Result<Status, Diagnostics> {
+        let state = HostState::new(self.root.as_deref())?;
+        if let Some(reason) = &self.pause {
+            let user = ["SUDO_USER", "USER", "LOGNAME"].into_iter().find_map(variable);
+            return state.start_pause(reason, &user.unwrap_or_default()).map(|()| Status::Success);
+        }
+        if self.resume {
+            return state.end_pause().map(|_| Status::Success);
+        }
+        let config = self.config(sources, global, report)?;
+        let mut options = Options::new(Mode::Apply);
+        options.root.clone_from(&self.root);
+        options.fetch = self.servers.clone().or_context(config.nats_context.as_deref()).options();
+        options.interrupt = Some(interrupt::flag());
+        let process = match global.message_format {
+            MessageFormat::Json => Process::Json,
+            _ if is_in_journal() => Process::Journal,
+            _ => Process::Text,
+        };
+        let agent = Agent::start(&config, options, &process)?;
+        let wake = agent.waker();
+        interrupt::catch_and_wake(move || wake()).map_err(|error| {
+            strata_diagnostics::Diagnostic::error("io", format!("cannot handle signals: {error}"))
+        })?;
+        if self.once {
+            return Ok(if agent.run_once() { Status::Success } else { Status::Operational });
+        }
+        agent.run();
+        Ok(Status::Success)
+    }
+
+    fn config(
+        &self,
+        sources: &SourceMap,
+        global: Global,
+        report: &Report,
+    ) -> Result<Config, Diagnostics> {
+        let mut defaults =
+            Config::FILES.iter().map(|path| Config::default_path(path, self.root.as_deref()));
+        // A file that cannot be seen must give an error, not the next file.
+        let default = || defaults.find(|path| !matches!(path.try_exists(), Ok(false)));
+        let mut config = Config::default();
+        if let Some(path) = self.config.clone().or_else(default) {
+            let name = input::name(&path);
+            let text = strata_codec::decode(&name, input::bytes(&path).map_err(|error| *error)?)?;
+            let mut warnings = Diagnostics::new();
+            // An address may have a password, so messages never quote the file.
+            let read = Config::read(&sources.add_private(&*name, text), &mut warnings);
+            report.show(&warnings, sources);
+            config = read?;
+        }
+        config.store = self.from.clone().or(config.store);
+        config.signers = self.signers.clone().or(config.signers);
+        config.node = self.node.clone().or(config.node);
+        config.identity = self.identity.clone().or(config.identity);
+        if self.once {
+            // A timer's run must not fail because the service has the port.
+            config.monitor_port = None;
+        }
+        if global.quiet {
+            config.log_level = Level::Error;
+        } else if global.verbose {
+            config.log_level = Level::Debug;
+        }
+        Ok(config)
+    }
+}
+
+/// `JOURNAL_STREAM` has the device and the inode of the stream, because children inherit it (`systemd.exec(5)`).
+fn is_in_journal() -> bool {
+    use std::os::unix::fs::MetadataExt as _;
+    let own = std::fs::metadata("/dev/stderr").map(|it| format!("{}:{}", it.dev(), it.ino()));
+    own.is_ok_and(|own| variable("JOURNAL_STREAM") == Some(own))
+}
+
+impl Surroundings for Process {
+    fn log(&self, level: Level, message: &str) {
+        let (word, priority) = match level {
+            Level::Error => ("error", 3),
+            Level::Warn => ("warn", 4),
+            Level::Info => ("info", 6),
+            _ => ("debug", 7),
+        };
+        let time = format!("{:.0}", jiff::Timestamp::now());
+        let line = match self {
+            Self::Text => format!("{time} {word:5} {}\n", shown("", message, false)),
+            Self::Json => format!(
+                "{}\n",
+                serde_json::json!({ "time": time, "level": word, "message": message })
+            ),
+            Self::Journal => format!("<{priority}>{}\n", shown("", message, false)),
+        };
+        // A full disk or a lost reader must not stop the agent.
+        let _ = io::stderr().write_all(line.as_bytes());
+    }
+
+    fn environ(&self) -> Map {
+        environ::of_process()
+    }
+
+    fn files(
+        &self,
+        directory: &Path,
+        archive: Option<Archive>,
+        fetcher: Fetcher,
+    ) -> Box<dyn ManifestFiles> {
+        Box::new(Outside::within(directory, archive, fetcher))
+    }
+}

@@ -1,0 +1,72 @@
+//! Prints a plan or its results, with each change once.
+
+use strata_apply::{Mode, Outcome};
+use strata_rollout::deploy::{Failure, Stage, Target};
+
+use crate::commands::apply::lines::{self, Line, RED, YELLOW};
+use crate::commands::rollout::groups::{self, Items};
+use crate::global::Global;
+use crate::output::print_result;
+use crate::report::{self, Status};
+
+/// With `--quiet`, it prints only failures.
+pub(super) fn results(
+    targets: &[Target],
+    mode: Mode,
+    global: Global,
+) -> Result<(), report::Failure> {
+    let items: Items<'_> =
+        targets.iter().map(|target| (&*target.name, items(target, mode, global))).collect();
+    let summary = summary(targets, mode);
+    let written = print_result(Status::Success, |out| {
+        groups::print(&items, global, out)?;
+        if global.quiet { Ok(()) } else { writeln!(out, "{summary}") }
+    });
+    written.map(drop)
+}
+
+fn items(target: &Target, mode: Mode, global: Global) -> Vec<Vec<Line>> {
+    let events =
+        target.events.iter().filter(|event| !global.quiet || event.outcome == Outcome::Failed);
+    let mut items: Vec<_> = events.map(|event| lines::of_event(event, mode)).collect();
+    items.extend(
+        target
+            .notes
+            .iter()
+            .filter(|_| !global.quiet)
+            .map(|note| vec![(YELLOW, format!("  warning: {note}"))]),
+    );
+    let ending = match &target.failure {
+        None if target.stage == Stage::Spared => {
+            "not started: the deployment has stopped".to_owned()
+        }
+        None => return items,
+        Some(Failure::Unreachable(why)) => format!("unreachable: {why}"),
+        Some(Failure::Paused(why) | Failure::Refused(why) | Failure::Unfinished(why)) => {
+            why.clone()
+        }
+        Some(_) => "not compiled".to_owned(),
+    };
+    let signs = std::iter::once('x').chain(std::iter::repeat(' '));
+    items.push(
+        signs.zip(ending.lines()).map(|(sign, line)| (RED, format!("{sign} {line}"))).collect(),
+    );
+    items
+}
+
+fn summary(targets: &[Target], mode: Mode) -> String {
+    let [changed, failed] =
+        if mode == Mode::Plan { ["to change", "failing"] } else { ["changed", "failed"] };
+    let word_for = |target: &Target| match &target.failure {
+        Some(Failure::Unreachable(_)) => "unreachable",
+        Some(Failure::Paused(_)) => "paused",
+        _ if target.has_failed() => failed,
+        _ if target.stage == Stage::Spared => "not started",
+        _ if target.has_changes() => changed,
+        _ => "as desired",
+    };
+    let words = [changed, failed, "unreachable", "paused", "not started", "as desired"];
+    groups::summary(
+        &words.map(|word| (targets.iter().filter(|it| word_for(it) == word).count(), word)),
+    )
+}

@@ -1,0 +1,142 @@
+//! `strata publish`.
+
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostics, SourceMap, count};
+use strata_manifest as manifest;
+use strata_rollout::Store;
+use strata_rollout::release::{Publication, PublishOptions, Published, Signers, SigningKey};
+use strata_workspace::Settings;
+
+use super::{PublishArgs, groups, status_of};
+use crate::commands::apply::lines::shown;
+use crate::configuration::{Fleet, HostSource, Project, show};
+use crate::global::Global;
+use crate::interrupt;
+use crate::output::print_result;
+use crate::report::{Failure, Report, Status};
+
+pub(crate) fn run(
+    args: &PublishArgs,
+    site: &Settings,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
+    let sources = Arc::new(SourceMap::default());
+    let published = args.publish(site, &sources, global, report);
+    report.list_files(global.verbose, &sources);
+    match published {
+        Ok(Ok(published)) => print_result(Status::Success, |out| {
+            let lines = summary(&published, global).into_iter().filter(|_| !global.quiet);
+            lines.into_iter().try_for_each(|line| writeln!(out, "{}", shown("", &line, false)))
+        }),
+        Ok(Err(status)) => Ok(status),
+        Err(errors) => {
+            report.show(&errors, &sources);
+            Ok(status_of(&errors))
+        }
+    }
+}
+
+impl PublishArgs {
+    pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
+        if self.rollback.is_none() {
+            self.host = self.host.in_site(site, None, |_| true)?;
+        }
+        Ok(self)
+    }
+
+    /// The inner error is the status of errors that have been shown.
+    fn publish(
+        &self,
+        site: &Settings,
+        sources: &Arc<SourceMap>,
+        global: Global,
+        report: &Report,
+    ) -> Result<Result<Published, Status>, Diagnostics> {
+        let mut options = PublishOptions::default();
+        options.name.clone_from(&self.release);
+        options.signers =
+            self.signers.as_deref().map(Signers::read).transpose()?.unwrap_or_default();
+        options.allows_plaintext = self.plaintext;
+        options.sequence = self.sequence;
+        options.keeps_other_hosts = self.host.is_selected();
+        let key = SigningKey::read(&self.key)?;
+        let store = Store::open(&self.to, &self.servers.options())?;
+        let publication = Publication::begin(&store, key, options)?;
+        if let Some(sequence) = self.rollback {
+            publication.restore(sequence, |names| {
+                self.host.among(names, self.host.path(site)?.as_deref(), sources)
+            })?;
+        } else {
+            let compiled = self.compile(&publication, sources, global, report);
+            match compiled.unwrap_or_else(|failure| show(failure, report, sources)) {
+                Status::Success => {}
+                status => return Ok(Err(status)),
+            }
+        }
+        publication.finish().map(Ok)
+    }
+
+    /// A signal may end the program at any time, because the index is written last.
+    fn compile(
+        &self,
+        publication: &Publication<'_>,
+        sources: &Arc<SourceMap>,
+        global: Global,
+        report: &Report,
+    ) -> Result<Status, manifest::Failure> {
+        let project =
+            Project::load(&self.project, self.servers.options(), sources, interrupt::flag())?;
+        let HostSource { facts, hosts } = &self.host.from;
+        let hosts = match (hosts, facts) {
+            (Some(all), _) => self.host.all(all, sources)?,
+            (None, Some(one)) => vec![self.host.one(one, sources)?],
+            (None, None) => unreachable!("`in_site` has found facts"),
+        };
+        // A store that is down would let each host wait in turn.
+        let lost_store = std::sync::OnceLock::new();
+        let outcome =
+            Fleet { project: &project, hosts: &hosts, sources }.run(global, |host, facts| {
+                let catalog = project.compile(&host.name, facts)?;
+                let name = host.recorded_name(facts).unwrap_or_default();
+                let add =
+                    || publication.add(name, facts.as_map().expect("facts are a map"), &catalog);
+                lost_store.get().cloned().map_or_else(add, Err).map_err(|errors| {
+                    match status_of(&errors) {
+                        Status::Operational => manifest::Failure::of_operation(
+                            lost_store.get_or_init(|| errors).clone(),
+                        ),
+                        _ => manifest::Failure::of_configuration(errors),
+                    }
+                })
+            });
+        if outcome.is_complete() {
+            report.show(&project.warnings(), sources);
+            return Ok(Status::Success);
+        }
+        Ok(outcome.report("prepared", vec!["nothing was published".to_owned()], report, sources))
+    }
+}
+
+fn summary(published: &Published, global: Global) -> Vec<String> {
+    let Published { release, hosts, moved, left, .. } = published;
+    let hosts = count(*hosts, "host");
+    let mut lines = vec![if published.is_new {
+        format!("published {release} for {hosts}")
+    } else {
+        format!("no changes; the store has {release} for {hosts}")
+    }];
+    for (names, what) in [(moved, "with a new bundle"), (left, "no longer in it")] {
+        if !names.is_empty() {
+            lines.push(format!("  {} {what}: {}", names.len(), groups::names(names, global)));
+        }
+    }
+    if published.in_plain_text > 0 {
+        lines.push(format!(
+            "  {} not encrypted, for lack of an SSH key in the facts",
+            published.in_plain_text
+        ));
+    }
+    lines
+}

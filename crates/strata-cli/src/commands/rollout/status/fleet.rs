@@ -1,0 +1,124 @@
+//! The state of the fleet that follows a store.
+
+use std::io::{self, Write};
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use serde_json::{Value as Json, json};
+use strata_diagnostics::{Diagnostics, SourceMap, count};
+use strata_rollout::Store;
+use strata_rollout::fleet::{Fleet, FleetHost, Standing};
+use strata_rollout::release::Signers;
+use strata_workspace::Settings;
+
+use super::State;
+use crate::commands::apply::lines::{GREEN, RED, YELLOW, shown};
+use crate::commands::rollout::StatusArgs;
+use crate::commands::rollout::groups::{self, Items};
+use crate::global::Global;
+use crate::report::Report;
+
+/// Each standing with its words and its style.
+const STANDINGS: [(Standing, &str, &str); 7] = [
+    (Standing::Current, "current", ""),
+    (Standing::Changed, "changed", GREEN),
+    (Standing::Behind, "behind", YELLOW),
+    (Standing::Failed, "failed", RED),
+    (Standing::Paused, "paused", YELLOW),
+    (Standing::Late, "late", RED),
+    (Standing::NeverSeen, "never seen", RED),
+];
+
+const LEAST_PAUSE: Duration = Duration::from_millis(500);
+
+/// Returns the fleet with only the selected hosts, after any `--wait`.
+pub(super) fn read(
+    args: &StatusArgs,
+    address: &str,
+    site: &Settings,
+    sources: &SourceMap,
+    report: &Report,
+) -> Result<Fleet, Diagnostics> {
+    let signers = args.signers.as_deref().map(Signers::read).transpose()?;
+    let store = Store::open(address, &args.servers.options())?;
+    let end = Instant::now() + Duration::from_secs(args.wait.unwrap_or(0).into());
+    let awaited = AtomicUsize::new(0);
+    let status = || match awaited.load(Ordering::Relaxed) {
+        0 => "reading the reports".to_owned(),
+        hosts => format!("waiting for {}", count(hosts, "host")),
+    };
+    report.during(status, || {
+        loop {
+            let start = Instant::now();
+            let mut fleet = Fleet::read(&store, signers.as_ref())?;
+            let names: Vec<_> = fleet.hosts.iter().map(|host| &*host.name).collect();
+            let selected = args.host.among(&names, args.host.path(site)?.as_deref(), sources)?;
+            let mut positions = 0..;
+            fleet
+                .hosts
+                .retain(|_| positions.next().is_some_and(|at| selected.binary_search(&at).is_ok()));
+            awaited.store(
+                fleet.hosts.iter().filter(|host| host.is_awaited).count(),
+                Ordering::Relaxed,
+            );
+            let left = end.saturating_duration_since(Instant::now());
+            if awaited.load(Ordering::Relaxed) == 0 || left.is_zero() {
+                return Ok(fleet);
+            }
+            // The store should spend most of its time on the agents.
+            thread::sleep(LEAST_PAUSE.max(2 * start.elapsed()).min(left));
+        }
+    })
+}
+
+impl State for Fleet {
+    fn needs_attention(&self) -> bool {
+        self.hosts.iter().any(|host| host.standing.needs_attention())
+    }
+
+    fn json(&self) -> Json {
+        let counts: Json = STANDINGS
+            .iter()
+            .map(|(standing, words, _)| (words.replace(' ', "_"), hosts_with(self, *standing)))
+            .collect();
+        json!({ "release": self.release, "published": self.published, "summary": counts, "hosts": self.hosts })
+    }
+
+    fn print(&self, global: Global, out: &mut dyn Write) -> io::Result<()> {
+        writeln!(
+            out,
+            "{}, published {}\n",
+            shown("", &self.release.to_string(), false),
+            shown("", &self.published, false)
+        )?;
+        let is_shown = |host: &&FleetHost| global.verbose || host.standing != Standing::Current;
+        let items: Items<'_> =
+            self.hosts.iter().filter(is_shown).map(|host| (&*host.name, items(host))).collect();
+        groups::print(&items, global, out)?;
+        writeln!(
+            out,
+            "{}",
+            groups::summary(
+                &STANDINGS.map(|(standing, words, _)| (hosts_with(self, standing), words))
+            )
+        )
+    }
+}
+
+fn hosts_with(fleet: &Fleet, standing: Standing) -> usize {
+    fleet.hosts.iter().filter(|host| host.standing == standing).count()
+}
+
+fn items(host: &FleetHost) -> Vec<Vec<(&'static str, String)>> {
+    let found = STANDINGS.iter().find(|it| it.0 == host.standing);
+    let (_, words, style) = *found.expect("the table has every standing");
+    let line = |cause: &String| match host.standing {
+        Standing::Paused => cause.clone(),
+        _ => format!("{words}: {cause}"),
+    };
+    if host.causes.is_empty() {
+        return vec![vec![(style, words.to_owned())]];
+    }
+    host.causes.iter().map(|cause| vec![(style, line(cause))]).collect()
+}

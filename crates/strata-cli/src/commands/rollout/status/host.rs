@@ -1,0 +1,108 @@
+//! The state of this host.
+
+use std::collections::HashSet;
+use std::io::{self, Write};
+use std::path::Path;
+
+use serde_json::{Value as Json, json};
+use strata_diagnostics::Diagnostics;
+use strata_rollout::{HostState, Pause, Record, Trigger};
+
+use super::State;
+use crate::commands::apply::lines::{Line, RED, YELLOW, shown};
+use crate::global::Global;
+
+pub(super) struct Host {
+    /// The last one. If that is the agent's, also the last one of each of its other sources.
+    runs: Vec<Record>,
+    is_running: bool,
+    /// Each subscriber, with the resource that has changed.
+    owed: Vec<(String, String)>,
+    pause: Option<Pause>,
+}
+
+impl Host {
+    pub(super) fn read(root: Option<&Path>) -> Result<Self, Diagnostics> {
+        let state = HostState::new(root)?;
+        let mut runs = state.records(usize::MAX)?;
+        runs.truncate(runs.iter().take_while(|run| run.by == Trigger::Agent).count().max(1));
+        let mut sources = HashSet::new();
+        runs.retain(|run| sources.insert(run.source.clone()));
+        let is_open = runs.first().is_some_and(|run| !run.finished && run.error.is_none());
+        let is_running = is_open && state.directory().is_locked()?;
+        Ok(Self { runs, is_running, owed: state.directory().owed()?, pause: state.pause()? })
+    }
+}
+
+impl State for Host {
+    fn needs_attention(&self) -> bool {
+        let is_bad = |run: &Record| !run.failures().is_empty() || !run.notes.is_empty();
+        self.runs.is_empty()
+            || self.runs.iter().any(is_bad)
+            || !self.owed.is_empty()
+            || self.pause.is_some()
+    }
+
+    fn json(&self) -> Json {
+        let owed: Vec<_> = self
+            .owed
+            .iter()
+            .map(|(id, cause)| json!({ "resource": id, "because": cause }))
+            .collect();
+        json!({ "runs": self.runs, "running": self.is_running, "owed": owed, "paused": self.pause })
+    }
+
+    fn print(&self, global: Global, out: &mut dyn Write) -> io::Result<()> {
+        let mut lines = Vec::new();
+        if self.runs.is_empty() {
+            lines.push((YELLOW, "no run is on record".to_owned()));
+        }
+        for (at, run) in self.runs.iter().enumerate() {
+            lines.extend(of_run(run, at == 0 && self.is_running));
+        }
+        for (id, cause) in &self.owed {
+            lines.push((
+                YELLOW,
+                format!("the next run refreshes {id}, because {cause} has changed"),
+            ));
+        }
+        if let Some(pause) = &self.pause {
+            let since = if pause.since.is_empty() {
+                String::new()
+            } else {
+                format!(" (since {})", pause.since)
+            };
+            lines.push((YELLOW, format!("{pause}{since}")));
+        }
+        let color = global.colors(&io::stdout());
+        lines.iter().try_for_each(|(style, text)| writeln!(out, "{}", shown(style, text, color)))
+    }
+}
+
+fn of_run(run: &Record, is_running: bool) -> Vec<Line> {
+    let command = match run.by {
+        Trigger::Agent => "agent",
+        Trigger::Deploy => "deploy",
+        _ if run.partial => "apply --only",
+        _ => "apply",
+    };
+    let source = match &run.release {
+        Some(release) => format!(", {release} of {}", run.source),
+        None if run.by == Trigger::Deploy => String::new(),
+        None => format!(", {}", run.source),
+    };
+    let mut lines = vec![("", format!("last run: {}, by `strata {command}`{source}", run.start))];
+    for resource in &run.resources {
+        let colon = if resource.message.is_empty() { "" } else { ": " };
+        let text = format!("  {}  {}{colon}{}", resource.id, resource.outcome, resource.message);
+        lines.push((if resource.has_failed() { RED } else { "" }, text));
+    }
+    lines.extend(run.notes.iter().map(|note| (YELLOW, format!("  warning: {note}"))));
+    lines.push(match &run.error {
+        Some(error) => (RED, format!("  not applied: {error}")),
+        None if is_running => (YELLOW, "  it is still running".to_owned()),
+        None if !run.finished => (RED, "  it did not finish".to_owned()),
+        None => ("", format!("  {}", run.counts)),
+    });
+    lines
+}

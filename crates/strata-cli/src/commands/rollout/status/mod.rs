@@ -1,0 +1,63 @@
+//! `strata status`.
+
+mod fleet;
+mod host;
+
+use std::io::{self, Write};
+
+use serde_json::Value as Json;
+use strata_diagnostics::{Diagnostic, SourceMap};
+use strata_workspace::Settings;
+
+use super::{Format, StatusArgs, status_of};
+use crate::global::Global;
+use crate::output::print_result;
+use crate::report::{Failure, Report, Status};
+
+/// The state of a host or of a fleet.
+trait State {
+    fn needs_attention(&self) -> bool;
+
+    fn json(&self) -> Json;
+
+    fn print(&self, global: Global, out: &mut dyn Write) -> io::Result<()>;
+}
+
+pub(crate) fn run(
+    args: &StatusArgs,
+    site: &Settings,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
+    let sources = SourceMap::default();
+    let state: Result<Box<dyn State>, _> = match &args.from {
+        Some(address) => {
+            fleet::read(args, address, site, &sources, report).map(|it| Box::new(it) as _)
+        }
+        None if args.host.is_selected() => {
+            let error = Diagnostic::error("usage", "only a fleet has hosts to select");
+            Err(error.hint("add `--from URL`").into())
+        }
+        None => host::Host::read(args.root.as_deref()).map(|it| Box::new(it) as _),
+    };
+    let state = match state {
+        Ok(state) => state,
+        Err(errors) => {
+            report.show(&errors, &sources);
+            return Ok(status_of(&errors));
+        }
+    };
+    let status = if state.needs_attention() { Status::Found } else { Status::Success };
+    print_result(status, |out| match args.format {
+        Format::Json => writeln!(out, "{}", state.json()),
+        Format::Text if global.quiet => Ok(()),
+        Format::Text => state.print(global, out),
+    })
+}
+
+impl StatusArgs {
+    /// Otherwise a broken site file must not stop it.
+    pub(crate) fn needs_site(&self) -> bool {
+        self.host.has_condition()
+    }
+}

@@ -1,0 +1,171 @@
+//! Hosts that the site's facts need not know: those of a deployment, and those of a release.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use strata_apply::is_same_host;
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_facts::with_facter_names;
+use strata_files::path::PathExt as _;
+use strata_manifest::Failure;
+use strata_site::Selection;
+use strata_value::{Map, Value, json};
+use strata_workspace::Settings;
+use strata_workspace::hosts::is_one_host;
+
+use super::HostArgs;
+use super::hosts::{Facts, Host, failure, is_file_name, reader, selected};
+use crate::output::{self, Format, Style};
+
+impl HostArgs {
+    /// Returns `--hosts`, `--facts` or the site's facts.
+    pub(crate) fn path(&self, site: &Settings) -> Result<Option<PathBuf>, Diagnostics> {
+        let given = self.from.hosts.clone().or_else(|| self.from.facts.clone());
+        if given.is_some() { Ok(given) } else { site.existing_facts() }
+    }
+
+    pub(crate) fn has_condition(&self) -> bool {
+        self.select().condition.is_some()
+    }
+
+    /// Returns the selected hosts of `from`, and one without facts for each other name.
+    pub(crate) fn to_deploy(
+        &self,
+        from: Option<&Path>,
+        sources: &SourceMap,
+    ) -> Result<Vec<Host>, Failure> {
+        let mut select = self.select();
+        let known = match from {
+            Some(file) if is_one_host(file) && select.name().is_some() => {
+                vec![self.one(file, sources)?]
+            }
+            Some(from) if !is_empty(from) => self.listed(from, sources)?,
+            _ => Vec::new(),
+        };
+        // `web1` for `web1.example.com` is a mistake, and must not lose that host its facts.
+        let is_new = |name: &String| {
+            !Selection::is_glob(name) && !known.iter().any(|host| is_same_host(&host.name, name))
+        };
+        let mut new = Vec::new();
+        if select.condition.is_none() {
+            (new, select.names) = select.names.into_iter().partition(is_new);
+        }
+        let mut hosts = match (known.is_empty(), select.is_given() || new.is_empty()) {
+            (_, false) => Vec::new(),
+            (false, true) => selected(&select, known, sources)?,
+            (true, true) => {
+                let error = Diagnostic::error("usage", "there are no facts to select hosts from");
+                let hint = "name each host with `--node NAME`, or pass `--hosts DIR`";
+                return Err(Failure::of_configuration(error.hint(hint)));
+            }
+        };
+        for name in new {
+            if name.contains('@') || !is_file_name(&name) {
+                let error =
+                    Diagnostic::error("usage", format!("`{name}` is not the name of a host"));
+                let hint = "set the user in ~/.ssh/config, or pass `--ssh 'ssh -l USER'`";
+                return Err(Failure::of_configuration(error.hint(hint)));
+            }
+            if hosts.iter().all(|host| host.name != name) {
+                let facts =
+                    Facts::Read { source: name.clone(), host: strata_facts::Host::default() };
+                hosts.push(Host { name, facts, given: self.given.clone() });
+            }
+        }
+        Ok(hosts)
+    }
+
+    /// Returns the positions of the selected names. Only a condition reads the facts in `from`.
+    pub(crate) fn among(
+        &self,
+        names: &[&str],
+        from: Option<&Path>,
+        sources: &SourceMap,
+    ) -> Result<Vec<usize>, Diagnostics> {
+        let mut hosts = Vec::new();
+        if self.has_condition() {
+            let from = from.ok_or_else(|| {
+                let hint = "add `--hosts DIR`, or set `facts` in strata.toml";
+                Diagnostic::error("usage", "`--where` needs facts").hint(hint)
+            })?;
+            hosts = self.listed(from, sources).map_err(|failure| {
+                let mut errors = Diagnostics::new();
+                errors.extend(failure.diagnostics);
+                errors
+            })?;
+            hosts.sort_by(|a, b| a.name.cmp(&b.name));
+        }
+        let facts = |at: usize| {
+            let found = hosts.binary_search_by_key(&names[at], |host| &host.name).ok()?;
+            hosts[found].for_condition(sources)
+        };
+        self.select().compile(sources)?.of_names(names, None, facts)
+    }
+}
+
+impl Host {
+    /// Returns the host with the facts that it has just reported.
+    ///
+    /// Each replaces the site's fact of that name, and so does its form for Facter. Others, such as a role, stay.
+    pub(crate) fn refreshed(&self, fresh: &Map, sources: &SourceMap) -> Result<Self, Failure> {
+        let (source, mut host) = self.as_written(reader(sources)).map_err(failure)?;
+        let named = with_facter_names(fresh);
+        let kept = host
+            .facts
+            .iter()
+            .map(|old| (old.key, named.get(old.key).unwrap_or(&old.value).clone()));
+        host.facts = kept.chain(fresh.iter().map(|new| (new.key, new.value.clone()))).collect();
+        Ok(Self {
+            name: self.name.clone(),
+            facts: Facts::Read { source, host },
+            given: self.given.clone(),
+        })
+    }
+
+    /// Writes the facts of [`Self::refreshed`] into the host's file, or into a new one in `directory`.
+    pub(crate) fn save(
+        &self,
+        refreshed: &Self,
+        directory: &Path,
+        sources: &SourceMap,
+    ) -> Result<(), Failure> {
+        let path = match &self.facts {
+            Facts::In(file) => file.path.clone(),
+            Facts::Read { .. } => directory.join(format!("{}.json", self.name)),
+        };
+        let cannot = |why: String, hint| {
+            let message = format!("cannot save the facts in `{}`: {why}", path.slashed());
+            Failure::of_operation(Diagnostic::error("io", message).hint(hint))
+        };
+        let facts_of = |host: &Self| {
+            let (_, host) =
+                host.as_written(reader(sources).without_locations()).map_err(failure)?;
+            Ok::<_, Failure>(Value::map(host.facts))
+        };
+        let old = fs::read(&path).ok();
+        if let Some(old) = &old {
+            let content = str::from_utf8(old)
+                .ok()
+                .and_then(|it| json::parse(it.trim_start_matches('\u{feff}')).ok());
+            // A wrapper has other names than the facts in it.
+            let names = |facts: &Value| {
+                Some(facts.as_map()?.iter().map(|it| it.key.to_string()).collect::<BTreeSet<_>>())
+            };
+            if content.as_ref().and_then(names) != names(&facts_of(self)?) {
+                let why = "it has more than facts in JSON, which would be lost".to_owned();
+                return Err(cannot(why, "keep only the host's facts, in `HOST.json`"));
+            }
+        }
+        let style = Style { pretty: true, color: false };
+        let new = output::value(&facts_of(refreshed)?, Format::Json, style).map_err(failure)?;
+        crate::files::write(&path, old.as_deref(), new.as_bytes())
+            .map_err(|error| cannot(error.to_string(), "check the permissions and the free space"))
+    }
+}
+
+/// Whether this is a directory that has only hidden files, such as `.gitkeep`.
+fn is_empty(path: &Path) -> bool {
+    let is_hidden = |entry: fs::DirEntry| entry.file_name().as_encoded_bytes().starts_with(b".");
+    fs::read_dir(path).is_ok_and(|mut entries| entries.all(|entry| entry.is_ok_and(is_hidden)))
+}

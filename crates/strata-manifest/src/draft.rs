@@ -1,0 +1,82 @@
+//! A catalog whose assets from servers are still to be fetched.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::Arc;
+
+use sha2::{Digest as _, Sha256};
+use strata_diagnostics::{Diagnostic, redact};
+
+use crate::bundle::Hex;
+use crate::{Asset, Catalog, Failure};
+
+/// The result of [`Configuration::draft`](crate::Configuration::draft).
+#[derive(Debug)]
+pub struct Draft {
+    pub(crate) catalog: Catalog,
+    /// By their SHA-256.
+    pub(crate) remote: BTreeMap<[u8; 32], RemoteAsset>,
+}
+
+/// The arguments of `asset("https://…", "SHA256")`. It displays without credentials and query values.
+#[derive(Clone)]
+pub struct RemoteAsset {
+    pub(crate) address: String,
+    pub(crate) sha256: [u8; 32],
+}
+
+impl Draft {
+    /// The catalog, in which each asset from a server is empty. That is enough to validate it.
+    pub const fn catalog(&self) -> &Catalog {
+        &self.catalog
+    }
+
+    /// Completes the catalog. `fetch` must return only content that the asset [accepts](RemoteAsset::check).
+    pub fn finish(
+        mut self,
+        mut fetch: impl FnMut(&RemoteAsset) -> Result<Arc<[u8]>, Failure>,
+    ) -> Result<Catalog, Failure> {
+        for (sha256, asset) in &self.remote {
+            self.catalog.assets.insert(*sha256, Asset { content: fetch(asset)? });
+        }
+        Ok(self.catalog)
+    }
+}
+
+impl RemoteAsset {
+    /// The address as written, which may have credentials.
+    pub fn address(&self) -> &str {
+        &self.address
+    }
+
+    /// In lowercase hexadecimal.
+    pub fn sha256(&self) -> String {
+        Hex(&self.sha256).to_string()
+    }
+
+    /// Fails unless these bytes have the asset's SHA-256.
+    pub fn check(&self, content: &[u8]) -> Result<(), Failure> {
+        let found: [u8; 32] = Sha256::digest(content).into();
+        if found == self.sha256 {
+            return Ok(());
+        }
+        let error =
+            Diagnostic::error("config-asset-fetch", format!("`{self}` has another SHA-256"))
+                .note(format!("expected {}", self.sha256()))
+                .note(format!("found    {}", Hex(&found)))
+                .hint("if you trust the new content, put its SHA-256 in the call of `asset`");
+        Err(Failure::of_operation(error))
+    }
+}
+
+impl fmt::Display for RemoteAsset {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&redact(&self.address))
+    }
+}
+
+impl fmt::Debug for RemoteAsset {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "RemoteAsset({self})")
+    }
+}

@@ -1,0 +1,136 @@
+//! `asset` and `assets`, which add files to a host's bundle.
+
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use strata_eval::{Accepts, Custom, FunctionError, OwnedParameter};
+use strata_value::{Key, Map, Type, Value};
+
+use super::cache::{Content, FileCache};
+use super::path_parameter;
+use crate::bundle::{Hex, from_hex};
+use crate::{Asset, RemoteAsset};
+
+const SCHEMES: [&str; 3] = ["https://", "http://", "s3://"];
+
+/// The assets of one host, which its functions share.
+#[derive(Clone, Default)]
+pub(crate) struct Assets(Arc<Mutex<Collected>>);
+
+/// Both are keyed by SHA-256.
+#[derive(Default)]
+pub(crate) struct Collected {
+    pub assets: BTreeMap<[u8; 32], Asset>,
+    /// Those of the `assets` that are still empty.
+    pub remote: BTreeMap<[u8; 32], RemoteAsset>,
+}
+
+impl Assets {
+    pub(crate) fn take(&self) -> Collected {
+        std::mem::take(&mut self.collected())
+    }
+
+    /// Adds a file, and returns the value that stands for it.
+    fn add(&self, content: &Content) -> Value {
+        let digest = content.digest();
+        let mut collected = self.collected();
+        collected.remote.remove(&digest);
+        collected.assets.insert(digest, Asset { content: Arc::clone(&content.bytes) });
+        let size = i64::try_from(content.bytes.len()).unwrap_or(i64::MAX);
+        Value::object(Map::from_iter([
+            sha256_attribute(&digest),
+            (Key::new("size"), Value::int(size)),
+        ]))
+    }
+
+    /// Its value has no `size`, which only the server knows.
+    fn add_remote(&self, asset: RemoteAsset) -> Value {
+        let digest = asset.sha256;
+        let Collected { assets, remote } = &mut *self.collected();
+        if let Entry::Vacant(place) = assets.entry(digest) {
+            place.insert(Asset { content: Arc::default() });
+            remote.insert(digest, asset);
+        }
+        Value::object(Map::from_iter([sha256_attribute(&digest)]))
+    }
+
+    fn collected(&self) -> MutexGuard<'_, Collected> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+fn sha256_attribute(digest: &[u8; 32]) -> (Key, Value) {
+    (Key::new("sha256"), Value::string(Hex(digest).to_string()))
+}
+
+pub(super) fn file(cache: &Arc<FileCache>, directory: &str, collected: &Assets) -> Custom {
+    let cache = Arc::clone(cache);
+    let directory = directory.to_owned();
+    let collected = collected.clone();
+    let sha256 = OwnedParameter {
+        name: "sha256".to_owned(),
+        description: "The SHA-256 of a file on a server.".to_owned(),
+        ty: Type::String,
+        accepts: Accepts::default(),
+    };
+    Custom {
+        description: "Adds a file in the module, or one from a server, to the bundle.".to_owned(),
+        parameters: vec![path_parameter()],
+        variadic: Some(sha256),
+        result: Box::new(|arguments| {
+            Ok(match arguments.len() {
+                1 => Type::object([("sha256", Type::String), ("size", Type::Number)]),
+                _ => Type::object([("sha256", Type::String)]),
+            })
+        }),
+        body: Box::new(move |arguments| {
+            Ok(match remote(arguments)? {
+                Some(asset) => collected.add_remote(asset),
+                None => collected.add(&*cache.file(&directory, arguments)?),
+            })
+        }),
+    }
+}
+
+/// Returns `None` for a file in the module.
+fn remote(arguments: &[Value]) -> Result<Option<RemoteAsset>, FunctionError> {
+    let wrong = |at, message: &str, hint: &str| {
+        Err(FunctionError::argument(at, message.to_owned())
+            .code("config-asset")
+            .hint(hint.to_owned()))
+    };
+    let usage = "write `asset(\"https://…\", \"SHA256\")`, with the output of `sha256sum`";
+    let address = arguments[0].as_str().unwrap_or_default();
+    let is_remote = SCHEMES.iter().any(|scheme| address.starts_with(scheme));
+    match &arguments[1..] {
+        [] if is_remote => wrong(0, "a file from a server needs its SHA-256", usage),
+        [] => Ok(None),
+        [_, ..] if !is_remote => wrong(
+            1,
+            "only an address with `https://`, `http://` or `s3://` takes a SHA-256",
+            "remove it",
+        ),
+        [digest] => match from_hex(&digest.as_str().unwrap_or_default().to_ascii_lowercase()) {
+            Some(sha256) => Ok(Some(RemoteAsset { address: address.to_owned(), sha256 })),
+            None => wrong(1, "a SHA-256 has 64 hexadecimal digits", usage),
+        },
+        _ => wrong(2, "`asset` takes at most two arguments", usage),
+    }
+}
+
+pub(super) fn tree(cache: &Arc<FileCache>, directory: &str, collected: &Assets) -> Custom {
+    let (cache, directory) = (Arc::clone(cache), directory.to_owned());
+    let collected = collected.clone();
+    Custom {
+        description: "Adds the files below a directory of the module to the bundle.".to_owned(),
+        parameters: vec![path_parameter()],
+        variadic: None,
+        result: Box::new(|_| Ok(Type::Dynamic)),
+        body: Box::new(move |arguments| {
+            let files = cache.tree(&directory, arguments)?;
+            let assets = files.into_iter().map(|(name, content)| (name, collected.add(&content)));
+            Ok(Value::object(assets.collect::<Map>()))
+        }),
+    }
+}

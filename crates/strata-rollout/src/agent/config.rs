@@ -1,0 +1,220 @@
+//! The agent's settings. They are those of `ccm agent` (`agent/config.go` of Choria CCM), and four for releases.
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use strata_codec::Limits;
+use strata_codec::yaml::{self, Flavor};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span, did_you_mean};
+use strata_value::{Origin, Value};
+
+use crate::{Result, code};
+
+pub(super) const MIN_INTERVAL: Duration = Duration::from_secs(30);
+
+const NAMES: [&str; 13] = [
+    "interval",
+    "health_check_interval",
+    "manifests",
+    "external_data_url",
+    "nats_context",
+    "cache_dir",
+    "log_level",
+    "monitor_port",
+    "registration",
+    "store",
+    "signers",
+    "node",
+    "identity",
+];
+
+/// The settings of an [`Agent`](super::Agent). The fields have the names of the file's keys.
+#[derive(Clone)]
+#[non_exhaustive]
+pub struct Config {
+    /// The time between two runs.
+    pub interval: Duration,
+    /// The time between two rounds of health checks, apart from those of a run.
+    pub health_check_interval: Option<Duration>,
+    /// Files, or archives at `obj://…` or `http(s)://…`.
+    pub manifests: Vec<String>,
+    /// A document whose data is merged over that of each manifest.
+    pub external_data_url: Option<String>,
+    /// A context of the `nats` CLI.
+    pub nats_context: Option<String>,
+    /// Has the last good manifests, data and facts. By default it is `/etc/choria/ccm/source`.
+    pub cache_dir: Option<PathBuf>,
+    /// The least level that is logged.
+    pub log_level: Level,
+    /// The port that serves `/metrics`, on all addresses.
+    pub monitor_port: Option<u16>,
+    /// How `register_when_stable` is published.
+    pub registration: Option<Registration>,
+    /// The address of the store whose releases to follow.
+    pub store: Option<String>,
+    /// The file with the keys that may sign releases. By default it is `/etc/strata/signers`.
+    pub signers: Option<PathBuf>,
+    /// The host's name in a release, if that is not its own.
+    pub node: Option<String>,
+    /// The private key that decrypts bundles. By default, those of the SSH server are tried.
+    pub identity: Option<PathBuf>,
+}
+
+/// The weight of a line in the log.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Level {
+    /// Each resource.
+    Debug,
+    /// Each run.
+    Info,
+    /// Changes and warnings.
+    Warn,
+    /// Failures.
+    Error,
+}
+
+/// Where registrations go.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Registration {
+    /// To whoever listens.
+    Nats,
+    /// To the stream `REGISTRATION`.
+    JetStream,
+}
+
+impl Default for Config {
+    fn default() -> Self {
+        Self {
+            interval: Duration::from_secs(300),
+            health_check_interval: None,
+            manifests: Vec::new(),
+            external_data_url: None,
+            nats_context: None,
+            cache_dir: None,
+            log_level: Level::Info,
+            monitor_port: None,
+            registration: None,
+            store: None,
+            signers: None,
+            node: None,
+            identity: None,
+        }
+    }
+}
+
+impl Config {
+    /// The files to look for, in this order.
+    pub const FILES: [&str; 2] = ["/etc/strata/agent.yaml", "/etc/choria/ccm/config.yaml"];
+
+    /// Reads YAML. As in `ccm`, an unknown key is no error.
+    pub fn read(file: &SourceFile, warnings: &mut Diagnostics) -> Result<Self> {
+        let document = yaml::read(file, Flavor::Goccy, &Limits::default())?;
+        warnings.extend(document.warnings);
+        let mut config = Self::default();
+        if document.value.is_null() {
+            return Ok(config);
+        }
+        let Some(map) = document.value.as_map() else {
+            let error = Diagnostic::error(code::AGENT_CONFIG, "the settings must be a map");
+            return Err(error
+                .at(span(document.value.origin()), "")
+                .hint("write lines such as `interval: 5m`")
+                .into());
+        };
+        let mut errors = Diagnostics::new();
+        for entry in
+            map.iter().filter(|entry| !entry.value.is_null() && entry.value.as_str() != Some(""))
+        {
+            let name = entry.key.to_string();
+            if !NAMES.contains(&&*name) {
+                let hint = did_you_mean(&name, NAMES)
+                    .map_or("remove it".to_owned(), |it| format!("did you mean `{it}`?"));
+                let warning =
+                    Diagnostic::warning(code::AGENT_CONFIG, format!("unknown setting `{name}`"));
+                warnings.push(warning.at(span(entry.key_origin), "").hint(hint));
+            } else if let Err(expected) = config.set(&name, &entry.value) {
+                let error = Diagnostic::error(code::AGENT_CONFIG, format!("`{name}` is not valid"));
+                errors.push(
+                    error.at(span(entry.value.origin()), "").hint(format!("write {expected}")),
+                );
+            }
+        }
+        if errors.is_empty() { Ok(config) } else { Err(errors) }
+    }
+
+    /// The error says what is expected.
+    fn set(&mut self, name: &str, value: &Value) -> Result<(), &'static str> {
+        let string = |value: &Value| value.as_str().map(str::to_owned).ok_or("a string");
+        let path = || string(value).map(|it| Some(it.into()));
+        match name {
+            "interval" => {
+                let interval = duration(value).filter(|it| *it >= MIN_INTERVAL);
+                self.interval =
+                    interval.ok_or("a duration of at least 30 seconds, such as `5m`")?;
+            }
+            "health_check_interval" => {
+                let interval = duration(value).ok_or("a duration such as `1m`")?;
+                self.health_check_interval = Some(interval).filter(|it| !it.is_zero());
+            }
+            "manifests" => {
+                let list = value.as_seq().ok_or("a list of files and addresses")?;
+                for source in list {
+                    let source = string(source)?;
+                    if !self.manifests.contains(&source) {
+                        self.manifests.push(source);
+                    }
+                }
+            }
+            "log_level" => {
+                self.log_level = match value.as_str() {
+                    Some("debug") => Level::Debug,
+                    Some("info") => Level::Info,
+                    Some("warn") => Level::Warn,
+                    Some("error") => Level::Error,
+                    _ => return Err("`debug`, `info`, `warn` or `error`"),
+                };
+            }
+            "monitor_port" => {
+                let port = value.as_int().and_then(|port| u16::try_from(port.max(0)).ok());
+                self.monitor_port =
+                    Some(port.ok_or("a number up to 65535")?).filter(|port| *port > 0);
+            }
+            "registration" => {
+                self.registration = Some(match value.as_str() {
+                    Some("nats") => Registration::Nats,
+                    Some("jetstream") => Registration::JetStream,
+                    _ => return Err("`nats` or `jetstream`"),
+                });
+            }
+            "external_data_url" => self.external_data_url = Some(string(value)?),
+            "nats_context" => self.nats_context = Some(string(value)?),
+            "store" => self.store = Some(string(value)?),
+            "node" => self.node = Some(string(value)?),
+            "cache_dir" => self.cache_dir = path()?,
+            "signers" => self.signers = path()?,
+            _ => self.identity = path()?,
+        }
+        Ok(())
+    }
+
+    /// Returns where a default path is. An image has its own.
+    pub fn default_path(path: &str, root: Option<&Path>) -> PathBuf {
+        root.unwrap_or(Path::new("/")).join(path.trim_start_matches('/'))
+    }
+}
+
+fn duration(value: &Value) -> Option<Duration> {
+    /// It keeps a time in the future from overflowing.
+    const LONGEST: Duration = Duration::from_secs(366 * 24 * 3600);
+    let nanoseconds = value
+        .as_int()
+        .filter(|it| *it == 0)
+        .or_else(|| strata_ccm::duration::nanoseconds(value.as_str()?))?;
+    Some(Duration::from_nanos(nanoseconds.try_into().ok()?).min(LONGEST))
+}
+
+fn span(origin: Origin) -> Span {
+    origin.address().map_or(Span::NONE, Span::at)
+}

@@ -1,0 +1,170 @@
+//! One CCM manifest of an agent: a file, or an archive on a server.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use strata_apply::ManifestFiles;
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, redact_url};
+#[cfg(feature = "nats")]
+use strata_sources::Nats;
+use strata_sources::{Address, Archive, FetchError, Fetcher, Options, object_address};
+
+use super::Surroundings;
+use super::cache::Cache;
+use crate::store::Wake;
+use crate::{Record, Result, code};
+
+pub(super) struct ManifestFile {
+    address: String,
+    /// The address without credentials.
+    pub name: String,
+    place: Place,
+    servers: Options,
+    cache: Cache,
+    /// That of the last good content.
+    digest: Option<String>,
+    /// That content, while the cache cannot take it, with the reason.
+    unsaved: Option<(Vec<u8>, String)>,
+}
+
+enum Place {
+    File,
+    Web,
+    #[cfg(feature = "nats")]
+    Object {
+        nats: Box<Nats>,
+        bucket: String,
+        name: String,
+        version: Option<String>,
+    },
+}
+
+/// A manifest that is ready to be loaded.
+pub(super) struct Opened {
+    pub file: Arc<SourceFile>,
+    pub files: Box<dyn ManifestFiles>,
+    pub digest: String,
+}
+
+impl ManifestFile {
+    pub(super) fn new(address: &str, servers: &Options, cache: Cache) -> Result<Self> {
+        let name = redact_url(address);
+        let place = match (object_address(address), Address::parse(address)) {
+            #[cfg(feature = "nats")]
+            (Ok(Some((bucket, name))), _) => {
+                Place::Object { nats: Box::new(Nats::new(servers)), bucket, name, version: None }
+            }
+            (_, Ok(Address::Http(_))) => Place::Web,
+            _ if !address.contains("://") => Place::File,
+            _ => {
+                let error = Diagnostic::error(
+                    code::AGENT_CONFIG,
+                    format!("`{name}` is not the address of a manifest"),
+                );
+                return Err(error
+                    .hint("name a file, `https://HOST/PATH` or `obj://BUCKET/NAME`")
+                    .into());
+            }
+        };
+        let mut servers = servers.clone();
+        // With its entity tags, a server sends an archive only if it has changed.
+        servers.cache = Some(cache.0.join("documents"));
+        Ok(Self {
+            address: address.to_owned(),
+            name,
+            place,
+            servers,
+            cache,
+            digest: None,
+            unsaved: None,
+        })
+    }
+
+    pub(super) const fn is_local(&self) -> bool {
+        matches!(self.place, Place::File)
+    }
+
+    pub(super) const fn poll_time(&self) -> Duration {
+        Duration::from_secs(if self.is_local() { 2 } else { 30 })
+    }
+
+    /// Looks for new content. Returns whether there is any.
+    #[cfg_attr(
+        not(feature = "nats"),
+        expect(unused_variables, reason = "only NATS tells of changes")
+    )]
+    pub(super) fn refresh(&mut self, wake: &Wake) -> Result<bool> {
+        let limit = self.servers.max_bytes;
+        let bytes = match &mut self.place {
+            Place::File | Place::Web => {
+                Fetcher::new(self.servers.clone()).bytes(&self.address).map_err(failed)?
+            }
+            #[cfg(feature = "nats")]
+            Place::Object { nats, bucket, name, version } => {
+                let failed =
+                    |failure| failed(FetchError::Nats { name: self.name.clone(), failure });
+                nats.listen(&format!("$O.{bucket}.M.>"), wake).map_err(failed)?;
+                let current = nats.object_version(bucket, name).map_err(failed)?;
+                if version.as_ref() == Some(&current) && self.digest.is_some() {
+                    return Ok(false);
+                }
+                let bytes = nats.object(bucket, name, limit).map_err(failed)?;
+                // An archive that cannot be unpacked must fail each time.
+                Archive::of_bytes(&self.name, bytes.clone(), limit).map_err(self::failed)?;
+                *version = Some(current);
+                bytes
+            }
+        };
+        let digest = Some(Record::digest_of(&bytes));
+        if digest == self.digest {
+            return Ok(false);
+        }
+        if !self.is_local() {
+            Archive::of_bytes(&self.name, bytes.clone(), limit).map_err(failed)?;
+            self.unsaved = self.cache.write(&self.address, &bytes).err().map(|why| (bytes, why));
+        }
+        self.digest = digest;
+        Ok(true)
+    }
+
+    /// Opens the last good content. Returns `None` if there is none.
+    pub(super) fn open(
+        &mut self,
+        sources: &SourceMap,
+        surroundings: &dyn Surroundings,
+        notes: &mut Vec<String>,
+    ) -> Result<Option<Opened>> {
+        let fetcher = Fetcher::new(self.servers.clone());
+        let bytes = match &self.unsaved {
+            _ if self.is_local() => Some(fetcher.bytes(&self.address).map_err(failed)?),
+            Some((bytes, why)) => {
+                notes.push(why.clone());
+                Some(bytes.clone())
+            }
+            None => self.cache.read(&self.address),
+        };
+        let Some(bytes) = bytes else {
+            // The copy may have been lost, and the next look at the server replaces it.
+            self.digest = None;
+            return Ok(None);
+        };
+        let digest = Record::digest_of(&bytes);
+        let (name, text, path, archive) = if self.is_local() {
+            (self.name.clone(), bytes, PathBuf::from(&self.address), None)
+        } else {
+            let archive =
+                Archive::of_bytes(&self.name, bytes, self.servers.max_bytes).map_err(failed)?;
+            let text = archive.read(&archive.main).unwrap_or_default().to_vec();
+            (archive.main_name.clone(), text, PathBuf::from(&archive.main), Some(archive))
+        };
+        let file = sources.add_private(&*name, strata_codec::decode(&name, text)?);
+        let files = surroundings.files(path.parent().unwrap_or(Path::new("")), archive, fetcher);
+        Ok(Some(Opened { file, files, digest }))
+    }
+}
+
+#[expect(clippy::needless_pass_by_value, reason = "it is passed to `map_err`")]
+fn failed(error: FetchError) -> Diagnostics {
+    Diagnostic::error(code::AGENT_INPUT, error.message()).hint(error.help()).into()
+}

@@ -1,0 +1,265 @@
+//! What the agents of a fleet report, in the format `strata-report/1`, and what follows from it.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use crate::release::{Index, Signers, refusal};
+use crate::store::MAX_REPORT_BYTES;
+use crate::{Pause, Record, Release, Result, Store, to_json};
+
+const FORMAT: &str = "strata-report/1";
+
+/// A host is late after two intervals and this many seconds, which also allow for its clock.
+const GRACE_SECONDS: i64 = 60;
+
+/// The latest word of one agent.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Report {
+    format: String,
+    /// As in RFC 3339.
+    pub time: String,
+    /// The seconds between its runs.
+    pub interval: u32,
+    /// Whether somebody has paused it.
+    pub paused: Option<Pause>,
+    /// Why it cannot fetch, or refuses what it has fetched.
+    pub problems: Vec<String>,
+    /// The last run of each of its sources, with at most a few of the resources.
+    pub runs: Vec<Record>,
+}
+
+/// The hosts of a store.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Fleet {
+    /// The current release.
+    pub release: Release,
+    /// When it was published, as in RFC 3339.
+    pub published: String,
+    /// Those of the release, and any others that still report. They are sorted by name.
+    pub hosts: Vec<FleetHost>,
+}
+
+/// One host of a [`Fleet`].
+#[derive(Debug, Serialize)]
+#[non_exhaustive]
+pub struct FleetHost {
+    /// As in the release.
+    pub name: String,
+    /// How it is doing.
+    pub standing: Standing,
+    /// Why it has failed, or why it is paused.
+    pub causes: Vec<String>,
+    /// `None` if it has none that can be read.
+    pub report: Option<Report>,
+    /// Whether its agent may yet take the current release without anybody's help.
+    #[serde(skip)]
+    pub is_awaited: bool,
+}
+
+/// The first of these that is true of a host.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Standing {
+    /// It has never reported.
+    NeverSeen,
+    /// It has not reported for two of its intervals.
+    Late,
+    /// Somebody is at work on it.
+    Paused,
+    /// It cannot get or apply its current bundle, or one of its resources has failed.
+    Failed,
+    /// It has not applied its current bundle yet.
+    Behind,
+    /// It has, and the last run changed something.
+    Changed,
+    /// It has, and the last run changed nothing.
+    Current,
+}
+
+impl Standing {
+    /// Whether the host may not be as desired.
+    pub const fn needs_attention(self) -> bool {
+        !matches!(self, Self::Changed | Self::Current)
+    }
+}
+
+impl Report {
+    pub(crate) fn new(
+        interval: u32,
+        paused: Option<Pause>,
+        problems: Vec<String>,
+        runs: Vec<Record>,
+    ) -> Self {
+        Self { format: FORMAT.to_owned(), time: crate::now(), interval, paused, problems, runs }
+    }
+
+    /// Returns its JSON. If that is too long, each run keeps fewer resources, and the failed ones longest.
+    pub(crate) fn into_json(mut self) -> Vec<u8> {
+        const MAX_RESOURCES: usize = 64;
+        const MAX_MESSAGE_BYTES: usize = 500;
+        for run in &mut self.runs {
+            run.resources.sort_by_key(|resource| !resource.has_failed());
+            let messages = run.resources.iter_mut().map(|resource| &mut resource.message);
+            for text in messages.chain(&mut run.notes).chain(&mut run.error) {
+                shorten(text, MAX_MESSAGE_BYTES);
+            }
+        }
+        let texts = self.problems.iter_mut().chain(self.paused.as_mut().map(|it| &mut it.reason));
+        texts.for_each(|text| shorten(text, MAX_MESSAGE_BYTES));
+        let mut kept = MAX_RESOURCES;
+        loop {
+            self.runs.iter_mut().for_each(|run| run.resources.truncate(kept));
+            let json = to_json(&self);
+            if json.len() as u64 <= MAX_REPORT_BYTES || kept == 1 {
+                return json;
+            }
+            kept /= 2;
+        }
+    }
+
+    fn is_late(&self, now: Timestamp) -> bool {
+        let allowed = 2 * i64::from(self.interval) + GRACE_SECONDS;
+        // A report from the future would never become late.
+        self.time
+            .parse::<Timestamp>()
+            .map_or(true, |time| (now.as_second() - time.as_second()).abs() > allowed)
+    }
+}
+
+fn shorten(text: &mut String, bytes: usize) {
+    if let Some((at, _)) = text.char_indices().find(|(at, _)| *at >= bytes) {
+        text.replace_range(at.., "…");
+    }
+}
+
+impl Fleet {
+    /// Reads the current release and all reports. Without `signers`, it takes the index on trust.
+    pub fn read(store: &Store, signers: Option<&Signers>) -> Result<Self> {
+        let no_release = || {
+            refusal(
+                format!("`{}` has no release", store.name()),
+                "check the address, or run `strata publish`",
+            )
+        };
+        let bytes = store.index()?.ok_or_else(no_release)?.bytes;
+        let index = match signers {
+            Some(signers) => Index::verified(&bytes, signers)?.0,
+            None => Index::unverified(&bytes)?,
+        };
+        let mut known: BTreeMap<String, (Option<String>, Option<Vec<u8>>)> = BTreeMap::new();
+        for (name, entry) in index.entries(store)? {
+            known.entry(name).or_default().0 = Some(entry.digest);
+        }
+        for (name, report) in store.reports()? {
+            known.entry(name).or_default().1 = Some(report);
+        }
+        let now = Timestamp::now();
+        let mut hosts = Vec::new();
+        for (name, (digest, report)) in known {
+            let host = FleetHost::new(name, digest.as_deref(), report.as_deref(), now);
+            // A host that has left the release and gone quiet is retired.
+            let is_retired =
+                digest.is_none() && (host.standing == Standing::Late || host.report.is_none());
+            if !is_retired {
+                hosts.push(host);
+            }
+        }
+        Ok(Self { release: index.release, published: index.time, hosts })
+    }
+}
+
+impl FleetHost {
+    /// `digest` is that of the host's bundle in the current release.
+    fn new(name: String, digest: Option<&str>, json: Option<&[u8]>, now: Timestamp) -> Self {
+        let report = json.and_then(|json| serde_json::from_slice::<Report>(json).ok());
+        let Some(report) = report.filter(|report| report.format == FORMAT) else {
+            let (standing, causes) = match json {
+                Some(_) => (Standing::Failed, vec!["its report cannot be read".to_owned()]),
+                None => (Standing::NeverSeen, Vec::new()),
+            };
+            return Self { name, standing, causes, report: None, is_awaited: true };
+        };
+        let has_bundle = |run: &Record| run.release.is_some() && run.digest.as_deref() == digest;
+        let is_current = report.runs.iter().any(has_bundle);
+        // The failure of an earlier bundle is what the current one may be for.
+        let runs = report.runs.iter().filter(|run| run.release.is_none() || has_bundle(run));
+        let mut causes = report.problems.clone();
+        causes.extend(runs.flat_map(Record::failures));
+        causes.dedup();
+        let standing = if report.is_late(now) {
+            causes.clear();
+            Standing::Late
+        } else if let Some(pause) = &report.paused {
+            causes = vec![pause.to_string()];
+            Standing::Paused
+        } else if !causes.is_empty() {
+            Standing::Failed
+        } else if !is_current {
+            Standing::Behind
+        } else if report.runs.iter().any(|run| run.counts.changed > 0) {
+            Standing::Changed
+        } else {
+            Standing::Current
+        };
+        let is_awaited = !is_current
+            && digest.is_some()
+            && !matches!(standing, Standing::Late | Standing::Paused);
+        Self { name, standing, causes, report: Some(report), is_awaited }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn standing(
+        digest: &str,
+        age: i64,
+        change: impl FnOnce(&mut Report),
+    ) -> (Standing, Vec<String>) {
+        let run = Record {
+            digest: Some("a".into()),
+            release: Some(Release::default()),
+            finished: true,
+            ..Record::default()
+        };
+        let mut report = Report::new(300, None, Vec::new(), vec![run]);
+        change(&mut report);
+        let now = Timestamp::from_second(Timestamp::now().as_second() + age).unwrap();
+        let host = FleetHost::new("web1".into(), Some(digest), Some(&report.into_json()), now);
+        (host.standing, host.causes)
+    }
+
+    #[test]
+    fn only_a_recent_and_whole_run_of_the_current_bundle_is_fine() {
+        assert_eq!(standing("a", 600, |_| {}).0, Standing::Current);
+        assert_eq!(standing("a", 700, |_| {}).0, Standing::Late);
+        assert_eq!(standing("a", -700, |_| {}).0, Standing::Late);
+        assert_eq!(standing("b", 0, |_| {}).0, Standing::Behind);
+        assert_eq!(standing("a", 0, |it| it.runs.clear()).0, Standing::Behind);
+        assert_eq!(standing("a", 0, |it| it.runs[0].finished = false).0, Standing::Failed);
+        assert_eq!(standing("b", 0, |it| it.runs[0].finished = false).0, Standing::Behind);
+        assert_eq!(standing("a", 0, |it| it.problems.push("refused".into())).0, Standing::Failed);
+        assert_eq!(standing("a", 0, |it| it.format = "strata-report/2".into()).0, Standing::Failed);
+    }
+
+    #[test]
+    fn a_failure_survives_the_shortening_of_a_long_report() {
+        let resource = |outcome: &str| crate::RecordedResource {
+            id: "x".repeat(2000),
+            outcome: outcome.into(),
+            message: "é".repeat(900),
+        };
+        let (standing, causes) = standing("a", 0, |it| {
+            it.runs[0].resources = vec![resource("created"); 5000];
+            it.runs[0].resources.push(resource("failed"));
+            assert!(it.clone().into_json().len() as u64 <= MAX_REPORT_BYTES);
+        });
+        assert_eq!((standing, causes.len()), (Standing::Failed, 1));
+    }
+}

@@ -1,0 +1,30 @@
+//! Releases: a bundle for each host, named by one signed index.
+//!
+//! ```text
+//! index ── signature        a key that the agents list
+//!   ├─ part ── SHA-256      the hosts whose names fall into it
+//!   │    ├─ web1 ── SHA-256 of its bundle, as stored: encrypted to the SSH key of web1
+//!   │    └─ …
+//!   └─ …
+//! ```
+//!
+//! An agent reads the index, one part and one bundle. So the bytes that it needs grow only with the square root
+//! of the fleet. A publisher writes bottom up, and the index last, so readers see the old release or the new one.
+
+mod index;
+mod publication;
+mod seal;
+mod signature;
+
+use strata_diagnostics::{Diagnostic, Diagnostics};
+
+pub(crate) use index::{Entry, Index, Part};
+pub use publication::{Publication, PublishOptions, Published};
+pub(crate) use seal::unseal;
+pub use signature::{Signers, SigningKey};
+
+use crate::code;
+
+pub(crate) fn refusal(message: impl Into<String>, hint: &str) -> Diagnostics {
+    Diagnostic::error(code::REFUSED, message).hint(hint).into()
+}

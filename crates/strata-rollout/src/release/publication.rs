@@ -1,0 +1,241 @@
+//! Makes the next release of a store.
+
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_manifest::{Catalog, bundle};
+use strata_value::Map;
+
+use super::index::object_name;
+use super::seal::{HostKey, has_secrets};
+use super::{Entry, Index, Part, Signers, SigningKey, refusal};
+use crate::store::{MAX_INDEX_BYTES, REQUESTS_AT_ONCE, Versioned};
+use crate::{Release, Result, Store, code, sha256, workers};
+
+/// A host reads no larger file from its own disk.
+const MAX_BUNDLE_BYTES: usize = 1000 << 20;
+
+/// The settings of a [`Publication`].
+#[derive(Clone, Default)]
+#[non_exhaustive]
+pub struct PublishOptions {
+    /// What to call the release, such as its commit.
+    pub name: Option<String>,
+    /// The other keys that may have signed earlier releases.
+    pub signers: Signers,
+    /// Whether a bundle with secrets may be stored in plain text, if its host has no SSH key.
+    pub allows_plaintext: bool,
+    /// Starts again at this number. Nothing in the store is then used or checked.
+    pub sequence: Option<u64>,
+    /// Whether the hosts that get no bundle keep their current one. Otherwise they leave the release.
+    pub keeps_other_hosts: bool,
+}
+
+/// A release in the making. No agent sees any of it before [`Self::finish`].
+pub struct Publication<'s> {
+    store: &'s Store,
+    key: SigningKey,
+    options: PublishOptions,
+    stored: Option<Versioned>,
+    /// The release that this one follows, with all its entries.
+    current: Option<(Index, Part)>,
+    entries: Mutex<Part>,
+}
+
+/// The result of a [`Publication`].
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Published {
+    /// The current release of the store.
+    pub release: Release,
+    /// It is false if the store had the same bundles already.
+    pub is_new: bool,
+    /// The number of hosts in it.
+    pub hosts: usize,
+    /// Those with another bundle than before.
+    pub moved: Vec<String>,
+    /// Those that only the earlier release had.
+    pub left: Vec<String>,
+    /// The number of bundles that are not encrypted.
+    pub in_plain_text: usize,
+}
+
+impl<'s> Publication<'s> {
+    /// Reads and checks the current release. The new one copies from it, so it must have a known signer.
+    pub fn begin(store: &'s Store, key: SigningKey, mut options: PublishOptions) -> Result<Self> {
+        options.signers = options.signers.with(&key);
+        store.prepare()?;
+        let stored = store.index()?;
+        let mut current = None;
+        if let Some(stored) = &stored {
+            let verified = Index::verified(&stored.bytes, &options.signers);
+            match (options.sequence, verified) {
+                (None, verified) => {
+                    let hint = "pass the other keys with `--signers FILE`, or start again with `--sequence N`";
+                    let (index, _) = verified.map_err(|errors| with_hint(errors, hint))?;
+                    let entries = index.entries(store)?;
+                    current = Some((index, entries));
+                }
+                (Some(sequence), Ok((index, _))) if sequence <= index.release.sequence => {
+                    let message = format!("the store has {} already", index.release);
+                    return Err(Diagnostic::error("usage", message)
+                        .hint("pass a higher `--sequence`")
+                        .into());
+                }
+                (Some(_), _) => {}
+            }
+        }
+        Ok(Self { store, key, options, stored, current, entries: Mutex::default() })
+    }
+
+    /// Uploads the bundle of a host, unless the current release has it. Threads may call this at once.
+    ///
+    /// The bundle is encrypted if the facts have an SSH key, whether or not a secret is known to be in it.
+    pub fn add(&self, host: &str, facts: &Map, catalog: &Catalog) -> Result<()> {
+        if host.is_empty() {
+            return Err(Diagnostic::error("usage", "the host has no name")
+                .hint("pass `--node NAME`")
+                .into());
+        }
+        let key = HostKey::of(facts)?;
+        if key.is_none() && !self.options.allows_plaintext && has_secrets(catalog) {
+            let message =
+                "the bundle has secrets, but the host's facts have no SSH key to encrypt it to";
+            let hint = "get `ssh.ed25519.key` with `strata deploy --plan --save-facts`, or pass `--plaintext`";
+            return Err(Diagnostic::error(code::PLAINTEXT, message).hint(hint).into());
+        }
+        let encoded = bundle::encode_for(catalog, Some(host))
+            .map_err(|error| Diagnostic::error("bundle-value", error.to_string()))?;
+        if encoded.bytes.len() > MAX_BUNDLE_BYTES {
+            let error = Diagnostic::error(
+                "limit-bytes",
+                format!("the bundle is larger than {MAX_BUNDLE_BYTES} bytes"),
+            );
+            return Err(error.hint("let the host download the large files").into());
+        }
+        let digest = encoded.digest.to_string();
+        let fingerprint = key.as_ref().map(|key| key.fingerprint.clone());
+        let known = self.current.as_ref().and_then(|(_, entries)| entries.get(host));
+        let entry =
+            if let Some(known) = known.filter(|it| it.digest == digest && it.key == fingerprint) {
+                known.clone()
+            } else {
+                let bytes = match key {
+                    Some(key) => key.seal(&encoded.bytes)?,
+                    None => encoded.bytes,
+                };
+                let object = sha256(&bytes);
+                self.store.put(&object_name(&object), &bytes)?;
+                Entry { digest, object, size: bytes.len() as u64, key: fingerprint }
+            };
+        self.entries().insert(host.to_owned(), entry);
+        Ok(())
+    }
+
+    /// Gives hosts their bundles of an earlier release, by default of the one before the current.
+    ///
+    /// `select` gets the names of its hosts, and returns the positions of those to take.
+    pub fn restore(
+        &self,
+        sequence: Option<u64>,
+        select: impl FnOnce(&[&str]) -> Result<Vec<usize>>,
+    ) -> Result<Release> {
+        let current = self.current.as_ref().map_or(0, |(index, _)| index.release.sequence);
+        let sequence = sequence.unwrap_or(current.saturating_sub(1));
+        let bytes = if sequence < current {
+            self.store.get(&archive_name(sequence), MAX_INDEX_BYTES)?
+        } else {
+            None
+        };
+        let Some(bytes) = bytes else {
+            let message = format!("`{}` has no earlier release {sequence}", self.store.name());
+            return Err(Diagnostic::error("usage", message)
+                .hint(format!("the current release is {current}"))
+                .into());
+        };
+        let (index, _) = Index::verified(&bytes, &self.options.signers)?;
+        if index.release.sequence != sequence {
+            let message =
+                format!("the store has {} in the place of release {sequence}", index.release);
+            return Err(refusal(message, "find out who else writes to the store"));
+        }
+        let entries = index.entries(self.store)?;
+        let names: Vec<_> = entries.keys().map(String::as_str).collect();
+        let selected: Vec<_> = select(&names)?.into_iter().map(|at| names[at]).collect();
+        // A rule of the store may have removed old objects.
+        workers::try_map(&selected, REQUESTS_AT_ONCE, |host| {
+            entries[*host].read(self.store).map(drop)
+        })?;
+        self.entries()
+            .extend(selected.into_iter().map(|host| (host.to_owned(), entries[host].clone())));
+        Ok(index.release)
+    }
+
+    /// Signs the index, and replaces that of the store.
+    pub fn finish(self) -> Result<Published> {
+        let none = Part::new();
+        let earlier = self.current.as_ref().map_or(&none, |(_, entries)| entries);
+        let mut entries =
+            if self.options.keeps_other_hosts { earlier.clone() } else { Part::new() };
+        entries.append(&mut self.entries());
+        let moved = entries.iter().filter(|(host, entry)| earlier.get(*host) != Some(entry));
+        let moved: Vec<_> = moved.map(|(host, _)| host.clone()).collect();
+        let left: Vec<_> =
+            earlier.keys().filter(|host| !entries.contains_key(*host)).cloned().collect();
+        let current = self.current.as_ref().map(|(index, _)| index);
+        let unchanged =
+            current.filter(|_| moved.is_empty() && left.is_empty() && self.has_signed_current());
+        Ok(Published {
+            release: match unchanged {
+                Some(index) => index.release.clone(),
+                None => self.write(&entries)?,
+            },
+            is_new: unchanged.is_none(),
+            hosts: entries.len(),
+            in_plain_text: entries.values().filter(|entry| entry.key.is_none()).count(),
+            moved,
+            left,
+        })
+    }
+
+    /// Otherwise the same bundles are worth a release: the earlier key may be about to go.
+    fn has_signed_current(&self) -> bool {
+        let own = Signers::default().with(&self.key);
+        self.stored.as_ref().is_some_and(|stored| Index::verified(&stored.bytes, &own).is_ok())
+    }
+
+    fn write(&self, entries: &Part) -> Result<Release> {
+        let current = self.current.as_ref().map(|(index, _)| index);
+        let next = current.map_or(1, |index| index.release.sequence.saturating_add(1));
+        let release = Release {
+            sequence: self.options.sequence.unwrap_or(next),
+            name: self.options.name.clone(),
+        };
+        let (index, mut parts) = Index::new(release, entries);
+        let signed = index.signed(&self.key)?;
+        parts.retain(|part| current.is_none_or(|current| !current.has_part(part)));
+        workers::try_map(&parts, REQUESTS_AT_ONCE, |part| {
+            self.store.put(&object_name(&sha256(part)), part)
+        })?;
+        // Only an index that was current is archived, so a killed publisher leaves no signed one behind.
+        if let (Some(current), Some(stored)) = (current, &self.stored) {
+            self.store.put(&archive_name(current.release.sequence), &stored.bytes)?;
+        }
+        self.store.replace_index(&signed, self.stored.as_ref().map(|it| it.version.as_str()))?;
+        Ok(index.release)
+    }
+
+    fn entries(&self) -> MutexGuard<'_, Part> {
+        self.entries.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+fn archive_name(sequence: u64) -> String {
+    format!("releases/{sequence}")
+}
+
+fn with_hint(errors: Diagnostics, hint: &str) -> Diagnostics {
+    let mut all = Diagnostics::new();
+    all.extend(errors.into_iter().map(|error| error.hint(hint)));
+    all
+}

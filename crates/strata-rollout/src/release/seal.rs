@@ -1,0 +1,79 @@
+//! Encrypts a bundle with age to its host's SSH key, and decrypts it there.
+
+#![expect(
+    deprecated,
+    reason = "an SSH key does not resist a quantum computer, but each host has one; see SECURITY.md"
+)]
+
+use std::path::PathBuf;
+
+use age::ssh::{Identity, Recipient};
+use ssh_key::PublicKey;
+use strata_facts::SshKeys;
+use strata_manifest::Catalog;
+use strata_site::secrets::content;
+use strata_value::{Map, Value};
+use zeroize::Zeroizing;
+
+use super::signature::{bad_key, fingerprint, read_key_file};
+use crate::Result;
+
+/// A larger asset is a program or an archive, not a key or a list of passwords.
+const MAX_SEARCHED_BYTES: usize = 1 << 20;
+
+/// The public key of one host.
+pub(super) struct HostKey {
+    recipient: Recipient,
+    pub fingerprint: String,
+}
+
+impl HostKey {
+    /// Returns `None` if the facts have none.
+    pub(super) fn of(facts: &Map) -> Result<Option<Self>> {
+        let Some(line) = SshKeys::of_host(facts) else { return Ok(None) };
+        match (line.parse(), PublicKey::from_openssh(&line)) {
+            (Ok(recipient), Ok(key)) => {
+                Ok(Some(Self { recipient, fingerprint: fingerprint(&key) }))
+            }
+            _ => Err(bad_key(
+                "the SSH key in the host's facts is damaged, or too short".to_owned(),
+                "gather the facts again; the host needs an Ed25519 key, or an RSA key of 2,048 bits or more",
+            )),
+        }
+    }
+
+    pub(super) fn seal(&self, bundle: &[u8]) -> Result<Vec<u8>> {
+        age::encrypt(&self.recipient, bundle).map_err(|error| {
+            bad_key(format!("cannot encrypt the bundle: {error}"), "gather the facts again")
+        })
+    }
+}
+
+/// Decrypts a bundle with the one of these private keys that has the `wanted` fingerprint.
+pub(crate) fn unseal(
+    sealed: &[u8],
+    wanted: &str,
+    identities: &[PathBuf],
+) -> Result<Zeroizing<Vec<u8>>> {
+    for path in identities.iter().filter(|path| path.exists()) {
+        let text = Zeroizing::new(read_key_file(path)?);
+        if let Ok(identity) = Identity::from_buffer(text.as_bytes(), None)
+            && let Ok(bundle) = age::decrypt(&identity, sealed)
+        {
+            return Ok(Zeroizing::new(bundle));
+        }
+    }
+    let message =
+        format!("the bundle is encrypted to the SSH key {wanted}, which this host does not have");
+    Err(bad_key(message, "if the host has a new key, update its facts and publish again"))
+}
+
+/// Whether a catalog has a marked value, or a string or an asset that is a secret by its content.
+pub(super) fn has_secrets(catalog: &Catalog) -> bool {
+    let is_secret = |value: &Value| value.contains_marks() || content::mark(value).contains_marks();
+    let assets = catalog.assets.values().filter(|asset| asset.content.len() <= MAX_SEARCHED_BYTES);
+    let mut texts = assets.map(|asset| Value::string(&*String::from_utf8_lossy(&asset.content)));
+    catalog.outputs.iter().any(|output| is_secret(&output.value))
+        || catalog.resources.iter().any(|it| is_secret(&Value::map(it.attributes_to_show())))
+        || texts.any(|text| is_secret(&text))
+}

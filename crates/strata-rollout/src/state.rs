@@ -1,0 +1,142 @@
+//! What a host keeps in its state directory: the records of its last runs, and whether it is paused.
+
+use std::path::Path;
+
+use serde::{Deserialize, Serialize};
+use strata_apply::StateDirectory;
+use strata_diagnostics::Diagnostic;
+
+use crate::record::FORMAT;
+use crate::{Record, Result, code, to_json};
+
+const RUNS: &str = "runs";
+const PAUSE: &str = "paused.json";
+const KEPT_RECORDS: usize = 100;
+
+/// The state of the running system, or of an image.
+#[derive(Clone, Debug)]
+pub struct HostState {
+    pub(crate) directory: StateDirectory,
+}
+
+/// Somebody is at work on the host. Neither its agent nor a deployment changes it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Pause {
+    /// As that person has given it.
+    pub reason: String,
+    /// The name of their account, or empty.
+    pub by: String,
+    /// As in RFC 3339, or empty.
+    pub since: String,
+}
+
+impl HostState {
+    /// Reads nothing yet. It fails if `root` is not a directory.
+    pub fn new(root: Option<&Path>) -> Result<Self> {
+        Ok(Self { directory: StateDirectory::new(root)? })
+    }
+
+    /// The lock and the owed refreshes.
+    pub const fn directory(&self) -> &StateDirectory {
+        &self.directory
+    }
+
+    /// Reads up to `count` records, newest first.
+    pub fn records(&self, count: usize) -> Result<Vec<Record>> {
+        let mut records = Vec::new();
+        let names = self.directory.list(RUNS)?;
+        for name in names.iter().rev().filter(|name| !name.starts_with('.')).take(count) {
+            let name = format!("{RUNS}/{name}");
+            // A run may just have removed the oldest.
+            let Some(bytes) = self.directory.read(&name)? else { continue };
+            match serde_json::from_slice::<Record>(&bytes) {
+                Ok(record) if record.format == FORMAT => records.push(record),
+                _ => {
+                    let path = self.directory.path(&name)?;
+                    let message = format!("`{}` is not in the format `{FORMAT}`", path.display());
+                    let error = Diagnostic::error(code::RECORD, message);
+                    return Err(error
+                        .hint("use the Strata that wrote it, or delete the file")
+                        .into());
+                }
+            }
+        }
+        Ok(records)
+    }
+
+    /// Returns the pause, if there is one. A file that an editor has written is one too.
+    pub fn pause(&self) -> Result<Option<Pause>> {
+        let Some(bytes) = self.directory.read(PAUSE)? else { return Ok(None) };
+        let unknown = |_| Pause { reason: format!("`{PAUSE}` exists"), ..Pause::default() };
+        Ok(Some(serde_json::from_slice(&bytes).unwrap_or_else(unknown)))
+    }
+
+    /// Starts a pause, or gives it a new reason. A run that has begun goes on.
+    pub fn start_pause(&self, reason: &str, by: &str) -> Result<()> {
+        let pause = Pause { reason: reason.to_owned(), by: by.to_owned(), since: crate::now() };
+        self.directory.write(PAUSE, &to_json(&pause))
+    }
+
+    /// Ends the pause. Returns whether there was one.
+    pub fn end_pause(&self) -> Result<bool> {
+        self.directory.remove(PAUSE)
+    }
+
+    /// Removes the oldest records to make room for one more, and returns its name.
+    ///
+    /// Names count up, because a clock can be set back. The agent records a run that could not start
+    /// without the lock, so a name also has the id of its process.
+    pub(crate) fn next_record_name(&self) -> Result<String> {
+        let number_of =
+            |name: &str| name.trim_start_matches('.').split('-').next()?.parse::<u64>().ok();
+        let names = self.directory.list(RUNS)?;
+        let next =
+            names.iter().filter_map(|name| number_of(name)).max().unwrap_or(0).saturating_add(1);
+        for name in &names {
+            if number_of(name).is_some_and(|number| next - number >= KEPT_RECORDS as u64) {
+                self.directory.remove(&format!("{RUNS}/{name}"))?;
+            }
+        }
+        Ok(format!("{RUNS}/{next:010}-{}.json", std::process::id()))
+    }
+
+    pub(crate) fn write_record(&self, name: &str, record: &Record) -> Result<()> {
+        self.directory.write(name, &to_json(record))
+    }
+}
+
+impl std::fmt::Display for Pause {
+    /// Such as `paused by ann: replacing a disk`.
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let by = if self.by.is_empty() { "" } else { " by " };
+        write!(f, "paused{by}{}: {}", self.by, self.reason)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use strata_apply::{Mode, Options};
+
+    use super::*;
+    use crate::{Recorder, Trigger};
+
+    #[test]
+    fn the_last_hundred_records_stay_and_a_killed_run_shows() {
+        let root = tempfile::tempdir().unwrap();
+        let state = HostState::new(Some(root.path())).unwrap();
+        let record = |number: usize| {
+            Record::new(Trigger::Apply, &number.to_string(), &Options::new(Mode::Apply))
+        };
+        for number in 0..120 {
+            assert!(Recorder::start(&state, record(number)).finish(false).1.is_empty());
+        }
+        drop(Recorder::start(&state, record(120)));
+
+        let records = state.records(usize::MAX).unwrap();
+        let sources: Vec<usize> = records.iter().map(|it| it.source.parse().unwrap()).collect();
+        assert_eq!(sources, (21..=120).rev().collect::<Vec<_>>());
+        assert_eq!(records[0].failures(), ["the run did not finish"]);
+        assert!(records[1].failures().is_empty());
+    }
+}
