@@ -1,0 +1,62 @@
+"""Runs the tests of `deploy`, `publish`, `agent` and `status`, each in a lab of its own.
+
+Usage: run.py [PART_OF_A_NAME...]
+
+It needs root, `STRATA_PROGRAM`, and `STRATA_TREE` from `.ci/tree`. `.ci/run fleet` installs the rest.
+"""
+
+import subprocess
+import sys
+import time
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+
+import test_agent
+import test_assets
+import test_deploy
+import test_release
+from lab import NAMESPACES, Lab
+
+# The tests mostly wait.
+AT_ONCE = 5
+TESTS: dict[str, Callable[[Lab], None]] = {
+    f"{module.__name__}.{name}": function
+    for module in [test_release, test_agent, test_assets, test_deploy]
+    for name, function in vars(module).items()
+    if name.startswith("test_")
+}
+
+
+def inside(name: str) -> None:
+    lab = Lab()
+    try:
+        TESTS[name](lab)
+        lab.check_secrets()
+    except BaseException:
+        for job in lab.jobs:
+            print(f"--- {job.path.name}", *job.log().splitlines()[-8:], sep="\n", flush=True)
+        raise
+
+
+def passes(name: str) -> bool:
+    start = time.monotonic()
+    command = [*NAMESPACES, sys.executable, "-B", __file__, "--inside", name]
+    done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    verdict = "ok" if done.returncode == 0 else f"FAILED\n{done.stdout}"
+    print(f"{name} ({time.monotonic() - start:.0f} s): {verdict}", flush=True)
+    return done.returncode == 0
+
+
+def main(words: list[str]) -> int:
+    if words[:1] == ["--inside"]:
+        inside(words[1])
+        return 0
+    names = [name for name in TESTS if not words or any(word in name for word in words)]
+    with ThreadPoolExecutor(AT_ONCE) as pool:
+        passed = sum(pool.map(passes, names))
+    print(f"{passed} of {len(names)} passed")
+    return 0 if names and passed == len(names) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))
