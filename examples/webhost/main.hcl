@@ -24,6 +24,7 @@ resource "package" "all" {
 }
 
 # The packages bring these directories. Every file in them that is not declared here is removed.
+# That includes any rule for `sudo`, so add the account that you deploy with to `admins`.
 resource "directory" "drop_ins" {
   for_each   = toset(["/etc/nginx/sites-enabled", "/etc/ssh/sshd_config.d", "/etc/sudoers.d"])
   path       = each.key

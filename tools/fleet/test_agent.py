@@ -129,6 +129,9 @@ def test_manifests_fall_back_on_their_last_source_data_and_facts(lab: Lab) -> No
     host.strata("agent", "--once").exits(0)
     assert host.read("/srv/page") == "1 hi web"
 
+    (served / "manifest.yaml").write_text("ccm: [broken")
+    lab.sh(f"cd {served}; tar czf m.tar.gz manifest.yaml; touch -d '30 seconds' m.tar.gz")
+    host.strata("agent", "--once").exits(1).says("yaml-syntax")
     server.kill()
     host.write("/etc/choria/ccm/facts.yaml", "role: [\n")
     host.write("/srv/page", "drift")

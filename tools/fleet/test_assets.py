@@ -20,10 +20,12 @@ def test_an_asset_is_fetched_once_and_only_after_validation(lab: Lab) -> None:
     server, address = web(lab, lab.work / "home"), f"{WEB}/a?token=planted-url-secret"
     compile_all = ["compile", ".", "--out-dir", "out", "--replace"]
 
-    configure(lab, address, "abc")
+    configure(lab, f"{WEB}/a", "abc")
     lab.strata(*compile_all).exits(2).says("error[config-asset]")
     configure(lab, address, more='output "wrong" { value = 1 + "a" }')
     lab.strata(*compile_all).exits(2)
+    configure(lab, f"{WEB}/planted-path-secret")
+    lab.strata(*compile_all, "--offline").exits(1).says(SHA256)
     configure(lab, address)
     lab.strata("validate", ".", "--strict").exits(0)
     lab.strata(*compile_all, "--offline").exits(1).says("config-asset-fetch")

@@ -67,13 +67,14 @@ def test_it_applies_what_it_has_planned(lab: Lab) -> None:
 def test_fresh_facts_replace_those_of_the_site(lab: Lab) -> None:
     old, new = lab.host("old.example.com").with_sshd(), lab.host("new").with_sshd()
     facts = lab.site / "facts/old.example.com.json"
-    facts.write_text('{"role": "db", "kernel": "Minix"}')
+    facts.write_text('{"role": "db", "kernel": "Minix", "network": {"zone": "dmz"}}')
     content = '"${try(facts.role, "none")} ${facts.kernel}"'
     (lab.site / "main.hcl").write_text(f'resource "file" "a" {{\npath = "/srv/a"\ncontent = {content}\n}}\n')
     lab.strata("deploy", "--yes", "--node", "old").exits(2).says("old.example.com")
     lab.strata("deploy", "--yes", "--node", "old*", "--node", "new", "--save-facts").exits(0)
     assert (old.read("/srv/a"), new.read("/srv/a")) == ("db Linux", "none Linux")
     saved = json.loads(facts.read_text())
+    assert saved["network"]["zone"] == "dmz" and saved["network"]["interfaces"]
     assert saved["role"] == "db" and saved["ssh"]["ed25519"]["key"] in old.sh("cat /etc/ssh/*.pub")
     lab.strata("deploy", "--save-facts").exits(0).says("2 as desired")
 
@@ -98,6 +99,17 @@ def test_an_unreachable_paused_or_broken_host_fails_alone(lab: Lab) -> None:
     broken.path("/etc/choria/ccm/facts.yaml").unlink()
     lab.strata("deploy", "--yes", "--node", "web[12]").exits(0)
     assert (paused.version(), broken.version()) == (1, 1)
+
+
+def test_a_pause_needs_root_and_an_agent_gets_a_warning(lab: Lab) -> None:
+    (host,) = fleet(lab, 1)
+    lab.run("ssh", "web1", "strata agent --pause disk").exits(2).says("use `sudo`")
+    lab.configure(1)
+    lab.publish(lab.store).exits(0)
+    host.once("/srv/typo").exits(1)
+    host.once(lab.store).exits(0)
+    host.strata("status").exits(0)
+    lab.strata("deploy", "--plan").exits(0).says("an agent runs here")
 
 
 def test_batches_stop_a_bad_change(lab: Lab) -> None:

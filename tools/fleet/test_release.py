@@ -46,7 +46,7 @@ def life_of_a_fleet(lab: Lab, store: Word) -> None:
     assert lab.standings(store) == {"web1": "changed", "web2": "behind"}
     assert lab.standings(store, "--where", "facts.networking.hostname == 'web1'") == {"web1": "changed"}
     assert run_all(lab, store) == [1, 2]
-    lab.publish(store, "--rollback").exits(0).says("release 3")
+    lab.publish(store, "--rollback").exits(0).says("published release 3", "it restores release 1 (v1)")
     one.strata("agent", "--pause", "at work").exits(0)
     assert run_all(lab, store) == [1, 1]
     lab.strata("status", "--from", store).exits(4).says("1 host  web1\n  paused: at work", "1 changed, 1 paused")
@@ -167,6 +167,23 @@ def test_secrets_need_a_key_and_all_hosts_must_compile(lab: Lab) -> None:
     lab.publish(lab.work / "open", "--plaintext").exits(0).says("1 not encrypted")
     (lab.site / "facts/web3.json").unlink()
     lab.publish(lab.work / "open").exits(0).says("1 no longer in it: web3")
+
+
+def test_ordinary_mistakes_release_nothing(lab: Lab) -> None:
+    _, two = pair(lab)
+    for address in ["s3:/fleet/prod", "web1:/srv/releases"]:
+        lab.publish(address).exits(2)
+    lab.publish("s3//fleet/prod").exits(1)
+    lab.publish(lab.store, "--node", "web1").exits(0).says("the first release there")
+    lab.publish(lab.store, "--facts", "facts/web2.json").exits(0).says("release 2 for 2 hosts")
+    lab.publish(lab.store, "--rollback", "--node", "web2").exits(2).says("release 1 has no bundle for `web2`")
+    lab.configure(2, 'resource "file" "a" {\npath = "/a"\ncontnet = "x"\n}')
+    lab.publish(lab.store).exits(2).says("contnet", "nothing was published")
+    assert run_all(lab, lab.store) == [1, 1]
+
+    lab.publish(lab.store, "--rollback").exits(0).says("1 no longer in it: web2")
+    two.once(lab.store).exits(1).says("has no bundle")
+    lab.strata("status", "--from", lab.store).exits(0).says("1 changed, 1 unlisted")
 
 
 def test_unchanged_bundles_are_not_uploaded_again(lab: Lab) -> None:

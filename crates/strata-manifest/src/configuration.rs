@@ -70,7 +70,7 @@ impl Configuration {
         interrupt: &AtomicBool,
     ) -> Result<Catalog, Failure> {
         self.draft(facts, values, interrupt)?.finish(|asset| {
-            let message = format!("this program cannot fetch `{asset}`");
+            let message = format!("this program cannot fetch {asset}");
             let error = Diagnostic::error("config-asset-fetch", message);
             Err(Failure::of_operation(error.hint("put the file into the module")))
         })

@@ -5,7 +5,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use sha2::{Digest as _, Sha256};
-use strata_diagnostics::{Diagnostic, redact};
+use strata_diagnostics::Diagnostic;
 
 use crate::bundle::Hex;
 use crate::{Asset, Catalog, Failure};
@@ -18,7 +18,7 @@ pub struct Draft {
     pub(crate) remote: BTreeMap<[u8; 32], RemoteAsset>,
 }
 
-/// The arguments of `asset("https://…", "SHA256")`. It displays without credentials and query values.
+/// The arguments of `asset("https://…", "SHA256")`. It displays only the SHA-256 and the server, because the rest may be a secret.
 #[derive(Clone)]
 pub struct RemoteAsset {
     pub(crate) address: String,
@@ -60,18 +60,24 @@ impl RemoteAsset {
         if found == self.sha256 {
             return Ok(());
         }
-        let error =
-            Diagnostic::error("config-asset-fetch", format!("`{self}` has another SHA-256"))
-                .note(format!("expected {}", self.sha256()))
-                .note(format!("found    {}", Hex(&found)))
-                .hint("if you trust the new content, put its SHA-256 in the call of `asset`");
+        let error = Diagnostic::error("config-asset-fetch", format!("{self} has another SHA-256"))
+            .note(format!("found {}", Hex(&found)))
+            .hint("if you trust the new content, put its SHA-256 in the call of `asset`");
         Err(Failure::of_operation(error))
     }
 }
 
 impl fmt::Display for RemoteAsset {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&redact(&self.address))
+        let (scheme, rest) = self.address.split_once("://").unwrap_or_default();
+        let authority = rest.split(['/', '?', '#']).next().unwrap_or_default();
+        // A password with a `/` that is not escaped would look like a server.
+        let server = if rest[authority.len()..].contains('@') {
+            "…"
+        } else {
+            authority.rsplit('@').next().unwrap_or_default()
+        };
+        write!(f, "the asset `{}` from `{scheme}://{server}`", self.sha256())
     }
 }
 

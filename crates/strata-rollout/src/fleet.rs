@@ -65,6 +65,8 @@ pub struct FleetHost {
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Standing {
+    /// It reports, but the release has no bundle for it.
+    Unlisted,
     /// It has never reported.
     NeverSeen,
     /// It has not reported for two of its intervals.
@@ -82,9 +84,9 @@ pub enum Standing {
 }
 
 impl Standing {
-    /// Whether the host may not be as desired.
+    /// Whether a host of the release may not be as desired.
     pub const fn needs_attention(self) -> bool {
-        !matches!(self, Self::Changed | Self::Current)
+        !matches!(self, Self::Changed | Self::Current | Self::Unlisted)
     }
 }
 
@@ -163,10 +165,15 @@ impl Fleet {
         for (name, (digest, report)) in known {
             let host = FleetHost::new(name, digest.as_deref(), report.as_deref(), now);
             // A host that has left the release and gone quiet is retired.
-            let is_retired =
-                digest.is_none() && (host.standing == Standing::Late || host.report.is_none());
-            if !is_retired {
+            if digest.is_some() {
                 hosts.push(host);
+            } else if host.standing != Standing::Late && host.report.is_some() {
+                hosts.push(FleetHost {
+                    standing: Standing::Unlisted,
+                    causes: Vec::new(),
+                    is_awaited: false,
+                    ..host
+                });
             }
         }
         Ok(Self { release: index.release, published: index.time, hosts })
@@ -206,9 +213,7 @@ impl FleetHost {
         } else {
             Standing::Current
         };
-        let is_awaited = !is_current
-            && digest.is_some()
-            && !matches!(standing, Standing::Late | Standing::Paused);
+        let is_awaited = !is_current && !matches!(standing, Standing::Late | Standing::Paused);
         Self { name, standing, causes, report: Some(report), is_awaited }
     }
 }

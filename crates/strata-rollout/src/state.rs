@@ -7,16 +7,18 @@ use strata_apply::StateDirectory;
 use strata_diagnostics::Diagnostic;
 
 use crate::record::FORMAT;
-use crate::{Record, Result, code, to_json};
+use crate::{Record, Result, Trigger, code, to_json};
 
 const RUNS: &str = "runs";
 const PAUSE: &str = "paused.json";
+const SOURCES: &str = "sources";
 const KEPT_RECORDS: usize = 100;
 
 /// The state of the running system, or of an image.
 #[derive(Clone, Debug)]
 pub struct HostState {
     pub(crate) directory: StateDirectory,
+    is_personal: bool,
 }
 
 /// Somebody is at work on the host. Neither its agent nor a deployment changes it.
@@ -34,7 +36,10 @@ pub struct Pause {
 impl HostState {
     /// Reads nothing yet. It fails if `root` is not a directory.
     pub fn new(root: Option<&Path>) -> Result<Self> {
-        Ok(Self { directory: StateDirectory::new(root)? })
+        Ok(Self {
+            directory: StateDirectory::new(root)?,
+            is_personal: root.is_none() && !rustix::process::geteuid().is_root(),
+        })
     }
 
     /// The lock and the owed refreshes.
@@ -43,7 +48,7 @@ impl HostState {
     }
 
     /// Reads up to `count` records, newest first.
-    pub fn records(&self, count: usize) -> Result<Vec<Record>> {
+    fn records(&self, count: usize) -> Result<Vec<Record>> {
         let mut records = Vec::new();
         let names = self.directory.list(RUNS)?;
         for name in names.iter().rev().filter(|name| !name.starts_with('.')).take(count) {
@@ -63,6 +68,44 @@ impl HostState {
             }
         }
         Ok(records)
+    }
+
+    /// Returns the last run. If that is the agent's, the last one of each of its other sources follows.
+    pub fn last_runs(&self) -> Result<Vec<Record>> {
+        let mut runs = self.records(1)?;
+        let Some(last) = runs.first().filter(|run| run.by == Trigger::Agent) else {
+            return Ok(runs);
+        };
+        let mut sources: Vec<String> =
+            serde_json::from_slice(&self.directory.read(SOURCES)?.unwrap_or_default())
+                .unwrap_or_default();
+        sources.retain(|source| *source != last.source);
+        if !sources.is_empty() {
+            let all = self.records(usize::MAX)?;
+            runs.extend(
+                sources
+                    .iter()
+                    .filter_map(|source| all.iter().find(|run| run.source == *source).cloned()),
+            );
+        }
+        Ok(runs)
+    }
+
+    /// Whether the last run was that of an agent.
+    pub fn has_agent(&self) -> bool {
+        self.records(1).is_ok_and(|runs| runs.iter().any(|run| run.by == Trigger::Agent))
+    }
+
+    /// Whether this is the state of a user other than root, which root's runs do not see.
+    pub const fn is_personal(&self) -> bool {
+        self.is_personal
+    }
+
+    pub(crate) fn set_agent_sources<'s>(
+        &self,
+        sources: impl Iterator<Item = &'s str>,
+    ) -> Result<()> {
+        self.directory.write(SOURCES, &to_json(&sources.collect::<Vec<_>>()))
     }
 
     /// Returns the pause, if there is one. A file that an editor has written is one too.
@@ -119,7 +162,7 @@ mod tests {
     use strata_apply::{Mode, Options};
 
     use super::*;
-    use crate::{Recorder, Trigger};
+    use crate::Recorder;
 
     #[test]
     fn the_last_hundred_records_stay_and_a_killed_run_shows() {

@@ -45,7 +45,7 @@ impl Assets {
         }
         let content =
             download_whole(asset.address(), MAX_BYTES, &self.options).map_err(|error| {
-                let message = format!("cannot fetch `{asset}`: {}", error.message());
+                let message = format!("cannot fetch {asset}: {}", error.message());
                 Failure::of_operation(
                     Diagnostic::error("config-asset-fetch", message).hint(error.help()),
                 )

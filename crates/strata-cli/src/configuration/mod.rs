@@ -24,7 +24,7 @@ use crate::hosts::{FactOptions, SelectOptions};
 pub(crate) struct ProjectArgs {
     /// The root module: a directory of `*.hcl` and `*.hcl.json` files
     #[arg(value_name = "DIR")]
-    directory: PathBuf,
+    pub(crate) directory: PathBuf,
     /// The manifest that lists the layers; without it, no layers are read
     #[arg(long, value_name = "FILE", help_heading = "Data")]
     data_hierarchy: Option<PathBuf>,

@@ -83,6 +83,23 @@ impl<'s> Project<'s> {
         self.validate(host, facts)?.finish(|asset| self.assets.get(asset))
     }
 
+    /// Like [`Project::compile`], but a catalog that its host would refuse is an error.
+    #[cfg(unix)]
+    pub(crate) fn compile_to_apply(&self, host: &str, facts: &Value) -> Result<Catalog, Failure> {
+        let resolved = self.inputs.resolve(facts)?;
+        let draft = self.configuration.draft(facts, &resolved.values, self.interrupt)?;
+        if let Err(refusal) = strata_apply::Resources::of_catalog(draft.catalog(), false) {
+            // These have locations.
+            let errors = Warnings::as_errors(draft.catalog(), &self.configuration);
+            return Err(Failure::of_configuration(if errors.is_empty() {
+                refusal
+            } else {
+                errors
+            }));
+        }
+        self.checked(host, draft)?.finish(|asset| self.assets.get(asset))
+    }
+
     /// Like [`Project::validate`], with an explanation if the inputs resolve.
     pub(crate) fn explain(
         &self,
@@ -107,7 +124,10 @@ impl<'s> Project<'s> {
     }
 
     fn evaluate(&self, host: &str, facts: &Value, values: &Map) -> Result<Draft, Failure> {
-        let draft = self.configuration.draft(facts, values, self.interrupt)?;
+        self.checked(host, self.configuration.draft(facts, values, self.interrupt)?)
+    }
+
+    fn checked(&self, host: &str, draft: Draft) -> Result<Draft, Failure> {
         if !self.is_strict {
             self.warnings.check(host, draft.catalog(), &self.configuration);
             return Ok(draft);

@@ -9,6 +9,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_facts::with_facter_names;
 use strata_files::path::PathExt as _;
 use strata_manifest::Failure;
+use strata_merge::{Lists, NoLog, Strategy};
 use strata_site::Selection;
 use strata_value::{Map, Value, json};
 use strata_workspace::Settings;
@@ -107,15 +108,25 @@ impl HostArgs {
 impl Host {
     /// Returns the host with the facts that it has just reported.
     ///
-    /// Each replaces the site's fact of that name, and so does its form for Facter. Others, such as a role, stay.
+    /// They are merged over those of the site, also in Facter's form if the site has that. So a role stays.
     pub(crate) fn refreshed(&self, fresh: &Map, sources: &SourceMap) -> Result<Self, Failure> {
         let (source, mut host) = self.as_written(reader(sources)).map_err(failure)?;
-        let named = with_facter_names(fresh);
-        let kept = host
-            .facts
-            .iter()
-            .map(|old| (old.key, named.get(old.key).unwrap_or(&old.value).clone()));
-        host.facts = kept.chain(fresh.iter().map(|new| (new.key, new.value.clone()))).collect();
+        let mut reported = Vec::new();
+        for entry in &with_facter_names(fresh) {
+            if fresh.get(entry.key).is_some() || host.facts.get(entry.key).is_some() {
+                reported.push(entry.clone());
+            }
+        }
+        let layers = [Map::new(reported), host.facts].map(Value::map);
+        let merged = strata_merge::merge(&Strategy::Overlay(Lists::Replace), &layers, &mut NoLog)
+            .map_err(|error| {
+            let error = Diagnostic::error(
+                "manifest-facts",
+                format!("cannot add the host's facts: {error}"),
+            );
+            Failure::of_configuration(error.hint("nest the facts less deeply"))
+        })?;
+        host.facts = merged.as_ref().and_then(Value::as_map).cloned().unwrap_or_default();
         Ok(Self {
             name: self.name.clone(),
             facts: Facts::Read { source, host },

@@ -105,8 +105,9 @@ impl Default for Config {
 }
 
 impl Config {
-    /// The files to look for, in this order.
-    pub const FILES: [&str; 2] = ["/etc/strata/agent.yaml", "/etc/choria/ccm/config.yaml"];
+    /// The files to look for, in this order. The manual of `ccm` names the second, and its packages have the third.
+    pub const FILES: [&str; 3] =
+        ["/etc/strata/agent.yaml", "/etc/choria/ccm/config.yaml", "/etc/choria/ccm/agent.yaml"];
 
     /// Reads YAML. As in `ccm`, an unknown key is no error.
     pub fn read(file: &SourceFile, warnings: &mut Diagnostics) -> Result<Self> {

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use strata_apply::ManifestFiles;
+use strata_ccm::Document;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, redact_url};
 #[cfg(feature = "nats")]
 use strata_sources::Nats;
@@ -110,8 +111,8 @@ impl ManifestFile {
                     return Ok(false);
                 }
                 let bytes = nats.object(bucket, name, limit).map_err(failed)?;
-                // An archive that cannot be unpacked must fail each time.
-                Archive::of_bytes(&self.name, bytes.clone(), limit).map_err(self::failed)?;
+                // A broken archive must fail each time.
+                check(&self.name, &bytes, limit)?;
                 *version = Some(current);
                 bytes
             }
@@ -121,7 +122,7 @@ impl ManifestFile {
             return Ok(false);
         }
         if !self.is_local() {
-            Archive::of_bytes(&self.name, bytes.clone(), limit).map_err(failed)?;
+            check(&self.name, &bytes, limit)?;
             self.unsaved = self.cache.write(&self.address, &bytes).err().map(|why| (bytes, why));
         }
         self.digest = digest;
@@ -162,6 +163,20 @@ impl ManifestFile {
         let files = surroundings.files(path.parent().unwrap_or(Path::new("")), archive, fetcher);
         Ok(Some(Opened { file, files, digest }))
     }
+}
+
+/// An archive that cannot be unpacked, or whose manifest cannot be parsed, must not replace the last good one.
+fn check(name: &str, bytes: &[u8], limit: u64) -> Result<()> {
+    let archive = Archive::of_bytes(name, bytes.to_vec(), limit).map_err(failed)?;
+    let sources = SourceMap::default();
+    let text = archive.read(&archive.main).unwrap_or_default().to_vec();
+    let file =
+        sources.add_private(&*archive.main_name, strata_codec::decode(&archive.main_name, text)?);
+    Document::read(&file, Document::DATA_KEY).map(drop).map_err(|errors| {
+        Diagnostic::error(code::AGENT_INPUT, super::located(&errors, &sources))
+            .hint("fix the manifest")
+            .into()
+    })
 }
 
 #[expect(clippy::needless_pass_by_value, reason = "it is passed to `map_err`")]

@@ -133,6 +133,8 @@ impl<'a> Agent<'a> {
                 ))
                 .into());
         }
+        // With a full disk, `strata status` shows the last run alone.
+        let _ = state.set_agent_sources(workers.iter().map(|worker| &*worker.name));
         let (sender, woken) = sync_channel(1);
         let runner = Runner {
             log: Log { surroundings, least: config.log_level },
@@ -166,14 +168,16 @@ impl<'a> Agent<'a> {
         Arc::clone(&self.wake)
     }
 
-    /// Does one round. Returns whether each source is fresh and has been applied without a failure, or the host is paused.
+    /// Does one round. Returns whether each source is fresh and, unless the host is paused, has been applied without a failure.
     pub fn run_once(mut self) -> bool {
         self.round(true, false);
         let is_well = |worker: &Worker| {
             let is_applied = worker.last_run.as_ref().is_some_and(|run| run.failures().is_empty());
-            worker.problem.is_none() && worker.running.due.is_none() && is_applied
+            worker.problem.is_none()
+                && worker.running.due.is_none()
+                && (is_applied || self.pause.is_some())
         };
-        self.pause.is_some() || self.workers.iter().all(is_well)
+        self.workers.iter().all(is_well)
     }
 
     /// Runs now, and then until [`Options::interrupt`] is set.

@@ -20,7 +20,7 @@ pub(super) enum Source {
 /// One source, and how it is doing.
 pub(super) struct Worker {
     pub source: Source,
-    name: String,
+    pub name: String,
     pub next_look: Instant,
     looking: Retry,
     /// Why the last look has failed.

@@ -28,7 +28,10 @@ pub fn serve(
     let state =
         HostState::new(options.root.as_deref()).map_err(|it| io::Error::other(summary(&it)))?;
     let paused = state.pause().map_err(|it| io::Error::other(summary(&it)))?;
-    protocol::write(&mut output, &Hello { host: options.host_name(), paused })?;
+    protocol::write(
+        &mut output,
+        &Hello { host: options.host_name(), paused, has_agent: state.has_agent() },
+    )?;
     let request = loop {
         let Some(line) = protocol::read(&mut input)? else { return Ok(()) };
         match serde_json::from_slice(&line)? {

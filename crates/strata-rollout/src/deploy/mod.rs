@@ -229,6 +229,11 @@ impl<'c> Deployment<'c> {
         if target.compiled.is_none() {
             let facts = gather(&mut session, &mut target.notes)?;
             let catalog = (self.compile)(&target.name, facts).ok_or(Failure::NotCompiled)?;
+            if hello.has_agent {
+                target.notes.push(
+                    "an agent runs here, and will restore what its own sources say".to_owned(),
+                );
+            }
             target.compiled = Some((catalog, hello.host));
         }
         if let Some(pause) = hello.paused {

@@ -44,6 +44,7 @@ pub(super) struct Hello {
     /// The name that the host has for itself.
     pub host: Option<String>,
     pub paused: Option<Pause>,
+    pub has_agent: bool,
 }
 
 /// The parts of an [`Event`] that are shown.

@@ -1,5 +1,6 @@
 //! Makes the next release of a store.
 
+use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
@@ -40,12 +41,19 @@ pub struct Publication<'s> {
     /// The release that this one follows, with all its entries.
     current: Option<(Index, Part)>,
     entries: Mutex<Part>,
+    restored: Option<Release>,
 }
 
 /// The result of a [`Publication`].
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Published {
+    /// The address, without credentials.
+    pub store: String,
+    /// Whether it had no release before.
+    pub is_first: bool,
+    /// The release that a rollback has taken the bundles from.
+    pub restored: Option<Release>,
     /// The current release of the store.
     pub release: Release,
     /// It is false if the store had the same bundles already.
@@ -54,6 +62,8 @@ pub struct Published {
     pub hosts: usize,
     /// Those with another bundle than before.
     pub moved: Vec<String>,
+    /// Those that the earlier release did not have.
+    pub joined: Vec<String>,
     /// Those that only the earlier release had.
     pub left: Vec<String>,
     /// The number of bundles that are not encrypted.
@@ -85,7 +95,7 @@ impl<'s> Publication<'s> {
                 (Some(_), _) => {}
             }
         }
-        Ok(Self { store, key, options, stored, current, entries: Mutex::default() })
+        Ok(Self { store, key, options, stored, current, entries: Mutex::default(), restored: None })
     }
 
     /// Uploads the bundle of a host, unless the current release has it. Threads may call this at once.
@@ -136,39 +146,72 @@ impl<'s> Publication<'s> {
     ///
     /// `select` gets the names of its hosts, and returns the positions of those to take.
     pub fn restore(
-        &self,
+        &mut self,
         sequence: Option<u64>,
         select: impl FnOnce(&[&str]) -> Result<Vec<usize>>,
-    ) -> Result<Release> {
+    ) -> Result<()> {
+        let (index, earlier) = self.earlier(sequence)?;
+        let current = self.current.iter().flat_map(|(_, entries)| entries);
+        let current: BTreeMap<_, _> = current.map(|(host, entry)| (host.as_str(), entry)).collect();
+        let mut names: Vec<_> = earlier.keys().map(String::as_str).collect();
+        if self.options.keeps_other_hosts {
+            // Otherwise a later host would be taken for a misspelled earlier one.
+            names.extend(current.keys().filter(|host| !earlier.contains_key(**host)));
+        }
+        let mut selected = Vec::new();
+        for host in select(&names)?.into_iter().map(|at| names[at]) {
+            let problem = match (earlier.get(host), current.get(host)) {
+                (None, _) => "has no bundle",
+                (Some(old), Some(new)) if old.key.is_some() && old.key != new.key => {
+                    "is encrypted to another key"
+                }
+                (Some(old), _) => {
+                    selected.push((host.to_owned(), old.clone()));
+                    continue;
+                }
+            };
+            let error =
+                Diagnostic::error("usage", format!("{} {problem} for `{host}`", index.release));
+            return Err(error
+                .hint("select the other hosts, or publish the earlier configuration again")
+                .into());
+        }
+        // A rule of the store may have removed old objects.
+        workers::try_map(&selected, REQUESTS_AT_ONCE, |(_, entry)| {
+            entry.read(self.store).map(drop)
+        })?;
+        self.entries().extend(selected);
+        self.restored = Some(index.release);
+        Ok(())
+    }
+
+    fn earlier(&self, sequence: Option<u64>) -> Result<(Index, Part)> {
         let current = self.current.as_ref().map_or(0, |(index, _)| index.release.sequence);
-        let sequence = sequence.unwrap_or(current.saturating_sub(1));
-        let bytes = if sequence < current {
-            self.store.get(&archive_name(sequence), MAX_INDEX_BYTES)?
+        let wanted = sequence.unwrap_or(current.saturating_sub(1));
+        let bytes = if wanted < current {
+            self.store.get(&archive_name(wanted), MAX_INDEX_BYTES)?
         } else {
             None
         };
         let Some(bytes) = bytes else {
-            let message = format!("`{}` has no earlier release {sequence}", self.store.name());
-            return Err(Diagnostic::error("usage", message)
-                .hint(format!("the current release is {current}"))
-                .into());
+            let number = sequence.map(|it| format!(" {it}")).unwrap_or_default();
+            let message = format!("`{}` has no earlier release{number}", self.store.name());
+            let hint = "`strata status --from` shows the current release";
+            return Err(Diagnostic::error("usage", message).hint(hint).into());
         };
-        let (index, _) = Index::verified(&bytes, &self.options.signers)?;
-        if index.release.sequence != sequence {
+        let (index, _) = Index::verified(&bytes, &self.options.signers).map_err(|errors| {
+            with_hint(
+                errors,
+                &format!("if that key has signed release {wanted}, pass it with `--signers FILE`"),
+            )
+        })?;
+        if index.release.sequence != wanted {
             let message =
-                format!("the store has {} in the place of release {sequence}", index.release);
+                format!("the store has {} in the place of release {wanted}", index.release);
             return Err(refusal(message, "find out who else writes to the store"));
         }
         let entries = index.entries(self.store)?;
-        let names: Vec<_> = entries.keys().map(String::as_str).collect();
-        let selected: Vec<_> = select(&names)?.into_iter().map(|at| names[at]).collect();
-        // A rule of the store may have removed old objects.
-        workers::try_map(&selected, REQUESTS_AT_ONCE, |host| {
-            entries[*host].read(self.store).map(drop)
-        })?;
-        self.entries()
-            .extend(selected.into_iter().map(|host| (host.to_owned(), entries[host].clone())));
-        Ok(index.release)
+        Ok((index, entries))
     }
 
     /// Signs the index, and replaces that of the store.
@@ -178,13 +221,18 @@ impl<'s> Publication<'s> {
         let mut entries =
             if self.options.keeps_other_hosts { earlier.clone() } else { Part::new() };
         entries.append(&mut self.entries());
-        let moved = entries.iter().filter(|(host, entry)| earlier.get(*host) != Some(entry));
-        let moved: Vec<_> = moved.map(|(host, _)| host.clone()).collect();
+        let (mut moved, mut joined) = (Vec::new(), Vec::new());
+        for (host, entry) in &entries {
+            match earlier.get(host) {
+                Some(old) if old == entry => {}
+                Some(_) => moved.push(host.clone()),
+                None => joined.push(host.clone()),
+            }
+        }
         let left: Vec<_> =
             earlier.keys().filter(|host| !entries.contains_key(*host)).cloned().collect();
         let current = self.current.as_ref().map(|(index, _)| index);
-        let unchanged =
-            current.filter(|_| moved.is_empty() && left.is_empty() && self.has_signed_current());
+        let unchanged = current.filter(|_| entries == *earlier && self.has_signed_current());
         Ok(Published {
             release: match unchanged {
                 Some(index) => index.release.clone(),
@@ -194,6 +242,10 @@ impl<'s> Publication<'s> {
             hosts: entries.len(),
             in_plain_text: entries.values().filter(|entry| entry.key.is_none()).count(),
             moved,
+            joined,
+            is_first: self.stored.is_none(),
+            store: self.store.name().to_owned(),
+            restored: self.restored.clone(),
             left,
         })
     }

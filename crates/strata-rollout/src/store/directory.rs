@@ -103,8 +103,12 @@ impl Backend for Directory {
     }
 
     fn prepare(&self) -> Attempt<()> {
-        for name in ["objects", "releases", REPORTS] {
-            fs::create_dir_all(self.path.join(name))?;
+        // Without its parent, the path is a mistake, or the file system is not mounted.
+        for name in ["", "objects", "releases", REPORTS] {
+            match fs::create_dir(self.path.join(name)) {
+                Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
+                result => result?,
+            }
         }
         Ok(File::open(&self.path)?.sync_all()?)
     }

@@ -108,7 +108,12 @@ impl Store {
     pub fn open(address: &str, options: &Options) -> Result<Self> {
         let name = redact_url(address);
         let backend: Attempt<Box<dyn Backend>> = match address.split_once("://") {
-            None if !address.is_empty() => Ok(Box::new(directory::Directory::new(address))),
+            // `s3:/fleet` and `web1:/srv` are mistakes.
+            None if address.split('/').next().is_some_and(|it| !it.contains(':'))
+                && !address.is_empty() =>
+            {
+                Ok(Box::new(directory::Directory::new(address)))
+            }
             Some(("file", path)) if path.starts_with('/') => {
                 Ok(Box::new(directory::Directory::new(path)))
             }

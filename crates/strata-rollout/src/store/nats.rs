@@ -104,7 +104,13 @@ impl Backend for Buckets {
     }
 
     fn put_report(&self, host: &str, bytes: &[u8]) -> Attempt<()> {
-        Ok(self.nats.put(&self.reports, host, bytes)?)
+        self.nats.put(&self.reports, host, bytes).map_err(|failure| match failure {
+            NatsFailure::NoJetStream => StoreFailure::new(
+                format!("the bucket `{}` does not answer", self.reports),
+                "the first release creates it",
+            ),
+            other => other.into(),
+        })
     }
 
     fn reports(&self) -> Attempt<Vec<(String, Vec<u8>)>> {

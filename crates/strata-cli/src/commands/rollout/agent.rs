@@ -4,7 +4,7 @@ use std::io::{self, Write as _};
 use std::path::Path;
 
 use strata_apply::{ManifestFiles, Mode, Options};
-use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_rollout::HostState;
 use strata_rollout::agent::{Agent, Config, Level, Surroundings};
 use strata_sources::{Archive, Fetcher};
@@ -42,6 +42,10 @@ impl AgentArgs {
         report: &Report,
     ) -> Result<Status, Diagnostics> {
         let state = HostState::new(self.root.as_deref())?;
+        if (self.pause.is_some() || self.resume) && state.is_personal() && !state.has_agent() {
+            let error = Diagnostic::error("usage", "only root can pause or resume this host");
+            return Err(error.hint("use `sudo`").into());
+        }
         if let Some(reason) = &self.pause {
             let user = ["SUDO_USER", "USER", "LOGNAME"].into_iter().find_map(variable);
             return state.start_pause(reason, &user.unwrap_or_default()).map(|()| Status::Success);
@@ -61,9 +65,8 @@ impl AgentArgs {
         };
         let agent = Agent::start(&config, options, &process)?;
         let wake = agent.waker();
-        interrupt::catch_and_wake(move || wake()).map_err(|error| {
-            strata_diagnostics::Diagnostic::error("io", format!("cannot handle signals: {error}"))
-        })?;
+        interrupt::catch_and_wake(move || wake())
+            .map_err(|error| Diagnostic::error("io", format!("cannot handle signals: {error}")))?;
         if self.once {
             return Ok(if agent.run_once() { Status::Success } else { Status::Operational });
         }

@@ -136,7 +136,7 @@ Examples:
   strata agent --once --config /etc/choria/ccm/config.yaml
   strata agent --pause 'replacing a disk'")]
 pub(crate) struct AgentArgs {
-    /// The settings [default: /etc/strata/agent.yaml, or else /etc/choria/ccm/config.yaml]
+    /// The settings [default: /etc/strata/agent.yaml, or else config.yaml or agent.yaml in /etc/choria/ccm]
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
     /// The store: a directory, `https://HOST/PATH`, `s3://BUCKET/PREFIX` or `nats://SERVER/BUCKET`

@@ -60,10 +60,11 @@ impl PublishArgs {
             self.signers.as_deref().map(Signers::read).transpose()?.unwrap_or_default();
         options.allows_plaintext = self.plaintext;
         options.sequence = self.sequence;
-        options.keeps_other_hosts = self.host.is_selected();
+        options.keeps_other_hosts =
+            self.host.is_selected() || self.rollback.is_none() && self.host.from.facts.is_some();
         let key = SigningKey::read(&self.key)?;
         let store = Store::open(&self.to, &self.servers.options())?;
-        let publication = Publication::begin(&store, key, options)?;
+        let mut publication = Publication::begin(&store, key, options)?;
         if let Some(sequence) = self.rollback {
             publication.restore(sequence, |names| {
                 self.host.among(names, self.host.path(site)?.as_deref(), sources)
@@ -98,7 +99,7 @@ impl PublishArgs {
         let lost_store = std::sync::OnceLock::new();
         let outcome =
             Fleet { project: &project, hosts: &hosts, sources }.run(global, |host, facts| {
-                let catalog = project.compile(&host.name, facts)?;
+                let catalog = project.compile_to_apply(&host.name, facts)?;
                 let name = host.recorded_name(facts).unwrap_or_default();
                 let add =
                     || publication.add(name, facts.as_map().expect("facts are a map"), &catalog);
@@ -120,14 +121,22 @@ impl PublishArgs {
 }
 
 fn summary(published: &Published, global: Global) -> Vec<String> {
-    let Published { release, hosts, moved, left, .. } = published;
+    let Published { store, release, hosts, moved, joined, left, .. } = published;
     let hosts = count(*hosts, "host");
     let mut lines = vec![if published.is_new {
-        format!("published {release} for {hosts}")
+        format!("published {release} for {hosts} to {store}")
     } else {
-        format!("no changes; the store has {release} for {hosts}")
+        format!("no changes; {store} has {release} for {hosts}")
     }];
-    for (names, what) in [(moved, "with a new bundle"), (left, "no longer in it")] {
+    if published.is_first {
+        lines.push("  it is the first release there".to_owned());
+    }
+    if let Some(restored) = &published.restored {
+        lines.push(format!("  it restores {restored}"));
+    }
+    for (names, what) in
+        [(moved, "with a new bundle"), (joined, "new in it"), (left, "no longer in it")]
+    {
         if !names.is_empty() {
             lines.push(format!("  {} {what}: {}", names.len(), groups::names(names, global)));
         }

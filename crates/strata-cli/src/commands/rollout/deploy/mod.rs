@@ -18,7 +18,7 @@ use super::DeployArgs;
 use crate::configuration::{Failures, Host, Project, show};
 use crate::global::Global;
 use crate::report::{Failure, Report, Status};
-use crate::{interrupt, remote};
+use crate::{directories, interrupt, remote};
 
 /// Compiles each host as its facts arrive.
 struct Compiler<'a> {
@@ -37,6 +37,12 @@ pub(crate) fn run(
     report: &Report,
 ) -> Result<Status, Failure> {
     let options = args.options()?;
+    if !args.host.is_selected() && !args.project.directory.exists() {
+        let message = format!("there is no directory `{}`", args.project.directory.display());
+        let error = Diagnostic::error("usage", message)
+            .hint("check the path; to name a host, pass `--node NAME`");
+        return Err(Failure::Usage(error.into()));
+    }
     let sources = Arc::new(SourceMap::default());
     let project =
         match Project::load(&args.project, args.servers.options(), &sources, interrupt::flag()) {
@@ -109,6 +115,12 @@ impl DeployArgs {
             shlex::split(&self.ssh).filter(|words| !words.is_empty()).ok_or_else(|| {
                 Diagnostic::error("usage", "`--ssh` is not a command").hint("close its quotes")
             })?;
+        for word in &mut options.ssh {
+            // As in a shell.
+            if let (Some(rest), Some(home)) = (word.strip_prefix("~/"), directories::home()) {
+                *word = home.join(rest).to_string_lossy().into_owned();
+            }
+        }
         options.batch =
             self.batch.as_deref().map(str::parse::<Batch>).transpose().map_err(|expected| {
                 Diagnostic::error("usage", "`--batch` is not valid").hint(expected)
@@ -129,7 +141,7 @@ impl Compiler<'_> {
             if let Some(directory) = self.saved_in {
                 host.save(&refreshed, directory, self.sources)?;
             }
-            self.project.compile(name, &refreshed.facts(self.sources)?)
+            self.project.compile_to_apply(name, &refreshed.facts(self.sources)?)
         });
         let note = |failure| {
             let mut failures = self.failures.lock().unwrap_or_else(PoisonError::into_inner);

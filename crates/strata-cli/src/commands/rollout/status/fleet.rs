@@ -20,7 +20,7 @@ use crate::global::Global;
 use crate::report::Report;
 
 /// Each standing with its words and its style.
-const STANDINGS: [(Standing, &str, &str); 7] = [
+const STANDINGS: [(Standing, &str, &str); 8] = [
     (Standing::Current, "current", ""),
     (Standing::Changed, "changed", GREEN),
     (Standing::Behind, "behind", YELLOW),
@@ -28,6 +28,7 @@ const STANDINGS: [(Standing, &str, &str); 7] = [
     (Standing::Paused, "paused", YELLOW),
     (Standing::Late, "late", RED),
     (Standing::NeverSeen, "never seen", RED),
+    (Standing::Unlisted, "unlisted", YELLOW),
 ];
 
 const LEAST_PAUSE: Duration = Duration::from_millis(500);

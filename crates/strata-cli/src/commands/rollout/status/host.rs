@@ -1,6 +1,5 @@
 //! The state of this host.
 
-use std::collections::HashSet;
 use std::io::{self, Write};
 use std::path::Path;
 
@@ -13,9 +12,9 @@ use crate::commands::apply::lines::{Line, RED, YELLOW, shown};
 use crate::global::Global;
 
 pub(super) struct Host {
-    /// The last one. If that is the agent's, also the last one of each of its other sources.
     runs: Vec<Record>,
     is_running: bool,
+    is_personal: bool,
     /// Each subscriber, with the resource that has changed.
     owed: Vec<(String, String)>,
     pause: Option<Pause>,
@@ -24,13 +23,16 @@ pub(super) struct Host {
 impl Host {
     pub(super) fn read(root: Option<&Path>) -> Result<Self, Diagnostics> {
         let state = HostState::new(root)?;
-        let mut runs = state.records(usize::MAX)?;
-        runs.truncate(runs.iter().take_while(|run| run.by == Trigger::Agent).count().max(1));
-        let mut sources = HashSet::new();
-        runs.retain(|run| sources.insert(run.source.clone()));
+        let runs = state.last_runs()?;
         let is_open = runs.first().is_some_and(|run| !run.finished && run.error.is_none());
         let is_running = is_open && state.directory().is_locked()?;
-        Ok(Self { runs, is_running, owed: state.directory().owed()?, pause: state.pause()? })
+        Ok(Self {
+            runs,
+            is_running,
+            is_personal: state.is_personal(),
+            owed: state.directory().owed()?,
+            pause: state.pause()?,
+        })
     }
 }
 
@@ -56,6 +58,12 @@ impl State for Host {
         let mut lines = Vec::new();
         if self.runs.is_empty() {
             lines.push((YELLOW, "no run is on record".to_owned()));
+        }
+        if self.is_personal {
+            lines.push((
+                YELLOW,
+                "this shows only your own runs; for those of root, use `sudo`".to_owned(),
+            ));
         }
         for (at, run) in self.runs.iter().enumerate() {
             lines.extend(of_run(run, at == 0 && self.is_running));
