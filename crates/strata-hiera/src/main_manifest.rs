@@ -13,9 +13,12 @@ pub trait MainManifest: Send + Sync + RefUnwindSafe + UnwindSafe {
     fn may_set(&self, name: Key) -> bool;
 
     /// Runs as much of the code as a variable needs. With `is_top`, the node definition does not count.
-    ///
-    /// The result lacks the variable if it stays unset. It may have others that need exactly the same code.
-    fn assignments(&self, host: &MapScope, name: Key, is_top: bool) -> Vec<(Key, Assignment)>;
+    fn assignment(&self, host: &MapScope, name: Key, is_top: bool) -> Option<Assignment>;
+
+    /// Like [`Self::assignment`], but it may add other variables that need exactly the same code.
+    fn assignments(&self, host: &MapScope, name: Key, is_top: bool) -> Vec<(Key, Assignment)> {
+        self.assignment(host, name, is_top).map(|it| (name, it)).into_iter().collect()
+    }
 }
 
 /// What the main manifest does with one variable for one host.

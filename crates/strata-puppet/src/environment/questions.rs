@@ -120,6 +120,17 @@ impl Environment {
         })
     }
 
+    /// Like [`Self::variables`], but returns only the value and the assignment of `name`.
+    pub fn variable(
+        &self,
+        host: &mut dyn Host,
+        name: Key,
+        is_top: bool,
+    ) -> Result<Option<(Value, Span)>, Diagnostics> {
+        let found = self.variables(host, name, is_top)?.into_iter().find(|it| it.name == name);
+        Ok(found.map(|it| (it.value, it.span)))
+    }
+
     /// Runs as much of the main manifest as one variable needs. Returns it, unless it stays unset.
     ///
     /// One `case` often sets several variables. Those that need exactly the same statements come with it.

@@ -69,6 +69,11 @@ impl MainManifest for Shared {
         self.environment().may_set(name)
     }
 
+    fn assignment(&self, host: &MapScope, name: Key, is_top: bool) -> Option<Assignment> {
+        let mut all = self.assignments(host, name, is_top).into_iter();
+        all.find(|(own, _)| *own == name).map(|(_, assignment)| assignment)
+    }
+
     fn assignments(&self, host: &MapScope, name: Key, is_top: bool) -> Vec<(Key, Assignment)> {
         let data = self.0.data.get_or_init(|| Data::new(&self.0.tree));
         let mut target = Target::new(host.clone(), HostData::new(data, None));
