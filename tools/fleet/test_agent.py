@@ -141,8 +141,9 @@ def test_manifests_fall_back_on_their_last_source_data_and_facts(lab: Lab) -> No
 
     (served / "manifest.yaml").write_text(manifest(2))
     lab.sh(f"cd {served}; tar czf m.tar.gz manifest.yaml; touch -d '1 minute' m.tar.gz")
-    host.write("/etc/choria/ccm/facts.yaml", "role: db\n")
     web(lab, served)
+    host.strata("agent", "--once").exits(1).says("the facts are the last")
+    host.write("/etc/choria/ccm/facts.yaml", "role: db\n")
     host.strata("agent", "--once").exits(0)
     assert host.read("/srv/page") == "2 hi db"
     host.strata("status").exits(0)
@@ -178,6 +179,8 @@ def test_apply_writes_a_record_and_a_plan_does_not(lab: Lab) -> None:
     assert run["digest"] in host.strata("bundle", "verify", "/root/b").out
     assert [it["outcome"] for it in run["resources"]] == ["created"] * 3 + ["failed"]
     assert "status 3" in run["resources"][-1]["message"]
+    host.strata("apply", "/root/b", "--only", "file.secret").exits(0)
+    host.strata("status").exits(4).says("apply --only", "exec.bad  failed")
 
 
 def test_a_critical_check_causes_a_run_and_promtool_accepts_the_metrics(lab: Lab) -> None:

@@ -181,9 +181,12 @@ def test_ordinary_mistakes_release_nothing(lab: Lab) -> None:
     lab.publish(lab.store).exits(2).says("contnet", "nothing was published")
     assert run_all(lab, lab.store) == [1, 1]
 
+    (lab.site / "facts/web2.json").unlink()
+    lab.publish(lab.store, "--rollback", "--where", "name == 'web1'").exits(2).says("the facts of `web2`")
     lab.publish(lab.store, "--rollback").exits(0).says("1 no longer in it: web2")
     two.once(lab.store).exits(1).says("has no bundle")
     lab.strata("status", "--from", lab.store).exits(0).says("1 changed, 1 unlisted")
+    lab.strata("status", "--from", lab.store, "--node", "web2").exits(4)
 
 
 def test_unchanged_bundles_are_not_uploaded_again(lab: Lab) -> None:
@@ -233,7 +236,7 @@ def test_a_host_refuses_what_a_store_has_changed(lab: Lab) -> None:
         (index, good.split(b"\n")[0] + b"\n", "has no signature"),
         (index, (lab.work / "other/index").read_bytes(), "unknown key"),
         (index, oldest, "this host has seen release 2"),
-        (own, bundle_of(lab, "web2").read_bytes(), "error"),
+        (own, bundle_of(lab, "web2").read_bytes(), "not the one that was published"),
         (own, own.read_bytes()[:-1], "not the one that was published"),
     ]:
         original = file.read_bytes()

@@ -73,7 +73,7 @@ pub enum Standing {
     Late,
     /// Somebody is at work on it.
     Paused,
-    /// It cannot get or apply its current bundle, or one of its resources has failed.
+    /// It cannot get or apply its current bundle, or its last run is not [clean](Record::is_clean).
     Failed,
     /// It has not applied its current bundle yet.
     Behind,
@@ -196,7 +196,13 @@ impl FleetHost {
         // The failure of an earlier bundle is what the current one may be for.
         let runs = report.runs.iter().filter(|run| run.release.is_none() || has_bundle(run));
         let mut causes = report.problems.clone();
-        causes.extend(runs.flat_map(Record::failures));
+        for run in runs {
+            causes.extend(run.failures());
+            // A run with old data or facts proves nothing. Its notes repeat any problem.
+            if report.problems.is_empty() {
+                causes.extend(run.notes.iter().cloned());
+            }
+        }
         causes.dedup();
         let standing = if report.is_late(now) {
             causes.clear();
@@ -249,6 +255,7 @@ mod tests {
         assert_eq!(standing("a", 0, |it| it.runs.clear()).0, Standing::Behind);
         assert_eq!(standing("a", 0, |it| it.runs[0].finished = false).0, Standing::Failed);
         assert_eq!(standing("b", 0, |it| it.runs[0].finished = false).0, Standing::Behind);
+        assert_eq!(standing("a", 0, |it| it.runs[0].notes.push("old".into())).0, Standing::Failed);
         assert_eq!(standing("a", 0, |it| it.problems.push("refused".into())).0, Standing::Failed);
         assert_eq!(standing("a", 0, |it| it.format = "strata-report/2".into()).0, Standing::Failed);
     }

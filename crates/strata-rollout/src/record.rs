@@ -127,6 +127,11 @@ impl Record {
         format!("sha256:{}", crate::sha256(bytes))
     }
 
+    /// Whether it has finished without a failure, and had all that it needed.
+    pub fn is_clean(&self) -> bool {
+        self.failures().is_empty() && self.notes.is_empty()
+    }
+
     /// Says why the host may not be as desired, once for each cause.
     pub fn failures(&self) -> Vec<String> {
         let failed = self.resources.iter().filter(|it| it.has_failed());

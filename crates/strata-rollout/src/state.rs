@@ -70,23 +70,25 @@ impl HostState {
         Ok(records)
     }
 
-    /// Returns the last run. If that is the agent's, the last one of each of its other sources follows.
+    /// Returns the last run, and the earlier ones that it does not make obsolete.
+    ///
+    /// After `--only`, that is the last whole run. For an agent, it is the last run of each other source.
     pub fn last_runs(&self) -> Result<Vec<Record>> {
         let mut runs = self.records(1)?;
-        let Some(last) = runs.first().filter(|run| run.by == Trigger::Agent) else {
+        if runs.iter().any(|run| run.partial) {
+            runs.extend(self.records(usize::MAX)?.into_iter().find(|run| !run.partial));
+        }
+        let Some(last) = runs.last().filter(|run| run.by == Trigger::Agent) else {
             return Ok(runs);
         };
-        let mut sources: Vec<String> =
-            serde_json::from_slice(&self.directory.read(SOURCES)?.unwrap_or_default())
-                .unwrap_or_default();
-        sources.retain(|source| *source != last.source);
-        if !sources.is_empty() {
+        let json = self.directory.read(SOURCES)?.unwrap_or_default();
+        let mut others: Vec<String> = serde_json::from_slice(&json).unwrap_or_default();
+        others.retain(|source| *source != last.source);
+        if !others.is_empty() {
             let all = self.records(usize::MAX)?;
-            runs.extend(
-                sources
-                    .iter()
-                    .filter_map(|source| all.iter().find(|run| run.source == *source).cloned()),
-            );
+            for source in others {
+                runs.extend(all.iter().find(|run| run.source == source).cloned());
+            }
         }
         Ok(runs)
     }

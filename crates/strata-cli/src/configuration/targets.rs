@@ -19,6 +19,13 @@ use super::HostArgs;
 use super::hosts::{Facts, Host, failure, is_file_name, reader, selected};
 use crate::output::{self, Format, Style};
 
+/// The result of [`HostArgs::among`].
+pub(crate) struct Selected {
+    pub(crate) positions: Vec<usize>,
+    /// The first of them that is selected only because the condition lacks its facts.
+    pub(crate) undecided: Option<usize>,
+}
+
 impl HostArgs {
     /// Returns `--hosts`, `--facts` or the site's facts.
     pub(crate) fn path(&self, site: &Settings) -> Result<Option<PathBuf>, Diagnostics> {
@@ -77,20 +84,20 @@ impl HostArgs {
         Ok(hosts)
     }
 
-    /// Returns the positions of the selected names. Only a condition reads the facts in `from`.
+    /// Selects among names. Only a condition reads facts.
     pub(crate) fn among(
         &self,
         names: &[&str],
-        from: Option<&Path>,
+        site: &Settings,
         sources: &SourceMap,
-    ) -> Result<Vec<usize>, Diagnostics> {
+    ) -> Result<Selected, Diagnostics> {
         let mut hosts = Vec::new();
         if self.has_condition() {
-            let from = from.ok_or_else(|| {
+            let from = self.path(site)?.ok_or_else(|| {
                 let hint = "add `--hosts DIR`, or set `facts` in strata.toml";
                 Diagnostic::error("usage", "`--where` needs facts").hint(hint)
             })?;
-            hosts = self.listed(from, sources).map_err(|failure| {
+            hosts = self.listed(&from, sources).map_err(|failure| {
                 let mut errors = Diagnostics::new();
                 errors.extend(failure.diagnostics);
                 errors
@@ -101,7 +108,10 @@ impl HostArgs {
             let found = hosts.binary_search_by_key(&names[at], |host| &host.name).ok()?;
             hosts[found].for_condition(sources)
         };
-        self.select().compile(sources)?.of_names(names, None, facts)
+        let positions = self.select().compile(sources)?.of_names(names, None, facts)?;
+        let undecided =
+            positions.iter().copied().find(|at| self.has_condition() && facts(*at).is_none());
+        Ok(Selected { positions, undecided })
     }
 }
 

@@ -48,7 +48,7 @@ use worker::{Source, Worker};
 
 use crate::fleet::Report;
 use crate::store::Wake;
-use crate::{HostState, Pause, Result, Store, code, summary};
+use crate::{HostState, Pause, Record, Result, Store, code, summary};
 
 /// How soon the agent notices a pause or its end.
 const TICK: Duration = Duration::from_secs(2);
@@ -172,7 +172,7 @@ impl<'a> Agent<'a> {
     pub fn run_once(mut self) -> bool {
         self.round(true, false);
         let is_well = |worker: &Worker| {
-            let is_applied = worker.last_run.as_ref().is_some_and(|run| run.failures().is_empty());
+            let is_applied = worker.last_run.as_ref().is_some_and(Record::is_clean);
             worker.problem.is_none()
                 && worker.running.due.is_none()
                 && (is_applied || self.pause.is_some())

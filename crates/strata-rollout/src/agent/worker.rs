@@ -80,9 +80,9 @@ impl Worker {
             (Some(problem), None) => runner.log.write(Level::Error, problem),
             (None, _) => runner.log.write(Level::Info, &format!("{} is back", self.name)),
         }
-        // A run that had nothing to apply may have something now.
+        // The last run may have lacked its source, or made do with an old one.
         self.needs_run |=
-            problem.is_none() && self.last_run.as_ref().is_some_and(|run| run.error.is_some());
+            problem.is_none() && self.last_run.as_ref().is_some_and(|run| !run.is_clean());
         self.problem = problem;
         true
     }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostics, SourceMap, count};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, count};
 use strata_manifest as manifest;
 use strata_rollout::Store;
 use strata_rollout::release::{Publication, PublishOptions, Published, Signers, SigningKey};
@@ -67,7 +67,12 @@ impl PublishArgs {
         let mut publication = Publication::begin(&store, key, options)?;
         if let Some(sequence) = self.rollback {
             publication.restore(sequence, |names| {
-                self.host.among(names, self.host.path(site)?.as_deref(), sources)
+                let selected = self.host.among(names, site, sources)?;
+                let Some(at) = selected.undecided else { return Ok(selected.positions) };
+                let message = format!("`--where` cannot read the facts of `{}`", names[at]);
+                Err(Diagnostic::error("site-selection", message)
+                    .hint("select the hosts with `--node`")
+                    .into())
             })?;
         } else {
             let compiled = self.compile(&publication, sources, global, report);

@@ -175,7 +175,8 @@ fn make_directory(facts: Option<&Path>) -> Result<(), Diagnostics> {
 
 /// The end of the input is a no.
 fn is_confirmed(hosts: usize) -> Result<bool, Failure> {
-    write!(io::stderr(), "Apply this to {}? [y/N] ", count(hosts, "host"))?;
+    // A closed pipe would count as success, so these writes ignore their errors.
+    let _ = write!(io::stderr(), "Apply this to {}? [y/N] ", count(hosts, "host"));
     let mut answer = String::new();
     io::stdin().read_line(&mut answer).map_err(Failure::Input)?;
     let is_yes = matches!(&*answer.trim().to_ascii_lowercase(), "y" | "yes");
@@ -184,6 +185,6 @@ fn is_confirmed(hosts: usize) -> Result<bool, Failure> {
         (false, false) => "nothing was applied",
         (false, true) => "\nnothing was applied; without a terminal, pass `--yes`",
     };
-    writeln!(io::stderr(), "{rest}")?;
+    let _ = writeln!(io::stderr(), "{rest}");
     Ok(is_yes)
 }

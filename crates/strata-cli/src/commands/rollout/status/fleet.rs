@@ -53,18 +53,11 @@ pub(super) fn read(
         loop {
             let start = Instant::now();
             let mut fleet = Fleet::read(&store, signers.as_ref())?;
-            let names: Vec<_> = fleet.hosts.iter().map(|host| &*host.name).collect();
-            let selected = args.host.among(&names, args.host.path(site)?.as_deref(), sources)?;
-            let mut positions = 0..;
-            fleet
-                .hosts
-                .retain(|_| positions.next().is_some_and(|at| selected.binary_search(&at).is_ok()));
-            awaited.store(
-                fleet.hosts.iter().filter(|host| host.is_awaited).count(),
-                Ordering::Relaxed,
-            );
+            select(&mut fleet, args, site, sources)?;
+            let hosts = fleet.hosts.iter().filter(|host| host.is_awaited).count();
+            awaited.store(hosts, Ordering::Relaxed);
             let left = end.saturating_duration_since(Instant::now());
-            if awaited.load(Ordering::Relaxed) == 0 || left.is_zero() {
+            if hosts == 0 || left.is_zero() {
                 return Ok(fleet);
             }
             // The store should spend most of its time on the agents.
@@ -73,9 +66,28 @@ pub(super) fn read(
     })
 }
 
+/// A host without facts stays, because it may meet the condition.
+fn select(
+    fleet: &mut Fleet,
+    args: &StatusArgs,
+    site: &Settings,
+    sources: &SourceMap,
+) -> Result<(), Diagnostics> {
+    let names: Vec<_> = fleet.hosts.iter().map(|host| &*host.name).collect();
+    let selected = args.host.among(&names, site, sources)?.positions;
+    for (at, host) in std::mem::take(&mut fleet.hosts).into_iter().enumerate() {
+        if selected.binary_search(&at).is_ok() {
+            fleet.hosts.push(host);
+        }
+    }
+    Ok(())
+}
+
 impl State for Fleet {
     fn needs_attention(&self) -> bool {
-        self.hosts.iter().any(|host| host.standing.needs_attention())
+        // `--node` may have found only hosts that the release lacks.
+        let is_unlisted = hosts_with(self, Standing::Unlisted) == self.hosts.len();
+        is_unlisted || self.hosts.iter().any(|host| host.standing.needs_attention())
     }
 
     fn json(&self) -> Json {

@@ -38,9 +38,8 @@ impl Host {
 
 impl State for Host {
     fn needs_attention(&self) -> bool {
-        let is_bad = |run: &Record| !run.failures().is_empty() || !run.notes.is_empty();
         self.runs.is_empty()
-            || self.runs.iter().any(is_bad)
+            || !self.runs.iter().all(Record::is_clean)
             || !self.owed.is_empty()
             || self.pause.is_some()
     }
