@@ -166,7 +166,7 @@ def test_secrets_need_a_key_and_all_hosts_must_compile(lab: Lab) -> None:
     assert not (lab.store / "index").exists()
     lab.publish(lab.work / "open", "--plaintext").exits(0).says("1 not encrypted")
     (lab.site / "facts/web3.json").unlink()
-    lab.publish(lab.work / "open").exits(0).says("1 no longer in it: web3")
+    lab.publish(lab.work / "open").exits(0).says("1 removed from it: web3")
 
 
 def test_ordinary_mistakes_release_nothing(lab: Lab) -> None:
@@ -183,7 +183,7 @@ def test_ordinary_mistakes_release_nothing(lab: Lab) -> None:
 
     (lab.site / "facts/web2.json").unlink()
     lab.publish(lab.store, "--rollback", "--where", "name == 'web1'").exits(2).says("the facts of `web2`")
-    lab.publish(lab.store, "--rollback").exits(0).says("1 no longer in it: web2")
+    lab.publish(lab.store, "--rollback").exits(0).says("1 removed from it: web2")
     two.once(lab.store).exits(1).says("has no bundle")
     lab.strata("status", "--from", lab.store).exits(0).says("1 changed, 1 unlisted")
     lab.strata("status", "--from", lab.store, "--node", "web2").exits(4)

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use crate::release::{Index, Signers, refusal};
+use crate::release::{Index, Signers};
 use crate::store::MAX_REPORT_BYTES;
 use crate::{Pause, Record, Release, Result, Store, to_json};
 
@@ -142,13 +142,7 @@ fn shorten(text: &mut String, bytes: usize) {
 impl Fleet {
     /// Reads the current release and all reports. Without `signers`, it takes the index on trust.
     pub fn read(store: &Store, signers: Option<&Signers>) -> Result<Self> {
-        let no_release = || {
-            refusal(
-                format!("`{}` has no release", store.name()),
-                "check the address, or run `strata publish`",
-            )
-        };
-        let bytes = store.index()?.ok_or_else(no_release)?.bytes;
+        let bytes = Index::bytes_in(store)?;
         let index = match signers {
             Some(signers) => Index::verified(&bytes, signers)?.0,
             None => Index::unverified(&bytes)?,

@@ -19,10 +19,10 @@ mod record;
 pub mod release;
 mod state;
 mod store;
-mod workers;
 
 use sha2::{Digest as _, Sha256};
 use strata_diagnostics::{Diagnostics, Severity};
+use strata_sources::workers;
 
 pub use record::{Counts, Record, RecordedResource, Recorder, Release, Trigger};
 pub use state::{HostState, Pause};

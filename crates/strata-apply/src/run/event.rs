@@ -93,6 +93,11 @@ pub enum Outcome {
 }
 
 impl Event {
+    /// Whether the resource has changed the host, will change it or may change it.
+    pub fn may_change(&self) -> bool {
+        !self.noop && (self.changed || self.outcome == Outcome::Unknown)
+    }
+
     pub(super) fn end(&mut self, outcome: Outcome, reason: impl Into<String>) {
         (self.outcome, self.reason) = (outcome, Some(reason.into()));
     }

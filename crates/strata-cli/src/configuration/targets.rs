@@ -59,15 +59,16 @@ impl HostArgs {
         if select.condition.is_none() {
             (new, select.names) = select.names.into_iter().partition(is_new);
         }
-        let mut hosts = match (known.is_empty(), select.is_given() || new.is_empty()) {
-            (_, false) => Vec::new(),
-            (false, true) => selected(&select, known, sources)?,
-            (true, true) => {
-                let error = Diagnostic::error("usage", "there are no facts to select hosts from");
+        // Without a selection, all known hosts are meant. With only new names, none is.
+        let mut hosts = Vec::new();
+        if select.is_given() || new.is_empty() {
+            if known.is_empty() {
+                let error = Diagnostic::error("usage", "selecting hosts needs their facts");
                 let hint = "name each host with `--node NAME`, or pass `--hosts DIR`";
                 return Err(Failure::of_configuration(error.hint(hint)));
             }
-        };
+            hosts = selected(&select, known, sources)?;
+        }
         for name in new {
             if name.contains('@') || !is_file_name(&name) {
                 let error =

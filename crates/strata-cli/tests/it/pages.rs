@@ -12,12 +12,10 @@ use crate::document::File;
 /// Codes that a short example cannot trigger. They depend on raw bytes, large inputs, the machine
 /// or the library API.
 const NO_EXAMPLE: &[&str] = &[
-    "agent-config",
     "agent-input",
     "apply-locked",
     "apply-state",
     "bundle-value",
-    "config-asset",
     "config-asset-fetch",
     "config-file-encoding",
     "config-file-refused",

@@ -106,10 +106,10 @@ impl Default for Config {
 
 impl Config {
     /// The files to look for, in this order. The manual of `ccm` names the second, and its packages have the third.
-    pub const FILES: [&str; 3] =
-        ["/etc/strata/agent.yaml", "/etc/choria/ccm/config.yaml", "/etc/choria/ccm/agent.yaml"];
+    pub const FILES: &[&str] =
+        &["/etc/strata/agent.yaml", "/etc/choria/ccm/config.yaml", "/etc/choria/ccm/agent.yaml"];
 
-    /// Reads YAML. As in `ccm`, an unknown key is no error.
+    /// Reads YAML. As in `ccm`, an unknown key only gets a warning.
     pub fn read(file: &SourceFile, warnings: &mut Diagnostics) -> Result<Self> {
         let document = yaml::read(file, Flavor::Goccy, &Limits::default())?;
         warnings.extend(document.warnings);

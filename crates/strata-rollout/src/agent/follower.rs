@@ -87,13 +87,7 @@ impl Follower {
     pub(super) fn refresh(&mut self) -> Result<bool> {
         // The file is read each time, so that a release can bring the next key.
         let signers = Signers::read(&self.signers)?;
-        let no_release = || {
-            refusal(
-                format!("`{}` has no release", self.store.name()),
-                "check the address, or run `strata publish`",
-            )
-        };
-        let bytes = self.store.index()?.ok_or_else(no_release)?.bytes;
+        let bytes = Index::bytes_in(&self.store)?;
         let (index, signer) = Index::verified(&bytes, &signers)?;
         let digest = sha256(&bytes);
         if self.index.as_ref() == Some(&digest) {
@@ -117,12 +111,7 @@ impl Follower {
         // A bundle that this host cannot open must not replace the last good one.
         self.open(&new, &stored)?;
         if !is_saved {
-            let is_written = self
-                .state
-                .directory
-                .write(RELEASE, &[&to_json(&new)[..], &stored].concat())
-                .is_ok();
-            self.unsaved = if is_written { None } else { Some(stored) };
+            self.unsaved = if self.save(&new, &stored).is_ok() { None } else { Some(stored) };
         }
         self.accepted = Some(new);
         self.index = Some(digest);
@@ -138,14 +127,13 @@ impl Follower {
         };
         if !Signers::read(&self.signers)?.has(&accepted.signer) {
             let message = format!(
-                "{} is signed by {}, which is no longer a signer",
+                "{} is signed by {}, which was removed from the signers",
                 accepted.release, accepted.signer
             );
             return Err(refusal(message, "publish with another key"));
         }
         if self.unsaved.is_some() {
-            let file = [&to_json(&accepted)[..], &stored].concat();
-            match self.save_sequence().and_then(|()| self.state.directory.write(RELEASE, &file)) {
+            match self.save_sequence().and_then(|()| self.save(&accepted, &stored)) {
                 Ok(()) => self.unsaved = None,
                 Err(errors) => notes
                     .push(format!("the release is only in memory: {}", crate::summary(&errors))),
@@ -184,6 +172,15 @@ impl Follower {
         Ok(())
     }
 
+    fn save(&self, accepted: &Accepted, stored: &[u8]) -> Result<()> {
+        self.state.directory.write(RELEASE, &[&to_json(accepted), stored].concat())
+    }
+
+    /// Whether a name in a release may be this host's.
+    fn answers_to(&self, host: &str) -> bool {
+        host == self.name || !self.is_exact && is_same_host(host, &self.name)
+    }
+
     fn save_sequence(&self) -> Result<()> {
         self.state.directory.write(SEQUENCE, format!("{}\n", self.sequence).as_bytes())
     }
@@ -192,8 +189,7 @@ impl Follower {
         if let Some(exact) = part.remove_entry(&self.name) {
             return Ok(exact);
         }
-        let mut alike =
-            part.into_iter().filter(|(host, _)| !self.is_exact && is_same_host(host, &self.name));
+        let mut alike = part.into_iter().filter(|(host, _)| self.answers_to(host));
         let hint = "give the host's name in the release as `node`";
         match (alike.next(), alike.next()) {
             (Some(only), None) => Ok(only),
@@ -201,7 +197,7 @@ impl Follower {
                 Err(refusal(format!("`{}` may be `{one}` or `{other}`", self.name), hint))
             }
             (None, _) => {
-                // A host that has left the fleet is no longer managed.
+                // The agent must not keep applying the bundle of a removed host.
                 self.accepted = None;
                 self.unsaved = None;
                 self.state.directory.remove(RELEASE)?;
@@ -220,8 +216,7 @@ impl Follower {
             bytes.split_off(bytes.iter().position(|byte| *byte == b'\n').map_or(0, |at| at + 1));
         let Ok(accepted) = serde_json::from_slice::<Accepted>(&bytes) else { return Ok(None) };
         // A disk may have been cloned from another host.
-        let is_own = accepted.host == self.name
-            || !self.is_exact && is_same_host(&accepted.host, &self.name);
+        let is_own = self.answers_to(&accepted.host);
         let is_whole = accepted.format == FORMAT && accepted.entry.object == sha256(&stored);
         Ok((is_own && is_whole).then_some((accepted, stored)))
     }

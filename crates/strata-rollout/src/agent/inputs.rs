@@ -65,7 +65,7 @@ impl Inputs {
         let earlier = self.document.clone().or_else(|| self.cache.read(&url));
         self.data = earlier.and_then(|text| self.resolve(&url, text).ok()).or(self.data.take());
         if self.data.is_none() {
-            return Err(missing(format!("there is no external data: {why}")));
+            return Err(missing(format!("cannot get the external data: {why}")));
         }
         notes.push(format!("the external data is the last good one: {why}"));
         Ok(false)
@@ -90,7 +90,7 @@ impl Inputs {
                 self.facts = self.facts.take().or_else(cached);
                 match self.facts {
                     Some(_) => Ok(vec![format!("the facts are the last good ones: {why}")]),
-                    None => Err(missing(format!("there are no facts: {why}"))),
+                    None => Err(missing(format!("cannot gather the facts: {why}"))),
                 }
             }
         }

@@ -151,27 +151,33 @@ impl ManifestFile {
             return Ok(None);
         };
         let digest = Record::digest_of(&bytes);
-        let (name, text, path, archive) = if self.is_local() {
-            (self.name.clone(), bytes, PathBuf::from(&self.address), None)
+        let file;
+        let mut path = PathBuf::from(&self.address);
+        let mut archive = None;
+        if self.is_local() {
+            file = sources.add_private(&*self.name, strata_codec::decode(&self.name, bytes)?);
         } else {
-            let archive =
+            let unpacked =
                 Archive::of_bytes(&self.name, bytes, self.servers.max_bytes).map_err(failed)?;
-            let text = archive.read(&archive.main).unwrap_or_default().to_vec();
-            (archive.main_name.clone(), text, PathBuf::from(&archive.main), Some(archive))
-        };
-        let file = sources.add_private(&*name, strata_codec::decode(&name, text)?);
+            file = main_file(&unpacked, sources)?;
+            path = PathBuf::from(&unpacked.main);
+            archive = Some(unpacked);
+        }
         let files = surroundings.files(path.parent().unwrap_or(Path::new("")), archive, fetcher);
         Ok(Some(Opened { file, files, digest }))
     }
+}
+
+fn main_file(archive: &Archive, sources: &SourceMap) -> Result<Arc<SourceFile>> {
+    let bytes = archive.read(&archive.main).unwrap_or_default().to_vec();
+    Ok(sources.add_private(&*archive.main_name, strata_codec::decode(&archive.main_name, bytes)?))
 }
 
 /// An archive that cannot be unpacked, or whose manifest cannot be parsed, must not replace the last good one.
 fn check(name: &str, bytes: &[u8], limit: u64) -> Result<()> {
     let archive = Archive::of_bytes(name, bytes.to_vec(), limit).map_err(failed)?;
     let sources = SourceMap::default();
-    let text = archive.read(&archive.main).unwrap_or_default().to_vec();
-    let file =
-        sources.add_private(&*archive.main_name, strata_codec::decode(&archive.main_name, text)?);
+    let file = main_file(&archive, &sources)?;
     Document::read(&file, Document::DATA_KEY).map(drop).map_err(|errors| {
         Diagnostic::error(code::AGENT_INPUT, super::located(&errors, &sources))
             .hint("fix the manifest")

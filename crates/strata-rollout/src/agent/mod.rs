@@ -187,15 +187,16 @@ impl<'a> Agent<'a> {
         while !self.runner.options.is_interrupted() {
             self.round(runs.take(), checks.as_mut().is_some_and(Timer::take));
 
-            let mut next = runs.due.min(Instant::now() + TICK);
-            let of_workers = self.workers.iter().flat_map(|it| {
-                [Some(it.next_look), it.running.due.filter(|_| self.pause.is_none())]
-            });
-            for due in
-                of_workers.chain([checks.as_ref().map(|it| it.due), self.reporting.due]).flatten()
-            {
-                next = next.min(due);
+            let mut times = vec![runs.due];
+            times.extend(checks.as_ref().map(|timer| timer.due));
+            times.extend(self.reporting.due);
+            for worker in &self.workers {
+                times.push(worker.next_look);
+                if self.pause.is_none() {
+                    times.extend(worker.running.due);
+                }
             }
+            let next = times.into_iter().fold(Instant::now() + TICK, Instant::min);
             if self.woken.recv_timeout(next.saturating_duration_since(Instant::now())).is_ok() {
                 std::thread::sleep(SETTLING_TIME);
                 self.workers.iter_mut().for_each(|worker| worker.next_look = Instant::now());

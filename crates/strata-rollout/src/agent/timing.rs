@@ -24,9 +24,8 @@ impl Timer {
         let now = Instant::now();
         let is_due = self.due <= now;
         if is_due {
-            self.due = Some(self.due + self.interval)
-                .filter(|next| *next > now)
-                .unwrap_or(now + self.interval);
+            let next = self.due + self.interval;
+            self.due = if next > now { next } else { now + self.interval };
         }
         is_due
     }

@@ -1,6 +1,6 @@
 //! Tells systemd that the agent is ready, and that it still makes progress (`sd_notify(3)`).
 //!
-//! One resource may rightly take an hour, which is no useful `WatchdogSec`. So before each step the agent says how
+//! One resource can take an hour, which is too long for `WatchdogSec`. So before each step the agent says how
 //! long that may take, and a thread keeps the watchdog quiet until then.
 
 use std::sync::{Arc, Mutex, PoisonError};

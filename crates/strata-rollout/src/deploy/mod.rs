@@ -151,7 +151,7 @@ impl Target {
 
     /// Whether a resource has changed, will change or may change.
     pub fn has_changes(&self) -> bool {
-        self.events.iter().any(|it| !it.noop && (it.changed || it.outcome == Outcome::Unknown))
+        self.events.iter().any(Event::may_change)
     }
 
     /// Whether [`Deployment::apply`] has work here.
@@ -167,7 +167,7 @@ impl Target {
 }
 
 impl<'c> Deployment<'c> {
-    /// Fails if one of the [programs](DeployOptions::programs) is none.
+    /// Fails if one of the [programs](DeployOptions::programs) is not valid.
     pub fn new(options: DeployOptions, compile: &'c Compile<'c>) -> Result<Self> {
         Ok(Self {
             programs: Programs::new(&options.programs)?,

@@ -30,7 +30,7 @@ impl Programs {
     pub(super) fn for_system(&self, system: &str) -> Result<&Path, String> {
         let found = self.0.iter().find(|(own, _)| own == system);
         found.map(|(_, path)| &**path).ok_or_else(|| {
-            format!("there is no program for `{system}`; install this version of Strata there, or pass `--program FILE`")
+            format!("cannot copy a program for `{system}`; install this version of Strata there, or pass `--program FILE`")
         })
     }
 }

@@ -43,6 +43,15 @@ pub(crate) struct Entry {
 }
 
 impl Index {
+    /// Reads the bytes of a store's index, which must exist.
+    pub(crate) fn bytes_in(store: &Store) -> Result<Vec<u8>> {
+        let Some(stored) = store.index()? else {
+            let message = format!("`{}` has no release", store.name());
+            return Err(refusal(message, "check the address, or run `strata publish`"));
+        };
+        Ok(stored.bytes)
+    }
+
     /// Divides entries into parts. Returns the index, and the bytes of each part.
     pub(crate) fn new(release: Release, entries: &Part) -> (Self, Vec<Vec<u8>>) {
         // With a power of two, the number of parts rarely changes, and so most parts stay as they are.

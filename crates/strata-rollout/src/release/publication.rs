@@ -221,7 +221,8 @@ impl<'s> Publication<'s> {
         let mut entries =
             if self.options.keeps_other_hosts { earlier.clone() } else { Part::new() };
         entries.append(&mut self.entries());
-        let (mut moved, mut joined) = (Vec::new(), Vec::new());
+        let mut moved = Vec::new();
+        let mut joined = Vec::new();
         for (host, entry) in &entries {
             match earlier.get(host) {
                 Some(old) if old == entry => {}

@@ -79,7 +79,7 @@ impl SigningKey {
                 bad_key(format!("cannot sign with `{}`: {why}", path.display()), hint)
             })?,
         };
-        // What this program cannot verify, no agent can.
+        // Agents verify with the same code.
         Signers::default().with(self).verify(message, &signature).map_err(|_| unsupported())?;
         Ok(signature)
     }

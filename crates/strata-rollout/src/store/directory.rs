@@ -58,7 +58,7 @@ impl Backend for Directory {
         let disk = Disk::unconfined().with_max_file_bytes(limit);
         let bytes = disk.read(&self.path.join(name).to_string_lossy())?;
         if bytes.is_none() {
-            // A file system that is not mounted yet is no empty store.
+            // A file system that is not mounted yet must not pass for an empty store.
             fs::metadata(&self.path)?;
         }
         Ok(bytes)

@@ -124,7 +124,7 @@ impl Store {
             #[cfg(feature = "nats")]
             Some((scheme @ ("nats" | "tls"), rest)) => nats::open(scheme, rest, options),
             _ => Err(StoreFailure::new(
-                "this program knows no such kind",
+                "unknown kind of address",
                 "name a directory, `https://HOST/PATH`, `s3://BUCKET/PREFIX` or `nats://SERVER/BUCKET`",
             )),
         };

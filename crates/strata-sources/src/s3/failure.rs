@@ -47,7 +47,7 @@ impl S3Failure {
                 "check `~/.aws/config` and `~/.aws/credentials`",
             ),
             Self::NoCredentials => (
-                "there are no valid AWS credentials".to_owned(),
+                "cannot find valid AWS credentials".to_owned(),
                 "set `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`, or `AWS_PROFILE`; with single sign-on, log in again",
             ),
             Self::Http(failure) => return (failure.message(), failure.help()),

@@ -69,7 +69,7 @@ fn execute(
     let (mut has_failed, mut has_work) = (false, false);
     for event in &mut run {
         has_failed |= event.outcome == Outcome::Failed;
-        has_work |= !event.noop && (event.changed || event.outcome == Outcome::Unknown);
+        has_work |= event.may_change();
         if let Some(recorder) = &mut recorder {
             recorder.add(&event);
         }

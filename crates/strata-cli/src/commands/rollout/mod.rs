@@ -82,8 +82,8 @@ pub(crate) struct DeployHostArgs;
 /// Strata compiles each host, uploads the bundles that have changed, and then replaces the index. If a
 /// host fails, nothing is released. Each bundle is encrypted to the SSH key in its host's facts.
 ///
-/// With `--node` or `--where`, only those hosts move, and the others keep their bundles. Otherwise a host
-/// that is no longer in the facts leaves the release.
+/// With `--node` or `--where`, only those hosts move, and the others keep their bundles. Otherwise the
+/// release has exactly the hosts in the facts.
 #[derive(clap::Args, Debug)]
 #[command(
     mut_arg("directory", here),

@@ -1,6 +1,6 @@
 //! `strata publish`.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, count};
 use strata_manifest as manifest;
@@ -27,8 +27,12 @@ pub(crate) fn run(
     report.list_files(global.verbose, &sources);
     match published {
         Ok(Ok(published)) => print_result(Status::Success, |out| {
-            let lines = summary(&published, global).into_iter().filter(|_| !global.quiet);
-            lines.into_iter().try_for_each(|line| writeln!(out, "{}", shown("", &line, false)))
+            if !global.quiet {
+                for line in summary(&published, global) {
+                    writeln!(out, "{}", shown("", &line, false))?;
+                }
+            }
+            Ok(())
         }),
         Ok(Err(status)) => Ok(status),
         Err(errors) => {
@@ -100,23 +104,22 @@ impl PublishArgs {
             (None, Some(one)) => vec![self.host.one(one, sources)?],
             (None, None) => unreachable!("`in_site` has found facts"),
         };
-        // A store that is down would let each host wait in turn.
-        let lost_store = std::sync::OnceLock::new();
-        let outcome =
-            Fleet { project: &project, hosts: &hosts, sources }.run(global, |host, facts| {
-                let catalog = project.compile_to_apply(&host.name, facts)?;
-                let name = host.recorded_name(facts).unwrap_or_default();
-                let add =
-                    || publication.add(name, facts.as_map().expect("facts are a map"), &catalog);
-                lost_store.get().cloned().map_or_else(add, Err).map_err(|errors| {
-                    match status_of(&errors) {
-                        Status::Operational => manifest::Failure::of_operation(
-                            lost_store.get_or_init(|| errors).clone(),
-                        ),
-                        _ => manifest::Failure::of_configuration(errors),
-                    }
-                })
-            });
+        // After the store has failed once, the other hosts get that error. Otherwise each would wait in turn.
+        let store_error = OnceLock::<Diagnostics>::new();
+        let fleet = Fleet { project: &project, hosts: &hosts, sources };
+        let outcome = fleet.run(global, |host, facts| {
+            let catalog = project.compile_to_apply(&host.name, facts)?;
+            if let Some(errors) = store_error.get() {
+                return Err(manifest::Failure::of_operation(errors.clone()));
+            }
+            let name = host.recorded_name(facts).unwrap_or_default();
+            let facts = facts.as_map().expect("`check_facts` has found a map");
+            let Err(errors) = publication.add(name, facts, &catalog) else { return Ok(()) };
+            if status_of(&errors) != Status::Operational {
+                return Err(manifest::Failure::of_configuration(errors));
+            }
+            Err(manifest::Failure::of_operation(store_error.get_or_init(|| errors).clone()))
+        });
         if outcome.is_complete() {
             report.show(&project.warnings(), sources);
             return Ok(Status::Success);
@@ -140,7 +143,7 @@ fn summary(published: &Published, global: Global) -> Vec<String> {
         lines.push(format!("  it restores {restored}"));
     }
     for (names, what) in
-        [(moved, "with a new bundle"), (joined, "new in it"), (left, "no longer in it")]
+        [(moved, "with a new bundle"), (joined, "new in it"), (left, "removed from it")]
     {
         if !names.is_empty() {
             lines.push(format!("  {} {what}: {}", names.len(), groups::names(names, global)));

@@ -38,7 +38,7 @@ pub(crate) fn run(
 ) -> Result<Status, Failure> {
     let options = args.options()?;
     if !args.host.is_selected() && !args.project.directory.exists() {
-        let message = format!("there is no directory `{}`", args.project.directory.display());
+        let message = format!("cannot find the directory `{}`", args.project.directory.display());
         let error = Diagnostic::error("usage", message)
             .hint("check the path; to name a host, pass `--node NAME`");
         return Err(Failure::Usage(error.into()));
@@ -163,14 +163,10 @@ impl Compiler<'_> {
 }
 
 fn make_directory(facts: Option<&Path>) -> Result<(), Diagnostics> {
-    match facts.map(std::fs::create_dir_all) {
-        Some(Ok(())) => Ok(()),
-        other => {
-            let mut error = Diagnostic::error("usage", "`--save-facts` needs a directory of facts");
-            error.notes.extend(other.and_then(Result::err).map(|why| why.to_string()));
-            Err(error.hint("pass `--hosts DIR`, or set `facts` in strata.toml").into())
-        }
-    }
+    let error = Diagnostic::error("usage", "`--save-facts` needs a directory of facts")
+        .hint("pass `--hosts DIR`, or set `facts` in strata.toml");
+    let Some(facts) = facts else { return Err(error.into()) };
+    std::fs::create_dir_all(facts).map_err(|why| error.note(why.to_string()).into())
 }
 
 /// The end of the input is a no.

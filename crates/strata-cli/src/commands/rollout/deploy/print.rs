@@ -29,13 +29,11 @@ fn items(target: &Target, mode: Mode, global: Global) -> Vec<Vec<Line>> {
     let events =
         target.events.iter().filter(|event| !global.quiet || event.outcome == Outcome::Failed);
     let mut items: Vec<_> = events.map(|event| lines::of_event(event, mode)).collect();
-    items.extend(
-        target
-            .notes
-            .iter()
-            .filter(|_| !global.quiet)
-            .map(|note| vec![(YELLOW, format!("  warning: {note}"))]),
-    );
+    if !global.quiet {
+        for note in &target.notes {
+            items.push(vec![(YELLOW, format!("  warning: {note}"))]);
+        }
+    }
     let ending = match &target.failure {
         None if target.stage == Stage::Spared => {
             "not started: the deployment has stopped".to_owned()
@@ -47,10 +45,12 @@ fn items(target: &Target, mode: Mode, global: Global) -> Vec<Vec<Line>> {
         }
         Some(_) => "not compiled".to_owned(),
     };
-    let signs = std::iter::once('x').chain(std::iter::repeat(' '));
-    items.push(
-        signs.zip(ending.lines()).map(|(sign, line)| (RED, format!("{sign} {line}"))).collect(),
-    );
+    let mut lines = Vec::new();
+    for line in ending.lines() {
+        let sign = if lines.is_empty() { 'x' } else { ' ' };
+        lines.push((RED, format!("{sign} {line}")));
+    }
+    items.push(lines);
     items
 }
 

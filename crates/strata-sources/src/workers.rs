@@ -1,4 +1,4 @@
-//! Threads for work that mostly waits for other machines.
+//! Threads for work that mostly waits for a server or another program. Strata's own crates share it.
 
 use std::sync::{Mutex, PoisonError};
 use std::thread;
@@ -7,7 +7,7 @@ use std::thread;
 const STACK_BYTES: usize = 8 << 20;
 
 /// Does `work` for each item, in their order, on up to `threads` threads.
-pub(crate) fn for_each<T: Send>(items: &mut [T], threads: usize, work: impl Fn(&mut T) + Sync) {
+pub fn for_each<T: Send>(items: &mut [T], threads: usize, work: impl Fn(&mut T) + Sync) {
     let helpers = threads.min(items.len()).saturating_sub(1);
     let queue = Mutex::new(items.iter_mut());
     let next = || queue.lock().unwrap_or_else(PoisonError::into_inner).next();
@@ -22,7 +22,7 @@ pub(crate) fn for_each<T: Send>(items: &mut [T], threads: usize, work: impl Fn(&
 }
 
 /// Like [`for_each`], and collects the results. It stops at the first error.
-pub(crate) fn try_map<T: Sync, R: Send, E: Send>(
+pub fn try_map<T: Sync, R: Send, E: Send>(
     items: &[T],
     threads: usize,
     work: impl Fn(&T) -> Result<R, E> + Sync,
