@@ -103,6 +103,10 @@ impl Signers {
     ///
     /// A key for other namespaces is left out. Any other option is an error, because ignoring it would allow more.
     pub fn read(path: &Path) -> Result<Self> {
+        if matches!(path.try_exists(), Ok(false)) && !is_key_material(&path.to_string_lossy()) {
+            let hint = "copy the `.pub` file of the key that signs releases there";
+            return Err(bad_key(format!("cannot find the signers in `{}`", path.display()), hint));
+        }
         let mut keys = Vec::new();
         let text = read_key_file(path)?;
         for (number, line) in (1..).zip(text.lines().map(str::trim)) {
