@@ -1,6 +1,8 @@
 """The servers of a lab: NATS, SeaweedFS for S3, and a web server."""
 
+import fcntl
 import json
+import os
 import socket
 import sys
 from pathlib import Path
@@ -56,6 +58,8 @@ class S3:
 
     def __init__(self, lab: Lab) -> None:
         self.lab = lab
+        # SeaweedFS has sockets with fixed names in /tmp, which all labs share. The lock ends with this process.
+        fcntl.flock(os.open("/tmp/strata-lab-s3.lock", os.O_CREAT | os.O_NOFOLLOW, 0o600), fcntl.LOCK_EX)
         credentials = {"accessKey": AWS["AWS_ACCESS_KEY_ID"], "secretKey": AWS["AWS_SECRET_ACCESS_KEY"]}
         settings = lab.work / "s3.json"
         settings.write_text(

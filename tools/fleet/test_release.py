@@ -237,6 +237,7 @@ def test_a_host_refuses_what_a_store_has_changed(lab: Lab) -> None:
         (index, (lab.work / "other/index").read_bytes(), "unknown key"),
         (index, oldest, "this host has seen release 2"),
         (own, bundle_of(lab, "web2").read_bytes(), "not the one that was published"),
+        (own, own.read_bytes() + b"x", "not the one that was published"),
         (own, own.read_bytes()[:-1], "not the one that was published"),
     ]:
         original = file.read_bytes()

@@ -56,7 +56,10 @@ const ANYONE: Mode = Mode::from_bits_truncate(0o666);
 impl Backend for Directory {
     fn get(&self, name: &str, limit: u64) -> Attempt<Option<Vec<u8>>> {
         let disk = Disk::unconfined().with_max_file_bytes(limit);
-        let bytes = disk.read(&self.path.join(name).to_string_lossy())?;
+        let bytes = match disk.read(&self.path.join(name).to_string_lossy()) {
+            Err(SourceError::TooLarge { .. }) => return Err(StoreFailure::too_large(name, limit)),
+            result => result?,
+        };
         if bytes.is_none() {
             // A file system that is not mounted yet must not pass for an empty store.
             fs::metadata(&self.path)?;

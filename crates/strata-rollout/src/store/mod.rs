@@ -218,7 +218,7 @@ impl StoreFailure {
 
     fn too_large(name: &str, limit: u64) -> Self {
         Self::new(
-            format!("`{name}` is larger than {limit} bytes"),
+            format!("`{name}` is not the one that was published: it has more than {limit} bytes"),
             "find out who else writes to the store",
         )
     }
