@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stages: ["", libraries, deny, fuzz, readme, packages, compare, live, cross, windows]
+        stages: ["", systems, libraries, deny, fuzz, readme, packages, compare, live, cross, windows]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container:

@@ -23,7 +23,8 @@ function inBrowser(name, options, steps) {
     try {
       const url = await site.serve(...serve(site));
       const [page, problems] = [await context.newPage(), []];
-      page.setDefaultTimeout(20_000);
+      // Beside the other tests on two cores, one step can take half a minute.
+      page.setDefaultTimeout(60_000);
       page.on("console", (message) => errors.test(message.text()) || problems.push(message.text()));
       page.on("pageerror", (error) => problems.push(error.message));
       page.on("dialog", (dialog) => problems.push(`dialog: ${dialog.message()}`));
@@ -38,7 +39,14 @@ function inBrowser(name, options, steps) {
   tests.push([name, run]);
 }
 
-const shows = (page, selector, text) => page.locator(selector).filter({ hasText: text }).first().waitFor();
+async function shows(page, selector, text) {
+  try {
+    await page.locator(selector).filter({ hasText: text }).first().waitFor();
+  } catch (cause) {
+    throw new Error(`no "${text}" in ${selector}; the page has:\n${await page.innerText("body")}`, { cause });
+  }
+}
+
 const focused = (page) => page.evaluate(() => document.activeElement.textContent);
 
 async function press(page, ...keys) {

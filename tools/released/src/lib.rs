@@ -4,7 +4,7 @@
 //! `.ci/run api` checks it. `generate/main.py COMMIT` writes the file for a new release.
 
 #![cfg(feature = "check")]
-#![allow(warnings, reason = "nothing calls this code, and it uses deprecated names")]
+#![allow(warnings, clippy::all, reason = "nothing calls this code, and it uses deprecated names")]
 
 /// Compiles only if the argument has exactly this type. The second `&` rules out coercions.
 fn same<T: ?Sized>(_: &&T) {}
