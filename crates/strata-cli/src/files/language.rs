@@ -53,6 +53,21 @@ pub(crate) fn is_yaml(path: &Path) -> bool {
     Notation::of_path(path) == Some(Notation::Yaml)
 }
 
+pub(crate) fn is_json(path: &Path) -> bool {
+    Notation::of_path(path) == Some(Notation::Json)
+}
+
+/// Whether a text has a tag of Helm, Jinja, ERB or Terraform's templates outside of quotes and comments.
+pub(crate) fn is_template(text: &str) -> bool {
+    const TAGS: [&str; 6] = ["{{", "{%", "<%", "%{ ", "%{~", "%{if "];
+    text.lines().any(|line| {
+        let Some(start) = TAGS.iter().filter_map(|tag| line.find(tag)).min() else { return false };
+        let before = &line[..start];
+        let is_quoted = ['"', '\''].iter().any(|quote| before.matches(*quote).count() % 2 == 1);
+        !is_quoted && !before.trim_start().starts_with('#')
+    })
+}
+
 pub(crate) fn has_hcl_extension(path: &Path) -> bool {
     path.extension().and_then(OsStr::to_str).is_some_and(|extension| is_among(extension, &HCL))
 }

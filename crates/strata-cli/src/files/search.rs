@@ -11,9 +11,9 @@ use strata_files::path::PathExt as _;
 use crate::input::CHECK_PATH;
 
 #[derive(Clone, Copy)]
-pub(crate) struct Search {
+pub(crate) struct Search<'s> {
     /// Selects the files in a directory by their names.
-    pub(crate) is_wanted: fn(&Path) -> bool,
+    pub(crate) is_wanted: &'s (dyn Fn(&Path) -> bool + Sync),
     pub(crate) is_recursive: bool,
     /// The code of read errors.
     pub(crate) code: &'static str,
@@ -23,7 +23,7 @@ pub(crate) struct Search {
 ///
 /// A file in `paths` may have any extension. Directory searches skip hidden and ignored files. Like
 /// Terraform, they include links to files, but do not follow links to directories.
-pub(crate) fn find(paths: &[PathBuf], search: Search) -> (Vec<PathBuf>, Vec<Diagnostic>) {
+pub(crate) fn find(paths: &[PathBuf], search: Search<'_>) -> (Vec<PathBuf>, Vec<Diagnostic>) {
     let mut files = Vec::new();
     let mut failures = Vec::new();
     let mut directories = Vec::new();
@@ -46,7 +46,7 @@ pub(crate) fn find(paths: &[PathBuf], search: Search) -> (Vec<PathBuf>, Vec<Diag
     (files, failures)
 }
 
-fn cannot_read(search: Search, path: &Path, why: &str) -> Diagnostic {
+fn cannot_read(search: Search<'_>, path: &Path, why: &str) -> Diagnostic {
     Diagnostic::error(search.code, format!("cannot read `{}`: {why}", path.slashed()))
         .hint(CHECK_PATH)
 }
@@ -54,7 +54,7 @@ fn cannot_read(search: Search, path: &Path, why: &str) -> Diagnostic {
 fn walk(
     first: &Path,
     others: &[&PathBuf],
-    search: Search,
+    search: Search<'_>,
     files: &mut Vec<PathBuf>,
     failures: &mut Vec<Diagnostic>,
 ) {

@@ -24,8 +24,8 @@
 //!
 //! A ` ```shell ` block is the same, but `sh` runs each command, so it can use pipes and other programs.
 //!
-//! `STRATA_UPDATE=1 cargo test -p strata-cli --test it` rewrites the expected output. Review the
-//! diff before you commit it. `STRATA_PROGRAM` names another build to run the cases with.
+//! `STRATA_UPDATE=1 cargo test -p strata-cli --test it` rewrites the expected output; a filter selects
+//! files by name, or the `manual`. Review the diff before you commit it. `STRATA_PROGRAM` names another build to run the cases with.
 
 mod console;
 mod document;
@@ -58,10 +58,16 @@ fn main() -> ExitCode {
     paths.sort();
     assert!(!paths.is_empty(), "no cases in {}", cases.display());
     if std::env::var_os("STRATA_UPDATE").is_some_and(|value| value == "1") {
+        let filter = Arguments::from_args().filter.unwrap_or_default();
+        paths.retain(|path| {
+            path.file_name().unwrap_or_default().to_string_lossy().contains(&filter)
+        });
         for path in &paths {
             update(path);
         }
-        manual::update().expect("the manual can be updated");
+        if "manual".contains(&filter) {
+            manual::update().expect("the manual can be updated");
+        }
         return ExitCode::SUCCESS;
     }
     // The longest test starts first, so that it does not run alone at the end.

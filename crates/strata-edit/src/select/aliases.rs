@@ -90,6 +90,9 @@ impl Outline {
 
     fn maps_of(&self, merges: &[usize]) -> Vec<usize> {
         let mut maps = Vec::new();
+        if !self.is_yaml() {
+            return maps;
+        }
         let mut seen = HashSet::new();
         let mut pending = merges.to_vec();
         while let Some(id) = pending.pop().map(|id| self.resolved(id)) {

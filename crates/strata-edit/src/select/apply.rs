@@ -4,7 +4,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 
 use super::change::NewValue;
 use super::lines::Comments;
-use super::outline::{Form, Outline};
+use super::outline::{Form, Language, Outline};
 use super::selector::Selector;
 use crate::edit::{TextEdit, apply};
 
@@ -103,10 +103,10 @@ impl Outline {
     }
 
     fn edits(&self, id: usize, operation: &Operation) -> Result<Vec<TextEdit>, Refusal> {
-        if self.tree.is_some() {
-            self.hcl_edits(id, operation)
-        } else {
-            self.yaml_edits(id, operation)
+        match self.language {
+            Language::Hcl => self.hcl_edits(id, operation),
+            Language::Yaml => self.yaml_edits(id, operation),
+            Language::Json => self.json_edits(id, operation),
         }
     }
 
@@ -117,14 +117,14 @@ impl Outline {
     ) -> Result<Self, Refusal> {
         let broken = || Refusal::layout("the file would no longer be valid");
         let file = SourceFile::new(self.file.name(), apply(self.text(), edits).ok_or_else(broken)?);
-        let after = if self.tree.is_some() {
-            Self::hcl(file).map_err(|_| broken())?
-        } else {
-            Self::yaml(file).map_err(|errors| {
+        let after = match self.language {
+            Language::Hcl => Self::hcl(file).map_err(|_| broken())?,
+            Language::Json => Self::json(file).map_err(|_| broken())?,
+            Language::Yaml => Self::yaml(file).map_err(|errors| {
                 let reason =
                     errors.into_iter().next().map(|error| error.message).unwrap_or_default();
                 Refusal::layout(&format!("the file would no longer be valid: {reason}"))
-            })?
+            })?,
         };
         if self.becomes(&after, operations) {
             Ok(after)

@@ -8,15 +8,16 @@ use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
 use super::Found;
 use super::apply::{Entry, Operation};
 use super::lines::Comments;
-use super::outline::{Form, Outline};
+use super::outline::{Form, Language, Outline};
 use super::search::Match;
 use super::selector::{Segment, Selector};
+use super::{hcl, json};
 
 /// What to do with the parts that a path selects.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum Change {
-    /// Replaces the value, or adds it if its block, map or list exists. Missing maps are added too.
+    /// Replaces the value, or adds it if its block, map or list exists. Missing maps and lists are added too.
     Set(NewValue),
     /// Like `Set`, but adds nothing at the top level of the file.
     SetInside(NewValue),
@@ -43,7 +44,7 @@ pub(super) enum Kind {
 }
 
 impl NewValue {
-    /// An expression or a YAML value, in the file's own syntax.
+    /// An expression, or a value of YAML or JSON, in the file's own syntax.
     pub fn source(text: impl Into<String>) -> Self {
         Self { text: text.into(), kind: Kind::Source }
     }
@@ -86,8 +87,24 @@ impl Outline {
     ///
     /// A path without a wildcard must select only one place, even among repeated blocks.
     pub fn change(&self, selector: &Selector, change: &Change) -> Result<Changed, Diagnostics> {
+        self.change_where(selector, change, &mut |_| true)
+    }
+
+    /// Like [`Self::change`], within the parts that `is_chosen` accepts. See [`Self::find_where`].
+    pub fn change_where(
+        &self,
+        selector: &Selector,
+        change: &Change,
+        is_chosen: &mut dyn FnMut(Found<'_>) -> bool,
+    ) -> Result<Changed, Diagnostics> {
+        let mut all = self.search(&selector.0);
+        // A match that ends before the last wildcard has no part that could be chosen.
+        all.retain(|it| {
+            it.missing.iter().any(Segment::is_wildcard)
+                || is_chosen(Found { outline: self, id: it.chosen })
+        });
         let (found, mut missing): (Vec<_>, Vec<_>) =
-            self.search(&selector.0).into_iter().partition(|it| it.missing.is_empty());
+            all.into_iter().partition(|it| it.missing.is_empty());
         // Among repeated blocks or documents, the path means the one that has the most of it.
         let mut least: HashMap<String, usize> = HashMap::new();
         for it in found.iter().chain(&missing) {
@@ -129,7 +146,7 @@ impl Outline {
         self.check_distinct(&matches, selector)?;
         let replaced = operations.iter().filter_map(|(id, it)| self.replaced_by(*id, it)).collect();
         let new = match change {
-            Change::Move(to) => self.moved(&found, to)?,
+            Change::Move(to) => self.moved(&found, [selector, to])?,
             _ => self.apply(operations)?,
         };
         if new.as_ref().is_some_and(|new| !self.keeps_comments(new, replaced)) {
@@ -137,7 +154,7 @@ impl Outline {
                 self.error("edit-refused", matches[0].node, "the change would drop a comment");
             return Err(error.hint("make this change by hand").into());
         }
-        if self.tree.is_none() && !matches!(change, Change::Remove) {
+        if self.is_yaml() && !matches!(change, Change::Remove) {
             warnings.extend(matches.iter().find_map(|it| self.overridden(it.node)));
         }
         let text = new.as_ref().unwrap_or(self).text().to_owned();
@@ -192,7 +209,7 @@ impl Outline {
         value: &NewValue,
     ) -> Result<(), Diagnostics> {
         // An invalid value is reported when it is written.
-        let Some(new) = Self::yaml_value(value).ok().filter(|_| self.tree.is_none()) else {
+        let Some(new) = Self::yaml_value(value).ok().filter(|_| self.is_yaml()) else {
             return Ok(());
         };
         let Some(merged) = found.iter().find(|it| self.would_break_merge(it.node, &new)) else {
@@ -251,6 +268,16 @@ impl Outline {
             .into())
     }
 
+    /// Returns a list that has only this value. An invalid value stays, and is reported when it is written.
+    fn list_of(&self, value: &NewValue, is_bracketed: bool) -> NewValue {
+        let list = match self.language {
+            Language::Hcl => hcl::list_of(value),
+            Language::Yaml => Self::yaml_list_of(value, is_bracketed),
+            Language::Json => json::written(value).map(|element| format!("[{element}]")),
+        };
+        list.map_or_else(|_| value.clone(), NewValue::source)
+    }
+
     /// Describes the entry that is missing at a match. Without one, a warning may say why.
     pub(super) fn entry(
         &self,
@@ -260,7 +287,14 @@ impl Outline {
         let node = &self.nodes[at.node];
         let name =
             |it: &Segment| if let Segment::Name(name) = it { Some(name.clone()) } else { None };
-        let names: Option<Vec<String>> = at.missing.iter().map(name).collect();
+        // For `ports[+]` without any `ports`, the entry is `ports` with a list of one.
+        let (missing, value) = match at.missing {
+            [names @ .., Segment::Append] if !names.is_empty() && !value.is_block() => {
+                (names, &self.list_of(value, node.is_bracketed()))
+            }
+            missing => (missing, value),
+        };
+        let names: Option<Vec<String>> = missing.iter().map(name).collect();
         let entry = |names| {
             Ok(Entry { names, value: value.clone(), comments: Comments::default(), origin: None })
         };

@@ -20,7 +20,7 @@ use strata_syntax::{NodeRef, SyntaxKind};
 
 use super::apply::{Entry, Operation};
 use super::change::NewValue;
-use super::outline::{Form, Node, Outline};
+use super::outline::{Form, Language, Node, Outline};
 
 struct Check<'c> {
     old: &'c Outline,
@@ -69,6 +69,9 @@ impl Outline {
     }
 
     fn comment_ranges(&self) -> Vec<Range<usize>> {
+        if self.language == Language::Json {
+            return Vec::new();
+        }
         let Some(tree) = &self.tree else {
             return strata_codec::yaml::Outline::new(self.text()).comments;
         };
@@ -156,8 +159,12 @@ impl<'c> Check<'c> {
 
     /// HCL has one way to read a value, and that of a new one was checked when it was written.
     fn is_value(&mut self, value: &NewValue, place: usize, new: usize) -> bool {
-        self.old.tree.is_some()
-            || Outline::yaml_value(value).is_ok_and(|given| self.is_given(&given, 0, place, new))
+        let given = match self.old.language {
+            Language::Hcl => return true,
+            Language::Yaml => Outline::yaml_value(value),
+            Language::Json => Outline::json_value(value),
+        };
+        given.is_ok_and(|given| self.is_given(&given, 0, place, new))
     }
 
     /// Compares a node of a new value. An alias in it means an anchor at or before its `place`.

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use strata_syntax::ast::{Block, Expression};
+use strata_syntax::ast::{Block, Body, Expression};
 use strata_value::{Key, Map, Value};
 
 use super::outline::{Form, Node, Outline};
@@ -20,8 +20,23 @@ impl Outline {
     /// Returns everything that a path selects, in the order of the file. A path may leave out the last
     /// labels of a block.
     pub fn find(&self, selector: &Selector) -> Vec<Found<'_>> {
-        let matches = self.search(&selector.0).into_iter().filter(|it| it.missing.is_empty());
-        matches.map(|it| Found { outline: self, id: it.node }).collect()
+        self.find_where(selector, &mut |_| true)
+    }
+
+    /// Like [`Self::find`], within the parts that `is_chosen` accepts.
+    ///
+    /// It gets what the last wildcard selects: each resource for `resource.*.*.ami`. After `**`, that is
+    /// the match itself, and without a wildcard it is the document.
+    pub fn find_where(
+        &self,
+        selector: &Selector,
+        is_chosen: &mut dyn FnMut(Found<'_>) -> bool,
+    ) -> Vec<Found<'_>> {
+        let mut matches = self.search(&selector.0);
+        matches.retain(|it| {
+            it.missing.is_empty() && is_chosen(Found { outline: self, id: it.chosen })
+        });
+        matches.iter().map(|it| Found { outline: self, id: it.node }).collect()
     }
 }
 
@@ -75,7 +90,7 @@ impl<'o> Found<'o> {
         let node = self.node();
         let source = || Value::string(self.source());
         if let Some(syntax) = tree.as_ref().and_then(|tree| tree.node(node.syntax)) {
-            let body = Block::cast(syntax).and_then(Block::body);
+            let body = Block::cast(syntax).and_then(Block::body).or_else(|| Body::cast(syntax));
             let block = body.and_then(|it| {
                 body_to_data(it, file, &mut |it| Ok(expression_to_data(it, file))).ok()
             });

@@ -157,6 +157,10 @@ fn header(names: &[String]) -> Result<String, Refusal> {
     }
 }
 
+pub(super) fn list_of(value: &NewValue) -> Result<String, Refusal> {
+    Ok(format!("[{}]", written(value, false, "", false)?))
+}
+
 /// Checks a value and indents its later lines. A heredoc gets parentheses unless it ends its line.
 fn written(
     value: &NewValue,

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::outline::{Form, Node, Outline};
+use super::outline::{Form, Language, Node, Outline};
 use crate::edit::TextEdit;
 
 /// The comments of an entry.
@@ -206,6 +206,10 @@ impl Outline {
     pub(super) fn dedented(&self, node: &Node, range: Range<usize>) -> String {
         if let Some(tree) = &self.tree {
             return crate::edit::reindented(tree, range, self.indentation(node.range.start), "");
+        }
+        if self.language == Language::Json {
+            let indent = self.indentation(node.range.start);
+            return self.text()[range].replace(&format!("\n{indent}"), "\n");
         }
         let is_block = matches!(node.form, Form::Map(false) | Form::List(false));
         let width = self.column(if is_block { range.start } else { node.range.start });

@@ -1,6 +1,6 @@
-//! Finds and changes values by path, in HCL and in YAML. Needs the `select` feature.
+//! Finds and changes values by path, in HCL, YAML and JSON. Needs the `select` feature.
 //!
-//! Both formats become one [`Outline`] of named ranges. A change replaces as few bytes as it can, and
+//! Each format becomes one [`Outline`] of named ranges. A change replaces as few bytes as it can, and
 //! the result is read again before it counts.
 //!
 //! ```
@@ -23,6 +23,7 @@ mod change;
 mod check;
 mod found;
 mod hcl;
+mod json;
 mod lines;
 mod moves;
 mod outline;

@@ -33,9 +33,9 @@ impl Outline {
     pub(super) fn moved(
         &self,
         found: &[Match<'_>],
-        to: &Selector,
+        paths: [&Selector; 2],
     ) -> Result<Option<Self>, Diagnostics> {
-        let moves = self.moves(found, to)?;
+        let moves = self.moves(found, paths)?;
         let Some(first) = moves.first() else { return Ok(None) };
         let mut current: Option<Self> = None;
         let mut last_steps = Vec::new();
@@ -73,11 +73,11 @@ impl Outline {
     }
 
     /// Fills the wildcards of the new path for each match.
-    fn moves(&self, found: &[Match<'_>], to: &Selector) -> Result<Vec<Move>, Diagnostics> {
+    fn moves(&self, found: &[Match<'_>], paths: [&Selector; 2]) -> Result<Vec<Move>, Diagnostics> {
         let mut moves: Vec<Move> = Vec::new();
         let mut destinations = HashSet::new();
         for source in found {
-            let Some(to) = filled(to, &source.choices) else {
+            let Some(to) = filled(paths, &source.choices) else {
                 let message = "the new path has a wildcard that the old one lacks";
                 let error = self.error("edit-move", source.node, message);
                 return Err(error.hint("write the name instead").into());
@@ -144,14 +144,14 @@ impl Outline {
     /// That text fits another place if the entry has its own lines, and keeps its sign.
     fn after_sign(&self, id: usize, becomes_element: bool) -> Option<String> {
         let node = &self.nodes[id];
-        let fits = self.tree.is_none()
+        let fits = self.is_yaml()
             && !self.nodes[node.parent].is_bracketed()
             && node.names.is_empty() == becomes_element;
         let range = node.head_end..self.line_end(node.range.end);
         fits.then(|| self.shifted_left(range, self.column(node.range.start)))
     }
 
-    fn document_of(&self, mut id: usize) -> usize {
+    pub(super) fn document_of(&self, mut id: usize) -> usize {
         while id != 0 && self.nodes[self.nodes[id].parent].form != Form::Documents {
             id = self.nodes[id].parent;
         }
@@ -171,9 +171,18 @@ impl Outline {
 }
 
 /// Replaces each wildcard with what the one in the old path stood for.
-fn filled(path: &Selector, choices: &[Segment]) -> Option<Selector> {
-    let mut choices = choices.iter();
-    let segments = path.0.iter().map(|segment| match segment {
+///
+/// A step such as `[name=web]` is the same element as in the old path, or else it is searched for.
+fn filled([from, to]: [&Selector; 2], choices: &[Segment]) -> Option<Selector> {
+    let wildcards = from.0.iter().filter(|it| it.is_wildcard()).zip(choices);
+    let (by_content, others): (Vec<_>, Vec<_>) =
+        wildcards.partition(|(it, _)| matches!(it, Segment::Having(..)));
+    let mut choices = others.into_iter().map(|(_, choice)| choice);
+    let segments = to.0.iter().map(|segment| match segment {
+        Segment::Having(..) => {
+            let same = by_content.iter().find(|(it, _)| *it == segment);
+            Some(same.map_or(segment, |(_, choice)| choice).clone())
+        }
         Segment::Pattern(pattern) => match choices.next()? {
             Segment::Name(name) => Some(Segment::Name(pattern.replacen('*', name, 1))),
             index => Some(index.clone()),

@@ -1,4 +1,4 @@
-//! The named parts of a file, in a form that is the same for HCL and YAML.
+//! The named parts of a file, in a form that is the same for HCL, YAML and JSON.
 
 use std::collections::HashMap;
 use std::ops::Range;
@@ -15,7 +15,8 @@ use strata_value::Value;
 #[derive(Debug)]
 pub struct Outline {
     pub(super) file: Arc<SourceFile>,
-    /// The syntax tree, or `None` for YAML.
+    pub(super) language: Language,
+    /// The syntax tree of HCL.
     pub(super) tree: Option<Tree>,
     /// In the order of the file, each before its children. The first is the whole file.
     pub(super) nodes: Vec<Node>,
@@ -23,6 +24,13 @@ pub struct Outline {
     by_name: OnceLock<Vec<HashMap<String, Vec<usize>>>>,
     /// For each YAML map, the maps that merge it. Made on first use.
     pub(super) mergers: OnceLock<HashMap<usize, Vec<usize>>>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Language {
+    Hcl,
+    Yaml,
+    Json,
 }
 
 #[derive(Debug)]
@@ -59,7 +67,7 @@ pub(super) enum Form {
     Map(bool),
     /// A list, which is in brackets if the flag is set.
     List(bool),
-    /// A YAML scalar.
+    /// A scalar of YAML or JSON.
     Scalar(Value),
     /// Any other expression, or a YAML alias.
     Opaque,
@@ -72,13 +80,7 @@ impl Outline {
         let Some(body) = Body::cast(tree.root()).filter(|_| tree.errors().is_empty()) else {
             return Err(Box::new(tree));
         };
-        let mut outline = Self {
-            file,
-            tree: None,
-            nodes: Vec::new(),
-            by_name: OnceLock::new(),
-            mergers: OnceLock::new(),
-        };
+        let mut outline = Self::empty(file, Language::Hcl);
         let all = tree.root().range();
         outline.add(Node::new(0, Vec::new(), all.clone(), all, Form::Body));
         outline.body(0, body);
@@ -115,13 +117,7 @@ impl Outline {
 
     pub(super) fn of_layout(file: Arc<SourceFile>, written: Vec<WrittenNode>) -> Self {
         let len = file.text().len();
-        let mut outline = Self {
-            file,
-            tree: None,
-            nodes: Vec::new(),
-            by_name: OnceLock::new(),
-            mergers: OnceLock::new(),
-        };
+        let mut outline = Self::empty(file, Language::Yaml);
         match written.iter().filter(|it| it.parent.is_none()).count() {
             0 => drop(outline.add(Node::new(
                 0,
@@ -163,6 +159,21 @@ impl Outline {
         outline.counted()
     }
 
+    pub(super) fn empty(file: Arc<SourceFile>, language: Language) -> Self {
+        Self {
+            file,
+            language,
+            tree: None,
+            nodes: Vec::new(),
+            by_name: OnceLock::new(),
+            mergers: OnceLock::new(),
+        }
+    }
+
+    pub(super) fn is_yaml(&self) -> bool {
+        self.language == Language::Yaml
+    }
+
     pub(super) fn text(&self) -> &str {
         self.file.text()
     }
@@ -181,7 +192,7 @@ impl Outline {
         index[id].get(name).map_or(&[], Vec::as_slice)
     }
 
-    fn add(&mut self, node: Node) -> usize {
+    pub(super) fn add(&mut self, node: Node) -> usize {
         let id = self.nodes.len();
         if let Some(parent) = self.nodes.get_mut(node.parent) {
             parent.children.push(id);
@@ -191,7 +202,7 @@ impl Outline {
     }
 
     /// Numbers the siblings that have the same names.
-    fn counted(mut self) -> Self {
+    pub(super) fn counted(mut self) -> Self {
         let mut counts: HashMap<(usize, &[String]), usize> = HashMap::new();
         let mut positions = Vec::with_capacity(self.nodes.len());
         for node in &self.nodes[1..] {
@@ -267,7 +278,7 @@ impl Outline {
 }
 
 impl Node {
-    fn new(
+    pub(super) fn new(
         parent: usize,
         names: Vec<String>,
         range: Range<usize>,

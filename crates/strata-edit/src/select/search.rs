@@ -1,5 +1,6 @@
 //! Follows a selector through an outline.
 
+use super::Found;
 use super::outline::{Form, Outline};
 use super::selector::Segment;
 
@@ -11,6 +12,8 @@ pub(super) struct Match<'s> {
     pub(super) missing: &'s [Segment],
     /// What each wildcard stood for. Two matches with the same choices have the same path.
     pub(super) choices: Vec<Segment>,
+    /// The node that the last wildcard selected. Without one, it is the document.
+    pub(super) chosen: usize,
     /// Whether the selector ended before the block's last label.
     pub(super) is_partial: bool,
 }
@@ -18,7 +21,8 @@ pub(super) struct Match<'s> {
 impl Outline {
     /// Returns the matches in the order of the file.
     pub(super) fn search<'s>(&self, segments: &'s [Segment]) -> Vec<Match<'s>> {
-        let mut search = Search { outline: self, choices: Vec::new(), matches: Vec::new() };
+        let mut search =
+            Search { outline: self, choices: Vec::new(), chosen: None, matches: Vec::new() };
         search.visit(0, segments);
         let mut matches = search.matches;
         if segments.contains(&Segment::Deep) {
@@ -28,11 +32,32 @@ impl Outline {
         matches.dedup_by_key(|it| (it.node, it.missing.len()));
         matches
     }
+
+    /// Whether a node has a value with this text, or written as this text, under these names.
+    fn has_value(&self, id: usize, names: &[String], text: &str) -> bool {
+        let id = self.resolved(id);
+        let Some((name, rest)) = names.split_first() else {
+            let found = Found { outline: self, id };
+            let is_single = matches!(self.nodes[id].form, Form::Scalar(_) | Form::Opaque);
+            return is_single && (found.source() == text || found.value().as_str() == Some(text));
+        };
+        self.nodes[id].children.iter().any(|child| match &self.nodes[*child].names[..] {
+            [own, labels @ ..] if own == name && rest.starts_with(labels) => {
+                self.has_value(*child, &rest[labels.len()..], text)
+            }
+            _ => false,
+        })
+    }
 }
+
+/// Stands for whichever node the search ends at.
+const MATCH: usize = usize::MAX;
 
 struct Search<'o, 's> {
     outline: &'o Outline,
     choices: Vec<Segment>,
+    /// The node of the last choice, which is [`MATCH`] for `**`.
+    chosen: Option<usize>,
     matches: Vec<Match<'s>>,
 }
 
@@ -41,12 +66,19 @@ impl<'s> Search<'_, 's> {
         let node = &self.outline.nodes[id];
         match segments {
             [Segment::Deep, rest @ ..] => {
-                self.choosing(Segment::Index(id), |it| it.visit(id, rest));
+                self.choosing(Segment::Index(id), MATCH, |it| it.visit(id, rest));
                 node.children.iter().for_each(|child| self.visit(*child, segments));
             }
             // Without an index, a path is looked for in every document.
             [Segment::Name(_) | Segment::Pattern(_), ..] if node.form == Form::Documents => {
                 node.children.iter().for_each(|child| self.visit(*child, segments));
+            }
+            [step @ Segment::Having(names, text), rest @ ..]
+                if matches!(node.form, Form::Map(_) | Form::Body) =>
+            {
+                if self.outline.has_value(id, names, text) {
+                    self.choosing(step.clone(), id, |it| it.visit(id, rest));
+                }
             }
             [] => self.add(id, segments, false),
             _ => {
@@ -69,12 +101,20 @@ impl<'s> Search<'_, 's> {
     }
 
     fn add(&mut self, node: usize, missing: &'s [Segment], is_partial: bool) {
-        self.matches.push(Match { node, missing, choices: self.choices.clone(), is_partial });
+        let chosen = match self.chosen {
+            Some(MATCH) => node,
+            Some(chosen) => chosen,
+            None => self.outline.document_of(node),
+        };
+        let choices = self.choices.clone();
+        self.matches.push(Match { node, missing, choices, chosen, is_partial });
     }
 
-    fn choosing<T>(&mut self, choice: Segment, then: impl FnOnce(&mut Self) -> T) -> T {
+    fn choosing<T>(&mut self, choice: Segment, id: usize, then: impl FnOnce(&mut Self) -> T) -> T {
         self.choices.push(choice);
+        let outer = self.chosen.replace(id);
         let result = then(self);
+        self.chosen = outer;
         self.choices.pop();
         result
     }
@@ -91,7 +131,7 @@ impl<'s> Search<'_, 's> {
                 self.visit(id, rest);
             }
             [Segment::Pattern(all), rest @ ..] if all == "*" => {
-                self.choosing(Segment::Index(node.repeat.0), |it| it.visit(id, rest));
+                self.choosing(Segment::Index(node.repeat.0), id, |it| it.visit(id, rest));
             }
             _ => return self.index(id, segments),
         }
@@ -100,7 +140,7 @@ impl<'s> Search<'_, 's> {
 
     fn names(&mut self, id: usize, names: &[String], segments: &'s [Segment]) -> bool {
         match (names, segments) {
-            ([], [Segment::Index(_) | Segment::EachIndex, ..])
+            ([], [Segment::Index(_) | Segment::EachIndex | Segment::Having(..), ..])
                 if self.outline.nodes[id].form == Form::Body =>
             {
                 return self.index(id, segments);
@@ -110,8 +150,11 @@ impl<'s> Search<'_, 's> {
             ([name, names @ ..], [segment, rest @ ..]) => {
                 return segment.matches(name)
                     && match segment {
-                        Segment::Pattern(_) => self
-                            .choosing(Segment::Name(name.clone()), |it| it.names(id, names, rest)),
+                        Segment::Pattern(_) => {
+                            self.choosing(Segment::Name(name.clone()), id, |it| {
+                                it.names(id, names, rest)
+                            })
+                        }
                         _ => self.names(id, names, rest),
                     };
             }
@@ -124,7 +167,12 @@ impl<'s> Search<'_, 's> {
         match segments {
             [Segment::Index(index), rest @ ..] if *index == position => self.visit(id, rest),
             [Segment::EachIndex, rest @ ..] => {
-                self.choosing(Segment::Index(position), |it| it.visit(id, rest));
+                self.choosing(Segment::Index(position), id, |it| it.visit(id, rest));
+            }
+            [Segment::Having(names, text), rest @ ..]
+                if self.outline.has_value(id, names, text) =>
+            {
+                self.choosing(Segment::Index(position), id, |it| it.visit(id, rest));
             }
             _ => return false,
         }

@@ -11,6 +11,7 @@ use std::str::FromStr;
 /// | `aws_*` | the names that match; `*` alone also selects the elements of a list |
 /// | `**` | any number of steps; it may appear once |
 /// | `[0]`, `[*]` | elements of a list, repeated blocks, or the documents of a file |
+/// | `[name=web]`, `[meta.name="a b"]` | those that have this value at this path; after a map, the map if it has |
 /// | `[+]` | a new last element |
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Selector(pub(super) Vec<Segment>);
@@ -22,6 +23,8 @@ pub(super) enum Segment {
     Deep,
     Index(usize),
     EachIndex,
+    /// The names that lead to a value, and the text that it must have.
+    Having(Vec<String>, String),
     Append,
 }
 
@@ -57,7 +60,9 @@ impl FromStr for Selector {
             let segment;
             (segment, rest) = match rest.strip_prefix('[') {
                 Some(inner) => bracketed(inner)?,
-                None if rest.starts_with('"') => quoted(rest)?,
+                None if rest.starts_with('"') => {
+                    quoted(rest).map(|(name, rest)| (Segment::Name(name), rest))?
+                }
                 None => word(rest)?,
             };
             if segment == Segment::Deep && segments.contains(&segment) {
@@ -88,11 +93,11 @@ fn word(text: &str) -> Result<(Segment, &str), SelectorError> {
 }
 
 /// A backslash makes the next character literal.
-fn quoted(text: &str) -> Result<(Segment, &str), SelectorError> {
+fn quoted(text: &str) -> Result<(String, &str), SelectorError> {
     let (mut chars, mut name) = (text[1..].chars(), String::new());
     loop {
         match chars.next().ok_or(SelectorError("a quote is not closed"))? {
-            '"' => return Ok((Segment::Name(name), chars.as_str())),
+            '"' => return Ok((name, chars.as_str())),
             '\\' => name.extend(chars.next()),
             other => name.push(other),
         }
@@ -100,10 +105,25 @@ fn quoted(text: &str) -> Result<(Segment, &str), SelectorError> {
 }
 
 fn bracketed(text: &str) -> Result<(Segment, &str), SelectorError> {
-    let invalid = SelectorError("brackets hold an index, `*`, `+` or a name in quotes");
+    let invalid =
+        SelectorError("brackets hold an index, `*`, `+`, `NAME=VALUE` or a name in quotes");
+    if let Some((names, rest)) = names_before_sign(text) {
+        let (value, rest) = match rest.split_once(']') {
+            _ if rest.starts_with('"') => {
+                let (value, rest) = quoted(rest)?;
+                (value, rest.strip_prefix(']').ok_or(invalid)?)
+            }
+            Some((value, _)) if value.starts_with(['=', '\'']) => {
+                return Err(SelectorError("write `[name=web]` or `[name=\"web\"]`"));
+            }
+            Some((value, rest)) => (value.to_owned(), rest),
+            None => return Err(invalid),
+        };
+        return Ok((Segment::Having(names, value), rest));
+    }
     if text.starts_with('"') {
         let (name, rest) = quoted(text)?;
-        return Ok((name, rest.strip_prefix(']').ok_or(invalid)?));
+        return Ok((Segment::Name(name), rest.strip_prefix(']').ok_or(invalid)?));
     }
     match text.split_once(']') {
         Some(("*" | "", rest)) => Ok((Segment::EachIndex, rest)),
@@ -113,18 +133,55 @@ fn bracketed(text: &str) -> Result<(Segment, &str), SelectorError> {
     }
 }
 
+/// Reads `meta.name=` at the start of a text, and returns the names and the rest.
+fn names_before_sign(mut text: &str) -> Option<(Vec<String>, &str)> {
+    let mut names = Vec::new();
+    loop {
+        let (name, rest) = if text.starts_with('"') {
+            quoted(text).ok()?
+        } else {
+            // A space or `!` before the sign would silently become a part of the name.
+            let end = text.find(['.', '=', ']', '"', '*', '!', ' ']).filter(|end| *end > 0)?;
+            (text[..end].to_owned(), &text[end..])
+        };
+        names.push(name);
+        if let Some(value) = rest.strip_prefix('=') {
+            return Some((names, value));
+        }
+        text = rest.strip_prefix('.')?;
+    }
+}
+
+fn in_quotes(text: &str) -> String {
+    format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\""))
+}
+
 impl Segment {
+    /// Whether it can select several parts.
+    pub(super) const fn is_wildcard(&self) -> bool {
+        matches!(self, Self::Pattern(_) | Self::Deep | Self::EachIndex | Self::Having(..))
+    }
+
     /// Appends the step to a path, in a form that parses back to it.
     pub(super) fn write(&self, path: &mut String) {
         let dot = if path.is_empty() { "" } else { "." };
         match self {
             Self::Name(name) if name.is_empty() || name.contains(['.', '[', '"', '*']) => {
-                path.extend([dot, "\"", &name.replace('\\', "\\\\").replace('"', "\\\""), "\""]);
+                path.extend([dot, &in_quotes(name)]);
             }
             Self::Name(text) | Self::Pattern(text) => path.extend([dot, text]),
             Self::Deep => path.extend([dot, "**"]),
             Self::Index(index) => path.extend(["[", &index.to_string(), "]"]),
             Self::EachIndex => path.push_str("[*]"),
+            Self::Having(names, value) => {
+                let written = |text: &String| {
+                    let is_plain = |c: char| c.is_alphanumeric() || "_-:/".contains(c);
+                    let is_plain = !text.is_empty() && text.chars().all(is_plain);
+                    if is_plain { text.clone() } else { in_quotes(text) }
+                };
+                let names: Vec<_> = names.iter().map(written).collect();
+                path.extend(["[", &names.join("."), "=", &written(value), "]"]);
+            }
             Self::Append => path.push_str("[+]"),
         }
     }

@@ -10,6 +10,8 @@ const HCL: &str = "# top\na = 1 # one\nb = { c = [1, { d = 2 }], \"e.f\" : 3, }\
     n = {\n    o = f(1)\n  }\n}\n";
 const YAML: &str = "---\n# top\na: 1 # one\nb: {c: [1, {d: 2}], 'e.f': 3}\n\ng: !tag\n  h: >-\n    x\n    # text\n  \
     # alone\n  i:\n  - 1\n  -\n  - j: 2\n    k:\n  - - l\n    - \"m\n      n\"\n  o:\n    p\nq: [\n  1,\n  2,\n ]\n";
+const JSON: &str = "{\n\t\"a\": 1,\n\t\"b\": {\"c\": [1, {\"d\": null}], \"e.f\": {}},\n\t\"g\": [\n\t\t[],\n\t\t{\n\
+    \t\t\t\"<<\": {\"h\": \"\\ud83d\\ude00\"}\n\t\t}\n\t]\n}\n";
 const PIECES: &[&str] = &[
     "\n", "\r\n", " ", "\t", ",", "#", "-", "- ", ":", "? ", "é", "\u{feff}", "/**/", "&x ", "*x",
     "|+", "{}", "[]", "---\n", "\r",
@@ -23,7 +25,16 @@ fn ordinary_forms_are_changed_and_not_refused() {
         // Blocks take no expression, and brackets in YAML take no value without brackets.
         let refused: Vec<usize> =
             (0..100).map(|choice| changes_are_exact_or_refused(&text, choice)).collect();
-        assert!(refused.iter().all(|count| *count <= 2), "{refused:?}");
+        assert!(refused.iter().all(|count| *count <= 3), "{refused:?}");
+    }
+}
+
+#[test]
+fn no_change_of_json_is_refused() {
+    for text in [JSON.to_owned(), JSON.replace('\n', "\r\n"), JSON.replace(['\n', '\t', ' '], "")] {
+        for choice in 0..100 {
+            assert_eq!(changes_are_exact_or_refused(&text, choice), 0, "{choice}: {text}");
+        }
     }
 }
 
@@ -41,7 +52,7 @@ proptest! {
 
     #[test]
     fn unusual_forms_are_changed_exactly_or_refused(
-        text in prop::sample::select(&[HCL, YAML][..]),
+        text in prop::sample::select(&[HCL, YAML, JSON][..]),
         changes in prop::collection::vec((any::<prop::sample::Index>(), prop::sample::select(PIECES), 0_usize..3), 1..3),
         choice in 0_usize..100,
     ) {

@@ -5,14 +5,15 @@ use strata_edit::select::{Change, Found, NewValue, Outline, Selector};
 use strata_value::Value;
 
 const HCL_VALUES: [&str; 4] = ["1", "{\n  k = [f(1), \"a\"]\n}", "<<E\nx\nE", "a ?\n b : c"];
+const JSON_VALUES: [&str; 4] = ["1", "{\n  \"k\": [\"a\"]\n}", "\"x\\ny\"", "[]"];
 const YAML_VALUES: [&str; 4] = ["1", "k:\n- a\n- b: 1", "|\n  x\n  y", "{k: [a]}"];
 
 /// Changes the place that `choice` picks in each way, and returns how many changes were refused.
 ///
 /// A change that is made has its effect, and leaves every other value and comment line as it was.
 pub(crate) fn changes_are_exact_or_refused(text: &str, choice: usize) -> usize {
-    let is_yaml = read(text, false).is_none();
-    let Some(outline) = read(text, is_yaml) else { return 0 };
+    let readable = Language::ALL.into_iter().find_map(|it| Some((it, it.read(text)?)));
+    let Some((language, outline)) = readable else { return 0 };
     let all = outline.find(&selector("**"));
     let Some(target) = all.get(choice % all.len().max(1)) else { return 0 };
     let path = target.path();
@@ -21,21 +22,23 @@ pub(crate) fn changes_are_exact_or_refused(text: &str, choice: usize) -> usize {
     if selected.len() > 1 {
         return 0;
     }
-    let source = if is_yaml { YAML_VALUES } else { HCL_VALUES }[choice % 4];
+    let source = language.values()[choice % 4];
     let string = NewValue::string("a \"b\": ${c}, #d\n");
-    let elsewhere = if is_yaml || target.is_block() { "moved.here" } else { "moved" };
+    let is_attribute = language == Language::Hcl && !target.is_block();
+    let elsewhere = if is_attribute { "moved" } else { "moved.here" };
     let trials = [
         (path.clone(), Change::Set(NewValue::source(source))),
         (path.clone(), Change::Set(string.clone())),
         (format!("{path}.added"), Change::Set(NewValue::source(source))),
         (format!("{path}[+]"), Change::Set(string)),
+        (format!("{path}.added[+]"), Change::Set(NewValue::source(source))),
         (path.clone(), Change::Remove),
         (path.clone(), Change::Move(selector(elsewhere))),
     ];
     let is_refused = |(at, change): &(String, Change)| {
         let Ok(changed) = outline.change(&selector(at), change) else { return true };
         let after =
-            read(&changed.text, is_yaml).unwrap_or_else(|| panic!("invalid: {}", changed.text));
+            language.read(&changed.text).unwrap_or_else(|| panic!("invalid: {}", changed.text));
         let is_removal = !matches!(change, Change::Set(_));
         let kept = if is_removal || *at == path { Some(*target) } else { None };
         let (before, left) = (leaves(&outline, kept), leaves(&after, None));
@@ -71,9 +74,33 @@ pub(crate) fn changes_are_exact_or_refused(text: &str, choice: usize) -> usize {
     trials.iter().filter(|change| is_refused(change)).count()
 }
 
-fn read(text: &str, is_yaml: bool) -> Option<Outline> {
-    let file = SourceFile::new("file", text);
-    if is_yaml { Outline::yaml(file).ok() } else { Outline::hcl(file).ok() }
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Language {
+    Hcl,
+    Json,
+    Yaml,
+}
+
+impl Language {
+    /// YAML comes last, because it accepts the most.
+    const ALL: [Self; 3] = [Self::Hcl, Self::Json, Self::Yaml];
+
+    fn read(self, text: &str) -> Option<Outline> {
+        let file = SourceFile::new("file", text);
+        match self {
+            Self::Hcl => Outline::hcl(file).ok(),
+            Self::Json => Outline::json(file).ok(),
+            Self::Yaml => Outline::yaml(file).ok(),
+        }
+    }
+
+    const fn values(self) -> [&'static str; 4] {
+        match self {
+            Self::Hcl => HCL_VALUES,
+            Self::Json => JSON_VALUES,
+            Self::Yaml => YAML_VALUES,
+        }
+    }
 }
 
 fn selector(path: &str) -> Selector {

@@ -5,9 +5,10 @@ use std::path::PathBuf;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_edit::select::{Change, NewValue, Selector};
 
+use crate::files::{Condition, FileOptions};
 use crate::input;
 
-/// Change or print one thing in HCL and YAML files
+/// Change or print one thing in HCL, YAML and JSON files
 ///
 ///   strata edit FILE… get PATH
 ///   strata edit FILE… set PATH VALUE
@@ -17,8 +18,8 @@ use crate::input;
 /// Nothing else in a file changes. If any file has an error, none is written. A FILE may be a directory,
 /// or `-` for standard input and output. The exit status is 3 if the path is in no file.
 ///
-/// A PATH has names between dots, for example `module.web.version` or `ports[0]`; see
-/// `strata query --help`. `set` adds what is missing, and `ports[+]` appends to a list.
+/// A PATH has names between dots, for example `module.web.version`, `ports[0]` or
+/// `containers[name=web].image`; see `strata query --help`. `set` adds what is missing, and `ports[+]` appends to a list.
 ///
 /// A VALUE is written as in the file, so a string in HCL needs its quotes or `--string`. `-` reads it
 /// from standard input, which keeps a secret out of the arguments.
@@ -42,11 +43,18 @@ pub(crate) struct Args {
     /// Set only what exists; add nothing
     #[arg(long)]
     existing: bool,
+    /// Act only where an HCL expression is true of the part that the last wildcard selects, or else of
+    /// the document, for example `instance_type == "t3.micro"`
+    #[arg(long = "where", value_name = "CONDITION")]
+    condition: Option<String>,
+    #[command(flatten)]
+    pub(super) selection: FileOptions,
 }
 
 pub(super) struct Request {
     pub(super) files: Vec<PathBuf>,
     pub(super) path: Selector,
+    pub(super) condition: Option<Condition>,
     /// `None` for `get`.
     pub(super) change: Option<Change>,
 }
@@ -92,6 +100,11 @@ impl Args {
         Ok(Request {
             files: files.iter().map(PathBuf::from).collect(),
             path: selector(path)?,
+            condition: self
+                .condition
+                .as_deref()
+                .map(|it| Condition::new(it, sources))
+                .transpose()?,
             change,
         })
     }

@@ -1,4 +1,4 @@
-//! `strata edit`: changes or prints one thing in HCL and YAML files.
+//! `strata edit`: changes or prints one thing in HCL, YAML and JSON files.
 
 mod args;
 mod modules;
@@ -15,7 +15,7 @@ use strata_site::parallel;
 pub(crate) use args::Args;
 use args::Request;
 
-use crate::files::{self, Draft};
+use crate::files::{self, Draft, Trial};
 use crate::global::Global;
 use crate::report::{Failure, Report, Status, one_line};
 use crate::{diff, input, output};
@@ -30,6 +30,7 @@ struct Outcome {
     warnings: Diagnostics,
     /// A similar path, if the path is not in the file.
     similar: Option<String>,
+    trial: Trial,
 }
 
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
@@ -38,7 +39,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         Ok(request) => request,
         Err(errors) => return Ok(report.errors(&errors, &sources)),
     };
-    let (mut paths, failures) = files::hcl_and_yaml(&request.files);
+    let (mut paths, failures) = args.selection.find(&request.files);
     // Links can lead to one file several times.
     let mut seen = HashSet::new();
     paths.retain(|path| seen.insert(std::fs::canonicalize(path).unwrap_or_else(|_| path.clone())));
@@ -49,9 +50,16 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         let may_add = !without_the_local.contains(path.as_path());
         outcome(path, &request, may_add, &sources)
     };
-    for outcome in parallel::map(&paths, outcome_of) {
-        outcome.map_or_else(|errors| messages.extend(errors), |outcome| outcomes.push(outcome));
+    let mut templates = Vec::new();
+    for (path, result) in paths.iter().zip(parallel::map(&paths, outcome_of)) {
+        match result {
+            Ok(Some(outcome)) => outcomes.push(outcome),
+            Ok(None) => templates.push(input::name(path)),
+            Err(errors) => messages.extend(errors),
+        }
     }
+    messages.extend(files::templates_note(&templates));
+    messages.extend(Trial::failure(outcomes.iter().map(|it| &it.trial)));
     report.list_files(global.verbose, &sources);
     let changed: Vec<_> =
         outcomes.iter().filter(|it| request.change.is_some() && it.texts[0] != *it.old).collect();
@@ -106,20 +114,30 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     })
 }
 
+/// Returns `None` for a template.
 fn outcome(
     path: &Path,
     request: &Request,
     may_add: bool,
     sources: &SourceMap,
-) -> Result<Outcome, Diagnostics> {
+) -> Result<Option<Outcome>, Diagnostics> {
     let (name, bytes) = (input::name(path), input::bytes(path).map_err(|error| *error)?);
     let old: Arc<str> = strata_codec::as_text(&name, &bytes)?.into();
     let text = old.strip_prefix('\u{feff}').unwrap_or(&old);
-    let outline = files::outline(path, sources.add(name.as_str(), text.into()))?;
+    let file = sources.add(name.as_str(), text.into());
+    let Some(outline) = files::outline(path, &request.files, &file)? else { return Ok(None) };
+    let mut trial = Trial::default();
+    let is_chosen = &mut |part: Found<'_>| match &request.condition {
+        Some(condition) => condition.keeps(&files::describe(part, &file), &mut trial),
+        None => true,
+    };
     let (count, texts, warnings) = match &request.change {
         None => {
-            let texts: Vec<String> =
-                outline.find(&request.path).into_iter().map(Found::source).collect();
+            let texts: Vec<String> = outline
+                .find_where(&request.path, is_chosen)
+                .into_iter()
+                .map(Found::source)
+                .collect();
             (texts.len(), texts, Diagnostics::new())
         }
         Some(change) => {
@@ -131,7 +149,11 @@ fn outcome(
                 }
                 _ => None,
             };
-            let changed = outline.change(&request.path, inside.as_ref().unwrap_or(change))?;
+            let changed = outline.change_where(
+                &request.path,
+                inside.as_ref().unwrap_or(change),
+                is_chosen,
+            )?;
             if changed.text != text && is_sops(&outline) {
                 return Err(Diagnostic::error(
                     "edit-refused",
@@ -149,7 +171,7 @@ fn outcome(
         }
     };
     let similar = (count == 0).then(|| outline.similar(&request.path)).flatten();
-    Ok(Outcome { name, old, texts, count, warnings, similar })
+    Ok(Some(Outcome { name, old, texts, count, warnings, similar, trial }))
 }
 
 fn is_sops(outline: &Outline) -> bool {
@@ -164,6 +186,9 @@ fn not_found(request: &Request, outcomes: &[Outcome]) -> Diagnostic {
     let error = Diagnostic::error("edit-not-found", format!("`{}` {place}", request.path));
     match outcomes.iter().find_map(|it| it.similar.as_ref()) {
         Some(close) => error.hint(format!("did you mean `{close}`?")),
+        None if request.condition.is_some() => error.hint(
+            "`--where` tests the part that the last wildcard selects; try it with `strata query`",
+        ),
         None => error.hint("list the paths with `strata query '**' FILE --format table`"),
     }
 }

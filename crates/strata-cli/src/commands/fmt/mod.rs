@@ -84,7 +84,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     let here = [PathBuf::from(".")];
     let paths = if args.paths.is_empty() { &here[..] } else { &args.paths };
     let is_recursive = args.recursive != Some(false);
-    let search = Search { is_wanted: files::has_hcl_extension, is_recursive, code: "fmt-read" };
+    let search = Search { is_wanted: &files::has_hcl_extension, is_recursive, code: "fmt-read" };
     let (paths, failures) = files::find(paths, search);
     let wanted = run.wanted();
     let outcomes = parallel::map(&paths, |path| file::format_path(path, wanted));

@@ -35,6 +35,9 @@ impl Outline {
         match operation {
             Operation::Replace(value) => self.replacement_in_same_quotes(id, value),
             Operation::Add(entry) if node.is_null() => self.addition_to_null(id, entry),
+            Operation::Add(entry) if self.outgrows_brackets(id, entry) => {
+                self.replacement(id, &NewValue::source(self.lines_of(node, entry)?))
+            }
             Operation::Add(entry) if node.is_bracketed() => self.addition_to_flow(node, entry),
             Operation::Add(entry) => self.addition_to_block(node, entry),
             Operation::Remove(takes_comments) => self.yaml_removal(id, *takes_comments),
@@ -67,10 +70,23 @@ impl Outline {
         (is_first || self.starts_line(node.range.start)) && self.ends_line(node.range.end)
     }
 
+    /// Whether a node is `[]` or `{}`, and its first entry needs lines of its own.
+    fn outgrows_brackets(&self, id: usize, entry: &Entry) -> bool {
+        let node = &self.nodes[id];
+        let is_empty = node.is_bracketed() && node.children.is_empty();
+        let has_own_lines = id == 0 || !self.nodes[node.parent].is_bracketed();
+        is_empty && has_own_lines && self.written(&entry.value, true, "", "").is_err()
+    }
+
+    /// Writes a collection without brackets that has only this entry.
+    fn lines_of(&self, node: &Node, entry: &Entry) -> Result<String, Refusal> {
+        Ok(comments_above(entry).around("", &self.block_entry(node, entry, "")?))
+    }
+
     /// Turns a null into a collection with one entry.
     fn addition_to_null(&self, id: usize, entry: &Entry) -> Result<Vec<TextEdit>, Refusal> {
         let node = &self.nodes[id];
-        let text = comments_above(entry).around("", &self.block_entry(node, entry, "")?);
+        let text = self.lines_of(node, entry)?;
         if id != 0 {
             return self.replacement(id, &NewValue::source(text));
         }

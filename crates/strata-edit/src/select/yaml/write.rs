@@ -115,6 +115,22 @@ impl Outline {
         Ok(Written { head: format!("{first}{rest}"), tail: String::new() })
     }
 
+    /// Writes a list of one value. It has brackets if the value is a line inside brackets.
+    pub(in crate::select) fn yaml_list_of(
+        value: &NewValue,
+        is_bracketed: bool,
+    ) -> Result<String, Refusal> {
+        let element = Self::yaml_value(value)?;
+        let mut lines = element.text().trim_end().lines();
+        let first = lines.next().unwrap_or_default();
+        let rest = indented(lines, "  ");
+        let is_block = matches!(element.nodes[0].form, Form::Map(false) | Form::List(false));
+        if is_bracketed && !is_block && rest.is_empty() {
+            return Ok(format!("[{first}]"));
+        }
+        Ok(format!("- {first}{rest}"))
+    }
+
     /// Reads a new value as a document of its own.
     pub(in crate::select) fn yaml_value(value: &NewValue) -> Result<Self, Refusal> {
         let text = match value.kind {

@@ -1,29 +1,27 @@
 //! `strata query`: finds attributes, blocks and keys in many files.
 
-mod condition;
-
 use std::path::{Path, PathBuf};
 
-use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
-use strata_edit::select::{Found, Selector};
+use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_edit::select::Selector;
 use strata_site::parallel;
-use strata_site::records::{list, number, record, writable};
+use strata_site::records::list;
 use strata_value::Value;
 
+use crate::files::{self, Condition, FileOptions, Trial};
 use crate::global::Global;
+use crate::input;
 use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status, one_line};
-use crate::{files, input};
-use condition::Condition;
 
-/// Find attributes, blocks and keys in HCL and YAML files
+/// Find attributes, blocks and keys in HCL, YAML and JSON files
 ///
 /// The result is a JSON list with the file, line, column, path and value of each match. Nothing in
 /// the files is evaluated: an expression is the string `${…}`.
 ///
 /// A path has names between dots, for example `resource.aws_instance.*.ami`. `*` matches any name or
-/// part of one, `**` any number of steps, and `[0]` an element or one of repeated blocks. Put a name
-/// with dots in double quotes.
+/// part of one, `**` any number of steps, and `[0]` an element or one of repeated blocks.
+/// `containers[name=web]` chooses by content. Put a name with dots in double quotes.
 ///
 /// A file with errors is reported, and the others are still searched. The exit status is then 2.
 #[derive(clap::Args, Debug)]
@@ -38,6 +36,8 @@ pub(crate) struct Args {
     /// attributes of the match, or null. `self` is the value, and `match` the whole record
     #[arg(long = "where", value_name = "CONDITION")]
     condition: Option<String>,
+    #[command(flatten)]
+    selection: FileOptions,
     /// Output format; `table` has a line for each match [default: json, pretty on a terminal]
     #[arg(long, value_enum)]
     format: Option<Format>,
@@ -51,16 +51,25 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
             Err(errors) => return Ok(report.errors(&errors, &sources)),
         };
     let here = [PathBuf::from(".")];
-    let (paths, failures) =
-        files::hcl_and_yaml(if args.files.is_empty() { &here } else { &args.files });
+    let named = if args.files.is_empty() { &here } else { &args.files[..] };
+    let (paths, failures) = args.selection.find(named);
+    let mut templates = Vec::new();
     let (mut records, mut errors) = (Vec::new(), Diagnostics::new());
     errors.extend(failures);
-    for found in parallel::map(&paths, |path| search(path, &args.path, &sources)) {
-        found.map_or_else(|more| errors.extend(more), |more| records.extend(more));
+    let results = parallel::map(&paths, |path| search(path, named, &args.path, &sources));
+    for (path, result) in paths.iter().zip(results) {
+        match result {
+            Ok(Some(more)) => records.extend(more),
+            Ok(None) => templates.push(input::name(path)),
+            Err(more) => errors.extend(more),
+        }
     }
+    errors.extend(files::templates_note(&templates));
     report.list_files(global.verbose, &sources);
     if let Some(condition) = condition {
-        errors.extend(condition.retain(&mut records).err().into_iter().flatten());
+        let mut trial = Trial::default();
+        records.retain(|record| condition.keeps(record, &mut trial));
+        errors.extend(Trial::failure([&trial].into_iter()));
     }
     report.show(&errors, &sources);
     let status =
@@ -74,38 +83,16 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     Ok(status)
 }
 
+/// Returns `None` for a template.
 fn search(
     path: &Path,
+    named: &[PathBuf],
     selector: &Selector,
     sources: &SourceMap,
-) -> Result<Vec<Value>, Diagnostics> {
+) -> Result<Option<Vec<Value>>, Diagnostics> {
     let file = input::source(path, sources)?;
-    let outline = files::outline(path, file.clone())?;
-    Ok(outline.find(selector).into_iter().map(|found| describe(found, &file)).collect())
-}
-
-fn describe(found: Found<'_>, file: &SourceFile) -> Value {
-    let [(line, column), (end_line, _)] =
-        [found.range().start, found.range().end].map(|at| file.line_column(at as u32));
-    let (name, labels) =
-        found.names().split_first().map_or((None, &[][..]), |it| (Some(it.0), it.1));
-    let kind = match name {
-        _ if found.is_block() => "block",
-        Some(_) => "attribute",
-        None => "element",
-    };
-    record([
-        ("file", Value::string(file.name())),
-        ("line", number(line)),
-        ("column", number(column)),
-        ("end_line", number(end_line)),
-        ("path", Value::string(found.path())),
-        ("kind", Value::string(kind)),
-        ("name", name.map_or(Value::NULL, Value::string)),
-        ("labels", list(labels.iter().map(Value::string))),
-        ("value", writable(&found.value())),
-        ("source", Value::string(found.source())),
-    ])
+    let Some(outline) = files::outline(path, named, &file)? else { return Ok(None) };
+    Ok(Some(outline.find(selector).into_iter().map(|it| files::describe(it, &file)).collect()))
 }
 
 /// Writes `FILE:LINE:COLUMN: PATH = VALUE`, which editors and `grep` understand.
