@@ -75,9 +75,10 @@ TYPES = [
      "m", ["{}", '{ a = null, b = 1, extra = 2 }', '{ a = "1", c = { d = false } }']),
     ("list(object({ a = string, n = optional(list(any), []) }))", "l", ['[{ a = 1 }, { a = "y", n = [] }]']),
 ]
+INNER = 'variable "in" {}\noutput "out" { value = [var.in, path.module] }\n'
 FILES = {
     "notes.txt": "first\r\nzweite Größe\n", ".hidden": "", "data/a.json": '{"a": [1, 2.50]}', "data/b.yaml": "a: yes\nb: 0x10\n",
-    "data/deep/c.bin": "\udcff\0", "child/main.tf": 'output "out" {\n  value = terraform_data.x.id\n}\nresource "terraform_data" "x" {}\n',
+    "data/deep/c.bin": "\udcff\0", "child/notes.txt": "of the child\n", "child/inner/main.tf": INNER, "child/main.tf": 'output "out" {\n  value = terraform_data.x.id\n}\nresource "terraform_data" "x" {}\n',
     "outer.tftpl": '%{ for it in items ~}\n${name}: ${templatefile("inner.tftpl", { a = it })}\n%{ endfor ~}\n', "inner.tftpl": "${a}",
 }
 FIXED = """resource "terraform_data" "one" {}
@@ -101,6 +102,8 @@ class Module:
         json_files = {"terraform.tfvars.json": {}, "a.auto.tfvars.json": {}}
         for number, (type, kind, values) in enumerate(TYPES * 2):
             self.variable(f"v{number}", type, kind, values, json_files)
+        for number, (type, kind, values) in enumerate(TYPES):
+            self.child(f"c{number}", type, kind, values)
         self.files |= {name: json.dumps(values) for name, values in json_files.items()}
         self.options += [f"-var-file={name}" for name in ["extra.tfvars"] if name in self.files]
         self.random.shuffle(self.options)
@@ -130,6 +133,28 @@ class Module:
         if sometimes(0.15):
             self.options.append(f"-var={name}={text()}")
         self.names[kind].append(f"var.{name}")
+
+    def child(self, name, type, kind, values):
+        """Calls a module that passes a value through a variable, a local and a module of its own."""
+        literal = lambda: json.dumps(self.random.choice(values)) if kind == "s" else self.random.choice(values)
+        lines = [f"type = {type}"] * bool(type) + [f"default = {json.dumps(values[0]) if kind == 's' else values[0]}"]
+        lines += ["nullable = false"] * (self.random.random() < 0.3)
+        hidden = "sensitive = true" * (self.random.random() < 0.1)
+        self.files[f"child/{name}/main.tf"] = (
+            'variable "in" {\n' + "".join(f"{it}\n" for it in lines) + '}\nvariable "key" { default = null }\n'
+            'locals { same = module.inner.out[0] }\nmodule "inner" {\nsource = "../inner"\nin = var.in\n}\n'
+            f'output "out" {{\nvalue = local.same\n{hidden}\n}}\noutput "key" {{ value = var.key }}\n'
+            'output "path" { value = "${module.inner.out[1]} ${file("${path.module}/../notes.txt")}" }\n'
+        )
+        argument = self.random.choice(["", "in = null", f"in = {literal()}", f"in = {literal()}"])
+        switch, one, whole = self.random.choice([
+            ("", "", "m"), ("count = 2\nkey = count.index", "[1]", "l"),
+            ('for_each = toset(["b", "a"])\nkey = each.value', '["a"]', "m"), ("for_each = { x = [1] }\nkey = [each.key, each.value]", '["x"]', "m"),
+        ])
+        self.append("calls.tf", f'module "{name}" {{\nsource = "./child/{name}"\n{switch}\n{argument}\n}}\n')
+        self.names[kind].append(f"module.{name}{one}.out")
+        self.names["s"].append(f"module.{name}{one}.path")
+        self.names[whole].append(f"module.{name}")
 
     def add_locals(self, expressions):
         """Makes locals of expressions, each with its kind, in either syntax."""

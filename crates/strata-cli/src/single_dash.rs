@@ -2,7 +2,7 @@
 
 use std::ffi::OsString;
 
-/// Rewrites the options of `fmt`, `eval` and `console`. `words` starts with the program's name.
+/// Rewrites the options of `fmt`, `eval`, `console` and `diff`. `words` starts with the program's name.
 pub(crate) fn respell(words: &mut Vec<OsString>) {
     let takes_value = |word: &OsString| {
         ["-C", "--directory", "--color", "--message-format", "--log-format"]
@@ -13,7 +13,8 @@ pub(crate) fn respell(words: &mut Vec<OsString>) {
         !takes_value(&pair[0]) && !pair[1].as_encoded_bytes().starts_with(b"-")
     };
     let command = words.windows(2).find(is_operand).and_then(|pair| pair[1].to_str());
-    let Some(command) = ["fmt", "eval", "console"].into_iter().find(|it| Some(*it) == command)
+    let Some(command) =
+        ["fmt", "eval", "console", "diff"].into_iter().find(|it| Some(*it) == command)
     else {
         return;
     };
@@ -30,10 +31,9 @@ pub(crate) fn respell(words: &mut Vec<OsString>) {
                 defaults = vec!["--write", "--list"];
                 "--diff".into()
             }
-            ("fmt", "write" | "list" | "recursive", _) | ("eval" | "console", "var-file", _) => {
-                format!("--{option}").into()
-            }
-            ("eval" | "console", "var", _) => format!("--set{value}").into(),
+            ("fmt", "write" | "list" | "recursive", _)
+            | ("eval" | "console" | "diff", "var-file", _) => format!("--{option}").into(),
+            ("eval" | "console" | "diff", "var", _) => format!("--set{value}").into(),
             (_, "no-color", "") => "--color=never".into(),
             // A misspelled word gets a suggestion, where a run of letters would get none.
             ("fmt", ..) if name.len() > 3 && name.bytes().all(|it| it.is_ascii_lowercase()) => {

@@ -1,14 +1,17 @@
 //! Says why a value is unknown.
 
-use std::collections::{HashSet, VecDeque};
+use std::collections::{BTreeSet, HashSet, VecDeque};
 use std::fmt;
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 
 use strata_diagnostics::Span;
 use strata_eval::Scope;
-use strata_value::{Key, Path, Step, Value};
+use strata_value::{Path, Step};
 
-use crate::expression::Reference;
-use crate::module::Target;
+use crate::expression::{Reference, digest};
+use crate::links::{Link, part_of};
+use crate::resolve::Object;
+use crate::state::{Node, Place, View};
 use crate::{Expression, Module};
 
 /// Something that only a plan, or a value from the user, would make known.
@@ -31,7 +34,7 @@ pub enum Source {
     Resource,
     /// A data source.
     Data,
-    /// The output of another module.
+    /// The output of a module that is not local, or whose instances are unknown.
     Module,
     /// A variable without a value.
     Variable,
@@ -62,7 +65,7 @@ impl Expression {
         let mut causes = Vec::new();
         for (reference, _) in self.references_at(path) {
             let value = scope.variable(reference.root);
-            if value.is_some_and(|value| has_unknown_at(value, &reference.steps)) {
+            if value.is_some_and(|value| part_of(value, &reference.steps).0.contains_unknown()) {
                 causes.push(Cause::of_reference(Source::Name, reference));
             }
         }
@@ -81,95 +84,128 @@ impl Module {
     /// Lists what the unknown value at `path` in the result of `expression` may depend on, nearest
     /// first. The expression must have been evaluated.
     pub fn causes(&self, expression: &Expression, path: &[Step]) -> Vec<Cause> {
-        let mut search = Search {
-            module: self,
-            queue: VecDeque::from([(expression, path.to_vec())]),
-            visited: HashSet::new(),
-            causes: Vec::new(),
-            addresses: HashSet::new(),
-        };
-        while let Some((expression, path)) = search.queue.pop_front() {
-            search.visit(expression, &path);
-        }
-        search.causes
+        Origins::of(self.view(), [(Place::default(), expression, path.to_vec())]).causes
     }
 }
 
-/// A breadth-first search from an expression through the locals that it refers to.
-///
-/// The search carries a path, so that it follows only the part of a local that is asked for:
-///
-/// ```hcl
-/// locals {
-///   web = { id = aws_instance.web.id, zone = var.zone }
-/// }
-/// ```
-///
-/// For `local.web` at the path `id`, it visits the expression of `web` at the path `id`. That finds
-/// `aws_instance.web.id`, but not `var.zone`, even if the variable is unset.
-struct Search<'m> {
-    module: &'m Module,
-    /// The expressions to visit, each with the path of the unknown value in its result.
-    queue: VecDeque<(&'m Expression, Vec<Step>)>,
-    /// The locals that were queued, with their paths. Many references can lead to the same one.
-    visited: HashSet<(Key, Vec<Step>)>,
-    causes: Vec<Cause>,
-    /// The addresses in `causes`. Only the nearest reference to each is listed.
-    addresses: HashSet<String>,
+/// All that an unknown value comes from.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Origins {
+    pub(crate) causes: Vec<Cause>,
+    /// Digests the code and the known values on the way to the causes.
+    pub(crate) identity: u64,
+    /// The addresses of the blocks among the causes, each with whether it is a resource.
+    pub(crate) blocks: BTreeSet<(String, bool)>,
+    /// The words in the code, which has the attributes that it reads and the functions that it calls.
+    pub(crate) words: BTreeSet<String>,
 }
 
-impl Search<'_> {
-    fn visit(&mut self, expression: &Expression, path: &[Step]) {
+/// An expression, and the path of the unknown value in its result.
+pub(crate) type Visit<'e> = (Place<'e>, &'e Expression, Vec<Step>);
+
+/// A breadth-first search along the [links](crate::links) that lead to unknown values.
+struct Search<'c> {
+    view: View<'c>,
+    queue: VecDeque<Visit<'c>>,
+    /// The nodes that were queued, with their paths. Many references can lead to the same one.
+    visited: HashSet<(Node, Vec<Step>)>,
+    /// The addresses of the causes. Only the nearest reference to each is listed.
+    addresses: HashSet<String>,
+    hasher: DefaultHasher,
+    found: Origins,
+}
+
+impl Origins {
+    pub(crate) fn of<'c>(view: View<'c>, starts: impl IntoIterator<Item = Visit<'c>>) -> Self {
+        let mut search = Search {
+            view,
+            queue: starts.into_iter().collect(),
+            visited: HashSet::new(),
+            addresses: HashSet::new(),
+            hasher: DefaultHasher::new(),
+            found: Self::default(),
+        };
+        while let Some((place, expression, path)) = search.queue.pop_front() {
+            search.visit(&place, expression, &path);
+        }
+        Self { identity: search.hasher.finish(), ..search.found }
+    }
+}
+
+impl<'c> Search<'c> {
+    fn visit(&mut self, place: &Place<'c>, expression: &Expression, path: &[Step]) {
+        let source = expression.source_at(path);
+        digest(source).hash(&mut self.hasher);
+        let words = source.split(|c: char| !c.is_alphanumeric() && c != '_');
+        self.found.words.extend(words.map(str::to_owned));
         for function in expression.provided_functions() {
             self.add(function);
         }
-        for (reference, rest) in expression.references_at(path) {
-            match self.module.target(reference) {
-                Ok(Target::Unknown(source)) => self.add(Cause::of_reference(source, reference)),
-                Ok(Target::Variables(names)) => self.add_unset_variables(&names, reference.span),
-                Ok(Target::Locals(names)) => {
-                    self.queue_locals(&names, &[&reference.steps[..], rest].concat());
+        for (link, reference) in self.view.links(place, expression, path) {
+            match link {
+                Link::Value(node, path) => self.follow(node, path, reference.span),
+                Link::Block(node, object, _) => {
+                    self.add_block(node, &object, reference, expression);
                 }
-                Ok(Target::Other) | Err(_) => {}
+                Link::Own(value) => {
+                    value.hash(&mut self.hasher);
+                    if value.contains_unknown()
+                        && let Some((outside, switch)) = place.switch_of(reference.root)
+                    {
+                        self.queue.push_back((outside, switch, Vec::new()));
+                    }
+                }
             }
         }
     }
 
-    fn add_unset_variables(&mut self, names: &[Key], span: Span) {
-        for name in names.iter().filter_map(|name| name.as_str()) {
-            if let Some(Ok(value)) = self.module.variables.get(name)
-                && !value.is_known()
-            {
-                self.add(Cause { source: Source::Variable, address: format!("var.{name}"), span });
-            }
+    fn follow(&mut self, node: Node, path: Vec<Step>, span: Span) {
+        let View { configuration, state } = self.view;
+        let Some((value, _)) = state.values.get(&node).map(|it| part_of(it, &path)) else { return };
+        value.hash(&mut self.hasher);
+        if !value.contains_unknown() || !self.visited.insert((node, path.clone())) {
+            return;
+        }
+        match state.definition(configuration, node) {
+            Some((place, expression)) => self.queue.push_back((place, expression, path)),
+            None => self.add(Cause::of_unset(state.address(node), span)),
         }
     }
 
-    /// `steps` start at the object `local`. The first names one local, and without any, all count.
-    fn queue_locals(&mut self, names: &[Key], steps: &[Step]) {
-        let module = self.module;
-        let inside = steps.get(1..).unwrap_or_default();
-        for &name in names {
-            let is_meant = steps.first().is_none_or(|first| *first == Step::Key(name));
-            let is_unknown = module.locals.get(&name).is_some_and(|it| has_unknown_at(it, inside));
-            if is_meant
-                && is_unknown
-                && self.visited.insert((name, inside.to_vec()))
-                && let Some(local) = module.declared.locals.get(name.as_str().unwrap_or_default())
-            {
-                self.queue.push_back((local, inside.to_vec()));
-            }
+    fn add_block(
+        &mut self,
+        node: Node,
+        object: &Object<'_>,
+        reference: &Reference,
+        expression: &Expression,
+    ) {
+        let state = self.view.state;
+        let mut cause = Cause::of_reference(object.source, reference);
+        cause.address.insert_str(0, &state.frames[node.frame].prefix);
+        self.add(cause);
+
+        self.found.blocks.insert((state.address(node), object.source == Source::Resource));
+        // With one instance chosen, it does not matter which others there are.
+        let after = expression.source_after(reference);
+        let is_chosen = reference.steps.len() > object.steps
+            || after.starts_with('[') && !after.starts_with("[*");
+        if !is_chosen {
+            state.values.get(&node).hash(&mut self.hasher);
         }
     }
 
     fn add(&mut self, cause: Cause) {
         if self.addresses.insert(cause.address.clone()) {
-            self.causes.push(cause);
+            self.found.causes.push(cause);
         }
     }
 }
 
 impl Cause {
+    pub(crate) const fn of_unset(address: String, span: Span) -> Self {
+        Self { source: Source::Variable, address, span }
+    }
+
     fn of_reference(source: Source, reference: &Reference) -> Self {
         let mut path = Path::ROOT;
         path.push(Step::Key(reference.root));
@@ -178,13 +214,4 @@ impl Cause {
         }
         Self { source, address: path.to_string(), span: reference.span }
     }
-}
-
-/// Follows `path` as far as it goes, because an unknown object has no attributes to step into.
-fn has_unknown_at(mut value: &Value, path: &[Step]) -> bool {
-    for step in path {
-        let Some(inner) = value.step(*step) else { break };
-        value = inner;
-    }
-    value.contains_unknown()
 }

@@ -1,7 +1,7 @@
 //! Reads what the files of a module declare (Terraform, "Files and configuration structure").
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span};
 use strata_files::{Entries, FileError, Files, path};
@@ -9,6 +9,7 @@ use strata_syntax::Parsed;
 use strata_syntax::schema::{Block, Body, Schema, SchemaError};
 use strata_value::Marks;
 
+use crate::blocks::Blocks;
 use crate::variable::{Variable, constant};
 use crate::{Expression, Source, secrets};
 
@@ -29,9 +30,20 @@ pub(crate) struct Declarations {
     files: BTreeMap<String, Vec<String>>,
     pub(crate) variables: BTreeMap<String, Variable>,
     pub(crate) locals: BTreeMap<String, Expression>,
-    pub(crate) outputs: BTreeMap<String, Marks>,
+    pub(crate) outputs: BTreeMap<String, Output>,
     /// The addresses of resources, data sources and module calls, split at their dots.
     pub(crate) objects: BTreeMap<Vec<String>, Source>,
+    /// The `source` of each module call that has a constant one.
+    pub(crate) module_sources: BTreeMap<String, String>,
+    /// The valid files, each with whether it overrides the others.
+    texts: Vec<(Arc<SourceFile>, bool)>,
+    blocks: OnceLock<Blocks>,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Output {
+    pub(crate) marks: Marks,
+    pub(crate) value: Option<Expression>,
 }
 
 impl Declarations {
@@ -58,12 +70,20 @@ impl Declarations {
         for overrides in [false, true] {
             let is_due = |name: &&String| stem(name).is_some_and(|it| is_override(it) == overrides);
             for name in names.iter().filter(is_due).filter(|name| !replaced.contains(*name)) {
-                let read = source(files, &path::join(directory, name), sources)
-                    .and_then(|file| with_body(&file, |body| reader.file(&body, &file, overrides)));
+                let read = source(files, &path::join(directory, name), sources).and_then(|file| {
+                    with_body(&file, |body| reader.file(&body, &file, overrides))?;
+                    reader.found.texts.push((file, overrides));
+                    Ok(())
+                });
                 reader.errors.extend(read.err().into_iter().flatten());
             }
         }
         (reader.found, reader.errors)
+    }
+
+    /// Returns the contents of resources and calls. They are most of a module, and most questions need none.
+    pub(crate) fn blocks(&self) -> &Blocks {
+        self.blocks.get_or_init(|| Blocks::read(&self.texts))
     }
 }
 
@@ -104,7 +124,10 @@ impl Reader {
                     self.locals(block, file, overrides);
                     continue;
                 }
-                "module" => (Some("module"), Source::Module),
+                "module" => {
+                    self.module_source(block, file);
+                    (Some("module"), Source::Module)
+                }
                 "data" => (Some("data"), Source::Data),
                 "ephemeral" => (Some("ephemeral"), Source::Resource),
                 _ => (None, Source::Resource),
@@ -124,16 +147,30 @@ impl Reader {
         variable.read(&block.body, file, &mut self.errors);
     }
 
-    /// No expression can refer to an output, so only its marks are read, and its errors do not matter.
+    /// Most questions need no output, so its errors do not matter here.
     fn output(&mut self, block: &Block<'_>, file: &SourceFile) {
         let Some(label) = block.labels.first() else { return };
-        let marks = self.found.outputs.entry(label.value.to_string()).or_insert(Marks::NONE);
-        let flags = Schema::new().optional("sensitive").optional("ephemeral");
-        for attribute in block.body.partial_content(&flags).0.attributes {
-            let Some(mark) = secrets::mark_of_flag(&attribute.name) else { continue };
+        let output = self.found.outputs.entry(label.value.to_string()).or_default();
+        let schema = Schema::new().optional("value").optional("sensitive").optional("ephemeral");
+        for attribute in block.body.partial_content(&schema).0.attributes {
+            let Some(mark) = secrets::mark_of_flag(&attribute.name) else {
+                output.value = attribute.expression.map(|it| Expression::new(it, file));
+                continue;
+            };
             let flag = attribute.expression.and_then(|it| constant(it, file).ok());
             let hides = flag.is_none_or(|flag| secrets::hides(&flag.value));
-            *marks = if hides { *marks | mark } else { marks.without(mark) };
+            output.marks = if hides { output.marks | mark } else { output.marks.without(mark) };
+        }
+    }
+
+    fn module_source(&mut self, block: &Block<'_>, file: &SourceFile) {
+        let (content, ..) = block.body.partial_content(&Schema::new().optional("source"));
+        if let Some(label) = block.labels.first()
+            && let Some(expression) = content.attribute("source").and_then(|it| it.expression)
+            && let Ok(source) = constant(expression, file)
+            && let Some(source) = source.value.as_str()
+        {
+            self.found.module_sources.insert(label.value.to_string(), source.to_owned());
         }
     }
 

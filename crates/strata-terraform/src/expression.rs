@@ -1,11 +1,12 @@
 //! Compiled expressions, and what they refer to.
 
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::ops::Range;
 
 use strata_diagnostics::{Diagnostics, SourceFile, Span};
 use strata_eval::static_analysis::{self as read, MapKey, StepKind};
 use strata_eval::{Program, Scope};
-use strata_syntax::{Tree, ast, schema};
+use strata_syntax::{SyntaxKind, Tree, ast, parse_body, schema};
 use strata_value::{Key, Step, Value};
 
 use crate::functions::namespaced;
@@ -19,6 +20,8 @@ pub struct Expression {
     /// The functions with `::` in their names that it may call.
     pub(crate) namespaced: Vec<String>,
     parts: Part,
+    /// The text of `parts.range`.
+    source: Box<str>,
 }
 
 /// A name and the constant steps after it.
@@ -58,6 +61,7 @@ impl Expression {
             references: references.collect(),
             namespaced: words.filter(|word| word.contains("::")).map(str::to_owned).collect(),
             parts: Part::of(syntax),
+            source: file.text().get(syntax.range()).unwrap_or_default().into(),
         }
     }
 
@@ -67,9 +71,9 @@ impl Expression {
         if let Some(expression) = nodes.find_map(ast::Expression::cast) {
             Self::new(schema::Expression::Native(expression), file)
         } else {
-            let (references, namespaced, parts) = Default::default();
+            let (references, namespaced, parts, source) = Default::default();
             let (program, span) = (Program::of_tree(tree, file), file.span(0..0));
-            Self { program, span, references, namespaced, parts }
+            Self { program, span, references, namespaced, parts, source }
         }
     }
 
@@ -93,16 +97,44 @@ impl Expression {
     /// it, the rest of the path comes with it.
     pub(crate) fn references_at<'e>(
         &'e self,
-        mut path: &'e [Step],
+        path: &'e [Step],
     ) -> impl Iterator<Item = (&'e Reference, &'e [Step])> {
+        let (part, path) = self.part_at(path);
+        let within = self.references.iter().filter(|it| part.range.contains(&it.range.start));
+        within.map(move |it| (it, if it.range == part.range { path } else { &[] }))
+    }
+
+    /// Returns the text that the value at `path` comes from.
+    pub(crate) fn source_at(&self, path: &[Step]) -> &str {
+        let (part, _) = self.part_at(path);
+        let start = self.parts.range.start;
+        &self.source[part.range.start - start..part.range.end - start]
+    }
+
+    /// Returns the location of that text.
+    pub(crate) fn span_at(&self, path: &[Step]) -> Span {
+        let (part, _) = self.part_at(path);
+        if self.span.is_none() {
+            return self.span;
+        }
+        let start = self.span.start + (part.range.start - self.parts.range.start) as u32;
+        Span::new(start, start + part.range.len() as u32)
+    }
+
+    /// Returns the text that follows a reference, such as `[each.key].id`.
+    pub(crate) fn source_after(&self, reference: &Reference) -> &str {
+        self.source.get(reference.range.end - self.parts.range.start..).unwrap_or_default()
+    }
+
+    /// Follows a path into brackets as far as they are written out, and returns the rest of the path.
+    fn part_at<'p>(&self, mut path: &'p [Step]) -> (&Part, &'p [Step]) {
         let mut part = &self.parts;
         while let Some((step, rest)) = path.split_first()
             && let Some((_, element)) = part.elements.iter().rfind(|(it, _)| it == step)
         {
             (part, path) = (element, rest);
         }
-        let within = self.references.iter().filter(|it| part.range.contains(&it.range.start));
-        within.map(move |it| (it, if it.range == part.range { path } else { &[] }))
+        (part, path)
     }
 }
 
@@ -138,6 +170,18 @@ fn step(kind: &StepKind) -> Option<Step> {
         },
         _ => None,
     }
+}
+
+/// Digests some HCL or JSON without its layout and comments. The result holds only within one process.
+pub(crate) fn digest(source: &str) -> u64 {
+    let tree = parse_body(format!("{source}\n"));
+    let mut hasher = DefaultHasher::new();
+    for leaf in tree.leaves() {
+        if !leaf.kind().is_trivia() && leaf.kind() != SyntaxKind::Newline {
+            leaf.text().hash(&mut hasher);
+        }
+    }
+    hasher.finish()
 }
 
 pub(crate) fn all(errors: Vec<strata_diagnostics::Diagnostic>) -> Diagnostics {

@@ -27,6 +27,11 @@ pub trait Host: Send + Sync {
         None
     }
 
+    /// Whether `timestamp`, `plantimestamp`, `uuid` and `bcrypt` are unknown, so that two evaluations agree.
+    fn is_repeatable(&self) -> bool {
+        false
+    }
+
     /// Returns the seconds since 1970 in UTC.
     fn now(&self) -> Option<i64> {
         None

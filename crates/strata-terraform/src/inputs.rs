@@ -34,9 +34,19 @@ pub enum Input {
 
 pub(crate) struct Assignments<'m> {
     variables: &'m BTreeMap<String, Variable>,
-    /// An invalid value only matters if nothing replaces it, and if an expression uses it.
-    pub(crate) values: BTreeMap<String, Result<Assigned, Diagnostics>>,
+    /// For each variable, the places that set it. The last one wins.
+    pub(crate) settings: BTreeMap<String, Vec<Setting>>,
     pub(crate) messages: Diagnostics,
+}
+
+/// One place that sets a variable of the root module.
+#[derive(Debug)]
+pub(crate) struct Setting {
+    /// The kind of place, such as `-var-file`.
+    pub(crate) kind: &'static str,
+    pub(crate) span: Span,
+    /// An invalid value only matters if nothing replaces it, and if an expression uses it.
+    pub(crate) assigned: Result<Assigned, Diagnostics>,
 }
 
 impl<'m> Assignments<'m> {
@@ -48,12 +58,12 @@ impl<'m> Assignments<'m> {
         inputs: &Inputs,
         sources: &SourceMap,
     ) -> Self {
-        let mut all = Self { variables, values: BTreeMap::new(), messages: Diagnostics::new() };
+        let mut all = Self { variables, settings: BTreeMap::new(), messages: Diagnostics::new() };
         for (name, variable) in variables {
             let key = format!("TF_VAR_{name}");
             if let Some(text) = host.environment(&key) {
                 let file = sources.add_private(format!("<{key}>"), text.into());
-                all.values.insert(name.clone(), of_text(variable, &file));
+                all.set_text(name, "environment", variable, &file);
             }
         }
         let is_main =
@@ -63,18 +73,19 @@ impl<'m> Assignments<'m> {
         };
         for name in names.iter().filter(is_main).chain(names.iter().filter(is_auto)) {
             match source(host.files(), &path::join(directory, name), sources) {
-                Ok(file) => all.file(&file, &inputs.given),
+                Ok(file) => {
+                    let kind = if is_main(&name) { "terraform.tfvars" } else { "*.auto.tfvars" };
+                    all.file(&file, kind, &inputs.given);
+                }
                 Err(errors) => all.messages.extend(errors),
             }
         }
         let from_environment = arguments::inputs(host, directory, sources, &mut all.messages);
         for option in from_environment.iter().chain(&inputs.options) {
             match option {
-                Input::File(file) => all.file(file, &inputs.given),
+                Input::File(file) => all.file(file, "-var-file", &inputs.given),
                 Input::Variable(name, file) => match variables.get(name) {
-                    Some(variable) => {
-                        drop(all.values.insert(name.clone(), of_text(variable, file)));
-                    }
+                    Some(variable) => all.set_text(name, "-var", variable, file),
                     None => all.messages.push(all.undeclared(Diagnostic::error, name)),
                 },
             }
@@ -85,13 +96,28 @@ impl<'m> Assignments<'m> {
             others.into_iter().chain(var.iter().filter_map(|it| it.value.as_map()).flatten())
         {
             let span = entry.value.origin().address().map_or(Span::NONE, Span::at);
-            all.values
-                .insert(entry.key.to_string(), Ok(Assigned { value: entry.value.clone(), span }));
+            let assigned = Ok(Assigned { value: entry.value.clone(), span });
+            all.set(&entry.key.to_string(), Setting { kind: "--var or --vars", span, assigned });
         }
         all
     }
 
-    fn file(&mut self, file: &Arc<SourceFile>, given: &Map) {
+    fn set(&mut self, name: &str, setting: Setting) {
+        self.settings.entry(name.to_owned()).or_default().push(setting);
+    }
+
+    fn set_text(
+        &mut self,
+        name: &str,
+        kind: &'static str,
+        variable: &Variable,
+        file: &Arc<SourceFile>,
+    ) {
+        let span = file.span(0..file.text().len());
+        self.set(name, Setting { kind, span, assigned: of_text(variable, file) });
+    }
+
+    fn file(&mut self, file: &Arc<SourceFile>, kind: &'static str, given: &Map) {
         file.hide_values();
         let read = with_body(file, |body| {
             let (attributes, errors) = body.just_attributes();
@@ -101,7 +127,8 @@ impl<'m> Assignments<'m> {
                     continue;
                 };
                 if self.variables.contains_key(name) {
-                    self.values.insert(name.to_owned(), constant(expression, file));
+                    let span = file.span(expression.range());
+                    self.set(name, Setting { kind, span, assigned: constant(expression, file) });
                 } else if given.get(Key::new(name)).is_none() {
                     let warning = self.undeclared(Diagnostic::warning, name);
                     self.messages

@@ -1,7 +1,7 @@
 //! Evaluate expressions in a module of Terraform or OpenTofu, as their consoles do without a state.
 //!
-//! A [`Module`] knows its variables, locals and paths. Whatever needs a provider or a state is an
-//! unknown value, and [`Module::causes`] says why. [`functions()`] has the functions of both programs.
+//! A [`Module`] knows its variables, locals, outputs and local child modules. Whatever needs a provider or a
+//! state is an unknown value, and [`Module::causes`] says why. [`functions()`] has the functions of both programs.
 //! All I/O goes through a [`Host`].
 //!
 //! ```
@@ -36,23 +36,36 @@
 //! ```
 
 mod arguments;
+mod blocks;
 mod causes;
+mod configuration;
 mod declarations;
+mod doubts;
+mod explain;
 mod expression;
 mod functions;
 mod host;
 mod inputs;
+mod instances;
+mod items;
 pub mod limits;
+mod links;
 mod module;
+mod resolve;
+mod run;
 mod secrets;
+mod state;
 mod variable;
 
 pub use causes::{Cause, Source};
 pub use declarations::{declaring_files, has_module};
+pub use doubts::{Doubt, doubts};
+pub use explain::{Assignment, Dependency};
 pub use expression::Expression;
 pub use functions::functions;
 pub use host::Host;
 pub use inputs::{Input, Inputs};
+pub use items::{Item, ItemKind};
 pub use module::Module;
 pub use secrets::Secrets;
 

@@ -1,4 +1,13 @@
-//! Limits on the work of the functions.
+//! Limits on the work of modules and functions.
+
+/// The number of directories of local modules. The outputs of further ones are unknown.
+pub const MAX_MODULES: usize = 1_000;
+
+/// The depth to which modules may call modules.
+pub const MAX_MODULE_DEPTH: usize = 64;
+
+/// The number of instances of all modules, resources and `dynamic` blocks together.
+pub const MAX_INSTANCES: usize = 100_000;
 
 /// The depth to which `templatefile` may call itself.
 pub const MAX_TEMPLATE_DEPTH: u32 = 32;

@@ -28,7 +28,7 @@ impl Secrets {
     pub fn of_module(files: &dyn Files, directory: &str) -> Self {
         let (declared, _errors) = Declarations::read(files, directory, &SourceMap::default());
         let variables = declared.variables.iter().map(|(name, it)| ("variable", name, it.marks));
-        let outputs = declared.outputs.iter().map(|(name, marks)| ("output", name, *marks));
+        let outputs = declared.outputs.iter().map(|(name, it)| ("output", name, it.marks));
         let mut secrets = Self::default();
         for (block_type, name, marks) in variables.chain(outputs) {
             secrets.marks.insert((Key::new(block_type), Key::new(name)), marks);

@@ -14,7 +14,7 @@ use crate::{Expression, secrets};
 pub(crate) struct Variable {
     pub(crate) span: Span,
     ty: Option<TypeExpression>,
-    default: Option<Assigned>,
+    pub(crate) default: Option<Assigned>,
     is_nullable: bool,
     pub(crate) marks: Marks,
     pub(crate) validations: Vec<Validation>,
@@ -96,6 +96,11 @@ impl Variable {
         self.ty.as_ref().is_none_or(|it| matches!(it.ty, Type::String | Type::Number | Type::Bool))
     }
 
+    /// Whether a value replaces the default. Null does not if the variable is not nullable.
+    pub(crate) fn accepts(&self, assigned: &Assigned) -> bool {
+        self.is_nullable || !assigned.value.is_null()
+    }
+
     /// Returns its value, which is unknown if it has neither a default nor `assigned`.
     pub(crate) fn value(
         &self,
@@ -103,8 +108,7 @@ impl Variable {
         assigned: Option<&Assigned>,
     ) -> Result<Value, Diagnostics> {
         let ty = self.ty.as_ref().map_or(&Type::Dynamic, |it| &it.ty);
-        let is_usable = |it: &&Assigned| self.is_nullable || !it.value.is_null();
-        let usable = assigned.filter(is_usable).or(self.default.as_ref());
+        let usable = assigned.filter(|it| self.accepts(it)).or(self.default.as_ref());
         let Some(Assigned { value, span }) = usable.or(assigned) else {
             return Ok(Value::unknown_of(ty.without_optional()).marked(self.marks));
         };

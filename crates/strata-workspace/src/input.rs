@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, redact_url};
+use strata_files::Files;
 use strata_files::path::PathExt as _;
 
 /// Real inputs are kilobytes. The limit keeps a wrong path from exhausting memory.
@@ -63,6 +64,22 @@ pub fn source(path: &Path, sources: &SourceMap) -> Result<Arc<SourceFile>, Diagn
     let name = name(path);
     let bytes = bytes(path).map_err(|failure| Diagnostics::from(*failure))?;
     let text = strata_codec::decode(&name, bytes)?;
+    Ok(sources.add(name, text))
+}
+
+/// Like [`source`], for a file in a revision.
+pub fn source_in(
+    files: &dyn Files,
+    path: &Path,
+    sources: &SourceMap,
+) -> Result<Arc<SourceFile>, Diagnostics> {
+    let name = name(path);
+    let unreadable = |why: &str| {
+        Diagnostic::error("io", format!("cannot read `{name}`: {why}")).hint(CHECK_PATH)
+    };
+    let bytes = files.read(&name, MAX_BYTES).map_err(|error| unreadable(&error.message))?;
+    let bytes = bytes.ok_or_else(|| unreadable("it is not in this revision"))?;
+    let text = strata_codec::decode(&name, bytes.into_vec())?;
     Ok(sources.add(name, text))
 }
 

@@ -79,7 +79,7 @@ pub(crate) fn existing(path: &Path) -> Result<PathBuf, Diagnostics> {
 }
 
 /// Resolves as much of a path as exists, so that all names of a file compare equal.
-pub(crate) fn real(name: impl AsRef<Path>) -> PathBuf {
+pub fn real(name: impl AsRef<Path>) -> PathBuf {
     let path = Path::new(".").join(name);
     let resolve = |start: &Path| {
         let mut real = start.canonicalize().ok()?;

@@ -15,10 +15,9 @@ use strata_sources::{Revision, Version as GitVersion};
 use crate::hosts::{environment_of, samples_of};
 use crate::modules::{Modules, on_control_branch};
 use crate::repository::{real, revision_error};
+use crate::sides::{HEAD, versions};
 use crate::version::Version;
 use crate::{Settings, TreeOptions, Workspace, layout, moved};
-
-const HEAD: &str = "HEAD";
 
 /// A diff with its two sides.
 #[non_exhaustive]
@@ -82,7 +81,7 @@ impl Workspace {
         depth: Depth<'_>,
     ) -> Result<Comparison, Diagnostics> {
         let root = self.repository()?.root;
-        let versions = versions(revision_names(arguments, &root)?, is_staged)?;
+        let versions = versions(arguments, is_staged, &root)?;
         let site = self.hosts()?;
         // The samples come from both sides, because a file that is gone has hosts too.
         let has_samples = site.all.is_empty() && site.new.is_none();
@@ -311,34 +310,4 @@ fn may_be_other_branch(version: &GitVersion) -> bool {
 /// For errors that are about options or about git, and so quote no file.
 pub(crate) fn unlocated(errors: Diagnostics) -> Report {
     Report::new(errors, &SourceMap::default())
-}
-
-fn versions(names: Vec<String>, is_staged: bool) -> Result<[GitVersion; 2], Diagnostics> {
-    let mut commits = names.into_iter().map(GitVersion::Commit);
-    let old = commits.next().unwrap_or_else(|| GitVersion::Commit(HEAD.to_owned()));
-    match commits.next() {
-        Some(_) if is_staged => {
-            let error = Diagnostic::error("usage", "`--staged` takes at most one revision");
-            Err(error.hint("the staged files are the new side").into())
-        }
-        Some(new) => Ok([old, new]),
-        None => Ok([old, if is_staged { GitVersion::Staged } else { GitVersion::Working }]),
-    }
-}
-
-/// Returns the old revision, and the new one unless that is the working tree. See git-diff(1).
-fn revision_names(arguments: &[String], root: &Path) -> Result<Vec<String>, Diagnostics> {
-    let or_head = |name: &str| if name.is_empty() { HEAD } else { name }.to_owned();
-    let [range] = arguments else { return Ok(arguments.to_vec()) };
-    // This searches the messages of commits, which may have dots.
-    if range.starts_with(":/") {
-        return Ok(vec![range.clone()]);
-    }
-    if let Some((a, b)) = range.split_once("...") {
-        let base = Revision::merge_base(root, &or_head(a), &or_head(b));
-        return Ok(vec![base.map_err(|error| revision_error(&error))?, or_head(b)]);
-    }
-    Ok(range
-        .split_once("..")
-        .map_or_else(|| vec![range.clone()], |(a, b)| vec![or_head(a), or_head(b)]))
 }

@@ -119,6 +119,12 @@ impl Workspace {
         self.options.tree.is_found_in_checkout()
     }
 
+    /// Whether an option, the site file or a search has found something to read.
+    pub fn has_site(&self) -> bool {
+        !matches!(self.options.tree.search, Some(Err(_)))
+            && self.home().is_ok_and(|it| it.join(".").exists())
+    }
+
     /// The site file.
     pub fn settings(&self) -> &Settings {
         &self.settings

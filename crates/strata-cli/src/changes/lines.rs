@@ -65,8 +65,18 @@ pub(super) fn of_changes(changes: &[Change], brief: Brief<'_>) -> Vec<Vec<Line>>
     let runs: Vec<_> = changes.chunk_by(is_together).collect();
     let row = |run: &&[Change]| {
         let values: Vec<_> = run.iter().map(|change| values(&change.edit, brief)).collect();
-        let doubt = if run[0].edit.doubt.is_some() { " (not certain)" } else { "" };
-        [subject(&run[0].edit), values.join(", ") + doubt, locations(&run[0], brief)]
+        let edit = &run[0].edit;
+        let values = match (values.join(", "), &edit.doubt) {
+            (values, Some(doubt)) if values.is_empty() => {
+                format!("may differ: {}", one_line(doubt))
+            }
+            (values, Some(_)) => values + " (not certain)",
+            (values, None) if values.is_empty() && edit.kind == Kind::Changed => {
+                "changed".to_owned()
+            }
+            (values, None) => values,
+        };
+        [subject(edit), values, locations(&run[0], brief)]
     };
     let lines = |(run, [subject, values, locations]): (&&[Change], [String; 3])| {
         let line = Line::new(sign(run[0].edit.kind), format!("{subject}  {values}"), locations);

@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_eval::{Functions, Scope};
 use strata_files::path::PathExt as _;
-use strata_terraform::{Cause, Expression, Host as _, Inputs, Module, has_module};
+use strata_terraform::{Cause, Dependency, Expression, Host as _, Inputs, Module, has_module};
 use strata_value::{Key, Map, Step, Value};
 
 use super::system::System;
@@ -45,6 +45,12 @@ pub(crate) fn all_functions() -> &'static Functions {
     })
 }
 
+pub(super) fn no_module(directory: &str) -> Diagnostics {
+    Diagnostic::error("usage", format!("there is no Terraform module in `{directory}`"))
+        .hint("name a directory with `.tf` files, or use `--vars` and `--var` outside a module")
+        .into()
+}
+
 impl Context {
     pub(crate) fn new(
         place: Place<'_>,
@@ -55,16 +61,11 @@ impl Context {
         let (Place::Module(path) | Place::Within(path) | Place::Beside(path)) = place;
         let (system, directory) = (Arc::new(System::new(options.allowed(path)?)), path.slashed());
         let mut inputs = Inputs::default();
-        (inputs.given, inputs.options) = (variables.load(sources)?, options.inputs(sources)?);
+        (inputs.given, inputs.options) = (variables.load(sources)?, options.inputs(None, sources)?);
         let is_required = matches!(place, Place::Module(_)) || !inputs.options.is_empty();
         let exists = !matches!(place, Place::Beside(_)) && has_module(system.files(), &directory);
         if is_required && !exists {
-            return Err(Diagnostic::error(
-                "usage",
-                format!("there is no Terraform module in `{directory}`"),
-            )
-            .hint("name a directory with `.tf` files, or use `--vars` and `--var` outside a module")
-            .into());
+            return Err(no_module(&directory));
         }
         let mut context = Self {
             variables: inputs.given.clone(),
@@ -86,6 +87,7 @@ impl Context {
         if let Some((directory, inputs)) = &self.unread {
             let module = Module::load(&*self.system, directory, inputs, &self.sources)?;
             self.warnings.extend(module.warnings().iter().cloned());
+            self.system.allow(&module.directories());
             (self.unread, self.module) = (None, Some(module));
         }
         Ok(())
@@ -110,6 +112,32 @@ impl Context {
     }
 
     pub(crate) fn evaluate(&mut self, expression: &Expression) -> Result<Value, Diagnostics> {
+        self.ask(expression, Module::evaluate, Expression::evaluate)
+    }
+
+    /// Like [`Self::evaluate`], for a question of the user, which may be for the arguments of a resource.
+    pub(crate) fn inspect(&mut self, expression: &Expression) -> Result<Value, Diagnostics> {
+        self.ask(expression, Module::inspect, Expression::evaluate)
+    }
+
+    /// Lists the values of the module that an inspected expression uses.
+    pub(crate) fn explain(
+        &mut self,
+        expression: &Expression,
+    ) -> Result<Vec<Dependency>, Diagnostics> {
+        self.ask(
+            expression,
+            |module, it, scope| Ok(module.explain(it, scope)),
+            |_, _| Ok(Vec::new()),
+        )
+    }
+
+    fn ask<T>(
+        &mut self,
+        expression: &Expression,
+        in_module: fn(&mut Module, &Expression, &Scope<'_>) -> Result<T, Diagnostics>,
+        alone: fn(&Expression, &Scope<'_>) -> Result<T, Diagnostics>,
+    ) -> Result<T, Diagnostics> {
         let functions = Arc::clone(&self.functions);
         // Marks are kept, so that errors show no element of a sensitive collection.
         let scope = Scope::new().with_functions(&functions).keeping_marks();
@@ -120,8 +148,8 @@ impl Context {
             self.load()?;
         }
         match &mut self.module {
-            Some(module) => module.evaluate(expression, &scope),
-            None => expression.evaluate(&scope),
+            Some(module) => in_module(module, expression, &scope),
+            None => alone(expression, &scope),
         }
     }
 

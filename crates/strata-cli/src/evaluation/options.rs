@@ -4,8 +4,8 @@ use std::path::{Path, PathBuf};
 
 use clap::{ArgMatches, Command, Error, FromArgMatches};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_files::Disk;
 use strata_files::path::PathExt as _;
+use strata_files::{Disk, Files};
 use strata_terraform::Input;
 
 use crate::input;
@@ -32,7 +32,7 @@ pub(crate) struct ModuleOptions {
     allow_read: Vec<PathBuf>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 enum Setting {
     File(PathBuf),
     Variable(String),
@@ -65,9 +65,27 @@ impl FromArgMatches for ModuleOptions {
 }
 
 impl ModuleOptions {
-    pub(super) fn inputs(&self, sources: &SourceMap) -> Result<Vec<Input>, Diagnostics> {
+    pub(crate) fn is_given(&self) -> bool {
+        !self.settings.is_empty() || !self.allow_read.is_empty()
+    }
+
+    /// Returns the same options, with a last `-var-file`.
+    pub(crate) fn with_file(&self, path: &Path) -> Self {
+        let settings = [&self.settings[..], &[Setting::File(path.to_owned())]].concat();
+        Self { settings, allow_read: self.allow_read.clone() }
+    }
+
+    /// With a `revision`, the files come from there.
+    pub(super) fn inputs(
+        &self,
+        revision: Option<&dyn Files>,
+        sources: &SourceMap,
+    ) -> Result<Vec<Input>, Diagnostics> {
         let input = |setting: &Setting| match setting {
-            Setting::File(path) => input::source(path, sources).map(Input::File),
+            Setting::File(path) => match revision {
+                Some(files) => input::source_in(files, path, sources).map(Input::File),
+                None => input::source(path, sources).map(Input::File),
+            },
             Setting::Variable(text) => {
                 // The text is not quoted, because it may be a secret.
                 let (name, value) = text.split_once('=').ok_or_else(|| {

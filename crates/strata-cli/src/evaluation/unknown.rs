@@ -1,6 +1,6 @@
 //! Replaces unknown values with what they are.
 
-use strata_terraform::Cause;
+use strata_terraform::{Cause, Source};
 use strata_value::{Kind, Seq, Step, Value};
 
 /// Replaces each unknown value with the result of `replace` for its path.
@@ -30,7 +30,7 @@ fn walk(
     };
     let mut elements =
         |all: &Seq| all.iter().enumerate().map(|(at, it)| inner(at.into(), it)).collect::<Vec<_>>();
-    match value.kind() {
+    let replaced = match value.kind() {
         Kind::List(all) => Value::list(elements(all)),
         Kind::Tuple(all) => Value::tuple(elements(all)),
         Kind::Set(all) => Value::set_in_order(elements(all)),
@@ -40,7 +40,15 @@ fn walk(
         }
         Kind::Marked(_) => walk(&value.unmark().0, path, replace).marked(value.marks()),
         _ => value.clone(),
-    }
+    };
+    replaced.at(value.origin())
+}
+
+/// Returns a placeholder if only variables without a value keep a value from being known.
+pub(crate) fn unset_placeholder(causes: &[Cause]) -> Option<String> {
+    let is_unset = !causes.is_empty() && causes.iter().all(|it| it.source == Source::Variable);
+    let names: Vec<_> = causes.iter().map(|it| it.address.as_str()).collect();
+    is_unset.then(|| format!("(no value: set {})", names.join(", ")))
 }
 
 /// For example `(known after apply: resource aws_instance.web.id)`. Terraform's console has the same

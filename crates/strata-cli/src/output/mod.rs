@@ -1,6 +1,7 @@
 //! Output formats.
 
 pub(crate) mod brief;
+pub(crate) mod derivation;
 pub(crate) mod github;
 mod json;
 pub(crate) mod junit;

@@ -49,6 +49,8 @@ pub enum Gap {
     OtherUses,
     /// Data or modules have moved, and Strata found them through an option or a guess. The server may not.
     Layout,
+    /// Changed files of Terraform's variables that neither side has read.
+    VariableFile,
 }
 
 /// The files, keys or modules of each kind of gap.
@@ -76,6 +78,7 @@ impl Gap {
             Self::Datadir => "missing-datadir",
             Self::OtherUses => "other-uses",
             Self::Layout => "layout",
+            Self::VariableFile => "variable-file",
         }
     }
 
@@ -138,6 +141,7 @@ impl Gap {
                 "changed places of data or modules",
                 "check that the server finds them; Strata has used options or a guess instead",
             ),
+            Self::VariableFile => ("changed files of variables", "name one with `-var-file=FILE`"),
             Self::Failing => (
                 "the catalogs of hosts that fail on both sides",
                 "`strata catalog --node HOST` shows why, and `--data-only` compares their keys",

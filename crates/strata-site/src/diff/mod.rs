@@ -30,7 +30,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
 
 use hashbrown::HashMap;
-use strata_diagnostics::Diagnostic;
+use strata_diagnostics::{Diagnostic, SourceMap};
 use strata_value::{Map, Value};
 
 #[cfg(doc)]
@@ -176,6 +176,16 @@ impl Diff {
         Ok(groups.finish(names.len()))
     }
 
+    /// Returns the diff of one pair, such as two states of a Terraform module. Its only host has the id 0.
+    pub fn of_changes(changes: Vec<Change>) -> Self {
+        let mut diff = Groups::default().finish(1);
+        if !changes.is_empty() {
+            diff.groups.push(Group { hosts: vec![0], changes });
+        }
+        diff.count(|_| false);
+        diff
+    }
+
     /// Whether no key and no resource differs.
     pub fn is_empty(&self) -> bool {
         self.groups.is_empty()
@@ -305,6 +315,15 @@ impl Group {
     /// Whether its hosts start or stop failing.
     pub fn has_failure(&self) -> bool {
         self.changes.iter().any(|it| matches!(it.edit.kind, Kind::Fails | Kind::Recovers))
+    }
+}
+
+impl Change {
+    /// Like [`Edit::between`], with the locations of the values in the old and the new sources.
+    pub fn between(key: &str, [old, new]: [&State; 2], sources: [&SourceMap; 2]) -> Vec<Self> {
+        let mut tally = Tally::default();
+        tally.add(&[0], Edit::between(key, old, new), Some(sources));
+        tally.into_sorted().into_iter().map(|it| it.change).collect()
     }
 }
 

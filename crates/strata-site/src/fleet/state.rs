@@ -72,7 +72,8 @@ impl State {
         }
     }
 
-    pub(crate) fn failed(errors: &Diagnostics, sources: &SourceMap) -> Self {
+    /// Keeps the first error. Without one, the result is unknown.
+    pub fn failed(errors: &Diagnostics, sources: &SourceMap) -> Self {
         let Some(error) = errors.iter().find(|error| error.severity == Severity::Error) else {
             return Self::Unknown;
         };

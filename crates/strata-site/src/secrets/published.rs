@@ -85,7 +85,7 @@ impl<'n> Publication<'n> {
         }
     }
 
-    /// Collects the hidden values of one bundle: its resources by id, and its outputs as `output.NAME`.
+    /// Collects the hidden values of one bundle: its resources by id, and its values as `output.NAME`, `var.NAME` or `local.NAME`.
     pub fn add_resources(&mut self, resources: &Map) {
         self.has_resources = true;
         let mut texts = Vec::new();
@@ -242,7 +242,8 @@ impl<'n> Publication<'n> {
 
     fn root(&self, key: &str) -> Place {
         let is_named = self.names.verdict(key, key) == Some(true);
-        let is_resource = self.has_resources && !key.starts_with("output.");
+        let is_value = ["output.", "var.", "local."].iter().any(|start| key.starts_with(start));
+        let is_resource = self.has_resources && !is_value;
         Place {
             path: key.to_owned(),
             is_secret: is_named && !is_resource,

@@ -30,6 +30,11 @@ pub fn functions(host: Arc<dyn Host>, directory: &str, sources: Arc<SourceMap>) 
         fileset::define(&mut table);
         template::define(&mut table);
         impure::define(&mut table);
+        if table.context.host.is_repeatable() {
+            for name in ["timestamp", "plantimestamp", "uuid", "bcrypt"] {
+                table.functions.insert(name, Function::Builtin(&pure::PROVIDED));
+            }
+        }
         table.functions
     })
 }

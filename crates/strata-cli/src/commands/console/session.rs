@@ -100,7 +100,7 @@ impl<'r> Session<'r> {
         let file: Arc<SourceFile> = self.context.sources.add("<console>", text.into());
         let tree = Text::Expression.parse(&code);
         let expression = self.checked(compile(&tree, &file))?;
-        let value = self.context.evaluate(&expression);
+        let value = self.context.inspect(&expression);
         Some((expression, self.checked(value)?))
     }
 

@@ -1,6 +1,9 @@
 //! `strata diff`: what a change does, and to which hosts.
 
+mod terraform;
+
 use std::mem::ManuallyDrop;
+use std::path::PathBuf;
 
 use globset::{Glob, GlobMatcher};
 use strata_diagnostics::{Diagnostic, did_you_mean};
@@ -8,6 +11,7 @@ use strata_workspace::{Comparison, Settings};
 
 use crate::changes::{Changes, FormatOptions};
 use crate::commands::completions::candidates;
+use crate::evaluation::ModuleOptions;
 use crate::fleet::{self, FleetOptions};
 use crate::global::Global;
 use crate::output::brief::count;
@@ -19,13 +23,16 @@ use crate::report::{Failure, Report, Status, one_line};
 /// last commit is compared with the working tree. The facts are always those of the working tree. It needs
 /// no private key, and shows no secret. The exit status is 4 if there are differences, and otherwise 1 if
 /// something could not be compared.
+///
+/// In a Terraform module, it compares the variables, locals, outputs and the arguments of all resources. That
+/// needs no credentials and no state.
 #[derive(clap::Args, Debug)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Args {
     /// One git revision to compare with the working tree, two revisions, `A..B` or `A...B`
     #[arg(value_name = "REVISION", num_args = 0..=2)]
     revisions: Vec<String>,
-    /// Compare two hosts, or two environments, instead of revisions
+    /// Compare two hosts, two environments, or two `.tfvars` files, instead of revisions
     #[arg(long, num_args = 2, value_names = ["A", "B"], conflicts_with = "revisions",
         action = clap::ArgAction::Set)]
     between: Vec<String>,
@@ -42,6 +49,11 @@ pub(crate) struct Args {
     format: FormatOptions,
     #[command(flatten)]
     fleet: FleetOptions,
+    /// Compare the module in this directory [default: the working directory, unless there is a site]
+    #[arg(long, value_name = "DIR", help_heading = "Terraform")]
+    module: Option<PathBuf>,
+    #[command(flatten)]
+    module_options: ModuleOptions,
 }
 
 const EXAMPLES: &str = "\
@@ -50,7 +62,8 @@ Examples:
   strata diff --staged
   strata diff origin/production...HEAD --format markdown
   strata diff --key 'nginx::*' --where 'facts.role == \"web\"'
-  strata diff --between web1.example.com web2.example.com";
+  strata diff --between web1.example.com web2.example.com
+  strata diff --between test.tfvars live.tfvars";
 
 pub(crate) fn run(
     args: &Args,
@@ -60,7 +73,10 @@ pub(crate) fn run(
 ) -> Result<Status, Failure> {
     args.format.check()?;
     let workspace = args.fleet.open(site)?;
-    let is_wanted = |key: &str| args.key.is_empty() || args.key.iter().any(|it| it.is_match(key));
+    if terraform::is_meant(args, workspace) {
+        return terraform::run(args, site, global, report);
+    }
+    let is_wanted = |key: &str| args.wants(key);
     let compare = || {
         let is_data_only = args.data_only || !args.key.is_empty();
         let mut comparison = match &args.between[..] {
@@ -94,6 +110,10 @@ pub(crate) fn run(
 }
 
 impl Args {
+    fn wants(&self, key: &str) -> bool {
+        self.key.is_empty() || self.key.iter().any(|it| it.is_match(key))
+    }
+
     /// Lists the reasons why the diff may show less than the user expects.
     fn notes(&self, comparison: &Comparison) -> Vec<Diagnostic> {
         let Comparison { diff, fleets: [old, new], .. } = comparison;

@@ -13,12 +13,13 @@ use strata_syntax::{Parsed, schema};
 use strata_terraform::{Expression, Secrets};
 use strata_value::{Key, Map, Value};
 
-use super::Args;
 use super::instances::OptionalBlocks;
 use super::repeated;
 use super::unknown::Unknown;
+use super::{Args, explain};
 use crate::evaluation::{Context, Place, Text, begins_body, compile, json_body, native_body};
 use crate::input::{self, Notation};
+use crate::output::derivation::Step;
 
 pub(super) struct Input {
     file: Arc<SourceFile>,
@@ -85,6 +86,20 @@ impl Input {
         })
     }
 
+    /// Returns the input with all that it is computed from.
+    pub(super) fn explanation(
+        &self,
+        reveal: bool,
+        context: &mut Context,
+    ) -> Result<Vec<Step>, Diagnostics> {
+        if self.directory.is_some() {
+            let error = Diagnostic::error("usage", "`--explain` needs an expression, not a file");
+            return Err(error.hint("for example: strata eval --explain local.name").into());
+        }
+        let expression = compile(&self.text.parse(self.file.text()), &self.file)?;
+        explain::steps(self.file.text(), &expression, reveal, context)
+    }
+
     /// The start of the text decides between a body and an expression. The file extension breaks
     /// ties.
     fn evaluated(
@@ -99,7 +114,7 @@ impl Input {
             let Some(body) =
                 body.filter(|it| self.notation == Some(Notation::Hcl) || begins_body(it))
             else {
-                return unknown.evaluate(context, &compile(&tree, &self.file)?);
+                return unknown.inspect(context, &compile(&tree, &self.file)?);
             };
             return Ok(self.with_secrets_marked(&self.body(&body, context, unknown)?));
         }

@@ -1,5 +1,7 @@
 //! `strata eval`: evaluates an HCL expression, template or file.
 
+mod expand;
+mod explain;
 mod input;
 mod instances;
 mod repeated;
@@ -15,6 +17,7 @@ use strata_value::{Marks, Value};
 
 use crate::evaluation::{Context, ModuleOptions, Place, Variables};
 use crate::global::Global;
+use crate::output::derivation::{self, Step};
 use crate::output::{self, Format, exact_numbers, redacted};
 use crate::report::{Failure, Report, Status};
 
@@ -26,14 +29,15 @@ use unknown::Unknown;
 /// A file evaluates to an object, with blocks nested under their types and labels. Variables come
 /// from `--vars` and `--var`. To list the functions, type `:functions` in `strata console`.
 ///
-/// In a directory with a Terraform module, expressions also see its variables, locals and files. A
-/// value that needs a provider is printed as a placeholder, with a warning.
+/// In a directory with a Terraform module, expressions also see its variables, locals, outputs, local
+/// modules and files. A value that needs a provider is printed as a placeholder, with a warning.
 #[derive(clap::Args, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "each is an option")]
 pub(crate) struct Args {
     /// An expression, or an HCL or HCL JSON file; `-` reads either from standard input
     #[arg(
         value_name = "EXPR|FILE|-",
-        required_unless_present = "file",
+        required_unless_present_any = ["file", "expand"],
         allow_hyphen_values = true,
         value_parser = expression
     )]
@@ -57,6 +61,13 @@ pub(crate) struct Args {
     /// Print the type instead of the value
     #[arg(long = "type", conflicts_with_all = ["format", "reveal"], help_heading = "Result")]
     show_type: bool,
+    /// Show the locals and variables that the value comes from, and which setting of each variable won
+    #[arg(long, conflicts_with = "show_type", help_heading = "Result")]
+    explain: bool,
+    /// Instead of an expression, print the arguments of every instance of every resource, by address; the only
+    /// argument is then the module's directory
+    #[arg(long, conflicts_with_all = ["show_type", "explain", "file", "template", "directory"], help_heading = "Result")]
+    expand: bool,
     /// Output format [default: json, pretty on a terminal]
     #[arg(long, value_enum, help_heading = "Result")]
     format: Option<Format>,
@@ -90,43 +101,70 @@ fn cut_off(_: &str) -> Result<String, String> {
 }
 
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
-    let (sources, mut unknown) = (Arc::<SourceMap>::default(), Unknown::default());
-    unknown.stays = args.show_type;
-    let value = Input::of(args, &sources).and_then(|input| {
-        let place = args.directory.as_deref().map_or_else(|| input.place(), Place::Module);
-        let mut context = Context::new(place, &args.variables, &args.module, &sources)?;
-        let value = input.value(&mut context, &mut unknown);
-        if value.is_ok() {
-            context.warnings.extend(unknown.warnings());
-        }
-        report.show(&context.warnings, &sources);
-        value
-    });
+    let sources = Arc::<SourceMap>::default();
+    let mut messages = Diagnostics::new();
+    let shown = args.result(&sources, &mut messages);
+    report.show(&messages, &sources);
     report.list_files(global.verbose, &sources);
-    let shown = value.and_then(|value| args.shown(&value));
-    match shown {
-        Ok(Shown::Type(text)) => {
-            let mut out = io::stdout().lock();
-            writeln!(out, "{text}")?;
-            out.flush()?;
-        }
+    let text = match shown {
         Ok(Shown::Value(value)) => {
             output::print(&value, args.format.unwrap_or(Format::Json), global)?;
+            let status = Status::of_errors(&messages, &["io"]);
+            return Ok(if messages.has_errors() { status } else { Status::Success });
+        }
+        Ok(Shown::Type(text)) => text + "\n",
+        Ok(Shown::Steps(steps)) => {
+            derivation::text(&steps, global.verbose, global.colors(&io::stdout()))
         }
         Err(errors) => {
             report.show(&errors, &sources);
             return Ok(Status::of_errors(&errors, &["io"]));
         }
-    }
+    };
+    let mut out = io::stdout().lock();
+    out.write_all(text.as_bytes())?;
+    out.flush()?;
     Ok(Status::Success)
 }
 
 enum Shown {
     Type(String),
     Value(Value),
+    Steps(Vec<Step>),
 }
 
 impl Args {
+    /// `messages` get the warnings, and the errors that leave a part of the result.
+    fn result(
+        &self,
+        sources: &Arc<SourceMap>,
+        messages: &mut Diagnostics,
+    ) -> Result<Shown, Diagnostics> {
+        if self.expand {
+            let (instances, more) = expand::instances(self, sources)?;
+            messages.extend(more);
+            return self.shown(&instances);
+        }
+        let input = Input::of(self, sources)?;
+        let place = self.directory.as_deref().map_or_else(|| input.place(), Place::Module);
+        let mut context = Context::new(place, &self.variables, &self.module, sources)?;
+        let mut unknown = Unknown::default();
+        unknown.stays = self.show_type;
+        let shown = if self.explain {
+            input.explanation(self.reveal, &mut context).map(|steps| match self.format {
+                Some(_) => Shown::Value(derivation::records(&steps)),
+                None => Shown::Steps(steps),
+            })
+        } else {
+            input.value(&mut context, &mut unknown).and_then(|value| self.shown(&value))
+        };
+        messages.extend(context.warnings);
+        if shown.is_ok() {
+            messages.extend(unknown.warnings());
+        }
+        shown
+    }
+
     fn shown(&self, value: &Value) -> Result<Shown, Diagnostics> {
         if self.show_type {
             return Ok(Shown::Type(type_string(&value.ty())));

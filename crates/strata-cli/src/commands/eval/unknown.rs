@@ -1,11 +1,13 @@
 //! Decides what becomes of the values that only Terraform can know.
 
-use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_terraform::{Cause, Expression, Source};
+use std::collections::BTreeSet;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity};
+use strata_terraform::{Cause, Expression};
 use strata_value::Value;
 
 use super::instances::Instances;
-use crate::evaluation::{Context, placeholder, replace_unknown};
+use crate::evaluation::{Context, placeholder, replace_unknown, unset_placeholder};
 use crate::output::brief::count;
 
 /// The errors that Terraform also reports for a block without instances.
@@ -20,33 +22,44 @@ pub(super) struct Unknown {
     replaced: usize,
     /// The attributes that fail in blocks that Terraform may leave out.
     skipped: usize,
+    /// An error for each variable that lacks a value. In a whole file, it fails only its attributes.
+    unset: Diagnostics,
+    unset_names: BTreeSet<String>,
 }
 
 impl Unknown {
-    /// Evaluates an expression. A variable without a value is an error, because the user can set it.
-    pub(super) fn evaluate(
+    /// Evaluates the user's expression. A variable without a value is an error if nothing else is in the way.
+    pub(super) fn inspect(
         &mut self,
         context: &mut Context,
         expression: &Expression,
     ) -> Result<Value, Diagnostics> {
-        let value = context.evaluate(expression)?;
+        let value = context.inspect(expression)?;
+        let value = self.replaced(context, expression, &value);
+        if self.unset.is_empty() { Ok(value) } else { Err(std::mem::take(&mut self.unset)) }
+    }
+
+    fn replaced(&mut self, context: &Context, expression: &Expression, value: &Value) -> Value {
         if self.stays {
-            return Ok(value);
+            return value.clone();
         }
-        let mut errors = Diagnostics::new();
-        let value = replace_unknown(&value, &mut |path, unknown| {
-            let causes = context.causes(expression, path);
-            causes
-                .iter()
-                .filter(|it| it.source == Source::Variable)
-                .for_each(|it| errors.push_once(unset(it)));
-            if causes.is_empty() {
-                return unknown.clone();
-            }
+        replace_unknown(value, &mut |path, unknown| match &context.causes(expression, path)[..] {
+            [] => unknown.clone(),
+            causes => self.placeholder(causes),
+        })
+    }
+
+    pub(super) fn placeholder(&mut self, causes: &[Cause]) -> Value {
+        let Some(text) = unset_placeholder(causes) else {
             self.replaced += 1;
-            Value::string(placeholder(&causes))
-        });
-        if errors.is_empty() { Ok(value) } else { Err(errors) }
+            return Value::string(placeholder(causes));
+        };
+        for cause in causes {
+            if self.unset_names.insert(cause.address.clone()) {
+                self.unset.push(unset(cause));
+            }
+        }
+        Value::string(text)
     }
 
     /// Evaluates an attribute of a block. If the block may have no instance, a placeholder replaces a failure.
@@ -56,8 +69,8 @@ impl Unknown {
         context: &mut Context,
         expression: &Expression,
     ) -> Result<Value, Diagnostics> {
-        let errors = match self.evaluate(context, expression) {
-            Ok(value) => return Ok(value),
+        let errors = match context.evaluate(expression) {
+            Ok(value) => return Ok(self.replaced(context, expression, &value)),
             Err(errors) => errors,
         };
         let is_static = errors.iter().any(|error| STATIC_ERRORS.contains(&error.code));
@@ -72,6 +85,9 @@ impl Unknown {
 
     pub(super) fn warnings(&self) -> Diagnostics {
         let mut warnings = Diagnostics::new();
+        warnings.extend(
+            self.unset.iter().map(|it| Diagnostic { severity: Severity::Warning, ..it.clone() }),
+        );
         for (number, what, why) in [
             (self.replaced, "unknown value", "Strata runs no provider and reads no state"),
             (

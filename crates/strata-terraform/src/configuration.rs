@@ -1,0 +1,171 @@
+//! A root module with its local child modules, and the values of its variables.
+
+use std::collections::BTreeMap;
+
+use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_files::path;
+use strata_value::{Key, Map, Value};
+
+use crate::declarations::{Declarations, has_module, names};
+use crate::inputs::{Assignments, Setting};
+use crate::limits::MAX_MODULES;
+use crate::{EPHEMERAL, Host, Inputs};
+
+#[derive(Debug)]
+pub(crate) struct Configuration {
+    /// The root comes first. A directory is here once, however many calls it has.
+    pub(crate) modules: Vec<Declared>,
+    /// The variables of the root, with those that only [`Inputs::given`] has.
+    pub(crate) variables: BTreeMap<String, Result<Value, Diagnostics>>,
+    pub(crate) settings: BTreeMap<String, Vec<Setting>>,
+    pub(crate) given: Map,
+    pub(crate) warnings: Diagnostics,
+}
+
+/// The files of one directory.
+#[derive(Debug)]
+pub(crate) struct Declared {
+    /// From the root module, as in `path.module`.
+    pub(crate) directory: String,
+    pub(crate) declarations: Declarations,
+    /// They matter only if an expression needs the module.
+    pub(crate) errors: Diagnostics,
+    /// For each call of a local module that exists, its position among the modules.
+    pub(crate) children: BTreeMap<String, usize>,
+    /// The constant names, and all resources as unknown values.
+    pub(crate) names: Map,
+}
+
+impl Configuration {
+    pub(crate) fn load(
+        host: &dyn Host,
+        directory: &str,
+        inputs: &Inputs,
+        sources: &SourceMap,
+    ) -> Result<Self, Diagnostics> {
+        let root = Declared::read(host, directory, ".", sources);
+        if !root.errors.is_empty() {
+            return Err(root.errors);
+        }
+        let declared = &root.declarations.variables;
+        let entries = names(host.files(), directory)?;
+        let Assignments { settings, messages, .. } =
+            Assignments::read(declared, host, (directory, &entries), inputs, sources);
+        if messages.has_errors() {
+            return Err(messages);
+        }
+        let mut variables = BTreeMap::new();
+        for name in declared.keys().chain(settings.keys()) {
+            let last = settings.get(name).and_then(|all| all.last());
+            let assigned = last.map(|it| it.assigned.clone()).transpose();
+            let value = assigned.and_then(|assigned| match declared.get(name) {
+                Some(variable) => variable.value(name, assigned.as_ref()),
+                None => Ok(assigned.map_or(Value::NULL, |it| it.value)),
+            });
+            variables.insert(name.clone(), value);
+        }
+        let modules = with_children(root, host, directory, sources);
+        Ok(Self { modules, variables, settings, given: inputs.given.clone(), warnings: messages })
+    }
+}
+
+/// Reads the modules that `root` calls, and theirs in turn. `base` is the directory of the root.
+fn with_children(
+    root: Declared,
+    host: &dyn Host,
+    base: &str,
+    sources: &SourceMap,
+) -> Vec<Declared> {
+    let mut modules = vec![root];
+    let mut positions = BTreeMap::from([(".".to_owned(), 0)]);
+    let mut at = 0;
+    while let Some(parent) = modules.get(at) {
+        let from = parent.directory.clone();
+        for (name, source) in parent.declarations.module_sources.clone() {
+            // Any other source is an address on a server (Terraform, "Local paths").
+            let source = source.replace('\\', "/");
+            let directory = path::join(&from, &source);
+            let is_local = source.starts_with("./") || source.starts_with("../");
+            if !is_local
+                || modules.len() == MAX_MODULES
+                || !has_module(host.files(), &path::join(base, &directory))
+            {
+                continue;
+            }
+            let position = *positions.entry(directory).or_insert_with_key(|directory| {
+                modules.push(Declared::read(host, base, directory, sources));
+                modules.len() - 1
+            });
+            modules[at].children.insert(name, position);
+        }
+        at += 1;
+    }
+    modules
+}
+
+impl Declared {
+    fn read(host: &dyn Host, base: &str, directory: &str, sources: &SourceMap) -> Self {
+        let full = if directory == "." { base.to_owned() } else { path::join(base, directory) };
+        let (declarations, errors) = Declarations::read(host.files(), &full, sources);
+        let paths = object([
+            ("module", Value::text(directory)),
+            ("root", Value::string(".")),
+            ("cwd", Value::text(&host.working_directory())),
+        ]);
+        let run = object([
+            ("workspace", Value::text(&workspace(host, base))),
+            ("applying", Value::bool(false).marked(EPHEMERAL)),
+        ]);
+        let unknown =
+            nested(declarations.objects.keys().map(|it| (it.clone(), Value::dynamic())).collect());
+        let own = [
+            ("resource", Value::object(unknown.clone())),
+            ("path", paths),
+            ("terraform", run.clone()),
+            ("tofu", run),
+            ("var", object([])),
+            ("local", object([])),
+        ];
+        let names = unknown.iter().map(|entry| (entry.key, entry.value.clone()));
+        let names = names.chain(own.map(|(name, value)| (Key::new(name), value))).collect();
+        Self {
+            directory: directory.to_owned(),
+            declarations,
+            errors,
+            children: BTreeMap::new(),
+            names,
+        }
+    }
+}
+
+pub(crate) fn object<'n>(entries: impl IntoIterator<Item = (&'n str, Value)>) -> Value {
+    Value::object(entries.into_iter().map(|(name, value)| (Key::new(name), value)).collect::<Map>())
+}
+
+/// Nests values in objects by their addresses. `[a, b]` and `[a, c]` give `a = { b = …, c = … }`.
+pub(crate) fn nested(values: BTreeMap<Vec<String>, Value>) -> Map {
+    fn below(values: &[(Vec<String>, Value)], depth: usize) -> Map {
+        let entry = |run: &[(Vec<String>, Value)]| {
+            let value = match run {
+                [(address, value)] if address.len() == depth + 1 => value.clone(),
+                _ => Value::object(below(run, depth + 1)),
+            };
+            (Key::new(&run[0].0[depth]), value)
+        };
+        let start = values.partition_point(|(address, _)| address.len() <= depth);
+        values[start..].chunk_by(|a, b| a.0[depth] == b.0[depth]).map(entry).collect()
+    }
+    below(&Vec::from_iter(values), 0)
+}
+
+/// `terraform workspace select` writes the name to a file.
+fn workspace(host: &dyn Host, directory: &str) -> String {
+    let variable = |name| host.environment(name).filter(|it| !it.is_empty());
+    let selected = || {
+        let data =
+            path::join(directory, &variable("TF_DATA_DIR").unwrap_or_else(|| ".terraform".into()));
+        let name = host.files().read(&path::join(&data, "environment"), 4096).ok()??;
+        Some(String::from_utf8_lossy(&name).trim().to_owned()).filter(|it| !it.is_empty())
+    };
+    variable("TF_WORKSPACE").or_else(selected).unwrap_or_else(|| "default".to_owned())
+}

@@ -1,0 +1,412 @@
+//! Evaluates a whole module: its named values, and the arguments of each instance of each block.
+
+use std::collections::BTreeSet;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, Span};
+use strata_eval::Scope;
+use strata_value::{Key, Kind as ValueKind, Map, Marks, Origin, Step, Value};
+
+use crate::blocks::{Block, Body, Nested};
+use crate::causes::{Origins, Visit};
+use crate::explain::{assignments, declaration};
+use crate::instances::{Instance, InstanceKey, collected, iterator};
+use crate::run::Run;
+use crate::state::{Kind, Node, Place};
+use crate::{Cause, Expression, Module};
+
+/// A value of a module, or one instance of a block.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Item {
+    /// For example `var.zone` or `module.net.aws_subnet.all["a"]`. `[*]` stands for instances whose number is unknown.
+    pub address: String,
+    /// What it is.
+    pub kind: ItemKind,
+    /// Where it is declared.
+    pub span: Span,
+    /// The value, or the arguments that are not null. Nested blocks are tuples, and origins lead to the expressions.
+    pub value: Result<Value, Diagnostics>,
+    /// The address without the key of the instance.
+    pub(crate) block: String,
+    /// The unknown values in it, by their paths.
+    pub(crate) unknowns: Vec<(Vec<Step>, Origins)>,
+}
+
+/// The kind of an [`Item`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ItemKind {
+    /// A variable, a local or an output of the root module.
+    Value,
+    /// A resource, a data source, a provider, or a call of a module that Strata does not enter.
+    Block,
+    /// Something that has no value, such as `lifecycle` or `moved`. Its value is a digest that holds within one process.
+    Text,
+}
+
+impl Item {
+    /// Lists what the unknown value at a path depends on.
+    pub fn causes(&self, path: &[Step]) -> &[Cause] {
+        self.unknowns.iter().find(|(it, _)| it == path).map_or(&[], |(_, origins)| &origins.causes)
+    }
+
+    fn new(address: String, kind: ItemKind, span: Span, value: Result<Value, Diagnostics>) -> Self {
+        Self { block: address.clone(), address, kind, span, value, unknowns: Vec::new() }
+    }
+}
+
+impl Module {
+    /// Lists the variables and locals, the instances of all blocks in all local modules, and the outputs.
+    ///
+    /// An error fails only the items that need it.
+    pub fn items(&mut self, scope: &Scope<'_>) -> Vec<Item> {
+        self.state.failures.clear();
+        let configuration = &self.configuration;
+        let declared = &configuration.modules[0].declarations;
+        let mut run = Run::new(configuration, &mut self.state, scope);
+        let mut items = Vec::new();
+        items.extend(configuration.variables.keys().map(|name| run.named(Kind::Variable, name)));
+        items.extend(declared.locals.keys().map(|name| run.named(Kind::Local, name)));
+        run.add_blocks(0, &mut items);
+        items.extend(declared.outputs.keys().map(|name| run.named(Kind::Output, name)));
+        items
+    }
+}
+
+/// An expression in a block, with its result and the path to that.
+pub(crate) struct Written<'c> {
+    pub(crate) path: Vec<Step>,
+    pub(crate) place: Place<'c>,
+    pub(crate) expression: &'c Expression,
+    pub(crate) value: Value,
+}
+
+/// The evaluation of one instance's body.
+struct Arguments<'c> {
+    /// The path to the current block.
+    path: Vec<Step>,
+    written: Vec<Written<'c>>,
+    /// Whether the block may have no instance, so that an error in it may not count.
+    is_uncertain: bool,
+}
+
+impl<'c> Run<'c, '_> {
+    fn named(&mut self, kind: Kind, name: &str) -> Item {
+        let node = Node { frame: 0, kind, name: Key::new(name) };
+        let value = self.node(node);
+        let view = self.view();
+        let definition = self.state.definition(self.configuration, node);
+        let span = match (&definition, assignments(view, node, Marks::NONE).first()) {
+            (Some((_, expression)), _) => expression.span,
+            (None, Some(winner)) => winner.span,
+            (None, None) => declaration(view, node),
+        };
+        let value = value.map(|value| match &definition {
+            Some((_, expression)) => {
+                located(&value, &mut Vec::new(), &|path| expression.span_at(path))
+            }
+            None => located(&value, &mut Vec::new(), &|_| span),
+        });
+        let mut item = Item::new(self.state.address(node), ItemKind::Value, span, value);
+        for path in item.value.as_ref().map(unknown_paths).unwrap_or_default() {
+            let start =
+                definition.clone().map(|(place, expression)| (place, expression, path.clone()));
+            let mut origins = Origins::of(view, start);
+            if definition.is_none() {
+                origins.causes.push(Cause::of_unset(item.address.clone(), span));
+            }
+            item.unknowns.push((path, origins));
+        }
+        item
+    }
+
+    /// The limit on the depth of modules bounds the recursion.
+    fn add_blocks(&mut self, frame: usize, items: &mut Vec<Item>) {
+        let blocks = self.state.module(self.configuration, frame).declarations.blocks();
+        for (name, block) in &blocks.by_address {
+            let node = Node { frame, kind: Kind::Instances, name: Key::new(name) };
+            if let Err(errors) = self.node(node) {
+                items.push(Item::new(
+                    self.state.address(node),
+                    ItemKind::Block,
+                    block.span,
+                    Err(errors),
+                ));
+                continue;
+            }
+            for instance in self.state.instances[&node].clone() {
+                // The blocks of a local module say more than the arguments of its call.
+                if instance.frame.is_none() || instance.key == InstanceKey::Unknown {
+                    items.push(self.instance(node, block, &instance).0);
+                }
+                if let Some(child) = instance.frame {
+                    self.add_blocks(child, items);
+                }
+            }
+        }
+        for (name, text) in &blocks.texts {
+            let address = format!("{}{name}", self.state.frames[frame].prefix);
+            let digest = Value::string(format!("{:016x}", text.digest)).at(origin(text.span));
+            items.push(Item::new(address, ItemKind::Text, text.span, Ok(digest)));
+        }
+    }
+
+    /// Returns the value of a whole block with the arguments of each instance, and their expressions.
+    pub(crate) fn arguments_of(
+        &mut self,
+        node: Node,
+    ) -> Result<(Value, Vec<Written<'c>>), Diagnostics> {
+        let shape = self.node(node)?;
+        let Some(block) = self.state.block(self.configuration, node) else {
+            return Ok((shape, Vec::new()));
+        };
+        let mut values = Vec::new();
+        let mut all = Vec::new();
+        for instance in self.state.instances[&node].clone() {
+            let (item, written) = self.instance(node, block, &instance);
+            values.push((instance.key, item.value?));
+            for mut argument in written {
+                argument.path.splice(..0, instance.key.step());
+                all.push(argument);
+            }
+        }
+        Ok((collected(block.switch.as_ref(), values), all))
+    }
+
+    fn instance(
+        &mut self,
+        node: Node,
+        block: &'c Block,
+        instance: &Instance,
+    ) -> (Item, Vec<Written<'c>>) {
+        let place = Place::within(node.frame, block, &instance.names);
+        let is_uncertain =
+            instance.key == InstanceKey::Unknown || self.is_in_uncertain_frame(node.frame);
+        let mut arguments = Arguments { path: Vec::new(), written: Vec::new(), is_uncertain };
+        let mut entries = self.body(&place, &block.body, &mut arguments);
+        if let (Ok(entries), Some(switch), InstanceKey::Unknown) =
+            (&mut entries, &block.switch, instance.key)
+        {
+            let name = Key::new(switch.name());
+            entries.insert(0, (name, Value::dynamic().at(origin(switch.expression().span))));
+            arguments.path.push(Step::Key(name));
+            arguments.add_unknown(Place::of(node.frame), switch.expression());
+        }
+        let value = entries.map(|it| Value::object(Map::from_iter(it)).at(origin(block.span)));
+
+        let mut item = Item::new(self.state.address(node), ItemKind::Block, block.span, value);
+        item.address = format!("{}{}", item.block, instance.key);
+        for path in item.value.as_ref().map(unknown_paths).unwrap_or_default() {
+            let origins = Origins::of(self.view(), arguments.starts(&path));
+            item.unknowns.push((path, origins));
+        }
+        (item, arguments.written)
+    }
+
+    fn is_in_uncertain_frame(&self, frame: usize) -> bool {
+        self.state.frames[frame].prefix.contains("[*].")
+    }
+
+    /// The parser's limit on nesting bounds the recursion.
+    fn body(
+        &mut self,
+        place: &Place<'c>,
+        body: &'c Body,
+        arguments: &mut Arguments<'c>,
+    ) -> Result<Vec<(Key, Value)>, Diagnostics> {
+        let mut entries = Vec::new();
+        for (name, expression) in &body.arguments {
+            let value = self.argument_value(place, expression, arguments.is_uncertain)?;
+            let path = [&arguments.path[..], &[Step::Key(*name)]].concat();
+            arguments.written.push(Written {
+                path,
+                place: place.clone(),
+                expression,
+                value: value.clone(),
+            });
+            // For Terraform, null is the same as no argument.
+            if !value.unmark().0.is_null() {
+                entries.push((
+                    *name,
+                    located(&value, &mut Vec::new(), &|path| expression.span_at(path)),
+                ));
+            }
+        }
+        let mut seen = BTreeSet::new();
+        for name in
+            body.blocks.iter().map(|it| it.name).filter(|name| seen.insert(name.to_string()))
+        {
+            arguments.path.push(Step::Key(name));
+            let of_type = body.blocks.iter().filter(|it| it.name == name);
+            let blocks = self.nested_blocks(place, of_type, arguments)?;
+            arguments.path.pop();
+            if !blocks.as_seq().is_some_and(|all| all.is_empty()) {
+                entries.push((name, blocks));
+            }
+        }
+        Ok(entries)
+    }
+
+    fn argument_value(
+        &mut self,
+        place: &Place<'_>,
+        expression: &Expression,
+        is_uncertain: bool,
+    ) -> Result<Value, Diagnostics> {
+        match self.evaluate(place, expression) {
+            Err(_) if is_uncertain => Ok(Value::dynamic()),
+            result => result,
+        }
+    }
+
+    /// Returns a tuple of all blocks of one type. It is unknown if their number is.
+    fn nested_blocks(
+        &mut self,
+        place: &Place<'c>,
+        blocks: impl Iterator<Item = &'c Nested> + Clone,
+        arguments: &mut Arguments<'c>,
+    ) -> Result<Value, Diagnostics> {
+        let mut places = Vec::new();
+        let mut marks = Marks::NONE;
+        for block in blocks.clone() {
+            let Some((name, for_each)) = &block.repetition else {
+                places.push((block, place.clone()));
+                continue;
+            };
+            let (collection, more) =
+                self.argument_value(place, for_each, arguments.is_uncertain)?.unmark();
+            marks |= more;
+            let Some(iterators) = iterators(&collection, for_each)? else {
+                for block in blocks {
+                    self.add_unknown(place, block, arguments);
+                }
+                return Ok(Value::dynamic().at(origin(for_each.span)));
+            };
+            self.count_instances(iterators.len(), for_each.span)?;
+            places.extend(
+                iterators.into_iter().map(|it| (block, place.with_iterator(*name, it, for_each))),
+            );
+        }
+        let mut values = Vec::new();
+        for (block, place) in places {
+            arguments.path.push(Step::Index(values.len()));
+            values.push(Value::object(Map::from_iter(self.body(
+                &place,
+                &block.body,
+                arguments,
+            )?)));
+            arguments.path.pop();
+        }
+        Ok(Value::tuple(values).marked(marks))
+    }
+
+    /// Notes all expressions of a block as inputs of the unknown value at the current path.
+    fn add_unknown(
+        &mut self,
+        outside: &Place<'c>,
+        block: &'c Nested,
+        arguments: &mut Arguments<'c>,
+    ) {
+        let mut expressions = Vec::new();
+        let mut inside = outside.clone();
+        if let Some((name, for_each)) = &block.repetition {
+            expressions.push((outside.clone(), for_each));
+            inside = outside.with_iterator(*name, Value::dynamic(), for_each);
+        }
+        expressions.extend(block.body.arguments.iter().map(|(_, it)| (inside.clone(), it)));
+        for (place, expression) in expressions {
+            // This computes what it refers to. The block may have no instance, so an error does not count.
+            let _ = self.evaluate(&place, expression);
+            arguments.add_unknown(place, expression);
+        }
+        for inner in &block.body.blocks {
+            self.add_unknown(&inside, inner, arguments);
+        }
+    }
+}
+
+impl<'c> Arguments<'c> {
+    fn add_unknown(&mut self, place: Place<'c>, expression: &'c Expression) {
+        self.written.push(Written {
+            path: self.path.clone(),
+            place,
+            expression,
+            value: Value::dynamic(),
+        });
+    }
+
+    /// Lists the expressions that the unknown value at a path comes from.
+    fn starts(&self, path: &[Step]) -> Vec<Visit<'c>> {
+        let start = |it: &Written<'c>| {
+            Some((it.place.clone(), it.expression, path.strip_prefix(&it.path[..])?.to_vec()))
+        };
+        self.written.iter().filter_map(start).collect()
+    }
+}
+
+impl<'c> Place<'c> {
+    fn with_iterator(&self, name: Key, value: Value, for_each: &'c Expression) -> Self {
+        let names = self.names.iter().map(|it| (it.key, it.value.clone())).chain([(name, value)]);
+        Self {
+            frame: self.frame,
+            names: names.collect(),
+            switches: [&self.switches[..], &[(name, for_each)]].concat(),
+        }
+    }
+}
+
+/// Lists the values of a `dynamic` block's iterator, or returns `None` if their number is unknown.
+fn iterators(collection: &Value, for_each: &Expression) -> Result<Option<Vec<Value>>, Diagnostics> {
+    Ok(Some(match collection.kind() {
+        ValueKind::Unknown(_) => return Ok(None),
+        ValueKind::Set(_) if collection.contains_unknown() => return Ok(None),
+        ValueKind::Set(all) => all.iter().map(|it| iterator(it.clone(), it.clone())).collect(),
+        ValueKind::List(all) | ValueKind::Tuple(all) => {
+            (0..).zip(all.iter()).map(|(at, it)| iterator(Value::count(at), it.clone())).collect()
+        }
+        ValueKind::Map(map) | ValueKind::Object(map) => map
+            .sorted()
+            .into_iter()
+            .map(|it| iterator(it.key.to_value(), it.value.clone()))
+            .collect(),
+        _ => {
+            let message =
+                format!("`for_each` must be a collection, found {}", collection.kind_phrase());
+            let error = Diagnostic::error("module-instances", message).at(for_each.span, "");
+            return Err(error.hint("for one block or none, write `var.on ? [1] : []`").into());
+        }
+    }))
+}
+
+fn origin(span: Span) -> Origin {
+    if span.is_none() { Origin::NONE } else { Origin::at(span.start) }
+}
+
+/// Gives each part of a value the origin for its path. A secret is one part.
+fn located(value: &Value, path: &mut Vec<Step>, span_at: &dyn Fn(&[Step]) -> Span) -> Value {
+    let mut inner = |step: Step, value: &Value| {
+        path.push(step);
+        let value = located(value, path, span_at);
+        path.pop();
+        value
+    };
+    let rebuilt = match value.kind() {
+        ValueKind::List(all) | ValueKind::Tuple(all) | ValueKind::Set(all) => Value::tuple(
+            all.iter().enumerate().map(|(at, it)| inner(at.into(), it)).collect::<Vec<_>>(),
+        ),
+        ValueKind::Map(map) | ValueKind::Object(map) => {
+            Value::object(map.map_values(|_, it| inner(Step::Key(it.key), &it.value)))
+        }
+        _ => value.clone(),
+    };
+    rebuilt.at(origin(span_at(path)))
+}
+
+fn unknown_paths(value: &Value) -> Vec<Vec<Step>> {
+    if !value.contains_unknown() {
+        return Vec::new();
+    }
+    let (plain, _) = value.unmark_deep();
+    let unknown = plain.leaves().filter(|(_, leaf)| !leaf.is_known());
+    unknown.map(|(path, _)| path.steps().to_vec()).collect()
+}

@@ -1,0 +1,116 @@
+//! Follows a value back to what it is computed from.
+//!
+//! A link carries a path, so that it follows only the part of a value that is asked for:
+//!
+//! ```hcl
+//! locals {
+//!   web = { id = aws_instance.web.id, zone = var.zone }
+//! }
+//! ```
+//!
+//! `local.web` at the path `id` links to the node of `web` at the path `id`. That links to
+//! `aws_instance.web.id`, but not to `var.zone`.
+
+use strata_value::{Step, Value};
+
+use crate::Expression;
+use crate::expression::Reference;
+use crate::resolve::{Object, Target};
+use crate::state::{Kind, Node, Place, View};
+
+pub(crate) enum Link<'c> {
+    /// A part of a variable, a local or an output.
+    Value(Node, Vec<Step>),
+    /// A block whose values only Terraform knows, and the steps into it.
+    Block(Node, Object<'c>, Vec<Step>),
+    /// A part of `count`, `each` or an iterator.
+    Own(Value),
+}
+
+impl<'c> View<'c> {
+    /// Lists what the value at `path` in the result of an expression comes from. It must have been evaluated.
+    pub(crate) fn links<'e>(
+        self,
+        place: &Place<'_>,
+        expression: &'e Expression,
+        path: &'e [Step],
+    ) -> Vec<(Link<'c>, &'e Reference)> {
+        let mut links = Vec::new();
+        for (reference, rest) in expression.references_at(path) {
+            let steps = [&reference.steps[..], rest].concat();
+            let mut add = |link| links.push((link, reference));
+            if let Some(value) = place.names.get(reference.root) {
+                add(Link::Own(part_of(value, &steps).0));
+            }
+            match self.target(place, reference) {
+                Ok(Target::Values(kind, names)) => {
+                    for name in names {
+                        let node = Node { frame: place.frame, kind, name };
+                        link_by_name(node, &steps).into_iter().for_each(&mut add);
+                    }
+                }
+                Ok(Target::Objects(objects)) => {
+                    for object in objects {
+                        self.links_to_object(place.frame, object, &steps)
+                            .into_iter()
+                            .for_each(&mut add);
+                    }
+                }
+                Ok(Target::Other) | Err(_) => {}
+            }
+        }
+        links
+    }
+
+    fn links_to_object(self, frame: usize, object: Object<'c>, steps: &[Step]) -> Vec<Link<'c>> {
+        let block = Node { frame, kind: Kind::Instances, name: object.key() };
+        let has_known_instances = self.state.values.get(&block).is_some_and(Value::is_known)
+            || self.frames_of(block).next().is_some();
+        let Some(child) = self.child(frame, &object).filter(|_| has_known_instances) else {
+            let inside = object.steps_inside(steps).to_vec();
+            return vec![Link::Block(block, object, inside)];
+        };
+        let mut steps = object.steps_inside(steps);
+        let mut key = None;
+        if self.is_repeated(block)
+            && let Some((first, rest)) = steps.split_first()
+        {
+            (key, steps) = (Some(*first), rest);
+        }
+        let mut links = Vec::new();
+        for (_, frame) in
+            self.frames_of(block).filter(|(it, _)| key.is_none_or(|key| it.is_at(key)))
+        {
+            for name in child.declarations.outputs.keys() {
+                links.extend(link_by_name(
+                    Node { frame, kind: Kind::Output, name: name.as_str().into() },
+                    steps,
+                ));
+            }
+        }
+        links
+    }
+}
+
+/// `steps` start at the object that has the node, such as `local`. Without any, all its nodes count.
+fn link_by_name<'c>(node: Node, steps: &[Step]) -> Option<Link<'c>> {
+    match steps.split_first() {
+        Some((first, _)) if *first != Step::Key(node.name) => None,
+        Some((_, inside)) => Some(Link::Value(node, inside.to_vec())),
+        None => Some(Link::Value(node, Vec::new())),
+    }
+}
+
+/// Follows `path` as far as it goes, because an unknown object has no attributes to step into. Returns the
+/// part with the marks around it, and the number of steps to it.
+pub(crate) fn part_of(value: &Value, path: &[Step]) -> (Value, usize) {
+    let mut part = value.clone();
+    for (taken, step) in path.iter().enumerate() {
+        let (plain, marks) = part.unmark();
+        match plain.step(*step) {
+            Some(inner) => part = inner.clone().marked(marks),
+            None => return (part, taken),
+        }
+    }
+    (part, path.len())
+}

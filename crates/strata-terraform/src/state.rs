@@ -1,0 +1,331 @@
+//! What is known about a configuration so far, and what an expression needs beyond that.
+//!
+//! Each instance of a module is a *frame*, and each variable, local, output and block of a frame is a *node*.
+
+use std::collections::{BTreeMap, HashMap};
+
+use strata_diagnostics::{Diagnostics, Span};
+use strata_value::{Key, Map, Step, Value};
+
+use crate::blocks::{Block, Switch};
+use crate::configuration::{Configuration, Declared, nested};
+use crate::expression::Reference;
+use crate::instances::{Instance, InstanceKey, collected};
+use crate::resolve::{Object, Target};
+use crate::{Expression, Source};
+
+/// What has been computed so far.
+#[derive(Debug)]
+pub(crate) struct State {
+    /// The root comes first.
+    pub(crate) frames: Vec<Frame>,
+    /// They depend only on variables that have passed their validations.
+    pub(crate) values: HashMap<Node, Value>,
+    /// For each node of [`Kind::Instances`] that has a value.
+    pub(crate) instances: HashMap<Node, Vec<Instance>>,
+    pub(crate) failures: HashMap<Node, Diagnostics>,
+    /// All instances that were made, for their limit.
+    pub(crate) instance_count: usize,
+}
+
+#[derive(Debug)]
+pub(crate) struct Frame {
+    /// The position of its module.
+    pub(crate) module: usize,
+    /// The start of its addresses, such as `module.net[0].`.
+    pub(crate) prefix: String,
+    /// The block that calls it, and the `count` or `each` of that instance.
+    pub(crate) call: Option<(Node, Map)>,
+    pub(crate) depth: usize,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(crate) struct Node {
+    pub(crate) frame: usize,
+    pub(crate) kind: Kind,
+    /// The name of a value, or the address of a block.
+    pub(crate) name: Key,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(crate) enum Kind {
+    Variable,
+    Local,
+    Output,
+    /// A block with an unknown value for each instance.
+    Instances,
+    /// A call of a local module with all its outputs.
+    Call,
+}
+
+/// Where an expression stands.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Place<'c> {
+    pub(crate) frame: usize,
+    /// `count`, `each` and iterators. They hide the names of the module.
+    pub(crate) names: Map,
+    /// Each of those with the expression that it comes from, outermost first.
+    pub(crate) switches: Vec<(Key, &'c Expression)>,
+}
+
+/// A configuration with what is known about it.
+#[derive(Clone, Copy)]
+pub(crate) struct View<'c> {
+    pub(crate) configuration: &'c Configuration,
+    pub(crate) state: &'c State,
+}
+
+impl Default for State {
+    fn default() -> Self {
+        Self {
+            frames: vec![Frame { module: 0, prefix: String::new(), call: None, depth: 0 }],
+            values: HashMap::new(),
+            instances: HashMap::new(),
+            failures: HashMap::new(),
+            instance_count: 0,
+        }
+    }
+}
+
+impl State {
+    pub(crate) fn module<'c>(
+        &self,
+        configuration: &'c Configuration,
+        frame: usize,
+    ) -> &'c Declared {
+        &configuration.modules[self.frames[frame].module]
+    }
+
+    pub(crate) fn block<'c>(
+        &self,
+        configuration: &'c Configuration,
+        node: Node,
+    ) -> Option<&'c Block> {
+        self.module(configuration, node.frame).declarations.blocks().by_address.get(node.text())
+    }
+
+    /// Returns the expression that gives a node its value. A variable of the root has none.
+    pub(crate) fn definition<'c>(
+        &self,
+        configuration: &'c Configuration,
+        node: Node,
+    ) -> Option<(Place<'c>, &'c Expression)> {
+        let declared = &self.module(configuration, node.frame).declarations;
+        let expression = match node.kind {
+            Kind::Local => declared.locals.get(node.text())?,
+            Kind::Output => declared.outputs.get(node.text())?.value.as_ref()?,
+            Kind::Instances => self.block(configuration, node)?.switch.as_ref()?.expression(),
+            Kind::Call => return None,
+            Kind::Variable => {
+                let (call, names) = self.frames[node.frame].call.as_ref()?;
+                let block = self.block(configuration, *call)?;
+                return Some((
+                    Place::within(call.frame, block, names),
+                    block.body.argument(node.name)?,
+                ));
+            }
+        };
+        Some((Place::of(node.frame), expression))
+    }
+
+    pub(crate) fn address(&self, node: Node) -> String {
+        let kind = match node.kind {
+            Kind::Variable => "var.",
+            Kind::Local => "local.",
+            // The caller knows the output of a child by its name alone.
+            Kind::Output if node.frame == 0 => "output.",
+            Kind::Output | Kind::Instances | Kind::Call => "",
+        };
+        format!("{}{kind}{}", self.frames[node.frame].prefix, node.name)
+    }
+}
+
+impl Node {
+    pub(crate) fn text(self) -> &'static str {
+        self.name.as_str().unwrap_or_default()
+    }
+}
+
+impl<'c> Place<'c> {
+    pub(crate) fn of(frame: usize) -> Self {
+        Self { frame, ..Self::default() }
+    }
+
+    /// The place of the arguments of one instance of a block.
+    pub(crate) fn within(frame: usize, block: &'c Block, names: &Map) -> Self {
+        let switches =
+            names.iter().map(|it| it.key).zip(block.switch.as_ref().map(Switch::expression));
+        Self { frame, names: names.clone(), switches: switches.collect() }
+    }
+
+    /// Returns the expression that one of the names comes from, with its own place.
+    pub(crate) fn switch_of(&self, name: Key) -> Option<(Self, &'c Expression)> {
+        let at = self.switches.iter().rposition(|(it, _)| *it == name)?;
+        Some((Self { switches: self.switches[..at].to_vec(), ..self.clone() }, self.switches[at].1))
+    }
+}
+
+impl<'c> View<'c> {
+    pub(crate) fn module(self, frame: usize) -> &'c Declared {
+        self.state.module(self.configuration, frame)
+    }
+
+    pub(crate) fn target(
+        self,
+        place: &Place<'_>,
+        reference: &Reference,
+    ) -> Result<Target<'c>, Diagnostics> {
+        if place.names.get(reference.root).is_some() {
+            return Ok(Target::Other);
+        }
+        self.configuration.target(self.state.frames[place.frame].module, reference)
+    }
+
+    /// Returns the module that an object calls, if that is a local one.
+    pub(crate) fn child(self, frame: usize, object: &Object<'_>) -> Option<&'c Declared> {
+        let position = self.module(frame).children.get(object.address.last()?)?;
+        (object.source == Source::Module).then(|| &self.configuration.modules[*position])
+    }
+
+    /// Whether the value of a block has a step for the instance.
+    pub(crate) fn is_repeated(self, block: Node) -> bool {
+        let switch = self.state.block(self.configuration, block).and_then(|it| it.switch.as_ref());
+        matches!(switch, Some(Switch::Count(_) | Switch::ForEach(_)))
+    }
+
+    /// Lists the frames of a call. It has none before its instances are computed, or if their number is unknown.
+    pub(crate) fn frames_of(self, call: Node) -> impl Iterator<Item = (&'c Instance, usize)> {
+        let call = Node { kind: Kind::Instances, ..call };
+        let all = self.state.instances.get(&call).filter(|_| self.state.values.contains_key(&call));
+        let known = all.into_iter().flatten().filter(|it| it.key != InstanceKey::Unknown);
+        known.filter_map(|instance| Some((instance, instance.frame?)))
+    }
+
+    /// Lists the nodes that an expression needs, as far as that can be told yet.
+    pub(crate) fn needs(
+        self,
+        place: &Place<'_>,
+        expression: &Expression,
+    ) -> Result<Vec<(Node, Span)>, Diagnostics> {
+        let mut nodes = Vec::new();
+        let mut errors = Diagnostics::new();
+        for reference in &expression.references {
+            let mut add =
+                |frame, kind, name| nodes.push((Node { frame, kind, name }, reference.span));
+            match self.target(place, reference) {
+                Ok(Target::Values(kind, names)) => {
+                    for name in names {
+                        add(place.frame, kind, name);
+                    }
+                }
+                Ok(Target::Objects(objects)) => {
+                    for object in objects {
+                        let block =
+                            Node { frame: place.frame, kind: Kind::Instances, name: object.key() };
+                        add(block.frame, block.kind, block.name);
+                        if self.child(place.frame, &object).is_none() {
+                            continue;
+                        }
+                        let steps = object.steps_inside(&reference.steps);
+                        match steps.get(usize::from(self.is_repeated(block))) {
+                            Some(Step::Key(output)) => {
+                                self.frames_of(block)
+                                    .for_each(|(_, frame)| add(frame, Kind::Output, *output));
+                            }
+                            _ => add(block.frame, Kind::Call, block.name),
+                        }
+                    }
+                }
+                Ok(Target::Other) => {}
+                Err(more) => errors.extend(more),
+            }
+        }
+        if errors.is_empty() { Ok(nodes) } else { Err(errors) }
+    }
+
+    pub(crate) fn needs_of_node(self, node: Node) -> Result<Vec<(Node, Span)>, Diagnostics> {
+        if let Some((place, expression)) = self.state.definition(self.configuration, node) {
+            return self.needs(&place, expression);
+        }
+        let mut outputs = Vec::new();
+        if node.kind == Kind::Call {
+            let span = self.state.block(self.configuration, node).map_or(Span::NONE, |it| it.span);
+            for (_, frame) in self.frames_of(node) {
+                for name in self.module(frame).declarations.outputs.keys() {
+                    outputs.push((Node { frame, kind: Kind::Output, name: Key::new(name) }, span));
+                }
+            }
+        }
+        Ok(outputs)
+    }
+
+    /// Returns the names that an expression uses. `of_object` may give a resource another value.
+    pub(crate) fn names(
+        self,
+        place: &Place<'_>,
+        expression: &Expression,
+        of_object: &dyn Fn(Key) -> Option<Value>,
+    ) -> Map {
+        let mut values = BTreeMap::new();
+        for reference in &expression.references {
+            let root = reference.root.to_string();
+            match self.target(place, reference) {
+                Ok(Target::Values(kind, names)) => {
+                    for name in names {
+                        let value = self.value(Node { frame: place.frame, kind, name });
+                        values.insert(vec![root.clone(), name.to_string()], value);
+                    }
+                }
+                Ok(Target::Objects(objects)) => {
+                    for object in objects {
+                        let mut address = object.address.to_vec();
+                        if root == "resource" {
+                            address.insert(0, root.clone());
+                        }
+                        let value = || self.object(place.frame, &object);
+                        values
+                            .entry(address)
+                            .or_insert_with(|| of_object(object.key()).unwrap_or_else(value));
+                    }
+                }
+                Ok(Target::Other) | Err(_) => {}
+            }
+        }
+        let given = self
+            .configuration
+            .given
+            .iter()
+            .filter(|it| place.frame == 0 && it.key != Key::new("var"));
+        let used = nested(values);
+        let all =
+            self.module(place.frame).names.iter().chain(given).chain(&used).chain(&place.names);
+        all.map(|entry| (entry.key, entry.value.clone())).collect()
+    }
+
+    /// A node that no expression has needed is unknown.
+    pub(crate) fn value(self, node: Node) -> Value {
+        self.state.values.get(&node).cloned().unwrap_or_else(Value::dynamic)
+    }
+
+    fn object(self, frame: usize, object: &Object<'_>) -> Value {
+        let block = Node { frame, kind: Kind::Instances, name: object.key() };
+        if self.child(frame, object).is_none() {
+            return self.value(block);
+        }
+        let whole = self.state.values.get(&Node { kind: Kind::Call, ..block });
+        whole.cloned().unwrap_or_else(|| self.outputs(block))
+    }
+
+    pub(crate) fn outputs(self, call: Node) -> Value {
+        let call = Node { kind: Kind::Instances, ..call };
+        let outputs = |frame: usize| -> Map {
+            let names = self.module(frame).declarations.outputs.keys().map(|it| Key::new(it));
+            names.map(|name| (name, self.value(Node { frame, kind: Kind::Output, name }))).collect()
+        };
+        let instances = self.state.instances.get(&call).into_iter().flatten();
+        let values =
+            instances.map(|it| (it.key, Value::object(it.frame.map(outputs).unwrap_or_default())));
+        let switch = self.state.block(self.configuration, call).and_then(|it| it.switch.as_ref());
+        collected(switch, values.collect())
+    }
+}

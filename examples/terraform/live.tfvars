@@ -1,0 +1,2 @@
+environment = "live"
+zones       = ["a", "b", "c"]
