@@ -3,6 +3,8 @@
 
 #[path = "../../crates/strata-site/tests/it/laws/sites/mod.rs"]
 mod laws;
+#[path = "../../crates/strata-site/tests/it/laws/layered/mod.rs"]
+mod layered;
 
 libfuzzer_sys::fuzz_target!(|choices: &[u8]| {
     laws::answers_equal_lookups(choices);
@@ -16,4 +18,7 @@ libfuzzer_sys::fuzz_target!(|choices: &[u8]| {
     laws::fleet::fates_equal_explanations(choices);
     laws::fleet::tests_equal_lookups(choices);
     laws::samples::diffs_hold_for_all_that_fit(choices);
+    layered::rows_equal_own_values(choices);
+    layered::diffs_equal_own_results(choices);
+    layered::dead_values_change_nothing(choices);
 });

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_hiera::UnknownLevel;
-use strata_site::Fleet;
+use strata_site::{AnyFleet, Fleet};
 use strata_workspace::{Options, Settings, Workspace};
 
 use crate::hosts::{NewHostOptions, SelectOptions, VariableOptions};
@@ -45,8 +45,9 @@ impl FleetOptions {
 }
 
 /// Says how to go on when results are unknown.
-pub(crate) fn unknown(message: String, fleets: &[&Fleet]) -> Diagnostic {
-    let flags: BTreeSet<_> = fleets.iter().flat_map(|fleet| fleet.unknown_level_flags()).collect();
+pub(crate) fn unknown(message: String, fleets: &[&dyn AnyFleet]) -> Diagnostic {
+    let trees = fleets.iter().filter_map(|fleet| fleet.hiera());
+    let flags: BTreeSet<_> = trees.flat_map(Fleet::unknown_level_flags).collect();
     let note = Diagnostic::info(UnknownLevel::CODE, message);
     if flags.is_empty() {
         return note
@@ -57,6 +58,7 @@ pub(crate) fn unknown(message: String, fleets: &[&Fleet]) -> Diagnostic {
         .hint(format!("to treat it as empty, pass `{}`", Vec::from_iter(flags).join(" ")))
 }
 
-pub(crate) fn sources_of(fleet: &Fleet) -> impl Iterator<Item = &SourceMap> {
-    fleet.trees().map(|tree| &**tree.sources())
+pub(crate) fn sources_of(fleet: &dyn AnyFleet) -> impl Iterator<Item = &SourceMap> {
+    let of_trees = fleet.hiera().into_iter().flat_map(Fleet::trees).map(|tree| &**tree.sources());
+    of_trees.chain(fleet.layered().map(|it| &**it.source_map()))
 }

@@ -215,7 +215,9 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
         #[cfg(windows)]
         Command::Status(_) => Err(commands::apply::needs_unix("status")),
         #[cfg(unix)]
-        Command::Deploy(args) => commands::rollout::deploy::run(&args, &site, global, report),
+        Command::Deploy(args) => {
+            commands::rollout::deploy::run(&args.in_site(&site), &site, global, report)
+        }
         #[cfg(unix)]
         Command::DeployHost(_) => commands::rollout::deploy::serve(),
         #[cfg(unix)]

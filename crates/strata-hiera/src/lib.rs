@@ -36,7 +36,9 @@ pub use compat::{Files, FilesError, Node};
 pub use dialect::Dialect;
 pub use environment::{Settings, environment_name};
 pub use error::{Kind, code};
-pub use explain::{Detail, Explanation, Leaf, LevelReport, Outcome, Reference, StrategySource};
+pub use explain::{
+    Detail, Explanation, Leaf, LevelReport, Outcome, Reference, StrategySource, Terms,
+};
 pub use fact_source::{FactSource, UnknownFact};
 pub use facts::Facts;
 pub use hierarchy::Layer;

@@ -5,7 +5,7 @@ use std::sync::atomic::AtomicBool;
 
 use strata_diagnostics::{Diagnostic, SourceMap, Span};
 use strata_eval::Functions;
-use strata_value::{Key, Map, Value};
+use strata_value::{Key, Map, Path, Step, Value};
 
 use crate::declaration::{DeclaredNames, Module};
 use crate::failure::failure;
@@ -26,6 +26,14 @@ pub struct Configuration {
     /// Each module's host-independent functions.
     pub(crate) functions: Vec<Arc<Functions>>,
     variables: Arc<Variables>,
+    usage: Usage,
+}
+
+/// What the expressions of all modules refer to.
+#[derive(Debug, Default)]
+struct Usage {
+    facts: Vec<Vec<Key>>,
+    unused_variables: Vec<(Key, Span)>,
 }
 
 impl Configuration {
@@ -45,17 +53,28 @@ impl Configuration {
         let tree = Tree::new(&modules).map_err(|error| errors.push(*error)).ok();
         let Some(tree) = tree.filter(|_| errors.is_empty()) else { return Err(failure(errors)) };
         let order = graph::order(&modules, &tree, sources).map_err(failure)?;
+        let usage = Usage::of(&mut modules);
         let cache = Arc::new(FileCache::new(files));
         let shared = |module: &Module| Arc::new(functions::shared(&cache, &module.directory));
         let functions = modules.iter().map(shared).collect();
         let variables = modules[0].variables.iter().map(|variable| variable.declared.clone());
         let variables = Arc::new(Variables::new(variables.collect()));
-        Ok(Self { modules, tree, order, cache, functions, variables })
+        Ok(Self { modules, tree, order, cache, functions, variables, usage })
     }
 
     /// The variables of the root module.
     pub fn variables(&self) -> Arc<Variables> {
         Arc::clone(&self.variables)
+    }
+
+    /// Lists the paths into `facts` that expressions can read. An empty one stands for all facts.
+    pub fn fact_paths(&self) -> &[Vec<Key>] {
+        &self.usage.facts
+    }
+
+    /// Lists the variables of all modules that only their own validations refer to, if anything does.
+    pub fn unused_variables(&self) -> &[(Key, Span)] {
+        &self.usage.unused_variables
     }
 
     /// Computes the desired state of a host. `values` must be complete, with sensitive values
@@ -99,6 +118,40 @@ impl Configuration {
             block.ty.cmp_text(resource.ty).then(block.name.cmp_text(resource.name))
         });
         Some(blocks[at.ok()?].span)
+    }
+}
+
+impl Usage {
+    fn of(modules: &mut [Module]) -> Self {
+        let mut usage = Self::default();
+        for module in modules {
+            // For each variable, the references to it.
+            let mut counts = vec![0; module.variables.len()];
+            module.each_uses(|uses, _| {
+                for used in &uses.list {
+                    match used.target {
+                        Target::Variable(at) => counts[at] += 1,
+                        Target::Facts => usage.add_fact(&used.path),
+                        _ => {}
+                    }
+                }
+            });
+            for (at, variable) in module.variables.iter().enumerate() {
+                let own = variable.validations.iter().flat_map(|it| &it.uses.list);
+                if own.filter(|used| used.target == Target::Variable(at)).count() == counts[at] {
+                    usage.unused_variables.push((variable.declared.name, variable.declared.span));
+                }
+            }
+        }
+        usage
+    }
+
+    fn add_fact(&mut self, path: &Path) {
+        let name = |step: &Step| if let Step::Key(key) = step { Some(*key) } else { None };
+        let names = path.steps().iter().map_while(name).collect();
+        if !self.facts.contains(&names) {
+            self.facts.push(names);
+        }
     }
 }
 

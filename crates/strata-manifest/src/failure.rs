@@ -31,6 +31,11 @@ impl Failure {
         Self { diagnostics: diagnostics.into_iter().collect(), cause }
     }
 
+    /// Whether the only trouble is that a value was not decrypted. With the key, the host may compile.
+    pub fn is_opaque(&self) -> bool {
+        self.diagnostics.iter().all(|error| error.code == crate::evaluate::OPAQUE)
+    }
+
     /// Combines two failures. [`Cause::Configuration`] takes precedence.
     #[must_use]
     pub fn and(self, other: Self) -> Self {
@@ -40,6 +45,14 @@ impl Failure {
         all.extend(self.diagnostics);
         all.extend(other.diagnostics);
         Self::new(all, cause)
+    }
+}
+
+impl From<Failure> for Diagnostics {
+    fn from(failure: Failure) -> Self {
+        let mut all = Self::new();
+        all.extend(failure.diagnostics);
+        all
     }
 }
 

@@ -64,6 +64,7 @@ pub use catalog::{Asset, Catalog, InstanceKey, Output, Resource};
 pub use compat::{LayerFiles, ModuleFiles};
 pub use configuration::Configuration;
 pub use draft::{Draft, RemoteAsset};
+pub use evaluate::{Inspection, Step};
 pub use failure::Failure;
 pub use layers::{Explanation, Inputs, Resolved, check_facts, read_facts};
 pub use strata_diagnostics::messages::CONFIGURATIONS as PAGES;

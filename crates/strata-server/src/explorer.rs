@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 
 use http::StatusCode;
 use strata_diagnostics::{Diagnostic, Report};
+use strata_site::Fleet;
 use strata_site::records::{list, number, record};
 use strata_value::Value;
 
@@ -118,7 +119,7 @@ impl Explorer {
 
     /// Warns of levels that are empty for all hosts.
     pub fn warnings(&self) -> Vec<Report> {
-        self.live.current().site.fleet.warnings()
+        self.live.current().site.fleet.hiera().map(Fleet::warnings).unwrap_or_default()
     }
 
     /// Lists the paths that the trees read. The caller knows the rest, such as those of the facts.

@@ -24,18 +24,15 @@ pub(crate) struct Finding {
 
 /// Lints each tree with its own hosts. Errors come first.
 pub(crate) fn lint(snapshot: &Snapshot) -> Vec<Finding> {
-    let checkout = &snapshot.checkout;
-    // These sites share the parsed files and code with the snapshot's fleet.
-    let sites = match checkout.sites() {
-        Ok(sites) => sites,
+    let reports = match snapshot.checkout.findings() {
+        Ok(reports) => reports,
         Err(errors) => return Finding::of_report(&errors),
     };
     let mut all = Vec::new();
-    for site in sites {
-        let mut report = site.lint(&checkout.lint);
+    for (mut report, sources) in reports {
         strata_site::lint::join_variables(&mut report.findings);
         let found = report.findings.iter().chain(report.notices.iter());
-        all.extend(found.map(|it| Finding::new(it, site.sources())));
+        all.extend(found.map(|it| Finding::new(it, &sources)));
     }
     // Environments share the global layer and some modules.
     let mut seen = HashSet::new();

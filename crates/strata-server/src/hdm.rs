@@ -18,6 +18,12 @@ use crate::snapshot::Snapshot;
 
 /// `segments` are those after `/api/v1`.
 pub(crate) fn answer(site: &Snapshot, segments: &[String]) -> Result<Value, Problem> {
+    let Some(fleet) = site.fleet.hiera() else {
+        let problem = Problem::not_found("page", "/api/v1", None);
+        return Err(
+            problem.with_hint("HDM's API is only for a Hiera tree; see `/api/openapi.json`")
+        );
+    };
     let segments: Vec<_> = segments.iter().map(String::as_str).collect();
     match segments[..] {
         ["environments"] => {
@@ -26,10 +32,10 @@ pub(crate) fn answer(site: &Snapshot, segments: &[String]) -> Result<Value, Prob
         }
         ["nodes"] => Ok(nodes(site)),
         ["nodes", node, "keys", ref key @ ..] => {
-            keys_or_values(site, &site.fleet, site.host(node)?, &key.join("/"))
+            keys_or_values(fleet, fleet, site.host(node)?, &key.join("/"))
         }
         ["environments", environment, "nodes", node, "keys", ref key @ ..] => {
-            in_environment(site, environment, node, &key.join("/"))
+            in_environment(site, fleet, environment, node, &key.join("/"))
         }
         _ => {
             let path = format!("/api/v1/{}", segments.join("/"));
@@ -64,6 +70,7 @@ fn nodes(site: &Snapshot) -> Value {
 /// HDM answers as if the node were in the environment that the path names.
 fn in_environment(
     site: &Snapshot,
+    fleet: &Fleet,
     environment: &str,
     node: &str,
     key: &str,
@@ -73,23 +80,20 @@ fn in_environment(
         None => site.host(node)?,
     };
     if site.environment(host) == environment {
-        return keys_or_values(site, &site.fleet, host, key);
+        return keys_or_values(fleet, fleet, host, key);
     }
     if !environments(site).contains(environment) {
         return Err(Problem::not_found("environment", environment, None));
     }
     let facts = site.fleet.hosts()[host as usize].clone();
     let fleet_of_one = site.checkout.fleet_in(environment, facts)?;
-    keys_or_values(site, &fleet_of_one, 0, key)
+    keys_or_values(fleet, &fleet_of_one, 0, key)
 }
 
-/// Lists a host's keys if `key` is empty, and otherwise that key's values. `host` is one of `fleet`.
-fn keys_or_values(
-    site: &Snapshot,
-    fleet: &Fleet,
-    host: HostId,
-    key: &str,
-) -> Result<Value, Problem> {
+/// Lists a host's keys if `key` is empty, and otherwise that key's values.
+///
+/// `host` is one of `fleet`. `whole` has all hosts, and so knows all secrets.
+fn keys_or_values(whole: &Fleet, fleet: &Fleet, host: HostId, key: &str) -> Result<Value, Problem> {
     // HDM fails too if a file is broken, rather than leave out its keys.
     if let Some(error) = fleet.failure(host) {
         return Err(broken_file(&error));
@@ -102,7 +106,7 @@ fn keys_or_values(
     levels.retain(|it| {
         *it.level.layer() == Layer::Environment && it.level.section() == Section::Main
     });
-    Ok(list(levels.iter().map(|level| values(site, fleet, level, key))))
+    Ok(list(levels.iter().map(|level| values(whole, fleet, level, key))))
 }
 
 fn broken_file(error: &Error) -> Problem {
@@ -130,10 +134,10 @@ fn keys(fleet: &Fleet, levels: &[HostLevel<'_>]) -> Value {
     list(names.into_iter().map(|name| record([("name", Value::string(name))])))
 }
 
-fn values(site: &Snapshot, fleet: &Fleet, level: &HostLevel<'_>, key: &str) -> Value {
+fn values(whole: &Fleet, fleet: &Fleet, level: &HostLevel<'_>, key: &str) -> Value {
     let mut files = Vec::new();
     for path in &level.paths {
-        let value = fleet.file(path).and_then(|file| site.fleet.written_in(&file, key));
+        let value = fleet.file(path).and_then(|file| whole.written_in(&file, key));
         files.push(record([
             ("path", Value::string(without_datadir(level, path))),
             ("value", value.as_ref().map_or(Value::NULL, text)),

@@ -1,4 +1,4 @@
-//! The explorer of a Hiera site, and its HTTP API: the library behind `strata serve`.
+//! The explorer of a site, and its HTTP API: the library behind `strata serve`.
 //!
 //! A request passes through four steps:
 //!

@@ -4,10 +4,12 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Mutex};
 
 use strata_diagnostics::{Report, did_you_mean};
-use strata_hiera::{Layer, LookupKey};
-use strata_site::{DEFAULT_ENVIRONMENT, Fleet, HostId, host_name, samples};
+use strata_hiera::{Dialect, Layer, LookupKey, Terms};
+use strata_site::{
+    AnyFile, AnyFleet, Call, DEFAULT_ENVIRONMENT, Fleet, HostId, host_name, samples,
+};
 use strata_sources::History;
-use strata_value::Key;
+use strata_value::{Key, Value};
 
 use crate::problem::Problem;
 use crate::slow::SlowResults;
@@ -19,7 +21,7 @@ const RECENT_COMMITS: usize = 15;
 
 pub(crate) struct Snapshot {
     pub checkout: Checkout,
-    pub fleet: Arc<Fleet>,
+    pub fleet: Arc<dyn AnyFleet>,
     /// For each host, its name in addresses.
     pub host_names: Vec<String>,
     host_ids: HashMap<String, HostId>,
@@ -37,12 +39,12 @@ pub(crate) struct Snapshot {
 }
 
 impl Snapshot {
-    /// Fails if `hiera.yaml` is invalid, which leaves nothing to show.
+    /// Fails if `hiera.yaml`, the manifest or the document is invalid, which leaves nothing to show.
     ///
     /// Without a `history` that is known to be current, it runs git.
     pub(crate) fn new(checkout: Checkout, history: Option<History>) -> Result<Self, Report> {
-        let fleet = checkout.fleet()?;
-        for tree in fleet.trees() {
+        let fleet = checkout.any_fleet()?;
+        for tree in fleet.hiera().into_iter().flat_map(Fleet::trees) {
             for layer in [Layer::Global, Layer::Environment] {
                 tree.levels(&layer).map_err(|errors| Report::new(errors, tree.sources()))?;
             }
@@ -52,7 +54,7 @@ impl Snapshot {
 
         let host_names = host_names(&checkout);
         let hosts = 0..host_names.len() as HostId;
-        let environments: BTreeSet<_> = hosts.map(|host| environment(&fleet, host)).collect();
+        let environments: BTreeSet<_> = hosts.map(|host| environment(&*fleet, host)).collect();
         // The page of revisions reports why git fails.
         let history =
             history.or_else(|| History::read(checkout.repository.as_ref()?, RECENT_COMMITS).ok());
@@ -86,6 +88,11 @@ impl Snapshot {
         }
     }
 
+    /// What a level searches.
+    pub(crate) fn place_noun(&self) -> &'static str {
+        if self.fleet.terms() == Terms::Document { "section" } else { "file" }
+    }
+
     pub(crate) fn name(&self, host: HostId) -> &str {
         &self.host_names[host as usize]
     }
@@ -115,13 +122,29 @@ impl Snapshot {
     ///
     /// It refuses names that no file ever had, because parsing would keep them in memory permanently.
     pub(crate) fn key(&self, text: &str) -> Option<LookupKey> {
-        if self.has_key(text) || self.fleet.parameter(0, text).is_some() {
+        let hiera = self.fleet.hiera();
+        if self.has_key(text) || hiera.is_some_and(|it| it.parameter(0, text).is_some()) {
             return Some(LookupKey::root_only(text));
         }
         if !has_only_known_names(text) {
             return None;
         }
-        LookupKey::parse(text, self.fleet.tree(0).dialect()).ok()
+        LookupKey::parse(text, hiera.map_or(Dialect::Hiera, |it| it.tree(0).dialect())).ok()
+    }
+
+    /// Returns the call in Puppet code that asks for a merge of a key.
+    pub(crate) fn merging_call(&self, key: &LookupKey) -> Option<Call> {
+        self.fleet.hiera()?.merging_call(key)
+    }
+
+    /// Lists the unknown variables that may give a sample another value.
+    pub(crate) fn depends_on(
+        &self,
+        host: HostId,
+        key: &LookupKey,
+        merge: Option<&Value>,
+    ) -> BTreeSet<String> {
+        self.fleet.hiera().map(|it| it.depends_on(host, key, merge)).unwrap_or_default()
     }
 
     pub(crate) fn has_key(&self, root: &str) -> bool {
@@ -145,7 +168,7 @@ impl Snapshot {
         problem.with_hint("add facts; without them, only the keys that every host gets are known")
     }
 
-    pub(crate) fn file(&self, path: &str) -> Result<strata_site::File<'_>, Problem> {
+    pub(crate) fn file(&self, path: &str) -> Result<Box<dyn AnyFile + '_>, Problem> {
         self.fleet.file(path).ok_or_else(|| {
             let similar = did_you_mean(path, self.files.iter().map(String::as_str));
             Problem::not_found(
@@ -157,7 +180,7 @@ impl Snapshot {
     }
 
     pub(crate) fn environment(&self, host: HostId) -> &str {
-        environment(&self.fleet, host)
+        environment(&*self.fleet, host)
     }
 }
 
@@ -176,9 +199,9 @@ fn has_only_known_names(key: &str) -> bool {
     true
 }
 
-fn environment(fleet: &Fleet, host: HostId) -> &str {
+fn environment(fleet: &dyn AnyFleet, host: HostId) -> &str {
     let own = fleet.hosts()[host as usize].environment.as_deref();
-    fleet.tree(host).environment().or(own).unwrap_or(DEFAULT_ENVIRONMENT)
+    fleet.environment(host).or(own).unwrap_or(DEFAULT_ENVIRONMENT)
 }
 
 /// A host may have facts in several environments. Outside `production`, it is then `NAME@ENVIRONMENT`.

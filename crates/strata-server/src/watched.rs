@@ -9,7 +9,7 @@ use crate::Checkout;
 use crate::snapshot::Snapshot;
 
 impl Snapshot {
-    /// Lists the files and directories that the trees read, and the references of git.
+    /// Lists the files and directories that the site reads, and the references of git.
     pub(crate) fn paths(&self) -> BTreeSet<PathBuf> {
         let mut paths = BTreeSet::new();
         // A link may lead out of the tree, for one file or for its directory.
@@ -17,11 +17,15 @@ impl Snapshot {
             paths.extend(Path::new(file).ancestors().take(2).map(Path::to_owned));
         }
         paths.extend(self.history.iter().flat_map(references));
-        for (tree, hosts) in self.fleet.trees().zip(self.fleet.hosts_of_trees()) {
+        if let Some(fleet) = self.fleet.layered() {
+            paths.extend(fleet.source_map().names().into_iter().map(PathBuf::from));
+        }
+        let Some(fleet) = self.fleet.hiera() else { return paths };
+        for (tree, hosts) in fleet.trees().zip(fleet.hosts_of_trees()) {
             paths.extend(tree.layout().module_path.iter().map(PathBuf::from));
             // These add `hiera.yaml` and the code. Some may be gone, which costs only a needless watch.
             paths.extend(tree.sources().names().into_iter().map(PathBuf::from));
-            for resolved in self.fleet.levels_of(hosts[0]) {
+            for resolved in fleet.levels_of(hosts[0]) {
                 let (datadir, _) = resolved.level.datadir();
                 paths.extend(fixed_start(datadir).map(PathBuf::from));
             }

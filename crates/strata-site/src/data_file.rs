@@ -199,8 +199,11 @@ pub(crate) fn words(text: &str) -> impl Iterator<Item = &str> {
 }
 
 /// Reads a file that is not in the store. A missing file is empty.
-pub(crate) fn read_text(tree: &Tree, path: &str) -> Result<Arc<str>, Diagnostics> {
-    let contents = tree.files().read(path, u64::MAX).map_err(io_error)?;
+pub(crate) fn read_text(
+    files: &dyn strata_files::Files,
+    path: &str,
+) -> Result<Arc<str>, Diagnostics> {
+    let contents = files.read(path, u64::MAX).map_err(io_error)?;
     let bytes = contents.map(strata_files::Contents::into_vec).unwrap_or_default();
     Ok(strata_codec::decode(path, bytes)?)
 }

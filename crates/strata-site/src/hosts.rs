@@ -198,17 +198,7 @@ impl Hosts {
 
     /// Returns a note such as `this affects 3 hosts (a, b, c)`, if the hosts have names.
     pub(crate) fn affected(&self, hosts: &[HostId]) -> Option<String> {
-        const SHOWN: usize = 3;
-        let names = hosts.iter().take(SHOWN).map(|host| self[*host].name.as_deref());
-        let names = names.collect::<Option<Vec<_>>>()?.join(", ");
-        let subject = match hosts.len() {
-            0 => return None,
-            1 => names,
-            count if count == self.all.len() => format!("all {count} hosts"),
-            count if count > SHOWN => format!("{count} hosts ({names}, …)"),
-            count => format!("{count} hosts ({names})"),
-        };
-        Some(format!("this affects {subject}"))
+        affected(hosts, self.all.len(), |host| self[host].name.as_deref())
     }
 
     /// Makes the columns of some variables ahead of their use.
@@ -393,6 +383,25 @@ impl Scope for Host {
     fn why_unreadable(&self, reference: &str) -> strata_hiera::UnknownFact {
         self.scope.as_ref().map(|scope| scope.why_unreadable(reference)).unwrap_or_default()
     }
+}
+
+/// See [`Hosts::affected`]. `all` is the number of all hosts.
+pub(crate) fn affected<'n>(
+    hosts: &[HostId],
+    all: usize,
+    name: impl Fn(HostId) -> Option<&'n str>,
+) -> Option<String> {
+    const SHOWN: usize = 3;
+    let names = hosts.iter().take(SHOWN).map(|host| name(*host));
+    let names = names.collect::<Option<Vec<_>>>()?.join(", ");
+    let subject = match hosts.len() {
+        0 => return None,
+        1 => names,
+        count if count == all => format!("all {count} hosts"),
+        count if count > SHOWN => format!("{count} hosts ({names}, …)"),
+        count => format!("{count} hosts ({names})"),
+    };
+    Some(format!("this affects {subject}"))
 }
 
 /// Splits hosts into groups that agree on all columns.

@@ -9,7 +9,8 @@
 //! Files cannot tell everything: Puppet code sets variables, some levels call Vault, and there may be
 //! no facts at all. Results that depend on such things are [`Outcome::Unknown`], never a guess.
 //! A [`Fleet`] shares work in the same way, but takes the facts as complete. It lists who gets which
-//! value, compares two states in a [`diff`], and runs [`test`](mod@test)s.
+//! value, compares two states in a [`diff`], and runs [`test`](mod@test)s. A [`layered`] fleet does that for
+//! layered manifests and CCM documents, and [`AnyFleet`] is what all kinds have in common.
 //!
 //! ```
 //! use std::sync::Arc;
@@ -30,6 +31,7 @@
 //! # Ok::<(), strata_hiera::Report>(())
 //! ```
 
+mod any_fleet;
 mod builder;
 pub mod catalog;
 mod code;
@@ -39,10 +41,13 @@ mod fleet;
 mod hierarchy;
 mod hosts;
 mod keys;
+pub mod layered;
 pub mod lint;
+mod listing;
 pub mod parallel;
 mod question;
 pub mod records;
+mod rows;
 pub mod samples;
 pub mod secrets;
 mod select;
@@ -50,13 +55,16 @@ mod site;
 pub mod test;
 mod variables_in_use;
 
+pub use any_fleet::{AnyFile, AnyFleet, FleetKind, LevelName, LevelOfHost, Place};
 pub use builder::Builder;
 pub use code::module_directories;
 pub use code::puppetfile::{missing_modules, missing_modules_warning};
 pub use fleet::{
-    Call, Error, Fate, File, Fleet, HostLevel, Line, Location, Parameter, Row, State, merging_call,
+    Call, Error, Fate, File, Fleet, HostLevel, Location, Parameter, State, merging_call,
 };
 pub use hosts::HostId;
+pub use listing::Line;
+pub use rows::Row;
 pub use secrets::marks::Ciphertext;
 pub use select::{DEFAULT_ENVIRONMENT, Selection, facts_changed, host_name, unknown_fact};
 pub use site::{Answer, Site};

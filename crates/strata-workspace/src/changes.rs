@@ -98,6 +98,7 @@ impl Workspace {
         let mut paths = vec![Settings::path_in(&self.settings.directory)];
         // If the tree is missing, reading it says so.
         paths.extend(self.home());
+        paths.extend(self.project().into_iter().flat_map(crate::project::paths));
         paths.extend(self.options.tree.environments());
         paths.extend(self.facts_path().ok().filter(|facts| !is_stream(facts)));
         paths.extend(self.options.classified.iter().chain(&self.options.scope).cloned());

@@ -1,22 +1,24 @@
 //! One state of a site, for a server that answers from several threads.
 
 use std::fmt::Write as _;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 use std::time::SystemTime;
 
 use sha2::{Digest as _, Sha256};
-use strata_diagnostics::{Diagnostics, Report};
+use strata_diagnostics::{Diagnostics, Report, SourceMap};
 use strata_files::Files;
 use strata_hiera::{Facts, LookupKey, Tree};
 use strata_site::diff::Diff;
+use strata_site::layered::LayeredFleet;
 use strata_site::samples::Sample;
-use strata_site::{Fleet, Site, lint};
+use strata_site::{AnyFleet, Fleet, Site, lint};
 use strata_sources::{RevisionError, Version as GitVersion};
 use strata_value::Value;
 
 use crate::hosts::{SiteHosts, environment_of};
 use crate::modules::Modules;
+use crate::project::{self, Revisions, reading};
 use crate::repository::{real, revision_error};
 use crate::revisions::unlocated;
 use crate::version::Version;
@@ -48,6 +50,9 @@ pub struct Checkout {
     /// Those that `open` uses, if the checkout is of a [`Workspace`].
     options: Option<TreeOptions>,
     fleet: OnceLock<Arc<Fleet>>,
+    /// If the site is not a Hiera tree. Then `open` fails.
+    project: Option<Revisions>,
+    layered: OnceLock<Arc<LayeredFleet>>,
 }
 
 impl Checkout {
@@ -72,7 +77,40 @@ impl Checkout {
             options: None,
             open: Arc::new(open),
             fleet: OnceLock::new(),
+            project: None,
+            layered: OnceLock::new(),
         }
+    }
+
+    /// Like [`Self::fleet`], for any kind of site.
+    pub fn any_fleet(&self) -> Result<Arc<dyn AnyFleet>, Report> {
+        let Some(site) = &self.project else { return Ok(self.fleet()?) };
+        let fleet = self.layered.get_or_init(|| self.layered_fleet(site, &self.hosts));
+        match fleet.errors() {
+            Some(errors) => Err(Report::new(errors.clone(), fleet.source_map())),
+            None => Ok(fleet.clone()),
+        }
+    }
+
+    /// Lints each tree or the project with all of its hosts. Each report comes with the files of its locations.
+    pub fn findings(&self) -> Result<Vec<(lint::Report, Arc<SourceMap>)>, Report> {
+        if let Some(site) = &self.project {
+            let known = self.layered.get().filter(|_| self.hosts.len() == self.all_hosts.len());
+            let fleet = known.cloned().unwrap_or_else(|| self.layered_fleet(site, &self.all_hosts));
+            return Ok(vec![(fleet.lint(&self.lint, false), Arc::clone(fleet.source_map()))]);
+        }
+        // These sites share the parsed files and the code with the fleet.
+        let sites = self.sites()?;
+        Ok(sites.iter().map(|site| (site.lint(&self.lint), Arc::clone(site.sources()))).collect())
+    }
+
+    fn layered_fleet(&self, site: &Revisions, hosts: &Arc<[Facts]>) -> Arc<LayeredFleet> {
+        // Its own sources end with it, however often the site is read again.
+        Arc::new(LayeredFleet::new(
+            &site.project,
+            &reading(&self.version.files, &Arc::default()),
+            hosts,
+        ))
     }
 
     /// Returns the hosts with their trees.
@@ -101,6 +139,8 @@ impl Checkout {
             open: Arc::clone(&self.open),
             options: self.options.clone(),
             fleet: OnceLock::new(),
+            project: self.project.clone(),
+            layered: OnceLock::new(),
         })
     }
 
@@ -129,9 +169,19 @@ impl Checkout {
         let Some(root) = &self.repository else {
             return Err(unlocated(revision_error(&RevisionError::NoRepository(".".into()))));
         };
-        let fleet = self.fleet()?;
         let commit = |name: &str| GitVersion::Commit(name.to_owned());
         let versions = [commit(from), to.map_or(GitVersion::Working, commit)];
+        let fleet = self.any_fleet()?;
+        let mut diff = match &self.project {
+            Some(site) => site.compare(root, &versions, &self.hosts, None).map_err(unlocated)?.diff,
+            None => self.compare_trees(root, &versions)?,
+        };
+        diff.hide(|key| fleet.is_secret(&LookupKey::root_only(key)));
+        Ok(diff)
+    }
+
+    fn compare_trees(&self, root: &Path, versions: &[GitVersion; 2]) -> Result<Diff, Report> {
+        let fleet = self.fleet()?;
         let module_path: Vec<_> =
             fleet.trees().flat_map(|it| it.layout().module_path.clone()).collect();
         let side = |version: &Version| match &self.options {
@@ -141,18 +191,16 @@ impl Checkout {
             None => self.fleet_of(version),
         };
         let open = |[old, new]: [&Version; 2]| Ok([side(old)?, side(new)?]);
-        let mut diff = revisions::compare(
+        let compared = revisions::compare(
             root,
-            &versions,
+            versions,
             (&module_path, &self.modules),
             self.options.as_ref(),
             None,
             &open,
             revisions::Depth::Catalogs,
-        )?
-        .diff;
-        diff.hide(|key| fleet.is_secret(&LookupKey::root_only(key)));
-        Ok(diff)
+        );
+        Ok(compared?.diff)
     }
 
     fn tree(&self, version: &Version, environment: Option<&str>) -> Result<Tree, Report> {
@@ -180,6 +228,7 @@ impl Workspace {
         let options = &self.options.tree;
         let mut paths = vec![self.facts_path()?, self.home()?];
         paths.extend(options.datadir.clone());
+        paths.extend(self.project().into_iter().flat_map(project::paths));
         paths.extend(self.options.classified.iter().chain(&self.options.scope).cloned());
         // A directory of environments need not have the default one.
         if let Ok(tree) = self.version.tree(options, None) {
@@ -202,7 +251,8 @@ impl Workspace {
 
     fn read_checkout(&self) -> Result<Checkout, Diagnostics> {
         let SiteHosts { all: all_hosts, samples, .. } = self.hosts()?;
-        let fleet = self.fleet()?;
+        let project = self.project().map(|it| self.revisions_of(it)).transpose()?;
+        let fleet = if project.is_some() { None } else { Some(self.fleet()?) };
 
         let options = self.options.tree.clone();
         let open = move |environment: Option<&str>, files| {
@@ -213,7 +263,10 @@ impl Workspace {
         let has_several_trees = self.options.tree.has_several_trees();
         Ok(Checkout {
             id: self.id()?,
-            hosts: fleet.hosts().into(),
+            hosts: match &fleet {
+                Some(fleet) => fleet.hosts().into(),
+                None => self.real_hosts()?,
+            },
             all_hosts: Arc::clone(all_hosts),
             fetched: self.fetched_hosts_path().and_then(|_| *self.fetched.lock().ok()?),
             samples: Arc::clone(samples),
@@ -224,7 +277,9 @@ impl Workspace {
             modules: self.modules(),
             open: Arc::new(open),
             options: Some(self.options.tree.clone()),
-            fleet: fleet.into(),
+            fleet: fleet.map(OnceLock::from).unwrap_or_default(),
+            project,
+            layered: OnceLock::new(),
         })
     }
 }

@@ -11,6 +11,7 @@ use strata_hiera::{Layer, Layout, Settings, Tree};
 use strata_site::DEFAULT_ENVIRONMENT;
 
 use crate::TreeOptions;
+use crate::project::only_for_hiera;
 
 /// Opens the tree without decryption. The options are checked against the disk, and everything is
 /// read from `files`. `of_host` is the environment that a host's facts name.
@@ -19,6 +20,9 @@ pub(crate) fn open(
     of_host: Option<&str>,
     files: Arc<dyn Files>,
 ) -> Result<Tree, Diagnostics> {
+    if options.project.is_some() {
+        return Err(only_for_hiera("this command"));
+    }
     let environment = environment_name(options, of_host);
     let mut layout = layout(options, environment.as_deref(), &*files)?;
     if is_global_only(&layout, &files) {
@@ -56,7 +60,12 @@ pub(crate) fn disk() -> Arc<dyn Files> {
 }
 
 /// Returns the directory of hiera.yaml, or that of the environments if the default one is missing.
+///
+/// For a manifest or a document, it is that of the site file.
 pub(crate) fn home(options: &TreeOptions) -> Result<PathBuf, Diagnostics> {
+    if let Some((_, home)) = &options.project {
+        return Ok(home.clone());
+    }
     if let Some(base) = options.environments() {
         let own = base.join(options.environment.as_deref().unwrap_or(DEFAULT_ENVIRONMENT));
         return Ok(if own.is_dir() { own } else { base });
@@ -68,7 +77,10 @@ pub(crate) fn home(options: &TreeOptions) -> Result<PathBuf, Diagnostics> {
 /// Returns where `facts` or `tests` is by default: in the [`home`], unless only a global layer lies there, apart from the code.
 pub(crate) fn beside_tree(options: &TreeOptions, name: &str) -> Result<PathBuf, Diagnostics> {
     let usual = home(options)?.join(name);
-    if usual.exists() || options.has_environments() || environment_config(options, None)?.is_some()
+    if usual.exists()
+        || options.project.is_some()
+        || options.has_environments()
+        || environment_config(options, None)?.is_some()
     {
         return Ok(usual);
     }

@@ -1,4 +1,4 @@
-//! Finds a Hiera site on the disk, opens it, and follows its changes.
+//! Finds a site on the disk, opens it, and follows its changes. It is a Hiera tree, a layered manifest or a CCM document.
 //!
 //! A [`Workspace`] takes the [`Options`] of a command, and adds the [`Settings`] of the site file. It reads
 //! the hosts and the files once, for any number of questions. It prints nothing and writes no file.
@@ -26,6 +26,7 @@ mod modules;
 mod moved;
 mod options;
 mod overlay;
+mod project;
 mod repository;
 mod revisions;
 mod search;
@@ -42,6 +43,7 @@ pub use changes::Change;
 pub use checkout::Checkout;
 pub use hosts::new_host::NewHost;
 pub use options::{Options, Select, TreeOptions};
+pub use project::only_for_hiera;
 pub use repository::{Repository, real};
 pub use revisions::Comparison;
 pub use settings::{Settings, rule_named};

@@ -1,14 +1,16 @@
 //! What a user can say about a site on the command line.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_fetch::Cache;
 use strata_hiera::Dialect;
 use strata_site::Selection;
+use strata_site::layered::Project;
 use strata_value::Map;
 
 use crate::Settings;
+use crate::project::only_for_hiera;
 use crate::search::{Extent, Found};
 
 /// Describes a site. The site file fills in whatever is not set.
@@ -53,6 +55,8 @@ pub struct TreeOptions {
     pub(crate) assume_missing_of_site: Vec<String>,
     /// Where the user works, and where a tree is by default.
     pub(crate) directory: PathBuf,
+    /// The manifest or the document that takes the place of a tree, with the directory of its site file.
+    pub(crate) project: Option<(Project, PathBuf)>,
     /// The result of the search, if neither an option nor the site file names the tree.
     pub(crate) search: Option<Result<Found, Diagnostics>>,
 }
@@ -72,6 +76,9 @@ pub struct Select {
 impl Options {
     pub(crate) fn in_site(mut self, settings: &Settings) -> Result<Self, Diagnostics> {
         self.tree = self.tree.in_site(settings)?;
+        if self.tree.project.is_some() {
+            self.check_for_project()?;
+        }
         if self.facts.is_none() {
             self.facts = settings.existing_facts()?;
         }
@@ -79,6 +86,25 @@ impl Options {
             self.classified = settings.existing("classified", settings.classified.as_deref())?;
         }
         Ok(self)
+    }
+
+    /// Refuses the options that would have no effect.
+    fn check_for_project(&self) -> Result<(), Diagnostics> {
+        let tree = &self.tree;
+        let options = [
+            ("--environment", tree.environment.is_some()),
+            ("--datadir", tree.datadir.is_some()),
+            ("--modulepath", tree.modulepath.is_some()),
+            ("--basemodulepath", tree.basemodulepath.is_some()),
+            ("--assume-missing", !tree.assume_missing.is_empty()),
+            ("--dialect", tree.dialect.is_some()),
+            ("--classified", self.classified.is_some()),
+            ("--scope", self.scope.is_some()),
+        ];
+        match options.into_iter().find(|(_, is_given)| *is_given) {
+            Some((name, _)) => Err(only_for_hiera(&format!("`{name}`"))),
+            None => Ok(()),
+        }
     }
 
     /// Whether the command line adds to the facts.
@@ -90,6 +116,11 @@ impl Options {
 impl TreeOptions {
     /// Takes the options that the command line leaves unset from the site file.
     fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
+        if let Some(project) = site.project().filter(|_| !self.names_tree()) {
+            let home = site.file().and_then(Path::parent).unwrap_or(&site.directory);
+            self.project = Some((project.clone(), home.to_owned()));
+            return Ok(self);
+        }
         if self.config.is_none() && self.environmentpath.is_none() && self.codedir.is_none() {
             self.datadir = self.datadir.or_else(|| site.datadir.clone());
             self.config = site.existing("config", site.config.as_deref())?;
@@ -105,14 +136,7 @@ impl TreeOptions {
         self.basemodulepath = self.basemodulepath.or_else(|| site.basemodulepath.clone());
         self.dialect = self.dialect.or(site.dialect);
         self.directory.clone_from(&site.directory);
-        let given = [
-            &self.config,
-            &self.global_config,
-            &self.environmentpath,
-            &self.confdir,
-            &self.codedir,
-        ];
-        if given.iter().all(|it| it.is_none()) {
+        if !self.names_tree() {
             let search = Found::from(&site.directory, Extent::Repository);
             if let Ok(found) = &search {
                 found.add_to(&mut self);
@@ -120,6 +144,17 @@ impl TreeOptions {
             self.search = Some(search);
         }
         Ok(self)
+    }
+
+    fn names_tree(&self) -> bool {
+        let given = [
+            &self.config,
+            &self.global_config,
+            &self.environmentpath,
+            &self.confdir,
+            &self.codedir,
+        ];
+        given.iter().any(|it| it.is_some())
     }
 
     /// The chosen dialect, or the default one.

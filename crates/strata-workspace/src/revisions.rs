@@ -9,7 +9,7 @@ use strata_files::path::PathExt as _;
 use strata_hiera::Facts;
 use strata_site::diff::{Diff, Gap, Gaps};
 use strata_site::secrets::Publication;
-use strata_site::{DEFAULT_ENVIRONMENT, Fleet, Selection, host_name, samples};
+use strata_site::{AnyFleet, DEFAULT_ENVIRONMENT, Fleet, Selection, host_name, samples};
 use strata_sources::{Revision, Version as GitVersion};
 
 use crate::hosts::{environment_of, samples_of};
@@ -21,11 +21,11 @@ use crate::{Settings, TreeOptions, Workspace, layout, moved};
 
 /// A diff with its two sides.
 #[non_exhaustive]
-pub struct Comparison {
+pub struct Comparison<F: ?Sized = Fleet> {
     /// The differences.
     pub diff: Diff,
     /// The old side and the new one. They are the same fleet if two hosts are compared.
-    pub fleets: [Arc<Fleet>; 2],
+    pub fleets: [Arc<F>; 2],
     /// The names of the hosts, if two hosts are compared.
     pub pair: Option<[String; 2]>,
 }
@@ -41,18 +41,87 @@ pub(crate) enum Depth<'w> {
 impl Comparison {
     /// Applies the stricter rule for secrets, for output that many people read.
     pub fn hide_for_publishing(&mut self, settings: &Settings) {
-        if self.diff.is_empty() {
-            return;
-        }
-        let mut publication = Publication::new(settings.secret_names());
-        for fleet in &self.fleets {
-            publication.add_fleet(fleet);
-        }
-        publication.hide(&mut self.diff);
+        publish(&mut self.diff, [&*self.fleets[0], &*self.fleets[1]], settings);
+    }
+
+    fn into_any(self) -> Comparison<dyn AnyFleet> {
+        let Self { diff, fleets: [old, new], pair } = self;
+        Comparison { diff, fleets: [old, new], pair }
     }
 }
 
+impl Comparison<dyn AnyFleet> {
+    /// Applies the stricter rule for secrets, for output that many people read.
+    pub fn prepare_for_publishing(&mut self, settings: &Settings) {
+        publish(&mut self.diff, [&*self.fleets[0], &*self.fleets[1]], settings);
+    }
+}
+
+fn publish(diff: &mut Diff, fleets: [&dyn AnyFleet; 2], settings: &Settings) {
+    if diff.is_empty() {
+        return;
+    }
+    let mut publication = Publication::new(settings.secret_names());
+    for fleet in fleets {
+        publication.add_any_fleet(fleet);
+    }
+    publication.hide(diff);
+}
+
 impl Workspace {
+    /// Compares revisions of any kind of site. `arguments` are as for [`Self::compare_revisions`].
+    ///
+    /// Without `is_wanted`, it compares all keys and the catalogs.
+    pub fn diff_revisions(
+        &self,
+        arguments: &[String],
+        is_staged: bool,
+        is_wanted: Option<&dyn Fn(&str) -> bool>,
+    ) -> Result<Comparison<dyn AnyFleet>, Diagnostics> {
+        let Some(project) = self.project() else {
+            let depth = is_wanted.map_or(Depth::Catalogs, Depth::Keys);
+            return self.revisions(arguments, is_staged, depth).map(Comparison::into_any);
+        };
+        let root = self.repository()?.root;
+        let versions = versions(arguments, is_staged, &root)?;
+        let mut comparison = self.revisions_of(project)?.compare(
+            &root,
+            &versions,
+            &self.real_hosts()?,
+            is_wanted,
+        )?;
+        if self.options.select.is_given() || self.hosts()?.new.is_some() {
+            // They are probably for the other hosts.
+            comparison.diff.unread.clear();
+        }
+        Ok(comparison)
+    }
+
+    /// Like [`Self::diff_revisions`], for two hosts or [two environments](Self::compare_between).
+    pub fn diff_between(
+        &self,
+        names: [&str; 2],
+        is_wanted: Option<&dyn Fn(&str) -> bool>,
+    ) -> Result<Comparison<dyn AnyFleet>, Diagnostics> {
+        let Some(project) = self.project() else {
+            let depth = is_wanted.map_or(Depth::Catalogs, Depth::Keys);
+            return self.between(names, depth).map(Comparison::into_any);
+        };
+        let site = self.hosts()?;
+        if site.all.is_empty() {
+            return Err(self.no_hosts()?.into());
+        }
+        let hosts: Vec<_> = site.new.iter().chain(&*site.all).cloned().collect();
+        let fleet = self.layered_fleet(project, &self.pair(names, &hosts, site.new.is_some())?)?;
+        let diff = fleet.diff_hosts([0, 1], is_wanted);
+        let fleet: Arc<dyn AnyFleet> = Arc::new(fleet);
+        Ok(Comparison {
+            diff,
+            fleets: [Arc::clone(&fleet), fleet],
+            pair: Some(names.map(str::to_owned)),
+        })
+    }
+
     /// Compares revisions for the wanted root keys. Both sides have the hosts of the working tree.
     ///
     /// `arguments` are as for git-diff(1): none, one revision, two, `A..B` or `A...B`.
@@ -160,12 +229,7 @@ impl Workspace {
                 return self.checked(Comparison { diff, fleets, pair: None });
             }
         }
-        let [a, b] = names.map(|name| self.host_named(name, &hosts));
-        let pair = [a?, b?].into();
-        if self.options.select.is_given() && new.is_none() {
-            let message = "`--between` with two hosts takes no `--node` or `--where`";
-            return Err(Diagnostic::error("usage", message).hint("remove the selection").into());
-        }
+        let pair = self.pair(names, &hosts, new.is_some())?;
         let fleet = Arc::new(self.version.fleet(&self.options.tree, &pair)?);
         let diff = match depth {
             Depth::Keys(is_wanted) => fleet.diff_hosts([0, 1], is_wanted),
@@ -173,6 +237,21 @@ impl Workspace {
         };
         let fleets = [Arc::clone(&fleet), fleet];
         self.checked(Comparison { diff, fleets, pair: Some(names.map(str::to_owned)) })
+    }
+
+    fn pair(
+        &self,
+        names: [&str; 2],
+        hosts: &[Facts],
+        has_new_host: bool,
+    ) -> Result<Arc<[Facts]>, Diagnostics> {
+        let [a, b] = names.map(|name| self.host_named(name, hosts));
+        let pair = [a?, b?].into();
+        if self.options.select.is_given() && !has_new_host {
+            let message = "`--between` with two hosts takes no `--node` or `--where`";
+            return Err(Diagnostic::error("usage", message).hint("remove the selection").into());
+        }
+        Ok(pair)
     }
 
     fn checked(&self, comparison: Comparison) -> Result<Comparison, Diagnostics> {

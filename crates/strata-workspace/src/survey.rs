@@ -10,7 +10,7 @@ use crate::Workspace;
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Survey {
-    /// The number of samples, if the site has no hosts.
+    /// The number of samples, if the site has no hosts. A manifest or a document has none.
     pub samples: Option<usize>,
     /// The modules that the Puppetfile lists, and that are neither installed nor fetched.
     pub missing_modules: BTreeSet<String>,
@@ -21,6 +21,14 @@ pub struct Survey {
 impl Workspace {
     /// Finds out which hosts, modules and variables are missing.
     pub fn survey(&self) -> Result<Survey, Diagnostics> {
+        if self.project().is_some() {
+            let samples = self.hosts()?.all.is_empty().then_some(0);
+            return Ok(Survey {
+                samples,
+                missing_modules: BTreeSet::new(),
+                missing_variables: BTreeSet::new(),
+            });
+        }
         let fleet = self.fleet()?;
         Ok(Survey {
             samples: fleet.has_samples().then(|| fleet.hosts().len()),

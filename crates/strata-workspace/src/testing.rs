@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, one_line};
 use strata_files::path::PathExt as _;
 use strata_hiera::{Facts, UnknownFact};
 use strata_site::test::{self, Test, Verdict};
-use strata_site::{Fleet, HostId};
+use strata_site::{AnyFleet, Fleet, HostId};
 
 use crate::hosts::SiteHosts;
 use crate::test_files::files_in;
@@ -28,13 +29,13 @@ pub struct TestOptions {
 
 /// The result of [`Workspace::test`].
 #[non_exhaustive]
-pub struct Tested {
+pub struct Tested<F = Fleet> {
     /// The tests, in the order of their files.
     pub tests: Vec<Test>,
     /// For each test.
     pub verdicts: Vec<Verdict>,
     /// It has all hosts, because the `where` of a test must match one of them.
-    pub fleet: Fleet,
+    pub fleet: F,
     /// The number of hosts that were tested.
     pub selected: usize,
     /// Notes about the files that did not run, and about what the tests could not see.
@@ -44,8 +45,31 @@ pub struct Tested {
 }
 
 impl Workspace {
-    /// Runs tests for the selected hosts.
+    /// Runs tests for the selected hosts of a Hiera tree.
     pub fn test(&self, options: &TestOptions) -> Result<Tested, Diagnostics> {
+        self.tested(options, |hosts| self.checked_fleet(hosts), |fleet| fleet)
+    }
+
+    /// Like [`Self::test`], for any kind of site.
+    pub fn run_tests(
+        &self,
+        options: &TestOptions,
+    ) -> Result<Tested<Box<dyn AnyFleet>>, Diagnostics> {
+        let open = |hosts: &Arc<[Facts]>| -> Result<Box<dyn AnyFleet>, Diagnostics> {
+            Ok(match self.project() {
+                Some(project) => Box::new(self.layered_fleet(project, hosts)?),
+                None => Box::new(self.checked_fleet(hosts)?),
+            })
+        };
+        self.tested(options, open, |fleet| &**fleet)
+    }
+
+    fn tested<F>(
+        &self,
+        options: &TestOptions,
+        open: impl FnOnce(&Arc<[Facts]>) -> Result<F, Diagnostics>,
+        as_any: impl Fn(&F) -> &dyn AnyFleet,
+    ) -> Result<Tested<F>, Diagnostics> {
         let home = self.home()?;
         let (tests, mut unchecked) = self.read_tests(options)?;
 
@@ -53,6 +77,9 @@ impl Workspace {
         let (hosts, selected) = match new {
             Some(new) if new.is_sample() => ([new].into(), vec![0]),
             Some(new) => (all.iter().cloned().chain([new]).collect(), vec![all.len()]),
+            None if all.is_empty() && self.project().is_some() => {
+                return Err(self.no_hosts()?.into());
+            }
             None => {
                 let hosts = if all.is_empty() { self.hosts_of_samples(&samples)? } else { all };
                 let selected =
@@ -61,18 +88,20 @@ impl Workspace {
             }
         };
         let selected: Vec<_> = selected.into_iter().map(|at| at as HostId).collect();
-        let fleet = self.checked_fleet(&hosts)?;
-        self.note_samples(&fleet)?;
-        let verdicts = fleet.test(&tests, &selected);
+        let fleet = open(&hosts)?;
+        let verdicts = as_any(&fleet).test(&tests, &selected);
 
         unchecked.extend(unfetched_facts(&tests, &hosts[0]));
         for name in &missing_environments {
             unchecked.push(not_checked("the hosts of the environment", name));
         }
-        let modules = fleet.missing_modules(tests.iter().flat_map(Test::keys));
-        unchecked.extend(strata_site::missing_modules_warning(&modules));
-        for name in fleet.files_without_keys() {
-            unchecked.push(not_checked("the data in", name));
+        if let Some(fleet) = as_any(&fleet).hiera() {
+            self.note_samples(fleet)?;
+            let modules = fleet.missing_modules(tests.iter().flat_map(Test::keys));
+            unchecked.extend(strata_site::missing_modules_warning(&modules));
+            for name in fleet.files_without_keys() {
+                unchecked.push(not_checked("the data in", name));
+            }
         }
         let repository = self.repository()?;
         unchecked.extend(repository.sparse_notice(&[home]));
@@ -88,8 +117,8 @@ impl Workspace {
             return None;
         }
         let workspace = Self::open(directory, Options::default()).ok();
-        let fleet = workspace.and_then(|workspace| workspace.fleet().ok());
-        Some((tests.join("site.yaml"), test::first(fleet.as_deref())))
+        let fleet = workspace.and_then(|workspace| workspace.any_fleet().ok());
+        Some((tests.join("site.yaml"), test::first_of_any(fleet.as_deref())))
     }
 
     /// Returns the tests, and notes about the files that are left out.
@@ -114,7 +143,11 @@ impl Workspace {
             }
             for path in paths {
                 let file = input::source(&path, self.sources());
-                match file.and_then(|file| test::read(&file, self.options.tree.dialect())) {
+                let read = file.and_then(|file| match self.project() {
+                    Some(project) => test::read_for_project(&file, project),
+                    None => test::read(&file, self.options.tree.dialect()),
+                });
+                match read {
                     Ok(more) => tests.extend(more),
                     Err(more) => errors.extend(more),
                 }

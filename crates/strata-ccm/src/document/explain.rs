@@ -33,6 +33,18 @@ impl Trace {
     }
 }
 
+/// An entry of `hierarchy.order`, for any host.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct OrderEntry {
+    /// The entry as written.
+    pub text: String,
+    /// The entry's location, or [`Origin::NONE`] for the implicit `default` level.
+    pub origin: Origin,
+    /// The facts that it names, such as `os.family`.
+    pub facts: Vec<String>,
+}
+
 /// The result of evaluating one entry of `hierarchy.order`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LevelReport {

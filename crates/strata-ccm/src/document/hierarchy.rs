@@ -3,10 +3,10 @@
 use std::fmt::Write as _;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
-use strata_expr::{Environment, ExprError};
+use strata_expr::{Environment, ExprError, Reference};
 use strata_value::{Entry, Key, Kind, Map, Origin, Value};
 
-use super::explain::{LevelReport, Outcome};
+use super::explain::{LevelReport, OrderEntry, Outcome};
 use super::{PLACEHOLDER, hierarchy_error};
 use crate::environment::Scope;
 use crate::interpolate::Template;
@@ -65,6 +65,23 @@ impl Level {
             // The error is reported when the level is used.
             Some(Err(_)) => true,
         }
+    }
+
+    pub(super) fn outline(&self) -> OrderEntry {
+        let mut facts = Vec::new();
+        for reference in self.template.iter().flatten().flat_map(Template::references) {
+            match reference {
+                Reference::Variable { name, field, .. } if name.as_str() == Some("Facts") => {
+                    facts.extend(field.map(|field| field.to_string()));
+                }
+                Reference::Call { argument: Some(path), .. } => {
+                    let fact = path.as_str().and_then(|path| path.strip_prefix("facts."));
+                    facts.extend(fact.map(str::to_owned));
+                }
+                _ => {}
+            }
+        }
+        OrderEntry { text: self.text.clone(), origin: self.origin, facts }
     }
 
     /// Omits the name if it is a secret.

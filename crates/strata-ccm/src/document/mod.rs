@@ -42,7 +42,7 @@ use strata_value::Origin;
 use crate::message::span;
 
 pub use env::{Quoting, env};
-pub use explain::{LevelReport, Outcome, Trace};
+pub use explain::{LevelReport, OrderEntry, Outcome, Trace};
 pub use output::{nothing_found, plain_data, query, whole_numbers};
 pub use read::{read_data, read_data_with_warnings};
 pub use resolve::{Document, put_over};

@@ -6,9 +6,9 @@ use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_expr::ExprError;
 use strata_merge::{Decision, DecisionLog, Fold, Lists, Log, NoLog, Strategy};
-use strata_value::{Entry, Key, Map, Step, Value};
+use strata_value::{Entry, Key, Map, Origin, Step, Value};
 
-use super::explain::{Outcome, Trace};
+use super::explain::{OrderEntry, Outcome, Trace};
 use super::hierarchy::{Hierarchy, Level, Merge};
 use super::hierarchy_error;
 use super::lint::Linter;
@@ -60,6 +60,16 @@ impl Document {
     /// Returns all sections, unrendered.
     pub fn root(&self) -> &Map {
         &self.root
+    }
+
+    /// Lists the entries of `hierarchy.order`.
+    pub fn order(&self) -> Vec<OrderEntry> {
+        self.hierarchy.order.iter().map(Level::outline).collect()
+    }
+
+    /// Returns where the document says `merge: deep`. `None` if only the first matching section applies.
+    pub fn deep_merge(&self) -> Option<Origin> {
+        (self.hierarchy.merge == Merge::Deep).then_some(self.hierarchy.merge_origin)
     }
 
     /// Returns the rules declared in comments.

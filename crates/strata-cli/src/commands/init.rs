@@ -1,4 +1,4 @@
-//! `strata init`: writes a site file and a first test for the tree in the working directory.
+//! `strata init`: writes a site file and a first test for the site in the working directory.
 
 use std::fs;
 use std::io::{self, Write as _};
@@ -17,8 +17,8 @@ use crate::tree::TreeOptions;
 
 /// Write a site file, so that other commands need no options
 ///
-/// Looks for a Hiera tree, its modules and facts in the working directory and below, and describes them
-/// in `strata.toml`. Also writes a first test for `strata test`, unless there are tests. It then says
+/// Looks for a Hiera tree, a layered project or a CCM document in the working directory and below, and
+/// describes it and its facts in `strata.toml`. Also writes a first test for `strata test`, unless there are tests. It then says
 /// what is missing. An existing file is never overwritten.
 #[derive(clap::Args)]
 pub(crate) struct Args;
@@ -56,7 +56,11 @@ pub(crate) fn run(global: Global, report: &Report) -> Result<Status, Failure> {
 fn advice(survey: Option<&Survey>) -> String {
     let Some(survey) = survey else { return "next: strata lint\n".to_owned() };
     let mut lines = Vec::new();
-    if let Some(samples) = survey.samples {
+    if survey.samples == Some(0) {
+        lines.push(
+            "missing hosts: save `strata facts` of each host as `facts/HOST.json`".to_owned(),
+        );
+    } else if let Some(samples) = survey.samples {
         let samples = count(samples, "sample");
         lines.push(format!("missing hosts: there are no facts, so commands use {samples}; `strata fetch hosts` brings the real ones"));
     }

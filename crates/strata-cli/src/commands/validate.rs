@@ -66,6 +66,7 @@ impl Args {
     pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
         let (one, is_selected) =
             (self.explain_inputs.then_some("--explain-inputs"), self.host.is_selected());
+        self.project.take_from(site);
         self.host = self.host.in_site(site, one, |facts| !is_selected && is_fleet(facts))?;
         Ok(self)
     }

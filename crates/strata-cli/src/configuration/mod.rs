@@ -11,12 +11,15 @@ mod targets;
 
 use std::path::PathBuf;
 
+use strata_site::layered;
+use strata_workspace::{Settings, real};
+
 #[cfg(unix)]
 pub(crate) use failures::Failures;
 pub(crate) use failures::show;
 pub(crate) use fleet::Fleet;
 pub(crate) use hosts::Host;
-pub(crate) use project::Project;
+pub(crate) use project::{Project, sops};
 
 use crate::hosts::{FactOptions, SelectOptions};
 
@@ -25,7 +28,7 @@ pub(crate) struct ProjectArgs {
     /// The root module: a directory of `*.hcl` and `*.hcl.json` files
     #[arg(value_name = "DIR")]
     pub(crate) directory: PathBuf,
-    /// The manifest that lists the layers; without it, no layers are read
+    /// The manifest that lists the layers [default: that of the site file, if it is for DIR]
     #[arg(long, value_name = "FILE", help_heading = "Data")]
     data_hierarchy: Option<PathBuf>,
     /// A YAML or JSON file of variables, which replace those from the layers
@@ -34,6 +37,17 @@ pub(crate) struct ProjectArgs {
     /// Treat warnings about resources as errors
     #[arg(long)]
     strict: bool,
+}
+
+impl ProjectArgs {
+    /// Takes the layers from the site file, if that describes this configuration.
+    pub(crate) fn take_from(&mut self, site: &Settings) {
+        if let Some(layered::Project::Manifest { configuration, manifest }) = site.project()
+            && real(configuration) == real(&self.directory)
+        {
+            self.data_hierarchy.get_or_insert_with(|| manifest.into());
+        }
+    }
 }
 
 #[derive(clap::Args, Debug)]

@@ -179,7 +179,7 @@ fn cannot_open(directory: &Path, error: &io::Error) -> Failure {
 }
 
 /// Decrypts layers with `sops`, and stops it on an interrupt.
-fn sops(interrupt: &'static AtomicBool) -> DecryptSops {
+pub(crate) fn sops(interrupt: &'static AtomicBool) -> DecryptSops {
     let sops = Sops::default();
     Box::new(move |cipher, json, limit| Ok(sops.decrypt(cipher, json, limit, interrupt)?))
 }

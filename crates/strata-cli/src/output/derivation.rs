@@ -39,7 +39,13 @@ pub(crate) fn text(steps: &[Step], is_verbose: bool, color: bool) -> String {
     for Step { depth, name, state, location, sources } in steps {
         let indent = "  ".repeat(MAX_INDENT.min(*depth));
         let location = painted(&place(location.as_ref()), "2", color);
-        let line = format!("{indent}{} = {}  {location}", one_line(name), brief.state(state));
+        // A meta-argument has no value to show.
+        let value = if *state == State::Missing {
+            String::new()
+        } else {
+            format!(" = {}", brief.state(state))
+        };
+        let line = format!("{indent}{}{value}  {location}", one_line(name));
         let _ = writeln!(out, "{}", line.trim_end());
         let row = |source: &Source| {
             let value = source.value.as_ref().map_or("(invalid)".to_owned(), |it| brief.value(it));

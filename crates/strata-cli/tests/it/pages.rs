@@ -21,6 +21,7 @@ const NO_EXAMPLE: &[&str] = &[
     "config-file-refused",
     "config-file-unreadable",
     "config-interrupted",
+    "config-opaque",
     "config-type-depth",
     "config-unknown",
     "console-history",

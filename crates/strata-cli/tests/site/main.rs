@@ -11,6 +11,7 @@ mod fresh_clone;
 mod gpg;
 mod hidden_changes;
 mod laws;
+mod layered;
 mod output;
 mod since;
 mod start;

@@ -4,7 +4,7 @@ use strata_diagnostics::SourceMap;
 use strata_merge::Decision;
 use strata_value::{Key, Map, Origin, Value, json};
 
-use super::{Explanation, HIDDEN, LevelReport, Outcome, StrategySource, below};
+use super::{Explanation, HIDDEN, LevelReport, Outcome, StrategySource, Terms, below};
 use crate::hierarchy::Layer;
 use crate::lookup::query::FoundIn;
 
@@ -14,6 +14,11 @@ impl Explanation {
     /// The keys are `key`, `found`, `value`, `from`, `strategy`, `convert_to`, `levels`, `leaves`,
     /// `decisions`, `references`, `difference` and `errors`.
     pub fn to_value(&self, sources: &SourceMap) -> Value {
+        self.to_value_in(Terms::Hiera, sources)
+    }
+
+    /// Like [`Self::to_value`], for any kind of site.
+    pub fn to_value_in(&self, terms: Terms, sources: &SourceMap) -> Value {
         let place = |origin| place(origin, sources);
         let mut fields = vec![("key", text(&self.key))];
         match &self.result {
@@ -35,7 +40,7 @@ impl Explanation {
                 fields.push(("errors", Value::list(messages)));
             }
         }
-        fields.push(("strategy", self.strategy_value(sources)));
+        fields.push(("strategy", self.strategy_value(terms, sources)));
         if let Some((to, origin)) = &self.convert_to {
             fields.push(("convert_to", object([("type", text(to)), ("set_at", place(*origin))])));
         }
@@ -71,13 +76,14 @@ impl Explanation {
         object(fields)
     }
 
-    fn strategy_value(&self, sources: &SourceMap) -> Value {
+    fn strategy_value(&self, terms: Terms, sources: &SourceMap) -> Value {
         let mut fields = vec![("name", text(self.strategy))];
         match &self.strategy_source {
             StrategySource::Default => fields.push(("set_by", text("default"))),
             StrategySource::Query => fields.push(("set_by", text("query"))),
             StrategySource::LookupOptions { pattern, origin } => {
-                fields.push(("set_by", text("lookup_options")));
+                let section = if terms == Terms::Hiera { "lookup_options" } else { "merge" };
+                fields.push(("set_by", text(section)));
                 fields.push(("pattern", text(pattern)));
                 fields.push(("set_at", place(*origin, sources)));
             }

@@ -44,6 +44,19 @@ pub struct Explanation {
     pub difference: Option<String>,
 }
 
+/// Chooses the words of an explanation, which other kinds of site use too.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Terms {
+    /// Levels are in Hiera's layers, and `lookup_options` set the strategy.
+    #[default]
+    Hiera,
+    /// Each level is a file, and the section `merge` sets the strategy.
+    Layers,
+    /// Likewise, but each level is a section of one document.
+    Document,
+}
+
 /// Where a strategy was set.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StrategySource {
@@ -143,7 +156,7 @@ impl Host<'_> {
             difference: None,
         };
         if let Some(log) = run.log.take() {
-            let dug = |(path, d): &(Path, Decision)| Some((dug(path, key.segments())?, *d));
+            let dug = |(path, d): &(Path, Decision)| Some((key.below(path)?, *d));
             explanation.decisions = log.iter().filter_map(dug).collect();
         }
         self.explain_strategy(key, query, &mut explanation);
@@ -194,16 +207,19 @@ impl Explanation {
     }
 }
 
-/// Strips a dotted key's segments from a path. Returns `None` if the two diverge.
-fn dug(path: &Path, segments: &[Segment]) -> Option<Path> {
-    let is_there = |(step, segment): (&Step, &Segment)| match (step, segment) {
-        (Step::Key(key), Segment::Name(name)) => key == name,
-        (Step::Key(key), Segment::Number(number)) => key.to_string() == number.to_string(),
-        (Step::Index(at), Segment::Number(number)) => i64::try_from(*at) == Ok(*number),
-        (Step::Index(_), Segment::Name(_)) => false,
-    };
-    let rest = || path.steps().iter().skip(segments.len()).copied().collect();
-    path.steps().iter().zip(segments).all(is_there).then(rest)
+impl LookupKey {
+    /// Strips the segments after the root from a path into the root's value. Returns `None` if the two diverge.
+    pub fn below(&self, path: &Path) -> Option<Path> {
+        let segments = self.segments();
+        let is_there = |(step, segment): (&Step, &Segment)| match (step, segment) {
+            (Step::Key(key), Segment::Name(name)) => key == name,
+            (Step::Key(key), Segment::Number(number)) => key.to_string() == number.to_string(),
+            (Step::Index(at), Segment::Number(number)) => i64::try_from(*at) == Ok(*number),
+            (Step::Index(_), Segment::Name(_)) => false,
+        };
+        let rest = || path.steps().iter().skip(segments.len()).copied().collect();
+        path.steps().iter().zip(segments).all(is_there).then(rest)
+    }
 }
 
 /// Appends a path to a key.

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use strata_value::Origin;
 
 use super::text::Locator;
-use super::{LevelReport, Outcome};
+use super::{LevelReport, Outcome, Terms};
 use crate::hierarchy::Layer;
 
 /// Levels that share a line.
@@ -19,6 +19,7 @@ struct Line<'a> {
 /// Writes the levels under their layers. Folding summarizes adjacent levels that lack the key.
 pub(super) fn level_lines(
     levels: &[LevelReport],
+    terms: Terms,
     is_folded: bool,
     locator: &Locator<'_>,
     out: &mut String,
@@ -29,7 +30,7 @@ pub(super) fn level_lines(
     let lines: Vec<Line<'_>> = levels
         .chunk_by(share_line)
         .map(|levels| match levels {
-            [level] => Line { levels, row: Some(row(level, locator)) },
+            [level] => Line { levels, row: Some(row(level, terms, locator)) },
             _ => Line { levels, row: None },
         })
         .collect();
@@ -42,7 +43,7 @@ pub(super) fn level_lines(
     let mut above: Option<&LevelReport> = None;
     for Line { levels, row } in &lines {
         if above.is_none_or(|above| !same_layer(above, &levels[0])) {
-            let _ = writeln!(out, "  {}", heading(&levels[0]));
+            let _ = writeln!(out, "  {}", heading(&levels[0], terms));
         }
         above = levels.last();
         let line = match row {
@@ -58,8 +59,10 @@ fn same_layer(a: &LevelReport, b: &LevelReport) -> bool {
     a.layer == b.layer && a.is_default == b.is_default
 }
 
-fn heading(level: &LevelReport) -> String {
+fn heading(level: &LevelReport, terms: Terms) -> String {
     let layer = match &level.layer {
+        _ if terms == Terms::Layers => "layers".to_owned(),
+        _ if terms == Terms::Document => "sections".to_owned(),
         Layer::Global => "global".to_owned(),
         Layer::Environment => "environment".to_owned(),
         Layer::Module(name) if level.is_default => format!("module {name}, default hierarchy"),
@@ -96,8 +99,8 @@ fn count(levels: &[LevelReport]) -> String {
     parts.join(", ")
 }
 
-fn row(level: &LevelReport, locator: &Locator<'_>) -> [String; 3] {
-    let (outcome, origin) = outcome(&level.outcome);
+fn row(level: &LevelReport, terms: Terms, locator: &Locator<'_>) -> [String; 3] {
+    let (outcome, origin) = outcome(&level.outcome, terms);
     let shown = match (&level.outcome, &level.place) {
         (Outcome::Failed(why), None) => why.clone(),
         (Outcome::Failed(why), Some(place)) => format!("{}: {why}", locator.shorten(place)),
@@ -108,7 +111,7 @@ fn row(level: &LevelReport, locator: &Locator<'_>) -> [String; 3] {
 }
 
 /// Returns an outcome's label and the location of its value.
-fn outcome(outcome: &Outcome) -> (Cow<'static, str>, Origin) {
+fn outcome(outcome: &Outcome, terms: Terms) -> (Cow<'static, str>, Origin) {
     let (words, origin) = match outcome {
         Outcome::Won(origin) => ("won", *origin),
         Outcome::Merged(origin) => ("merged", *origin),
@@ -116,6 +119,8 @@ fn outcome(outcome: &Outcome) -> (Cow<'static, str>, Origin) {
         Outcome::Present(origin) => ("has the key", *origin),
         Outcome::NoSuchKey => ("no such key", Origin::NONE),
         Outcome::NoKeys => ("holds no keys", Origin::NONE),
+        Outcome::Missing if terms == Terms::Document => ("no section", Origin::NONE),
+        Outcome::NoMatch if terms == Terms::Document => ("not searched", Origin::NONE),
         Outcome::Missing => ("file missing", Origin::NONE),
         Outcome::NoMatch => ("no file", Origin::NONE),
         Outcome::Undefined(names) => {

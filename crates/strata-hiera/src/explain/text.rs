@@ -9,7 +9,7 @@ use strata_value::json::is_printable;
 use strata_value::{Origin, Path};
 
 use super::rows::level_lines;
-use super::{Explanation, LevelReport, Outcome, StrategySource, below, brief};
+use super::{Explanation, LevelReport, Outcome, StrategySource, Terms, below, brief};
 use crate::lookup::query::FoundIn;
 
 /// How much detail an explanation shows.
@@ -33,20 +33,28 @@ impl Explanation {
     ///
     /// In a long hierarchy, levels without the key are summarized.
     pub fn text(&self, detail: Detail, sources: &SourceMap) -> String {
-        self.write(detail, self.levels.len() > LEVELS, sources)
+        self.text_in(Terms::Hiera, detail, false, sources)
     }
 
     /// Like [`Self::text`], but lists every level.
     pub fn full_text(&self, detail: Detail, sources: &SourceMap) -> String {
-        self.write(detail, false, sources)
+        self.text_in(Terms::Hiera, detail, true, sources)
     }
 
-    fn write(&self, detail: Detail, is_folded: bool, sources: &SourceMap) -> String {
+    /// Like [`Self::text`] or [`Self::full_text`], for any kind of site.
+    pub fn text_in(
+        &self,
+        terms: Terms,
+        detail: Detail,
+        is_full: bool,
+        sources: &SourceMap,
+    ) -> String {
+        let is_folded = !is_full && self.levels.len() > LEVELS;
         let mut out = String::new();
         self.headline(sources, &mut out);
         let locator = Locator::new(self, sources);
-        self.strategy_line(&locator, &mut out);
-        level_lines(&self.levels, is_folded, &locator, &mut out);
+        self.strategy_line(terms, &locator, &mut out);
+        level_lines(&self.levels, terms, is_folded, &locator, &mut out);
         self.decision_lines(&locator, &mut out);
         self.reference_lines(&locator, &mut out);
         if detail == Detail::Leaves {
@@ -79,7 +87,7 @@ impl Explanation {
         };
     }
 
-    fn strategy_line(&self, locator: &Locator<'_>, out: &mut String) {
+    fn strategy_line(&self, terms: Terms, locator: &Locator<'_>, out: &mut String) {
         let _ = match &self.strategy_source {
             StrategySource::Default => {
                 let unknown = |level: &LevelReport| matches!(level.outcome, Outcome::Failed(_));
@@ -91,6 +99,9 @@ impl Explanation {
                 writeln!(out, "  strategy   {} (default{known})", self.strategy)
             }
             StrategySource::Query => writeln!(out, "  strategy   {} (requested)", self.strategy),
+            StrategySource::LookupOptions { origin, .. } if terms != Terms::Hiera => {
+                writeln!(out, "  strategy   {}, set at {}", self.strategy, locator.of(*origin))
+            }
             StrategySource::LookupOptions { pattern, origin } => {
                 let place = locator.of(*origin);
                 writeln!(

@@ -1,9 +1,11 @@
 //! Digging into a value with the segments of a dotted key.
 
+use strata_diagnostics::Diagnostic;
 use strata_value::{Key, Kind, Value};
 
 use crate::dialect::Dialect;
-use crate::lookup::dotted_key::Segment;
+use crate::error::{self, span};
+use crate::lookup::dotted_key::{LookupKey, Segment};
 
 /// A segment that does not apply to its value.
 #[derive(Debug)]
@@ -13,6 +15,18 @@ pub(crate) struct DigError {
     /// The kind of value, such as `a string`.
     pub found: String,
     pub help: &'static str,
+}
+
+impl LookupKey {
+    /// Follows the segments after the root into the root's value. Returns `None` if a step is missing.
+    pub fn dig(&self, value: &Value, dialect: Dialect) -> Result<Option<Value>, Box<Diagnostic>> {
+        dig(value, self.segments(), dialect).map_err(|DigError { at, found, help }| {
+            let segment = &self.segments()[at];
+            let message =
+                format!("cannot apply the segment `{segment}` of `{}` to {found}", self.as_str());
+            error::error(error::Kind::Dig, message).at(span(value.origin()), "").hint(help).into()
+        })
+    }
 }
 
 /// Follows the segments into a value. Returns `None` if a step is missing or applies to null.

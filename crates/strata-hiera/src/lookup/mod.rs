@@ -17,12 +17,11 @@ use strata_merge::Strategy;
 use strata_value::{Key, Map, Origin, Value};
 
 use crate::backends::Source;
-use crate::error::{Kind, Outcome, error, span};
+use crate::error::Outcome;
 use crate::explain::Reference;
 use crate::hierarchy::{Layer, Level, Provider};
 use crate::host::Host;
 use crate::index::Unknown;
-use crate::lookup::dig::dig;
 use crate::lookup::dotted_key::LookupKey;
 use crate::lookup::invocation::Invocation;
 use crate::lookup::merge::fold;
@@ -210,17 +209,7 @@ impl Host<'_> {
         if key.segments().is_empty() {
             return Ok(Some(value));
         }
-        dig(&value, key.segments(), self.dialect).map_err(|failure| {
-            let segment = &key.segments()[failure.at];
-            let message = format!(
-                "cannot apply the segment `{segment}` of `{}` to {}",
-                key.as_str(),
-                failure.found
-            );
-            let diagnostic =
-                error(Kind::Dig, message).at(span(value.origin()), "").hint(failure.help);
-            run.with_chain(diagnostic).into()
-        })
+        key.dig(&value, self.dialect).map_err(|error| run.with_chain(*error).into())
     }
 }
 

@@ -65,6 +65,16 @@ pub(crate) enum ExpansionKind {
     Count,
 }
 
+impl ExpansionKind {
+    /// The name of the argument.
+    pub(crate) const fn name(self) -> &'static str {
+        match self {
+            Self::ForEach => "for_each",
+            Self::Count => "count",
+        }
+    }
+}
+
 impl Expansion {
     pub(super) fn read(content: &Content<'_>, errors: &mut Vec<Diagnostic>) -> Option<Self> {
         let (for_each, count) = (content.attribute("for_each"), content.attribute("count"));

@@ -106,6 +106,7 @@ impl Run<'_> {
         let (for_each, marks) = self.evaluate(instance, uses, scope, &dynamic.for_each)?.unmark();
         of.marks |= marks;
         let span = dynamic.for_each.span;
+        self.check_decided(&for_each, span)?;
         let Some(elements) = for_each.elements() else {
             let what = for_each.kind_phrase();
             let message = format!("`for_each` cannot iterate over {what}");
@@ -144,6 +145,7 @@ impl Run<'_> {
         label: &Expression,
     ) -> Result<Key, Blocked> {
         let value = self.evaluate(instance, uses, scope, label)?;
+        self.check_decided(&value, label.span)?;
         if let Some(text) = value.as_str() {
             return Ok(Key::new(text));
         }

@@ -28,6 +28,7 @@ impl Run<'_> {
     ) -> Result<Vec<Expanded>, Blocked> {
         let Some(expansion) = expansion else { return Ok(vec![(None, None)]) };
         let value = self.value(instance, &expansion.uses, None, &expansion.expression)?;
+        self.check_decided(&value, expansion.expression.span)?;
         let expanded = match expansion.kind {
             ExpansionKind::ForEach => for_each(&value),
             ExpansionKind::Count => count(&value),

@@ -3,7 +3,9 @@
 mod block;
 mod call;
 mod dependencies;
+mod derivation;
 mod expand;
+mod inspection;
 mod instance;
 mod keys;
 mod notify;
@@ -13,4 +15,7 @@ mod scope;
 mod subscribe;
 mod variable;
 
+pub use derivation::Step;
+pub use inspection::Inspection;
 pub(crate) use run::run;
+pub(crate) use scope::OPAQUE;

@@ -25,6 +25,18 @@ pub(super) struct Evaluated {
     /// The value of a reference to the instance.
     pub(super) handle: Value,
     pub(super) dependencies: Dependencies,
+    pub(super) place: Place,
+}
+
+/// Where a resource instance was evaluated.
+#[derive(Clone)]
+pub(super) struct Place {
+    /// The module instance.
+    pub(super) instance: usize,
+    /// An index into the module's resources.
+    pub(super) declaration: usize,
+    /// The variable `each` or `count`.
+    pub(super) each: Option<Map>,
 }
 
 impl Run<'_> {
@@ -54,12 +66,12 @@ impl Run<'_> {
                     return Err(Blocked);
                 }
                 let scope = scope.child();
-                let scope = match each {
+                let scope = match each.clone() {
                     Some(each) => scope.with_variables(each),
                     None => scope,
                 };
                 match run.body(instance, &declaration.uses, &scope, &declaration.body) {
-                    Ok(map) => attributes.push((key, map)),
+                    Ok(map) => attributes.push((key, each, map)),
                     Err(Blocked) => is_blocked = true,
                 }
             }
@@ -67,9 +79,10 @@ impl Run<'_> {
         })??;
         let mut indices = Vec::with_capacity(attributes.len());
         let mut handles = Vec::with_capacity(attributes.len());
-        for (key, attributes) in attributes {
+        for (key, each, attributes) in attributes {
             indices.push((key, self.resources.len() as u32));
-            handles.push((key, self.make(instance, declaration, key, attributes, &dependencies)));
+            let place = Place { instance, declaration: at, each };
+            handles.push((key, self.make(place, key, attributes, &dependencies)));
         }
         let all = Dependencies::of(indices.iter().map(|(_, at)| *at).collect());
         Ok(Declared::Known { instances: indices, all, value: combine(expansion, handles) })
@@ -100,6 +113,7 @@ impl Run<'_> {
                     .hint("use a different value, or wrap it in `nonsensitive(…)` if it is not a secret"),
             ));
         }
+        self.check_decided(value, expression.span)?;
         value.as_bool().ok_or_else(|| {
             let message = format!(
                 "a `control` condition must be true or false, found {}",
@@ -160,13 +174,13 @@ impl Run<'_> {
     /// Records a resource instance and returns its handle.
     fn make(
         &mut self,
-        instance: usize,
-        declaration: &Declaration,
+        place: Place,
         key: Option<InstanceKey>,
         attributes: Map,
         dependencies: &Dependencies,
     ) -> Value {
-        let of = &self.instances[instance];
+        let of = &self.instances[place.instance];
+        let declaration = &self.module(place.instance).resources[place.declaration];
         let (ty, name) = (declaration.ty, declaration.name);
         let id: Arc<str> = format!("{}{ty}.{name}{}", of.prefix, suffix(key)).into();
         // The label is only the default for `name`.
@@ -188,6 +202,7 @@ impl Run<'_> {
             resource,
             handle: handle.clone(),
             dependencies: dependencies.clone(),
+            place,
         });
         handle
     }

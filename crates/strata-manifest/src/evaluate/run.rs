@@ -23,6 +23,8 @@ pub(super) struct Run<'r> {
     pub(super) interrupt: &'r AtomicBool,
     pub(super) facts: &'r Value,
     pub(super) errors: Errors,
+    /// Whether some variables have unknown parts, which stand for encrypted values.
+    pub(super) has_opaque_values: bool,
     collected: Assets,
     /// Each module's asset-collecting functions.
     pub(super) functions: Vec<Functions>,
@@ -51,30 +53,15 @@ pub(crate) fn run(
     values: &Map,
     interrupt: &AtomicBool,
 ) -> Result<Draft, Vec<Diagnostic>> {
-    let mut run = Run::new(configuration, facts, interrupt);
-    run.root(values);
-    for (path, task) in &configuration.order {
-        for at in 0..run.by_path[*path].len() {
-            let instance = run.by_path[*path][at];
-            if run.should_stop() {
-                return Err(run.errors.into_list());
-            }
-            if run.instances[instance].is_invalid {
-                run.validate_only(instance, *task);
-            } else {
-                run.task(instance, *task);
-            }
-        }
-    }
-    if run.errors.is_empty() && run.connect_notified().is_ok() {
-        Ok(run.draft())
-    } else {
-        Err(run.errors.into_list())
-    }
+    Run::new(configuration, facts, interrupt).all_tasks(values).map(Run::draft)
 }
 
 impl<'r> Run<'r> {
-    fn new(configuration: &'r Configuration, facts: &'r Value, interrupt: &'r AtomicBool) -> Self {
+    pub(super) fn new(
+        configuration: &'r Configuration,
+        facts: &'r Value,
+        interrupt: &'r AtomicBool,
+    ) -> Self {
         let collected = Assets::default();
         let per_host = |(module, shared): (&crate::declaration::Module, &Arc<Functions>)| {
             functions::per_host(&configuration.cache, &module.directory, shared, &collected)
@@ -85,6 +72,7 @@ impl<'r> Run<'r> {
             interrupt,
             facts,
             errors: Errors::default(),
+            has_opaque_values: false,
             functions: functions.map(per_host).collect(),
             collected,
             instances: Vec::new(),
@@ -95,6 +83,28 @@ impl<'r> Run<'r> {
             blocks: 0,
             declared: 0,
             dependency_count: 0,
+        }
+    }
+
+    pub(super) fn all_tasks(mut self, values: &Map) -> Result<Self, Vec<Diagnostic>> {
+        self.root(values);
+        for (path, task) in &self.configuration.order {
+            for at in 0..self.by_path[*path].len() {
+                let instance = self.by_path[*path][at];
+                if self.should_stop() {
+                    return Err(self.errors.into_list());
+                }
+                if self.instances[instance].is_invalid {
+                    self.validate_only(instance, *task);
+                } else {
+                    self.task(instance, *task);
+                }
+            }
+        }
+        if self.errors.is_empty() && self.connect_notified().is_ok() {
+            Ok(self)
+        } else {
+            Err(self.errors.into_list())
         }
     }
 

@@ -2,7 +2,7 @@
 
 use strata_diagnostics::{Code, Diagnostic, Span};
 use strata_eval::{Scope, functions};
-use strata_value::{Entry, Key, Map, Origin, Value};
+use strata_value::{Entry, Key, Kind, Map, Origin, Value};
 
 use super::instance::{Called, Declared, Slot};
 use super::keys::KEYS;
@@ -12,6 +12,7 @@ use crate::reference::{Target, Uses};
 use crate::types::Mismatch;
 
 pub(super) const LEFT_OUT: Code = "config-left-out";
+pub(crate) const OPAQUE: Code = "config-opaque";
 
 pub(super) fn entry(key: Key, value: Value) -> Entry {
     Entry { key, key_origin: Origin::NONE, value }
@@ -72,7 +73,7 @@ impl Run<'_> {
         expression: &Expression,
     ) -> Result<Value, Blocked> {
         match expression.program.evaluate(scope) {
-            Ok(value) if !value.contains_unknown() => Ok(value),
+            Ok(value) if self.has_opaque_values || !value.contains_unknown() => Ok(value),
             Ok(_) => Err(self.fail(
                 Diagnostic::error("config-unknown", "the value is not known")
                     .at(expression.span, "a required value is null")
@@ -86,6 +87,20 @@ impl Run<'_> {
                 Err(Blocked)
             }
         }
+    }
+
+    /// Fails if an encrypted value decides which resources or blocks there are.
+    pub(super) fn check_decided(&mut self, value: &Value, span: Span) -> Result<(), Blocked> {
+        let is_open = match value.kind() {
+            Kind::Unknown(_) => true,
+            Kind::Set(_) => value.contains_unknown(),
+            _ => false,
+        };
+        if !is_open {
+            return Ok(());
+        }
+        let error = Diagnostic::error(OPAQUE, "the resources depend on an encrypted value");
+        Err(self.fail(error.at(span, "").hint("`strata compile` decrypts it")))
     }
 
     pub(super) fn report_mismatches(

@@ -75,6 +75,9 @@ impl<'r> Run<'r> {
             return;
         };
         let condition = condition.reveal(condition.marks());
+        if !condition.is_known() {
+            return;
+        }
         let span = validation.condition.span;
         let error = match condition.as_bool() {
             Some(true) => return,

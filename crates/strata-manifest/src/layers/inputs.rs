@@ -103,7 +103,7 @@ impl<'s> Inputs<'s> {
         let vars = vars.unwrap_or_default();
         let (read, usage) = manifest_read.unwrap_or_else(|| {
             let deep = vec![false; variables.len()];
-            (Manifest { deep, layers: Vec::new() }, Usage::default())
+            (Manifest { deep, ..Manifest::default() }, Usage::default())
         });
         let usage = usage.and(vars.usage);
         usage.check().map_err(|exceeded| {

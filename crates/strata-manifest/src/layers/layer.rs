@@ -1,9 +1,11 @@
 //! Checks a layer or vars file against the declared variables.
 
+use std::sync::Arc;
+
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span, did_you_mean};
 use strata_value::{Key, Map, Origin, Step, Value};
 
-use super::data::{self, span};
+use super::data::{self, Data, span};
 use super::usage::Usage;
 use crate::Variables;
 use crate::types::{Extent, Form, Problem};
@@ -13,6 +15,10 @@ use crate::types::{Extent, Form, Problem};
 pub(super) struct Content {
     /// Variable indices and their raw values.
     pub(super) values: Vec<(usize, Value)>,
+    /// The same by name, with the locations of the names.
+    pub(super) map: Map,
+    /// The file, if it was kept.
+    pub(super) source: Option<Arc<SourceFile>>,
     pub(super) usage: Usage,
     pub(super) is_secret: bool,
 }
@@ -37,6 +43,10 @@ impl Rules<'_> {
         if !self.is_secret && self.is_encrypted(&data.map) {
             return Err(encrypted(file, self.is_layer).into());
         }
+        self.content(data)
+    }
+
+    pub(super) fn content(self, data: Data) -> Result<Content, Diagnostics> {
         let mut values = Vec::with_capacity(data.map.len());
         let mut errors = Diagnostics::new();
         for entry in &data.map {
@@ -51,7 +61,8 @@ impl Rules<'_> {
         if !errors.is_empty() {
             return Err(errors);
         }
-        Ok(Content { values, usage: data.usage, is_secret: self.is_secret })
+        let Data { map, usage } = data;
+        Ok(Content { values, map, source: None, usage, is_secret: self.is_secret })
     }
 
     /// Detects `sops` metadata under the key `sops`. A variable may have that name too, but the

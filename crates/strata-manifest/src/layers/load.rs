@@ -1,15 +1,17 @@
 //! Reads, checks and caches layer files.
 //!
 //! A layer is first parsed without locations. Only a layer with errors is added to the source map
-//! and parsed again, so the source map does not grow with the number of hosts.
+//! and parsed again, so the source map does not grow with the number of hosts. An
+//! [`Inspector`](super::Inspector) keeps all layers instead.
 
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 
 use super::cache::Generations;
-use super::data::{self, span};
+use super::data::{self, Data, span};
 use super::layer::{Content, Rules};
+use super::opaque;
 use super::schema::Layer;
 use super::usage::{Exceeded, Usage};
 use crate::limits::MAX_READ;
@@ -36,6 +38,7 @@ pub(super) struct Loader<'s> {
     pub(super) deep: Vec<bool>,
     /// The manifest's directory as given, with a trailing `/`. May be empty.
     pub(super) directory: String,
+    keeps_everything: bool,
     cache: Mutex<Generations<(String, bool), Cell>>,
 }
 
@@ -48,7 +51,22 @@ impl<'s> Loader<'s> {
         directory: String,
     ) -> Self {
         let cache = Mutex::new(Generations::new(CACHED_BYTES));
-        Self { sources, files, sops: None, variables, deep, directory, cache }
+        Self {
+            sources,
+            files,
+            sops: None,
+            variables,
+            deep,
+            directory,
+            keeps_everything: false,
+            cache,
+        }
+    }
+
+    /// Gives each layer its locations, and never reads one twice.
+    pub(super) fn keep_everything(&mut self) {
+        self.keeps_everything = true;
+        self.cache = Mutex::new(Generations::new(u64::MAX));
     }
 
     /// Loads a layer's file. Concurrent requests for the same file share one read.
@@ -90,6 +108,9 @@ impl<'s> Loader<'s> {
             return Ok(None);
         };
         self.sources.add_name(name.as_str());
+        if self.keeps_everything && !(layer.is_encrypted && self.sops.is_some()) {
+            return self.located(layer, &name, bytes.into_vec()).map(Some);
+        }
         if layer.is_encrypted {
             return self.decrypted(layer, &name, &bytes).map(Some);
         }
@@ -104,6 +125,20 @@ impl<'s> Loader<'s> {
                 .map(Some)
                 .map_err(Failure::of_configuration),
         }
+    }
+
+    /// Reads a layer into the source map. An encrypted one stays so.
+    fn located(&self, layer: &Layer, name: &str, bytes: Vec<u8>) -> Result<Content, Failure> {
+        let file = self.sources.add_private(name, decoded(layer, name, bytes)?);
+        let content = if layer.is_encrypted {
+            let data = data::read(&file).map_err(Failure::of_configuration)?;
+            let map = opaque::variables(&data.map)
+                .ok_or_else(|| not_encrypted(layer, name, file.text()))?;
+            self.rules(true).content(Data { map, ..data })
+        } else {
+            self.rules(false).read(&file)
+        };
+        Ok(Content { source: Some(file), ..content.map_err(Failure::of_configuration)? })
     }
 
     /// Checks a plain layer again, hiding member names of variables that the host's other layers

@@ -9,8 +9,10 @@ mod data;
 mod explanation;
 mod finish;
 mod inputs;
+mod inspector;
 mod layer;
 mod load;
+pub(crate) mod opaque;
 mod prefix;
 mod schema;
 mod select;
@@ -20,6 +22,7 @@ mod usage;
 pub use data::{check_facts, read_facts};
 pub use explanation::Explanation;
 pub use inputs::{Inputs, Resolved};
+pub use inspector::{Inspector, LayerFile, LayerRule};
 pub use strata_diagnostics::messages::LAYERS as PAGES;
 
 #[doc(hidden)]

@@ -78,6 +78,26 @@ impl Template {
         &self.text
     }
 
+    pub(super) fn facts(&self) -> impl Iterator<Item = &[Key]> {
+        self.parts.iter().filter_map(|part| match part {
+            Part::Literal(_) => None,
+            Part::Fact(names, _) => Some(&names[..]),
+        })
+    }
+
+    pub(super) fn glob(&self) -> String {
+        let mut glob = String::new();
+        for part in &self.parts {
+            match part {
+                Part::Literal(text) => glob.push_str(&strata_files::escape_glob(text)),
+                // Two stars would also match `/`.
+                Part::Fact(..) if glob.ends_with('*') => {}
+                Part::Fact(..) => glob.push('*'),
+            }
+        }
+        glob
+    }
+
     /// Interpolates a host's facts. Errors never contain a fact's value.
     pub(super) fn path(&self, facts: &Value) -> Result<String, PathError> {
         let mut path = String::with_capacity(self.text.len());

@@ -4,7 +4,7 @@ pub(crate) mod message;
 mod resolve;
 
 use strata_diagnostics::Span;
-use strata_value::Key;
+use strata_value::{Key, Path};
 
 use crate::InstanceKey;
 use crate::declaration::{ExpansionKind, Module};
@@ -30,6 +30,8 @@ pub(crate) struct Use {
     /// The step that names the resource or module. Evaluation fails there if the target is
     /// disabled.
     pub(crate) name_span: Span,
+    /// The literal steps into the target, such as `port` in `var.web.port`.
+    pub(crate) path: Path,
 }
 
 /// The target of a reference, as an index into the module's declarations.
@@ -50,6 +52,7 @@ pub(crate) enum Target {
     Everything(usize),
     /// `each` or `count`.
     Instance,
+    Facts,
 }
 
 /// The declarations that must be in scope, without duplicates.

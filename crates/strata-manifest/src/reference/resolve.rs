@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use strata_diagnostics::Diagnostic;
 use strata_eval::static_analysis::StepKind;
-use strata_value::{Key, Kind};
+use strata_value::{Key, Kind, Path, Step};
 
 use super::{Members, Target, Use, Uses, message};
 use crate::InstanceKey;
@@ -33,7 +33,8 @@ impl Resolver<'_> {
                 Ok(Some(target)) => {
                     let step = if written.root() == "module" { 1 } else { 2 };
                     let name_span = written.steps.get(step).map_or(written.span, |(_, span)| *span);
-                    uses.list.push(Use { target, span: written.span, name_span });
+                    let path = path_into(target, written);
+                    uses.list.push(Use { target, span: written.span, name_span, path });
                 }
                 Err(error) if self.errors.len() < MAX_ERRORS => self.errors.push(*error),
                 Ok(None) | Err(_) => {}
@@ -54,7 +55,7 @@ impl Resolver<'_> {
         }
     }
 
-    /// Returns `None` for names that are always in scope, such as `facts`.
+    /// Returns `None` for names that are always in scope, such as `path`.
     fn target(
         &self,
         written: &RawReference,
@@ -65,8 +66,9 @@ impl Resolver<'_> {
             _ => Err(message::no_instance(written.root(), written.span).into()),
         };
         match written.root() {
+            "facts" => Ok(Some(Target::Facts)),
             // Types may be the second argument of `convert`.
-            "facts" | "path" | "string" | "number" | "bool" | "any" => Ok(None),
+            "path" | "string" | "number" | "bool" | "any" => Ok(None),
             "each" => instance(ExpansionKind::ForEach),
             "count" => instance(ExpansionKind::Count),
             "var" => {
@@ -153,7 +155,7 @@ impl Resolver<'_> {
                 Target::Resource(at, _) => drop(resources.insert(at)),
                 Target::Whole(call) => drop(calls.insert(call, None)),
                 Target::Output { call, output } => drop(outputs.insert((call, output))),
-                Target::Everything(_) | Target::Instance => {}
+                Target::Everything(_) | Target::Instance | Target::Facts => {}
             }
         }
         for (call, output) in outputs {
@@ -191,6 +193,20 @@ fn find(
         let known: Vec<Key> = names.keys().copied().collect();
         message::unknown(what, name, &known, span).into()
     })
+}
+
+/// Returns the steps after those that name the target.
+fn path_into(target: Target, written: &RawReference) -> Path {
+    let name_length = match target {
+        Target::Facts | Target::Instance => 1,
+        Target::Variable(_) | Target::Local(_) | Target::Whole(_) | Target::Everything(_) => 2,
+        Target::Resource(..) | Target::Output { .. } => 3,
+    };
+    let step = |at| match instance_key(written, at)? {
+        InstanceKey::Name(name) => Some(Step::Key(name)),
+        InstanceKey::Index(index) => usize::try_from(index).ok().map(Step::Index),
+    };
+    (name_length..).map_while(step).collect()
 }
 
 fn instance_key(written: &RawReference, at: usize) -> Option<InstanceKey> {

@@ -4,6 +4,7 @@ use strata_diagnostics::did_you_mean;
 use strata_value::{BigNumber, Key, Kind, Map, Origin, Path, Seq, Step, Value};
 
 use super::{Extent, Form, Member, Mismatch, Presence, Problem, Type, TypeKind};
+use crate::layers::opaque;
 use crate::limits::MAX_MISMATCHES;
 
 pub(super) fn check(ty: &Type, value: &Value, extent: Extent, form: Form<'_>) -> Vec<Mismatch> {
@@ -39,6 +40,7 @@ impl Check<'_> {
         let is_data = matches!(self.form, Form::Data);
         match (&ty.kind, value.kind()) {
             (_, Kind::Unknown(_)) if !is_data => {}
+            (_, Kind::Capsule(capsule)) if is_data && opaque::fits(capsule, &ty.kind) => {}
             (_, Kind::Null) => self.report(ty, value.origin(), Problem::Null(ty.kind.phrase())),
             (TypeKind::String, Kind::String(_)) | (TypeKind::Bool, Kind::Bool(_)) => {}
             (TypeKind::Number, Kind::Int(_) | Kind::Float(_) | Kind::Big(_)) => {

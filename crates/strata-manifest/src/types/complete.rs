@@ -59,6 +59,11 @@ fn set(ty: &Type, seq: &Seq) -> Value {
     if elements.iter().any(Value::contains_unknown) {
         return Value::set_of(elements, Some((*ty.shape.value).clone())).marked(marks);
     }
+    // Encrypted values have no order, and may or may not be equal.
+    if elements.iter().any(Value::contains_capsule) {
+        let elements = Seq::of_type(elements, Some(Arc::clone(&ty.shape.value)));
+        return Value::set_in_order(elements).marked(marks);
+    }
     let mut keyed: Vec<(String, Value)> =
         elements.into_iter().map(|element| (canonical_json(&element), element)).collect();
     keyed.sort_by(|(a, _), (b, _)| a.cmp(b));

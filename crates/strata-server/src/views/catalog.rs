@@ -4,16 +4,17 @@ use maud::{Markup, html};
 use strata_site::catalog::forms::{self, Secrets};
 use strata_site::catalog::{HostCatalog, Reason, Resource, reason_of};
 use strata_site::records::{self, list, record};
-use strata_site::{HostId, Location, State};
-use strata_value::{Entry, Value};
+use strata_site::{Fleet, HostId, Location, State};
+use strata_value::{Key, Value};
 
 use super::paging::Paging;
 use super::{Context, View};
 use crate::Route;
 use crate::html::{self, Page, count, thousands};
 use crate::problem::Problem;
+use crate::snapshot::Snapshot;
 
-const RESOURCES: usize = 100;
+pub(super) const RESOURCES: usize = 100;
 /// The most characters of an attribute on a page.
 const WIDTH: usize = 300;
 
@@ -28,10 +29,10 @@ pub(super) struct CatalogView<'c> {
 }
 
 impl<'c> CatalogView<'c> {
-    pub(super) fn new(context: Context<'c>, name: &str) -> Result<Self, Problem> {
+    pub(super) fn new(context: Context<'c>, fleet: &Fleet, name: &str) -> Result<Self, Problem> {
         let site = context.site();
         let host = site.host(name)?;
-        let catalog = site.fleet.catalog_or_failure(host);
+        let catalog = fleet.catalog_or_failure(host);
         let words = context.words();
         let resources = catalog.iter().flat_map(|it| &it.catalog.resources).enumerate();
         let found: Vec<_> =
@@ -59,29 +60,8 @@ impl<'c> CatalogView<'c> {
                     }
                     td { (self.place(catalog.location(resource))) }
                 }
-                @for entry in &resource.parameters { (self.attribute(catalog, entry)) }
-            }
-        }
-    }
-
-    fn attribute(&self, catalog: &HostCatalog, entry: &Entry) -> Markup {
-        let site = self.context.site();
-        let line = forms::line(&entry.value);
-        let start: String = line.chars().take(WIDTH).collect();
-        html! {
-            tr {
-                td.mono { (entry.key) }
-                td { code { (html::wrapping(&start)) @if start.len() < line.len() { "…" } } }
-                td {
-                    @for reason in catalog.reasons(&entry.value) {
-                        @match reason {
-                            Reason::Data(key, _) if site.has_page_for(&key) => div {
-                                a.mono href=(Route::Key(site.name(self.host).into(), key.clone())) { (html::wrapping(&key)) }
-                            },
-                            Reason::Default(name, _) => div.soft { "default of " code { "$" (name) } },
-                            _ => {}
-                        }
-                    }
+                @for entry in &resource.parameters {
+                    (attribute(self.context.site(), self.host, entry.key, &forms::line(&entry.value), catalog.reasons(&entry.value)))
                 }
             }
         }
@@ -123,14 +103,8 @@ impl View for CatalogView<'_> {
                 return Page::new(title, main);
             }
         };
-        let all = catalog.catalog.resources.len();
         let main = html! {
-            h1 { (name) }
-            p.sub {
-                @if self.paging.total < all { (thousands(self.paging.total)) " of " }
-                (count(all, "resource")) " · " (keys)
-            }
-            (html::filter(self.context.address, &[("q", "Filter the resources")]))
+            (heading(self.context, name, self.paging.total, catalog.catalog.resources.len()))
             @if !self.shown.is_empty() {
                 table.stacked.keys.resources { @for resource in self.resources(catalog) { (self.resource(catalog, resource)) } }
             }
@@ -146,10 +120,8 @@ impl View for CatalogView<'_> {
     }
 
     fn json(&self) -> Value {
-        let mut fields = vec![("host", Value::string(self.context.site().name(self.host)))];
-        fields.extend(self.paging.fields());
-        let error = self.catalog.as_ref().err().and_then(State::error);
-        fields.push(("error", error.map_or(Value::NULL, records::error)));
+        let name = self.context.site().name(self.host);
+        let mut fields = head_fields(name, &self.paging, self.catalog.as_ref().err());
         match &self.catalog {
             Ok(catalog) => {
                 let all = catalog.fields(&self.resources(catalog), Secrets::Hidden, true);
@@ -162,4 +134,57 @@ impl View for CatalogView<'_> {
         }
         record(fields)
     }
+}
+
+/// `found` of `all` resources match the filter.
+pub(super) fn heading(context: Context<'_>, host: &str, found: usize, all: usize) -> Markup {
+    html! {
+        h1 { (host) }
+        p.sub {
+            @if found < all { (thousands(found)) " of " }
+            (count(all, "resource")) " · " a href=(Route::Host(host.into())) { "keys" }
+        }
+        (html::filter(context.address, &[("q", "Filter the resources")]))
+    }
+}
+
+/// Shows one row, with links to the keys that the value comes from.
+pub(super) fn attribute(
+    site: &Snapshot,
+    host: HostId,
+    name: Key,
+    line: &str,
+    mut reasons: Vec<Reason>,
+) -> Markup {
+    let start: String = line.chars().take(WIDTH).collect();
+    // A merged key has a reason for each of its files.
+    reasons.dedup_by(|a, b| matches!((a, b), (Reason::Data(a, _), Reason::Data(b, _)) if a == b));
+    html! {
+        tr {
+            td.mono { (name) }
+            td { code { (html::wrapping(&start)) @if start.len() < line.len() { "…" } } }
+            td {
+                @for reason in reasons {
+                    @match reason {
+                        Reason::Data(key, _) if site.has_page_for(&key) => div {
+                            a.mono href=(Route::Key(site.name(host).into(), key.clone())) { (html::wrapping(&key)) }
+                        },
+                        Reason::Default(name, _) => div.soft { "default of " code { "$" (name) } },
+                        _ => {}
+                    }
+                }
+            }
+        }
+    }
+}
+
+pub(super) fn head_fields(
+    host: &str,
+    paging: &Paging,
+    failure: Option<&State>,
+) -> Vec<records::Field> {
+    let mut fields = vec![("host", Value::string(host))];
+    fields.extend(paging.fields());
+    fields.push(("error", failure.and_then(State::error).map_or(Value::NULL, records::error)));
+    fields
 }

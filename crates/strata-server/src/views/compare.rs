@@ -74,7 +74,7 @@ impl<'c> Comparison<'c> {
             }
             _ => return Self::new(context, None, None),
         };
-        let diff = site.fleet.diff_hosts_as_code_merges(hosts, |key| words.matches(key));
+        let diff = site.fleet.compare_hosts(hosts, &|key| words.matches(key));
         Self::new(context, Some(hosts), Some(Arc::new(diff)))
     }
 

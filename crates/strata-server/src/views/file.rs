@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use maud::{Markup, html};
 use strata_site::records::{self, list, number, record};
-use strata_site::{Fate, HostId, Line, parallel};
+use strata_site::{AnyFile, Fate, HostId, Line, parallel};
 use strata_value::Value;
 
 use super::levels::layer_name;
@@ -21,7 +21,7 @@ pub(crate) const LINES_PER_PAGE: usize = 500;
 
 pub(super) struct FileView<'c> {
     context: Context<'c>,
-    data: strata_site::File<'c>,
+    data: Box<dyn AnyFile + 'c>,
     readers: Vec<HostId>,
     lines: Vec<Line>,
     /// The keys that start on each line.
@@ -41,8 +41,8 @@ impl<'c> FileView<'c> {
         lines.retain(|line| is_shown(line.number));
 
         // Fates cost a pass over the hosts for each key, so only those of this page are counted.
-        let shown: Vec<_> = file.keys().filter(|(_, line)| is_shown(*line)).collect();
-        let fates = parallel::map(&shown, |(key, _)| file.fate(key));
+        let shown: Vec<_> = file.keys().into_iter().filter(|(_, line)| is_shown(*line)).collect();
+        let fates = parallel::map(&shown, |(key, line)| file.fate(key, *line));
         let mut keys = BTreeMap::<_, Vec<_>>::new();
         for (&(key, line), fate) in shown.iter().zip(fates) {
             keys.entry(line).or_default().push((key, fate));
@@ -96,7 +96,7 @@ impl<'c> FileView<'c> {
         let fates = self.keys.values().flatten();
         let failed = fates.map(|(_, fate)| fate.failed).max().unwrap_or(0);
         html! {
-            (count(self.data.key_count(), "key")) " on the level " b { (self.data.level().name()) } ", read by "
+            (count(self.data.keys().len(), "key")) " on the level " b { (self.data.level().name) } ", read by "
             @if self.readers.is_empty() { (site.no_readers()) } @else { (self.readers().link(site, host_page)) }
             @if failed > 0 { "; broken files fail the lookups of " (thousands(failed)) }
         }
@@ -136,8 +136,8 @@ impl View for FileView<'_> {
             @for error in &self.errors { (html::finding(site, error)) }
             @if !self.lines.is_empty() {
                 (self.listing())
-            } @else if level.reader().is_none() {
-                p.empty { "Strata cannot run " code { (level.function().0) } ", so it cannot tell which parts of this file are secret." }
+            } @else if !level.is_known {
+                p.empty { "Strata cannot run " code { (level.function) } ", so it cannot tell which parts of this file are secret." }
             } @else if !self.errors.is_empty() {
                 p.empty { "The text is hidden until the error is fixed, because it may have secrets." }
             }
@@ -156,8 +156,8 @@ impl View for FileView<'_> {
         }
         let mut fields = vec![
             ("path", Value::string(self.data.path())),
-            ("layer", Value::string(layer_name(self.data.level().layer()))),
-            ("level", Value::string(self.data.level().name())),
+            ("layer", Value::string(layer_name(self.data.level().layer))),
+            ("level", Value::string(self.data.level().name)),
             ("hosts", self.readers().record(self.context.site())),
             ("errors", list(self.errors.iter().map(Finding::record))),
         ];

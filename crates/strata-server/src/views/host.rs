@@ -6,7 +6,7 @@ use std::sync::Arc;
 use maud::{Markup, html};
 use strata_hiera::Layer;
 use strata_site::records::{self, list, number, record};
-use strata_site::{Error, HostId, HostLevel, Location, State};
+use strata_site::{Error, HostId, LevelOfHost, Location, Place, State};
 use strata_value::Value;
 
 use super::facts::{fact, fact_name, host_fields};
@@ -25,7 +25,7 @@ pub(super) struct HostView<'c> {
     /// The keys of this page, each with its result.
     keys: Vec<KeyRow<'c>>,
     paging: Paging,
-    levels: Vec<HostLevel<'c>>,
+    levels: Vec<LevelOfHost<'c>>,
     /// An error that makes all lookups fail.
     failure: Option<Arc<Error>>,
 }
@@ -51,20 +51,20 @@ impl<'c> HostView<'c> {
         for &key in &found[paging.range()] {
             let merge = context.merge(key)?;
             let (state, locations) = fleet.lookup(id, key, merge.as_ref())?;
-            let depends_on = fleet.depends_on(id, key, merge.as_ref());
+            let depends_on = context.site().depends_on(id, key, merge.as_ref());
             keys.push(KeyRow { key: key.as_str(), state, locations, depends_on });
         }
         let failure = fleet.failure(id);
-        Ok(Self { context, id, key_count, keys, paging, levels: fleet.levels_of(id), failure })
+        Ok(Self { context, id, key_count, keys, paging, levels: fleet.levels(id), failure })
     }
 
     fn side(&self) -> Markup {
         let fleet = &self.context.site().fleet;
         let (modules, own): (Vec<_>, Vec<_>) =
-            self.levels.iter().partition(|it| it.level.layer().is_module());
+            self.levels.iter().partition(|it| it.level.layer.is_module());
         // Modules name many files that do not exist, and nobody misses those.
-        let module_paths = modules.iter().flat_map(|it| &it.paths);
-        let module_files: Vec<_> = module_paths.filter(|it| fleet.file(it).is_some()).collect();
+        let module_places = modules.iter().flat_map(|it| &it.places);
+        let module_files: Vec<_> = module_places.filter(|it| it.file.is_some()).collect();
         // The heading has the name already.
         let own_name = Value::string(self.context.site().name(self.id));
         let mut variables = fleet.variables();
@@ -81,31 +81,31 @@ impl<'c> HostView<'c> {
             }
             h2 { "Levels, highest first" }
             ol.stack {
-                @for HostLevel { level, paths, is_open, .. } in own {
+                @for LevelOfHost { level, places, is_open, .. } in own {
                     li {
-                        (level.name()) @if *level.layer() == Layer::Global { span.soft { " (global)" } }
-                        @if level.reader().is_none() { p.soft { "Strata cannot run " code { (level.function().0) } } }
+                        (level.name) @if *level.layer == Layer::Global { span.soft { " (global)" } }
+                        @if !level.is_known { p.soft { "Strata cannot run " code { (level.function) } } }
                         @else if *is_open { p.soft { "depends on unknown variables" } }
-                        @else if paths.is_empty() { p.soft { "no file" } }
-                        @for path in paths { (self.path(path)) }
+                        @else if places.is_empty() { p.soft { "no " (self.context.site().place_noun()) } }
+                        @for place in places { (self.place(place)) }
                     }
                 }
                 @if !module_files.is_empty() {
                     li { details {
                         summary { "Modules, " (count(module_files.len(), "file")) }
-                        @for path in module_files { (self.path(path)) }
+                        @for place in module_files { (self.place(place)) }
                     } }
                 }
             }
         }
     }
 
-    fn path(&self, path: &str) -> Markup {
+    fn place(&self, Place { name, file, keys, .. }: &Place) -> Markup {
         html! {
-            @if let Some(file) = self.context.site().fleet.file(path) {
-                p { (html::file_link(file.path())) " " span.soft { (count(file.key_count(), "key")) } }
+            @if let Some(path) = file {
+                p { a.mono href=(Route::File(path.clone())) { (html::wrapping(name)) } " " span.soft { (count(*keys, "key")) } }
             } @else {
-                p.soft { span.mono { (html::wrapping(path)) } " " span { "no file" } }
+                p.soft { span.mono { (html::wrapping(name)) } " " span { "no " (self.context.site().place_noun()) } }
             }
         }
     }
@@ -120,8 +120,8 @@ impl View for HostView<'_> {
             h1 { (name) }
             p.sub {
                 @if self.paging.total < self.key_count { (thousands(self.paging.total)) " of " }
-                (count(self.key_count, "key")) " in " (site.environment(self.id)) " · "
-                @if site.fleet.has_catalogs() { a href=(Route::Catalog(name.into())) { "classes and resources" } " · " }
+                (count(self.key_count, "key")) @if site.fleet.hiera().is_some() { " in " (site.environment(self.id)) } " · "
+                @if site.fleet.has_catalogs() { a href=(Route::Catalog(name.into())) { @if site.fleet.hiera().is_some() { "classes and " } "resources" } " · " }
                 a href=(Route::CompareHosts.with("a", name)) { "compare with another host" }
             }
             @if let Some(error) = &self.failure { (html::error(site, error)) }
@@ -153,20 +153,19 @@ impl View for HostView<'_> {
 
     fn json(&self) -> Value {
         let site = self.context.site();
-        let file = |path: &String| {
-            let file = site.fleet.file(path);
+        let file = |place: &Place| {
             record([
-                ("path", Value::string(path)),
-                ("exists", Value::bool(file.is_some())),
-                ("keys", number(file.map_or(0, |file| file.key_count()))),
+                ("path", Value::string(&place.name)),
+                ("exists", Value::bool(place.file.is_some())),
+                ("keys", number(place.keys)),
             ])
         };
-        let levels = self.levels.iter().map(|HostLevel { level, paths, .. }| {
+        let levels = self.levels.iter().map(|LevelOfHost { level, places, .. }| {
             record([
-                ("layer", Value::string(layer_name(level.layer()))),
-                ("name", Value::string(level.name())),
-                ("function", Value::string(level.function().0)),
-                ("files", list(paths.iter().map(file))),
+                ("layer", Value::string(layer_name(level.layer))),
+                ("name", Value::string(level.name)),
+                ("function", Value::string(level.function)),
+                ("files", list(places.iter().map(file))),
             ])
         });
         let keys = self.keys.iter().map(|KeyRow { key, state, locations, depends_on }| {

@@ -60,7 +60,7 @@ impl<'c> HostList<'c> {
     }
 
     fn first_file(&self, host: HostId) -> Option<String> {
-        let fleet = &self.context.site().fleet;
+        let fleet = self.context.site().fleet.hiera()?;
         let mut levels = fleet.levels_of(host);
         levels.retain(|it| !it.level.layer().is_module());
         // A file of secrets may come first, but all hosts read it.

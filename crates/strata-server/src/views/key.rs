@@ -6,7 +6,7 @@ use std::sync::Arc;
 use maud::{Markup, html};
 use strata_hiera::{Explanation, LookupKey, Query, StrategySource};
 use strata_site::records::{self, list, record};
-use strata_site::{Call, HostId, Location, Parameter, Row, State};
+use strata_site::{Call, Fleet, HostId, Location, Parameter, Row, State};
 use strata_value::Value;
 
 use super::levels::{Reasons, location_or_null};
@@ -75,7 +75,8 @@ impl<'c> KeyView<'c> {
         let key = site.key(name).ok_or_else(no_key)?;
         let root = key.root().to_string();
         let merge = context.merge(&key)?;
-        let parameter = fleet.parameter(host, &root);
+        let hiera = fleet.hiera();
+        let parameter = hiera.and_then(|it| it.parameter(host, &root));
 
         let (state, locations) = fleet.lookup(host, &key, merge.as_ref())?;
         // The key of a file that has just been broken is in no file, but its page should say why.
@@ -90,7 +91,10 @@ impl<'c> KeyView<'c> {
             return Err(problem);
         }
         let query = Query { merge: merge.as_ref(), ..Query::default() };
-        let explanation = fleet.explain_without_uris(host, &key, &query);
+        let explanation = match hiera {
+            Some(fleet) => fleet.explain_without_uris(host, &key, &query),
+            None => fleet.explain(host, &key, &query),
+        };
 
         let all_lines = state.value().map(html::yaml_lines).unwrap_or_default();
         let paging = Paging::new(context, all_lines.len(), LINES)?;
@@ -100,12 +104,12 @@ impl<'c> KeyView<'c> {
         }
         Ok(Self {
             lines,
-            depends_on: fleet.depends_on(host, &key, merge.as_ref()),
+            depends_on: site.depends_on(host, &key, merge.as_ref()),
             lookups: token_lookups(site, host, &key, &explanation),
             reasons: Reasons::new(site, host, &root, &explanation),
             parameter,
-            calls: fleet.calls(host, &key),
-            merging_call: fleet.merging_call(&key).filter(|_| context.get("merge").is_none()),
+            calls: hiera.map(|it| it.calls(host, &key)).unwrap_or_default(),
+            merging_call: site.merging_call(&key).filter(|_| context.get("merge").is_none()),
             rows,
             host,
             context,
@@ -146,7 +150,7 @@ impl<'c> KeyView<'c> {
                     ", from the level " b { (first.name()) }
                     @if others > 0 { ", which shadows " (count(others, "other value")) }
                 } @else {
-                    ", merged " b { (strategy) } " from " (count(others + 1, "file"))
+                    ", merged " b { (strategy) } " from " (count(others + 1, site.place_noun()))
                 }
             }
         }
@@ -165,7 +169,7 @@ impl<'c> KeyView<'c> {
                     }
                 },
                 State::Unknown => div.empty {
-                    @let flags = Vec::from_iter(site.fleet.unknown_level_flags()).join(" ");
+                    @let flags = site.fleet.hiera().into_iter().flat_map(Fleet::unknown_level_flags).collect::<Vec<_>>().join(" ");
                     @if flags.is_empty() {
                         p { (html::prose("The value is unknown: a merge or `convert_to` needs a private key or a type alias.")) }
                         p.soft { (html::prose("`strata lookup` can tell.")) }
@@ -183,8 +187,8 @@ impl<'c> KeyView<'c> {
     fn details(&self) -> Markup {
         let site = Some(&**self.context.site());
         let with_merge = |name| Address::from(self.route(self.key.as_str())).with("merge", name);
-        let is_mergeable =
-            self.reasons.levels.iter().filter(|it| it.location.is_some()).count() > 1;
+        let is_mergeable = self.context.site().fleet.hiera().is_some()
+            && self.reasons.levels.iter().filter(|it| it.location.is_some()).count() > 1;
         html! {
             dl.about {
                 @if let Some(Parameter { ty, location, .. }) = &self.parameter {
@@ -368,7 +372,7 @@ fn token_lookups(
         let key = site.key(&reference.key);
         lookups.push(TokenLookup {
             key: reference.key.clone(),
-            state: key.and_then(|key| site.fleet.lookup_within(host, outer, &key)),
+            state: key.and_then(|key| site.fleet.hiera()?.lookup_within(host, outer, &key)),
             location: reference.found_at.and_then(|origin| site.fleet.locate(host, origin)),
         });
     }

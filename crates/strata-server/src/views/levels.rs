@@ -79,17 +79,10 @@ impl Dropped {
 impl LevelFile {
     fn new(site: &Snapshot, host: HostId, root: &str, report: &LevelReport) -> Self {
         let (outcome, origin) = outcome(&report.outcome);
-        let mut location = site.fleet.locate(host, origin);
-        let mut written = None;
-        if let Some(location) = &mut location
-            && let Some(file) = site.fleet.file(&location.file)
-        {
-            // The origin is that of the value, which may start below its key, or at an anchor.
-            if let Some((_, line)) = file.keys().find(|(name, _)| *name == root) {
-                location.line = line;
-            }
-            written = file.written(root);
-        }
+        let (location, written) = match site.fleet.written(host, root, origin) {
+            Some((location, written)) => (Some(location), written),
+            None => (None, None),
+        };
         Self { report: report.clone(), outcome, location, written }
     }
 
@@ -202,6 +195,8 @@ impl<'c> Reasons<'c> {
                     @match &report.outcome {
                         Outcome::Undefined(names) => { code { (names.join(", ")) } " is undefined" }
                         Outcome::Failed(why) => (html::prose(why)),
+                        Outcome::Missing => { "no " (self.site.place_noun()) }
+                        Outcome::NoMatch if self.site.fleet.layered().is_some() => "not searched",
                         _ => (outcome.replace('-', " ")),
                     }
                 }

@@ -1,6 +1,7 @@
 //! The lists of keys and of data files.
 
 use maud::{Markup, html};
+use strata_site::AnyFile;
 use strata_site::records::{list, number, record};
 use strata_value::Value;
 
@@ -93,7 +94,7 @@ impl<'c> FileList<'c> {
         Names::new(context, &context.site().files).map(Self)
     }
 
-    fn rows(&self) -> impl Iterator<Item = strata_site::File<'c>> {
+    fn rows(&self) -> impl Iterator<Item = Box<dyn AnyFile + 'c>> {
         self.0.shown.iter().filter_map(|path| self.0.context.site().fleet.file(path))
     }
 }
@@ -106,8 +107,8 @@ impl View for FileList<'_> {
                 @for file in self.rows() {
                     tr {
                         td { a.mono data-row href=(Route::File(file.path().into())) { (file.path()) } }
-                        td.wide.soft { (file.level().name()) }
-                        td.wide.number { (thousands(file.key_count())) }
+                        td.wide.soft { (file.level().name) }
+                        td.wide.number { (thousands(file.keys().len())) }
                         td.number {
                             @match file.readers().len() {
                                 0 => span.soft { (self.0.context.site().no_readers()) },
@@ -122,12 +123,12 @@ impl View for FileList<'_> {
     }
 
     fn json(&self) -> Value {
-        let row = |file: strata_site::File<'_>| {
+        let row = |file: Box<dyn AnyFile + '_>| {
             record([
                 ("path", Value::string(file.path())),
-                ("layer", Value::string(layer_name(file.level().layer()))),
-                ("level", Value::string(file.level().name())),
-                ("keys", number(file.key_count())),
+                ("layer", Value::string(layer_name(file.level().layer))),
+                ("level", Value::string(file.level().name)),
+                ("keys", number(file.keys().len())),
                 ("hosts", number(file.readers().len())),
             ])
         };

@@ -14,6 +14,7 @@ mod lists;
 mod neighbors;
 mod new_host_form;
 mod paging;
+mod resources;
 mod search;
 mod selection;
 mod values;
@@ -23,6 +24,7 @@ use std::sync::Arc;
 
 use maud::html;
 use strata_hiera::LookupKey;
+use strata_site::FleetKind;
 use strata_value::Value;
 
 use crate::findings::Finding;
@@ -76,7 +78,13 @@ fn view<'c>(context: Context<'c>) -> Result<Box<dyn View + 'c>, Problem> {
         Route::Hosts => Box::new(hosts::HostList::new(context)?),
         Route::Host(host) => Box::new(host::HostView::new(context, host)?),
         Route::Key(host, key) => Box::new(key::KeyView::new(context, host, key)?),
-        Route::Catalog(host) => Box::new(catalog::CatalogView::new(context, host)?),
+        Route::Catalog(host) => match context.site().fleet.kind() {
+            FleetKind::Hiera(fleet) => Box::new(catalog::CatalogView::new(context, fleet, host)?),
+            FleetKind::Layered(fleet) => {
+                Box::new(resources::ResourceList::new(context, fleet, host)?)
+            }
+            _ => unreachable!("there is no other kind of site"),
+        },
         Route::NewHost => Box::new(new_host_form::NewHostView::new(context)?),
         Route::Keys => Box::new(lists::KeyList::new(context)?),
         Route::Values(key) => Box::new(values::ValueList::new(context, key)?),
@@ -101,7 +109,7 @@ impl<'c> Context<'c> {
     /// The strategy that overrides `lookup_options`: that of the address, or else that of the code.
     fn merge(self, key: &LookupKey) -> Result<Option<Value>, Problem> {
         let given = self.address.word("merge", &STRATEGIES)?.map(Value::string);
-        Ok(given.or_else(|| self.site().fleet.merging_call(key)?.merge))
+        Ok(given.or_else(|| self.site().merging_call(key)?.merge))
     }
 
     fn findings(self) -> impl Iterator<Item = &'c Finding> + Clone {

@@ -57,7 +57,8 @@ pub(super) fn neighbors(site: &Snapshot, host: HostId, root: &str) -> Markup {
             }
             @for group in shown.chunk_by(|a, b| a.class == b.class) {
                 @let class = group[0].class;
-                h2 { @if class.is_empty() { "without a class" } @else { (wrapping(class)) } }
+                @if !class.is_empty() { h2 { (wrapping(class)) } }
+                @else if site.fleet.hiera().is_some() { h2 { "without a class" } }
                 @for key in group {
                     @let route = Route::Key(name.into(), key.whole.into());
                     a href=(route) rel=[relation(key)] aria-current=[(*key == own).then_some("page")] { (key.parameter) }

@@ -45,7 +45,7 @@ impl<'c> ValueList<'c> {
             key: name,
             root,
             hosts: total,
-            merging_call: site.fleet.merging_call(&key),
+            merging_call: site.merging_call(&key),
             rows,
             paging,
         })

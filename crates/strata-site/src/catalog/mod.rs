@@ -5,7 +5,7 @@
 mod data;
 mod explain;
 mod facts;
-mod record;
+pub(crate) mod record;
 mod sample;
 mod secrets;
 mod variables;

@@ -132,7 +132,7 @@ fn lookup(lookup: &Lookup, secrets: Secrets) -> Value {
     record(fields)
 }
 
-fn reason_record(reason: &Reason) -> Value {
+pub(crate) fn reason_record(reason: &Reason) -> Value {
     let named = match reason {
         Reason::Data(key, _) => Some(("key", Value::string(key))),
         Reason::Default(name, _) => Some(("default", Value::string(name))),
@@ -150,7 +150,7 @@ fn reason(cause: &Value) -> Value {
     Value::string(super::reason_of(cause))
 }
 
-fn optional(location: Option<&Location>) -> Value {
+pub(crate) fn optional(location: Option<&Location>) -> Value {
     location.map_or(Value::NULL, records::location)
 }
 

@@ -14,7 +14,7 @@ use super::data::{Data, HostData};
 use super::{Target, environment};
 use crate::secrets::marks::replace_leaves;
 use crate::secrets::suggests_secret;
-use crate::{Fleet, HostId, Location, Site};
+use crate::{AnyFleet, Fleet, HostId, Location, Site};
 
 /// A variable that chooses the files of a host.
 #[derive(Debug)]
@@ -111,6 +111,21 @@ fn assignment(
 fn failure(error: &Diagnostic) -> Assignment {
     let place = error.primary.as_ref().map_or(Origin::NONE, |it| Origin::at(it.span.start));
     Assignment::new(Err(format!("it fails: {}", error.message)), place)
+}
+
+impl dyn AnyFleet + '_ {
+    /// Lists the [variables](AnyFleet::variables) that choose files, as one host has them.
+    pub fn variables_of(&self, host: HostId) -> Vec<Variable> {
+        if let Some(fleet) = self.hiera() {
+            return fleet.variables_of(host);
+        }
+        let fact = |name: &str| Variable {
+            name: name.to_owned(),
+            value: self.variable(host, name),
+            source: Source::Host,
+        };
+        self.variables().into_iter().map(fact).collect()
+    }
 }
 
 impl Fleet {

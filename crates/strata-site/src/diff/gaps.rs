@@ -51,6 +51,10 @@ pub enum Gap {
     Layout,
     /// Changed files of Terraform's variables that neither side has read.
     VariableFile,
+    /// Hosts whose resources depend on an encrypted value.
+    Encrypted,
+    /// The resources of a CCM manifest, or the files beside it.
+    CcmResources,
 }
 
 /// The files, keys or modules of each kind of gap.
@@ -79,6 +83,8 @@ impl Gap {
             Self::OtherUses => "other-uses",
             Self::Layout => "layout",
             Self::VariableFile => "variable-file",
+            Self::Encrypted => "encrypted",
+            Self::CcmResources => "ccm-resources",
         }
     }
 
@@ -142,6 +148,14 @@ impl Gap {
                 "check that the server finds them; Strata has used options or a guess instead",
             ),
             Self::VariableFile => ("changed files of variables", "name one with `-var-file=FILE`"),
+            Self::Encrypted => (
+                "the catalogs of hosts whose resources depend on an encrypted value",
+                "compile both sides with the key, and run `strata bundle diff`",
+            ),
+            Self::CcmResources => (
+                "the resources of a CCM manifest, and the files that they may read",
+                "`strata plan` shows what they do on a host",
+            ),
             Self::Failing => (
                 "the catalogs of hosts that fail on both sides",
                 "`strata catalog --node HOST` shows why, and `--data-only` compares their keys",

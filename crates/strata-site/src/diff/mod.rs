@@ -12,13 +12,14 @@
 //! 5. Edits that reach the same hosts form a [`Group`].
 //!
 //! For two revisions, `ledger` then checks that each changed file was compared, or else names a [`Gap`].
-//! `catalogs` goes on to the resources.
+//! `catalogs` goes on to the resources. `layered` takes the same steps for a manifest or a document.
 
 mod catalogs;
 mod compare;
 mod fold;
 mod gaps;
 mod inputs;
+mod layered;
 mod ledger;
 mod side;
 mod sites;
@@ -41,6 +42,7 @@ use crate::{HostId, Location, State, parallel};
 use compare::compare;
 pub(crate) use gaps::listed;
 pub use gaps::{Gap, Gaps};
+pub use layered::ChangedFiles;
 use tally::{Tallied, Tally};
 pub(crate) use unchanged::is_same_order;
 
@@ -299,6 +301,40 @@ impl Diff {
         self.may_change = certainty.iter().filter(|it| **it == Some(false)).count();
     }
 
+    /// Leaves in `groups` the changes of keys that take effect for a host, and moves the others to `no_effect`.
+    fn split_by_effect(&mut self, has_effect: impl Fn(HostId, &str) -> bool) {
+        let with_effect = Groups::default();
+        let without_effect = Groups::default();
+        for Group { hosts, changes } in std::mem::take(&mut self.groups) {
+            for change in changes {
+                // A broken file is worth showing even if the host fails anyway.
+                let is_reached = |host: &HostId| {
+                    change.edit.kind == Kind::StillFails || has_effect(*host, &change.edit.key)
+                };
+                let (reached, others) = hosts.iter().copied().partition(is_reached);
+                without_effect.add_change(others, change.clone());
+                with_effect.add_change(reached, change);
+            }
+        }
+        self.groups = with_effect.into_sorted();
+        self.no_effect = without_effect.into_sorted();
+    }
+
+    /// Splits each group of resources into its certain changes and the others. Hosts that start or stop failing come first.
+    fn set_resources(&mut self, tally: Tally, names: &[&str]) {
+        let groups = Groups::default();
+        groups.add(fold::without_values(fold::by_name(tally, names)));
+        for Group { hosts, changes } in groups.into_sorted() {
+            let parts: (Vec<_>, Vec<_>) =
+                changes.into_iter().partition(|it| it.edit.doubt.is_none());
+            for changes in <[_; 2]>::from(parts).into_iter().filter(|it| !it.is_empty()) {
+                self.resources.push(Group { hosts: hosts.clone(), changes });
+            }
+        }
+        self.resources.sort_by_key(|group| !group.has_failure());
+        self.has_catalogs = true;
+    }
+
     fn add_gaps(&mut self, gaps: Gaps) {
         for (gap, items) in gaps {
             self.gaps.entry(gap).or_default().extend(items);
@@ -349,6 +385,16 @@ impl Edit {
             is_excerpt: false,
             is_of_resource: false,
         }
+    }
+
+    /// Returns the edit for all of a host or a module, whose lookups fail on some side.
+    fn of_failure(key: &str, old: State, new: State) -> Self {
+        let kind = match (old.error(), new.error()) {
+            (Some(old), Some(new)) if old.is_like(new) => Kind::StillFails,
+            (_, Some(_)) => Kind::Fails,
+            (_, None) => Kind::Recovers,
+        };
+        Self::whole(key, kind, old, new)
     }
 
     /// Whether the edit has a value, or a path into one.

@@ -12,7 +12,7 @@ use super::inputs::HostInputs;
 use super::ledger::Ledger;
 use super::tally::Tally;
 use super::unchanged::{SitePair, is_same_order};
-use super::{Diff, Edit, Gap, Gaps, Groups, Kind, WHOLE_HOST, fold};
+use super::{Diff, Edit, Gap, Gaps, Groups, WHOLE_HOST, fold};
 use crate::fleet::Part;
 use crate::hierarchy::Failure;
 use crate::question::Question;
@@ -400,13 +400,8 @@ fn broken_edits(sides: [(&Site, HostId); 2], is_asked: impl Fn(&Failure) -> bool
     let mut edits = Vec::new();
     for module in modules {
         let [old, new] = sides.map(|(site, host)| state_of_layer(site, module, host));
-        let kind = match (old.error(), new.error()) {
-            (Some(old), Some(new)) if old.is_like(new) => Kind::StillFails,
-            (_, Some(_)) => Kind::Fails,
-            (_, None) => Kind::Recovers,
-        };
         let key = module.map_or(WHOLE_HOST.to_owned(), |name| format!("{name}::*"));
-        edits.push(Edit::whole(&key, kind, old, new));
+        edits.push(Edit::of_failure(&key, old, new));
     }
     edits
 }

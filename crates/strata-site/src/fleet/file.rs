@@ -10,6 +10,7 @@ use strata_value::{Key, Value};
 use super::{Fleet, Location, Part};
 use crate::data_file::{DataFile, FileId};
 use crate::hierarchy::Source;
+use crate::listing::{Line, Parsed, RootValue};
 use crate::secrets::marks::hidden_if;
 use crate::{HostId, Site};
 
@@ -112,7 +113,25 @@ impl<'f> File<'f> {
         Some(hidden_if(self.is_secret(key), &value))
     }
 
-    pub(super) fn is_secret(&self, key: &str) -> bool {
+    /// Returns the file's lines. A secret becomes [`SENSITIVE`](crate::records::SENSITIVE), and its other lines are left out.
+    ///
+    /// Comments are hidden if they are next to a secret, or look as if they had one.
+    pub fn listing(&self) -> Vec<Line> {
+        let file = self.data();
+        if file.document().is_none() {
+            return Vec::new();
+        }
+        let mut values = Vec::new();
+        for (name, line) in self.keys() {
+            if let Some(value) = self.written(name) {
+                values.push(RootValue { name, line, value });
+            }
+        }
+        Parsed { text: &file.text, outline: file.outline() }
+            .listing(&values, |key| self.is_secret(key))
+    }
+
+    fn is_secret(&self, key: &str) -> bool {
         self.site().secrets().of_key_in(self.data(), Key::new(key))
             || self.fleet.is_secret(&LookupKey::root_only(key))
     }
@@ -123,7 +142,7 @@ impl<'f> File<'f> {
         &part.site
     }
 
-    pub(super) fn data(&self) -> &'f DataFile {
+    fn data(&self) -> &'f DataFile {
         let (part, id) = self.copies[0];
         &part.site.hierarchy.files[id]
     }

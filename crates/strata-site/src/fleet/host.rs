@@ -10,6 +10,7 @@ use strata_value::{Origin, Value};
 
 use super::{Error, Fleet, Location, State};
 use crate::HostId;
+use crate::any_fleet::Asked as _;
 use crate::question::{FleetQuestion, Merge};
 use crate::records::SENSITIVE;
 use crate::samples::short_name;
@@ -56,11 +57,7 @@ impl Fleet {
         key: &LookupKey,
         merge: Option<&Value>,
     ) -> Result<(State, Vec<Location>), Diagnostics> {
-        let merge = merge.map(Merge::new).transpose()?;
-        let question = FleetQuestion::new(self, key, merge.as_ref());
-        let state = question.state(host);
-        let locations = question.locations(host, &state);
-        Ok((state, locations))
+        self.any().lookup(host, key, merge)
     }
 
     /// For a sample, lists the unknown variables that may give a host another result than [`Self::lookup`].
@@ -74,8 +71,8 @@ impl Fleet {
             return BTreeSet::new();
         }
         let merge = merge.and_then(|it| Merge::new(it).ok());
-        let doubts = FleetQuestion::new(self, key, merge.as_ref()).doubts(host);
-        doubts.into_iter().map(|it| short_name(it).to_owned()).collect()
+        let question = FleetQuestion::new(self, key, merge.as_ref());
+        question.doubts(host).into_iter().map(|it| short_name(it).to_owned()).collect()
     }
 
     /// Returns the error of a broken file, if it makes all of a host's lookups fail.

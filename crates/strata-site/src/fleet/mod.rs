@@ -1,11 +1,11 @@
 //! [`Fleet`]: what hosts get, as far as their facts and the files say.
 
+mod any;
 mod calls;
 mod compat;
 mod fate;
 mod file;
 mod host;
-mod listing;
 mod new_hosts;
 mod rows;
 mod state;
@@ -25,8 +25,6 @@ pub use calls::{Call, merging_call};
 pub use fate::Fate;
 pub use file::File;
 pub use host::{HostLevel, Parameter};
-pub use listing::Line;
-pub use rows::Row;
 pub use state::{Error, Location, State};
 
 /// Hosts and their trees, for questions about values: [`Self::rows`], [`Self::diff`] and [`Self::test`].

@@ -40,7 +40,7 @@ impl Unnamed {
         let levels = &site.hierarchy.levels;
         for path in unnamed_paths(site, &mut all.errors) {
             // Such a file need not be text: its reader may decrypt it.
-            let text = read_text(&site.tree, &path).ok();
+            let text = read_text(site.tree.files(), &path).ok();
             if levels.iter().any(|level| is_read_otherwise(level, &path)) {
                 all.read_otherwise.extend(text.clone());
             } else if site.code.loads(&path) {

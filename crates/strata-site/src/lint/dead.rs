@@ -19,7 +19,7 @@ use strata_hiera::index::{Outcome, merge_strategy};
 use strata_hiera::types::UNKNOWN;
 use strata_merge::Strategy;
 use strata_puppet::Merge;
-use strata_value::{Key, Value};
+use strata_value::{Entry, Key, Origin, Value};
 
 use super::{Focus, Report, Rule, fix, span};
 use crate::Site;
@@ -326,7 +326,7 @@ impl Trial<'_> {
 }
 
 /// Whether the result has something else in place of each part of the value. Lists only add.
-fn is_replaced(value: &Value, result: &Value) -> bool {
+pub(super) fn is_replaced(value: &Value, result: &Value) -> bool {
     let (Some(map), Some(merged)) = (value.as_map(), result.as_map()) else {
         return result.as_seq().is_none()
             && !result.contains_marks()
@@ -385,30 +385,39 @@ impl Verdict {
     fn finding(self, site: &Site, definition: Definition<'_>) -> Diagnostic {
         let Self { rule, mut others } = self;
         let Definition { file, entry, .. } = definition;
-        let mut finding;
-        let label;
-        if rule == Rule::Redundant {
-            finding = rule
-                .finding(format!("`{}` repeats the value of a lower level", entry.key))
-                .hint("remove it; no host's value changes");
-            finding.fix = fix::remove(file, entry);
-            label = "hosts get it from here anyway";
-        } else {
-            finding = rule
-                .finding(format!("no host gets this value of `{}`", entry.key))
-                .hint("remove it, or change the levels that replace it");
-            label = "replaced here";
-        }
-        finding = finding.at(span(entry.key_origin), "");
-
         others.sort_unstable_by_key(|link| link.entry);
         others.dedup_by_key(|link| link.entry);
-        for other in others.iter().take(MAX_LABELS).filter_map(|link| site.definition(*link)) {
-            finding = finding.label(span(other.entry.key_origin), label);
-        }
-        if others.len() > MAX_LABELS {
-            finding = finding.note(format!("showing {MAX_LABELS} of {} files", others.len()));
+        let others = others.iter().filter_map(|link| site.definition(*link));
+        let mut finding =
+            finding(rule, entry, &others.map(|it| it.entry.key_origin).collect::<Vec<_>>());
+        if rule == Rule::Redundant {
+            finding.fix = fix::remove(file, entry);
         }
         finding
     }
+}
+
+/// Reports a dead value. `others` are the distinct places of the values that hosts get instead.
+pub(super) fn finding(rule: Rule, entry: &Entry, others: &[Origin]) -> Diagnostic {
+    let mut finding;
+    let label;
+    if rule == Rule::Redundant {
+        finding = rule
+            .finding(format!("`{}` repeats the value of a lower level", entry.key))
+            .hint("remove it; no host's value changes");
+        label = "hosts get it from here anyway";
+    } else {
+        finding = rule
+            .finding(format!("no host gets this value of `{}`", entry.key))
+            .hint("remove it, or change the levels that replace it");
+        label = "replaced here";
+    }
+    finding = finding.at(span(entry.key_origin), "");
+    for other in others.iter().take(MAX_LABELS) {
+        finding = finding.label(span(*other), label);
+    }
+    if others.len() > MAX_LABELS {
+        finding = finding.note(format!("showing {MAX_LABELS} of {} files", others.len()));
+    }
+    finding
 }

@@ -14,6 +14,7 @@ mod documents;
 mod fix;
 mod focus;
 mod keys;
+mod layered;
 mod levels;
 mod missing_value;
 mod options;
@@ -26,7 +27,7 @@ mod tokens;
 mod unreachable;
 mod values;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Severity, Span};
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceMap, Span};
 use strata_hiera::Layer;
 
 use crate::data_file::span;
@@ -76,6 +77,13 @@ pub struct Report {
 }
 
 impl Report {
+    fn sort(&mut self, sources: &SourceMap) {
+        self.findings.sort_by_cached_key(|finding| {
+            let place = sources.resolve(location(finding));
+            place.map(|(file, range)| (file.name().to_owned(), range.start))
+        });
+    }
+
     fn append(&mut self, other: Self) {
         self.findings.extend(other.findings);
         self.notices.extend(other.notices);
@@ -121,13 +129,10 @@ impl Site {
         }
         let mut findings = std::mem::take(&mut report.findings);
         findings.retain(|it| focus.has_finding(self, it) && self.is_wanted(it, settings));
-        report.findings = allow::apply(self, focus, settings, overlap::join(self, findings));
+        report.findings = allow::hiera::apply(self, focus, settings, overlap::join(self, findings));
         fix::doubt::check(self, settings, &mut report.findings);
         self.secrets().hide_excerpts(&mut report.findings);
-        report.findings.sort_by_cached_key(|finding| {
-            let place = self.sources().resolve(location(finding));
-            place.map(|(file, range)| (file.name().to_owned(), range.start))
-        });
+        report.sort(self.sources());
         report
     }
 

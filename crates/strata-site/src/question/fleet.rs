@@ -6,9 +6,10 @@ use strata_hiera::{Explanation, LookupKey};
 use strata_value::Value;
 
 use super::{Merge, Question, with_tokens_as_text};
-use crate::hosts::{Column, HostId};
+use crate::any_fleet::Asked;
+use crate::hosts::HostId;
 use crate::secrets::marks::hidden_if;
-use crate::{Fleet, Location, State};
+use crate::{Fleet, State};
 
 /// A key in all trees. Hosts are those of the fleet.
 ///
@@ -20,7 +21,7 @@ pub(crate) struct FleetQuestion<'f> {
 }
 
 impl<'f> FleetQuestion<'f> {
-    pub(crate) fn new(fleet: &'f Fleet, key: &LookupKey, merge: Option<&'f Merge<'f>>) -> Self {
+    pub(crate) fn new(fleet: &'f Fleet, key: &LookupKey, merge: Option<&Merge<'f>>) -> Self {
         let parts = fleet.parts.iter().map(|part| Question::new(&part.site, key, merge));
         Self { fleet, parts: parts.collect() }
     }
@@ -29,69 +30,6 @@ impl<'f> FleetQuestion<'f> {
     pub(crate) fn as_code_asks(fleet: &'f Fleet, key: &LookupKey) -> Self {
         let parts = fleet.parts.iter().map(|part| Question::as_code_asks(&part.site, key));
         Self { fleet, parts: parts.collect() }
-    }
-
-    /// Divides all hosts into groups that get the same state for the same reasons.
-    pub(crate) fn groups(&self) -> Vec<Vec<HostId>> {
-        let mut groups = Vec::new();
-        for (question, part) in self.parts.iter().zip(&self.fleet.parts) {
-            groups.extend(question.groups().iter().map(|hosts| part.in_fleet(hosts)));
-        }
-        groups
-    }
-
-    /// Like [`Self::groups`], with only the wanted hosts.
-    pub(crate) fn groups_among(&self, is_wanted: impl Fn(HostId) -> bool) -> Vec<Vec<HostId>> {
-        let mut groups = self.groups();
-        groups.retain_mut(|hosts| {
-            hosts.retain(|host| is_wanted(*host));
-            !hosts.is_empty()
-        });
-        groups
-    }
-
-    /// Gives each host the number of its group.
-    pub(crate) fn column(&self) -> Column {
-        let mut column = vec![0; self.fleet.facts.len()];
-        for (number, group) in (0..).zip(self.groups()) {
-            for host in group {
-                column[host as usize] = number;
-            }
-        }
-        column.into()
-    }
-
-    /// Looks up the key, and marks its secrets.
-    pub(crate) fn state(&self, host: HostId) -> State {
-        let (part, local) = self.fleet.places[host as usize];
-        let question = &self.parts[part];
-        let state = State::of(question.outcome(local), question.sources());
-        state.map(|value| hidden_if(self.is_secret(), value))
-    }
-
-    /// See [`Question::doubts`].
-    pub(crate) fn doubts(&self, host: HostId) -> BTreeSet<&'f str> {
-        let (part, local) = self.fleet.places[host as usize];
-        self.parts[part].doubts(local)
-    }
-
-    /// Like [`Self::state`], but unknown if it may be that no host that fits a sample gets this result.
-    ///
-    /// A sample lacks a key that its real hosts get from another level, and shows tokens where they have text.
-    pub(crate) fn state_to_judge(&self, host: HostId) -> State {
-        let (part, local) = self.fleet.places[host as usize];
-        let question = &self.parts[part];
-        match self.state(host) {
-            state if !question.is_in_doubt(local) => state,
-            state @ State::Value(_) if !question.has_unknown_tokens(local) => state,
-            _ => State::Unknown,
-        }
-    }
-
-    /// Whether a host that fits a sample may get another result.
-    pub(crate) fn is_in_doubt(&self, host: HostId) -> bool {
-        let (part, local) = self.fleet.places[host as usize];
-        self.parts[part].is_in_doubt(local)
     }
 
     /// Marks the secrets in a value that came from a host's own lookup.
@@ -124,12 +62,46 @@ impl<'f> FleetQuestion<'f> {
         }
         explanation
     }
+}
 
-    pub(crate) fn locations(&self, host: HostId, state: &State) -> Vec<Location> {
-        state.locations(self.fleet.tree(host).sources())
+impl Asked for FleetQuestion<'_> {
+    fn groups(&self) -> Vec<Vec<HostId>> {
+        let mut groups = Vec::new();
+        for (question, part) in self.parts.iter().zip(&self.fleet.parts) {
+            groups.extend(question.groups().iter().map(|hosts| part.in_fleet(hosts)));
+        }
+        groups
     }
 
-    pub(crate) fn is_secret(&self) -> bool {
+    fn state(&self, host: HostId) -> State {
+        let (part, local) = self.fleet.places[host as usize];
+        let question = &self.parts[part];
+        let state = State::of(question.outcome(local), question.sources());
+        state.map(|value| hidden_if(self.is_secret(), value))
+    }
+
+    fn doubts(&self, host: HostId) -> BTreeSet<&str> {
+        let (part, local) = self.fleet.places[host as usize];
+        self.parts[part].doubts(local)
+    }
+
+    /// A sample lacks a key that its real hosts get from another level, and shows tokens where they have text.
+    fn state_to_judge(&self, host: HostId) -> State {
+        let (part, local) = self.fleet.places[host as usize];
+        let question = &self.parts[part];
+        match self.state(host) {
+            state if !question.is_in_doubt(local) => state,
+            state @ State::Value(_) if !question.has_unknown_tokens(local) => state,
+            _ => State::Unknown,
+        }
+    }
+
+    fn is_in_doubt(&self, host: HostId) -> bool {
+        let (part, local) = self.fleet.places[host as usize];
+        self.parts[part].is_in_doubt(local)
+    }
+
+    fn is_secret(&self) -> bool {
         self.parts.iter().any(Question::is_secret)
     }
 }

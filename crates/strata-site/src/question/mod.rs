@@ -76,7 +76,7 @@ impl<'a> Merge<'a> {
 }
 
 impl<'s> Question<'s> {
-    pub(crate) fn new(site: &'s Site, key: &LookupKey, merge: Option<&'s Merge<'s>>) -> Self {
+    pub(crate) fn new(site: &'s Site, key: &LookupKey, merge: Option<&Merge<'s>>) -> Self {
         let own = site.key(key.root());
         let inputs = site.inputs(&own);
         let mut keys = vec![own];

@@ -25,9 +25,10 @@ use super::{Names, content};
 use crate::data_file::DataFile;
 use crate::diff::{self, Diff, Edit};
 use crate::keys::IndexedKey;
+use crate::layered::LayeredFleet;
 use crate::question::Question;
 use crate::records::SENSITIVE;
-use crate::{Error, Fleet, Site, State, parallel};
+use crate::{AnyFleet, Error, Fleet, FleetKind, Site, State, parallel};
 
 /// A shorter secret would be found inside other strings by chance. It hides only equal strings.
 const MIN_CONTAINED_BYTES: usize = 6;
@@ -83,6 +84,26 @@ impl<'n> Publication<'n> {
             let resolved = parallel::map_cheap(&site.keys.all, |it| self.in_lookups(site, it));
             self.hidden_texts.extend(written.into_iter().chain(resolved).flatten());
         }
+    }
+
+    /// Like [`Self::add_fleet`], for any kind of site.
+    pub fn add_any_fleet(&mut self, fleet: &dyn AnyFleet) {
+        match fleet.kind() {
+            FleetKind::Hiera(fleet) => self.add_fleet(fleet),
+            FleetKind::Layered(fleet) => self.add_layers(fleet),
+        }
+    }
+
+    fn add_layers(&mut self, fleet: &LayeredFleet) {
+        let mut texts = Vec::new();
+        let written = fleet.table.layers.iter().flat_map(|layer| &layer.values);
+        let written = written.filter_map(|entry| Some((fleet.key(entry.key)?, &entry.value)));
+        let defaults = fleet.keys.values().filter_map(|key| Some((key, key.default.as_ref()?)));
+        for (key, value) in written.chain(defaults) {
+            let value = fleet.with_secrets_marked(&key.name, value);
+            self.collect(&self.root(key.name.as_str()), &value, &mut texts);
+        }
+        self.hidden_texts.extend(texts);
     }
 
     /// Collects the hidden values of one bundle: its resources by id, and its values as `output.NAME`, `var.NAME` or `local.NAME`.

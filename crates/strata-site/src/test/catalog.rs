@@ -1,14 +1,16 @@
 //! Checks classes and resources. Each host is evaluated once for all tests.
 
+use strata_diagnostics::Diagnostics;
 use strata_puppet::catalog::forms;
 use strata_value::{Key, Map, Step, Value};
 
 use super::expression::Truth;
 use super::{Observed, Problem};
 use crate::catalog::{HostCatalog, Resource, hides_classes};
+use crate::layered::LayeredFleet;
 use crate::secrets::content;
 use crate::secrets::marks::{hidden_if, redacted};
-use crate::{Fleet, HostId, Location, State};
+use crate::{AnyFleet, Fleet, FleetKind, HostId, Location, State};
 
 /// What must hold for a catalog.
 pub(super) enum Expectation {
@@ -21,21 +23,73 @@ pub(super) enum Expectation {
 }
 
 /// Evaluates a host, and checks each expectation.
-pub(super) fn check(fleet: &Fleet, host: HostId, expectations: &[&Expectation]) -> Vec<Truth> {
-    let catalog = match fleet.catalog(host) {
-        Ok(catalog) => catalog,
-        Err(errors) => {
-            let state = State::failed(&errors, fleet.tree(host).sources());
-            let actual = Observed {
-                is_resource: false,
-                key: "compiles".to_owned(),
-                state,
-                locations: Vec::new(),
-            };
-            let problem = Problem::Value { expected: State::Value(Value::bool(true)), actual };
-            return expectations.iter().map(|_| Truth::Fails(problem.clone())).collect();
-        }
+pub(super) fn check(
+    fleet: &dyn AnyFleet,
+    host: HostId,
+    expectations: &[&Expectation],
+) -> Vec<Truth> {
+    let truths = match fleet.kind() {
+        FleetKind::Hiera(fleet) => of_puppet(fleet, host, expectations),
+        FleetKind::Layered(fleet) => of_layers(fleet, host, expectations),
     };
+    truths.unwrap_or_else(|errors| {
+        let state = State::failed(&errors, fleet.sources(host));
+        let actual = Observed {
+            is_resource: false,
+            key: "compiles".to_owned(),
+            state,
+            locations: Vec::new(),
+        };
+        let problem = Problem::Value { expected: State::Value(Value::bool(true)), actual };
+        expectations.iter().map(|_| Truth::Fails(problem.clone())).collect()
+    })
+}
+
+fn of_layers(
+    fleet: &LayeredFleet,
+    host: HostId,
+    expectations: &[&Expectation],
+) -> Result<Vec<Truth>, Diagnostics> {
+    fleet.result(host).as_ref().map_err(Clone::clone)?;
+    // Of a document, a test can only expect that it resolves.
+    if !fleet.has_catalogs() {
+        return Ok(expectations.iter().map(|_| Truth::Holds).collect());
+    }
+    let compiled = match fleet.compile(host) {
+        Ok(compiled) => compiled,
+        Err(failure) if failure.is_opaque() => {
+            return Ok(expectations.iter().map(|_| Truth::Unknown).collect());
+        }
+        Err(failure) => return Err(failure.into()),
+    };
+    let one = |expectation: &&Expectation| {
+        let Expectation::Resource { reference, attributes } = expectation else {
+            return Truth::Holds;
+        };
+        let resource = compiled.resources.iter().find(|it| it.id == *reference);
+        let found = resource.map(|resource| Found {
+            reference: reference.clone(),
+            location: compiled.location(resource),
+            attribute: Box::new(|name| {
+                let value = compiled.attributes(resource).get(name).cloned();
+                if resource.is_opaque(name) {
+                    State::Unknown
+                } else {
+                    value.map_or(State::Missing, State::Value)
+                }
+            }),
+        });
+        judge(reference, found, attributes.as_ref())
+    };
+    Ok(expectations.iter().map(one).collect())
+}
+
+fn of_puppet(
+    fleet: &Fleet,
+    host: HostId,
+    expectations: &[&Expectation],
+) -> Result<Vec<Truth>, Diagnostics> {
+    let catalog = fleet.catalog(host)?;
     let one = |expectation: &&Expectation| match expectation {
         Expectation::Compiles if fleet.has_samples() && hides_classes(&catalog) => Truth::Unknown,
         Expectation::Compiles => Truth::Holds,
@@ -43,25 +97,44 @@ pub(super) fn check(fleet: &Fleet, host: HostId, expectations: &[&Expectation]) 
             check_resource(&catalog, reference, attributes.as_ref())
         }
     };
-    expectations.iter().map(one).collect()
+    Ok(expectations.iter().map(one).collect())
 }
 
 fn check_resource(catalog: &HostCatalog, reference: &str, expected: Option<&Map>) -> Truth {
-    let present = || State::Value(Value::bool(true));
-    let found =
+    let resource =
         catalog.catalog.resources.iter().find(|it| it.is_collected && it.is_named(reference));
+    if resource.map_or_else(|| catalog.catalog.may_have(reference), |it| it.condition.is_some()) {
+        return Truth::Unknown;
+    }
+    let found = resource.map(|resource| Found {
+        reference: resource.reference(),
+        location: catalog.location(resource),
+        attribute: Box::new(|name| attribute_of(resource, name)),
+    });
+    judge(reference, found, expected)
+}
+
+fn attribute_of(resource: &Resource, name: Key) -> State {
+    match resource.parameters.get(name) {
+        None if resource.other_parameters.is_some() => State::Unknown,
+        None => State::Missing,
+        Some(value) if forms::is_opaque(value) => State::Unknown,
+        Some(value) => {
+            State::Value(hidden_if(forms::has_secret(value), &forms::plain(&value.unmark_deep().0)))
+        }
+    }
+}
+
+fn judge(reference: &str, found: Option<Found<'_>>, expected: Option<&Map>) -> Truth {
+    let present = || State::Value(Value::bool(true));
     match (found, expected) {
-        (Some(resource), _) if resource.condition.is_some() => Truth::Unknown,
-        (None, _) if catalog.catalog.may_have(reference) => Truth::Unknown,
         (None, None) => Truth::Holds,
         (None, Some(_)) => differs(reference, present(), State::Missing, None),
-        (Some(resource), None) => {
-            differs(reference, State::Missing, present(), catalog.location(resource))
-        }
-        (Some(resource), Some(attributes)) => {
+        (Some(found), None) => differs(reference, State::Missing, present(), found.location),
+        (Some(found), Some(attributes)) => {
             let mut truth = Truth::Holds;
             for entry in attributes {
-                match check_attribute(catalog, resource, entry.key, &entry.value) {
+                match found.check_attribute(entry.key, &entry.value) {
                     Truth::Holds => {}
                     Truth::Unknown => truth = Truth::Unknown,
                     failure @ Truth::Fails(_) => return failure,
@@ -72,35 +145,40 @@ fn check_resource(catalog: &HostCatalog, reference: &str, expected: Option<&Map>
     }
 }
 
-/// A null expects that the attribute is not set.
-fn check_attribute(
-    catalog: &HostCatalog,
-    resource: &Resource,
-    name: Key,
-    expected: &Value,
-) -> Truth {
-    let actual = resource.parameters.get(name);
-    if actual.map_or(resource.other_parameters.is_some(), forms::is_opaque) {
-        return Truth::Unknown;
+/// A resource that a host has for certain.
+struct Found<'r> {
+    reference: String,
+    location: Option<Location>,
+    attribute: Box<dyn Fn(Key) -> State + 'r>,
+}
+
+impl Found<'_> {
+    /// A null expects that the attribute is not set.
+    fn check_attribute(&self, name: Key, expected: &Value) -> Truth {
+        let actual = (self.attribute)(name);
+        if actual == State::Unknown {
+            return Truth::Unknown;
+        }
+        if actual.value().map_or(Value::NULL, |it| it.unmark_deep().0) == *expected {
+            return Truth::Holds;
+        }
+        // The value that is expected of a secret is one too.
+        let shown =
+            |value: &Value| redacted(&hidden_if(actual.has_secret(), &content::mark(value)));
+        Truth::Fails(Problem::Value {
+            expected: if expected.is_null() {
+                State::Missing
+            } else {
+                State::Value(shown(expected))
+            },
+            actual: Observed {
+                key: format!("{}.{}", self.reference, Step::Key(name)),
+                state: actual.map(shown),
+                locations: Vec::from_iter(self.location.clone()),
+                is_resource: false,
+            },
+        })
     }
-    let plain = actual.map(|it| forms::plain(&it.unmark_deep().0));
-    if plain.as_ref().unwrap_or(&Value::NULL) == expected {
-        return Truth::Holds;
-    }
-    // The value that is expected of a secret is one too.
-    let is_secret = actual.is_some_and(forms::has_secret);
-    let state = |value: Option<&Value>| match value {
-        Some(value) => State::Value(redacted(&hidden_if(is_secret, &content::mark(value)))),
-        None => State::Missing,
-    };
-    let path = format!("{}.{}", resource.reference(), Step::Key(name));
-    let locations = Vec::from_iter(catalog.location(resource));
-    let actual =
-        Observed { key: path, state: state(plain.as_ref()), locations, is_resource: false };
-    Truth::Fails(Problem::Value {
-        expected: state(Some(expected).filter(|it| !it.is_null())),
-        actual,
-    })
 }
 
 fn differs(reference: &str, expected: State, state: State, location: Option<Location>) -> Truth {

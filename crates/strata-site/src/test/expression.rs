@@ -12,12 +12,12 @@ use strata_hiera::{DECRYPTED, Dialect, LookupKey};
 use strata_value::{Capsule, CapsuleData, Key, Map, Marks, Value};
 
 use super::{Observed, Problem, Test};
+use crate::any_fleet::Asked;
 use crate::hosts::{Column, Columns, by_columns};
-use crate::question::FleetQuestion;
 use crate::secrets::content;
 use crate::secrets::marks::{redacted, replace_leaves};
 use crate::select::{Condition, OPTIONAL_FACTS, variables};
-use crate::{Fleet, HostId, Location, State, parallel};
+use crate::{AnyFleet, HostId, Location, State, parallel};
 
 const LOOKUP: &str = "lookup";
 
@@ -49,7 +49,7 @@ struct Variable {
 
 /// The hosts as conditions see them.
 pub(super) struct Subjects<'f> {
-    pub fleet: &'f Fleet,
+    pub fleet: &'f dyn AnyFleet,
     /// They are empty for a host whose facts cannot be read.
     variables: Vec<Map>,
     columns: Columns,
@@ -67,7 +67,7 @@ pub(super) enum Truth {
 struct Evaluation<'e> {
     expression: &'e Expression,
     subjects: &'e Subjects<'e>,
-    questions: &'e [FleetQuestion<'e>],
+    questions: &'e [Box<dyn Asked + 'e>],
     host: HostId,
     /// The lookups so far, each key once. A failure shows them.
     lookups: RefCell<Vec<Lookup>>,
@@ -125,13 +125,13 @@ impl Expression {
         subjects: &Subjects<'_>,
         hosts: &[HostId],
     ) -> Vec<(Vec<HostId>, Truth)> {
-        let question = |key| FleetQuestion::as_code_asks(subjects.fleet, key);
+        let question = |key| subjects.fleet.ask_as_code_does(key);
         let questions: Vec<_> = self.keys.iter().map(question).collect();
         let groups = if self.is_dynamic || subjects.fleet.has_samples() {
             hosts.iter().map(|host| vec![*host]).collect()
         } else {
             let variables = self.variables.iter().map(|variable| subjects.column(*variable));
-            by_columns(hosts, variables.chain(questions.iter().map(FleetQuestion::column)))
+            by_columns(hosts, variables.chain(questions.iter().map(|it| it.column())))
         };
         let mut results = Vec::new();
         for group in groups {
@@ -149,7 +149,7 @@ impl Expression {
 }
 
 impl<'f> Subjects<'f> {
-    pub(super) fn new(fleet: &'f Fleet, tests: &[Test]) -> Self {
+    pub(super) fn new(fleet: &'f dyn AnyFleet, tests: &[Test]) -> Self {
         let mut paths = Vec::new();
         for path in tests.iter().flat_map(Test::fact_paths) {
             if !paths.contains(path) {
@@ -158,7 +158,7 @@ impl<'f> Subjects<'f> {
         }
         let hosts: Vec<_> = (0..).zip(fleet.hosts()).collect();
         let variables = parallel::map(&hosts, |(id, host)| {
-            let environment = fleet.tree(*id).environment();
+            let environment = fleet.environment(*id);
             if !host.is_sample() {
                 return variables(host, environment, &paths).unwrap_or_default();
             }
@@ -221,7 +221,7 @@ impl Evaluation<'_> {
             (error.message, error.hint)
         });
 
-        let sources = self.subjects.fleet.tree(self.host).sources();
+        let sources = self.subjects.fleet.sources(self.host);
         let mut observed = Vec::new();
         for Lookup { key, state, .. } in lookups {
             let locations = state.locations(sources);
@@ -242,7 +242,7 @@ impl Evaluation<'_> {
             &self.questions[at]
         } else {
             let key = LookupKey::parse(text, self.expression.dialect).map_err(|it| it.message)?;
-            &FleetQuestion::as_code_asks(self.subjects.fleet, &key)
+            &self.subjects.fleet.ask_as_code_does(&key)
         };
         let state = question.state_to_judge(self.host);
         let mut lookups = self.lookups.borrow_mut();

@@ -11,6 +11,7 @@ use super::expression::{Clause, Expression};
 use super::{Check, Test};
 use crate::Location;
 use crate::data_file::{located, span};
+use crate::layered::Project;
 
 const CODE: Code = "test-file";
 const SETTINGS: [&str; 8] =
@@ -20,13 +21,27 @@ const SETTINGS: [&str; 8] =
 ///
 /// Messages about the file hide its values, because an expected value may be a secret.
 pub fn read(file: &SourceFile, dialect: Dialect) -> Result<Vec<Test>, Diagnostics> {
+    read_tests(file, dialect, None)
+}
+
+/// Like [`read`], for a layered manifest or a document.
+pub fn read_for_project(file: &SourceFile, project: &Project) -> Result<Vec<Test>, Diagnostics> {
+    read_tests(file, Dialect::Hiera, Some(project))
+}
+
+fn read_tests(
+    file: &SourceFile,
+    dialect: Dialect,
+    project: Option<&Project>,
+) -> Result<Vec<Test>, Diagnostics> {
     file.hide_values();
-    let mut document = yaml::read(file, Flavor::Psych, &Limits::default())?;
+    let mut document =
+        yaml::read(file, project.map_or(Flavor::Psych, Project::flavor), &Limits::default())?;
     if document.later_data(file).is_some() {
         document.warn_of_later_documents("yaml-documents", file);
     }
     let value = document.without_warnings()?.value;
-    let mut reader = Reader { file, dialect, errors: Diagnostics::new() };
+    let mut reader = Reader { file, dialect, project, errors: Diagnostics::new() };
     let list = value.as_seq().map_or(&[][..], |list| list);
     if list.is_empty() {
         let found = if value.as_map().is_some() { "a map" } else { "none" };
@@ -43,6 +58,8 @@ pub fn read(file: &SourceFile, dialect: Dialect) -> Result<Vec<Test>, Diagnostic
 struct Reader<'f> {
     file: &'f SourceFile,
     dialect: Dialect,
+    /// `None` for a Hiera tree.
+    project: Option<&'f Project>,
     errors: Diagnostics,
 }
 
@@ -72,6 +89,13 @@ impl Reader<'_> {
                     for item in items(value) {
                         checks.extend(self.expression(item, Clause::Assert).map(Check::Assertion));
                     }
+                }
+                Some("classes") if self.project.is_some() => {
+                    self.error(setting.key_origin, "only Puppet code has classes", "remove them");
+                }
+                Some("resources") if matches!(self.project, Some(Project::Document { .. })) => {
+                    let message = "the resources of a CCM document cannot be tested";
+                    self.error(setting.key_origin, message, "check its data with `expect`");
                 }
                 Some("classes") => checks.extend(self.classes(value)),
                 Some("resources") => checks.extend(self.resources(value)),
@@ -156,12 +180,13 @@ impl Reader<'_> {
             return checks;
         };
         for entry in entries {
-            let Some(reference) = reference(&entry.key.to_string()) else {
-                self.error(
-                    entry.key_origin,
-                    "expected a reference to a resource",
-                    "write it as `Service[nginx]`",
-                );
+            let text = entry.key.to_string();
+            let (reference, hint) = match self.project {
+                Some(_) => (is_id(&text).then_some(text), "write its id, such as `service.nginx`"),
+                None => (reference(&text), "write it as `Service[nginx]`"),
+            };
+            let Some(reference) = reference else {
+                self.error(entry.key_origin, "expected a reference to a resource", hint);
                 continue;
             };
             let attributes = match (entry.value.as_map(), entry.value.as_bool()) {
@@ -270,6 +295,11 @@ fn reference(text: &str) -> Option<String> {
     let unquoted = |quote| title.strip_prefix(quote)?.strip_suffix(quote);
     let title = unquoted('\'').or_else(|| unquoted('"')).unwrap_or(title);
     (!ty.is_empty() && !title.is_empty()).then(|| format!("{ty}[{title}]"))
+}
+
+/// Whether a text starts as the id of a compiled resource does, with `TYPE.` or `module.`.
+fn is_id(text: &str) -> bool {
+    text.split_once('.').is_some_and(|(start, _)| !start.contains('[') && start != "resource")
 }
 
 /// One item needs no list.

@@ -3,8 +3,8 @@
 use strata_hiera::LookupKey;
 use strata_value::{Key, Kind, Map, Value};
 
-use crate::Fleet;
 use crate::secrets::suggests_secret;
+use crate::{AnyFleet, Fleet};
 
 const HEAD: &str = "\
 # `strata test` checks these for every host. A test may have:
@@ -17,6 +17,17 @@ const HEAD: &str = "\
 
 ";
 
+const HEAD_OF_LAYERS: &str = "\
+# `strata test` checks these for every host. A test may have:
+#
+#   where: facts.role == \"web\"   the hosts; by default, all
+#   expect: {web.port: 443}      exact values
+#   absent: [web.legacy]         keys that must not be set
+#   assert:                      Expr conditions
+#     - len(lookup(\"ntp.servers\")) >= 2
+
+";
+
 const WITHOUT_DATA: &str = "\
 - name: retired keys stay retired
   absent: [profile::legacy]
@@ -24,19 +35,28 @@ const WITHOUT_DATA: &str = "\
 
 /// Returns a commented test file that passes. It expects a value that all hosts share, if there is one.
 pub fn first(fleet: Option<&Fleet>) -> String {
+    first_of_any(fleet.map(Fleet::any))
+}
+
+/// Like [`first`], for any kind of site.
+pub fn first_of_any(fleet: Option<&dyn AnyFleet>) -> String {
     let test = match fleet.and_then(first_shared_line) {
         Some(line) => format!("- name: all hosts share this value\n  expect:\n    {line}"),
         None => WITHOUT_DATA.to_owned(),
     };
+    // Only Puppet has classes in the names of its keys.
+    if fleet.is_some_and(|fleet| fleet.layered().is_some()) {
+        return format!("{HEAD_OF_LAYERS}{test}");
+    }
     format!("{HEAD}{test}")
 }
 
-fn first_shared_line(fleet: &Fleet) -> Option<String> {
+fn first_shared_line(fleet: &dyn AnyFleet) -> Option<String> {
     fleet.keys().into_iter().find_map(|key| shared_line(fleet, key))
 }
 
 /// Returns the line of YAML for a short scalar that all hosts get, unless it may be a secret.
-fn shared_line(fleet: &Fleet, key: &str) -> Option<String> {
+fn shared_line(fleet: &dyn AnyFleet, key: &str) -> Option<String> {
     const MAX_BYTES: usize = 80;
     // In a test, dots and quotes would make the key a path.
     if suggests_secret(key) || key.contains(['.', '"', '\'']) {

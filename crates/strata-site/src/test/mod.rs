@@ -22,8 +22,8 @@ use strata_value::Value;
 use crate::Fleet;
 use crate::{HostId, Location, State};
 use expression::Expression;
-pub use file::read;
-pub use first::first;
+pub use file::{read, read_for_project};
+pub use first::{first, first_of_any};
 
 /// One test: the hosts it is for, and what must hold for each.
 pub struct Test {

@@ -9,13 +9,20 @@ use strata_value::{Key, Map, Step, Value};
 
 use super::expression::{Subjects, Truth};
 use super::{Check, Failure, Observed, Problem, Test, Verdict, catalog};
+use crate::any_fleet::Asked;
 use crate::hosts::by_columns;
-use crate::question::FleetQuestion;
 use crate::secrets::content;
 use crate::secrets::marks::{hidden_if, redacted};
-use crate::{Fleet, HostId, Location, State, parallel};
+use crate::{AnyFleet, Fleet, HostId, Location, State, parallel};
 
 impl Fleet {
+    /// Runs tests, as [any fleet](AnyFleet) does.
+    pub fn test(&self, tests: &[Test], selected: &[HostId]) -> Vec<Verdict> {
+        self.any().test(tests, selected)
+    }
+}
+
+impl dyn AnyFleet + '_ {
     /// Runs each test for the selected hosts that match its `where`. `selected` is in ascending order.
     ///
     /// A test fails if it matches no host of the fleet. If it matches only others, it does not run.
@@ -44,7 +51,9 @@ impl Fleet {
         if of_hosts.is_empty() {
             return;
         }
-        self.prepare_catalogs();
+        if let Some(fleet) = self.hiera() {
+            fleet.prepare_catalogs();
+        }
         let of_hosts = Vec::from_iter(of_hosts);
         let truths = parallel::map_deep(&of_hosts, |(host, positions)| {
             let expectations: Vec<_> = positions.iter().map(|at| checks[*at].1).collect();
@@ -76,10 +85,11 @@ fn run(test: &Test, subjects: &Subjects<'_>, selected: &[HostId]) -> (Verdict, V
     for check in &test.checks {
         match check {
             Check::Value { key, expected, location } => {
-                let question = FleetQuestion::as_code_asks(subjects.fleet, key);
+                let question = subjects.fleet.ask_as_code_does(key);
                 let mut results = Vec::new();
                 for group in by_columns(&hosts, [question.column()]) {
-                    let truth = check_value(&question, key, expected.as_ref(), group[0]);
+                    let truth =
+                        check_value(subjects.fleet, &*question, key, expected.as_ref(), group[0]);
                     results.push((group, truth));
                 }
                 verdict.add_check(subjects.fleet, location, results);
@@ -94,7 +104,7 @@ fn run(test: &Test, subjects: &Subjects<'_>, selected: &[HostId]) -> (Verdict, V
     if subjects.fleet.has_samples() && verdict.failures.is_empty() && !verdict.is_incomplete {
         // The test holds for a sample's own files, but a host that fits may read others.
         for key in test.keys() {
-            let question = FleetQuestion::as_code_asks(subjects.fleet, key);
+            let question = subjects.fleet.ask_as_code_does(key);
             verdict.undecided.extend(hosts.iter().filter(|host| question.is_in_doubt(**host)));
         }
     }
@@ -149,7 +159,8 @@ fn hosts_of(
 ///
 /// If `users` should be `{ann: {uid: 1}}` and is `{ann: {uid: 2}}`, the problem is that `users.ann.uid` is 2.
 fn check_value(
-    question: &FleetQuestion<'_>,
+    fleet: &dyn AnyFleet,
+    question: &dyn Asked,
     key: &LookupKey,
     mut expected: Option<&Value>,
     host: HostId,
@@ -179,7 +190,7 @@ fn check_value(
         Some(value) => State::Value(redacted(&hidden_if(is_secret, &content::mark(value)))),
         None => State::Missing,
     };
-    let locations = question.locations(host, &state);
+    let locations = state.locations(fleet.sources(host));
     let actual = Observed { is_resource: false, key: path, state: state.map(redacted), locations };
     Truth::Fails(Problem::Value { expected, actual })
 }
@@ -198,7 +209,7 @@ impl Verdict {
     /// Like [`Self::add`], but a check counts as done if it is decided for some sample.
     fn add_check(
         &mut self,
-        fleet: &Fleet,
+        fleet: &dyn AnyFleet,
         location: &Location,
         mut results: Vec<(Vec<HostId>, Truth)>,
     ) {

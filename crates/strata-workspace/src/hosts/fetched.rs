@@ -37,7 +37,12 @@ impl Workspace {
 
     /// Returns the file of the fetched hosts, if they are the ones in use.
     pub(crate) fn fetched_hosts_path(&self) -> Option<PathBuf> {
-        let cache = self.options.tree.cache.as_ref().filter(|_| self.options.facts.is_none())?;
+        let cache = self
+            .options
+            .tree
+            .cache
+            .as_ref()
+            .filter(|_| self.options.facts.is_none() && self.project().is_none())?;
         let home = self.home().ok()?;
         Some(cache.hosts_path(&home))
             .filter(|path| path.exists() && !self.facts_path().is_ok_and(|it| it.is_dir()))

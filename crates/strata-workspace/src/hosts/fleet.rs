@@ -13,7 +13,7 @@ use strata_site::parallel;
 
 use super::input::FactsInput;
 use super::on_demand::{Deferrer, Extent, SMALL_HOST};
-use super::{Content, HostFile, Reader, directory, hiera_facts, named_by_file, with_clientcert};
+use super::{Content, HostFile, Reader, directory, facts_of, named_by_file};
 use crate::repository::real;
 
 /// A broken export breaks thousands of files in the same way.
@@ -41,9 +41,10 @@ impl FactsFiles {
         &self,
         path: &Path,
         environment: Option<&str>,
+        flavor: Flavor,
         sources: &SourceMap,
     ) -> (Vec<Facts>, Diagnostics) {
-        let reader = Reader::new(Flavor::PsychObjects, sources).in_environment(environment);
+        let reader = Reader::new(flavor, sources).in_environment(environment);
         let (mut hosts, messages) = if path.is_dir() {
             self.read_directory(reader, path)
         } else {
@@ -155,7 +156,7 @@ fn read_file(
             host.environment = file.environment.clone().or(host.environment.take());
         }
     }
-    (hosts.into_iter().map(with_clientcert).collect(), warnings)
+    (hosts.into_iter().map(|host| reader.completed(host)).collect(), warnings)
 }
 
 fn hosts_in(
@@ -164,7 +165,7 @@ fn hosts_in(
     is_in_directory: bool,
 ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
     let input = reader.open(path)?;
-    let deferrer = Deferrer::new(path, &input);
+    let deferrer = Deferrer::new(path, &input, reader.flavor);
     // A host without any name is the only one, and its name comes from its facts.
     let may_defer = |name: &Option<String>| is_in_directory || name.is_some();
     let is_usable = |hosts: &[Facts]| hosts.iter().all(|host| may_defer(&host.name));
@@ -177,7 +178,11 @@ fn hosts_in(
     let mut all = Vec::new();
     for host in hosts.all().iter().cloned() {
         let is_large = length > SMALL_HOST && may_defer(&host.name);
-        all.push(if is_large { deferrer.with_values(host, extent) } else { hiera_facts(host) });
+        all.push(if is_large {
+            deferrer.with_values(host, extent)
+        } else {
+            facts_of(host, reader.flavor)
+        });
     }
     Ok((all, warnings))
 }

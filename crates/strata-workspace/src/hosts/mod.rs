@@ -118,10 +118,13 @@ impl<'s> Reader<'s> {
     ) -> Result<Facts, Diagnostics> {
         if path.is_dir() {
             let file = directory::file(path, wanted, self.environment)?;
-            return Ok(named_by_file(hiera_facts(self.as_written(&file, warnings)?), &file));
+            return Ok(named_by_file(
+                facts_of(self.as_written(&file, warnings)?, self.flavor),
+                &file,
+            ));
         }
         let input = self.open(path)?;
-        let deferrer = Deferrer::new(path, &input);
+        let deferrer = Deferrer::new(path, &input, self.flavor);
         match self.stream(path, input, &deferrer, SMALL_INVENTORY, |hosts| hosts.len() > 1)? {
             Content::Hosts(mut hosts) => {
                 let names: Vec<_> = hosts.iter().map(strata_site::host_name).collect();
@@ -130,7 +133,10 @@ impl<'s> Reader<'s> {
             }
             Content::Unread(input) => {
                 let file = self.decode(path, self.bytes(path, input)?)?;
-                Ok(hiera_facts(chosen(Hosts::read(&file, self.flavor)?, wanted, path, warnings)?))
+                Ok(facts_of(
+                    chosen(Hosts::read(&file, self.flavor)?, wanted, path, warnings)?,
+                    self.flavor,
+                ))
             }
         }
     }
@@ -157,6 +163,11 @@ impl<'s> Reader<'s> {
         let wanted = if hosts.all().len() > 1 { Some(file.name.as_str()) } else { None };
         let host = chosen(hosts, wanted, &file.path, warnings)?;
         Ok(Host { environment: file.environment.clone().or(host.environment), ..host })
+    }
+
+    /// Adds the facts that only Puppet has.
+    fn completed(self, host: Facts) -> Facts {
+        if self.flavor == Flavor::PsychObjects { with_clientcert(host) } else { host }
     }
 
     /// Streams the hosts of a JSON file that is larger than `small_file`, if the caller can use them.
@@ -244,7 +255,16 @@ fn chosen(
 
 /// Gives a host the variables that Hiera reads.
 pub fn hiera_facts(host: Host) -> Facts {
-    let mut facts = Facts::from(with_facter_names(&host.facts));
+    facts_of(host, Flavor::PsychObjects)
+}
+
+/// Adds Facter's names to the facts that Strata has gathered, unless they are for CCM, which has none.
+fn with_known_names(facts: &Map, flavor: Flavor) -> Map {
+    if flavor == Flavor::Goccy { facts.clone() } else { with_facter_names(facts) }
+}
+
+fn facts_of(host: Host, flavor: Flavor) -> Facts {
+    let mut facts = Facts::from(with_known_names(&host.facts, flavor));
     facts.name = host.name;
     facts.trusted = host.trusted;
     facts.environment = host.environment;
@@ -297,7 +317,7 @@ pub fn is_fleet(facts: &Path) -> bool {
 
 fn has_several_hosts(path: &Path) -> Option<bool> {
     let mut input = FactsInput::open(path).ok()?;
-    let deferrer = Deferrer::new(path, &input);
+    let deferrer = Deferrer::new(path, &input, Flavor::PsychObjects);
     let mut stream = Stream::new(&mut input, &deferrer, BLOCK);
     match stream.read(2) {
         Ok(()) => Some(stream.hosts.len() > 1),

@@ -18,13 +18,13 @@ use strata_codec::json::outline::{Members, Outline};
 use strata_codec::yaml::Flavor;
 use strata_codec::{Limits, json};
 use strata_diagnostics::SourceFile;
-use strata_facts::{Host, Hosts, with_facter_names};
+use strata_facts::{Host, Hosts};
 use strata_hiera::{FactSource, Facts, UnknownFact};
 use strata_value::{Key, Kind, Map, Value};
 
-use super::hiera_facts;
 use super::input::{FactsInput, read_part};
 use super::summary::{Known, Summary};
+use super::{facts_of, with_known_names};
 
 /// Facts up to this size are built at once, in bytes.
 pub(super) const SMALL_HOST: usize = 2 << 10;
@@ -41,6 +41,7 @@ pub(super) struct Deferrer {
     /// `None` for a pipe.
     path: Option<Arc<Path>>,
     is_compressed: bool,
+    pub flavor: Flavor,
     /// Takes the JSON that cannot be read again from the file. It has no name, and ends with its last host.
     temporary: OnceLock<Option<Arc<Mutex<File>>>>,
 }
@@ -49,7 +50,7 @@ pub(super) struct Deferrer {
 enum JsonLocation {
     File(Arc<Path>, Extent),
     /// This part of a file has the host in another form, such as YAML.
-    OtherForm(Arc<Path>, Extent),
+    OtherForm(Arc<Path>, Extent, Flavor),
     Temporary(Arc<Mutex<File>>, Extent),
     /// There is no room for a temporary file.
     Memory(Box<str>),
@@ -71,11 +72,11 @@ struct BuiltFact {
 }
 
 impl Deferrer {
-    pub(super) fn new(path: &Path, input: &FactsInput) -> Self {
+    pub(super) fn new(path: &Path, input: &FactsInput, flavor: Flavor) -> Self {
         // An embedder may change the working directory later.
         let absolute = std::path::absolute(path).unwrap_or_else(|_| PathBuf::from(path));
         let path = if input.is_regular_file() { Some(absolute.into()) } else { None };
-        Self { path, is_compressed: input.is_compressed, temporary: OnceLock::new() }
+        Self { path, is_compressed: input.is_compressed, flavor, temporary: OnceLock::new() }
     }
 
     /// Adds the facts in `json`, which is at `extent`, to a host that has none yet.
@@ -90,25 +91,25 @@ impl Deferrer {
             Some(path) => JsonLocation::File(path, extent),
             None => self.set_aside(json),
         };
-        deferred(host, json, summary, location)
+        deferred(facts_of(host, self.flavor), json, summary, location)
     }
 
     /// Frees the values of a host that had to be built. `extent` is a part of the file that has it alone.
     pub(super) fn with_values(&self, host: Host, extent: Option<Extent>) -> Facts {
-        self.try_with_values(&host, extent).unwrap_or_else(|| hiera_facts(host))
+        self.try_with_values(&host, extent).unwrap_or_else(|| facts_of(host, self.flavor))
     }
 
     fn try_with_values(&self, host: &Host, extent: Option<Extent>) -> Option<Facts> {
-        let (json, facts) = as_json(&host.facts)?;
+        let (json, facts) = as_json(&host.facts, self.flavor)?;
         if json.len() <= SMALL_HOST {
             return None;
         }
         let summary = Summary::new(&json, &Outline::of(json.as_bytes(), 2).ok()?.members());
         let location = match extent.and_then(|extent| Some((self.path_for(extent)?, extent))) {
-            Some((path, extent)) => JsonLocation::OtherForm(path, extent),
+            Some((path, extent)) => JsonLocation::OtherForm(path, extent, self.flavor),
             None => self.set_aside(&json),
         };
-        deferred(Host { facts, ..host.clone() }, &json, summary, location)
+        deferred(facts_of(Host { facts, ..host.clone() }, self.flavor), &json, summary, location)
     }
 
     /// Returns the path if it is cheap to read this part again. Gzip can only be read from its start.
@@ -130,10 +131,10 @@ impl Deferrer {
     }
 }
 
-fn deferred(host: Host, json: &str, summary: Summary, location: JsonLocation) -> Option<Facts> {
+fn deferred(host: Facts, json: &str, summary: Summary, location: JsonLocation) -> Option<Facts> {
     let checksum = checksum(json);
     let source = DeferredFacts { summary, location, checksum, built: Mutex::default() };
-    hiera_facts(host).with_source(Arc::new(source)).ok()
+    host.with_source(Arc::new(source)).ok()
 }
 
 fn append(file: &Mutex<File>, json: &str) -> io::Result<Extent> {
@@ -149,13 +150,13 @@ impl JsonLocation {
             Self::File(path, extent) => {
                 String::from_utf8(read_part(path, extent.offset, extent.length).ok()?).ok()
             }
-            Self::OtherForm(path, extent) => {
+            Self::OtherForm(path, extent, flavor) => {
                 let name = path.to_string_lossy();
                 let bytes = read_part(path, extent.offset, extent.length).ok()?;
                 let text = strata_codec::decode(&name, bytes).ok()?;
                 let file = SourceFile::without_place(name, text);
-                let hosts = Hosts::read(&file, Flavor::PsychObjects).ok()?;
-                Some(as_json(&hosts.all().first()?.facts)?.0)
+                let hosts = Hosts::read(&file, *flavor).ok()?;
+                Some(as_json(&hosts.all().first()?.facts, *flavor)?.0)
             }
             Self::Temporary(file, extent) => {
                 let mut file = file.lock().unwrap_or_else(PoisonError::into_inner);
@@ -249,10 +250,10 @@ fn parse(text: &str) -> Result<Value, UnknownFact> {
 }
 
 /// Returns the facts as JSON, and those that JSON would change, such as a Ruby symbol.
-fn as_json(facts: &Map) -> Option<(String, Map)> {
+fn as_json(facts: &Map, flavor: Flavor) -> Option<(String, Map)> {
     let mut writable = Vec::new();
     let mut others = Vec::new();
-    for entry in &with_facter_names(facts) {
+    for entry in &with_known_names(facts, flavor) {
         if entry.key.is_text() && fits_json(&entry.value) {
             writable.push((entry.key, entry.value.clone()));
             continue;

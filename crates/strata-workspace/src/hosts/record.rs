@@ -11,7 +11,7 @@ use strata_facts::{Host, Hosts, may_be_wrapper_key};
 use strata_hiera::Facts;
 use strata_value::Key;
 
-use super::hiera_facts;
+use super::facts_of;
 use super::on_demand::{Deferrer, Extent, SMALL_HOST};
 use super::summary::{Summary, has_escaped_name};
 
@@ -43,7 +43,7 @@ pub(super) fn read(
     }
     let built = || only_host(text).ok_or(RecordError::NotAHost);
     let facts = if length <= SMALL_HOST {
-        hiera_facts(built()?)
+        facts_of(built()?, deferrer.flavor)
     } else if let Some(facts) = without_building(text, &outline.members(), offset, deferrer) {
         facts
     } else {

@@ -9,6 +9,7 @@ use strata_diagnostics::{Code, Diagnostic, Diagnostics, Span, count, one_line};
 use strata_facts::Classification;
 use strata_files::path::PathExt as _;
 use strata_hiera::{Facts, Kind, code};
+use strata_site::layered::Project;
 use strata_site::samples::{self, Sample};
 use strata_site::{DEFAULT_ENVIRONMENT, Fleet, Selection, host_name};
 use strata_value::Map;
@@ -16,7 +17,7 @@ use strata_value::Map;
 use super::classifier::{self, classify};
 use super::fleet::belongs;
 use super::new_host::overridden;
-use super::{Reader, has_host, is_fleet, natural_order, with_clientcert};
+use super::{Reader, has_host, is_fleet, natural_order};
 use crate::{NewHost, Select, Workspace, layout};
 
 /// The errors of a directory that is empty or holds something other than facts.
@@ -92,7 +93,7 @@ impl Workspace {
         }
         let name = self.options.select.name();
         let host = if let Some(path) = &self.options.facts {
-            with_clientcert(self.reader().one_for_hiera(path, name, &mut warnings)?)
+            self.reader().completed(self.reader().one_for_hiera(path, name, &mut warnings)?)
         } else if let Some(name) = name {
             if let Some(fetched) = self.fetched_host(name, &mut warnings)? {
                 fetched
@@ -260,7 +261,8 @@ impl Workspace {
         }
         // A classifier can move a host to another environment than its facts name.
         let of_facts = environment.filter(|_| self.options.classified.is_none());
-        let (mut hosts, messages) = self.facts_files.read(&path, of_facts, self.sources());
+        let (mut hosts, messages) =
+            self.facts_files.read(&path, of_facts, self.flavor(), self.sources());
         // Nobody has said that the default directory is for facts, so it may hold something else.
         let is_unrelated =
             hosts.is_empty() && messages.iter().all(|it| NOT_HOSTS.contains(&it.code));
@@ -272,7 +274,7 @@ impl Workspace {
         if let ([host], Some(name)) = (&mut hosts[..], self.options.select.name())
             && host.name.is_none()
         {
-            *host = with_clientcert(host.clone().with_name(name));
+            *host = self.reader().completed(host.clone().with_name(name));
         }
         self.in_order(hosts, environment, messages)
     }
@@ -369,14 +371,20 @@ impl Workspace {
     }
 
     fn facts_hint(&self) -> Result<String, Diagnostics> {
-        Ok(format!(
-            "run `strata fetch hosts`, or save `facter --json` of each host as `{}/HOST.json`",
-            layout::beside_tree(&self.options.tree, "facts")?.slashed()
-        ))
+        let how = match self.project() {
+            Some(_) => "save `strata facts`",
+            None => "run `strata fetch hosts`, or save `facter --json`",
+        };
+        let directory = layout::beside_tree(&self.options.tree, "facts")?;
+        Ok(format!("{how} of each host as `{}/HOST.json`", directory.slashed()))
+    }
+
+    fn flavor(&self) -> Flavor {
+        self.project().map_or(Flavor::PsychObjects, Project::flavor)
     }
 
     fn reader(&self) -> Reader<'_> {
-        Reader::new(Flavor::PsychObjects, self.sources())
+        Reader::new(self.flavor(), self.sources())
             .io_code(code(Kind::Io))
             .in_environment(self.environment())
     }

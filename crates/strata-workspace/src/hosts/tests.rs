@@ -281,7 +281,7 @@ fn streamed(directory: &Path, text: &str, block: usize) -> Result<Vec<String>, S
     let path = directory.join("inventory.json");
     write(&path, text);
     let mut input = FactsInput::open(&path).unwrap();
-    let deferrer = Deferrer::new(&path, &input);
+    let deferrer = Deferrer::new(&path, &input, strata_codec::yaml::Flavor::PsychObjects);
     let mut stream = Stream::new(&mut input, &deferrer, block);
     stream.read(usize::MAX)?;
     Ok(stream.hosts.into_iter().filter_map(|host| host.name).collect())

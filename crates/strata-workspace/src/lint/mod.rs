@@ -1,25 +1,27 @@
 //! Lints a workspace, and keeps the findings that the options ask for.
 
 mod environments;
+mod filter;
 mod fix;
+mod project;
 mod since;
 
-use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Severity};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_files::path::PathExt as _;
-use strata_hiera::{Facts, Tree};
+use strata_hiera::Facts;
 use strata_secrets::HieraEyaml;
 use strata_site::Site;
 use strata_site::lint::{self, Rule, Settings};
 use strata_sources::{Revision, Version as GitVersion};
 
-use crate::repository::{Repository, existing, real, revision_error};
+use crate::repository::{Repository, real, revision_error};
 use crate::version::Version;
 use crate::{TreeOptions, Workspace, layout};
 use environments::{files_of, unchecked_notice};
+use filter::{Filter, confirm, file_of};
 pub use fix::{Fixed, Fixes};
 use since::Baseline;
 
@@ -43,16 +45,16 @@ pub struct LintOptions {
 
 /// The result of [`Workspace::lint`].
 #[non_exhaustive]
-pub struct Linted {
+pub struct Linted<S = Site> {
     /// The site after the fixes. Locations refer to its sources.
-    pub site: Site,
+    pub site: S,
     /// The findings that remain.
     pub report: lint::Report,
     /// The number of findings that `since` hides.
     pub older: usize,
     /// The number of hosts that were checked.
     pub hosts: usize,
-    /// The `hiera.yaml` of the environment, or else of the global layer.
+    /// The `hiera.yaml` of the environment, or else of the global layer. For a project, its manifest or document.
     pub config: Option<PathBuf>,
     /// What reports are relative to.
     pub repository: Repository,
@@ -60,26 +62,38 @@ pub struct Linted {
     pub fixes: Fixes,
 }
 
+/// Any kind of site, as far as the output of `lint` needs it.
+pub struct LintedSite {
+    sources: Arc<SourceMap>,
+    hiera: Option<Site>,
+}
+
+impl LintedSite {
+    /// The files that locations refer to.
+    pub const fn sources(&self) -> &Arc<SourceMap> {
+        &self.sources
+    }
+
+    /// See [`Site::has_unsearched_secrets`].
+    pub fn has_unsearched_secrets(&self) -> bool {
+        self.hiera.as_ref().is_some_and(Site::has_unsearched_secrets)
+    }
+}
+
 struct Linter<'a> {
     workspace: &'a Workspace,
     options: &'a LintOptions,
-    /// The rules that the options or the site file leave out.
-    ignored: Vec<Rule>,
+    filter: Filter,
     hosts: Arc<[Facts]>,
     /// The hosts of `--node` and `--where`.
     selected: Option<Arc<[Facts]>>,
     repository: Repository,
     settings: Settings,
-    /// The PATH arguments, resolved.
-    paths: Vec<PathBuf>,
-    /// The hiera.yaml of the environment and of the global layer.
-    configs: Vec<PathBuf>,
     module_path: Vec<String>,
     /// The directory of the environment.
     home: PathBuf,
     /// The other environments. Their hosts are read on first use.
     others: Vec<(String, OnceLock<Vec<Facts>>)>,
-    baseline: Option<Baseline>,
     /// What no check of this run can see.
     notices: Vec<Diagnostic>,
 }
@@ -93,6 +107,17 @@ struct Checked {
 }
 
 impl Workspace {
+    /// Like [`Self::lint`], for any kind of site.
+    pub fn check(&self, options: &LintOptions) -> Result<Linted<LintedSite>, Diagnostics> {
+        if let Some(project) = self.project() {
+            return project::lint(self, project, options);
+        }
+        let Linted { site, report, older, hosts, config, repository, fixes } =
+            self.lint(options)?;
+        let site = LintedSite { sources: Arc::clone(site.sources()), hiera: Some(site) };
+        Ok(Linted { site, report, older, hosts, config, repository, fixes })
+    }
+
     /// Checks one environment against its Puppet code and its hosts.
     pub fn lint(&self, options: &LintOptions) -> Result<Linted, Diagnostics> {
         let linter = Linter::new(self, options)?;
@@ -102,7 +127,7 @@ impl Workspace {
             (Fixes::default(), linter.check_chosen_files()?)
         };
         let hosts = linter.selected.as_ref().unwrap_or(&linter.hosts).len();
-        let config = linter.configs.first().cloned();
+        let config = linter.filter.configs.first().cloned();
         Ok(Linted { site, report, older, hosts, config, repository: linter.repository, fixes })
     }
 
@@ -129,8 +154,9 @@ impl<'a> Linter<'a> {
         let trees = &workspace.options.tree;
         let tree = workspace.version.tree(trees, None)?;
         layout::check_assumed(trees, [&tree])?;
-        let paths =
-            options.paths.iter().map(|path| existing(path)).collect::<Result<Vec<_>, _>>()?;
+        let layout = tree.layout();
+        let configs = layout.environment.iter().chain(&layout.global).map(real).collect();
+        let filter = Filter::new(workspace, options, configs)?;
         let home = workspace.home()?;
         let repository = workspace.repository()?;
         if options.fix && !options.diff {
@@ -145,38 +171,42 @@ impl<'a> Linter<'a> {
                     .into());
             }
         }
-        let (hosts, selected) = hosts(workspace, &tree, options.catalogs)?;
+        let environment = tree.environment().filter(|_| trees.has_environments());
+        let (hosts, selected) = hosts(workspace, environment, options.catalogs)?;
 
-        let layout = tree.layout();
         let mut directories: Vec<_> = layout.module_path.iter().map(PathBuf::from).collect();
         directories.push(home.clone());
         let sparse = repository.sparse_notice(&directories).filter(|_| !options.staged);
-        let ignored = ignored_rules(workspace, options);
-        let mut settings = settings(workspace, options, &ignored);
+        let mut settings = filter.settings(workspace, options);
         settings.is_sparse = sparse.is_some();
 
         let mut others = layout::environments(trees)?;
         others.retain(|name| Some(name.as_str()) != tree.environment());
         let mut notices = Vec::from_iter(sparse);
-        notices.extend(unchecked_notice(trees, &others, &paths)?);
-        let linter = Self {
+        notices.extend(unchecked_notice(trees, &others, &filter.paths)?);
+        let mut linter = Self {
             workspace,
             options,
-            ignored,
+            filter,
             hosts,
             selected,
             repository,
             settings,
-            paths,
-            configs: layout.environment.iter().chain(&layout.global).map(real).collect(),
             module_path: layout.module_path.clone(),
             home: real(home),
             others: others.into_iter().map(|name| (name, OnceLock::new())).collect(),
-            baseline: None,
             notices,
         };
-        let baseline = options.since.as_ref().map(|name| Baseline::read(name, &linter));
-        Ok(Self { baseline: baseline.transpose()?, ..linter })
+        if let Some(name) = &options.since {
+            let lint = |files| {
+                let Checked { site, report, .. } =
+                    linter.unfiltered(&Version::of(workspace.modules().beside(files)))?;
+                Ok((report, Arc::clone(site.sources())))
+            };
+            linter.filter.baseline =
+                Some(Baseline::read(name, &linter.repository.root, &linter.module_path, lint)?);
+        }
+        Ok(linter)
     }
 
     fn unfiltered(&self, version: &Version) -> Result<Checked, Diagnostics> {
@@ -185,7 +215,7 @@ impl<'a> Linter<'a> {
         self.confirm_in_others(&mut whole, version)?;
         let Some(selected) = &self.selected else { return Ok(whole) };
         let mut checked = self.lint_hosts(trees, selected, version)?;
-        checked.confirm(&whole);
+        confirm(&mut checked.report, checked.site.sources(), &whole.report, whole.site.sources());
         Ok(checked)
     }
 
@@ -264,58 +294,17 @@ impl<'a> Linter<'a> {
     }
 
     fn check(&self, version: &Version) -> Result<Checked, Diagnostics> {
-        let Checked { site, mut report, mut older } = self.unfiltered(version)?;
-        let mut baseline = self.baseline.clone();
-        report.findings.retain_mut(|finding| {
-            let file = file_of(finding, &site);
-            if finding.fix.is_some() && !real(&file).starts_with(&self.repository.root) {
+        let Checked { site, mut report, .. } = self.unfiltered(version)?;
+        for finding in report.findings.iter_mut().filter(|finding| finding.fix.is_some()) {
+            if !real(file_of(finding, site.sources())).starts_with(&self.repository.root) {
                 lint::withhold(finding, "the file is outside the repository");
             }
-            let is_old = baseline.as_mut().is_some_and(|baseline| baseline.take(finding, &file));
-            // A broken hiera.yaml hides other findings, so no filter may hide it.
-            let is_fatal = finding.severity == Severity::Error
-                && (report.files == 0 || self.configs.contains(&real(&file)));
-            let is_wanted = self.is_wanted(finding, &file);
-            older += usize::from(is_old && is_wanted && !is_fatal);
-            is_fatal || !is_old && is_wanted
-        });
-        lint::join_variables(&mut report.findings);
+        }
         report.notices.extend(self.notices.iter().cloned());
         report.notices.extend(site.unfetched_facts());
-        report.notices.extend(self.baseline.iter().filter_map(Baseline::notice));
+        let older = self.filter.apply(&mut report, site.sources());
+        lint::join_variables(&mut report.findings);
         Ok(Checked { site, report, older })
-    }
-
-    fn is_wanted(&self, finding: &Diagnostic, file: &str) -> bool {
-        // A link counts both where it is and where it leads.
-        let is_named = || {
-            let places =
-                Path::new(file).ancestors().take_while(|place| place.file_name().is_some());
-            places.map(real).any(|place| self.paths.iter().any(|path| place.starts_with(path)))
-        };
-        !self.ignored.iter().any(|rule| rule.code() == finding.code)
-            && (self.paths.is_empty() || file.is_empty() || is_named())
-    }
-}
-
-impl Checked {
-    /// Drops the findings that hold only because hosts are left out, such as that of an unread file.
-    fn confirm(&mut self, whole: &Self) {
-        let identity = |finding: &Diagnostic, site: &Site| {
-            let place = finding.primary.as_ref().and_then(|it| site.sources().resolve(it.span));
-            (finding.code, place.map(|(file, range)| (file.name().to_owned(), range.start)))
-        };
-        let findings = whole.report.findings.iter();
-        let has_fix: HashMap<_, _> =
-            findings.map(|it| (identity(it, &whole.site), it.fix.is_some())).collect();
-        self.report.findings.retain_mut(|finding| {
-            let has_fix = has_fix.get(&identity(finding, &self.site));
-            if has_fix != Some(&true) {
-                lint::withhold(finding, "it is not proved safe for the other hosts");
-            }
-            // An error needs only one host.
-            has_fix.is_some() || finding.severity == Severity::Error
-        });
     }
 }
 
@@ -324,10 +313,9 @@ type Hosts = Arc<[Facts]>;
 /// Returns all hosts, and the selected ones. Samples prove nothing, so they are not among the first.
 fn hosts(
     workspace: &Workspace,
-    tree: &Tree,
+    environment: Option<&str>,
     needs_hosts: bool,
 ) -> Result<(Hosts, Option<Hosts>), Diagnostics> {
-    let environment = tree.environment().filter(|_| workspace.options.tree.has_environments());
     let hosts: Hosts = workspace.read_hosts(environment)?.into();
     let is_selected = workspace.options.select.is_given() || workspace.options.like.is_some();
     if hosts.is_empty() && needs_hosts {
@@ -350,32 +338,4 @@ fn hosts(
         None => workspace.selected(&hosts)?,
     };
     Ok((hosts, Some(selected)))
-}
-
-/// `select` wins over the site file.
-fn ignored_rules(workspace: &Workspace, options: &LintOptions) -> Vec<Rule> {
-    let mut ignored = options.ignore.clone();
-    if options.select.is_empty() {
-        ignored.extend(&workspace.settings.lint.ignore);
-    } else {
-        ignored.extend(Rule::ALL.iter().filter(|rule| !options.select.contains(rule)));
-    }
-    ignored
-}
-
-/// Some ignored rules still run: `syntax` for hiera.yaml, and all that `unused-allow` asks about.
-fn settings(workspace: &Workspace, options: &LintOptions, ignored: &[Rule]) -> Settings {
-    let mut settings = workspace.settings.lint.clone();
-    settings.has_all_environments = workspace.options.tree.has_environments();
-    settings.ignore.clear();
-    if !options.select.contains(&Rule::UnusedAllow) {
-        settings.ignore.extend(ignored.iter().filter(|rule| **rule != Rule::Syntax));
-    }
-    settings
-}
-
-/// Returns the name of a finding's file, which is empty if it has no location.
-fn file_of(finding: &Diagnostic, site: &Site) -> String {
-    let file = finding.primary.as_ref().and_then(|label| site.sources().file_at(label.span.start));
-    file.map(|file| file.name().to_owned()).unwrap_or_default()
 }

@@ -3,16 +3,16 @@
 //! Each old finding hides one equal new finding. If a key had one duplicate and now has two, one is reported.
 
 use std::collections::{BTreeSet, HashMap};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity, count, one_line};
-use strata_files::Files as _;
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity, SourceMap, count, one_line};
+use strata_files::Files;
+use strata_site::lint::Report;
 use strata_sources::Revision;
 
-use super::{Checked, Linter, file_of};
+use super::file_of;
 use crate::repository::{real, revision_error};
-use crate::version::Version;
 
 /// Counts findings by their identity.
 #[derive(Clone)]
@@ -35,19 +35,23 @@ struct Identity {
 }
 
 impl Baseline {
-    pub(super) fn read(name: &str, linter: &Linter<'_>) -> Result<Self, Diagnostics> {
-        let module_path = &linter.module_path;
-        let revision = Revision::open(&linter.repository.root, name, module_path);
+    /// `lint` checks the files of the revision.
+    pub(super) fn read(
+        name: &str,
+        root: &Path,
+        module_path: &[String],
+        lint: impl FnOnce(Arc<dyn Files>) -> Result<(Report, Arc<SourceMap>), Diagnostics>,
+    ) -> Result<Self, Diagnostics> {
+        let revision = Revision::open(root, name, module_path);
         let revision = Arc::new(revision.map_err(|error| revision_error(&error))?);
-        let Checked { site, report, .. } =
-            linter.unfiltered(&Version::of(linter.workspace.modules().beside(revision.clone())))?;
+        let (report, sources) = lint(revision.clone())?;
         if let Some(error) = revision.failure() {
             return Err(revision_error(error));
         }
         let mut baseline = Self { revision, known: HashMap::new(), untracked: BTreeSet::new() };
         let modules: Vec<_> = module_path.iter().map(real).collect();
         for finding in &report.findings {
-            let file = file_of(finding, &site);
+            let file = file_of(finding, &sources);
             // Such a file comes from the disk, so all of its findings would seem old.
             let is_installed =
                 || modules.iter().any(|directory| real(&file).starts_with(directory));

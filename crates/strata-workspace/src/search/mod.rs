@@ -6,6 +6,7 @@
 
 mod candidates;
 mod parts;
+pub(crate) mod projects;
 
 use std::path::{Path, PathBuf};
 

@@ -4,20 +4,90 @@ use std::path::{Path, PathBuf};
 
 use strata_diagnostics::Diagnostics;
 use strata_files::path::{PathExt as _, clean};
+use strata_site::layered::Project;
 
 use super::Settings;
-use crate::search::{Extent, Found};
+use crate::search::{Extent, Found, projects};
+
+const HEAD: &str = "\
+# Strata reads this file when it runs in this directory or below it.
+# Paths are relative to this file. Options on the command line win.
+
+[site]
+";
 
 impl Settings {
-    /// Looks for a Hiera tree and for facts in a directory, and returns the text of a site file for them.
+    /// Looks for a site and for facts in a directory, and returns the text of a site file for them.
     pub fn draft(directory: &Path) -> Result<String, Diagnostics> {
-        Ok(Found::from(directory, Extent::Below)?.site_file(directory))
+        Ok(match find(directory)? {
+            Draft::Tree(found) => found.site_file(directory),
+            Draft::Project(project) => site_file(&project, directory),
+        })
     }
 
-    /// Says in a few words which tree a [draft](Self::draft) names.
+    /// Says in a few words which site a [draft](Self::draft) names.
     pub fn describe_draft(directory: &Path) -> Result<String, Diagnostics> {
-        Ok(Found::from(directory, Extent::Below)?.description())
+        Ok(match find(directory)? {
+            Draft::Tree(found) => found.description(),
+            Draft::Project(Project::Manifest { configuration, manifest }) => {
+                format!("the layers of `{manifest}`, for the configuration in `{configuration}`")
+            }
+            Draft::Project(project) => format!("the CCM document `{}`", project.file()),
+        })
     }
+}
+
+enum Draft {
+    Tree(Box<Found>),
+    Project(Project),
+}
+
+/// A Hiera tree comes first, because its data may look like anything.
+fn find(directory: &Path) -> Result<Draft, Diagnostics> {
+    match Found::from(directory, Extent::Below) {
+        Ok(found) => Ok(Draft::Tree(Box::new(found))),
+        Err(errors) => projects::below(directory)?.map(Draft::Project).ok_or(errors),
+    }
+}
+
+/// The paths of the project are relative to `directory`.
+fn site_file(project: &Project, directory: &Path) -> String {
+    let site = match project {
+        Project::Manifest { configuration, manifest } => format!(
+            "# The manifest that lists the layers.\ndata-hierarchy = {}\n\n\
+             # The directory of the root module.\nconfiguration = {}",
+            quoted(manifest),
+            quoted(configuration)
+        ),
+        _ => format!("# The CCM document.\ndocument = {}", quoted(project.file())),
+    };
+    format!("{HEAD}{site}\n\n{}\n{}", facts(directory), common_settings("legacy_*"))
+}
+
+fn facts(directory: &Path) -> String {
+    let names = ["facts", "facts.json", "facts.yaml", "facts.yml"];
+    let line = setting("facts", names.into_iter().find(|it| directory.join(it).exists()), "facts");
+    format!(
+        "# A facts file, or a directory with one file per host. Choose a host with --node.\n{line}\n"
+    )
+}
+
+fn common_settings(example_key: &str) -> String {
+    format!(
+        r#"# Rules that `strata lint` skips.
+# [lint]
+# ignore = ["redundant"]
+
+# Keys that a rule leaves alone, for example because something outside the site reads them.
+# [lint.allow]
+# unused-key = ["{example_key}"]
+
+# `strata diff --format markdown` hides the values under names such as `password`.
+# [secrets]
+# names = ["*_dsn"]        # hide these too
+# plain = ["csrf_token"]   # show these
+"#
+    )
 }
 
 impl Found {
@@ -38,15 +108,10 @@ impl Found {
         } else {
             format!("modulepath = [{}]", modules.join(", "))
         };
-        let facts = ["facts", "facts.json", "facts.yaml", "facts.yml"];
-        let facts =
-            setting("facts", facts.into_iter().find(|it| directory.join(it).exists()), "facts");
+        let facts = facts(directory);
+        let common = common_settings("icinga::*");
         format!(
-            r#"# Strata reads this file when it runs in this directory or below it.
-# Paths are relative to this file. Options on the command line win.
-
-[site]
-# The tree: one hiera.yaml, or a directory of environments.
+            r#"{HEAD}# The tree: one hiera.yaml, or a directory of environments.
 {config}
 {environmentpath}
 {environment}
@@ -60,25 +125,11 @@ impl Found {
 # Where modules are. The default comes from environment.conf, or is "modules".
 {modulepath}
 
-# A facts file, or a directory with one file per host. Choose a host with --node.
 {facts}
-
 # The rules to follow where implementations differ: "hiera" (default), "puppet" or "puppet7".
 # dialect = "puppet"
 
-# Rules that `strata lint` skips.
-# [lint]
-# ignore = ["redundant"]
-
-# Keys that a rule leaves alone, for example because something outside the site reads them.
-# [lint.allow]
-# unused-key = ["icinga::*"]
-
-# `strata diff --format markdown` hides the values under names such as `password`.
-# [secrets]
-# names = ["*_dsn"]        # hide these too
-# plain = ["csrf_token"]   # show these
-"#
+{common}"#
         )
     }
 }

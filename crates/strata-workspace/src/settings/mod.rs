@@ -5,9 +5,11 @@ mod read;
 
 use std::path::{Path, PathBuf};
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
+use strata_files::Files;
 use strata_files::path::PathExt as _;
 use strata_hiera::Dialect;
+use strata_site::layered::Project;
 use strata_site::{lint, secrets};
 
 use crate::input;
@@ -21,6 +23,8 @@ const MAX_BYTES: u64 = 1 << 20;
 pub struct Settings {
     /// Where the user works.
     pub(crate) directory: PathBuf,
+    /// The layered manifest or the document. It excludes the settings of a Hiera tree.
+    pub(crate) project: Option<Project>,
     pub(crate) config: Option<PathBuf>,
     pub(crate) global_config: Option<PathBuf>,
     pub(crate) environmentpath: Option<PathBuf>,
@@ -60,7 +64,10 @@ impl Settings {
             .map_err(|error| error.diagnostic(&name, "io", input::CHECK_PATH))?;
         let file = sources.add(name.as_str(), strata_codec::decode(&name, bytes)?);
         let mut settings = read::read(&file, &home)?;
-        if settings.config.is_none() && settings.environmentpath.is_none() {
+        if settings.config.is_none()
+            && settings.environmentpath.is_none()
+            && settings.project.is_none()
+        {
             settings.config = Some(home.join("hiera.yaml")).filter(|config| config.is_file());
         }
         Ok(Self { file: Some(path), directory: directory.to_owned(), ..settings })
@@ -74,6 +81,20 @@ impl Settings {
     /// The settings of `[secrets]`, for output that is published.
     pub fn secret_names(&self) -> &secrets::Names {
         &self.secret_names
+    }
+
+    /// The layered manifest or the CCM document that the site file names.
+    pub const fn project(&self) -> Option<&Project> {
+        self.project.as_ref()
+    }
+
+    /// Returns the project that the site file names in another version of the files, if it is valid there.
+    pub(crate) fn project_in(&self, files: &dyn Files) -> Option<Project> {
+        let path = self.file.as_ref()?;
+        let name = path.slashed();
+        let bytes = files.read(&name, MAX_BYTES).ok()??.into_vec();
+        let file = SourceFile::new(&*name, strata_codec::decode(&name, bytes).ok()?);
+        read::read(&file, path.parent()?).ok()?.project
     }
 
     /// The path of the site file, if there is one.

@@ -4,8 +4,9 @@ use std::path::{Path, PathBuf};
 
 use globset::{Glob, GlobBuilder, GlobMatcher};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, did_you_mean};
-use strata_files::path::{PathExt as _, split_list};
+use strata_files::path::{PathExt as _, join, split_list};
 use strata_hiera::Dialect;
+use strata_site::layered::Project;
 use strata_site::lint::{self, Rule};
 use strata_site::secrets::Names;
 use toml_span::value::Key;
@@ -13,7 +14,13 @@ use toml_span::{ErrorKind, Span, Value};
 
 use super::Settings;
 
+const PROJECT_SETTINGS: [&str; 4] = ["data-hierarchy", "configuration", "document", "data-key"];
+
 const SITE_SETTINGS: &[&str] = &[
+    "data-hierarchy",
+    "configuration",
+    "document",
+    "data-key",
     "config",
     "global-config",
     "environmentpath",
@@ -110,9 +117,17 @@ impl Reader<'_> {
     }
 
     fn site(&mut self, table: &Value<'_>) -> Settings {
-        let mut site = Settings::default();
+        let mut site = Settings { project: self.project(table), ..Settings::default() };
         for (key, value) in self.entries(table) {
             match &*key.name {
+                name if PROJECT_SETTINGS.contains(&name) => {}
+                name if site.project.is_some()
+                    && name != "facts"
+                    && SITE_SETTINGS.contains(&name) =>
+                {
+                    let message = format!("`{name}` is only for a Hiera tree");
+                    self.error(key.span, &message, "remove it; a site file describes one site");
+                }
                 "config" => site.config = self.path(value),
                 "global-config" => site.global_config = self.path(value),
                 "environmentpath" if table.has_key("config") => self.error(
@@ -133,6 +148,38 @@ impl Reader<'_> {
             }
         }
         site
+    }
+
+    fn project(&mut self, table: &Value<'_>) -> Option<Project> {
+        let entries = table.as_table()?;
+        let entry = |name: &str| entries.iter().find(|(key, _)| key.name == name);
+        for (name, needed) in [("configuration", "data-hierarchy"), ("data-key", "document")] {
+            if let (Some((key, _)), None) = (entry(name), entry(needed)) {
+                self.error(key.span, &format!("`{name}` needs `{needed}`"), "set both, or neither");
+            }
+        }
+        let directory = self.directory.slashed();
+        let mut text = |name: &str| self.string(entry(name)?.1);
+        match (text("data-hierarchy"), text("document")) {
+            (Some(manifest), None) => Some(Project::Manifest {
+                configuration: join(&directory, text("configuration").unwrap_or(".")),
+                manifest: join(&directory, manifest),
+            }),
+            (None, Some(path)) => Some(Project::Document {
+                path: join(&directory, path),
+                data_key: text("data-key").unwrap_or("data").to_owned(),
+            }),
+            (Some(_), Some(_)) => {
+                let message = "`document` conflicts with `data-hierarchy`";
+                self.error(
+                    entry("document")?.0.span,
+                    message,
+                    "keep one; a site file describes one site",
+                );
+                None
+            }
+            (None, None) => None,
+        }
     }
 
     fn secrets(&mut self, table: &Value<'_>) -> Names {

@@ -1,5 +1,6 @@
-//! `strata catalog`: the classes and resources that Puppet code gives a host.
+//! `strata catalog`: the resources that a site gives a host.
 
+mod layered;
 mod select;
 mod text;
 
@@ -13,7 +14,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_site::catalog::forms::Secrets;
 use strata_site::catalog::{Catalog, HostCatalog, Resource, reason_of};
 use strata_site::records::{self, record};
-use strata_site::{Fleet, HostId, Location, parallel};
+use strata_site::{AnyFleet, Fleet, FleetKind, HostId, Location, parallel};
 use strata_value::Value;
 use strata_workspace::{Settings, Workspace};
 
@@ -23,16 +24,16 @@ use crate::output;
 use crate::report::{Failure, Report, Status, one_line};
 use select::ResourceGlob;
 
-/// Show the classes and resources that Puppet code gives a host
+/// Show the resources that Puppet code or a layered project gives a host
 ///
 /// Evaluates the code without Puppet or Ruby, and applies nothing. A value that only Ruby can compute
 /// is shown as «the reason», and a resource that depends on one as `maybe`. It needs no private key, and
-/// shows no secret. With several hosts, it prints one line for each. The exit status is 2 if Puppet
-/// cannot compile a host, and 3 if no resource matches.
+/// shows no secret. With several hosts, it prints one line for each. The exit status is 2 if a host
+/// does not compile, and 3 if no resource matches.
 #[derive(clap::Args, Debug)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Args {
-    /// Show only these resources, for example `Service`, `'Service[nginx]'` or `'File[/etc/nginx/*]'`
+    /// Show only these resources, for example `Service`, `'File[/etc/nginx/*]'` or `file.motd`
     #[arg(value_name = "RESOURCE", value_parser = ResourceGlob::parse)]
     resources: Vec<ResourceGlob>,
     /// Show why each resource is there, and where its attributes come from
@@ -58,7 +59,8 @@ Examples:
   strata catalog --node web1.example.com
   strata catalog --node web1.example.com 'Service[nginx]' --explain
   strata catalog --node '*'
-  strata catalog --node 'web*' 'Package[nginx]'";
+  strata catalog --node 'web*' 'Package[nginx]'
+  strata catalog --node web1 file.motd --explain";
 
 /// The hosts whose results wait in memory at once.
 const HOSTS_AT_ONCE: usize = 256;
@@ -81,8 +83,10 @@ pub(crate) fn run(
     let fleet = ManuallyDrop::new(fleet);
     report.show(&warnings, workspace.sources());
     let is_summary = workspace.options().select.is_broad();
-    let command = Command { args, global, fleet: &fleet, names: fleet.names(), is_summary };
-    fleet.prepare_catalogs();
+    let command = Command { args, global, fleet: &**fleet, names: fleet.names(), is_summary };
+    if let Some(fleet) = fleet.hiera() {
+        fleet.prepare_catalogs();
+    }
 
     let mut results = Results::default();
     let hosts: Vec<_> = (0..fleet.hosts().len() as HostId).collect();
@@ -97,7 +101,7 @@ pub(crate) fn run(
             results.add(of_host);
         }
     }
-    let (mut status, messages) = results.verdict(args);
+    let (mut status, messages) = results.verdict(args, fleet.hiera().is_some());
     if status == Status::Success && is_summary && workspace.leaves_out_hosts() {
         status = Status::Operational;
     }
@@ -108,37 +112,41 @@ pub(crate) fn run(
     Ok(status)
 }
 
-fn open(workspace: &Workspace) -> Result<(Arc<Fleet>, Diagnostics), Diagnostics> {
-    let (fleet, warnings) = if workspace.options().select.is_broad() {
-        (workspace.fleet()?, Diagnostics::new())
-    } else {
-        let (host, mut warnings) = workspace.one_host_or_sample("--node")?;
-        if host.is_sample() {
-            let note = Diagnostic::info(
-                "site-no-facts",
-                "the host is a sample, so its other facts are opaque",
-            );
-            warnings.push(note.hint(
+fn open(workspace: &Workspace) -> Result<(Arc<dyn AnyFleet>, Diagnostics), Diagnostics> {
+    if workspace.options().select.is_broad() {
+        return Ok((workspace.any_fleet()?, Diagnostics::new()));
+    }
+    if workspace.project().is_some() {
+        let (host, warnings) = workspace.one_host("--node")?;
+        return Ok((Arc::new(workspace.project_of_one(host, None)?), warnings));
+    }
+    let (host, mut warnings) = workspace.one_host_or_sample("--node")?;
+    if host.is_sample() {
+        let note = Diagnostic::info(
+            "site-no-facts",
+            "the host is a sample, so its other facts are opaque",
+        );
+        warnings.push(
+            note.hint(
                 "run `strata fetch hosts`, or pass the output of `puppet facts` with `--facts`",
-            ));
-        } else if host.trusted_variable().is_none() && host.values.is_empty() {
-            let error = Diagnostic::error("usage", "a catalog needs a host");
-            return Err(error.hint("pass `--node NAME`, or `--facts FILE`").into());
-        } else if host.values.is_empty() {
-            let warning =
-                Diagnostic::warning("site-no-facts", "the host has no facts, so each is undef");
-            warnings.push(warning.hint("pass the output of `puppet facts` with `--facts`"));
-        }
-        let name = host.name.clone().unwrap_or_else(|| strata_site::host_name(&host).to_owned());
-        (Arc::new(workspace.fleet_of_one(&host.with_name(name))?), warnings)
-    };
-    Ok((fleet, warnings))
+            ),
+        );
+    } else if host.trusted_variable().is_none() && host.values.is_empty() {
+        let error = Diagnostic::error("usage", "a catalog needs a host");
+        return Err(error.hint("pass `--node NAME`, or `--facts FILE`").into());
+    } else if host.values.is_empty() {
+        let warning =
+            Diagnostic::warning("site-no-facts", "the host has no facts, so each is undef");
+        warnings.push(warning.hint("pass the output of `puppet facts` with `--facts`"));
+    }
+    let name = host.name.clone().unwrap_or_else(|| strata_site::host_name(&host).to_owned());
+    Ok((Arc::new(workspace.fleet_of_one(&host.with_name(name))?), warnings))
 }
 
 struct Command<'a> {
     args: &'a Args,
     global: Global,
-    fleet: &'a Fleet,
+    fleet: &'a dyn AnyFleet,
     names: Vec<&'a str>,
     is_summary: bool,
 }
@@ -157,32 +165,39 @@ struct Shown {
 
 impl Command<'_> {
     fn show(&self, host: HostId) -> Shown {
-        let result = if self.args.explain {
-            self.fleet.explained_catalog(host)
-        } else {
-            self.fleet.catalog(host)
+        let shown = match self.fleet.kind() {
+            FleetKind::Hiera(fleet) => self.of_puppet(fleet, host),
+            FleetKind::Layered(fleet) => self.of_layers(fleet, host),
+            _ => unreachable!("there is no other kind of site"),
         };
-        let compiled = match result {
-            Ok(compiled) => compiled,
-            Err(errors) => {
-                let text = self.failure(host, &errors);
-                return Shown { text, errors, ..Shown::default() };
-            }
-        };
-        let (resources, matches) = select::among(&compiled.catalog.resources, &self.args.resources);
+        shown.unwrap_or_else(|errors| Shown {
+            text: self.failure(host, &errors),
+            errors,
+            ..Shown::default()
+        })
+    }
+
+    fn of_puppet(&self, fleet: &Fleet, host: HostId) -> Result<Shown, Diagnostics> {
+        let compiled =
+            if self.args.explain { fleet.explained_catalog(host) } else { fleet.catalog(host) }?;
+        // A secret title is hidden in the reference, so that no glob can probe it.
+        let (resources, matches) =
+            select::among(&compiled.catalog.resources, &self.args.resources, |glob, resource| {
+                glob.matches_reference(&resource.reference())
+            });
         let text = match self.args.format {
             Format::Json => {
                 self.json(host, compiled.fields(&resources, Secrets::Hidden, self.args.explain))
             }
             Format::Text => self.text(host, &compiled, &resources),
         };
-        Shown {
+        Ok(Shown {
             text,
             errors: Diagnostics::new(),
             matches,
             warning: self.warning(host, &compiled.catalog),
             missing_modules: compiled.catalog.missing_modules,
-        }
+        })
     }
 
     fn warning(&self, host: HostId, catalog: &Catalog) -> Option<Diagnostic> {
@@ -230,8 +245,7 @@ impl Command<'_> {
     fn failure(&self, host: HostId, errors: &Diagnostics) -> String {
         let Some(error) = errors.iter().next() else { return String::new() };
         let span = error.primary.as_ref().map(|label| label.span).filter(|span| !span.is_none());
-        let location =
-            span.and_then(|span| Location::at(span.start, self.fleet.tree(host).sources()));
+        let location = span.and_then(|span| Location::at(span.start, self.fleet.sources(host)));
         if self.args.format == Format::Json {
             let fields = [
                 ("code", Value::string(error.code)),
@@ -288,7 +302,7 @@ impl Results {
         self.missing_modules.extend(shown.missing_modules);
     }
 
-    fn verdict(self, args: &Args) -> (Status, Diagnostics) {
+    fn verdict(self, args: &Args, is_puppet: bool) -> (Status, Diagnostics) {
         let mut status = Status::Success;
         let mut messages = self.warnings;
         messages.extend(strata_site::missing_modules_warning(&self.missing_modules));
@@ -296,14 +310,14 @@ impl Results {
             status = Status::NotFound;
             let error =
                 Diagnostic::error("catalog-no-resource", format!("no resource matches `{glob}`"));
-            messages.push(
-                error.hint(
-                    "write a type and a title, with `*` for any characters: `'File[/etc/*]'`",
-                ),
-            );
+            messages.push(error.hint(if is_puppet {
+                "write a type and a title, with `*` for any characters: `'File[/etc/*]'`"
+            } else {
+                "write a type, a module or an id, with `*` for any characters: `'file.*'`"
+            }));
         }
         if !self.errors.is_empty() {
-            status = Status::of_errors(&self.errors, &["io"]);
+            status = Status::of_errors(&self.errors, &["io", "config-opaque"]);
             messages.extend(self.errors);
         }
         (status, messages)

@@ -94,6 +94,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
 
 impl Args {
     pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
+        self.project.take_from(site);
         self.host = self.host.in_site(site, self.out.as_ref().map(|_| "--out"), |_| true)?;
         Ok(self)
     }

@@ -29,7 +29,10 @@ pub(super) fn set_context(words: &[String]) {
 /// The keys of the selected hosts.
 pub(crate) fn keys() -> ArgValueCandidates {
     from_site(|workspace| {
-        let fleet = workspace.fleet_or_stand_in()?;
+        let fleet = match workspace.project() {
+            Some(_) => workspace.any_fleet()?,
+            None => workspace.fleet_or_stand_in()?,
+        };
         // Without quotes, a dot would dig into a value.
         let written =
             |key: &str| if key.contains('.') { format!("\"{key}\"") } else { key.to_owned() };

@@ -7,6 +7,7 @@ use std::path::PathBuf;
 
 use globset::{Glob, GlobMatcher};
 use strata_diagnostics::{Diagnostic, did_you_mean};
+use strata_site::AnyFleet;
 use strata_workspace::{Comparison, Settings};
 
 use crate::changes::{Changes, FormatOptions};
@@ -19,7 +20,7 @@ use crate::report::{Failure, Report, Status, one_line};
 
 /// Show what a change does, and to which hosts
 ///
-/// Compares the keys of every host, and the resources that the Puppet code makes of them. By default, the
+/// Compares the keys of every host, and the resources that the code makes of them. By default, the
 /// last commit is compared with the working tree. The facts are always those of the working tree. It needs
 /// no private key, and shows no secret. The exit status is 4 if there are differences, and otherwise 1 if
 /// something could not be compared.
@@ -39,7 +40,7 @@ pub(crate) struct Args {
     /// Compare with the staged files instead of the working tree
     #[arg(long, visible_alias = "cached", conflicts_with = "between")]
     staged: bool,
-    /// Compare only the keys, each merged by its own options, and evaluate no Puppet code
+    /// Compare only the keys, each merged by its own options, and evaluate no code
     #[arg(long)]
     data_only: bool,
     /// Compare only the root keys that match, for example `'profile::web::*'`; repeatable; implies `--data-only`
@@ -79,16 +80,13 @@ pub(crate) fn run(
     let is_wanted = |key: &str| args.wants(key);
     let compare = || {
         let is_data_only = args.data_only || !args.key.is_empty();
+        let keys = is_data_only.then_some(&is_wanted as &dyn Fn(&str) -> bool);
         let mut comparison = match &args.between[..] {
-            [a, b] if is_data_only => workspace.compare_between([a, b], &is_wanted),
-            [a, b] => workspace.compare_catalogs_between([a, b]),
-            _ if is_data_only => {
-                workspace.compare_revisions(&args.revisions, args.staged, &is_wanted)
-            }
-            _ => workspace.compare_catalogs_of_revisions(&args.revisions, args.staged),
+            [a, b] => workspace.diff_between([a, b], keys),
+            _ => workspace.diff_revisions(&args.revisions, args.staged, keys),
         }?;
         if args.format.publishes_values() {
-            comparison.hide_for_publishing(site);
+            comparison.prepare_for_publishing(site);
         }
         Ok(comparison)
     };
@@ -100,7 +98,7 @@ pub(crate) fn run(
     let Comparison { diff, fleets, pair, .. } = &*comparison;
     if global.verbose {
         report.list_sorted(
-            fleets.iter().flat_map(|it| fleet::sources_of(it)).chain([&**workspace.sources()]),
+            fleets.iter().flat_map(|it| fleet::sources_of(&**it)).chain([&**workspace.sources()]),
         );
     }
     let pair = pair.as_ref().map(|names| names.each_ref().map(String::as_str));
@@ -115,7 +113,7 @@ impl Args {
     }
 
     /// Lists the reasons why the diff may show less than the user expects.
-    fn notes(&self, comparison: &Comparison) -> Vec<Diagnostic> {
+    fn notes(&self, comparison: &Comparison<dyn AnyFleet>) -> Vec<Diagnostic> {
         let Comparison { diff, fleets: [old, new], .. } = comparison;
         let keys = &old.keys() | &new.keys();
         let unused = self.key.iter().filter(|glob| !keys.iter().any(|key| glob.is_match(key)));
@@ -123,7 +121,7 @@ impl Args {
             unused.map(|glob| no_key(glob.glob().glob(), keys.iter().copied())).collect();
         if !diff.unknown.is_empty() {
             let message = format!("cannot compare {}", count(diff.unknown.len(), "key"));
-            notes.push(fleet::unknown(message, &[old, new]));
+            notes.push(fleet::unknown(message, &[&**old, &**new]));
         }
         notes.extend(diff.notes());
         notes

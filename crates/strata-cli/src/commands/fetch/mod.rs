@@ -114,6 +114,10 @@ impl Context<'_> {
     fn workspace(&self) -> Result<Workspace, Diagnostics> {
         let mut options = Options::default();
         options.tree = self.args.tree.plain();
+        if self.site.project().is_some() {
+            let error = Diagnostic::error("usage", "`strata fetch` is only for a Hiera tree");
+            return Err(error.hint("to gather facts, use `strata deploy --save-facts`").into());
+        }
         // The site file may name a directory of facts that only this command will write.
         options.facts = Some(PathBuf::new());
         options.classified = Some(PathBuf::new());

@@ -1,7 +1,7 @@
 //! Writes and shows the fixes: `--fix` and `--diff`.
 
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, count};
-use strata_workspace::lint::{Fixed, Fixes, Linted};
+use strata_workspace::lint::{Fixed, Fixes, Linted, LintedSite};
 
 use crate::{diff, files};
 
@@ -28,7 +28,10 @@ pub(super) fn diff(fixes: &Fixes, color: bool) -> String {
     fixes.files.iter().map(of_file).collect()
 }
 
-pub(super) fn summary(verb: &str, Linted { fixes, report, site, .. }: &Linted) -> Diagnostic {
+pub(super) fn summary(
+    verb: &str,
+    Linted { fixes, report, site, .. }: &Linted<LintedSite>,
+) -> Diagnostic {
     let (findings, files) = (count(fixes.findings, "finding"), count(fixes.files.len(), "file"));
     let left = report.findings.len();
     let summary =

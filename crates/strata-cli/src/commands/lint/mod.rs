@@ -1,4 +1,4 @@
-//! `strata lint`: checks a site's data against its Puppet code and its hosts.
+//! `strata lint`: checks a site's data against its code and its hosts.
 
 mod args;
 mod fix;
@@ -35,7 +35,7 @@ fn lint(
     global: Global,
     report: &Report,
 ) -> Result<(String, Status), Diagnostics> {
-    let linted = report.while_asking(workspace, "checking", || workspace.lint(&args.plain()))?;
+    let linted = report.while_asking(workspace, "checking", || workspace.check(&args.plain()))?;
     // Freeing a large site takes time, and the program is about to end.
     let linted = ManuallyDrop::new(linted);
     let sources = linted.site.sources();

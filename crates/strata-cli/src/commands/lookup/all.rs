@@ -1,7 +1,7 @@
 //! `--all`: every key of a host.
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Report, Span};
-use strata_hiera::{Host, LookupKey, Query, UnknownLevel};
+use strata_diagnostics::{Diagnostic, Diagnostics, Span};
+use strata_hiera::{LookupKey, Query, UnknownLevel};
 use strata_value::{Map, Value};
 
 use super::{Command, status_of};
@@ -10,11 +10,10 @@ use crate::report::{Failure, Status};
 impl Command<'_> {
     /// Prints every value or explanation. A key that fails does not stop the others, and keys that
     /// depend on unknown levels share one error.
-    pub(super) fn all(&self, host: &Host<'_>, query: &Query<'_>) -> Result<Status, Failure> {
-        let (keys, unknown) = match host.keys().and_then(|keys| Ok((keys, host.unknown_levels()?)))
-        {
+    pub(super) fn all(&self, query: &Query<'_>) -> Result<Status, Failure> {
+        let (keys, unknown) = match self.host.keys() {
             Ok(all) => all,
-            Err(errors) => return Ok(self.failed(errors.diagnostics())),
+            Err(errors) => return Ok(self.failed(errors)),
         };
         let is_of_unknown = |error: &Diagnostic| {
             let location = error.primary.as_ref().map(|label| label.span);
@@ -27,9 +26,9 @@ impl Command<'_> {
         let mut values = Vec::new();
         for key in &keys {
             let answer = match self.args.explain {
-                None => host.query_key(key, query).map_err(Report::into_diagnostics),
+                None => self.host.query_key(key, query),
                 Some(detail) => {
-                    let explanation = self.explanation(host, key, query);
+                    let explanation = self.host.explain(key, query);
                     self.add_explanation(&explanation, detail.into(), &mut text, &mut values);
                     explanation.result
                 }
@@ -44,7 +43,7 @@ impl Command<'_> {
         }
         errors.extend(keys_unknown(&unknown, left_out));
         errors.sort();
-        self.report.show(&self.safe_to_show(errors.clone()), self.tree.sources());
+        self.show(&self.host.safe_to_show(errors.clone()));
         if self.args.explain.is_some() {
             self.print_explanations(&text, values)?;
         } else if self.args.blame {

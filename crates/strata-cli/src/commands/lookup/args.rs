@@ -8,17 +8,17 @@ use strata_hiera::Detail;
 use strata_hiera::{Dialect, LookupKey};
 use strata_site::Fleet;
 use strata_value::{Key, Map, Value};
-use strata_workspace::{Options, Settings, Workspace};
+use strata_workspace::{Options, Settings, Workspace, only_for_hiera};
 
 use crate::commands::completions::candidates;
 use crate::hosts::{NewHostOptions, SelectOptions, VariableOptions};
 use crate::output::Format;
 use crate::tree::TreeOptions;
 
-/// Look up keys in a Hiera 5 tree
+/// Look up keys in a Hiera tree, a layered project or a CCM document
 ///
-/// With several keys, the first one found wins. A site file, `strata.toml`, supplies defaults for
-/// the tree, facts and dialect; `strata init` writes one. `--node NAME` also sets `trusted.certname`.
+/// With several keys, the first one found wins. A site file, `strata.toml`, names the data and the
+/// facts; `strata init` writes one. `--node NAME` also sets `trusted.certname`.
 #[derive(clap::Args, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "command-line flags")]
 pub(crate) struct Args {
@@ -72,7 +72,7 @@ pub(crate) struct Args {
     /// Output format, as `puppet lookup` names it
     #[arg(long, value_enum, conflicts_with = "format", alias = "render_as", hide = true)]
     render_as: Option<RenderAs>,
-    /// Show values that `convert_to` makes Sensitive
+    /// Show sensitive values, and decrypt sops layers
     #[arg(long, help_heading = "Result")]
     pub(crate) reveal: bool,
     /// Read the levels of `hiera_vault` and `vault_hiera_hash`, with `VAULT_ADDR` and your token
@@ -159,6 +159,9 @@ impl Args {
 
     pub(crate) fn workspace(&self, site: &Settings) -> Result<Workspace, Diagnostics> {
         let mut workspace = Workspace::with_settings(site.clone(), self.plain()?)?;
+        if let (Some(option), Some(_)) = (self.hiera_option(), workspace.project()) {
+            return Err(only_for_hiera(&format!("`{option}`")));
+        }
         if !self.hosts {
             workspace.prefer_one_host()?;
         }
@@ -180,6 +183,19 @@ impl Args {
             ("--vault", self.vault),
             ("--strict", self.strict()),
             ("KEY KEY…", self.keys.len() > 1),
+        ];
+        options.into_iter().find_map(|(name, is_given)| is_given.then_some(name))
+    }
+
+    /// Returns an option that has a meaning only for a Hiera tree.
+    fn hiera_option(&self) -> Option<&'static str> {
+        let options = [
+            ("--merge", self.merge.is_some()),
+            ("--knockout-prefix", self.knockout_prefix.is_some()),
+            ("--sort-merged-arrays", self.sort_merged_arrays),
+            ("--merge-hash-arrays", self.merge_hash_arrays),
+            ("--type", self.value_type.is_some()),
+            ("--vault", self.vault),
         ];
         options.into_iter().find_map(|(name, is_given)| is_given.then_some(name))
     }

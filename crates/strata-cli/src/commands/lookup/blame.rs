@@ -14,11 +14,8 @@ impl Command<'_> {
     pub(super) fn blame(&self, found: &[(LookupKey, Value)]) -> Result<(), Failure> {
         let revealed = if self.args.reveal { DECRYPTED | Marks::SENSITIVE } else { Marks::NONE };
         let entry = |(key, value): &(LookupKey, Value)| {
-            let marked = self.judge.as_ref().map(|judge| judge.with_secrets_marked(key, value));
-            (
-                Key::new(key.as_str()),
-                redacted_as(marked.as_ref().unwrap_or(value), revealed, SENSITIVE),
-            )
+            let marked = self.host.with_secrets_marked(key, value);
+            (Key::new(key.as_str()), redacted_as(&marked, revealed, SENSITIVE))
         };
         let lines = strata_codec::yaml::write_lines(&found.iter().map(entry).collect());
         let located =
@@ -38,7 +35,7 @@ impl Command<'_> {
     }
 
     fn comment(&self, origin: Origin) -> Option<String> {
-        let at = self.tree.sources().locate(origin.address()?);
+        let at = self.host.sources().locate(origin.address()?);
         Some(at.map(|at| format!("# {}:{}", one_line(at.file.name()), at.line)).unwrap_or_default())
     }
 }

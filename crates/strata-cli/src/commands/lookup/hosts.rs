@@ -7,7 +7,7 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, did_you_mean};
 use strata_hiera::{Explanation, LookupKey, Query};
 use strata_site::records::{self, list, number, record};
-use strata_site::{Fleet, Row, State};
+use strata_site::{AnyFleet, Row, State};
 use strata_value::{Marks, Value};
 use strata_workspace::Workspace;
 
@@ -21,7 +21,7 @@ struct Table<'a> {
     args: &'a Args,
     key: LookupKey,
     merge: Option<Value>,
-    fleet: Arc<Fleet>,
+    fleet: Arc<dyn AnyFleet>,
     rows: Vec<Row>,
 }
 
@@ -43,10 +43,11 @@ pub(super) fn run(
         Err(errors) => return Ok(report.errors(&errors, sources)),
     };
     let (status, mut messages) = table.verdict();
-    messages
-        .extend(strata_site::missing_modules_warning(&table.fleet.missing_modules([&table.key])));
-    if args.merge.is_none() {
-        messages.extend(merge_in_code::note_for_hosts(&table.fleet, &table.key, &table.rows));
+    if let Some(fleet) = table.fleet.hiera() {
+        messages.extend(strata_site::missing_modules_warning(&fleet.missing_modules([&table.key])));
+        if args.merge.is_none() {
+            messages.extend(merge_in_code::note_for_hosts(fleet, &table.key, &table.rows));
+        }
     }
     if args.wants_data() {
         output::print(&table.record(), args.format(), global)?;
@@ -64,8 +65,8 @@ impl<'a> Table<'a> {
     fn new(args: &'a Args, workspace: &Workspace) -> Result<Self, Diagnostics> {
         let key = LookupKey::parse(&args.keys[0], workspace.options().tree.dialect())
             .map_err(|error| *error)?;
-        let fleet = workspace.fleet()?;
-        let merge = args.merge_option(Some(&fleet))?;
+        let fleet = workspace.any_fleet()?;
+        let merge = args.merge_option(fleet.hiera())?;
         let default = args.default.as_deref().map(Value::string);
         let mut rows = fleet.rows(&key, merge.as_ref(), default.as_ref())?;
         for row in rows.iter_mut().filter(|_| args.reveal) {
@@ -85,7 +86,7 @@ impl<'a> Table<'a> {
         let unknown = hosts(State::Unknown).map(|hosts| {
             fleet::unknown(
                 format!("the value is unknown for {}", count(hosts, "host")),
-                &[&self.fleet],
+                &[&*self.fleet],
             )
         });
         if self.rows.iter().any(|row| row.state.error().is_some()) {
@@ -140,8 +141,8 @@ impl<'a> Table<'a> {
             }
             if let Some(detail) = self.args.explain {
                 let (explanation, sources) = self.explain(row);
-                let text = explanation.text(detail.into(), sources)
-                    + &variables::text(&self.fleet, row.hosts[0], false);
+                let text = explanation.text_in(self.fleet.terms(), detail.into(), false, sources)
+                    + &variables::text(&*self.fleet, row.hosts[0], false);
                 let text = text.replace('\n', "\n  ");
                 let _ =
                     writeln!(out, "  for {}: {}\n", brief.hosts(&row.hosts[..1]), text.trim_end());
@@ -161,7 +162,11 @@ impl<'a> Table<'a> {
                 let (explanation, sources) = self.explain(row);
                 fields.push((
                     "explanation",
-                    variables::added_to(&explanation.to_value(sources), &self.fleet, row.hosts[0]),
+                    variables::added_to(
+                        &explanation.to_value_in(self.fleet.terms(), sources),
+                        &*self.fleet,
+                        row.hosts[0],
+                    ),
                 ));
             }
             record(fields)
@@ -183,6 +188,6 @@ impl<'a> Table<'a> {
         let query =
             Query { merge: self.merge.as_ref(), default: default.as_ref(), ..Query::default() };
         let host = row.hosts[0];
-        (self.fleet.explain(host, &self.key, &query), self.fleet.tree(host).sources())
+        (self.fleet.explain(host, &self.key, &query), self.fleet.sources(host))
     }
 }

@@ -1,36 +1,36 @@
-//! `strata lookup`: looks up keys in a Hiera 5 tree.
+//! `strata lookup`: looks up keys in a Hiera 5 tree, a layered manifest or a CCM document.
 
 mod all;
 mod args;
 mod blame;
+mod hiera;
 mod hosts;
+mod layered;
 mod merge_in_code;
 mod missing;
 pub(crate) mod open;
 mod options;
+mod subject;
 mod variables;
 mod vault;
 
-use std::collections::BTreeSet;
 use std::io::{self, Write as _};
 use std::mem::ManuallyDrop;
-use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
-use strata_fetch::vault::Vault;
-use strata_files::Decrypt;
 use strata_hiera::{
-    DECRYPTED, Detail, Explanation, Facts, Host, Kind, LookupKey, Query, Tree, UnknownLevel, code,
+    DECRYPTED, Detail, Explanation, Kind, LookupKey, Query, Terms, UnknownLevel, code,
 };
-use strata_secrets::HieraEyaml;
-use strata_site::{Ciphertext, Fleet};
+use strata_site::AnyFleet;
 use strata_value::{Marks, Value};
-use strata_workspace::{Settings, Workspace};
+use strata_workspace::Settings;
 
 pub(crate) use args::Args;
-use missing::Summary;
+use hiera::HieraSite;
+use layered::LayeredHost;
+use subject::Subject;
 
-use crate::global::{Global, MessageFormat};
+use crate::global::Global;
 use crate::output;
 use crate::report::{Failure, Report, Status};
 
@@ -54,10 +54,6 @@ pub(crate) fn run(
         Ok(host) => host,
         Err(errors) => return failed(errors),
     };
-    let is_for_people =
-        !args.strict() && !global.verbose && global.message_format == MessageFormat::Full;
-    let summary = (is_for_people && workspace.lacks_facts())
-        .then(|| Summary::new(workspace.is_found_in_checkout()));
     if args.strict() {
         warnings.deny_warnings();
     }
@@ -65,62 +61,31 @@ pub(crate) fn run(
     if warnings.has_errors() {
         return Ok(Status::Invalid);
     }
-    match report.while_asking(&workspace, "reading the site", || open(args, &workspace, &facts)) {
-        Ok((tree, judge)) => {
-            let code = if args.follows_code() && judge.is_none() {
-                Some(workspace.fleet_of_one(&facts)?)
-            } else {
-                None
-            };
-            let merge = args.merge_option(judge.as_ref().or(code.as_ref()))?;
-            let mut vault_paths = Vec::new();
-            if args.explain.is_some() && !tree.unknown_levels().is_empty() {
-                let without_key = tree.twin().with_decrypt(Arc::new(Ciphertext));
-                vault_paths = vault::paths(without_key, &facts, &args.keys);
-            }
-            let vault = vault::open(args.vault)?;
-            let tree = match &vault {
-                Some(vault) => tree.with_functions(vault.functions()),
-                None => tree,
-            };
-            let command =
-                Command { args, global, report, tree: &tree, judge, vault, vault_paths, summary };
-            command.run(&tree.host(facts), merge.as_ref())
+    let command = |host: &dyn Subject, merge| Command { args, global, report, host }.run(merge);
+    let task = "reading the site";
+    if workspace.project().is_some() {
+        match report.while_asking(&workspace, task, || LayeredHost::open(args, &workspace, facts)) {
+            Ok(host) => command(&host, None),
+            Err(errors) => failed(errors),
         }
-        Err(errors) => failed(errors),
+    } else {
+        let open = || HieraSite::open(args, &workspace, &facts, global);
+        match report.while_asking(&workspace, task, open) {
+            Ok(site) => command(&site.host(facts), site.merge.as_ref()),
+            Err(errors) => failed(errors),
+        }
     }
-}
-
-/// Returns the host's tree and, unless this is a plain lookup, the fleet that knows its secrets.
-fn open(
-    args: &Args,
-    workspace: &Workspace,
-    host: &Facts,
-) -> Result<(Tree, Option<Fleet>), Diagnostics> {
-    let is_plain = !args.blame && args.explain.is_none();
-    let judge = if is_plain { None } else { Some(workspace.fleet_of_one(host)?) };
-    // `--blame` hides secrets, so it needs no key.
-    let decrypt: Arc<dyn Decrypt> =
-        if args.blame && !args.reveal { Arc::new(Ciphertext) } else { Arc::new(HieraEyaml::new()) };
-    Ok((workspace.tree(host)?.with_decrypt(decrypt), judge))
 }
 
 struct Command<'a> {
     args: &'a Args,
     global: Global,
     report: &'a Report,
-    tree: &'a Tree,
-    /// Marks the secrets that a lookup does not know. A plain lookup prints them, as Puppet does.
-    judge: Option<Fleet>,
-    vault: Option<Vault>,
-    /// For `--explain`.
-    vault_paths: Vec<String>,
-    /// For a host without facts.
-    summary: Option<Summary>,
+    host: &'a dyn Subject,
 }
 
 impl Command<'_> {
-    fn run(&self, host: &Host<'_>, merge: Option<&Value>) -> Result<Status, Failure> {
+    fn run(&self, merge: Option<&Value>) -> Result<Status, Failure> {
         let default = self.args.default.as_deref().map(Value::string);
         let query = Query {
             merge,
@@ -129,26 +94,23 @@ impl Command<'_> {
             ..Query::default()
         };
         let outcome = if self.args.all {
-            self.all(host, &query)
+            self.all(&query)
         } else if self.args.explain.is_some() || self.args.explain_options {
-            self.explain(host, &query)
+            self.explain(&query)
         } else {
-            self.value(host, &query)
+            self.value(&query)
         }?;
-        let warnings = self.warnings(host);
-        self.report.show(&warnings, self.tree.sources());
-        if !self.summary.as_ref().is_some_and(Summary::is_given) {
-            let warning = strata_site::missing_modules_warning(&self.missing_modules());
-            self.report
-                .show(&warning.map(Diagnostics::from).unwrap_or_default(), self.tree.sources());
-        }
-        if let ([key], None, Status::Success) = (&self.args.keys[..], &self.args.merge, outcome)
-            && let Some(note) = merge_in_code::note(self.tree, host, key)
-        {
-            self.report.show(&note.into(), self.tree.sources());
+        let warnings = self.warnings();
+        self.show(&warnings);
+        let found = match (&self.args.keys[..], outcome) {
+            ([key], Status::Success) => Some(key.as_str()),
+            _ => None,
+        };
+        for note in self.host.notes(found) {
+            self.show(&note);
         }
         let is_verbose = self.global.verbose || self.args.debug;
-        self.report.list_files(is_verbose, self.tree.sources());
+        self.report.list_files(is_verbose, self.host.sources());
         Ok(if warnings.has_errors() && outcome == Status::Success {
             Status::Invalid
         } else {
@@ -156,51 +118,39 @@ impl Command<'_> {
         })
     }
 
-    /// Lists the modules that the lookup needed, and that the Puppetfile has and the checkout lacks.
-    fn missing_modules(&self) -> BTreeSet<String> {
-        let needed = self.tree.absent_modules();
-        if needed.is_empty() {
-            return BTreeSet::new();
-        }
-        let mut missing = strata_site::missing_modules(self.tree);
-        missing.retain(|name| needed.contains(name));
-        missing
+    fn show(&self, messages: &Diagnostics) {
+        self.report.show(messages, self.host.sources());
     }
 
-    fn warnings(&self, host: &Host<'_>) -> Diagnostics {
-        let warnings = match &self.summary {
-            Some(summary) => summary.warnings(host, self.judge.as_ref(), &self.missing_modules()),
-            None => host.take_warnings().into_diagnostics(),
-        };
-        let mut warnings = self.safe_to_show(warnings);
-        warnings.extend(self.vault.iter().flat_map(Vault::take_warnings));
+    fn warnings(&self) -> Diagnostics {
+        let mut warnings = self.host.take_warnings();
         if self.args.strict() {
             warnings.deny_warnings();
         }
         warnings
     }
 
-    fn value(&self, host: &Host<'_>, query: &Query<'_>) -> Result<Status, Failure> {
+    fn value(&self, query: &Query<'_>) -> Result<Status, Failure> {
         let keys: Vec<&str> = self.args.keys.iter().map(String::as_str).collect();
-        let answer = match host.query(&keys, query) {
+        let answer = match self.host.query(&keys, query) {
             Ok(answer) => answer,
-            Err(errors) => return Ok(self.failed(errors.diagnostics())),
+            Err(errors) => return Ok(self.failed(errors)),
         };
         let Some(answer) = answer else {
             // A warning may explain why the key is missing.
-            self.report.show(&self.warnings(host), self.tree.sources());
-            self.report.show(&not_found(host, &keys).into(), self.tree.sources());
+            self.show(&self.warnings());
+            self.show(&not_found(self.host, &keys).into());
             return Ok(Status::NotFound);
         };
         if self.args.strict() {
             // In strict mode a warning suppresses the value.
-            let warnings = self.warnings(host);
+            let warnings = self.warnings();
             if warnings.has_errors() {
-                return Ok(self.failed(&warnings));
+                return Ok(self.failed(warnings));
             }
         }
         if self.args.blame {
-            let key = LookupKey::parse(&answer.key, host.dialect())
+            let key = LookupKey::parse(&answer.key, self.host.dialect())
                 .map_err(|it| Diagnostics::from(*it))?;
             self.blame(&[(key, answer.value)])?;
         } else {
@@ -214,31 +164,31 @@ impl Command<'_> {
         output::print(&output::redacted(value, revealed), self.args.format(), self.global)
     }
 
-    fn explain(&self, host: &Host<'_>, query: &Query<'_>) -> Result<Status, Failure> {
+    fn explain(&self, query: &Query<'_>) -> Result<Status, Failure> {
         let keys: Vec<&str> = self.args.keys.iter().map(String::as_str).collect();
-        let parsed = keys.iter().map(|key| LookupKey::parse(key, host.dialect()));
+        let parsed = keys.iter().map(|key| LookupKey::parse(key, self.host.dialect()));
         let keys = match parsed.collect::<Result<Vec<_>, _>>() {
             Ok(keys) => keys,
-            Err(error) => return Ok(self.failed(&(*error).into())),
+            Err(error) => return Ok(self.failed((*error).into())),
         };
         let mut out = String::new();
         let mut values = Vec::new();
         let mut status = Status::NotFound;
         if self.args.explain_options {
             status = Status::Success;
-            match options::explain(host, keys.first(), self.tree.sources()) {
+            match self.host.explain_options(keys.first()) {
                 Ok((text, value)) => {
                     out.push_str(&text);
                     values.push(value);
                 }
-                Err(errors) => return Ok(self.failed(errors.diagnostics())),
+                Err(errors) => return Ok(self.failed(errors)),
             }
         }
         let mut errors = Diagnostics::new();
         if let Some(detail) = self.args.explain {
             // Stop at the first key found, as the lookup does.
             for key in &keys {
-                let explanation = self.explanation(host, key, query);
+                let explanation = self.host.explain(key, query);
                 status = status_of_explanation(&explanation);
                 self.add_explanation(&explanation, detail.into(), &mut out, &mut values);
                 if let Err(more) = &explanation.result {
@@ -249,18 +199,10 @@ impl Command<'_> {
                 }
             }
         }
-        out.push_str(&vault::text(&self.vault_paths));
+        out.push_str(&self.host.after_explanation());
         self.print_explanations(&out, values)?;
-        self.report.show(&errors, self.tree.sources());
+        self.show(&errors);
         Ok(status)
-    }
-
-    fn explanation(&self, host: &Host<'_>, key: &LookupKey, query: &Query<'_>) -> Explanation {
-        let explanation = host.explain(key, query);
-        match &self.judge {
-            Some(judge) => judge.with_explanation_marked(key, explanation),
-            None => explanation,
-        }
     }
 
     fn add_explanation(
@@ -270,24 +212,19 @@ impl Command<'_> {
         out: &mut String,
         values: &mut Vec<Value>,
     ) {
-        let sources = self.tree.sources();
+        let sources = self.host.sources();
+        let fleet = self.host.fleet();
+        let terms = fleet.map_or(Terms::Hiera, <dyn AnyFleet>::terms);
         if !out.is_empty() {
             out.push('\n');
         }
         if self.args.wants_data() {
-            let value = explanation.to_value(sources);
-            values.push(
-                self.judge.as_ref().map_or(value.clone(), |it| variables::added_to(&value, it, 0)),
-            );
+            let value = explanation.to_value_in(terms, sources);
+            values.push(fleet.map_or(value.clone(), |it| variables::added_to(&value, it, 0)));
         } else {
-            let text = if self.global.verbose {
-                explanation.full_text(detail, sources)
-            } else {
-                explanation.text(detail, sources)
-            };
-            out.push_str(&text);
-            if let Some(judge) = self.judge.as_ref().filter(|_| !self.args.all) {
-                out.push_str(&variables::text(judge, 0, self.global.verbose));
+            out.push_str(&explanation.text_in(terms, detail, self.global.verbose, sources));
+            if let Some(fleet) = fleet.filter(|_| !self.args.all) {
+                out.push_str(&variables::text(fleet, 0, self.global.verbose));
             }
         }
     }
@@ -301,17 +238,10 @@ impl Command<'_> {
         self.print(&one.unwrap_or_else(|| Value::list(values)))
     }
 
-    fn safe_to_show(&self, messages: Diagnostics) -> Diagnostics {
-        match &self.judge {
-            Some(judge) => judge.with_tokens_hidden(messages),
-            None => messages,
-        }
-    }
-
-    fn failed(&self, errors: &Diagnostics) -> Status {
-        let mut errors = self.safe_to_show(errors.clone());
+    fn failed(&self, errors: Diagnostics) -> Status {
+        let mut errors = self.host.safe_to_show(errors);
         errors.sort();
-        self.report.show(&errors, self.tree.sources());
+        self.show(&errors);
         status_of(&errors)
     }
 }
@@ -319,7 +249,10 @@ impl Command<'_> {
 /// Read errors, decryption errors and unknown levels are operational. Anything else is invalid
 /// input.
 fn status_of(errors: &Diagnostics) -> Status {
-    Status::of_errors(errors, &["io", code(Kind::Io), code(Kind::Decrypt), UnknownLevel::CODE])
+    Status::of_errors(
+        errors,
+        &["io", code(Kind::Io), code(Kind::Decrypt), "sops-decrypt", UnknownLevel::CODE],
+    )
 }
 
 fn status_of_explanation(explanation: &Explanation) -> Status {
@@ -330,7 +263,7 @@ fn status_of_explanation(explanation: &Explanation) -> Status {
     }
 }
 
-fn not_found(host: &Host<'_>, keys: &[&str]) -> Diagnostic {
+fn not_found(host: &dyn Subject, keys: &[&str]) -> Diagnostic {
     let quoted: Vec<String> = keys.iter().map(|key| format!("`{key}`")).collect();
     let message = match quoted.as_slice() {
         [key] => format!("the key {key} was not found"),
@@ -340,7 +273,7 @@ fn not_found(host: &Host<'_>, keys: &[&str]) -> Diagnostic {
     let first = keys.first().copied().unwrap_or_default();
     let key =
         LookupKey::parse(first, host.dialect()).unwrap_or_else(|_| LookupKey::root_only(first));
-    let names = host.sibling_keys(&key).unwrap_or_default();
+    let names = host.sibling_keys(&key);
     let root = key.root().to_string();
     if names.iter().any(|name| name.as_str() == root) {
         return found.hint(format!(

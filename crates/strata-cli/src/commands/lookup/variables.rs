@@ -4,14 +4,14 @@ use std::fmt::Write as _;
 
 use strata_site::catalog::{Source, Variable};
 use strata_site::records::{self, list, record};
-use strata_site::{Fleet, HostId};
+use strata_site::{AnyFleet, HostId};
 use strata_value::{Key, Map, Value};
 
 use crate::output::brief::{Brief, aligned};
 use crate::report::one_line;
 
 /// Returns no lines if all variables are facts, unless `is_verbose`.
-pub(super) fn text(fleet: &Fleet, host: HostId, is_verbose: bool) -> String {
+pub(super) fn text(fleet: &dyn AnyFleet, host: HostId, is_verbose: bool) -> String {
     let variables = fleet.variables_of(host);
     let mut text = String::new();
     if variables.is_empty() || !is_verbose && variables.iter().all(|it| it.source == Source::Host) {
@@ -36,7 +36,7 @@ pub(super) fn text(fleet: &Fleet, host: HostId, is_verbose: bool) -> String {
 }
 
 /// Adds the member `variables` to the record of an explanation.
-pub(super) fn added_to(explanation: &Value, fleet: &Fleet, host: HostId) -> Value {
+pub(super) fn added_to(explanation: &Value, fleet: &dyn AnyFleet, host: HostId) -> Value {
     let fields = |variable: Variable| {
         let mut fields = vec![("name", Value::string(variable.name))];
         if variable.value.is_some() || variable.source != Source::Host {

@@ -44,6 +44,7 @@ pub(crate) fn run(
 
 impl PublishArgs {
     pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
+        self.project.take_from(site);
         if self.rollback.is_none() {
             self.host = self.host.in_site(site, None, |_| true)?;
         }

@@ -8,7 +8,7 @@ use std::mem::ManuallyDrop;
 use std::path::PathBuf;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_site::Fleet;
+use strata_site::AnyFleet;
 use strata_site::test::{Test, Verdict};
 use strata_workspace::{Settings, TestOptions, Tested, Workspace};
 
@@ -72,7 +72,7 @@ impl Args {
         let mut options = TestOptions::default();
         options.files.clone_from(&self.files);
         options.allow_empty = self.allow_empty;
-        let tested = report.while_asking(workspace, "testing", || workspace.test(&options))?;
+        let tested = report.while_asking(workspace, "testing", || workspace.run_tests(&options))?;
         // Freeing a large site takes time, and the program is about to end.
         let tested = ManuallyDrop::new(tested);
         let Tested { tests, verdicts, fleet, unchecked, repository, .. } = &*tested;
@@ -84,7 +84,7 @@ impl Args {
         let incomplete: Vec<_> =
             all.filter(|(_, it)| it.is_incomplete).map(|(test, _)| test).collect();
         if !incomplete.is_empty() {
-            report.show(&unfinished(&incomplete, fleet).into(), sources);
+            report.show(&unfinished(&incomplete, &**fleet).into(), sources);
         }
         report.show(unchecked, sources);
         let results = Results {
@@ -109,10 +109,10 @@ fn status(verdicts: &[Verdict]) -> Status {
     }
 }
 
-fn unfinished(tests: &[&Test], fleet: &Fleet) -> Diagnostic {
+fn unfinished(tests: &[&Test], fleet: &dyn AnyFleet) -> Diagnostic {
     let message = format!("cannot finish {}", count(tests.len(), "test"));
     let mut note = fleet::unknown(message, &[fleet]);
-    if fleet.has_samples() && fleet.unknown_level_flags().is_empty() {
+    if fleet.hiera().is_some_and(|it| it.has_samples() && it.unknown_level_flags().is_empty()) {
         note.notes = vec!["no sample has the variables that decide it".to_owned()];
         note.hint = Some(
             "run `strata fetch hosts`, or describe a host with `--node` and `--fact`".to_owned(),

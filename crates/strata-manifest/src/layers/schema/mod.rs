@@ -17,6 +17,8 @@ use crate::types::TypeKind;
 pub(super) struct Manifest {
     /// Whether each variable is deep-merged.
     pub(super) deep: Vec<bool>,
+    /// The section `merge`, kept for its locations.
+    pub(super) merge: Map,
     /// Lowest first.
     pub(super) layers: Vec<Layer>,
 }
@@ -74,7 +76,8 @@ impl Reader<'_> {
             return Manifest::default();
         };
         let layers = self.layers(layers, &deep);
-        Manifest { deep, layers }
+        let merge = map.get(Key::new("merge")).and_then(Value::as_map).cloned();
+        Manifest { deep, merge: merge.unwrap_or_default(), layers }
     }
 
     /// Returns whether each variable is deep-merged.

@@ -11,7 +11,7 @@ use crate::secrets::content;
 use crate::secrets::marks::{hidden_if, redacted};
 
 /// Returns the edits between two values that differ, or may. An attribute that is not set is `None`.
-pub(super) fn edits(resource: &str, name: Key, values: [Option<&Value>; 2]) -> Vec<Edit> {
+pub(in crate::diff) fn edits(resource: &str, name: Key, values: [Option<&Value>; 2]) -> Vec<Edit> {
     let kind = match values {
         [None, _] => Kind::Added,
         [_, None] => Kind::Removed,

@@ -8,7 +8,7 @@
 //! 4. `causes` finds that this edit comes from the port.
 //! 5. The edit of the key is split. It takes effect on the three, and has no effect on the other 397.
 
-mod attributes;
+pub(super) mod attributes;
 mod beside;
 mod causes;
 mod host;
@@ -25,7 +25,7 @@ use strata_files::Changes;
 use super::ledger::Ledger;
 use super::sites::Merges;
 use super::tally::{Tallied, Tally};
-use super::{Diff, Gap, Group, Groups, Kind, fold};
+use super::{Diff, Gap};
 use crate::{Fleet, HostId, parallel};
 use host::{HostPair, Verdict};
 use reach::Reads;
@@ -148,9 +148,7 @@ impl Sides<'_> {
         if !std::ptr::eq(self.fleets[0], self.fleets[1]) {
             self.add_collectors(&mut tally, &verdicts);
         }
-        let groups = Groups::default();
-        groups.add(fold::without_values(fold::by_name(tally, names)));
-        diff.resources = by_certainty(groups.into_sorted());
+        diff.set_resources(tally, names);
         let changed_keys = keys_of(diff);
         split_by_effect(diff, &verdicts);
         if reach::is_own_module(self.fleets[1]) {
@@ -160,7 +158,6 @@ impl Sides<'_> {
             }
         }
         diff.count(|host| !matches!(verdicts.get(&host), Some(Verdict::NoCatalog)));
-        diff.has_catalogs = true;
     }
 
     fn compare_all(
@@ -247,46 +244,14 @@ fn keys_of(diff: &Diff) -> BTreeSet<String> {
     changes.map(|change| &change.edit.key).chain(diff.possible.keys()).cloned().collect()
 }
 
-/// Splits each group into its certain changes and the others. Hosts that start or stop failing come first.
-fn by_certainty(groups: Vec<Group>) -> Vec<Group> {
-    let mut split = Vec::new();
-    for Group { hosts, changes } in groups {
-        let parts: (Vec<_>, Vec<_>) = changes.into_iter().partition(|it| it.edit.doubt.is_none());
-        for changes in <[_; 2]>::from(parts).into_iter().filter(|it| !it.is_empty()) {
-            split.push(Group { hosts: hosts.clone(), changes });
-        }
-    }
-    split.sort_by_key(|group| !group.has_failure());
-    split
-}
-
-/// Leaves in `groups` the changes of keys that take effect, and moves the others to `no_effect`.
 fn split_by_effect(diff: &mut Diff, verdicts: &HashMap<HostId, Verdict>) {
-    let with_effect = Groups::default();
-    let without_effect = Groups::default();
-    for Group { hosts, changes } in std::mem::take(&mut diff.groups) {
-        for change in changes {
-            let mut reached = Vec::new();
-            let mut others = Vec::new();
-            for host in &hosts {
-                match &verdicts[host] {
-                    // A broken file is worth showing even if the host fails anyway.
-                    _ if change.edit.kind == Kind::StillFails => reached.push(*host),
-                    Verdict::StillFails => others.push(*host),
-                    Verdict::Compared(it) if !it.keys.contains(&change.edit.key) => {
-                        others.push(*host);
-                    }
-                    Verdict::Compared(_) | Verdict::NoCatalog => reached.push(*host),
-                }
-            }
-            without_effect.add_change(others, change.clone());
-            with_effect.add_change(reached, change);
-        }
-    }
+    diff.split_by_effect(|host, key| match &verdicts[&host] {
+        Verdict::StillFails => false,
+        Verdict::Compared(compared) => compared.keys.contains(key),
+        Verdict::NoCatalog => true,
+    });
     diff.possible.retain(|key, hosts| {
         hosts.retain(|host| verdicts[host].compared().is_none_or(|it| it.keys.contains(key)));
         !hosts.is_empty()
     });
-    diff.groups = with_effect.into_sorted();
-    diff.no_effect = without_effect.into_sorted();
 }

@@ -12,6 +12,7 @@
 //! so that gets `unused-allow`, provided that the rule had all it needs to reach a verdict.
 
 mod comment;
+pub(super) mod hiera;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -20,21 +21,31 @@ use std::sync::Arc;
 use globset::GlobMatcher;
 use hashbrown::HashMap;
 use strata_codec::yaml::Outline;
-use strata_diagnostics::{Diagnostic, Edit, Severity, SourceFile};
+use strata_diagnostics::{Diagnostic, Edit, Severity, SourceFile, SourceMap};
+use strata_files::Files;
 use strata_hiera::index::Reader;
 use strata_value::Key;
 
 use super::overlap::Joined;
-use super::{Focus, Rule, Settings, location};
-use crate::Site;
+use super::{Rule, Settings, location};
 use crate::data_file::{offset, outline, read_text};
 use comment::{Allow, line_of};
 
 /// Stands for the line of a finding that is about its whole file.
 const WHOLE_FILE: usize = 0;
 
+/// The site whose findings are filtered.
+pub(super) struct Subject<'a> {
+    pub sources: &'a SourceMap,
+    pub files: &'a dyn Files,
+    /// The user's own files that all rules have seen. Only their comments can count as unused.
+    pub checked: Vec<(Arc<SourceFile>, Option<Reader>)>,
+    /// Whether a rule would also be silent about a key on a machine that has all facts, modules and data.
+    pub is_judged: &'a dyn Fn(Rule, Option<Key>) -> bool,
+}
+
 struct Filter<'a> {
-    site: &'a Site,
+    site: &'a Subject<'a>,
     settings: &'a Settings,
     /// By name, because a file can be loaded twice. `None` if it has no such comments.
     files: BTreeMap<String, Option<Comments>>,
@@ -52,13 +63,18 @@ struct Comments {
 }
 
 pub(super) fn apply(
-    site: &Site,
-    focus: Focus<'_>,
+    site: &Subject<'_>,
     settings: &Settings,
     findings: Vec<Joined>,
 ) -> Vec<Diagnostic> {
     let mut filter = Filter { site, settings, files: BTreeMap::new() };
-    let checked = filter.read_checked_files(focus);
+    for (file, reader) in
+        site.checked.iter().filter(|(file, _)| file.text().contains(comment::PREFIX))
+    {
+        let comments = filter.files.entry(file.name().to_owned());
+        comments.or_insert_with(|| Comments::read(Arc::clone(file), *reader));
+    }
+    let checked: Vec<_> = filter.files.keys().cloned().collect();
     let mut kept = Vec::new();
     for Joined { mut finding, mut covered } in findings {
         covered.retain(|other| !filter.allows(other));
@@ -70,7 +86,7 @@ pub(super) fn apply(
             kept.push(finding);
         }
     }
-    if !settings.ignore.contains(&Rule::UnusedAllow) && site.has_valid_hierarchy() {
+    if !settings.ignore.contains(&Rule::UnusedAllow) {
         let files = checked.iter().filter_map(|name| filter.files[name].as_ref());
         let unused: Vec<_> = files.flat_map(|comments| filter.unused(comments)).collect();
         kept.extend(unused.into_iter().filter(|finding| !filter.allows(finding)));
@@ -79,40 +95,10 @@ pub(super) fn apply(
 }
 
 impl Filter<'_> {
-    /// Reads the comments of the files that all rules have seen, and returns the files' names.
-    fn read_checked_files(&mut self, focus: Focus<'_>) -> Vec<String> {
-        let site = self.site;
-        for file in focus.files_in_use(site) {
-            if !file.diagnostics.has_errors() {
-                self.read_own_file(&file.text, file.reader);
-            }
-        }
-        if focus == Focus::Site {
-            // The paths of a level are written in its `hiera.yaml`.
-            for level in site.hierarchy.levels.iter() {
-                if let Some((_, span)) = level.paths().next()
-                    && let Some(config) = site.sources().file_at(span.start)
-                    && !self.files.contains_key(config.name())
-                {
-                    self.read_own_file(&config, None);
-                }
-            }
-        }
-        self.files.keys().cloned().collect()
-    }
-
-    /// Reads the comments of a file, unless it is third-party.
-    fn read_own_file(&mut self, file: &Arc<SourceFile>, reader: Option<Reader>) {
-        if file.text().contains(comment::PREFIX) && !self.site.code.is_external(file.name()) {
-            let comments = self.files.entry(file.name().to_owned());
-            comments.or_insert_with(|| Comments::read(Arc::clone(file), reader));
-        }
-    }
-
     /// Whether a comment or the site file accepts a finding. Such a comment then counts as used.
     fn allows(&mut self, finding: &Diagnostic) -> bool {
         let Some(rule) = Rule::named(finding.code) else { return false };
-        let file = self.site.sources().file_at(location(finding).start);
+        let file = self.site.sources.file_at(location(finding).start);
         if let Some(file) = &file
             && self.has_comment(file, rule, finding)
         {
@@ -135,14 +121,14 @@ impl Filter<'_> {
         if matches(name, base) {
             return true;
         }
-        let files = self.site.tree.files();
+        let files = self.site.files;
         let real_base = files.identity(if base.is_empty() { "." } else { base });
         matches(&files.identity(name), &real_base)
     }
 
     /// Whether an edit removes a line with an `allow` comment, which would then apply to another key.
     fn protects(&self, edit: &Edit) -> bool {
-        let Some((file, at)) = self.site.sources().resolve(edit.span) else { return false };
+        let Some((file, at)) = self.site.sources.resolve(edit.span) else { return false };
         let Some(Some(comments)) = self.files.get(file.name()) else { return false };
         let next = comments.lines.range(line_of(&file, at.start)..).next();
         edit.text.trim().is_empty()
@@ -150,7 +136,7 @@ impl Filter<'_> {
     }
 
     fn has_comment(&mut self, file: &Arc<SourceFile>, rule: Rule, finding: &Diagnostic) -> bool {
-        let read = || Comments::read(with_text(self.site, file)?, None);
+        let read = || Comments::read(with_text(self.site.files, file)?, None);
         let Some(comments) = self.files.entry(file.name().to_owned()).or_insert_with(read) else {
             return false;
         };
@@ -187,25 +173,10 @@ impl Filter<'_> {
         findings
     }
 
-    /// Whether a rule would also be silent on a machine that has all facts, modules and data.
     fn is_judged(&self, rule: Rule, key: Option<Key>) -> bool {
-        let site = self.site;
-        let name = key.and_then(Key::as_str);
-        let knows_code =
-            name.is_none_or(|name| !site.lacks_module_of(name) && !site.code.may_hide(name));
-        let knows_all = knows_code && site.keys.opaque.is_empty();
-        match rule {
-            _ if self.settings.ignore.contains(&rule) => false,
-            Rule::UnusedAllow => false,
-            Rule::Syntax | Rule::DuplicateKey | Rule::IgnoredData | Rule::PlaintextSecret => true,
-            // It is needed wherever the modules are not installed.
-            Rule::UnknownModule => name.is_none_or(|name| !name.contains("::")),
-            Rule::UndefinedFact | Rule::UnreachableFile => site.hosts.have_facts(),
-            Rule::UnknownParameter | Rule::YamlSurprise => knows_code,
-            Rule::UnusedKey | Rule::UnusedOption => knows_all,
-            Rule::TypeMismatch => knows_code && key.is_none_or(|key| is_type_judged(site, key)),
-            _ => knows_all && site.hosts.have_facts(),
-        }
+        rule != Rule::UnusedAllow
+            && !self.settings.ignore.contains(&rule)
+            && (self.site.is_judged)(rule, key)
     }
 }
 
@@ -214,7 +185,9 @@ impl Comments {
         file.text().find(comment::PREFIX)?;
         let mut layout = Outline::default();
         match file.name().rsplit('.').next() {
-            Some("pp" | "epp" | "erb" | "rb") => layout.comments = comment::in_code(file.text()),
+            Some("pp" | "epp" | "erb" | "rb" | "hcl") => {
+                layout.comments = comment::in_code(file.text());
+            }
             Some("json") => layout = outline(&file, reader.or(Some(Reader::Json))),
             _ => layout = outline(&file, reader),
         }
@@ -258,25 +231,10 @@ impl Comments {
     }
 }
 
-/// A type is judged if its aliases are known, and so is everything that the values depend on.
-fn is_type_judged(site: &Site, key: Key) -> bool {
-    let key = site.key(key);
-    let Some(ty) = site.code.parameter(key.name.as_str()).and_then(|it| it.ty.as_ref()) else {
-        return true;
-    };
-    let knows_hosts = site.hosts.have_facts() && site.keys.opaque.is_empty();
-    site.definitions(&key).all(|written| {
-        let has_tokens = !written.tokens.variables.is_empty() || !written.tokens.keys.is_empty();
-        let depends_on_host = has_tokens || !key.options.is_empty();
-        (knows_hosts || !depends_on_host)
-            && !site.code.aliases.check(&ty.text, &written.entry.value).is_unresolved
-    })
-}
-
 /// Loads a file that is known only by name. If that fails, its finding stays.
-fn with_text(site: &Site, file: &Arc<SourceFile>) -> Option<Arc<SourceFile>> {
+fn with_text(files: &dyn Files, file: &Arc<SourceFile>) -> Option<Arc<SourceFile>> {
     if !file.text().is_empty() {
         return Some(Arc::clone(file));
     }
-    Some(SourceFile::new(file.name(), read_text(&site.tree, file.name()).ok()?))
+    Some(SourceFile::new(file.name(), read_text(files, file.name()).ok()?))
 }

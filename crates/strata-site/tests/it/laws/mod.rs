@@ -1,6 +1,7 @@
 //! Seeded runs of the laws that the fuzz target `site` shares.
 
 pub(crate) mod catalogs;
+mod layered;
 mod sites;
 
 use proptest::prelude::*;
@@ -47,6 +48,26 @@ proptest! {
     #[test]
     fn tests_equal_lookups(choices in prop::collection::vec(any::<u8>(), 300)) {
         sites::fleet::tests_equal_lookups(&choices);
+    }
+}
+
+proptest! {
+    // The length chooses between a project and a document.
+    #![proptest_config(Config { cases: 80, rng_seed: RngSeed::Fixed(14), failure_persistence: None, max_shrink_iters: 0, ..Config::default() })]
+
+    #[test]
+    fn layered_rows_equal_own_values(choices in prop::collection::vec(any::<u8>(), 80..82)) {
+        layered::rows_equal_own_values(&choices);
+    }
+
+    #[test]
+    fn layered_diffs_equal_own_results(choices in prop::collection::vec(any::<u8>(), 80..82)) {
+        layered::diffs_equal_own_results(&choices);
+    }
+
+    #[test]
+    fn layered_dead_values_change_nothing(choices in prop::collection::vec(any::<u8>(), 80..82)) {
+        layered::dead_values_change_nothing(&choices);
     }
 }
 

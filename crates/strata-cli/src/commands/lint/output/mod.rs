@@ -8,7 +8,7 @@ use std::io;
 
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics, Label, Severity, SourceMap};
-use strata_workspace::lint::Linted;
+use strata_workspace::lint::{Linted, LintedSite};
 
 use super::Args;
 use crate::global::Global;
@@ -36,7 +36,7 @@ pub(super) enum Format {
     Junit,
 }
 
-pub(super) fn render(args: &Args, checked: &Linted, global: Global) -> String {
+pub(super) fn render(args: &Args, checked: &Linted<LintedSite>, global: Global) -> String {
     use strata_diagnostics::Format::{Concise, Json, Terminal};
     let findings = Findings {
         all: &checked.report.findings,
@@ -64,7 +64,7 @@ pub(super) fn render(args: &Args, checked: &Linted, global: Global) -> String {
 }
 
 /// Says how much of the data has a type, and how to check more.
-fn coverage(result: &Linted) -> String {
+fn coverage(result: &Linted<LintedSite>) -> String {
     let report = &result.report;
     if report.values == 0 {
         return String::new();
@@ -111,7 +111,7 @@ struct Findings<'a> {
     notices: &'a Diagnostics,
     sources: &'a SourceMap,
     args: &'a Args,
-    linted: &'a Linted,
+    linted: &'a Linted<LintedSite>,
 }
 
 impl Findings<'_> {
@@ -127,7 +127,7 @@ impl Findings<'_> {
         self.all.iter().map(render).collect()
     }
 
-    fn summary(&self, result: &Linted) -> String {
+    fn summary(&self, result: &Linted<LintedSite>) -> String {
         let files = count(result.report.files, "data file");
         let partly = if self.notices.is_empty() { "" } else { "partly " };
         let checked = match result.hosts {

@@ -30,6 +30,13 @@ struct Compiler<'a> {
     failures: Mutex<Failures<'a>>,
 }
 
+impl DeployArgs {
+    pub(crate) fn in_site(mut self, site: &Settings) -> Self {
+        self.project.take_from(site);
+        self
+    }
+}
+
 pub(crate) fn run(
     args: &DeployArgs,
     site: &Settings,

@@ -17,15 +17,14 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use strata_codec::yaml;
+use strata_codec::yaml::{self, Outline};
+use strata_diagnostics::SourceFile;
 use strata_value::{Key, Map, Marks, Value};
 
-use super::File;
-use crate::data_file::DataFile;
 use crate::records::{SENSITIVE, redacted_as};
 use crate::secrets::{comments, content};
 
-/// A line of a [`File::listing`].
+/// A line of a [listing](crate::AnyFile::listing).
 #[derive(Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Line {
@@ -44,33 +43,31 @@ struct Cut {
 const HIDDEN_VALUE: &str = ": (sensitive)";
 const HIDDEN_COMMENT: &str = "# …";
 
-impl File<'_> {
-    /// Returns the file's lines. A secret becomes [`SENSITIVE`], and its other lines are left out.
-    ///
-    /// Comments are hidden if they are next to a secret, or look as if they had one.
-    pub fn listing(&self) -> Vec<Line> {
-        let file = self.data();
-        if file.document().is_none() {
-            return Vec::new();
-        }
-        let mut values = Vec::new();
-        for (name, line) in self.keys() {
-            if let Some(value) = self.written(name) {
-                values.push(RootValue { name, line, value });
-            }
-        }
-        match cuts(file, &values, |key| self.is_secret(key)) {
-            Some(cuts) => with_cuts(file, cuts),
+/// A file that was parsed, with its layout.
+#[derive(Clone, Copy)]
+pub(crate) struct Parsed<'f> {
+    pub text: &'f SourceFile,
+    pub outline: &'f Outline,
+}
+
+impl Parsed<'_> {
+    pub(crate) fn listing(
+        self,
+        values: &[RootValue],
+        is_secret_key: impl Fn(&str) -> bool,
+    ) -> Vec<Line> {
+        match cuts(self, values, is_secret_key) {
+            Some(cuts) => with_cuts(self, cuts),
             None => values.iter().flat_map(RootValue::as_yaml).collect(),
         }
     }
 }
 
 /// A root key's value as it is written, with its secrets marked.
-struct RootValue {
-    name: &'static str,
-    line: usize,
-    value: Value,
+pub(crate) struct RootValue {
+    pub name: &'static str,
+    pub line: usize,
+    pub value: Value,
 }
 
 impl RootValue {
@@ -85,11 +82,11 @@ impl RootValue {
 
 /// Returns `None` if the place of some secret is unknown.
 fn cuts(
-    file: &DataFile,
+    file: Parsed<'_>,
     values: &[RootValue],
     is_secret_key: impl Fn(&str) -> bool,
 ) -> Option<Vec<Cut>> {
-    let document_end = file.outline().end?;
+    let document_end = file.outline.end?;
     let hidden = hidden_values(file, values, document_end)?;
 
     let mut cuts = Vec::new();
@@ -108,11 +105,11 @@ fn cuts(
 
 /// Returns the ranges of the secret values, each from the end of its key. They may overlap.
 fn hidden_values(
-    file: &DataFile,
+    file: Parsed<'_>,
     values: &[RootValue],
     document_end: usize,
 ) -> Option<Vec<Range<usize>>> {
-    let outline = file.outline();
+    let outline = file.outline;
     let value_around = |offset| outline.around(offset).next().map(|it| it.key.end..it.end);
     let mut hidden = Vec::new();
 
@@ -144,14 +141,14 @@ fn hidden_values(
     Some(hidden)
 }
 
-fn is_in_comment(file: &DataFile, offset: usize) -> bool {
-    let comments = &file.outline().comments;
+fn is_in_comment(file: Parsed<'_>, offset: usize) -> bool {
+    let comments = &file.outline.comments;
     let next = comments.partition_point(|comment| comment.end <= offset);
     comments.get(next).is_some_and(|comment| comment.start <= offset)
 }
 
 /// Returns the start of the first line after `offset` that is neither empty nor a comment.
-fn next_data(file: &DataFile, offset: usize) -> Option<usize> {
+fn next_data(file: Parsed<'_>, offset: usize) -> Option<usize> {
     let first = file.text.line_at(offset as u32) + 1;
     for number in first..=file.text.line_count() {
         let line = file.text.line(number).unwrap_or_default().trim();
@@ -164,7 +161,7 @@ fn next_data(file: &DataFile, offset: usize) -> Option<usize> {
 
 /// Judges adjacent comments together, because an old value may have been commented out line by line.
 fn hidden_comments(
-    file: &DataFile,
+    file: Parsed<'_>,
     hidden_values: &[Range<usize>],
     is_secret_key: impl Fn(&str) -> bool,
 ) -> Vec<Range<usize>> {
@@ -177,7 +174,7 @@ fn hidden_comments(
     };
 
     let mut hidden = Vec::new();
-    for run in file.outline().comments.chunk_by(are_adjacent) {
+    for run in file.outline.comments.chunk_by(are_adjacent) {
         let start = run[0].start;
         let end = run[run.len() - 1].end;
         let is_next_to_secret = edges.range(line_at(start) - 1..=line_at(end) + 1).next().is_some();
@@ -191,7 +188,7 @@ fn hidden_comments(
 }
 
 /// Copies the text line by line, and writes each cut's placeholder on the line where the cut starts.
-fn with_cuts(file: &DataFile, mut cuts: Vec<Cut>) -> Vec<Line> {
+fn with_cuts(file: Parsed<'_>, mut cuts: Vec<Cut>) -> Vec<Line> {
     // A cut comes before the cuts inside it, which then need no placeholder.
     cuts.sort_unstable_by_key(|cut| (cut.range.start, Reverse(cut.range.end)));
     let mut cuts = cuts.into_iter().peekable();

@@ -1,0 +1,91 @@
+//! A catalog together with the state of its evaluation.
+
+use std::sync::atomic::AtomicBool;
+
+use strata_diagnostics::Span;
+use strata_value::{Map, Value};
+
+use super::instance::Instance;
+use super::resource::{Place, in_order};
+use super::run::Run;
+use crate::declaration::Module;
+use crate::failure::failure;
+use crate::layers::opaque;
+use crate::{Catalog, Configuration, Failure, Resource};
+
+/// The result of [`Configuration::inspect`]. It can say what each attribute is computed from.
+pub struct Inspection<'c> {
+    pub(super) configuration: &'c Configuration,
+    pub(super) facts: Value,
+    /// The root module's variables, with their ciphertext.
+    pub(super) values: Map,
+    pub(super) instances: Vec<Instance>,
+    /// In the order of evaluation, which `instances` refer to.
+    pub(super) resources: Vec<Inspected>,
+    catalog: Catalog,
+}
+
+pub(super) struct Inspected {
+    pub(super) resource: Resource,
+    pub(super) handle: Value,
+    pub(super) place: Place,
+}
+
+impl Configuration {
+    /// Like [`Self::draft`], for the values of an [`Inspector`](crate::layers::Inspector).
+    ///
+    /// All that is computed from an encrypted value is unknown. If that decides which resources there are,
+    /// the failure [says so](Failure::is_opaque).
+    pub fn inspect(&self, facts: &Value, values: &Map) -> Result<Inspection<'_>, Failure> {
+        let interrupt = AtomicBool::new(false);
+        let mut run = Run::new(self, facts, &interrupt);
+        run.has_opaque_values = values.iter().any(|entry| entry.value.contains_capsule());
+        let run = if run.has_opaque_values {
+            run.all_tasks(&values.map_values(|_, entry| opaque::as_unknown(&entry.value)))
+        } else {
+            run.all_tasks(values)
+        };
+        let run = run.map_err(failure)?;
+
+        let mut resources = Vec::with_capacity(run.resources.len());
+        for evaluated in &run.resources {
+            resources.push(Inspected {
+                resource: evaluated.resource.clone(),
+                handle: evaluated.handle.clone(),
+                place: evaluated.place.clone(),
+            });
+        }
+        let outputs = run.outputs();
+        let catalog = Catalog { outputs, resources: in_order(run.resources), ..Catalog::default() };
+        Ok(Inspection {
+            configuration: self,
+            facts: facts.clone(),
+            values: values.clone(),
+            instances: run.instances,
+            resources,
+            catalog,
+        })
+    }
+}
+
+impl<'c> Inspection<'c> {
+    /// The resources and the outputs, without the content of assets.
+    pub const fn catalog(&self) -> &Catalog {
+        &self.catalog
+    }
+
+    /// See [`Configuration::locate`].
+    pub fn locate(&self, resource: &Resource) -> Option<Span> {
+        self.configuration.locate(resource)
+    }
+
+    /// Lists where the outputs of the catalog are declared.
+    pub fn output_spans(&self) -> impl Iterator<Item = Span> {
+        self.module(0).outputs.iter().map(|output| output.span)
+    }
+
+    pub(super) fn module(&self, instance: usize) -> &'c Module {
+        let configuration = self.configuration;
+        &configuration.modules[configuration.tree.paths[self.instances[instance].path].module]
+    }
+}

@@ -1,0 +1,160 @@
+//! Compares two states of a layered manifest or a document, or two of its hosts.
+//!
+//! Every host has its values already. So this finds the keys that differ for some host, and then compares each
+//! once for all hosts that agree on it on both sides. `resources` goes on to the catalogs.
+
+mod resources;
+
+use std::collections::BTreeSet;
+
+use strata_value::{Key, Map};
+
+use super::compare::keys_of_both;
+use super::tally::Tally;
+use super::{Diff, Edit, Gap, Groups, WHOLE_HOST, fold};
+use crate::hosts::{Column, by_columns};
+use crate::layered::{Form, LayeredFleet};
+use crate::secrets::marks::hidden_if;
+use crate::{AnyFleet, HostId, State, parallel};
+
+/// Says which root keys to compare. With `None`, it is all of them, and the catalogs too.
+type Wanted<'w> = Option<&'w dyn Fn(&str) -> bool>;
+
+/// Says what kinds of file differ between two states of a layered project.
+#[derive(Clone, Copy, Debug, Default)]
+#[non_exhaustive]
+pub struct ChangedFiles {
+    /// Whether some is not a layer.
+    pub has_other_than_layers: bool,
+    /// Whether some is neither a layer nor HCL, so that an expression may read it.
+    pub has_other_than_code: bool,
+}
+
+struct Sides<'f> {
+    fleets: [&'f LayeredFleet; 2],
+    /// The old and the new host, if two hosts are compared. Then the diff has one host.
+    pair: Option<[HostId; 2]>,
+    names: Vec<&'f str>,
+    files: ChangedFiles,
+}
+
+impl LayeredFleet {
+    /// Compares each host with the host at the same position in `new`.
+    ///
+    /// Without `is_wanted`, it compares all root keys and the catalogs.
+    ///
+    /// # Panics
+    ///
+    /// If the fleets differ in their number of hosts.
+    pub fn diff(
+        &self,
+        new: &Self,
+        files: ChangedFiles,
+        is_wanted: Option<&dyn Fn(&str) -> bool>,
+    ) -> Diff {
+        assert_eq!(self.hosts.len(), new.hosts.len());
+        let names = (new as &dyn AnyFleet).names();
+        let mut diff = Sides { fleets: [self, new], pair: None, names, files }.diff(is_wanted);
+        let resources = [self, new].map(|fleet| match &fleet.table.form {
+            Form::Document { file, resources: Some(resources), .. } => {
+                Some((file.name(), resources))
+            }
+            _ => None,
+        });
+        if resources[0] != resources[1] {
+            let names = resources.into_iter().flatten().map(|(name, _)| name.to_owned());
+            diff.gaps.entry(Gap::CcmResources).or_default().extend(names);
+        }
+        diff
+    }
+
+    /// Like [`Self::diff`], for two hosts. The result has one host, whose id is 0.
+    pub fn diff_hosts(&self, hosts: [HostId; 2], is_wanted: Option<&dyn Fn(&str) -> bool>) -> Diff {
+        let names = vec![crate::host_name(&self.hosts[hosts[1] as usize])];
+        // The facts differ too, so a changed key is not the only possible cause.
+        let files = ChangedFiles { has_other_than_layers: true, has_other_than_code: false };
+        Sides { fleets: [self, self], pair: Some(hosts), names, files }.diff(is_wanted)
+    }
+}
+
+impl Sides<'_> {
+    fn diff(&self, is_wanted: Wanted<'_>) -> Diff {
+        let sharing = self.groups(|fleet| fleet.table.result_of.clone());
+        let groups = Groups::default();
+        let mut failures = Tally::default();
+        for hosts in sharing.iter().filter(|hosts| self.values(hosts[0]).is_none()) {
+            let [old, new] = self.each(hosts[0], |fleet, host| {
+                fleet.failure(host).map_or(State::Missing, State::Failed)
+            });
+            failures.add(hosts, vec![Edit::of_failure(WHOLE_HOST, old, new)], None);
+        }
+        groups.add(failures);
+
+        let differing = parallel::map(&sharing, |hosts| self.differing_keys(hosts[0]));
+        let keys: BTreeSet<_> = differing.iter().flatten().filter_map(|key| key.as_str()).collect();
+        let keys: Vec<_> =
+            keys.into_iter().filter(|key| is_wanted.is_none_or(|it| it(key))).collect();
+        parallel::map(&keys, |key| groups.add(self.compare_key(key)));
+
+        let mut diff = groups.finish(self.names.len());
+        if is_wanted.is_none() && self.fleets.iter().any(|fleet| fleet.has_catalogs()) {
+            self.add_catalogs(&mut diff);
+        }
+        diff
+    }
+
+    fn compare_key(&self, name: &str) -> Tally {
+        let key = strata_hiera::LookupKey::root_only(name);
+        // If it is a secret on one side, it is on both: the value may be the same.
+        let is_secret = self.fleets.iter().any(|fleet| fleet.is_secret(&key));
+        let sources = self.fleets.map(|fleet| &*fleet.sources);
+        let mut tally = Tally::default();
+        for hosts in self.groups(|fleet| (fleet as &dyn AnyFleet).ask_as_code_does(&key).column()) {
+            let Some([old, new]) = self.values(hosts[0]) else { continue };
+            if old.get(key.root()) != new.get(key.root()) {
+                let [old, new] = self.each(hosts[0], |fleet, host| {
+                    fleet.state(host, &key).map(|value| hidden_if(is_secret, value))
+                });
+                tally.add(&hosts, Edit::between(name, &old, &new), Some(sources));
+            }
+        }
+        let new = self.fleets[1];
+        let strings = |host| {
+            let string =
+                |name| Some((name, new.variable(self.hosts(host)[1], name)?.as_str()?.to_owned()));
+            new.variables().into_iter().filter_map(string).collect()
+        };
+        tally = fold::by_name(tally, &self.names);
+        // Only a document has facts in its values.
+        if new.has_catalogs() { tally } else { fold::by_variables(tally, &self.names, strings) }
+    }
+
+    fn differing_keys(&self, host: HostId) -> Vec<Key> {
+        let Some([old, new]) = self.values(host) else { return Vec::new() };
+        keys_of_both(old, new).filter(|key| old.get(*key) != new.get(*key)).collect()
+    }
+
+    /// Returns `None` if the host fails on some side.
+    fn values(&self, host: HostId) -> Option<[&Map; 2]> {
+        let [old, new] = self.each(host, |fleet, host| fleet.result(host).as_ref().ok());
+        Some([old?, new?])
+    }
+
+    /// Divides the hosts of the diff by a column of each side.
+    fn groups(&self, column: impl Fn(&LayeredFleet) -> Column) -> Vec<Vec<HostId>> {
+        match self.pair {
+            Some(_) => vec![vec![0]],
+            None => by_columns(&self.fleets[1].all_hosts(), self.fleets.map(column)),
+        }
+    }
+
+    /// Translates a host of the diff to one of each side.
+    fn hosts(&self, host: HostId) -> [HostId; 2] {
+        self.pair.unwrap_or([host, host])
+    }
+
+    fn each<'s, T>(&'s self, host: HostId, ask: impl Fn(&'s LayeredFleet, HostId) -> T) -> [T; 2] {
+        let [old, new] = self.hosts(host);
+        [ask(self.fleets[0], old), ask(self.fleets[1], new)]
+    }
+}

@@ -1,0 +1,256 @@
+//! Compares the catalogs of a layered manifest.
+//!
+//! Both sides of every host are evaluated, because an expression can read any file. Hosts that agree on their
+//! values and on the facts in use share that work.
+//!
+//! An attribute that is computed from an encrypted value is unknown on both sides. It may change if anything in
+//! its derivation does: an expression, a plain value, or a ciphertext.
+
+use std::collections::BTreeSet;
+use std::sync::{Mutex, PoisonError};
+
+use hashbrown::HashMap;
+use strata_diagnostics::Span;
+use strata_manifest::Step;
+use strata_value::Key;
+
+use super::Sides;
+use crate::data_file::span;
+use crate::diff::catalogs::attributes;
+use crate::diff::compare::keys_of_both;
+use crate::diff::tally::{Tallied, Tally};
+use crate::diff::{Change, Diff, Edit, Gap, Kind, WHOLE_HOST};
+use crate::layered::{Compiled, CompiledResource, LayeredFleet, root_of};
+use crate::{HostId, State, parallel};
+
+const OLD: usize = 0;
+const NEW: usize = 1;
+
+/// How the comparison of one host ends.
+enum Verdict {
+    /// With the changed keys that take effect.
+    Compared(Vec<Key>),
+    /// Only its keys are compared, for this reason. Without one, the changes of the keys say why.
+    NoCatalog(Option<Gap>),
+}
+
+/// The two catalogs of one host.
+struct Catalogs<'c> {
+    sides: &'c Sides<'c>,
+    compiled: [Compiled<'c>; 2],
+    changed_keys: Vec<Key>,
+    effective_keys: Vec<Key>,
+    changes: Vec<Change>,
+}
+
+impl Sides<'_> {
+    pub(super) fn add_catalogs(&self, diff: &mut Diff) {
+        let groups = self.groups(LayeredFleet::catalog_column);
+        let tally = Mutex::new(Tally::default());
+        let verdicts = parallel::map_deep(&groups, |hosts| {
+            let (verdict, changes) = self.compare_host(hosts[0]);
+            let mut tally = tally.lock().unwrap_or_else(PoisonError::into_inner);
+            for (at, change) in changes.into_iter().enumerate() {
+                tally.merge(Tallied::new(hosts.clone(), change, at));
+            }
+            verdict
+        });
+        diff.set_resources(tally.into_inner().unwrap_or_else(PoisonError::into_inner), &self.names);
+
+        let mut of_hosts = HashMap::new();
+        for (hosts, verdict) in groups.iter().zip(&verdicts) {
+            of_hosts.extend(hosts.iter().map(|host| (*host, verdict)));
+            if let Verdict::NoCatalog(Some(gap)) = verdict {
+                let names = hosts.iter().map(|host| self.names[*host as usize].to_owned());
+                diff.gaps.entry(*gap).or_default().extend(names);
+            }
+        }
+        diff.split_by_effect(|host, name| match of_hosts[&host] {
+            Verdict::Compared(keys) => keys.iter().any(|key| key.as_str() == Some(name)),
+            Verdict::NoCatalog(_) => true,
+        });
+        diff.count(|host| matches!(of_hosts[&host], Verdict::Compared(_)));
+    }
+
+    fn compare_host(&self, host: HostId) -> (Verdict, Vec<Change>) {
+        if self.values(host).is_none() {
+            return (Verdict::NoCatalog(None), Vec::new());
+        }
+        let changed_keys = self.differing_keys(host);
+        let results = self.each(host, LayeredFleet::compile);
+        if results.iter().any(|it| it.as_ref().is_err_and(strata_manifest::Failure::is_opaque)) {
+            return (Verdict::NoCatalog(Some(Gap::Encrypted)), Vec::new());
+        }
+        let [old, new] = match results {
+            [Ok(old), Ok(new)] => {
+                let compiled = [old, new];
+                let effective_keys = Vec::new();
+                let mut catalogs = Catalogs {
+                    sides: self,
+                    compiled,
+                    changed_keys,
+                    effective_keys,
+                    changes: Vec::new(),
+                };
+                catalogs.compare();
+                return (Verdict::Compared(catalogs.effective_keys), catalogs.changes);
+            }
+            results => results.map(Result::err),
+        };
+        let state = |side: usize, failure: Option<strata_manifest::Failure>| {
+            failure
+                .map_or(State::Missing, |it| State::failed(&it.into(), &self.fleets[side].sources))
+        };
+        let edit = Edit::of_failure(WHOLE_HOST, state(OLD, old), state(NEW, new));
+        if edit.kind == Kind::StillFails {
+            return (Verdict::NoCatalog(Some(Gap::Failing)), Vec::new());
+        }
+        let cause = self.only_cause(&changed_keys);
+        (Verdict::Compared(changed_keys), vec![change(edit, cause, [None, None])])
+    }
+
+    /// If nothing else has changed, one key needs no search.
+    fn only_cause(&self, changed_keys: &[Key]) -> Option<Key> {
+        if let ([key], false) = (changed_keys, self.files.has_other_than_layers) {
+            Some(*key)
+        } else {
+            None
+        }
+    }
+}
+
+impl Catalogs<'_> {
+    fn compare(&mut self) {
+        let [old, new] = self.compiled.each_mut().map(|it| std::mem::take(&mut it.resources));
+        let mut old_by_id: HashMap<_, _> = old.iter().map(|it| (it.id.as_str(), it)).collect();
+        for resource in &new {
+            match old_by_id.remove(resource.id.as_str()) {
+                Some(before) => self.compare_attributes([before, resource]),
+                None => self.add_one_sided(NEW, resource),
+            }
+        }
+        for resource in old.iter().filter(|it| old_by_id.contains_key(it.id.as_str())) {
+            self.add_one_sided(OLD, resource);
+        }
+    }
+
+    fn add_one_sided(&mut self, side: usize, resource: &CompiledResource) {
+        let kind = if side == NEW { Kind::Added } else { Kind::Removed };
+        let causes = self.causes(|| {
+            let steps = self.compiled[side].steps(resource, None);
+            steps.iter().filter_map(|step| root_of(step.input.as_ref()?)).collect()
+        });
+        // The keys in its attributes take effect with it.
+        if side == NEW && self.changed_keys.len() > 1 {
+            for entry in &resource.attributes {
+                let steps = self.compiled[side].steps(resource, Some(entry.key));
+                self.effective_keys
+                    .extend(steps.iter().filter_map(|it| root_of(it.input.as_ref()?)));
+            }
+        }
+        let edit = Edit::whole(&resource.id, kind, State::Missing, State::Missing);
+        self.push(vec![edit], &causes, side, resource.span);
+    }
+
+    fn compare_attributes(&mut self, resources: [&CompiledResource; 2]) {
+        let [old, new] = resources;
+        let mut shown = None;
+        for name in keys_of_both(&old.attributes, &new.attributes) {
+            let [before, after] = resources.map(|it| it.attributes.get(name));
+            let is_opaque =
+                [before, after].into_iter().flatten().any(strata_value::Value::contains_unknown);
+            if before == after && !is_opaque {
+                continue;
+            }
+            let steps =
+                || [OLD, NEW].map(|side| self.compiled[side].steps(resources[side], Some(name)));
+            if before == after && !self.may_differ(&steps()) {
+                continue;
+            }
+            let shown = shown.get_or_insert_with(|| {
+                [OLD, NEW].map(|side| self.compiled[side].attributes(resources[side]))
+            });
+            let values = shown.each_ref().map(|attributes| attributes.get(name));
+            // A list and a tuple differ in HCL, but not in a bundle.
+            if values[OLD] == values[NEW] && !is_opaque {
+                continue;
+            }
+            let mut edits = attributes::edits(&new.id, name, values);
+            if before == after {
+                for edit in &mut edits {
+                    edit.doubt = Some("it is computed from an encrypted value".to_owned());
+                }
+            }
+            let causes = self.causes(|| changed_inputs(&steps()));
+            let side = if after.is_some() { NEW } else { OLD };
+            let origin = resources[side].attributes.entry(name).map(|entry| span(entry.key_origin));
+            self.push(
+                edits,
+                &causes,
+                side,
+                origin.filter(|it| !it.is_none()).unwrap_or(resources[side].span),
+            );
+        }
+    }
+
+    /// Whether two unknown values may be different ones.
+    fn may_differ(&self, [old, new]: &[Vec<Step>; 2]) -> bool {
+        let texts = |side: usize, step: &Step| -> Vec<_> {
+            step.spans.iter().map(|span| self.compiled[side].text(*span)).collect()
+        };
+        let is_same = |(old, new): (&Step, &Step)| {
+            old.name == new.name && old.value == new.value && texts(OLD, old) == texts(NEW, new)
+        };
+        // A template with an unknown argument is not even read, so any other file may be one.
+        self.sides.files.has_other_than_code
+            || old.len() != new.len()
+            || !old.iter().zip(new).all(is_same)
+    }
+
+    /// Lists the changed keys among the inputs of a change.
+    fn causes(&self, inputs: impl FnOnce() -> Vec<Key>) -> Vec<Key> {
+        if self.changed_keys.is_empty() {
+            return Vec::new();
+        }
+        if let Some(key) = self.sides.only_cause(&self.changed_keys) {
+            return vec![key];
+        }
+        let mut inputs = inputs();
+        inputs.retain(|key| self.changed_keys.contains(key));
+        inputs
+    }
+
+    fn push(&mut self, edits: Vec<Edit>, causes: &[Key], side: usize, span: Span) {
+        // Without a known cause, any changed key may be one.
+        self.effective_keys.extend(if causes.is_empty() { &self.changed_keys } else { causes });
+        let mut locations = [None, None];
+        locations[side] = self.compiled[side].locate(span);
+        for edit in edits {
+            self.changes.push(change(edit, causes.first().copied(), locations.clone()));
+        }
+    }
+}
+
+/// Lists the root keys whose part in a derivation is not the same on both sides.
+fn changed_inputs([old, new]: &[Vec<Step>; 2]) -> Vec<Key> {
+    let mut keys = Vec::new();
+    for (steps, others) in [(new, old), (old, new)] {
+        for step in steps {
+            if let Some(input) = &step.input
+                && !others.iter().any(|it| it.input == step.input && it.value == step.value)
+            {
+                keys.extend(root_of(input));
+            }
+        }
+    }
+    keys
+}
+
+fn change(edit: Edit, cause: Option<Key>, [old, new]: [Option<crate::Location>; 2]) -> Change {
+    Change {
+        edit: Edit { cause: cause.map(|key| key.to_string()), is_of_resource: true, ..edit },
+        old_locations: BTreeSet::from_iter(old),
+        new_locations: BTreeSet::from_iter(new),
+        is_per_host: false,
+    }
+}

@@ -1,0 +1,109 @@
+//! Keeps the findings that the options ask for.
+
+use std::collections::HashMap;
+use std::path::{Path, PathBuf};
+
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceMap};
+use strata_site::lint::{self, Report, Rule, Settings};
+
+use super::LintOptions;
+use super::since::Baseline;
+use crate::Workspace;
+use crate::repository::{existing, real};
+
+pub(super) struct Filter {
+    /// The rules that the options or the site file leave out.
+    ignored: Vec<Rule>,
+    /// The PATH arguments, resolved.
+    pub paths: Vec<PathBuf>,
+    /// The files that list the levels.
+    pub configs: Vec<PathBuf>,
+    pub baseline: Option<Baseline>,
+}
+
+impl Filter {
+    pub(super) fn new(
+        workspace: &Workspace,
+        options: &LintOptions,
+        configs: Vec<PathBuf>,
+    ) -> Result<Self, Diagnostics> {
+        let paths = options.paths.iter().map(|path| existing(path)).collect::<Result<_, _>>()?;
+        let mut ignored = options.ignore.clone();
+        // `select` wins over the site file.
+        if options.select.is_empty() {
+            ignored.extend(&workspace.settings.lint.ignore);
+        } else {
+            ignored.extend(Rule::ALL.iter().filter(|rule| !options.select.contains(rule)));
+        }
+        Ok(Self { ignored, paths, configs, baseline: None })
+    }
+
+    /// Some ignored rules still run: `syntax` for hiera.yaml, and all that `unused-allow` asks about.
+    pub(super) fn settings(&self, workspace: &Workspace, options: &LintOptions) -> Settings {
+        let mut settings = workspace.settings.lint.clone();
+        settings.has_all_environments = workspace.options.tree.has_environments();
+        settings.ignore.clear();
+        if !options.select.contains(&Rule::UnusedAllow) {
+            settings.ignore.extend(self.ignored.iter().filter(|rule| **rule != Rule::Syntax));
+        }
+        settings
+    }
+
+    /// Returns the number of findings that `--since` hides.
+    pub(super) fn apply(&self, report: &mut Report, sources: &SourceMap) -> usize {
+        let mut older = 0;
+        let mut baseline = self.baseline.clone();
+        report.findings.retain(|finding| {
+            let file = file_of(finding, sources);
+            let is_old = baseline.as_mut().is_some_and(|baseline| baseline.take(finding, &file));
+            // A broken hiera.yaml hides other findings, so no filter may hide it.
+            let is_fatal = finding.severity == Severity::Error
+                && (report.files == 0 || self.configs.contains(&real(&file)));
+            let is_wanted = self.is_wanted(finding, &file);
+            older += usize::from(is_old && is_wanted && !is_fatal);
+            is_fatal || !is_old && is_wanted
+        });
+        report.notices.extend(self.baseline.iter().filter_map(Baseline::notice));
+        older
+    }
+
+    fn is_wanted(&self, finding: &Diagnostic, file: &str) -> bool {
+        // A link counts both where it is and where it leads.
+        let is_named = || {
+            let places =
+                Path::new(file).ancestors().take_while(|place| place.file_name().is_some());
+            places.map(real).any(|place| self.paths.iter().any(|path| place.starts_with(path)))
+        };
+        !self.ignored.iter().any(|rule| rule.code() == finding.code)
+            && (self.paths.is_empty() || file.is_empty() || is_named())
+    }
+}
+
+/// Drops the findings that hold only because hosts are left out, such as that of an unread file.
+pub(super) fn confirm(
+    report: &mut Report,
+    sources: &SourceMap,
+    whole: &Report,
+    whole_sources: &SourceMap,
+) {
+    let identity = |finding: &Diagnostic, sources: &SourceMap| {
+        let place = finding.primary.as_ref().and_then(|it| sources.resolve(it.span));
+        (finding.code, place.map(|(file, range)| (file.name().to_owned(), range.start)))
+    };
+    let has_fix: HashMap<_, _> =
+        whole.findings.iter().map(|it| (identity(it, whole_sources), it.fix.is_some())).collect();
+    report.findings.retain_mut(|finding| {
+        let has_fix = has_fix.get(&identity(finding, sources));
+        if has_fix != Some(&true) {
+            lint::withhold(finding, "it is not proved safe for the other hosts");
+        }
+        // An error needs only one host.
+        has_fix.is_some() || finding.severity == Severity::Error
+    });
+}
+
+/// Returns the name of a finding's file, which is empty if it has no location.
+pub(super) fn file_of(finding: &Diagnostic, sources: &SourceMap) -> String {
+    let file = finding.primary.as_ref().and_then(|label| sources.file_at(label.span.start));
+    file.map(|file| file.name().to_owned()).unwrap_or_default()
+}

@@ -1,0 +1,111 @@
+//! Chooses between the kinds of site. A layered manifest or a CCM document is a *project*.
+
+mod revisions;
+
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, LazyLock};
+use std::time::{SystemTime, UNIX_EPOCH};
+
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_files::{DecryptSops, Files};
+use strata_hiera::Facts;
+use strata_site::AnyFleet;
+use strata_site::layered::{LayeredFleet, Project, Reading};
+
+use crate::repository::real;
+use crate::{Settings, Workspace};
+pub(crate) use revisions::Revisions;
+
+/// Both sides of a diff must have the same time.
+static START: LazyLock<Option<i128>> = LazyLock::new(|| {
+    i128::try_from(SystemTime::now().duration_since(UNIX_EPOCH).ok()?.as_nanos()).ok()
+});
+
+impl Workspace {
+    /// The layered manifest or the CCM document, unless the site is a Hiera tree.
+    pub fn project(&self) -> Option<&Project> {
+        self.options.tree.project.as_ref().map(|(project, _)| project)
+    }
+
+    /// Like [`Self::fleet`], for any kind of site.
+    pub fn any_fleet(&self) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
+        match self.project() {
+            Some(project) => Ok(Arc::new(self.layered_fleet(project, &self.real_hosts()?)?)),
+            None => Ok(self.fleet()?),
+        }
+    }
+
+    /// Resolves the [project](Self::project) for one host. Without `sops`, encrypted values are opaque.
+    pub fn project_of_one(
+        &self,
+        host: Facts,
+        sops: Option<Arc<dyn DecryptSops>>,
+    ) -> Result<LayeredFleet, Diagnostics> {
+        let Some(project) = self.project() else {
+            return Err(Diagnostic::error("usage", "the site is a Hiera tree").into());
+        };
+        let mut reading = reading(&self.version.files, self.sources());
+        reading.wants_all_files = false;
+        reading.sops = sops;
+        self.checked_project(LayeredFleet::new(project, &reading, &[host].into()))
+    }
+
+    /// Returns the selected hosts. A project has no samples to stand in for them.
+    pub(crate) fn real_hosts(&self) -> Result<Arc<[Facts]>, Diagnostics> {
+        let site = self.hosts()?;
+        if site.all.is_empty() && site.new.is_none() {
+            return Err(self.no_hosts()?.into());
+        }
+        self.selected_hosts()
+    }
+
+    pub(crate) fn layered_fleet(
+        &self,
+        project: &Project,
+        hosts: &Arc<[Facts]>,
+    ) -> Result<LayeredFleet, Diagnostics> {
+        self.checked_project(LayeredFleet::new(
+            project,
+            &reading(&self.version.files, self.sources()),
+            hosts,
+        ))
+    }
+
+    pub(crate) fn revisions_of(&self, project: &Project) -> Result<Revisions, Diagnostics> {
+        let facts = real(self.facts_path()?);
+        Ok(Revisions { project: project.clone(), settings: self.settings.clone(), facts })
+    }
+
+    fn checked_project(&self, fleet: LayeredFleet) -> Result<LayeredFleet, Diagnostics> {
+        self.warn(fleet.warnings());
+        match fleet.errors() {
+            Some(errors) => Err(errors.clone()),
+            None => Ok(fleet),
+        }
+    }
+}
+
+/// Lists the files and directories in which a project has all of its parts.
+pub(crate) fn paths(project: &Project) -> Vec<PathBuf> {
+    let file = Path::new(project.file());
+    match project {
+        Project::Manifest { configuration, .. } => {
+            vec![configuration.into(), file.parent().unwrap_or(file).join(".")]
+        }
+        _ => vec![file.to_owned()],
+    }
+}
+
+pub(crate) fn reading(files: &Arc<dyn Files>, sources: &Arc<SourceMap>) -> Reading {
+    let mut reading = Reading::new(Arc::clone(files), Arc::clone(sources));
+    reading.now = *START;
+    reading
+}
+
+/// Returns the error for a command or an option that a project does not have.
+pub fn only_for_hiera(what: &str) -> Diagnostics {
+    Diagnostic::error("usage", format!("{what} is only for a Hiera tree"))
+        .note(format!("`{}` names a layered manifest or a CCM document", Settings::FILE_NAME))
+        .hint("remove it, or name a tree with `--config`")
+        .into()
+}

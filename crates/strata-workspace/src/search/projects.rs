@@ -1,0 +1,86 @@
+//! Finds a layered manifest or a CCM document for `strata init`. Without a site file, no other command looks for one.
+
+use std::path::Path;
+
+use strata_codec::Limits;
+use strata_codec::yaml::{self, Flavor};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
+use strata_files::Files;
+use strata_files::path::{PathExt as _, join};
+use strata_site::layered::Project;
+use strata_value::Value;
+
+use super::listed;
+use crate::layout::disk;
+
+/// A manifest or a document is near the top. Deeper files are layers, facts and fixtures.
+const PATTERN: &str = "{,*/,*/*/}*.{yaml,yml,json}";
+const MAX_BYTES: u64 = 16 << 20;
+
+/// Returns the project in a directory or below it, with paths that are relative to that directory.
+///
+/// The one nearest to the top wins. Several that are equally near are an error.
+pub(crate) fn below(directory: &Path) -> Result<Option<Project>, Diagnostics> {
+    let files = disk();
+    let top = directory.slashed();
+    let pattern = join(&strata_files::escape_glob(&top), PATTERN);
+    let mut found = Vec::new();
+    for path in files.glob(&pattern).unwrap_or_default() {
+        let relative = Path::new(&path).strip_prefix(directory).unwrap_or(Path::new(&path));
+        found.extend(project(&*files, &top, &relative.slashed()));
+    }
+    let depth = |project: &Project| project.file().matches('/').count();
+    let nearest = found.iter().map(depth).min();
+    found.retain(|project| Some(depth(project)) == nearest);
+    if found.len() < 2 {
+        return Ok(found.pop());
+    }
+    let paths = listed(found.iter().map(|project| Path::new(project.file())));
+    let error = Diagnostic::error("usage", format!("there are several sites here: {paths}"));
+    let hint = "write `strata.toml` yourself, with `data-hierarchy = \"FILE\"` or `document = \"FILE\"` under `[site]`";
+    Err(error.hint(hint).into())
+}
+
+fn project(files: &dyn Files, top: &str, path: &str) -> Option<Project> {
+    let text =
+        strata_codec::decode(path, files.read(&join(top, path), MAX_BYTES).ok()??.into_vec())
+            .ok()?;
+    // Most files are facts, which take long to parse.
+    if !text.contains("layers") && !text.contains("overrides") && !text.contains("hierarchy") {
+        return None;
+    }
+    let root =
+        yaml::read(&SourceFile::new(path, text), Flavor::Core, &Limits::default()).ok()?.value;
+    let at = |names: &[&str]| {
+        names.iter().try_fold(&root, |value, name| value.as_map()?.get((*name).into()))
+    };
+    if let Some(layers) = at(&["layers"]).and_then(Value::as_seq) {
+        let has_path =
+            |layer: &Value| layer.as_map().is_some_and(|it| it.get("path".into()).is_some());
+        let configuration =
+            root_module(files, top, path).filter(|_| layers.iter().all(has_path))?;
+        return Some(Project::Manifest { configuration, manifest: path.to_owned() });
+    }
+    let is_map = |name| at(&[name]).is_some_and(|it| it.as_map().is_some());
+    let has_order = at(&["hierarchy", "order"]).is_some_and(|it| it.as_seq().is_some());
+    let is_document = has_order || is_map("data") && is_map("overrides");
+    is_document.then(|| Project::Document { path: path.to_owned(), data_key: "data".to_owned() })
+}
+
+/// Takes the nearest directory with HCL at or above the manifest, or else the only one beside those.
+fn root_module(files: &dyn Files, top: &str, manifest: &str) -> Option<String> {
+    let with_code = |pattern: &str| {
+        let pattern = join(&strata_files::escape_glob(top), &join(pattern, "*.{hcl,hcl.json}"));
+        files.glob(&pattern).unwrap_or_default()
+    };
+    let ancestors = Path::new(manifest).ancestors().skip(1).map(|it| join(&it.slashed(), "."));
+    for directory in ancestors {
+        if !with_code(&strata_files::escape_glob(&directory)).is_empty() {
+            return Some(directory);
+        }
+    }
+    let name = |path: &String| Some(Path::new(path).parent()?.file_name()?.to_str()?.to_owned());
+    let mut directories: Vec<_> = with_code("*").iter().filter_map(name).collect();
+    directories.dedup();
+    directories.pop().filter(|_| directories.is_empty())
+}
