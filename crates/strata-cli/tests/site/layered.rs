@@ -77,6 +77,19 @@ fn a_secret_that_chooses_resources_is_a_gap() {
 }
 
 #[test]
+fn a_validation_of_a_secret_is_a_gap_once_the_code_changes() {
+    let Some(site) = with_secrets() else { return };
+    let variable = r#"variable "pin" {\n type = number\n validation {\n condition = var.pin > 3\n error_message = "short"\n }\n}\n"#;
+    site.run(&format!("{ENCRYPT} printf '{variable}' >more.hcl; encrypt '{{metrics_key: orchid, pin: 7.0}}'; commit"));
+    site.says(0, "strata diff", "no host changes");
+    site.says(
+        1,
+        "sed -i 's/> 3/> 30/' more.hcl; strata diff --format json",
+        r#""reason":"encrypted""#,
+    );
+}
+
+#[test]
 fn the_explorer_has_all_pages_and_follows_changes() {
     let Some(site) = with_secrets() else { return };
     let pages = "hosts hosts/web1 hosts/web1/catalog hosts/web1/keys/gateway hosts/web1/keys/metrics_key keys

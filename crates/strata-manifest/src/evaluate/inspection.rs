@@ -23,6 +23,7 @@ pub struct Inspection<'c> {
     /// In the order of evaluation, which `instances` refer to.
     pub(super) resources: Vec<Inspected>,
     catalog: Catalog,
+    has_undecided_validation: bool,
 }
 
 pub(super) struct Inspected {
@@ -64,6 +65,7 @@ impl Configuration {
             instances: run.instances,
             resources,
             catalog,
+            has_undecided_validation: run.has_undecided_validation,
         })
     }
 }
@@ -72,6 +74,11 @@ impl<'c> Inspection<'c> {
     /// The resources and the outputs, without the content of assets.
     pub const fn catalog(&self) -> &Catalog {
         &self.catalog
+    }
+
+    /// Whether a validation depends on an encrypted value, so that the host may fail after all.
+    pub const fn has_undecided_validation(&self) -> bool {
+        self.has_undecided_validation
     }
 
     /// See [`Configuration::locate`].

@@ -25,6 +25,8 @@ pub(super) struct Run<'r> {
     pub(super) errors: Errors,
     /// Whether some variables have unknown parts, which stand for encrypted values.
     pub(super) has_opaque_values: bool,
+    /// Whether the condition of some validation is unknown.
+    pub(super) has_undecided_validation: bool,
     collected: Assets,
     /// Each module's asset-collecting functions.
     pub(super) functions: Vec<Functions>,
@@ -73,6 +75,7 @@ impl<'r> Run<'r> {
             facts,
             errors: Errors::default(),
             has_opaque_values: false,
+            has_undecided_validation: false,
             functions: functions.map(per_host).collect(),
             collected,
             instances: Vec::new(),

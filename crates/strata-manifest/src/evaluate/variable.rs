@@ -76,6 +76,7 @@ impl<'r> Run<'r> {
         };
         let condition = condition.reveal(condition.marks());
         if !condition.is_known() {
+            self.has_undecided_validation = true;
             return;
         }
         let span = validation.condition.span;

@@ -57,7 +57,8 @@ fn type_of(value: &Value) -> Option<&str> {
 pub(crate) fn fits(capsule: &Capsule, ty: &TypeKind) -> bool {
     match ty {
         TypeKind::String => capsule.type_name == STRING,
-        TypeKind::Number => capsule.type_name == INTEGER,
+        // `sops set` stores a whole number as a float.
+        TypeKind::Number => [INTEGER, FLOAT].contains(&capsule.type_name),
         TypeKind::Bool => capsule.type_name == BOOL,
         _ => false,
     }

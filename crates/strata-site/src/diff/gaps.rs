@@ -51,9 +51,9 @@ pub enum Gap {
     Layout,
     /// Changed files of Terraform's variables that neither side has read.
     VariableFile,
-    /// Hosts whose resources depend on an encrypted value.
+    /// Hosts whose resources or validations depend on an encrypted value.
     Encrypted,
-    /// The resources of a CCM manifest, or the files beside it.
+    /// The resources of a CCM manifest, or the files that they may read.
     CcmResources,
 }
 
@@ -149,7 +149,7 @@ impl Gap {
             ),
             Self::VariableFile => ("changed files of variables", "name one with `-var-file=FILE`"),
             Self::Encrypted => (
-                "the catalogs of hosts whose resources depend on an encrypted value",
+                "the resources or validations that depend on an encrypted value, for hosts",
                 "compile both sides with the key, and run `strata bundle diff`",
             ),
             Self::CcmResources => (

@@ -161,6 +161,10 @@ impl Compiled<'_> {
         all
     }
 
+    pub(crate) const fn may_fail(&self) -> bool {
+        self.inspection.has_undecided_validation()
+    }
+
     pub(crate) fn steps(&self, resource: &CompiledResource, attribute: Option<Key>) -> Vec<Step> {
         match (resource.id.strip_prefix("output.").filter(|_| resource.is_output()), attribute) {
             (Some(name), Some(_)) => self.inspection.of_output(Key::new(name)),

@@ -113,30 +113,20 @@ impl<'l> Ledger<'l> {
             }
         }
         if self.fleets.iter().any(|fleet| fleet.has_ccm_resources()) {
-            let directory =
-                real(self.site.project.file()).parent().map(Path::to_owned).unwrap_or_default();
-            for path in self
-                .others
-                .iter()
-                .filter(|it| it.starts_with(&directory) && !self.is_incidental(it))
-            {
+            // Its resources can name any file, also outside its own directory.
+            for path in self.others.iter().filter(|it| !self.is_incidental(it)) {
                 add(Gap::CcmResources, path);
             }
         }
         diff.unread = self.unread();
     }
 
-    /// Whether a file is the site file, a test or a README, or has a name such as `.github`.
+    /// Whether a file is the site file, or has a name such as `README.md` or `.github` at the top of the repository.
     fn is_incidental(&self, path: &Path) -> bool {
-        let inside = path.strip_prefix(&self.changes.root).unwrap_or(path);
-        let is_special = |name: &std::ffi::OsStr| {
-            let name = name.to_string_lossy();
-            name.starts_with('.')
-                || name.starts_with("README")
-                || name == Settings::FILE_NAME
-                || name == "tests"
-        };
-        inside.iter().any(is_special)
+        let inside = path.strip_prefix(&self.changes.root).unwrap_or(path).slashed();
+        inside.starts_with("README")
+            || inside.starts_with(".git")
+            || path.ends_with(Settings::FILE_NAME)
     }
 
     /// Lists the changed data files that no host reads on either side.

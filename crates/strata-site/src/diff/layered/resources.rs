@@ -30,6 +30,8 @@ const NEW: usize = 1;
 enum Verdict {
     /// With the changed keys that take effect.
     Compared(Vec<Key>),
+    /// Likewise, but a validation of an encrypted value may start or stop failing.
+    Unvalidated(Vec<Key>),
     /// Only its keys are compared, for this reason. Without one, the changes of the keys say why.
     NoCatalog(Option<Gap>),
 }
@@ -60,16 +62,23 @@ impl Sides<'_> {
         let mut of_hosts = HashMap::new();
         for (hosts, verdict) in groups.iter().zip(&verdicts) {
             of_hosts.extend(hosts.iter().map(|host| (*host, verdict)));
-            if let Verdict::NoCatalog(Some(gap)) = verdict {
+            let gap = match verdict {
+                Verdict::Compared(_) => None,
+                Verdict::Unvalidated(_) => Some(Gap::Encrypted),
+                Verdict::NoCatalog(gap) => *gap,
+            };
+            if let Some(gap) = gap {
                 let names = hosts.iter().map(|host| self.names[*host as usize].to_owned());
-                diff.gaps.entry(*gap).or_default().extend(names);
+                diff.gaps.entry(gap).or_default().extend(names);
             }
         }
         diff.split_by_effect(|host, name| match of_hosts[&host] {
-            Verdict::Compared(keys) => keys.iter().any(|key| key.as_str() == Some(name)),
+            Verdict::Compared(keys) | Verdict::Unvalidated(keys) => {
+                keys.iter().any(|key| key.as_str() == Some(name))
+            }
             Verdict::NoCatalog(_) => true,
         });
-        diff.count(|host| matches!(of_hosts[&host], Verdict::Compared(_)));
+        diff.count(|host| !matches!(of_hosts[&host], Verdict::NoCatalog(_)));
     }
 
     fn compare_host(&self, host: HostId) -> (Verdict, Vec<Change>) {
@@ -83,6 +92,12 @@ impl Sides<'_> {
         }
         let [old, new] = match results {
             [Ok(old), Ok(new)] => {
+                let has_new_secret =
+                    changed_keys.iter().any(|it| self.fleets[NEW].is_secret_key(*it));
+                let may_fail = (old.may_fail() || new.may_fail())
+                    && self.pair.is_none()
+                    && (has_new_secret || self.files.has_other_than_layers);
+                let verdict = if may_fail { Verdict::Unvalidated } else { Verdict::Compared };
                 let compiled = [old, new];
                 let effective_keys = Vec::new();
                 let mut catalogs = Catalogs {
@@ -93,7 +108,7 @@ impl Sides<'_> {
                     changes: Vec::new(),
                 };
                 catalogs.compare();
-                return (Verdict::Compared(catalogs.effective_keys), catalogs.changes);
+                return (verdict(catalogs.effective_keys), catalogs.changes);
             }
             results => results.map(Result::err),
         };
