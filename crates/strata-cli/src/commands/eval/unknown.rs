@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Severity};
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_terraform::{Cause, Expression};
 use strata_value::Value;
 
@@ -85,9 +85,8 @@ impl Unknown {
 
     pub(super) fn warnings(&self) -> Diagnostics {
         let mut warnings = Diagnostics::new();
-        warnings.extend(
-            self.unset.iter().map(|it| Diagnostic { severity: Severity::Warning, ..it.clone() }),
-        );
+        // The rest of the result is printed, but the command fails.
+        warnings.extend(self.unset.iter().cloned());
         for (number, what, why) in [
             (self.replaced, "unknown value", "Strata runs no provider and reads no state"),
             (
