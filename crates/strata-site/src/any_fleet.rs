@@ -10,14 +10,14 @@ use strata_value::{Origin, Value};
 use crate::diff::Diff;
 use crate::layered::LayeredFleet;
 use crate::{Error, Fate, Fleet, HostId, Line, Location, State, host_name};
-pub(crate) use sealed::{Asked, Merging};
+pub(crate) use sealed::{Asked, FleetKind, Merging};
 
 /// The hosts of a Hiera tree, of a layered project or of a CCM document, and what they get.
 ///
 /// Rows, tests and the explorer are written once, on top of this. All results have their secrets marked.
 /// Only this crate can implement it.
 pub trait AnyFleet: Send + Sync {
-    /// Gives access to what only one kind has, such as Puppet code.
+    #[doc(hidden)]
     fn kind(&self) -> FleetKind<'_>;
 
     /// The hosts. A [`HostId`] is a position in this list.
@@ -73,16 +73,6 @@ pub trait AnyFleet: Send + Sync {
 
     /// Compares the wanted root keys of two hosts. The result has one host, whose id is 0.
     fn compare_hosts(&self, hosts: [HostId; 2], is_wanted: &dyn Fn(&str) -> bool) -> Diff;
-}
-
-/// The result of [`AnyFleet::kind`].
-#[derive(Clone, Copy)]
-#[non_exhaustive]
-pub enum FleetKind<'f> {
-    /// A Hiera tree with its Puppet code.
-    Hiera(&'f Fleet),
-    /// A layered project or a CCM document.
-    Layered(&'f LayeredFleet),
 }
 
 /// A data file of any kind of site.
@@ -146,14 +136,26 @@ pub struct Place {
 }
 
 impl dyn AnyFleet + '_ {
+    /// Calls the function for its kind, which can use what only that kind has, such as Puppet code.
+    pub fn by_kind<'f, T>(
+        &'f self,
+        of_hiera: impl FnOnce(&'f Fleet) -> T,
+        of_layers: impl FnOnce(&'f LayeredFleet) -> T,
+    ) -> T {
+        match self.kind() {
+            FleetKind::Hiera(fleet) => of_hiera(fleet),
+            FleetKind::Layered(fleet) => of_layers(fleet),
+        }
+    }
+
     /// The fleet itself, if it is that of a Hiera tree.
     pub fn hiera(&self) -> Option<&Fleet> {
-        if let FleetKind::Hiera(fleet) = self.kind() { Some(fleet) } else { None }
+        self.by_kind(Some, |_| None)
     }
 
     /// The fleet itself, if it is that of a layered project or a document.
     pub fn layered(&self) -> Option<&LayeredFleet> {
-        if let FleetKind::Layered(fleet) = self.kind() { Some(fleet) } else { None }
+        self.by_kind(|_| None, Some)
     }
 
     /// The words for its explanations.
@@ -168,10 +170,7 @@ impl dyn AnyFleet + '_ {
 
     /// Whether hosts have resources besides their keys.
     pub fn has_catalogs(&self) -> bool {
-        match self.kind() {
-            FleetKind::Hiera(fleet) => fleet.has_catalogs(),
-            FleetKind::Layered(fleet) => fleet.has_catalogs(),
-        }
+        self.by_kind(Fleet::has_catalogs, LayeredFleet::has_catalogs)
     }
 
     /// Lists the [names](host_name) of the hosts.
@@ -219,7 +218,14 @@ mod sealed {
     use strata_value::Value;
 
     use crate::hosts::Column;
-    use crate::{HostId, State};
+    use crate::layered::LayeredFleet;
+    use crate::{Fleet, HostId, State};
+
+    #[derive(Clone, Copy)]
+    pub enum FleetKind<'f> {
+        Hiera(&'f Fleet),
+        Layered(&'f LayeredFleet),
+    }
 
     /// Who decides how a key is merged.
     #[derive(Clone, Copy)]

@@ -55,7 +55,7 @@ mod site;
 pub mod test;
 mod variables_in_use;
 
-pub use any_fleet::{AnyFile, AnyFleet, FleetKind, LevelName, LevelOfHost, Place};
+pub use any_fleet::{AnyFile, AnyFleet, LevelName, LevelOfHost, Place};
 pub use builder::Builder;
 pub use code::module_directories;
 pub use code::puppetfile::{missing_modules, missing_modules_warning};

@@ -58,10 +58,18 @@ pub(crate) fn outline(
     named: &[PathBuf],
     file: &Arc<SourceFile>,
 ) -> Result<Option<Outline>, Diagnostics> {
-    match read(path, Arc::clone(file)) {
-        Err(_) if !named.iter().any(|it| it == path) && is_template(file.text()) => Ok(None),
-        result => result.map(Some),
+    let outline = read(path, Arc::clone(file));
+    let may_be_template = !named.iter().any(|it| it == path) && is_template(file.text());
+    if may_be_template && outline.as_ref().map_or(true, has_tag_as_value) {
+        return Ok(None);
     }
+    outline.map(Some)
+}
+
+/// `image: {{ .Values.image }}` is valid YAML by chance: a map whose key is a map.
+fn has_tag_as_value(outline: &Outline) -> bool {
+    let everything = "**".parse().expect("it is a valid path");
+    outline.find(&everything).into_iter().any(|part| part.source().starts_with("{{"))
 }
 
 /// The name of a file decides its language, and HCL is the default. Standard input may have any.

@@ -24,7 +24,6 @@ use std::sync::Arc;
 
 use maud::html;
 use strata_hiera::LookupKey;
-use strata_site::FleetKind;
 use strata_value::Value;
 
 use crate::findings::Finding;
@@ -78,13 +77,10 @@ fn view<'c>(context: Context<'c>) -> Result<Box<dyn View + 'c>, Problem> {
         Route::Hosts => Box::new(hosts::HostList::new(context)?),
         Route::Host(host) => Box::new(host::HostView::new(context, host)?),
         Route::Key(host, key) => Box::new(key::KeyView::new(context, host, key)?),
-        Route::Catalog(host) => match context.site().fleet.kind() {
-            FleetKind::Hiera(fleet) => Box::new(catalog::CatalogView::new(context, fleet, host)?),
-            FleetKind::Layered(fleet) => {
-                Box::new(resources::ResourceList::new(context, fleet, host)?)
-            }
-            _ => unreachable!("there is no other kind of site"),
-        },
+        Route::Catalog(host) => context.site().fleet.by_kind(
+            |fleet| catalog::CatalogView::new(context, fleet, host).map(boxed),
+            |fleet| resources::ResourceList::new(context, fleet, host).map(boxed),
+        )?,
         Route::NewHost => Box::new(new_host_form::NewHostView::new(context)?),
         Route::Keys => Box::new(lists::KeyList::new(context)?),
         Route::Values(key) => Box::new(values::ValueList::new(context, key)?),
@@ -95,6 +91,10 @@ fn view<'c>(context: Context<'c>) -> Result<Box<dyn View + 'c>, Problem> {
         Route::Findings => Box::new(findings::FindingList::new(context)?),
         Route::Search => Box::new(search::Search::new(context)?),
     })
+}
+
+fn boxed<'c>(view: impl View + 'c) -> Box<dyn View + 'c> {
+    Box::new(view)
 }
 
 impl<'c> Context<'c> {

@@ -9,10 +9,10 @@ use strata_hiera::{Explanation, Facts, LookupKey, Query};
 use strata_value::{Origin, Value};
 
 use super::{Error, Fate, File, Fleet, HostLevel, Location};
-use crate::any_fleet::{Asked, Merging};
+use crate::any_fleet::{Asked, FleetKind, Merging};
 use crate::diff::Diff;
 use crate::question::{FleetQuestion, Merge};
-use crate::{AnyFile, AnyFleet, FleetKind, HostId, LevelName, LevelOfHost, Line, Place};
+use crate::{AnyFile, AnyFleet, HostId, LevelName, LevelOfHost, Line, Place};
 
 impl Fleet {
     pub(crate) fn any(&self) -> &dyn AnyFleet {

@@ -9,10 +9,10 @@ use strata_value::{Key, Origin, Value};
 
 use super::file::File;
 use super::{Choice, LayeredFleet};
-use crate::any_fleet::{Asked, Merging};
+use crate::any_fleet::{Asked, FleetKind, Merging};
 use crate::diff::Diff;
 use crate::{
-    AnyFile, AnyFleet, Error, FleetKind, HostId, LevelName, LevelOfHost, Location, Place, State,
+    AnyFile, AnyFleet, Error, HostId, LevelName, LevelOfHost, Location, Place, State,
 };
 
 struct Question<'f> {

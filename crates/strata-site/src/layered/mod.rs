@@ -201,7 +201,7 @@ pub(crate) struct Layer {
 #[derive(Clone)]
 pub(crate) enum Choice {
     Read(LayerId),
-    /// There is no layer of this name.
+    /// The path or the name of a layer that does not exist.
     Missing(String),
     /// The host lacks a fact of the level.
     Undefined,

@@ -22,13 +22,14 @@ use strata_value::{Entry, Key, Kind, Map, Value};
 
 use super::marks::{hidden_if, redacted};
 use super::{Names, content};
+use crate::any_fleet::FleetKind;
 use crate::data_file::DataFile;
 use crate::diff::{self, Diff, Edit};
 use crate::keys::IndexedKey;
 use crate::layered::LayeredFleet;
 use crate::question::Question;
 use crate::records::SENSITIVE;
-use crate::{AnyFleet, Error, Fleet, FleetKind, Site, State, parallel};
+use crate::{AnyFleet, Error, Fleet, Site, State, parallel};
 
 /// A shorter secret would be found inside other strings by chance. It hides only equal strings.
 const MIN_CONTAINED_BYTES: usize = 6;

@@ -10,7 +10,7 @@ use crate::catalog::{HostCatalog, Resource, hides_classes};
 use crate::layered::LayeredFleet;
 use crate::secrets::content;
 use crate::secrets::marks::{hidden_if, redacted};
-use crate::{AnyFleet, Fleet, FleetKind, HostId, Location, State};
+use crate::{AnyFleet, Fleet, HostId, Location, State};
 
 /// What must hold for a catalog.
 pub(super) enum Expectation {
@@ -28,10 +28,10 @@ pub(super) fn check(
     host: HostId,
     expectations: &[&Expectation],
 ) -> Vec<Truth> {
-    let truths = match fleet.kind() {
-        FleetKind::Hiera(fleet) => of_puppet(fleet, host, expectations),
-        FleetKind::Layered(fleet) => of_layers(fleet, host, expectations),
-    };
+    let truths = fleet.by_kind(
+        |fleet| of_puppet(fleet, host, expectations),
+        |fleet| of_layers(fleet, host, expectations),
+    );
     truths.unwrap_or_else(|errors| {
         let state = State::failed(&errors, fleet.sources(host));
         let actual = Observed {
@@ -64,7 +64,7 @@ fn of_layers(
     };
     let one = |expectation: &&Expectation| {
         let Expectation::Resource { reference, attributes } = expectation else {
-            return Truth::Holds;
+            return if compiled.may_fail() { Truth::Unknown } else { Truth::Holds };
         };
         let resource = compiled.resources.iter().find(|it| it.id == *reference);
         let found = resource.map(|resource| Found {

@@ -50,7 +50,7 @@ impl Workspace {
         self.checked_project(LayeredFleet::new(project, &reading, &[host].into()))
     }
 
-    /// Returns the selected hosts. A project has no samples to stand in for them.
+    /// Returns the selected hosts. Without facts it fails, because only a Hiera tree has samples.
     pub(crate) fn real_hosts(&self) -> Result<Arc<[Facts]>, Diagnostics> {
         let site = self.hosts()?;
         if site.all.is_empty() && site.new.is_none() {

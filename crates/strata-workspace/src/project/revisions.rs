@@ -73,11 +73,16 @@ impl<'l> Ledger<'l> {
 
     fn changed_files(&self) -> ChangedFiles {
         let directories: Vec<_> = paths(&self.site.project).iter().map(real).collect();
-        let mut own =
-            self.others.iter().filter(|path| directories.iter().any(|it| path.starts_with(it)));
+        let manifest = real(self.site.project.file());
         let mut files = ChangedFiles::default();
-        files.has_other_than_layers = !self.others.is_empty();
-        files.has_other_than_code = own.any(|path| !is_code(path));
+        for path in &self.others {
+            files.has_other_than_layers = true;
+            if is_code(path) || *path == manifest || path.ends_with(Settings::FILE_NAME) {
+                files.has_code = true;
+            } else if directories.iter().any(|it| path.starts_with(it)) {
+                files.has_other_than_code = true;
+            }
+        }
         files
     }
 

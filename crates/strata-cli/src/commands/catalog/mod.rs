@@ -14,7 +14,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_site::catalog::forms::Secrets;
 use strata_site::catalog::{Catalog, HostCatalog, Resource, reason_of};
 use strata_site::records::{self, record};
-use strata_site::{AnyFleet, Fleet, FleetKind, HostId, Location, parallel};
+use strata_site::{AnyFleet, Fleet, HostId, Location, parallel};
 use strata_value::Value;
 use strata_workspace::{Settings, Workspace};
 
@@ -165,11 +165,7 @@ struct Shown {
 
 impl Command<'_> {
     fn show(&self, host: HostId) -> Shown {
-        let shown = match self.fleet.kind() {
-            FleetKind::Hiera(fleet) => self.of_puppet(fleet, host),
-            FleetKind::Layered(fleet) => self.of_layers(fleet, host),
-            _ => unreachable!("there is no other kind of site"),
-        };
+        let shown = self.fleet.by_kind(|it| self.of_puppet(it, host), |it| self.of_layers(it, host));
         shown.unwrap_or_else(|errors| Shown {
             text: self.failure(host, &errors),
             errors,

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_edit::convert::Dialect;
 use strata_files::Disk;
 use strata_files::path::PathExt as _;
@@ -20,6 +20,7 @@ use crate::changes::Changes;
 use crate::evaluation::Plan;
 use crate::global::Global;
 use crate::input;
+use crate::output::brief::first_of;
 use crate::output::exact_numbers;
 use crate::report::{Failure, Report, Status};
 
@@ -39,6 +40,8 @@ struct Pair {
     gaps: Gaps,
     /// Whether a file that a function has looked at differs.
     has_other_files: bool,
+    /// The files of the modules that differ.
+    changed_code: BTreeSet<String>,
 }
 
 pub(super) fn run(
@@ -62,8 +65,11 @@ pub(super) fn run(
     pair.hide(&mut diff, site);
     report.list_files(global.verbose, &sources);
     let [old, new] = &pair.names;
-    let changes =
-        Changes { diff: &diff, names: &[new], pair: Some([old, new]), notes: diff.notes() };
+    let mut notes = diff.notes();
+    if diff.is_empty() && !pair.changed_code.is_empty() {
+        notes.push(no_effect(&pair.changed_code));
+    }
+    let changes = Changes { diff: &diff, names: &[new], pair: Some([old, new]), notes };
     let status = changes.print(args.format, global, report)?;
     report.show(&messages, &sources);
     Ok(status)
@@ -85,6 +91,7 @@ impl Pair {
             names: names.map(String::clone),
             gaps: Gaps::new(),
             has_other_files: false,
+            changed_code: BTreeSet::new(),
         })
     }
 
@@ -109,6 +116,7 @@ impl Pair {
             names: sides.names.clone(),
             gaps: Gaps::new(),
             has_other_files: false,
+            changed_code: BTreeSet::new(),
         };
         pair.account_for(&sides.changes, sources);
         Ok(pair)
@@ -120,9 +128,9 @@ impl Pair {
         let directories: Vec<_> =
             self.plans.iter().flat_map(|it| &it.directories).map(real).collect();
         let read: BTreeSet<_> = sources.names().iter().map(real).collect();
+        let name = |path: &Path| input::name(path.strip_prefix(&changes.root).unwrap_or(path));
         let mut add = |gap: Gap, path: &Path| {
-            let name = input::name(path.strip_prefix(&changes.root).unwrap_or(path));
-            self.gaps.entry(gap).or_default().insert(name);
+            self.gaps.entry(gap).or_default().insert(name(path));
         };
         for path in changes.changed.iter().map(Path::new) {
             self.has_other_files |= looked_at.iter().any(|it| path.starts_with(it));
@@ -130,7 +138,10 @@ impl Pair {
                 continue;
             };
             match Dialect::of_file(&path.slashed()) {
-                _ if read.contains(path) || looked_at.iter().any(|it| it == path) => {}
+                _ if read.contains(path) => {
+                    self.changed_code.insert(name(path));
+                }
+                _ if looked_at.iter().any(|it| it == path) => {}
                 Some(Dialect::Variables) => add(Gap::VariableFile, path),
                 // An argument may name such a file, as that of an archive does.
                 None if !is_incidental(inside) => add(Gap::File, path),
@@ -173,6 +184,9 @@ impl Pair {
             if item.kind == ItemKind::Text {
                 own.iter_mut().for_each(without_values);
             }
+            if own.is_empty() && item.kind == ItemKind::Value {
+                own.extend(of_sensitivity(&item.address, &states, sources));
+            }
             for doubt in all_doubts.get(&item.address).into_iter().flatten() {
                 let path = format!("{}.{}", item.address, doubt.path);
                 let path = if doubt.path.is_empty() { &item.address } else { &path };
@@ -206,6 +220,13 @@ impl Pair {
     }
 }
 
+fn no_effect(files: &BTreeSet<String>) -> Diagnostic {
+    let message = format!("the changes in {} have no effect with these variables", first_of(files));
+    Diagnostic::info("diff-unread", message)
+        .note("a block without instances, as with `count = 0`, has nothing to compare")
+        .hint("to try other variables, pass `--var-file FILE`")
+}
+
 fn by_address(items: &[Item]) -> BTreeMap<&str, &Item> {
     items.iter().map(|item| (item.address.as_str(), item)).collect()
 }
@@ -236,6 +257,16 @@ fn of_doubt(doubt: &Doubt, path: &str, new: &State, sources: &SourceMap) -> Opti
     without_values(&mut change);
     path.clone_into(&mut change.edit.path);
     change.edit.doubt = Some(doubt.reason.clone());
+    Some(change)
+}
+
+/// A value that stops being sensitive appears in plans and logs.
+fn of_sensitivity(address: &str, states: &[State; 2], sources: &SourceMap) -> Option<Change> {
+    let flags = states.each_ref().map(|state| {
+        state.clone().map(|value| Value::bool(value.contains_marks()).at(value.origin()))
+    });
+    let mut change = Change::between(address, flags.each_ref(), [sources; 2]).pop()?;
+    change.edit.path = format!("{address}.sensitive");
     Some(change)
 }
 

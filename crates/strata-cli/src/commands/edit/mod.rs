@@ -180,10 +180,16 @@ fn is_sops(outline: &Outline) -> bool {
 
 fn not_found(request: &Request, outcomes: &[Outcome]) -> Diagnostic {
     let place = match outcomes {
+        [] => {
+            return Diagnostic::error("edit-not-found", "found no HCL or YAML file")
+                .hint("name a file, or add others with `--include '*.json'`");
+        }
         [only] => format!("is not in `{}`", only.name),
         all => format!("is in none of {}", output::brief::count(all.len(), "file")),
     };
-    let error = Diagnostic::error("edit-not-found", format!("`{}` {place}", request.path));
+    let condition = if request.condition.is_some() { " with this condition" } else { "" };
+    let message = format!("`{}`{condition} {place}", request.path);
+    let error = Diagnostic::error("edit-not-found", message);
     match outcomes.iter().find_map(|it| it.similar.as_ref()) {
         Some(close) => error.hint(format!("did you mean `{close}`?")),
         None if request.condition.is_some() => error.hint(

@@ -28,6 +28,8 @@ pub struct ChangedFiles {
     pub has_other_than_layers: bool,
     /// Whether some is neither a layer nor HCL, so that an expression may read it.
     pub has_other_than_code: bool,
+    /// Whether some is HCL or the manifest.
+    pub has_code: bool,
 }
 
 struct Sides<'f> {
@@ -72,7 +74,7 @@ impl LayeredFleet {
     pub fn diff_hosts(&self, hosts: [HostId; 2], is_wanted: Option<&dyn Fn(&str) -> bool>) -> Diff {
         let names = vec![crate::host_name(&self.hosts[hosts[1] as usize])];
         // The facts differ too, so a changed key is not the only possible cause.
-        let files = ChangedFiles { has_other_than_layers: true, has_other_than_code: false };
+        let files = ChangedFiles { has_other_than_layers: true, ..ChangedFiles::default() };
         Sides { fleets: [self, self], pair: Some(hosts), names, files }.diff(is_wanted)
     }
 }

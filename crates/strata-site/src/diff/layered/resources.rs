@@ -96,7 +96,7 @@ impl Sides<'_> {
                     changed_keys.iter().any(|it| self.fleets[NEW].is_secret_key(*it));
                 let may_fail = (old.may_fail() || new.may_fail())
                     && self.pair.is_none()
-                    && (has_new_secret || self.files.has_other_than_layers);
+                    && (has_new_secret || self.files.has_code);
                 let verdict = if may_fail { Verdict::Unvalidated } else { Verdict::Compared };
                 let compiled = [old, new];
                 let effective_keys = Vec::new();
@@ -217,7 +217,11 @@ impl Catalogs<'_> {
             old.name == new.name && old.value == new.value && texts(OLD, old) == texts(NEW, new)
         };
         // A template with an unknown argument is not even read, so any other file may be one.
-        self.sides.files.has_other_than_code
+        // Each function that reads a file has one of these words in its name.
+        let reads_files = |step: &Step| {
+            texts(NEW, step).iter().flatten().any(|it| it.contains("file") || it.contains("asset"))
+        };
+        self.sides.files.has_other_than_code && new.iter().any(reads_files)
             || old.len() != new.len()
             || !old.iter().zip(new).all(is_same)
     }

@@ -5,7 +5,8 @@ mod dead;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Span, did_you_mean};
+use strata_diagnostics::{Diagnostic, Severity, SourceFile, Span, did_you_mean};
+use strata_hiera::index::Reader;
 use strata_value::Key;
 
 use super::allow::{self, Subject};
@@ -14,6 +15,13 @@ use super::{Report, Rule, Settings, location};
 use crate::hosts::{affected, by_columns};
 use crate::layered::{Choice, Form, Layer, LayeredFleet};
 use crate::{HostId, parallel};
+
+#[derive(Default)]
+struct HostMessages {
+    errors: Vec<Diagnostic>,
+    /// They name what an encrypted value keeps from being checked.
+    notices: Vec<Diagnostic>,
+}
 
 impl LayeredFleet {
     /// Checks the layers against the variables and the hosts. With `has_catalogs`, it also evaluates each host.
@@ -61,39 +69,17 @@ impl LayeredFleet {
         let evaluates = has_catalogs && self.has_catalogs();
         let column = if evaluates { self.catalog_column() } else { self.table.result_of.clone() };
         let groups = by_columns(&self.all_hosts(), [column]);
-        let errors_of = |hosts: &Vec<HostId>| -> (Vec<_>, bool) {
-            match self.result(hosts[0]) {
-                Err(errors) => (errors.iter().cloned().map(adopt).collect(), false),
-                Ok(_) if !evaluates => (Vec::new(), false),
-                Ok(_) => self.compile(hosts[0]).err().map_or((Vec::new(), false), |failure| {
-                    let is_opaque = failure.is_opaque();
-                    (failure.diagnostics, is_opaque)
-                }),
-            }
-        };
+        let messages = parallel::map_deep(&groups, |hosts| self.messages_of(hosts[0], evaluates));
         let mut all: BTreeMap<(Span, String), (Diagnostic, Vec<HostId>)> = BTreeMap::new();
-        let mut notices = Diagnostics::new();
-        for (hosts, (errors, is_opaque)) in
-            groups.iter().zip(parallel::map_deep(&groups, errors_of))
-        {
+        for (hosts, HostMessages { errors, notices }) in groups.iter().zip(messages) {
+            for notice in notices {
+                report.notices.push_once(notice);
+            }
             for error in errors {
-                if is_opaque {
-                    notices.push_once(Diagnostic {
-                        severity: strata_diagnostics::Severity::Note,
-                        ..error
-                    });
-                    continue;
-                }
-                let error = if Rule::named(error.code).is_some() {
-                    error
-                } else {
-                    Rule::FailingHost.adopt(error)
-                };
                 let identity = (location(&error), error.message.clone());
                 all.entry(identity).or_insert((error, Vec::new())).1.extend(hosts);
             }
         }
-        report.notices.extend(notices);
         report.catalogs = evaluates.then_some(self.hosts.len());
 
         let mut findings = Vec::new();
@@ -106,6 +92,34 @@ impl LayeredFleet {
             findings.push(error);
         }
         findings
+    }
+
+    fn messages_of(&self, host: HostId, evaluates: bool) -> HostMessages {
+        let mut messages = HostMessages::default();
+        if let Err(errors) = self.result(host) {
+            messages.errors.extend(errors.iter().cloned().map(adopt));
+            return messages;
+        }
+        if !evaluates {
+            return messages;
+        }
+        match self.compile(host) {
+            Ok(compiled) if compiled.may_fail() => {
+                let message = "did not run the validations that depend on an encrypted value";
+                let hint = "run `strata validate` with the key";
+                messages.notices.push(Diagnostic::info("config-opaque", message).hint(hint));
+            }
+            Ok(_) => {}
+            Err(failure) if failure.is_opaque() => {
+                let note = |error| Diagnostic { severity: Severity::Note, ..error };
+                messages.notices.extend(failure.diagnostics.into_iter().map(note));
+            }
+            Err(failure) => {
+                let finding = |error| Rule::FailingHost.adopt(error);
+                messages.errors.extend(failure.diagnostics.into_iter().map(finding));
+            }
+        }
+        messages
     }
 
     fn unused_variables(&self) -> Vec<Diagnostic> {
@@ -176,7 +190,7 @@ impl LayeredFleet {
 
     fn checked_files(
         &self,
-    ) -> Vec<(Arc<strata_diagnostics::SourceFile>, Option<strata_hiera::index::Reader>)> {
+    ) -> Vec<(Arc<SourceFile>, Option<Reader>)> {
         let layers = self.table.layers.iter().filter_map(|layer| layer.source.clone());
         let manifest = if let Form::Manifest { file, .. } = &self.table.form {
             Some(file.clone())
