@@ -55,7 +55,7 @@ jobs:
           [ "$(strata lookup port --config examples/first)" = 8080 ]
           strata facts
           cd examples/webstack
-          strata compile . --hosts facts --data-hierarchy layers/hierarchy.yaml --out-dir "$RUNNER_TEMP/bundles"
+          strata compile . --facts facts --data-hierarchy layers/hierarchy.yaml --out-dir "$RUNNER_TEMP/bundles"
       # Wine, which runs the other tests for Windows, has no junctions.
       - name: Refuse a junction
         if: runner.os == 'Windows'
@@ -64,7 +64,7 @@ jobs:
           cd examples/webstack
           mv layers/stages outside
           cmd //c mklink //J 'layers\stages' outside
-          messages=$(strata validate . --hosts facts --data-hierarchy layers/hierarchy.yaml 2>&1) || true
+          messages=$(strata validate . --facts facts --data-hierarchy layers/hierarchy.yaml 2>&1) || true
           grep 'is a symbolic link' <<<"$messages"
 
   release:
