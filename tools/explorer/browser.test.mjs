@@ -232,6 +232,119 @@ inBrowser("a resource leads to its key, and shows in a comparison", {}, async (p
   await shows(page, "main", "manifests/site.pp:1");
 });
 
+async function search(page, text) {
+  await press(page, "/");
+  await page.keyboard.insertText(text);
+}
+
+inBrowser("a search finds where an address is used", {}, async (page, site, open) => {
+  site.write("data/common-proxy.yaml", "proxy:\n  upstreams: [198.51.100.7]");
+  await open("/");
+  await search(page, "198.51.100.7");
+  await page.getByRole("option").filter({ hasText: "proxy.upstreams" }).click();
+  await shows(page, ":target", "upstreams: [198.51.100.7]");
+});
+
+inBrowser("a value leads to who changed it, and to the reach of that commit", {}, async (page, site, open) => {
+  site.edit("data/roles/web.yaml", "workers: 4", "workers: 6");
+  site.commit("Use more workers");
+  await open("/hosts/web02.example.com/keys/profile::web::workers");
+  await page.getByRole("link", { name: "who changed it" }).click();
+  await shows(page, "li", /2025-01-01 Ops [0-9a-f]+ Use more workers/);
+  await page.getByRole("link", { name: "Use more workers" }).click();
+  await shows(page, ".verdict", "239 of 400 hosts change");
+  await shows(page, ".by", "2025-01-01 Ops");
+});
+
+inBrowser("a key says what its parameter means", {}, async (page, site, open) => {
+  await open("/");
+  await search(page, "web::port");
+  await page.getByRole("option").first().click();
+  await shows(page, "dd", "The port that nginx listens on.");
+  await shows(page, "dt:text('Default') + dd", "8080");
+});
+
+inBrowser("a role leads to the values of a new host", {}, async (page, site, open) => {
+  await open("/");
+  await search(page, "role=web");
+  await page.getByRole("option").filter({ hasText: /new.host/ }).click();
+  await shows(page, "tr:has-text('profile::web::workers')", "data/roles/web.yaml:6");
+});
+
+inBrowser("levels without a file are folded", {}, async (page, site, open) => {
+  const levels = Array.from({ length: 100 }, (_, number) => `  - {name: Spare ${number}, path: spare/${number}.yaml}\n`);
+  site.edit("hiera.yaml", "hierarchy:\n", `hierarchy:\n${levels.join("")}`);
+  await open("/hosts/web01.example.com");
+  assert.equal(await page.getByText("Spare 99").isVisible(), false);
+  assert.ok((await page.evaluate(() => document.documentElement.scrollHeight)) < 1500);
+  await page.getByText("100 levels without a file").click();
+  assert.equal(await page.getByText("Spare 99").isVisible(), true);
+});
+
+inBrowser("YAML and comparisons have color", {}, async (page, site, open) => {
+  const colors = (selector) => page.locator(selector).evaluateAll((all) => new Set(all.map((it) => getComputedStyle(it).color)).size);
+  await open("/files/data/common.yaml");
+  assert.ok((await colors("[id^=L] span")) >= 3);
+  site.edit("data/common.yaml", "port: 443", "port: 8443");
+  await open("/compare/revisions");
+  await shows(page, "ins", "8443");
+  assert.equal(await colors("ins, del"), 2);
+});
+
+inBrowser("lists that differ a lot take one row", {}, async (page, site, open) => {
+  const list = (prefix) => `mirrors: [shared, ${Array.from({ length: 40 }, (_, number) => prefix + number)}]`;
+  site.write("data/nodes/web02.example.com.yaml", list("east"));
+  site.write("data/nodes/web04.example.com.yaml", list("west"));
+  await open("/compare/hosts?a=web02.example.com&b=web04.example.com");
+  const rows = page.getByRole("row").filter({ hasText: "mirrors" });
+  assert.equal(await rows.count(), 1);
+  assert.match(await rows.textContent(), /east39.*west39/s);
+  assert.deepEqual(await violations(page), []);
+});
+
+inBrowser("a table downloads as CSV", {}, async (page, site, open) => {
+  site.write("facts/odd.json", '{"role": "=1+1"}');
+  await open("/hosts?q=odd");
+  const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("link", { name: "CSV" }).click()]);
+  assert.equal(download.suggestedFilename(), "hosts.csv");
+  assert.match(fs.readFileSync(await download.path(), "utf8"), /^\ufeff"host",.*\r\n"odd",.*"'=1\+1".*\r\n$/);
+});
+
+function withEnvironments(site) {
+  for (const name of ["production", "staging"]) {
+    site.write(`environments/${name}/hiera.yaml`, "version: 5");
+    site.write(`environments/${name}/data/common.yaml`, `stage: in ${name}`);
+  }
+  site.write("strata.toml", '[site]\nenvironmentpath = "environments"\nfacts = "facts"');
+  site.write("facts/lab.json", '{"environment": "staging"}');
+  return [];
+}
+
+inBrowser("the environment can be chosen", { serve: withEnvironments }, async (page, site, open) => {
+  await open("/hosts/web01.example.com/keys/stage");
+  await shows(page, ".value", "in production");
+  await page.getByText("Environment: production").click();
+  assert.deepEqual(await violations(page), []);
+  await page.getByRole("link", { name: "staging" }).click();
+  await shows(page, ".value", "in staging");
+  await open("/hosts");
+  await page.getByRole("navigation", { name: "Environments" }).getByRole("link", { name: "staging" }).click();
+  await shows(page, ".sub", "1 of 401 hosts");
+});
+
+// The frame fails the test for any request outside the prefix.
+inBrowser("pages and scripts work below a prefix", { serve: () => ["--base-path", "/tools/strata"] }, async (page, site, open) => {
+  assert.match(site.url, /\/tools\/strata$/);
+  await open("/");
+  await search(page, "web02 workers");
+  await press(page, "Enter");
+  await shows(page, "h1", "profile::web::workers");
+  site.edit("data/roles/web.yaml", "workers: 4", "workers: 64");
+  await shows(page, ".value", "64");
+  await press(page, "g", "l");
+  await shows(page, "h1", "Findings");
+});
+
 const PAGES = [
   "/hosts?q=web1",
   "/hosts?where=facts.role ==",
@@ -248,6 +361,9 @@ const PAGES = [
   "/compare/revisions",
   "/findings",
   "/search?q=port",
+  "/search?q=example.com",
+  "/history/profile::users",
+  "/hosts/role=web",
 ];
 
 for (const [colorScheme, width] of [["light", 1280], ["dark", 360]]) {

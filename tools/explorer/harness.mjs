@@ -13,7 +13,7 @@ export const strata = path.resolve(process.env.STRATA_PROGRAM ?? `${project}/tar
 
 const CODE = {
   "init.pp": "class profile (\n  String $motd,\n  Array[String] $packages,\n  Hash[String, Hash] $users,\n) {}\n",
-  "web.pp": "class profile::web (\n  Integer $port,\n  Integer $workers,\n  String $listen = '',\n  Hash $vhosts = {},\n) {}\n",
+  "web.pp": "# @param port The port that `nginx` listens on.\nclass profile::web (\n  Integer $port = 8080,\n  Integer $workers,\n  String $listen = '',\n  Hash $vhosts = {},\n) {}\n",
 };
 
 /** The example site with 400 hosts and some Puppet code, in a git repository of its own. */
@@ -26,7 +26,7 @@ export class Site {
     fs.cpSync(`${project}/examples/site`, this.root, { recursive: true });
     for (const [name, text] of Object.entries(CODE)) this.write(`modules/profile/manifests/${name}`, text);
     for (const [role, count] of Object.entries({ web: 240, db: 40, app: 120 })) {
-      for (let number = role === "app" ? 1 : 2; number <= count; number++) {
+      for (let number = { web: 3, db: 2, app: 1 }[role]; number <= count; number++) {
         const [name, family, major] = number % 3 ? ["Debian", "Debian", "12"] : ["Rocky", "RedHat", "9"];
         const services = number % 4 ? ["monitoring"] : ["monitoring", "backup"];
         const networking = { ip: `192.0.2.${number}` };

@@ -212,6 +212,18 @@ describe("strata serve", { concurrency: 3 }, () => {
   });
 });
 
+describe("strata serve --open", () => {
+  onSite("it gives the browser its address", async (site) => {
+    site.env.BROWSER = `${site.home}/browser`;
+    fs.writeFileSync(site.env.BROWSER, `#!/bin/sh\nprintf %s "$1" >"$0.url"`, { mode: 0o755 });
+    await site.serve("--open", "--base-path", "strata");
+    spawnSync("sh", ["-c", 'until [ -s "$0" ]; do sleep 0.1; done', `${site.env.BROWSER}.url`], { timeout: 20_000 });
+    assert.equal(fs.readFileSync(`${site.env.BROWSER}.url`, "utf8"), `${site.url}/`);
+    // A proxy may pass the prefix on, or remove it.
+    for (const start of [site.url, new URL(site.url).origin]) assert.match(await (await fetch(`${start}/hosts`)).text(), /href="\/strata\/keys"/);
+  });
+});
+
 describe("strata lookup --open", () => {
   /** Returns the result, and the address that the browser got. */
   function open(site, directory, ...words) {

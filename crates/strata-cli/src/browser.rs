@@ -5,7 +5,10 @@ use std::process::{self, Command, Stdio};
 use std::time::Duration;
 use std::{env, fs, io, thread};
 
+use strata_diagnostics::{Diagnostic, SourceMap};
+
 use crate::directories;
+use crate::report::Report;
 
 /// The time to wait for a browser that fails at once. One that works may not return until it is closed.
 const BROWSER_TIME: Duration = Duration::from_millis(500);
@@ -45,6 +48,14 @@ fn remove_old_redirects(directory: &Path) {
         if modified.elapsed().is_ok_and(|age| age > REDIRECT_TIME) {
             let _ = fs::remove_file(entry.path());
         }
+    }
+}
+
+pub(crate) fn warn_of_failure(opened: io::Result<()>, report: &Report) {
+    if let Err(why) = opened {
+        let warning = Diagnostic::warning("serve-open", format!("cannot start a browser: {why}"));
+        let hint = "open the address yourself, or set `BROWSER` to a program";
+        report.show(&warning.hint(hint).into(), &SourceMap::default());
     }
 }
 

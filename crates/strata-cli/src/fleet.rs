@@ -13,7 +13,7 @@ use crate::tree::TreeOptions;
 
 #[derive(clap::Args, Clone, Debug, Default)]
 pub(crate) struct FleetOptions {
-    /// The hosts: a directory with one facts file per host, an export from `puppet query`, or `-`
+    /// The facts of the hosts: a directory with one facts file per host, an export from `puppet query`, or `-`
     /// for standard input [default: `facts` next to hiera.yaml]
     #[arg(short, long, value_name = "PATH", help_heading = "Hosts")]
     pub(crate) facts: Option<PathBuf>,

@@ -6,21 +6,27 @@ use anstream::stream::RawStream;
 use anstream::{AutoStream, ColorChoice};
 use clap::{Args, ValueEnum};
 
+pub(crate) const HEADING: &str = "Global options";
+
 #[derive(Args, Clone, Copy, Debug)]
 pub(crate) struct Global {
     /// When to use colors. `auto` honors `NO_COLOR`, `CLICOLOR` and `CLICOLOR_FORCE`
     #[arg(long, value_enum, default_value_t = Color::Auto, global = true, value_name = "WHEN")]
+    #[arg(help_heading = HEADING)]
     pub(crate) color: Color,
     /// The format of errors and warnings
     #[arg(long, value_enum, default_value_t = MessageFormat::Full, global = true,
-        visible_alias = "log-format", value_name = "FORMAT")]
+        alias = "log-format", value_name = "FORMAT", help_heading = HEADING)]
     pub(crate) message_format: MessageFormat,
     /// Show errors only
-    #[arg(short, long, global = true, conflicts_with = "verbose")]
+    #[arg(short, long, global = true, conflicts_with = "verbose", help_heading = HEADING)]
     pub(crate) quiet: bool,
     /// Print more detail, such as the files that were read
-    #[arg(short, long, global = true)]
+    #[arg(short, long, global = true, help_heading = HEADING)]
     pub(crate) verbose: bool,
+    /// Print a long result without the pager, which is `STRATA_PAGER`, `PAGER` or `less`
+    #[arg(long, global = true, help_heading = HEADING)]
+    pub(crate) no_pager: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

@@ -11,10 +11,10 @@ use crate::commands::completions::candidates;
 
 #[derive(clap::Args, Clone, Debug, Default)]
 pub(crate) struct SelectOptions {
-    /// Select a host by name, or several by a glob such as `'web*'`; repeatable
-    #[arg(short, long, value_name = "NAME", help_heading = "Hosts", add = candidates::hosts())]
+    /// Select hosts by name or glob, such as `web1` or `'web*'`; repeatable
+    #[arg(short, long, alias = "host", value_name = "NAME", help_heading = "Hosts", add = candidates::hosts())]
     node: Vec<String>,
-    /// Select hosts by an Expr condition over `facts`, `trusted`, `name` and `environment`
+    /// Select hosts by a condition: Expr over `facts`, `trusted`, `name` and `environment`
     #[arg(long = "where", value_name = "EXPR", help_heading = "Hosts")]
     condition: Option<String>,
 }

@@ -5,6 +5,7 @@
     allow(dead_code, reason = "the options of the commands that need Unix go unused")
 )]
 
+mod arguments;
 mod browser;
 mod changes;
 mod commands;
@@ -15,6 +16,7 @@ mod evaluation;
 mod files;
 mod fleet;
 mod global;
+mod help;
 mod hosts;
 mod input;
 mod interrupt;
@@ -23,16 +25,15 @@ mod progress;
 mod remote;
 mod report;
 mod single_dash;
+mod terminal;
 mod tree;
 mod typography;
 
-use std::ffi::OsString;
 use std::path::Path;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use clap::error::ErrorKind;
-use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand, ValueHint};
+use clap::{Args, Parser, Subcommand, ValueHint};
 use strata_diagnostics::SourceMap;
 use strata_workspace::Settings;
 
@@ -62,7 +63,7 @@ struct Cli {
 struct SharedOptions {
     /// Run as if started in this directory
     #[arg(short = 'C', long = "directory", global = true, value_name = "DIR")]
-    #[arg(value_hint = ValueHint::DirPath, overrides_with = "working_directory")]
+    #[arg(value_hint = ValueHint::DirPath, overrides_with = "working_directory", help_heading = global::HEADING)]
     working_directory: Option<PathBuf>,
     #[command(flatten)]
     global: Global,
@@ -73,6 +74,8 @@ struct SharedOptions {
 #[command(defer = true)]
 enum Command {
     Lookup(Box<commands::lookup::Args>),
+    Search(Box<commands::search::Args>),
+    Hosts(Box<commands::hosts::Args>),
     Catalog(Box<commands::catalog::Args>),
     Lint(Box<commands::lint::Args>),
     Diff(Box<commands::diff::Args>),
@@ -103,35 +106,9 @@ enum Command {
     Status(Box<commands::rollout::StatusArgs>),
     Completions(commands::completions::Args),
     Man(commands::man::Args),
-}
-
-/// A parser for only those commands that `words` name. clap copies the shared options into each of its
-/// commands, which for all of them takes a tenth of a start.
-fn commands_among(words: &[OsString]) -> clap::Command {
-    let all = Cli::command();
-    let named = all.get_subcommands().filter(|it| words.iter().any(|word| word == it.get_name()));
-    let parser = clap::Command::new("strata").bin_name("strata").version(VERSION);
-    SharedOptions::augment_args(parser).subcommand_required(true).subcommands(named.cloned())
-}
-
-fn arguments() -> Cli {
-    let mut words: Vec<_> = std::env::args_os().collect();
-    single_dash::respell(&mut words);
-    let mut command = commands_among(&words);
-    let parsed = command.try_get_matches_from_mut(&words).or_else(|error| {
-        if error.kind() == ErrorKind::DisplayVersion {
-            return Err(error);
-        }
-        // Help and suggestions need the other commands too.
-        command = Cli::command();
-        command.build();
-        command.try_get_matches_from_mut(&words)
-    });
-    let parsed =
-        parsed.or_else(|error| commands::apply::retry_bare_diff(&mut command, &words, error));
-    let changed = typography::check(&mut command, parsed.as_ref(), &words);
-    let cli = changed.map_or(parsed, Err).and_then(|matches| Cli::from_arg_matches(&matches));
-    cli.unwrap_or_else(|error| error.exit())
+    /// Print the version
+    #[command(hide = true)]
+    Version,
 }
 
 fn main() -> ExitCode {
@@ -142,7 +119,7 @@ fn main() -> ExitCode {
         anstream::AutoStream::always_ansi(std::io::stdout()),
         anstream::AutoStream::always_ansi(std::io::stderr()),
     ));
-    let cli = arguments();
+    let cli = arguments::parse();
     let report = Report::new(cli.options.global);
     run(cli, &report).unwrap_or_else(|failure| report.failure(failure)).into()
 }
@@ -158,9 +135,11 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
     let sources = SourceMap::default();
     let site = match command {
         // A broken site file must not stop these.
-        Command::Init(_) | Command::Explain(_) | Command::Completions(_) | Command::Man(_) => {
-            Ok(Settings::default())
-        }
+        Command::Init(_)
+        | Command::Explain(_)
+        | Command::Completions(_)
+        | Command::Man(_)
+        | Command::Version => Ok(Settings::default()),
         // These work on the real host, so a site's facts must not reach them.
         Command::Plan(_) | Command::Apply(_) | Command::DeployHost(_) | Command::Agent(_) => {
             Ok(Settings::default())
@@ -186,9 +165,11 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
         Command::Query(args) => commands::query::run(&args, global, report),
         Command::Eval(args) => commands::eval::run(&args, global, report),
         Command::Console(args) => commands::console::run(&args, global, report),
-        Command::Explain(args) => commands::explain::run(&args),
+        Command::Explain(args) => commands::explain::run(&args, global),
         Command::Lookup(args) if args.open => commands::lookup::open::run(&args, &site, report),
         Command::Lookup(args) => commands::lookup::run(&args, &site, global, report),
+        Command::Search(args) => commands::search::run(&args, &site, global, report),
+        Command::Hosts(args) => commands::hosts::run(&args, &site, global, report),
         Command::Catalog(args) => commands::catalog::run(&args, &site, global, report),
         Command::Lint(args) => commands::lint::run(&args, &site, global, report),
         Command::Diff(args) => commands::diff::run(&args, &site, global, report),
@@ -202,6 +183,9 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
         Command::Bundle(args) => commands::bundle::run(&args, global, report),
         Command::Completions(args) => commands::completions::run(&args),
         Command::Man(args) => commands::man::run(&args, report),
+        Command::Version => {
+            terminal::show_text(&format!("strata {VERSION}\n"), global).map(|()| Status::Success)
+        }
         #[cfg(windows)]
         Command::Plan(_) => Err(commands::apply::needs_unix("plan")),
         #[cfg(windows)]

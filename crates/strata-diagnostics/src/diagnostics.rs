@@ -75,7 +75,7 @@ impl Diagnostics {
                     if at > 0 {
                         out.push('\n');
                     }
-                    crate::terminal::render(diagnostic, sources, color)
+                    diagnostic.for_terminal(sources, crate::Look { color, ..Default::default() })
                 }
                 Format::Concise => crate::concise::line(diagnostic, sources),
                 #[cfg(feature = "json")]

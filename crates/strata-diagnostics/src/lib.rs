@@ -16,6 +16,7 @@ mod did_you_mean;
 mod json;
 mod redact;
 mod report;
+mod short_name;
 mod source;
 #[cfg(feature = "terminal")]
 mod terminal;
@@ -26,6 +27,9 @@ pub use diagnostics::{Diagnostics, Format};
 pub use did_you_mean::did_you_mean;
 pub use redact::{is_key_material, redact, redact_url};
 pub use report::Report;
+pub use short_name::{ambiguous_name, full_name, is_short_for};
 pub use source::{Location, SourceFile, SourceMap, Span};
 pub use strata_messages::{self as messages, Page};
+#[cfg(feature = "terminal")]
+pub use terminal::Look;
 pub use wording::{count, one_line};

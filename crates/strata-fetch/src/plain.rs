@@ -1,4 +1,4 @@
-//! Writes directories of plain files, for `--out`.
+//! Writes directories of plain files, for `--out-dir`.
 
 use std::collections::HashSet;
 use std::path::Path;
@@ -20,7 +20,10 @@ pub(crate) fn replace_directory(
         let files = files_in(target).map_err(|error| cannot_write(target, &error))?;
         if let Some(other) = files.iter().find(|file| !own.contains(file.as_str())) {
             let message = format!("`{}/{other}` is not from `strata fetch`", target.display());
-            return Err(failure(message, "move it away, or choose another directory for `--out`"));
+            return Err(failure(
+                message,
+                "move it away, or choose another directory for `--out-dir`",
+            ));
         }
     }
     swap(target, create).map_err(|error| cannot_write(target, &error))

@@ -37,7 +37,8 @@ pub use dialect::Dialect;
 pub use environment::{Settings, environment_name};
 pub use error::{Kind, code};
 pub use explain::{
-    Detail, Explanation, Leaf, LevelReport, Outcome, Reference, StrategySource, Terms,
+    Detail, Explanation, Leaf, LevelReport, Outcome, PlaceRow, Reference, Standing, StrategySource,
+    Terms, TextOptions,
 };
 pub use fact_source::{FactSource, UnknownFact};
 pub use facts::Facts;

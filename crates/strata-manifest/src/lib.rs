@@ -66,7 +66,7 @@ pub use configuration::Configuration;
 pub use draft::{Draft, RemoteAsset};
 pub use evaluate::{Inspection, Step};
 pub use failure::Failure;
-pub use layers::{Explanation, Inputs, Resolved, check_facts, read_facts};
+pub use layers::{ExplainedPath, Explanation, Inputs, Resolved, check_facts, read_facts};
 pub use strata_diagnostics::messages::CONFIGURATIONS as PAGES;
 pub use strata_files::{Cause, Contents, DecryptSops, Entries, FileError, Files, Memory};
 pub use variable::{DefaultValue, Variable, Variables};

@@ -135,14 +135,24 @@ paths:
         default: *error
   /api/search:
     get:
-      summary: Find keys, hosts and files by name
+      summary: Find keys, hosts and files by name, and values by their text
       parameters:
         - *q
         - {name: host, in: query, schema: {type: string}, description: Keys of this host lead to its values.}
-        - {name: kind, in: query, schema: &kind {type: string, enum: [key, host, file]}}
+        - {name: kind, in: query, schema: &kind {type: string, enum: [key, host, file, value, new-host]}}
         - *limit
       responses:
         "200": {description: The best matches of each kind., content: {application/json: {schema: {$ref: "#/components/schemas/Matches"}}}}
+        default: *error
+  /api/history/{key}:
+    get:
+      summary: Show who last changed the lines of a root key, in each file that sets it
+      parameters:
+        - *key
+        - {name: host, in: query, schema: {type: string}, description: "Only the files of this host, highest first."}
+        - *page
+      responses:
+        "200": {description: One page of places., content: {application/json: {schema: {$ref: "#/components/schemas/History"}}}}
         default: *error
   /api/v1/environments:
     get:
@@ -325,11 +335,11 @@ components:
         leaves:
           type: array
           items: {type: object, required: [path, location], properties: {path: *string, location: *optional_location}}
-        parameter:
+        parameter: &parameter
           type: object
           nullable: true
-          required: [type, default, location]
-          properties: {type: *optional_string, default: *optional_string, location: {$ref: "#/components/schemas/Location"}}
+          required: [type, default, description, location]
+          properties: {type: *optional_string, default: *optional_string, description: *optional_string, location: {$ref: "#/components/schemas/Location"}}
         calls:
           type: array
           description: The calls in Puppet code that read the key. One that is not `exact` computes a key, which may be this one.
@@ -373,8 +383,28 @@ components:
       properties: {<<: *state, locations: *locations, hosts: &host_set {$ref: "#/components/schemas/HostSet"}}
     Values:
       type: object
-      required: [key, hosts, total, page, pages, values]
-      properties: {key: *string, hosts: *integer, <<: *paging, values: {type: array, items: {$ref: "#/components/schemas/Row"}}}
+      required: [key, parameter, hosts, total, page, pages, values]
+      properties: {key: *string, parameter: *parameter, hosts: *integer, <<: *paging, values: {type: array, items: {$ref: "#/components/schemas/Row"}}}
+    History:
+      type: object
+      required: [key, total, page, pages, places]
+      properties:
+        key: *string
+        <<: *paging
+        places:
+          type: array
+          items:
+            type: object
+            required: [location, tracked, uncommitted, shallow, commits]
+            properties:
+              location: {$ref: "#/components/schemas/Location"}
+              tracked: {type: boolean, description: Whether the repository has the file.}
+              uncommitted: {type: boolean, description: Whether some lines differ from the last commit.}
+              shallow: {type: boolean, description: Whether the oldest commit may stand for older ones that the clone lacks.}
+              commits:
+                type: array
+                description: The commits that last changed a line of the key, newest first.
+                items: {type: object, required: [id, author, date, subject], properties: {id: *string, author: *string, date: *string, subject: *string}}
     Keys:
       type: object
       required: [total, page, pages, keys]
@@ -481,7 +511,19 @@ components:
       properties:
         matches:
           type: array
-          items: {type: object, required: [kind, name, host, page], properties: {kind: *kind, name: *string, host: *optional_string, page: *string}}
+          items:
+            type: object
+            description: Only a match of the kind `value` has `key`, `path`, `location` and `value`. It lacks `value` if a key inside the value matches.
+            required: [kind, name, host, page]
+            properties:
+              kind: *kind
+              name: *string
+              host: *optional_string
+              page: *string
+              key: *string
+              path: *string
+              location: {$ref: "#/components/schemas/Location"}
+              value: {}
     HdmEnvironment: {type: object, required: [name, in_use], properties: {name: *string, in_use: {type: boolean}}}
     HdmLevel:
       type: object

@@ -5,7 +5,7 @@ const all = (selector) => [...document.querySelectorAll(selector)];
 const sleep = (milliseconds) => new Promise((resolve) => setTimeout(resolve, milliseconds));
 const create = (name, properties) => Object.assign(document.createElement(name), properties);
 
-/** The address of the home page, without its last slash. After `lookup --open`, its path has a token. */
+/** The address of the home page, without its last slash. Its path may have a prefix or a token. */
 const root = location.origin + $("a.brand").pathname.slice(0, -1);
 
 // Loading a page in place
@@ -100,11 +100,21 @@ async function find(parameters) {
   return (await answer.json()).matches ?? [];
 }
 
+/** Puts the page of all matches before the first value, because whoever looks for a value wants each place. */
+function withAllValues(found) {
+  const names = found.filter(({ kind }) => kind !== "value").slice(0, 9);
+  const values = found.filter(({ kind }) => kind === "value");
+  const page = `/search?${new URLSearchParams({ q: field.value })}`;
+  const all = values.length > 0 ? [{ kind: "search", name: `All values with ${field.value.trim()}`, page }] : [];
+  return [...names, ...all, ...values].slice(0, 12);
+}
+
 function show(found) {
   matches.replaceChildren(
-    ...found.slice(0, 12).map(({ kind, name, host, page }, at) => {
+    ...withAllValues(found).map(({ kind, name, host, page, location }, at) => {
       const option = create("a", { href: root + page, id: `match-${at}`, role: "option", tabIndex: -1 });
-      const about = create("span", { className: "soft", textContent: host ? `on ${host}` : kind });
+      const place = location ? `${location.file}:${location.line}` : kind.replace("-", " ");
+      const about = create("span", { className: "soft", textContent: host ? `on ${host}` : place });
       option.append(create("span", { className: "mono", textContent: name }), " ", about);
       return option;
     }),

@@ -7,6 +7,7 @@ use http::StatusCode;
 use http::uri::Authority;
 use sha2::{Digest as _, Sha256};
 
+use crate::address;
 use crate::problem::Problem;
 use crate::request::Request;
 
@@ -18,6 +19,8 @@ pub struct Access {
     is_loopback: bool,
     names: Vec<String>,
     token: Token,
+    /// Empty, or a path without its last slash.
+    base_path: String,
 }
 
 /// Where a request must have the token.
@@ -30,18 +33,37 @@ enum Token {
 impl Access {
     /// Answers requests for `localhost` and for loopback addresses.
     pub const fn loopback() -> Self {
-        Self { is_loopback: true, names: Vec::new(), token: Token::NotNeeded }
+        Self {
+            is_loopback: true,
+            names: Vec::new(),
+            token: Token::NotNeeded,
+            base_path: String::new(),
+        }
     }
 
     /// Answers requests for `localhost` and for any IP address.
     pub const fn network() -> Self {
-        Self { is_loopback: false, names: Vec::new(), token: Token::NotNeeded }
+        Self {
+            is_loopback: false,
+            names: Vec::new(),
+            token: Token::NotNeeded,
+            base_path: String::new(),
+        }
     }
 
     /// Also answers requests for these host names, on any port.
     #[must_use]
     pub fn with_names(mut self, names: impl IntoIterator<Item = String>) -> Self {
         self.names.extend(names);
+        self
+    }
+
+    /// Puts a path such as `/strata` before every link. A proxy may pass it on, or remove it.
+    #[must_use]
+    pub fn below(mut self, path: &str) -> Self {
+        let segments = path.split('/').filter(|segment| !segment.is_empty());
+        self.base_path =
+            segments.flat_map(|it| ["/".to_owned(), address::escaped(it).to_string()]).collect();
         self
     }
 
@@ -88,9 +110,17 @@ impl Access {
         }
     }
 
-    /// Refuses a request without the token. Returns the start of its path that is not part of the
-    /// route: `/TOKEN`, or nothing.
-    pub(crate) fn check_token<'r>(&self, request: &'r Request) -> Result<&'r str, Problem> {
+    /// Refuses a request without the token. Returns the start of all links, and the path of the route.
+    pub(crate) fn admit<'r>(&self, request: &'r Request) -> Result<(String, &'r str), Problem> {
+        let below = request.path().strip_prefix(&self.base_path);
+        let path =
+            below.filter(|it| it.is_empty() || it.starts_with('/')).unwrap_or(request.path());
+        let token = self.check_token(request, path)?;
+        Ok((format!("{}{token}", self.base_path), &path[token.len()..]))
+    }
+
+    /// Returns the start of the path that is not part of the route: `/TOKEN`, or nothing.
+    fn check_token<'p>(&self, request: &Request, path: &'p str) -> Result<&'p str, Problem> {
         match self.token {
             Token::NotNeeded => Ok(""),
             Token::InHeader(wanted) => {
@@ -105,7 +135,6 @@ impl Access {
             }
             Token::InPath(wanted) => {
                 // A path starts with a slash.
-                let path = request.path();
                 let given = path.split('/').nth(1).unwrap_or_default();
                 if digest(given) == wanted {
                     return Ok(&path[..=given.len()]);

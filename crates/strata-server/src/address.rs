@@ -2,7 +2,9 @@
 
 use std::fmt::{self, Write as _};
 
-use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
+use percent_encoding::{
+    AsciiSet, NON_ALPHANUMERIC, PercentEncode, percent_decode_str, utf8_percent_encode,
+};
 use strata_diagnostics::did_you_mean;
 
 use crate::problem::Problem;
@@ -40,8 +42,10 @@ pub enum Route {
     CompareRevisions,
     /// The findings of `lint`.
     Findings,
-    /// Keys, hosts and files by name.
+    /// Keys, hosts and files by name, and values by their text.
     Search,
+    /// The last changes of a key, in each file that sets it.
+    History(String),
 }
 
 /// A route with its query. It displays as the path and the query of a URL.
@@ -82,6 +86,7 @@ impl Route {
             ["compare", "revisions"] => Self::CompareRevisions,
             ["findings"] => Self::Findings,
             ["search"] => Self::Search,
+            ["history", ref key @ ..] if !key.is_empty() => Self::History(key.join("/")),
             _ => return None,
         })
     }
@@ -102,6 +107,7 @@ impl Route {
             Self::CompareRevisions => &["from", "to", "q", "page", "limit"],
             Self::Findings => &["q", "rule", "severity", "file", "key", "page", "limit"],
             Self::Search => &["q", "host", "kind", "limit"],
+            Self::History(_) => &["host", "page"],
         }
     }
 }
@@ -191,7 +197,7 @@ impl From<Route> for Address {
 
 impl fmt::Display for Route {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let segment = |name| utf8_percent_encode(name, ESCAPED);
+        let segment = escaped;
         match self {
             Self::Hosts => f.write_str("/hosts"),
             Self::Host(host) => write!(f, "/hosts/{}", segment(host)),
@@ -212,6 +218,7 @@ impl fmt::Display for Route {
             Self::CompareRevisions => f.write_str("/compare/revisions"),
             Self::Findings => f.write_str("/findings"),
             Self::Search => f.write_str("/search"),
+            Self::History(key) => write!(f, "/history/{}", segment(key)),
         }
     }
 }
@@ -225,6 +232,11 @@ impl fmt::Display for Address {
         }
         Ok(())
     }
+}
+
+/// Writes a name as one segment of a path.
+pub(crate) fn escaped(name: &str) -> PercentEncode<'_> {
+    utf8_percent_encode(name, ESCAPED)
 }
 
 fn unknown_parameter(name: &str, known: &[&str]) -> Problem {

@@ -100,11 +100,10 @@ impl Explorer {
         if let Some(proof) = self.access.answer_challenge(request) {
             return Ok(Response::json(StatusCode::OK, &record([("proof", Value::string(proof))])));
         }
-        let prefix = self.access.check_token(request)?;
+        let (prefix, path) = self.access.admit(request)?;
         // Only now, so that a stranger cannot keep an idle server alive.
         *lock(&self.last_request) = Instant::now();
-        let path = &request.path()[prefix.len()..];
-        Ok(self.route(path, request).with_links_below(prefix))
+        Ok(self.route(path, request).with_links_below(&prefix))
     }
 
     /// The number of hosts.
@@ -148,6 +147,10 @@ impl Explorer {
                 Ok(address) => self.api(move |edition| views::json(edition, &address)),
                 Err(problem) => Response::error(&problem),
             },
+            ["csv", rest @ ..] => match Address::parse(rest, request.query(), Client::Browser) {
+                Ok(address) => self.whole(move |edition| views::csv(edition, &address)),
+                Err(problem) => Response::error(&problem),
+            },
             page => match Address::parse(page, request.query(), Client::Browser) {
                 Ok(address) => self.page(&address),
                 Err(problem) => {
@@ -157,14 +160,21 @@ impl Explorer {
         }
     }
 
-    /// A program cannot see the notice on a page, so it gets no answer that is out of date.
     fn api(
         &self,
         answer: impl Fn(&Edition) -> Result<Value, Problem> + Send + Sync + 'static,
     ) -> Response {
+        self.whole(move |edition| Ok(Response::json(StatusCode::OK, &answer(edition)?)))
+    }
+
+    /// A program cannot see the notice on a page, so it gets no answer that is out of date.
+    fn whole(
+        &self,
+        answer: impl Fn(&Edition) -> Result<Response, Problem> + Send + Sync + 'static,
+    ) -> Response {
         let result = self.compute(limits::WAITING_TIME, move |edition| match &edition.error {
             Some(error) => Err(error.clone().with_status(StatusCode::SERVICE_UNAVAILABLE)),
-            None => Ok(Response::json(StatusCode::OK, &answer(edition)?)),
+            None => answer(edition),
         });
         match result {
             Ok(response) => response,

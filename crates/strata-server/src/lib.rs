@@ -5,7 +5,7 @@
 //! 1. `connection` reads it within the [`limits`], and [`Access`] decides whether to answer.
 //! 2. `address` parses its path and query. The same type writes every link.
 //! 3. A module in `views` asks the current `Snapshot`, which is immutable and holds no plaintext of an encrypted value.
-//! 4. The view is written as HTML, or below `/api` as JSON.
+//! 4. The view is written as HTML, below `/api` as JSON, or below `/csv` as a table.
 //!
 //! When a file changes, the program calls [`Explorer::reload`], which replaces the snapshot. Open
 //! pages wait for that, and load themselves again.
@@ -31,6 +31,7 @@ mod assets;
 mod background;
 mod compat;
 mod connection;
+mod csv;
 mod explorer;
 mod findings;
 mod hdm;

@@ -1,32 +1,39 @@
 //! Hosts that do not exist yet.
 //!
 //! Such a host has its description as its name, as in `web9.example.com like:web1 site=fra`. So every address that
-//! names a host can name a new one, and the server keeps no state for it.
+//! names a host can name a new one, and the server keeps no state for it. Likewise, `web1@staging` is that host
+//! as it would be in the environment `staging`.
 
 use std::borrow::Cow;
 use std::sync::Arc;
 
 use strata_hiera::Facts;
 use strata_merge::{Lists, NoLog, Strategy};
+use strata_site::{HostId, samples};
 use strata_value::{Key, Value};
 use strata_workspace::NewHost;
 
 use crate::live::Edition;
 use crate::problem::Problem;
 use crate::snapshot::Snapshot;
-use crate::{Address, Route, lock};
+use crate::{Address, Checkout, Route, lock};
 
 const LIKE: &str = "like:";
 const MAX_BYTES: usize = 500;
 
 /// Returns the name that the form describes, unless it is empty.
 pub(crate) fn name_in_form(address: &Address) -> Option<String> {
-    let model = address.get("model").map(|it| format!("{LIKE}{}", strata_site::samples::label(it)));
+    let model = address.get("model").map(|it| format!("{LIKE}{}", samples::label(it)));
     let words: Vec<_> = [address.get("name"), model.as_deref(), address.get("facts")]
         .into_iter()
         .flatten()
         .collect();
     (!words.is_empty()).then(|| words.join(" "))
+}
+
+/// Whether a name describes a new host.
+pub(crate) fn is_description(name: &str) -> bool {
+    name.contains('=') || name.contains(LIKE)
 }
 
 /// Adds the new host that an address names, if there is one.
@@ -35,8 +42,9 @@ pub(crate) fn edition_for<'e>(
     address: &Address,
 ) -> Result<Cow<'e, Edition>, Problem> {
     let site = &edition.site;
-    let is_new =
-        |name: &&str| site.find_host(name).is_none() && (name.contains('=') || name.contains(LIKE));
+    let is_new = |name: &&str| {
+        site.find_host(name).is_none() && (is_description(name) || moved(site, name).is_some())
+    };
     let name = match &address.route {
         Route::NewHost => name_in_form(address).filter(|name| site.find_host(name).is_none()),
         Route::Host(name) | Route::Key(name, _) | Route::Catalog(name) => {
@@ -53,8 +61,9 @@ pub(crate) fn edition_for<'e>(
     let snapshot = if let Some(known) = known {
         known
     } else {
-        let checkout = site.checkout.with_new_host(&parse(&name)?, &name)?;
-        let snapshot = Arc::new(Snapshot::new(checkout, site.history.clone())?);
+        let mut snapshot = Snapshot::new(checkout_with(site, &name)?, site.history.clone())?;
+        snapshot.new_host = snapshot.find_host(&name);
+        let snapshot = Arc::new(snapshot);
         *lock(&site.with_new_host) = Some(Arc::clone(&snapshot));
         snapshot
     };
@@ -63,7 +72,38 @@ pub(crate) fn edition_for<'e>(
     Ok(Cow::Owned(edition))
 }
 
-fn parse(description: &str) -> Result<NewHost, Problem> {
+fn checkout_with(site: &Snapshot, name: &str) -> Result<Checkout, Problem> {
+    let Some((host, environment)) = moved(site, name) else {
+        return Ok(site.checkout.with_new_host(&parse(name)?, name)?);
+    };
+    let facts = if let Some(host) = site.find_host(host) {
+        site.fleet.hosts()[host as usize].clone()
+    } else {
+        let with_host = site.checkout.with_new_host(&parse(host)?, host)?;
+        with_host.hosts.last().cloned().unwrap_or_default()
+    };
+    Ok(site.checkout.with_host_in(environment, &facts, name))
+}
+
+/// Splits `web1@staging`, if the site has that environment and that host, or if the host is a new one.
+fn moved<'n>(site: &Snapshot, name: &'n str) -> Option<(&'n str, &'n str)> {
+    let (host, environment) = name.rsplit_once('@')?;
+    let is_host = site.find_host(host).is_some() || is_description(host);
+    let has_tree = site.checkout.environments.iter().any(|it| it == environment);
+    (is_host && has_tree).then_some((host, environment))
+}
+
+/// Returns the name that a host has in an environment.
+pub(crate) fn name_in(site: &Snapshot, host: HostId, environment: &str) -> String {
+    let name = samples::label(site.name(host));
+    let own = moved(site, name).map_or(name, |(own, _)| own);
+    match site.find_host(own) {
+        Some(host) if site.environment(host) == environment => own.to_owned(),
+        _ => format!("{own}@{environment}"),
+    }
+}
+
+pub(crate) fn parse(description: &str) -> Result<NewHost, Problem> {
     if description.len() > MAX_BYTES {
         return Err(Problem::invalid(
             format!("the description has more than {MAX_BYTES} bytes"),
@@ -103,7 +143,7 @@ fn parse(description: &str) -> Result<NewHost, Problem> {
 }
 
 /// Facts become parts of paths, and a visitor must not choose a file outside the data.
-fn plain(text: &str) -> Result<&str, Problem> {
+pub(crate) fn plain(text: &str) -> Result<&str, Problem> {
     let is_plain = |c: char| c.is_alphanumeric() || "._-+@/".contains(c);
     if text.starts_with(char::is_alphanumeric) && text.chars().all(is_plain) && !text.contains("..")
     {

@@ -26,6 +26,8 @@ pub struct Response {
     /// Whether the address changes when the content does.
     pub(crate) is_immutable: bool,
     pub(crate) is_persistent: bool,
+    /// For a download.
+    pub(crate) file_name: Option<&'static str>,
     pub(crate) time: Duration,
 }
 
@@ -104,6 +106,9 @@ impl Response {
         header("Referrer-Policy", &"no-referrer");
         header("X-Content-Type-Options", &"nosniff");
         header("Server-Timing", &format_args!("total;dur={:.2}", self.time.as_secs_f64() * 1e3));
+        if let Some(name) = self.file_name {
+            header("Content-Disposition", &format_args!("attachment; filename=\"{name}.csv\""));
+        }
         match self.status {
             StatusCode::UNAUTHORIZED => header("WWW-Authenticate", &r#"Basic realm="Strata""#),
             StatusCode::METHOD_NOT_ALLOWED => header("Allow", &"GET, HEAD"),
@@ -123,6 +128,7 @@ impl Response {
             body,
             is_immutable: false,
             is_persistent: false,
+            file_name: None,
             time: Duration::ZERO,
         }
     }

@@ -6,7 +6,9 @@ use std::sync::atomic::AtomicBool;
 
 use strata_hiera::LookupKey;
 use strata_site::diff::Diff;
-use strata_site::{HostId, Row};
+use strata_site::search::ValueIndex;
+use strata_site::{HostId, Location, Row};
+use strata_sources::Blame;
 use strata_value::Value;
 
 use crate::background::Background;
@@ -17,12 +19,16 @@ use crate::snapshot::Snapshot;
 const QUICK_LOOKUPS: usize = 1000;
 
 static IS_COMPARING: AtomicBool = AtomicBool::new(false);
+static IS_BLAMING: AtomicBool = AtomicBool::new(false);
+static IS_INDEXING: AtomicBool = AtomicBool::new(false);
 static IS_LOOKING_UP: AtomicBool = AtomicBool::new(false);
 
 /// The results that a snapshot keeps.
 pub(crate) struct SlowResults {
     comparisons: Background<Revisions, Arc<Diff>>,
     rows: Background<RowsQuestion, Arc<[Row]>>,
+    blames: Background<Vec<Location>, Arc<[Blame]>>,
+    values: Background<(), Arc<ValueIndex>>,
 }
 
 #[derive(Clone, PartialEq)]
@@ -40,7 +46,12 @@ struct RowsQuestion {
 
 impl SlowResults {
     pub(crate) const fn new() -> Self {
-        Self { comparisons: Background::new(&IS_COMPARING), rows: Background::new(&IS_LOOKING_UP) }
+        Self {
+            comparisons: Background::new(&IS_COMPARING),
+            rows: Background::new(&IS_LOOKING_UP),
+            blames: Background::new(&IS_BLAMING),
+            values: Background::new(&IS_INDEXING),
+        }
     }
 }
 
@@ -57,6 +68,31 @@ impl Snapshot {
         let work = move || Ok(Arc::new(site.checkout.compare(&from, to.as_deref())?));
         let result = self.slow.comparisons.poll(question, work);
         result.unwrap_or_else(|| Err(Problem::pending("Strata is comparing the revisions")))
+    }
+
+    /// Returns the index for a search of values. Only the first search makes it.
+    pub(crate) fn values(&self) -> Result<Arc<ValueIndex>, Problem> {
+        let fleet = Arc::clone(&self.fleet);
+        let result = self.slow.values.poll((), move || Ok(Arc::new(ValueIndex::new(&*fleet))));
+        result.unwrap_or_else(|| Err(Problem::pending("Strata is searching the values")))
+    }
+
+    /// Asks git who last changed the entries that start at some places.
+    pub(crate) fn blames(self: &Arc<Self>, places: Vec<Location>) -> Result<Arc<[Blame]>, Problem> {
+        let site = Arc::clone(self);
+        let own = places.clone();
+        let work = move || own.iter().map(|place| site.blame(place)).collect();
+        let result = self.slow.blames.poll(places, work);
+        result.unwrap_or_else(|| Err(Problem::pending("Strata is asking git")))
+    }
+
+    fn blame(&self, Location { file, line, .. }: &Location) -> Result<Blame, Problem> {
+        let Some(root) = &self.checkout.repository else {
+            return Err(Problem::invalid("the site is not in a git repository", "serve a clone"));
+        };
+        let lines = *line..=self.file(file)?.last_line(*line);
+        Blame::read(root, file.as_ref(), &lines)
+            .map_err(|it| Problem::invalid(it.message(), &it.help()))
     }
 
     /// Looks up a key for some hosts, which must be in ascending order.

@@ -3,8 +3,9 @@
 use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Mutex};
 
-use strata_diagnostics::{Report, did_you_mean};
+use strata_diagnostics::{Report, did_you_mean, full_name, is_short_for};
 use strata_hiera::{Dialect, Layer, LookupKey, Terms};
+use strata_site::search::similar_key;
 use strata_site::{
     AnyFile, AnyFleet, Call, DEFAULT_ENVIRONMENT, Fleet, HostId, host_name, samples,
 };
@@ -16,7 +17,7 @@ use crate::slow::SlowResults;
 use crate::{Checkout, Route};
 
 /// The name of the only host of a site without facts.
-const NO_FACTS: &str = "(no facts)";
+pub(crate) const NO_FACTS: &str = "(no facts)";
 const RECENT_COMMITS: usize = 15;
 
 pub(crate) struct Snapshot {
@@ -34,6 +35,8 @@ pub(crate) struct Snapshot {
     /// `None` outside a git repository.
     pub history: Option<History>,
     pub slow: SlowResults,
+    /// The host that only the address of a page describes.
+    pub new_host: Option<HostId>,
     /// The same site with the new host that was asked for last.
     pub with_new_host: Mutex<Option<Arc<Self>>>,
 }
@@ -54,7 +57,8 @@ impl Snapshot {
 
         let host_names = host_names(&checkout);
         let hosts = 0..host_names.len() as HostId;
-        let environments: BTreeSet<_> = hosts.map(|host| environment(&*fleet, host)).collect();
+        let environments: BTreeSet<_> =
+            hosts.map(|host| fleet.environment_or_default(host)).collect();
         // The page of revisions reports why git fails.
         let history =
             history.or_else(|| History::read(checkout.repository.as_ref()?, RECENT_COMMITS).ok());
@@ -66,6 +70,7 @@ impl Snapshot {
             environments: environments.into_iter().map(str::to_owned).collect(),
             history,
             slow: SlowResults::new(),
+            new_host: None,
             with_new_host: Mutex::default(),
             fleet,
             checkout,
@@ -107,13 +112,15 @@ impl Snapshot {
         found.or_else(|| Some(self.fleet.has_samples().then(as_sample)?? as HostId))
     }
 
-    /// Like [`Self::find_host`], with a suggestion for a wrong name.
+    /// Like [`Self::find_host`], but takes a short name that only one host has, and suggests one for a wrong name.
     pub(crate) fn host(&self, name: &str) -> Result<HostId, Problem> {
-        if let Some(host) = self.find_host(name) {
+        let names = || self.host_names.iter().map(String::as_str);
+        if let Some(host) =
+            self.find_host(name).or_else(|| self.find_host(full_name(name, names())?))
+        {
             return Ok(host);
         }
-        let names = || self.host_names.iter().map(String::as_str);
-        let with_domain = names().find(|full| full.split('.').next() == Some(name));
+        let with_domain = names().find(|full| is_short_for(name, full));
         let similar = with_domain.or_else(|| did_you_mean(name, names()));
         Err(Problem::not_found("host", name, similar.map(|it| (it, Route::Host(it.to_owned())))))
     }
@@ -159,7 +166,7 @@ impl Snapshot {
     /// `route` gives the address of a key with a similar name.
     pub(crate) fn no_key(&self, text: &str, route: impl Fn(String) -> Route) -> Problem {
         let root = text.split('.').next().filter(|root| self.has_key(root));
-        let similar = root.or_else(|| did_you_mean(text, self.keys.iter().map(String::as_str)));
+        let similar = root.or_else(|| similar_key(text, self.keys.iter().map(String::as_str)));
         let has_suggestion = similar.is_some();
         let problem = Problem::not_found("key", text, similar.map(|it| (it, route(it.to_owned()))));
         if self.has_facts() || self.fleet.has_samples() || has_suggestion {
@@ -180,7 +187,7 @@ impl Snapshot {
     }
 
     pub(crate) fn environment(&self, host: HostId) -> &str {
-        environment(&*self.fleet, host)
+        self.fleet.environment_or_default(host)
     }
 }
 
@@ -197,11 +204,6 @@ fn has_only_known_names(key: &str) -> bool {
         }
     }
     true
-}
-
-fn environment(fleet: &dyn AnyFleet, host: HostId) -> &str {
-    let own = fleet.hosts()[host as usize].environment.as_deref();
-    fleet.environment(host).or(own).unwrap_or(DEFAULT_ENVIRONMENT)
 }
 
 /// A host may have facts in several environments. Outside `production`, it is then `NAME@ENVIRONMENT`.

@@ -9,6 +9,7 @@ use strata_value::{Origin, Value};
 
 use crate::diff::Diff;
 use crate::layered::LayeredFleet;
+use crate::listing::Contents;
 use crate::{Error, Fate, Fleet, HostId, Line, Location, State, host_name};
 pub(crate) use sealed::{Asked, FleetKind, Merging};
 
@@ -97,6 +98,13 @@ pub trait AnyFile: Sync {
 
     /// Returns the file's lines without its secrets.
     fn listing(&self) -> Vec<Line>;
+
+    /// Returns the last line of the value of one of [`Self::keys`], given the line of the key.
+    fn last_line(&self, line: usize) -> usize;
+
+    /// `None` if the file cannot be read.
+    #[doc(hidden)]
+    fn contents(&self) -> Option<Contents<'_>>;
 }
 
 /// What to call a level.
@@ -181,6 +189,12 @@ impl dyn AnyFleet + '_ {
     /// The environment of a host's tree, if that has one.
     pub fn environment(&self, host: HostId) -> Option<&str> {
         self.hiera()?.tree(host).environment()
+    }
+
+    /// The environment of a host's tree, or else the one that its facts name, or else the default.
+    pub fn environment_or_default(&self, host: HostId) -> &str {
+        let own = self.hosts()[host as usize].environment.as_deref();
+        self.environment(host).or(own).unwrap_or(crate::DEFAULT_ENVIRONMENT)
     }
 
     /// Resolves an origin in a host's result.

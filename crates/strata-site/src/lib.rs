@@ -49,6 +49,7 @@ mod question;
 pub mod records;
 mod rows;
 pub mod samples;
+pub mod search;
 pub mod secrets;
 mod select;
 mod site;

@@ -51,6 +51,18 @@ pub(crate) struct Parsed<'f> {
 }
 
 impl Parsed<'_> {
+    /// Returns the last line of the first entry that starts on a line.
+    pub(crate) fn last_line(self, line: usize) -> usize {
+        let start = self.text.line_start(line).unwrap_or_default();
+        let entries = &self.outline.entries;
+        let Some(entry) = entries.get(entries.partition_point(|it| it.key.start < start)) else {
+            return line;
+        };
+        // A block of text ends after its last newline.
+        let written = self.text.text().get(..entry.end).unwrap_or_default().trim_end();
+        self.text.line_at(written.len() as u32).max(line)
+    }
+
     pub(crate) fn listing(
         self,
         values: &[RootValue],
@@ -61,6 +73,12 @@ impl Parsed<'_> {
             None => values.iter().flat_map(RootValue::as_yaml).collect(),
         }
     }
+}
+
+/// The text of a file, and what it sets. Other crates cannot name it, and so cannot read the text.
+pub struct Contents<'f> {
+    pub(crate) text: &'f SourceFile,
+    pub(crate) values: Vec<RootValue>,
 }
 
 /// A root key's value as it is written, with its secrets marked.

@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use globset::{Glob, GlobSet};
-use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, SourceMap, did_you_mean};
+use strata_diagnostics::{
+    Code, Diagnostic, Diagnostics, SourceFile, SourceMap, ambiguous_name, did_you_mean, full_name,
+};
 use strata_expr::{Environment, ExprError, Names, Program, Stage, Type};
 use strata_hiera::{Facts, UnknownFact};
 use strata_value::{Key, Kind, Map, Value};
@@ -147,8 +149,9 @@ impl Selection {
     pub fn no_match(wanted: &str, names: &[&str]) -> Diagnostic {
         let error = Diagnostic::error(CODE, format!("no host matches `{wanted}`"));
         let names: Vec<_> = names.iter().map(|it| samples::label(it)).collect();
-        let in_full = names.iter().copied().find(|name| name.split('.').next() == Some(wanted));
-        if let Some(close) = in_full.or_else(|| did_you_mean(wanted, names.iter().copied())) {
+        if let Some(ambiguous) = ambiguous_name(CODE, wanted, &names) {
+            ambiguous
+        } else if let Some(close) = did_you_mean(wanted, names.iter().copied()) {
             error.hint(format!("did you mean `{close}`?"))
         } else {
             let example = names.first().copied().unwrap_or_default();
@@ -160,10 +163,11 @@ impl Selection {
         let mut is_selected = vec![self.names.is_empty(); names.len()];
         for (wanted, glob) in &self.names {
             let mut is_used = false;
+            let full = full_name(wanted, names.iter().map(|name| samples::label(name)));
             for (name, is_selected) in names.iter().zip(&mut is_selected) {
                 let label = samples::label(name);
                 let is_match = glob.as_ref().is_some_and(|glob| glob.is_match(label));
-                if name == wanted || label == wanted || is_match {
+                if name == wanted || Some(label) == full || is_match {
                     *is_selected = true;
                     is_used = true;
                 }

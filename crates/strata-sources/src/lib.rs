@@ -71,7 +71,7 @@ pub use http::{HttpFailure, Post, PostResponse};
 #[cfg(feature = "nats")]
 pub use nats::{Nats, NatsEntry, NatsFailure, NatsOptions};
 pub use project::{ConfigurationFiles, DecryptSops, ManifestFiles};
-pub use revision::{Commit, History, Revision, RevisionError, Version};
+pub use revision::{Blame, Commit, History, Revision, RevisionError, Version};
 #[cfg(feature = "s3")]
 pub use s3::{S3, S3Failure, S3Object};
 pub use strata_files::SourceError;

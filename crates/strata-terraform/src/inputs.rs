@@ -97,7 +97,7 @@ impl<'m> Assignments<'m> {
         {
             let span = entry.value.origin().address().map_or(Span::NONE, Span::at);
             let assigned = Ok(Assigned { value: entry.value.clone(), span });
-            all.set(&entry.key.to_string(), Setting { kind: "--var or --vars", span, assigned });
+            all.set(&entry.key.to_string(), Setting { kind: "--var or --scope", span, assigned });
         }
         all
     }

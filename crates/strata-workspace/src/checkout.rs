@@ -16,6 +16,7 @@ use strata_site::{AnyFleet, Fleet, Site, lint};
 use strata_sources::{RevisionError, Version as GitVersion};
 use strata_value::Value;
 
+use crate::hosts::new_host::in_environment;
 use crate::hosts::{SiteHosts, environment_of};
 use crate::modules::Modules;
 use crate::project::{self, Revisions, reading};
@@ -124,8 +125,18 @@ impl Checkout {
 
     /// Returns the same site with a further host, which comes last and has the name `shown`.
     pub fn with_new_host(&self, new: &NewHost, shown: &str) -> Result<Self, Report> {
-        let host = new.among(&self.all_hosts, &self.samples).map_err(unlocated)?.with_name(shown);
-        Ok(Self {
+        let host = new.among(&self.all_hosts, &self.samples).map_err(unlocated)?;
+        Ok(self.with_host(host.with_name(shown)))
+    }
+
+    /// Like [`Self::with_new_host`], for a copy of a host in one of the [environments](Self::environments).
+    #[must_use]
+    pub fn with_host_in(&self, environment: &str, host: &Facts, shown: &str) -> Self {
+        self.with_host(in_environment(host, environment).with_name(shown))
+    }
+
+    fn with_host(&self, host: Facts) -> Self {
+        Self {
             id: self.id.clone(),
             hosts: self.hosts.iter().cloned().chain([host]).collect(),
             all_hosts: Arc::clone(&self.all_hosts),
@@ -141,7 +152,7 @@ impl Checkout {
             fleet: OnceLock::new(),
             project: self.project.clone(),
             layered: OnceLock::new(),
-        })
+        }
     }
 
     /// Returns a fleet of one host, as if it were in another environment.

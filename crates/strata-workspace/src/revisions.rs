@@ -214,7 +214,7 @@ impl Workspace {
             hosts = self.hosts_of_samples(&samples)?;
         }
         let hosts: Arc<[_]> = new.iter().chain(&*hosts).cloned().collect();
-        if !hosts.iter().any(|host| names.iter().any(|name| is_named(host, name))) {
+        if names.iter().all(|name| label_among(&hosts, name).is_none()) {
             let selected = match &new {
                 Some(new) => [new.clone()].into(),
                 None => self.selected(&hosts)?,
@@ -292,7 +292,8 @@ impl Workspace {
     fn host_named(&self, name: &str, hosts: &[Facts]) -> Result<Facts, Diagnostics> {
         // A host may have facts in several environments.
         let preferred = self.environment().unwrap_or(DEFAULT_ENVIRONMENT);
-        let found = hosts.iter().filter(|host| is_named(host, name));
+        let label = label_among(hosts, name);
+        let found = hosts.iter().filter(|host| Some(samples::label(host_name(host))) == label);
         found.min_by_key(|host| environment_of(host) != preferred).cloned().ok_or_else(|| {
             let names: Vec<_> = hosts.iter().map(host_name).collect();
             let error = Selection::no_match(name, &names);
@@ -374,8 +375,10 @@ pub(crate) fn compare(
     Ok(Compared { diff, fleets, changes })
 }
 
-fn is_named(host: &Facts, name: &str) -> bool {
-    samples::label(host_name(host)) == samples::label(name)
+/// Returns the whole name of the host that a user means.
+fn label_among<'h>(hosts: &'h [Facts], name: &str) -> Option<&'h str> {
+    let labels = hosts.iter().map(|host| samples::label(host_name(host)));
+    strata_diagnostics::full_name(samples::label(name), labels)
 }
 
 /// Whether a version is named by something other than `HEAD` or the id of a commit.

@@ -25,6 +25,12 @@ impl Trace {
         self.layers.push(Layer { name, written: written.clone() });
     }
 
+    /// Lists the merged sections that have a value at a path, highest first, each with that value as written.
+    pub fn written_at(&self, path: &Path) -> Vec<(&str, &Value)> {
+        let layers = self.layers.iter().rev();
+        layers.filter_map(|layer| Some((layer.name.as_str(), path.get(&layer.written)?))).collect()
+    }
+
     /// Returns the name of the section that supplied the value with this path and origin.
     pub fn section_of(&self, path: &Path, origin: Origin) -> Option<&str> {
         let is_written =

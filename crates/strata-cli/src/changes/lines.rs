@@ -210,7 +210,7 @@ fn locations(
 ) -> String {
     let old = brief.locations_of(&edit.old, old_locations);
     let new = brief.locations_of(&edit.new, new_locations);
-    match (old.is_empty() || edit.kind == Kind::StillFails, new.is_empty()) {
+    match (old.is_empty() || old == new || edit.kind == Kind::StillFails, new.is_empty()) {
         (true, _) => new,
         (false, true) => format!("was {old}"),
         (false, false) => format!("{new}, was {old}"),

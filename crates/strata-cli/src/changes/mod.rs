@@ -16,8 +16,8 @@ use strata_site::diff::{Diff, Kind};
 
 use crate::global::Global;
 use crate::output::brief::{Brief, count, first_of, host_noun, painted};
-use crate::output::print_result;
 use crate::report::{Failure, Report, Status, one_line};
+use crate::terminal::{self, Lines};
 use lines::Line;
 
 /// GitHub takes 65,536 characters in a comment. The rest is for the text around the diff.
@@ -107,7 +107,8 @@ impl Changes<'_> {
         };
         let sections =
             || self.sections(options.stat, Brief { names: self.names, is_verbose: global.verbose });
-        let status = print_result(status, |out| match options.format {
+        let lines = Lines::wrapped_if(options.format == Format::Text);
+        let status = terminal::show(status, global, lines, |out| match options.format {
             Format::Text => self.text(sections(), options.stat, global, out),
             Format::Markdown => {
                 let limit = options.limit.unwrap_or(DEFAULT_LIMIT);

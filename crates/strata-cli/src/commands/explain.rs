@@ -1,39 +1,50 @@
 //! `strata explain`: prints the page for a message code.
 
-use std::io::{self, Write as _};
+use std::io;
 
-use strata_diagnostics::messages::{page, pages};
-use strata_diagnostics::{Diagnostic, did_you_mean};
+use strata_diagnostics::messages::{Page, page, pages};
+use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
 
 use crate::commands::completions::candidates;
-use crate::report::{Failure, Status};
+use crate::global::Global;
+use crate::report::{Failure, Status, one_line};
+use crate::terminal::{self, markdown};
 
 /// Explain a message code, with examples
 #[derive(clap::Args)]
 pub(crate) struct Args {
-    /// The code, for example `hcl-single-quote`; omit it to list all codes
+    /// The code, for example `hcl-single-quote`, or a rule of `lint`; omit it to list all codes
     #[arg(add = candidates::codes())]
     code: Option<String>,
 }
 
-pub(crate) fn run(args: &Args) -> Result<Status, Failure> {
-    let mut out = io::stdout().lock();
-    if let Some(code) = &args.code {
-        write!(out, "{}", page(code).ok_or_else(|| no_page(code))?.markdown())?;
-    } else {
-        for page in pages() {
-            writeln!(out, "{:<26} {}", page.code, page.title)?;
+pub(crate) fn run(args: &Args, global: Global) -> Result<Status, Failure> {
+    let text = match (&args.code, terminal::columns()) {
+        (Some(code), Some(columns)) => {
+            markdown::render(&find(code)?.markdown(), columns, global.colors(&io::stdout()))
         }
-    }
-    out.flush()?;
+        (Some(code), None) => find(code)?.markdown(),
+        (None, _) => {
+            let lines: Vec<_> =
+                pages().map(|it| format!("{:<26} {}\n", it.code, it.title)).collect();
+            lines.concat()
+        }
+    };
+    terminal::show_text(&text, global)?;
     Ok(Status::Success)
 }
 
-fn no_page(code: &str) -> Failure {
-    let found = Diagnostic::error("usage", format!("unknown code `{code}`"));
-    let found = match did_you_mean(code, pages().map(|page| page.code)) {
-        Some(close) => found.hint(format!("did you mean `{close}`?")),
-        None => found.hint("`strata explain` lists all codes"),
+/// Takes a code, the name of a rule, or the start of a message such as `error[io]:`.
+fn find(typed: &str) -> Result<&'static Page, Diagnostics> {
+    let code = typed.split(['[', ']']).nth(1).unwrap_or(typed);
+    if let Some(page) = page(code).or_else(|| page(&format!("lint-{code}"))) {
+        return Ok(page);
+    }
+    let codes = || pages().map(|page| page.code);
+    let with_family = codes().find(|it| it.split_once('-').is_some_and(|(_, name)| name == code));
+    let hint = match with_family.or_else(|| did_you_mean(code, codes())) {
+        Some(close) => format!("did you mean `{close}`?"),
+        None => "`strata explain` lists all codes".to_owned(),
     };
-    Failure::Usage(found.into())
+    Err(Diagnostic::error("usage", format!("unknown code `{}`", one_line(code))).hint(hint).into())
 }

@@ -10,24 +10,23 @@ use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
 use strata_files::path::PathExt as _;
 
 use super::completions::candidates;
+use crate::help::{self, Length};
 use crate::report::{Failure, Report, Status};
 
 /// Print a manual page, or write them all
 #[derive(clap::Args)]
-#[command(
-    after_help = "Examples:\n  strata man lookup | man -l -\n  strata man --out ~/.local/share/man/man1"
-)]
 pub(crate) struct Args {
     /// The command, for example `lookup` or `bundle show`; omit it for the main page
     #[arg(add = candidates::commands())]
     command: Vec<String>,
-    /// Write every page into this directory, replacing earlier versions
-    #[arg(long, value_name = "DIR", conflicts_with = "command")]
+    /// Write every page into this directory; it replaces earlier versions
+    #[arg(long = "out-dir", alias = "out", value_name = "DIR", conflicts_with = "command")]
     out: Option<PathBuf>,
 }
 
 pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
-    let mut strata = crate::Cli::command().disable_help_subcommand(true);
+    let mut strata =
+        help::with_help(crate::Cli::command(), Length::Manual).disable_help_subcommand(true);
     strata.build();
     if let Some(directory) = &args.out {
         let Err(error) = fs::create_dir_all(directory).and_then(|()| write_all(&strata, directory))
@@ -37,7 +36,7 @@ pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
         let error =
             Diagnostic::error("io", format!("cannot write to `{}`: {error}", directory.slashed()));
         return Ok(report.errors(
-            &error.hint("give `--out` a directory that you can write to").into(),
+            &error.hint("give `--out-dir` a directory that you can write to").into(),
             &strata_diagnostics::SourceMap::default(),
         ));
     }

@@ -13,6 +13,7 @@ use crate::global::Global;
 use crate::input;
 use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status, one_line};
+use crate::terminal::{self, Lines};
 
 /// Find attributes, blocks and keys in HCL, YAML and JSON files
 ///
@@ -34,7 +35,7 @@ pub(crate) struct Args {
     files: Vec<PathBuf>,
     /// Keep the matches for which an HCL expression is true, for example `count > 1`. Its names are the
     /// attributes of the match, or null. `self` is the value, and `match` the whole record
-    #[arg(long = "where", value_name = "CONDITION")]
+    #[arg(long = "if", alias = "where", value_name = "CONDITION")]
     condition: Option<String>,
     #[command(flatten)]
     selection: FileOptions,
@@ -75,7 +76,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     let status =
         if errors.has_errors() { Status::of_errors(&errors, &["io"]) } else { Status::Success };
     if args.format == Some(Format::Table) {
-        return output::print_result(status, |out| {
+        return terminal::show(status, global, Lines::Verbatim, |out| {
             records.iter().try_for_each(|it| writeln!(out, "{}", line(it)))
         });
     }

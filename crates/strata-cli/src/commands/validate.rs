@@ -1,11 +1,12 @@
 //! `strata validate`: compiles without writing bundles.
 
-use std::io::{self, Write as _};
+use std::fmt::Write as _;
 use std::path::Path;
 use std::sync::Arc;
 
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_hiera::{PlaceRow, Standing};
 use strata_manifest::{self as manifest, Explanation};
 use strata_workspace::Settings;
 use strata_workspace::hosts::is_fleet;
@@ -13,42 +14,40 @@ use strata_workspace::hosts::is_fleet;
 use crate::configuration::{Fleet, HostArgs, Project, ProjectArgs, show};
 use crate::global::Global;
 use crate::interrupt;
+use crate::output::brief::painted;
 use crate::output::{self, Format};
-use crate::report::{Failure, Report, Status};
+use crate::report::{Failure, Report, Status, one_line};
+use crate::terminal;
 
 /// Check a configuration and its layers for one or more hosts
 ///
 /// Checks each layer that the facts select against the variable types. Then merges and evaluates as
 /// `compile` does, but writes nothing. Warns about properties that `apply` would refuse.
 ///
-/// `--explain-inputs` shows where each value comes from, without showing the value.
+/// `--explain` shows where each value comes from, without showing the value.
 #[derive(clap::Args, Debug)]
-#[command(after_help = EXAMPLES)]
 pub(crate) struct Args {
     #[command(flatten)]
     project: ProjectArgs,
     #[command(flatten)]
     host: HostArgs,
-    /// Show which source supplies each input, and which sources it shadows
-    #[arg(long, conflicts_with = "hosts", help_heading = "Explanation")]
+    /// Show which source supplies each input; also those that it shadows
+    #[arg(long, group = "explanation", conflicts_with = "hosts", help_heading = "Explanation")]
+    explain: bool,
+    /// Like `--explain`, with one line for each input, for scripts
+    #[arg(long, group = "explanation", conflicts_with = "hosts", help_heading = "Explanation")]
     explain_inputs: bool,
     /// Also list the optional layers that are missing
-    #[arg(long, requires = "explain_inputs", help_heading = "Explanation")]
+    #[arg(long, requires = "explanation", help_heading = "Explanation")]
     explain_skipped_layers: bool,
     /// Output format of the explanation
     #[arg(long, value_enum, default_value_t = Form::Text, help_heading = "Explanation")]
     format: Form,
 }
 
-const EXAMPLES: &str = "\
-Examples:
-  strata validate . --facts facts/web1.json --data-hierarchy layers/hierarchy.yaml
-  strata validate . --facts facts/web1.json --data-hierarchy layers/hierarchy.yaml --explain-inputs
-  strata validate . --hosts facts --data-hierarchy layers/hierarchy.yaml";
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Form {
-    /// One line per path
+    /// Text
     Text,
     /// JSON
     Json,
@@ -64,11 +63,15 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
 
 impl Args {
     pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
-        let (one, is_selected) =
-            (self.explain_inputs.then_some("--explain-inputs"), self.host.is_selected());
+        let one = self.explains().then_some("--explain");
+        let is_selected = self.host.is_selected();
         self.project.take_from(site);
         self.host = self.host.in_site(site, one, |facts| !is_selected && is_fleet(facts))?;
         Ok(self)
+    }
+
+    const fn explains(&self) -> bool {
+        self.explain || self.explain_inputs
     }
 
     fn run(
@@ -118,7 +121,7 @@ impl Args {
             Ok(facts) => facts,
             Err(failure) => return Ok(Err(failure)),
         };
-        if !self.explain_inputs {
+        if !self.explains() {
             return Ok(project.validate("", &facts).map(drop));
         }
         let (explanation, compiled) = project.explain(&facts, self.explain_skipped_layers);
@@ -130,13 +133,40 @@ impl Args {
 
     fn print(&self, explanation: &Explanation, global: Global) -> Result<(), Failure> {
         match self.format {
-            Form::Text => {
-                let mut out = io::stdout().lock();
-                out.write_all(explanation.to_text().as_bytes())?;
-                out.flush()?;
-                Ok(())
-            }
+            Form::Text if self.explain => terminal::show_text(&table(explanation, global), global),
+            Form::Text => terminal::show_text(&explanation.to_text(), global),
             Form::Json => output::print(&explanation.to_json(), Format::Json, global),
         }
     }
+}
+
+/// Lays out the sources as every `--explain` does.
+fn table(explanation: &Explanation, global: Global) -> String {
+    let color = global.colors(&std::io::stdout());
+    let row = |standing, outcome: &str, source: &str| {
+        PlaceRow::new(standing, outcome.to_owned(), source.to_owned(), String::new())
+    };
+    let mut text = String::new();
+    let mut write = |heading: &str, rows: &[PlaceRow]| {
+        let _ = writeln!(text, "{}", painted(&one_line(heading), "1", color));
+        for line in PlaceRow::lines(rows, color) {
+            let _ = writeln!(text, "  {line}");
+        }
+    };
+    for input in explanation.paths() {
+        let mut rows = Vec::new();
+        rows.extend(input.selected.map(|source| row(Standing::Counts, "won", source)));
+        rows.extend(input.removed_by.map(|source| row(Standing::Counts, "removed by", source)));
+        rows.extend(input.shadowed.iter().map(|source| row(Standing::Lost, "shadowed", source)));
+        if rows.is_empty() {
+            rows.push(row(Standing::Absent, "(sensitive)", ""));
+        }
+        write(&input.path.to_string(), &rows);
+    }
+    let missing = |layer| row(Standing::Absent, "file missing", layer);
+    let skipped: Vec<_> = explanation.skipped_layers().map(missing).collect();
+    if !skipped.is_empty() {
+        write("optional layers", &skipped);
+    }
+    text
 }

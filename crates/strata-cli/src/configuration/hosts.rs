@@ -47,7 +47,7 @@ impl HostArgs {
             let facts = site.existing_facts()?.ok_or_else(|| {
                 Diagnostic::error("usage", "no facts given")
                     .note("`strata facts` prints the facts of the host that it runs on")
-                    .hint("add `--facts FILE` or `--hosts DIR`, or set `facts` in strata.toml")
+                    .hint("add `--facts PATH`, or set `facts` in strata.toml")
             })?;
             if one.is_none() && wants_all(&facts) {
                 self.from.hosts = Some(facts);
@@ -206,7 +206,7 @@ pub(super) fn is_file_name(name: &str) -> bool {
 fn nameless(source: &str) -> Diagnostic {
     let message = format!("a host in `{source}` has no name, or one that is not a valid file name");
     Diagnostic::error("manifest-hosts", message)
-        .hint("give each host its `certname`, or use `--facts` for a single host")
+        .hint("give each host its `certname`, or pass a directory with one `HOST.json` each")
 }
 
 pub(super) fn failure(diagnostics: Diagnostics) -> Failure {

@@ -32,7 +32,7 @@ pub(crate) struct ProjectArgs {
     #[arg(long, value_name = "FILE", help_heading = "Data")]
     data_hierarchy: Option<PathBuf>,
     /// A YAML or JSON file of variables, which replace those from the layers
-    #[arg(long, value_name = "FILE", help_heading = "Data")]
+    #[arg(long = "var-file", alias = "vars-file", value_name = "FILE", help_heading = "Data")]
     vars_file: Option<PathBuf>,
     /// Treat warnings about resources as errors
     #[arg(long)]
@@ -68,11 +68,11 @@ pub(crate) struct HostArgs {
 #[derive(clap::Args, Debug)]
 #[group(multiple = false)]
 pub(crate) struct HostSource {
-    /// One host's facts, from `facter`, `puppet facts` or `puppet query`; `-` is standard input
-    #[arg(long, value_name = "FILE", help_heading = "Hosts")]
+    /// The facts of one or more hosts: output of `strata facts`, `facter` or `puppet query`, `-` for standard
+    /// input, or a directory of `HOST.json`, `.yaml` or `.yml` files
+    #[arg(short, long, value_name = "PATH", help_heading = "Hosts")]
     pub(crate) facts: Option<PathBuf>,
-    /// Facts for many hosts: output of `puppet query`, or a directory of `HOST.json`, `.yaml` or
-    /// `.yml` files
-    #[arg(long, value_name = "FACTS_DIR", help_heading = "Hosts")]
+    /// Like `--facts`, but always for many hosts
+    #[arg(long, value_name = "PATH", hide = true)]
     pub(crate) hosts: Option<PathBuf>,
 }

@@ -51,7 +51,7 @@ impl HostArgs {
             Some(from) if !is_empty(from) => self.listed(from, sources)?,
             _ => Vec::new(),
         };
-        // `web1` for `web1.example.com` is a mistake, and must not lose that host its facts.
+        // `web1` stands for `web1.example.com`, and must not lose that host its facts.
         let is_new = |name: &String| {
             !Selection::is_glob(name) && !known.iter().any(|host| is_same_host(&host.name, name))
         };
@@ -64,7 +64,7 @@ impl HostArgs {
         if select.is_given() || new.is_empty() {
             if known.is_empty() {
                 let error = Diagnostic::error("usage", "selecting hosts needs their facts");
-                let hint = "name each host with `--node NAME`, or pass `--hosts DIR`";
+                let hint = "name each host with `--node NAME`, or pass `--facts DIR`";
                 return Err(Failure::of_configuration(error.hint(hint)));
             }
             hosts = selected(&select, known, sources)?;
@@ -95,7 +95,7 @@ impl HostArgs {
         let mut hosts = Vec::new();
         if self.has_condition() {
             let from = self.path(site)?.ok_or_else(|| {
-                let hint = "add `--hosts DIR`, or set `facts` in strata.toml";
+                let hint = "add `--facts DIR`, or set `facts` in strata.toml";
                 Diagnostic::error("usage", "`--where` needs facts").hint(hint)
             })?;
             hosts = self.listed(&from, sources).map_err(|failure| {

@@ -47,7 +47,7 @@ pub(crate) fn all_functions() -> &'static Functions {
 
 pub(super) fn no_module(directory: &str) -> Diagnostics {
     Diagnostic::error("usage", format!("there is no Terraform module in `{directory}`"))
-        .hint("name a directory with `.tf` files, or use `--vars` and `--var` outside a module")
+        .hint("name a directory with `.tf` files, or use `--scope` and `--var` outside a module")
         .into()
 }
 

@@ -1,4 +1,4 @@
-//! Reads the files of `--vars`.
+//! Reads the files of `--scope`.
 
 use std::path::Path;
 
@@ -49,7 +49,7 @@ fn yaml(file: &SourceFile) -> Result<Value, Diagnostics> {
     if document.documents > 1 {
         let message = format!("`{}` contains {} documents", file.name(), document.documents);
         return Err(Diagnostic::error("vars-documents", message)
-            .hint("put each document in its own file, and pass each with `--vars`")
+            .hint("put each document in its own file, and pass each with `--scope`")
             .into());
     }
     let data = &document.value;

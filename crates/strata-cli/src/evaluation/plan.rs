@@ -27,7 +27,7 @@ pub(crate) struct Plan {
 }
 
 impl Plan {
-    /// Reads a module from the disk, or from a revision. `given` are the names of `--vars` and `--var`.
+    /// Reads a module from the disk, or from a revision. `given` are the names of `--scope` and `--var`.
     pub(crate) fn of(
         directory: &Path,
         revision: Option<Arc<dyn Files>>,

@@ -11,7 +11,13 @@ use super::{Text, compile, file, scope};
 #[derive(clap::Args, Debug)]
 pub(crate) struct Variables {
     /// A YAML, JSON or HCL file of variables; repeatable, and the last file wins
-    #[arg(long, value_name = "FILE", help_heading = "Variables")]
+    #[arg(
+        short = 's',
+        long = "scope",
+        alias = "vars",
+        value_name = "FILE",
+        help_heading = "Variables"
+    )]
     vars: Vec<PathBuf>,
     /// Set a variable, for example `port=80` or `name='"web"'`; it can use and override those from
     /// files and earlier options

@@ -1,4 +1,4 @@
-//! The `--where` of `edit` and `query`, and the records that it tests.
+//! The `--if` of `edit` and `query`, and the records that it tests.
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span};
 use strata_edit::select::Found;
@@ -38,7 +38,7 @@ impl Trial {
 
 impl Condition {
     pub(crate) fn new(text: &str, sources: &SourceMap) -> Result<Self, Diagnostics> {
-        let (file, tree) = (sources.add("--where", text.into()), Text::Expression.parse(text));
+        let (file, tree) = (sources.add("--if", text.into()), Text::Expression.parse(text));
         let expression = compile(&tree, &file)?;
         let syntax = tree.root().expressions().filter_map(ast::Expression::cast);
         let references = syntax.flat_map(|it| variables(schema::Expression::Native(it)));

@@ -7,10 +7,18 @@ use strata_value::Value;
 
 use crate::report::one_line;
 
-/// The most characters of a value, unless `--verbose` is given.
-const WIDTH: usize = 100;
 const MAX_NAMES: usize = 5;
 const MAX_LOCATIONS: usize = 3;
+
+/// The columns that a report is laid out for.
+pub(crate) fn width() -> usize {
+    crate::terminal::columns().unwrap_or(100)
+}
+
+/// The most characters of a value, unless `--verbose` is given. On a terminal, it fits an indented line.
+fn value_width() -> usize {
+    crate::terminal::columns().map_or(100, |columns| columns - 16)
+}
 
 /// Formats the parts of a report.
 #[derive(Clone, Copy)]
@@ -55,7 +63,8 @@ impl Brief<'_> {
         const CONTEXT: usize = 20;
         let [a, b] = values.map(text);
         let same = a.chars().zip(b.chars()).take_while(|(a, b)| a == b).count();
-        let skipped = if self.is_verbose || same < WIDTH - CONTEXT { 0 } else { same - CONTEXT };
+        let skipped =
+            if self.is_verbose || same < value_width() - CONTEXT { 0 } else { same - CONTEXT };
         let start = if skipped == 0 { "" } else { "…" };
         [a, b].map(|text| {
             self.cut(&start.chars().chain(text.chars().skip(skipped)).collect::<String>())
@@ -82,7 +91,7 @@ impl Brief<'_> {
     }
 
     pub(crate) fn cut(self, text: &str) -> String {
-        match text.char_indices().nth(WIDTH).filter(|_| !self.is_verbose) {
+        match text.char_indices().nth(value_width()).filter(|_| !self.is_verbose) {
             Some((end, _)) => format!("{}…", &text[..end]),
             None => text.to_owned(),
         }

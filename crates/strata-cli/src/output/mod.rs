@@ -23,6 +23,7 @@ pub(crate) use number::exact_numbers;
 
 use crate::global::Global;
 use crate::report::{Failure, Status};
+use crate::terminal::{self, Lines, Screen};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Format {
@@ -72,23 +73,20 @@ pub(crate) fn value(value: &Value, format: Format, style: Style) -> Result<Strin
 
 /// Pretty-prints if standard output is a terminal.
 pub(crate) fn print(value: &Value, format: Format, global: Global) -> Result<(), Failure> {
-    let mut out = io::stdout().lock();
     let text = self::value(value, format, Style::of_stdout(global))?;
-    out.write_all(text.as_bytes())?;
-    out.flush()?;
-    Ok(())
+    let mut screen = Screen::new(global, Lines::Verbatim);
+    screen.write_all(text.as_bytes())?;
+    Ok(screen.finish()?)
 }
 
-/// Writes a result whose status matters even if the reader leaves early, as in `strata diff | head`.
+/// Like [`terminal::show`], for a command that changes something and must not wait for a pager.
 pub(crate) fn print_result(
     status: Status,
     write: impl FnOnce(&mut dyn io::Write) -> io::Result<()>,
 ) -> Result<Status, Failure> {
     let mut out = io::BufWriter::with_capacity(1 << 16, io::stdout().lock());
-    match write(&mut out).and_then(|()| out.flush()) {
-        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(error.into()),
-        _ => Ok(status),
-    }
+    terminal::unless_unread(write(&mut out).and_then(|()| out.flush()))?;
+    Ok(status)
 }
 
 fn cannot(format: &str, why: impl std::fmt::Display) -> Diagnostics {

@@ -34,6 +34,8 @@ mod guard;
 mod manual;
 mod pages;
 mod piped;
+#[cfg(unix)]
+mod screen;
 #[cfg(target_os = "linux")]
 mod secrets;
 mod servers;
@@ -77,6 +79,8 @@ fn main() -> ExitCode {
     trials.extend(piped::trials());
     #[cfg(unix)]
     trials.extend(terminal::trials());
+    #[cfg(unix)]
+    trials.extend(screen::trials());
     #[cfg(target_os = "linux")]
     trials.extend(secrets::trials());
     #[cfg(target_os = "linux")]

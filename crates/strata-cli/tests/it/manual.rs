@@ -2,8 +2,10 @@
 //!
 //! A `console` block has commands, each followed by its standard output and then its standard
 //! error. A last line `…` omits the rest. A page starts in a scratch directory with a copy of
-//! `examples`, and `cd DIR` holds for the rest of the page. The only other commands are `strata`,
+//! `examples`, and `cd DIR` holds for the rest of the page. The only other commands are `strata`, `git`,
 //! `cat FILE`, `mkdir [-p] DIR…` and `sed -i SCRIPT FILE`. For `strata diff`, the copy is committed.
+//!
+//! A block whose info string ends in a file name, as in ` ```yaml layers/common.yaml `, is written to that file.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -55,17 +57,14 @@ pub(crate) fn with_current_output(text: &str) -> Result<String, Failed> {
     let scratch = copy.path().canonicalize()?;
     succeed(Command::new("cp").arg("-R").args([&root().join("examples"), &scratch]))?;
     if text.contains("\n$ strata diff") {
-        let user = "-c user.name=T -c user.email=t@example.com -c commit.gpgsign=false";
-        for arguments in ["init -q", "add -A", &format!("{user} commit -qnm Examples")] {
-            let mut git = Command::new("git");
-            // A hook that runs the tests would point git to this project.
-            git.env_clear().envs(std::env::vars_os().filter(|(name, _)| name == "PATH"));
-            succeed(git.args(arguments.split(' ')).current_dir(&scratch))?;
+        for line in ["init -q", "add -A", "commit -qnm Examples"] {
+            git(&line.split(' ').collect::<Vec<_>>(), &scratch)?;
         }
     }
     let mut directory = scratch.clone();
     let mut parts = text.split(FENCE);
     let mut page = parts.next().unwrap_or_default().to_owned();
+    write_files(&page, &directory, &scratch)?;
     for part in parts {
         let (block, prose) = part.split_once("\n```").ok_or("a block is not closed")?;
         page.push_str(FENCE);
@@ -80,9 +79,23 @@ pub(crate) fn with_current_output(text: &str) -> Result<String, Failed> {
             page.extend(["\n$ ", command]);
             page.extend(lines.into_iter().flat_map(|line| ["\n", line]));
         }
+        write_files(prose, &directory, &scratch)?;
         page.extend(["\n```", prose]);
     }
     Ok(page)
+}
+
+fn write_files(prose: &str, directory: &Path, scratch: &Path) -> Result<(), Failed> {
+    // Every second part is the inside of a block.
+    for block in prose.split("\n```").skip(1).step_by(2) {
+        let (info, content) = block.split_once('\n').unwrap_or((block, ""));
+        if let Some((_, name)) = info.split_once(' ') {
+            let path = inside(&directory.join(name), scratch)?;
+            fs::create_dir_all(path.parent().unwrap_or(scratch))?;
+            fs::write(path, format!("{content}\n"))?;
+        }
+    }
+    Ok(())
 }
 
 fn run(command: &str, directory: &mut PathBuf, scratch: &Path) -> Result<String, Failed> {
@@ -100,6 +113,7 @@ fn run(command: &str, directory: &mut PathBuf, scratch: &Path) -> Result<String,
             Ok(String::new())
         }
         ["cat", path] => Ok(fs::read_to_string(directory.join(path))?),
+        ["git", arguments @ ..] => git(arguments, directory),
         ["sed", "-i", script, path] => {
             succeed(
                 Command::new("sed")
@@ -120,6 +134,18 @@ fn run(command: &str, directory: &mut PathBuf, scratch: &Path) -> Result<String,
         }
         _ => Err(format!("cannot run `{command}`").into()),
     }
+}
+
+fn git(arguments: &[&str], directory: &Path) -> Result<String, Failed> {
+    let mut git = Command::new("git");
+    // A hook that runs the tests would point git to this project.
+    git.env_clear().envs(std::env::vars_os().filter(|(name, _)| name == "PATH"));
+    git.args("-c user.name=T -c user.email=t@example.com -c commit.gpgsign=false".split(' '));
+    let output = git.args(arguments).current_dir(directory).output()?;
+    if !output.status.success() {
+        return Err(String::from_utf8_lossy(&output.stderr).into());
+    }
+    Ok(String::from_utf8(output.stdout)?)
 }
 
 fn succeed(command: &mut Command) -> Result<(), Failed> {

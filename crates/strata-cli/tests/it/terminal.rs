@@ -10,7 +10,7 @@ use rexpect::session::{PtySession, spawn_with_options};
 use tempfile::TempDir;
 
 /// Generous, to allow for a busy machine.
-const TIMEOUT_MS: u64 = 30_000;
+pub(crate) const TIMEOUT_MS: u64 = 30_000;
 
 const UP: &str = "\x1b[A";
 

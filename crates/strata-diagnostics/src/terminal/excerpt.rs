@@ -33,11 +33,18 @@ pub(super) struct LineLabel<'d> {
     range: Range<usize>,
     pub(super) message: &'d str,
     pub(super) primary: bool,
+    /// Whether the values in its file are left out.
+    is_masked: bool,
 }
 
 impl<'d> LineLabel<'d> {
     /// Resolves a label to its first line. An empty span is widened to a token.
-    pub(super) fn of(label: &'d Label, primary: bool, sources: &SourceMap) -> Option<Self> {
+    pub(super) fn of(
+        label: &'d Label,
+        primary: bool,
+        sources: &SourceMap,
+        shows_values: bool,
+    ) -> Option<Self> {
         let (file, range) = sources.resolve(label.span)?;
         let (line, column) = file.line_column(range.start as u32);
         let line_start = file.line_start(line)?;
@@ -51,14 +58,15 @@ impl<'d> LineLabel<'d> {
             start + text[start..end].trim_end().len()
         };
         let range = start..end;
-        let range = if file.hides_values() { DataLine::of(text).map_range(range) } else { range };
-        Some(Self { file, line, column, range, message: &label.message, primary })
+        let is_masked = file.hides_values() && !shows_values;
+        let range = if is_masked { DataLine::of(text).map_range(range) } else { range };
+        Some(Self { file, line, column, range, message: &label.message, primary, is_masked })
     }
 }
 
-fn shown(file: &SourceFile, line: usize) -> Cow<'_, str> {
+fn shown(file: &SourceFile, line: usize, is_masked: bool) -> Cow<'_, str> {
     let line = file.line(line).unwrap_or("");
-    if file.hides_values() { DataLine::of(line).text.into() } else { line.into() }
+    if is_masked { DataLine::of(line).text.into() } else { line.into() }
 }
 
 /// Guesses the length of the first token, which ends at a closing quote or bracket, whitespace or
@@ -119,6 +127,7 @@ pub(super) fn excerpts(locations: Vec<LineLabel<'_>>) -> Vec<Excerpt<'_>> {
 /// An excerpt whose lines are selected but not yet cropped.
 struct Draft<'d> {
     file: Arc<SourceFile>,
+    is_masked: bool,
     /// The visible byte range of each line, by line number.
     windows: BTreeMap<usize, Range<usize>>,
     locations: Vec<LineLabel<'d>>,
@@ -127,7 +136,12 @@ struct Draft<'d> {
 impl<'d> Draft<'d> {
     fn new(location: LineLabel<'d>) -> Self {
         let file = Arc::clone(&location.file);
-        let mut draft = Self { file, windows: BTreeMap::new(), locations: Vec::new() };
+        let mut draft = Self {
+            file,
+            is_masked: location.is_masked,
+            windows: BTreeMap::new(),
+            locations: Vec::new(),
+        };
         draft.add(location);
         draft
     }
@@ -137,14 +151,14 @@ impl<'d> Draft<'d> {
             && self.windows.keys().all(|line| line.abs_diff(location.line) <= MAX_LINE_GAP)
             && self.windows.get(&location.line).is_none_or(|window| {
                 // A label can point at the end of a line, but not at a cropped edge.
-                let line_len = shown(&self.file, location.line).len();
+                let line_len = shown(&self.file, location.line, self.is_masked).len();
                 let start = location.range.start;
                 window.contains(&start) || start == line_len && window.end == line_len
             })
     }
 
     fn add(&mut self, location: LineLabel<'d>) {
-        let text = shown(&self.file, location.line);
+        let text = shown(&self.file, location.line, self.is_masked);
         self.windows.entry(location.line).or_insert_with(|| window(&text, location.range.start));
         self.locations.push(location);
     }
@@ -156,7 +170,7 @@ impl<'d> Draft<'d> {
         // The offset in `text` of each line's window.
         let mut bases = BTreeMap::new();
         for number in first_line..=last_line {
-            let line = shown(&self.file, number);
+            let line = shown(&self.file, number, self.is_masked);
             if let Some(window) = self.windows.get(&number) {
                 bases.insert(number, push_cropped(&mut text, &line, window.clone()));
             } else if self.is_between(number) {

@@ -18,8 +18,27 @@ const MAX_LABELS: usize = 20;
 /// A fix that changes or adds more lines than this shows only its title.
 const MAX_FIX_LINES: usize = 20;
 
-pub(crate) fn render(diagnostic: &Diagnostic, sources: &SourceMap, color: bool) -> String {
-    let locations = locations(diagnostic, sources);
+/// The choices for [`Diagnostic::for_terminal`].
+#[derive(Clone, Copy, Debug, Default)]
+#[non_exhaustive]
+pub struct Look {
+    /// Whether to use escape codes.
+    pub color: bool,
+    /// The columns that an excerpt must fit into.
+    pub width: Option<usize>,
+    /// Whether the caller knows that the quoted lines have no secret. A private file is still not quoted.
+    pub shows_values: bool,
+}
+
+impl Diagnostic {
+    /// Renders it with its excerpts. The text may lack its last newline.
+    pub fn for_terminal(&self, sources: &SourceMap, look: Look) -> String {
+        render(self, sources, look)
+    }
+}
+
+fn render(diagnostic: &Diagnostic, sources: &SourceMap, look: Look) -> String {
+    let locations = locations(diagnostic, sources, look.shows_values);
     let primary_file = locations.first().map(|location| Arc::clone(&location.file));
     let (hidden, shown): (Vec<_>, Vec<_>) = locations
         .into_iter()
@@ -55,8 +74,9 @@ pub(crate) fn render(diagnostic: &Diagnostic, sources: &SourceMap, color: bool) 
         (Some(fix), None) => report.push(main.element(Level::HELP.message(visible(&fix.title)))),
         (None, _) => report.push(main),
     }
-    let renderer = if color { Renderer::styled() } else { Renderer::plain() };
-    let text = headers.substitute(&renderer.term_width(WIDTH + WIDTH / 2).render(&report));
+    let renderer = if look.color { Renderer::styled() } else { Renderer::plain() };
+    let width = look.width.unwrap_or(WIDTH + WIDTH / 2);
+    let text = headers.substitute(&renderer.term_width(width).render(&report));
     if primary_file.is_none() { without_gutter(&text) } else { text }
 }
 
@@ -153,13 +173,17 @@ fn title(diagnostic: &Diagnostic) -> Title<'_> {
     level.primary_title(visible(&diagnostic.message)).id(diagnostic.code)
 }
 
-fn locations<'d>(diagnostic: &'d Diagnostic, sources: &SourceMap) -> Vec<LineLabel<'d>> {
+fn locations<'d>(
+    diagnostic: &'d Diagnostic,
+    sources: &SourceMap,
+    shows_values: bool,
+) -> Vec<LineLabel<'d>> {
     let primary = diagnostic.primary.iter().map(|label| (label, true));
     let others = diagnostic.labels.iter().map(|label| (label, false));
     primary
         .chain(others)
         .take(MAX_LABELS)
-        .filter_map(|(label, primary)| LineLabel::of(label, primary, sources))
+        .filter_map(|(label, primary)| LineLabel::of(label, primary, sources, shows_values))
         .collect()
 }
 

@@ -115,6 +115,8 @@ impl<'e> Evaluator<'e> {
     }
 
     /// Evaluates a node whose result cannot be borrowed.
+    ///
+    /// Each level of an expression has this frame on the stack, so the arms keep no values of their own.
     fn computed(&mut self, id: ExprId, kind: &'e ExprKind) -> EvalResult<Value> {
         match kind {
             ExprKind::Constant(_)
@@ -147,24 +149,31 @@ impl<'e> Evaluator<'e> {
             }
             ExprKind::Pointer { pointer, .. } => Ok(self.pointer(*pointer)),
             ExprKind::Let { slot, value, body, .. } => {
-                let value = self.element(*value)?;
-                self.locals[*slot as usize] = value;
-                self.value(*body)
+                self.with_local(*slot as usize, *value, *body)
             }
-            ExprKind::Sequence(all) => {
-                let mut last = Value::NULL;
-                for id in self.tree.list(*all) {
-                    last = self.value(*id)?;
-                }
-                Ok(last)
-            }
-            ExprKind::Conditional { condition, yes, no } => {
-                let branch = if self.truth(*condition)? { *yes } else { *no };
-                self.value(branch)
-            }
+            ExprKind::Sequence(all) => self.sequence(self.tree.list(*all)),
+            ExprKind::Conditional { condition, yes, no } => self.choose(*condition, *yes, *no),
             ExprKind::List(list) => self.list(id, self.tree.list(*list)),
             ExprKind::Map(list) => self.map(id, self.tree.list(*list)),
         }
+    }
+
+    fn with_local(&mut self, slot: usize, value: ExprId, body: ExprId) -> EvalResult<Value> {
+        self.locals[slot] = self.element(value)?;
+        self.value(body)
+    }
+
+    fn sequence(&mut self, steps: &[ExprId]) -> EvalResult<Value> {
+        let mut last = Value::NULL;
+        for step in steps {
+            last = self.value(*step)?;
+        }
+        Ok(last)
+    }
+
+    fn choose(&mut self, condition: ExprId, yes: ExprId, no: ExprId) -> EvalResult<Value> {
+        let branch = if self.truth(condition)? { yes } else { no };
+        self.value(branch)
     }
 
     /// Inspects a value and taints the evaluation with its marks.

@@ -1,6 +1,6 @@
 //! Selects one host by name.
 
-use strata_diagnostics::{Diagnostic, did_you_mean};
+use strata_diagnostics::{Diagnostic, ambiguous_name, did_you_mean, full_name};
 
 use super::{Host, Hosts};
 use crate::code;
@@ -21,17 +21,19 @@ impl Hosts {
             choose(&self.all.iter().map(name).collect::<Vec<_>>(), wanted, source)?
         };
         let host = self.all.swap_remove(at);
-        Ok(Host { name: wanted.map(str::to_owned).or(host.name), ..host })
+        let given = if is_clear { wanted.map(str::to_owned) } else { None };
+        Ok(Host { name: given.or(host.name), ..host })
     }
 }
 
-/// Returns the index of `wanted` in `names`. `source` names the file or directory in errors.
+/// Returns the index of `wanted` in `names`, or of the only name that it is short for. `source` names the file or directory in errors.
 pub fn choose(
     names: &[&str],
     wanted: Option<&str>,
     source: &str,
 ) -> Result<usize, Box<Diagnostic>> {
-    let found = wanted.and_then(|wanted| names.iter().position(|name| *name == wanted));
+    let full = wanted.and_then(|wanted| full_name(wanted, names.iter().copied()));
+    let found = names.iter().position(|name| Some(*name) == full);
     found.ok_or_else(|| Box::new(no_host_chosen(names, wanted, source)))
 }
 
@@ -52,6 +54,9 @@ fn no_host_chosen(names: &[&str], wanted: Option<&str>, source: &str) -> Diagnos
             .note(there)
             .hint("select one with `--node NAME`");
     };
+    if let Some(error) = ambiguous_name(code::HOST, wanted, names) {
+        return error;
+    }
     let message = format!("`{source}` has no facts for the host `{wanted}`");
     let error = Diagnostic::error(code::HOST, message);
     match did_you_mean(wanted, names.iter().copied()) {

@@ -144,10 +144,14 @@ impl CachedHosts {
         self.lines.len()
     }
 
-    /// Finds a host by its name.
+    /// Finds a host by its name, or by a short name that only it has.
     pub fn position(&self, name: &str) -> Option<usize> {
-        let start = to_json(&name) + "\t";
-        self.lines.iter().position(|line| self.file.text[line.clone()].starts_with(&start))
+        // A line starts with the name as a JSON string, which is compared without its quotes.
+        let names = self.lines.iter().map(|line| {
+            self.file.text[line.clone()].split('\t').next().unwrap_or_default().trim_matches('"')
+        });
+        let full = strata_diagnostics::full_name(to_json(&name).trim_matches('"'), names.clone())?;
+        names.clone().position(|name| name == full)
     }
 
     /// Builds the host at a position below [`Self::count`]. Its facts are parsed when they are read.

@@ -1,4 +1,4 @@
-//! Writes hosts as plain files, for `--out`.
+//! Writes hosts as plain files, for `--out-dir`.
 
 use std::collections::BTreeSet;
 use std::path::Path;

@@ -7,6 +7,7 @@ mod difference;
 mod json;
 mod levels;
 mod rows;
+mod table;
 mod text;
 
 use strata_diagnostics::Diagnostics;
@@ -19,7 +20,8 @@ use crate::lookup::dotted_key::{LookupKey, Segment};
 use crate::lookup::invocation::Invocation;
 use crate::lookup::query::{Answer, KeyArg, Query};
 
-pub use text::Detail;
+pub use table::{PlaceRow, Standing};
+pub use text::{Detail, TextOptions};
 
 /// The steps that led to a key's value. Its text and JSON forms redact secrets.
 #[derive(Debug)]

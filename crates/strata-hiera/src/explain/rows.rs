@@ -5,54 +5,52 @@ use std::fmt::Write as _;
 
 use strata_value::Origin;
 
-use super::text::Locator;
-use super::{LevelReport, Outcome, Terms};
+use super::table::{FAINT, PlaceRow, Standing, painted};
+use super::text::{Locator, TextOptions};
+use super::{LevelReport, Outcome, Terms, brief};
 use crate::hierarchy::Layer;
 
-/// Levels that share a line.
-struct Line<'a> {
-    levels: &'a [LevelReport],
-    /// The outcome, location and name, unless the line summarizes several levels.
-    row: Option<[String; 3]>,
+/// In a long hierarchy, the levels without the key are summarized.
+pub(super) fn is_long(levels: &[LevelReport]) -> bool {
+    levels.len() > 12
 }
 
-/// Writes the levels under their layers. Folding summarizes adjacent levels that lack the key.
+/// Writes the levels under their layers. Adjacent levels that lack the key may share a line.
 pub(super) fn level_lines(
     levels: &[LevelReport],
-    terms: Terms,
-    is_folded: bool,
+    options: &TextOptions<'_>,
     locator: &Locator<'_>,
     out: &mut String,
 ) {
+    let is_folded = !options.is_full && is_long(levels);
     let share_line = |a: &LevelReport, b: &LevelReport| {
         is_folded && same_layer(a, b) && lacks_key(a) && lacks_key(b)
     };
-    let lines: Vec<Line<'_>> = levels
-        .chunk_by(share_line)
-        .map(|levels| match levels {
-            [level] => Line { levels, row: Some(row(level, terms, locator)) },
-            _ => Line { levels, row: None },
-        })
-        .collect();
-    let widest = |column: usize| {
-        let rows = lines.iter().filter_map(|line| line.row.as_ref());
-        rows.map(|row| row[column].chars().count()).max().unwrap_or(0)
-    };
-    let (first, second) = (widest(0), widest(1));
+    let runs: Vec<_> = levels.chunk_by(share_line).collect();
+    let single = runs.iter().filter(|run| run.len() == 1);
+    let rows: Vec<_> = single.map(|run| row(&run[0], options, locator)).collect();
+    let mut rows = PlaceRow::lines(&rows, options.color).into_iter();
+
     let mut hint = "; `-v` shows them";
     let mut above: Option<&LevelReport> = None;
-    for Line { levels, row } in &lines {
-        if above.is_none_or(|above| !same_layer(above, &levels[0])) {
-            let _ = writeln!(out, "  {}", heading(&levels[0], terms));
+    for run in runs {
+        if above.is_none_or(|above| !same_layer(above, &run[0])) {
+            let _ = writeln!(out, "  {}", heading(&run[0], options.terms));
         }
-        above = levels.last();
-        let line = match row {
-            Some([outcome, place, name]) => format!("{outcome:first$}  {place:second$}  {name}"),
-            None => format!("({}{})", count(levels), std::mem::take(&mut hint)),
+        above = run.last();
+        let line = if run.len() == 1 {
+            rows.next().unwrap_or_default()
+        } else {
+            let summary = format!("({}{})", count(run), std::mem::take(&mut hint));
+            painted(&summary, FAINT, options.color)
         };
-        // The name of a level must not control the terminal.
-        let _ = writeln!(out, "    {}", line.replace(char::is_control, " ").trim_end());
+        let _ = writeln!(out, "    {line}");
     }
+}
+
+/// Returns the location of a level's value, or [`Origin::NONE`].
+pub(super) fn origin_of(level: &LevelReport) -> Origin {
+    outcome(&level.outcome, Terms::Hiera).1
 }
 
 fn same_layer(a: &LevelReport, b: &LevelReport) -> bool {
@@ -99,15 +97,29 @@ fn count(levels: &[LevelReport]) -> String {
     parts.join(", ")
 }
 
-fn row(level: &LevelReport, terms: Terms, locator: &Locator<'_>) -> [String; 3] {
-    let (outcome, origin) = outcome(&level.outcome, terms);
+fn row(level: &LevelReport, options: &TextOptions<'_>, locator: &Locator<'_>) -> PlaceRow {
+    let (outcome, origin) = outcome(&level.outcome, options.terms);
     let shown = match (&level.outcome, &level.place) {
         (Outcome::Failed(why), None) => why.clone(),
         (Outcome::Failed(why), Some(place)) => format!("{}: {why}", locator.shorten(place)),
         _ if origin != Origin::NONE => locator.of(origin),
         (_, place) => locator.shorten(place.as_ref().unwrap_or(&level.template)).to_owned(),
     };
-    [outcome.into_owned(), shown, level.name.clone()]
+    let standing = match level.outcome {
+        Outcome::Won(_) | Outcome::Merged(_) => Standing::Counts,
+        Outcome::Shadowed(_) | Outcome::Present(_) => Standing::Lost,
+        Outcome::Failed(_) => Standing::Unknown,
+        _ => Standing::Absent,
+    };
+    let mut row = PlaceRow::new(standing, outcome.into_owned(), shown, level.name.clone());
+    // The first line has the value that won.
+    if let (Outcome::Merged(_) | Outcome::Shadowed(_), Some(written)) =
+        (&level.outcome, options.written)
+        && let Some(value) = written(origin)
+    {
+        row.value = brief(&value, options.width / 2);
+    }
+    row
 }
 
 /// Returns an outcome's label and the location of its value.

@@ -6,11 +6,12 @@ use std::fmt::Write as _;
 use strata_diagnostics::SourceMap;
 use strata_merge::Decision;
 use strata_value::json::is_printable;
-use strata_value::{Origin, Path};
+use strata_value::{Origin, Path, Value};
 
-use super::rows::level_lines;
+use super::rows::{is_long, level_lines, origin_of};
+use super::table::{BOLD, FAINT, painted};
 use super::{Explanation, LevelReport, Outcome, StrategySource, Terms, below, brief};
-use crate::lookup::query::FoundIn;
+use crate::lookup::query::{Answer, FoundIn};
 
 /// How much detail an explanation shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -22,42 +23,63 @@ pub enum Detail {
     Leaves,
 }
 
-const WIDTH: usize = 100;
+/// The choices for [`Explanation::text_with`].
+#[derive(Clone, Copy)]
+#[non_exhaustive]
+pub struct TextOptions<'w> {
+    /// The kind of site.
+    pub terms: Terms,
+    /// Whether to list the leaves.
+    pub detail: Detail,
+    /// Whether to list every level of a long hierarchy.
+    pub is_full: bool,
+    /// Whether to use escape codes.
+    pub color: bool,
+    /// The columns that values are cut to fit into.
+    pub width: usize,
+    /// Returns the value that starts at an origin, with its secrets marked. Then the levels show theirs.
+    pub written: Option<&'w dyn Fn(Origin) -> Option<Value>>,
+}
+
+impl Default for TextOptions<'_> {
+    fn default() -> Self {
+        Self {
+            terms: Terms::Hiera,
+            detail: Detail::Levels,
+            is_full: false,
+            color: false,
+            width: 100,
+            written: None,
+        }
+    }
+}
+
 /// The maximum number of decisions or references to list.
 const SHOWN: usize = 8;
-/// Above this many levels, those without the key are summarized.
-const LEVELS: usize = 12;
 
 impl Explanation {
-    /// Formats the result, its location, the strategy and the levels.
+    /// Formats the result, the strategy and the levels.
     ///
     /// In a long hierarchy, levels without the key are summarized.
     pub fn text(&self, detail: Detail, sources: &SourceMap) -> String {
-        self.text_in(Terms::Hiera, detail, false, sources)
+        self.text_with(&TextOptions { detail, ..TextOptions::default() }, sources)
     }
 
     /// Like [`Self::text`], but lists every level.
     pub fn full_text(&self, detail: Detail, sources: &SourceMap) -> String {
-        self.text_in(Terms::Hiera, detail, true, sources)
+        self.text_with(&TextOptions { detail, is_full: true, ..TextOptions::default() }, sources)
     }
 
-    /// Like [`Self::text`] or [`Self::full_text`], for any kind of site.
-    pub fn text_in(
-        &self,
-        terms: Terms,
-        detail: Detail,
-        is_full: bool,
-        sources: &SourceMap,
-    ) -> String {
-        let is_folded = !is_full && self.levels.len() > LEVELS;
+    /// Like [`Self::text`], with more choices.
+    pub fn text_with(&self, options: &TextOptions<'_>, sources: &SourceMap) -> String {
         let mut out = String::new();
-        self.headline(sources, &mut out);
+        self.headline(options, sources, &mut out);
         let locator = Locator::new(self, sources);
-        self.strategy_line(terms, &locator, &mut out);
-        level_lines(&self.levels, terms, is_folded, &locator, &mut out);
+        self.strategy_line(options.terms, &locator, &mut out);
+        level_lines(&self.levels, options, &locator, &mut out);
         self.decision_lines(&locator, &mut out);
         self.reference_lines(&locator, &mut out);
-        if detail == Detail::Leaves {
+        if options.detail == Detail::Leaves {
             self.leaf_lines(&locator, &mut out);
         }
         if let Some(difference) = &self.difference {
@@ -66,25 +88,38 @@ impl Explanation {
         out
     }
 
-    fn headline(&self, sources: &SourceMap, out: &mut String) {
+    fn headline(&self, options: &TextOptions<'_>, sources: &SourceMap, out: &mut String) {
         let key = shown(&self.key);
+        let name = painted(&key, BOLD, options.color);
         let _ = match &self.result {
             Ok(Some(answer)) => {
-                let place = match answer.found_in {
-                    FoundIn::Data => place(answer.value.origin(), sources),
-                    FoundIn::Overrides => "from the overrides".to_owned(),
-                    FoundIn::DefaultValues => "from the default values".to_owned(),
-                    FoundIn::Default => "the default: no level has the key".to_owned(),
-                };
-                let room = WIDTH.saturating_sub(key.len() + place.len() + 6).max(24);
-                writeln!(out, "{key} = {}  {place}", brief(&answer.value, room))
+                let place = self.place_of(answer, sources);
+                let room = options.width.saturating_sub(key.len() + place.len() + 6).max(24);
+                let place = painted(&place, FAINT, options.color);
+                let line = format!("{name} = {}  {place}", brief(&answer.value, room));
+                writeln!(out, "{}", line.trim_end())
             }
-            Ok(None) => writeln!(out, "{key}: not found"),
+            Ok(None) => writeln!(out, "{name}: not found"),
             Err(diagnostics) => {
                 let message = diagnostics.iter().next().map(|f| f.message.as_str());
-                writeln!(out, "{key}: failed: {}", message.unwrap_or_default())
+                writeln!(out, "{name}: failed: {}", message.unwrap_or_default())
             }
         };
+    }
+
+    /// Says where an answer comes from, unless a short table of levels says the same.
+    fn place_of(&self, answer: &Answer, sources: &SourceMap) -> String {
+        match answer.found_in {
+            FoundIn::Data => {
+                let own = place(answer.value.origin(), sources);
+                let locator = Locator::new(self, sources);
+                let is_in_table = self.levels.iter().any(|it| locator.of(origin_of(it)) == own);
+                if is_in_table && !is_long(&self.levels) { String::new() } else { own }
+            }
+            FoundIn::Overrides => "from the overrides".to_owned(),
+            FoundIn::DefaultValues => "from the default values".to_owned(),
+            FoundIn::Default => "the default: no level has the key".to_owned(),
+        }
     }
 
     fn strategy_line(&self, terms: Terms, locator: &Locator<'_>, out: &mut String) {

@@ -20,7 +20,7 @@ mod template;
 mod usage;
 
 pub use data::{check_facts, read_facts};
-pub use explanation::Explanation;
+pub use explanation::{ExplainedPath, Explanation};
 pub use inputs::{Inputs, Resolved};
 pub use inspector::{Inspector, LayerFile, LayerRule};
 pub use strata_diagnostics::messages::LAYERS as PAGES;

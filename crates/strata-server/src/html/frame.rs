@@ -13,8 +13,10 @@ const NO_FACTS: &str = "This site has no facts, so pages show only what a host w
 const SAMPLES: &str = "This site has no facts, so its hosts are samples from the names in the repository. \
     To see the real ones, run `strata fetch hosts`.";
 
+const FIND: &str = "Find a key, value, host or file";
+
 const SHORTCUTS: [(&str, &str); 12] = [
-    ("/", "Find a key, host or file"),
+    ("/", FIND),
     ("f", "Filter this page"),
     ("↓ ↑", "Next or previous row; also j and k"),
     ("Enter", "Open the row"),
@@ -96,7 +98,7 @@ fn header(edition: &Edition, route: Option<&Route>) -> Markup {
                 @if let Some(commit) = history.and_then(|it| it.commits.first()) { "@ " (commit.id) }
             }
             form #search role="search" action=(Route::Search) {
-                input name="q" aria-label="Find a key, host or file" placeholder="Find a key, host or file"
+                input name="q" aria-label=(FIND) placeholder=(FIND)
                     role="combobox" aria-expanded="false" aria-controls="matches" aria-autocomplete="list"
                     aria-keyshortcuts="/" autocomplete="off" autocapitalize="off" spellcheck="false";
                 @if let Some(host) = host { input type="hidden" name="host" value=(host); }
@@ -114,7 +116,7 @@ fn section_of(route: &Route) -> Option<Route> {
         Route::Hosts | Route::Host(_) | Route::NewHost | Route::Catalog(_) | Route::Key(..) => {
             Some(Route::Hosts)
         }
-        Route::Keys | Route::Values(_) => Some(Route::Keys),
+        Route::Keys | Route::Values(_) | Route::History(_) => Some(Route::Keys),
         Route::Files | Route::File(_) => Some(Route::Files),
         Route::CompareHosts | Route::CompareRevisions => Some(Route::CompareHosts),
         Route::Findings => Some(Route::Findings),

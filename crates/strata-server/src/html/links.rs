@@ -39,7 +39,7 @@ pub(crate) fn locations<'l>(
     }
 }
 
-fn line_address(Location { file, line, .. }: &Location) -> String {
+pub(crate) fn line_address(Location { file, line, .. }: &Location) -> String {
     let route = Route::File(file.clone());
     let page = line.div_ceil(LINES_PER_PAGE);
     if page > 1 {

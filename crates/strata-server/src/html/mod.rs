@@ -6,6 +6,7 @@ mod finding;
 mod frame;
 mod links;
 mod value;
+mod yaml;
 
 use std::collections::BTreeSet;
 
@@ -16,8 +17,11 @@ use crate::problem::Problem;
 use crate::{Address, Route};
 pub(crate) use finding::{error, finding};
 pub(crate) use frame::document;
-pub(crate) use links::{bar, count, file_link, location, locations, thousands, wrapping};
+pub(crate) use links::{
+    bar, count, file_link, line_address, location, locations, thousands, wrapping,
+};
 pub(crate) use value::{Colors, blame, brief, edits, folded, state, yaml_lines};
+pub(crate) use yaml::colored;
 
 pub(crate) struct Page {
     pub status: StatusCode,

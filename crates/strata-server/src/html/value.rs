@@ -7,7 +7,7 @@ use strata_site::records::{self, SENSITIVE, redacted_as};
 use strata_site::{Location, State};
 use strata_value::{Marks, Origin, Value};
 
-use super::{count, location, prose};
+use super::{colored, count, location, prose};
 use crate::snapshot::Snapshot;
 
 /// The most characters of a value on one line.
@@ -52,7 +52,7 @@ pub(crate) fn blame(
         div.value.mono role="group" aria-label="The value, with the location of each line" {
             @for (nth, (text, at)) in lines.iter().enumerate() {
                 div class=[file_of(lines, nth).map(|file| colors.of(file))] {
-                    span { (text) }
+                    span { (colored(text)) }
                     @if let Some(at) = at { (location(Some(site), at, true)) }
                 }
             }
@@ -116,7 +116,7 @@ pub(crate) fn folded(value: &Value) -> Markup {
     html! {
         details {
             summary { (brief(value)) }
-            pre { @for (line, _) in lines.iter().take(FOLDED_LINES) { (line) "\n" } }
+            pre { @for (line, _) in lines.iter().take(FOLDED_LINES) { (colored(line)) "\n" } }
             @if lines.len() > FOLDED_LINES {
                 p.soft { "and " (count(lines.len() - FOLDED_LINES, "more line")) }
             }
@@ -137,14 +137,33 @@ pub(crate) fn edits(from: &State, to: &State) -> Option<Markup> {
     if edits.is_empty() {
         return None;
     }
-    Some(html! {
+    let list = html! {
         ul.edits {
-            @for edit in edits.iter().take(SHOWN_EDITS) { li { (one_edit(edit)) } }
-            @if edits.len() > SHOWN_EDITS {
-                li.soft { "and " (count(edits.len() - SHOWN_EDITS, "more difference")) }
+            @for edit in edits.iter().take(FOLDED_LINES) { li { (one_edit(edit)) } }
+            @if edits.len() > FOLDED_LINES {
+                li.soft { "and " (count(edits.len() - FOLDED_LINES, "more difference")) }
             }
         }
-    })
+    };
+    if edits.len() <= SHOWN_EDITS {
+        return Some(list);
+    }
+    // If most of it differs, the value itself says more than its differences.
+    if edits.len() >= new.leaves().count() {
+        return Some(folded(new));
+    }
+    Some(html! { details { summary { (tally(&edits)) } (list) } })
+}
+
+/// Says "12 more, 3 fewer, 1 changed".
+fn tally(edits: &[Edit]) -> String {
+    let number = |kinds: &[Kind]| edits.iter().filter(|edit| kinds.contains(&edit.kind)).count();
+    let more = number(&[Kind::Added, Kind::MemberAdded]);
+    let fewer = number(&[Kind::Removed, Kind::MemberRemoved]);
+    let counts = [(more, "more"), (fewer, "fewer"), (edits.len() - more - fewer, "changed")];
+    let parts: Vec<_> =
+        counts.iter().filter(|(it, _)| *it > 0).map(|(it, word)| format!("{it} {word}")).collect();
+    parts.join(", ")
 }
 
 /// Writes a phrase such as "with bob.uid: 2", "without bob" or "with 443 in ports".

@@ -1,27 +1,26 @@
 //! Two hosts or two revisions, side by side.
 
-use std::collections::BTreeSet;
+use std::ops::Range;
 use std::sync::Arc;
 
 use maud::{Markup, html};
-use strata_site::diff::{Change, Diff, Group, Kind, WHOLE_HOST};
+use strata_site::diff::{Change, Diff, Group, WHOLE_HOST};
 use strata_site::records::{self, list, number, record};
-use strata_site::{HostId, Location, State};
+use strata_site::{HostId, State};
 use strata_value::Value;
 
+use super::compare_cells::{self, is_of_member};
 use super::compare_form::form;
 use super::facts::{fact, fact_name};
 use super::paging::{ITEMS, Paging};
 use super::selection::{HostSet, host_page};
 use super::{Context, View};
 use crate::Route;
+use crate::csv::{Cell, Table};
 use crate::html::{self, Page, count, thousands};
 use crate::problem::Problem;
-use crate::snapshot::Snapshot;
 
 const HEAD: &str = "HEAD";
-/// The most lines of one value.
-const LINES: usize = 12;
 
 pub(super) struct Comparison<'c> {
     context: Context<'c>,
@@ -42,25 +41,11 @@ pub(super) enum Part {
     NoEffect,
 }
 
-/// Where a change is in a diff.
-#[derive(Clone, Copy)]
+/// Where the changes of one row are in a diff. In the API, each change is a row.
+#[derive(Clone)]
 struct Position {
     group: usize,
-    change: usize,
-}
-
-/// The old or the new half of a change.
-struct Side<'s> {
-    /// The host or the revision.
-    name: &'s str,
-    state: &'s State,
-    /// The value as YAML.
-    lines: Vec<String>,
-    locations: &'s BTreeSet<Location>,
-    /// Whether the locations are in the working tree, and so have a page.
-    is_current: bool,
-    /// What to say instead of a value.
-    placeholder: &'static str,
+    changes: Range<usize>,
 }
 
 impl<'c> Comparison<'c> {
@@ -69,7 +54,7 @@ impl<'c> Comparison<'c> {
         let words = context.words();
         let hosts = match (context.get("a"), context.get("b")) {
             (Some(a), Some(b)) => [site.host(a)?, site.host(b)?],
-            _ if context.is_api => {
+            _ if context.is_api() => {
                 return Err(Problem::invalid("`a` or `b` is missing", "name two hosts"));
             }
             _ => return Self::new(context, None, None),
@@ -91,11 +76,14 @@ impl<'c> Comparison<'c> {
         let groups = diff.as_deref().map(all_groups).unwrap_or_default();
         let mut found = Vec::new();
         for (group, (_, members)) in groups.iter().enumerate() {
-            for (change, Change { edit, .. }) in members.changes.iter().enumerate() {
+            let mut start = 0;
+            for row in members.changes.chunk_by(|a, b| !context.is_api() && share_row(a, b)) {
+                let edit = &row[0].edit;
                 // A change of the whole host concerns every key, so no filter hides it.
                 if edit.key == WHOLE_HOST || words.matches(&edit.key) {
-                    found.push(Position { group, change });
+                    found.push(Position { group, changes: start..start + row.len() });
                 }
+                start += row.len();
             }
         }
         let paging = Paging::new(context, found.len(), ITEMS)?;
@@ -112,7 +100,8 @@ impl<'c> Comparison<'c> {
             let (part, group) = all[run[0].group];
             // Addresses count from 1.
             let list = all_hosts.clone().with("group", run[0].group + 1);
-            let changes = run.iter().map(|position| &group.changes[position.change]).collect();
+            let changes =
+                run.iter().flat_map(|position| &group.changes[position.changes.clone()]).collect();
             groups.push((part, HostSet { hosts: &group.hosts, list }, changes));
         }
         groups
@@ -143,6 +132,7 @@ impl<'c> Comparison<'c> {
                 }
                 @if diff.changed > 0 && diff.may_change > 0 { ", " (thousands(diff.may_change)) " may" }
                 @if !diff.unknown.is_empty() { span.soft { " · cannot compare " (count(diff.unknown.len(), "key")) " whose value is unknown" } }
+                @if self.paging.total > 0 { span.soft { " · " (self.context.csv_link()) } }
             }
             @if !diff.possible.is_empty() {
                 p.soft { "Depending on their unknown variables, more samples may get other values of " (count(diff.possible.len(), "key")) "." }
@@ -163,47 +153,22 @@ impl<'c> Comparison<'c> {
                 @if left != right && !is_name {
                     tr {
                         td.soft { "fact " (fact_name(variable)) }
-                        td data-side=(left_name) { (fact(variable, left.as_ref())) }
-                        td data-side=(right_name) { (fact(variable, right.as_ref())) }
+                        td data-side=(left_name) { (fact(self.context.site(), variable, left.as_ref())) }
+                        td data-side=(right_name) { (fact(self.context.site(), variable, right.as_ref())) }
                     }
                 }
             }
         }
     }
 
-    /// Shows one row. `example` is a host that has the change.
-    fn change(&self, change: &Change, example: HostId) -> Markup {
+    /// Shows the changes of one row. `example` is a host that has them.
+    fn row(&self, changes: &[&Change], example: HostId) -> Markup {
         let site = self.context.site();
-        let edit = &change.edit;
-        let [old_name, new_name] = self.names();
-        let old = Side {
-            name: old_name,
-            state: &edit.old,
-            lines: lines_of(&edit.old),
-            locations: &change.old_locations,
-            is_current: self.hosts.is_some(),
-            placeholder: if edit.kind == Kind::Removed { "there" } else { "–" },
-        };
-        let new = Side {
-            name: new_name,
-            state: &edit.new,
-            lines: lines_of(&edit.new),
-            locations: &change.new_locations,
-            is_current: self.context.get("to").is_none(),
-            placeholder: match edit.kind {
-                Kind::Reordered => "in another order",
-                Kind::Added => "new",
-                Kind::Changed if edit.doubt.is_none() => "changed",
-                Kind::Recovers => "no longer fails",
-                _ => "–",
-            },
-        };
-        // A long value starts one line before the first difference.
-        let same = old.lines.iter().zip(&new.lines).take_while(|(a, b)| a == b).count();
-        let skipped = if same + 2 > LINES { same - 1 } else { 0 };
+        let edit = &changes[0].edit;
+        let is_current = [self.hosts.is_some(), self.context.get("to").is_none()];
         // The link leads to a host that has the value.
         let host = match self.hosts {
-            Some([left, _]) if edit.new == State::Missing => left,
+            Some([left, _]) if changes.iter().all(|it| it.edit.new == State::Missing) => left,
             Some([_, right]) => right,
             None => example,
         };
@@ -217,41 +182,21 @@ impl<'c> Comparison<'c> {
                     } @else {
                         code { (html::wrapping(&edit.path)) }
                     }
-                    @if matches!(edit.kind, Kind::MemberAdded | Kind::MemberRemoved) { code.soft { "[]" } }
+                    @if is_of_member(edit) { code.soft { "[]" } }
                     @if let Some(key) = &edit.cause { div.soft { "because of " code { (html::wrapping(key)) } } }
                     @if let Some(doubt) = &edit.doubt { div.soft { "may change: " (html::prose(doubt)) } }
                 }
-                (old.cell(site, skipped))
-                (new.cell(site, skipped))
+                (compare_cells::cells(site, changes, self.names(), is_current))
             }
         }
     }
 }
 
-impl Side<'_> {
-    fn cell(&self, site: &Snapshot, skipped: usize) -> Markup {
-        let error_location = self.state.error().and_then(|error| error.location.as_ref());
-        let linked_site = if self.is_current { Some(site) } else { None };
-        html! {
-            td data-side=(self.name) {
-                @match self.state {
-                    State::Value(_) => pre {
-                        @if skipped > 0 { "…\n" }
-                        @for line in self.lines.iter().skip(skipped).take(LINES) { (line) "\n" }
-                        @if self.lines.len() > skipped + LINES { "…" }
-                    },
-                    State::Failed(_) => (html::state(self.state)),
-                    State::Missing | State::Unknown => span.soft { (self.placeholder) },
-                }
-                (html::locations(linked_site, self.locations.iter().chain(error_location)))
-            }
-        }
-    }
-}
-
-fn lines_of(state: &State) -> Vec<String> {
-    let lines = state.value().map(html::yaml_lines).unwrap_or_default();
-    lines.into_iter().map(|(text, _)| text).collect()
+/// The members that one list gains and loses share a row.
+fn share_row(Change { edit: a, .. }: &Change, Change { edit: b, .. }: &Change) -> bool {
+    is_of_member(a)
+        && is_of_member(b)
+        && (&a.path, &a.cause, &a.doubt) == (&b.path, &b.cause, &b.doubt)
 }
 
 impl View for Comparison<'_> {
@@ -274,7 +219,7 @@ impl View for Comparison<'_> {
                     @if let Some(hosts) = self.hosts {
                         @if self.context.get("q").is_none() { tbody { (self.facts(hosts)) } }
                     }
-                    tbody { @for change in changes { (self.change(change, set.hosts[0])) } }
+                    tbody { @for row in changes.chunk_by(|a, b| share_row(a, b)) { (self.row(row, set.hosts[0])) } }
                 }
             }
             (self.paging.links(self.context.address))
@@ -321,6 +266,41 @@ impl View for Comparison<'_> {
             fields.extend(records::omissions(diff));
         }
         record(fields)
+    }
+
+    fn table(&self) -> Option<Table> {
+        let site = self.context.site();
+        let [old, new] = self.names();
+        let mut table = Table::new("differences", ["path", "change", old, new, "remark", "hosts"]);
+        for (part, set, changes) in self.groups() {
+            let hosts = self.hosts.as_ref().map_or(set.hosts, |pair| pair);
+            let hosts = hosts.iter().map(|host| site.name(*host)).collect::<Vec<_>>().join(", ");
+            for Change { edit, .. } in changes {
+                let remark = match (&edit.doubt, part) {
+                    (Some(doubt), _) => format!("may change: {doubt}"),
+                    (None, Part::NoEffect) => "no effect".to_owned(),
+                    (None, _) => String::new(),
+                };
+                let kind = Cell::fact(Some(&records::kind(edit.kind)));
+                let [old, new] = [&edit.old, &edit.new].map(Cell::from);
+                table.push([
+                    edit.path.as_str().into(),
+                    kind,
+                    old,
+                    new,
+                    Cell::Text(remark),
+                    hosts.as_str().into(),
+                ]);
+            }
+        }
+        // A table without rows must not pass for "no changes".
+        for note in self.diff.iter().flat_map(|diff| diff.notes()) {
+            table.push(["", "", "", "", &note.message, ""].map(Cell::from));
+        }
+        for key in self.diff.iter().flat_map(|diff| &diff.unknown) {
+            table.push([key, "", "", "", "unknown, and not compared", ""].map(Cell::from));
+        }
+        Some(table)
     }
 }
 

@@ -4,6 +4,7 @@ use maud::{Markup, html};
 use strata_sources::History;
 
 use super::Context;
+use super::history::{by_line, comparison};
 use crate::Route;
 use crate::html::{self, Page};
 
@@ -40,18 +41,15 @@ pub(super) fn form(context: Context<'_>) -> Page {
 fn recent_changes(context: Context<'_>, history: &History) -> Markup {
     let to = context.get("to");
     let is_uncommitted = context.get("from").is_none() && to.is_none();
-    // The oldest one may have no parent.
-    let commits = &history.commits[..history.commits.len().saturating_sub(1)];
+    let commits = history.commits.iter().filter(|commit| commit.has_parent);
     html! {
         nav.neighbors aria-label="Recent changes" {
             a href=(Route::CompareRevisions) aria-current=[is_uncommitted.then_some("page")] { "Not committed yet" }
             h2 { "Commits" }
             @for commit in commits {
-                @let parent = format!("{}~", commit.id);
-                @let address = Route::CompareRevisions.with("from", parent).with("to", &commit.id);
                 @let is_shown = to == Some(commit.id.as_str());
-                a href=(address) aria-current=[is_shown.then_some("page")] {
-                    span { (commit.subject) } " " span.soft.mono { (commit.id) }
+                a.commit href=(comparison(commit)) aria-current=[is_shown.then_some("page")] {
+                    span { (commit.subject) } " " (by_line(commit))
                 }
             }
         }

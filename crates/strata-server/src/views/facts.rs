@@ -27,10 +27,11 @@ pub(super) fn host_fields(
 }
 
 /// Shows a fact. A string links to the hosts that have the same.
-pub(super) fn fact(variable: &str, value: Option<&Value>) -> Markup {
+pub(super) fn fact(site: &Snapshot, variable: &str, value: Option<&Value>) -> Markup {
     let Some(value) = value else { return html! { span.soft { "–" } } };
     if let Some(text) = value.as_str()
         && !text.is_empty()
+        && !is_only_of_new_host(site, variable, value)
         && let Some(condition) = condition(fact_name(variable), value)
     {
         return html! { a href=(Route::Hosts.with("where", condition)) { (text) } };
@@ -39,6 +40,12 @@ pub(super) fn fact(variable: &str, value: Option<&Value>) -> Markup {
         Some(strings) if !strings.is_empty() => html! { (strings.join(", ")) },
         _ => brief(value),
     }
+}
+
+fn is_only_of_new_host(site: &Snapshot, variable: &str, value: &Value) -> bool {
+    let Some(new) = site.new_host else { return false };
+    let mut others = site.hosts().filter(|host| *host != new);
+    others.all(|host| site.fleet.variable(host, variable).as_ref() != Some(value))
 }
 
 /// Writes a `where` condition such as `facts.os?.family == "Debian"`, unless the name needs quotes.

@@ -111,7 +111,7 @@ impl<'c> FileView<'c> {
                     @let keys = self.keys.get(&number).map_or(&[][..], Vec::as_slice);
                     div id={ "L" (number) } {
                         a.line href={ "#L" (number) } tabindex="-1" { (number) }
-                        span { @for (at, line) in lines.iter().enumerate() { @if at > 0 { "\n" } (line.text) } }
+                        span { @for (at, line) in lines.iter().enumerate() { @if at > 0 { "\n" } (html::colored(&line.text)) } }
                         span.fates { @for (key, fate) in keys { (self.fate(key, fate, keys.len() > 1)) } }
                     }
                 }

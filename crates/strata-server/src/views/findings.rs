@@ -10,6 +10,7 @@ use strata_value::Value;
 
 use super::paging::Paging;
 use super::{Context, View};
+use crate::csv::{Cell, Table};
 use crate::findings::Finding;
 use crate::html::{self, Page, count, thousands};
 use crate::problem::Problem;
@@ -124,6 +125,7 @@ impl View for FindingList<'_> {
                 }
                 @if let Some(key) = context.get("key") { " about " code { (key) } }
                 @if let Some(rule) = context.get("rule").and_then(Rule::named) { " · " (html::prose(rule.summary())) }
+                " · " (context.csv_link())
             }
             (html::filter(context.address, &[("q", "Filter by message or file")]))
             @for finding in &self.found[self.paging.range()] { (html::finding(site, finding)) }
@@ -135,6 +137,16 @@ impl View for FindingList<'_> {
     fn json(&self) -> Value {
         let findings = list(self.found[self.paging.range()].iter().map(|it| it.record()));
         record(self.paging.fields().into_iter().chain([("findings", findings)]))
+    }
+
+    fn table(&self) -> Option<Table> {
+        let mut table = Table::new("findings", ["severity", "rule", "location", "message"]);
+        for finding in &self.found {
+            let location = Cell::locations(finding.location());
+            let message = finding.message.as_str().into();
+            table.push([finding.severity.name().into(), finding.rule.into(), location, message]);
+        }
+        Some(table)
     }
 }
 

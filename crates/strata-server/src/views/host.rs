@@ -6,16 +6,20 @@ use std::sync::Arc;
 use maud::{Markup, html};
 use strata_hiera::Layer;
 use strata_site::records::{self, list, number, record};
+use strata_site::samples::label;
 use strata_site::{Error, HostId, LevelOfHost, Location, Place, State};
 use strata_value::Value;
 
 use super::facts::{fact, fact_name, host_fields};
 use super::levels::layer_name;
 use super::paging::{ITEMS, Paging};
-use super::{Context, View};
+use super::{Context, View, environments};
 use crate::Route;
+use crate::csv::{Cell, Table};
 use crate::html::{self, Page, count, thousands};
+use crate::new_host::is_description;
 use crate::problem::Problem;
+use crate::snapshot::NO_FACTS;
 
 pub(super) struct HostView<'c> {
     context: Context<'c>,
@@ -67,6 +71,10 @@ impl<'c> HostView<'c> {
         let module_files: Vec<_> = module_places.filter(|it| it.file.is_some()).collect();
         // The heading has the name already.
         let own_name = Value::string(self.context.site().name(self.id));
+        let noun = self.context.site().place_noun();
+        let has_file = |level: &&LevelOfHost<'_>| level.places.iter().any(|it| it.file.is_some());
+        let is_empty =
+            |level: &&LevelOfHost<'_>| level.level.is_known && !level.is_open && !has_file(level);
         let mut variables = fleet.variables();
         variables.retain(|name| fleet.variable(self.id, name).as_ref() != Some(&own_name));
         html! {
@@ -75,19 +83,20 @@ impl<'c> HostView<'c> {
                 dl.facts {
                     @for name in variables {
                         dt { (fact_name(name)) }
-                        dd { (fact(name, fleet.variable(self.id, name).as_ref())) }
+                        dd { (fact(self.context.site(), name, fleet.variable(self.id, name).as_ref())) }
                     }
                 }
             }
             h2 { "Levels, highest first" }
             ol.stack {
-                @for LevelOfHost { level, places, is_open, .. } in own {
-                    li {
-                        (level.name) @if *level.layer == Layer::Global { span.soft { " (global)" } }
-                        @if !level.is_known { p.soft { "Strata cannot run " code { (level.function) } } }
-                        @else if *is_open { p.soft { "depends on unknown variables" } }
-                        @else if places.is_empty() { p.soft { "no " (self.context.site().place_noun()) } }
-                        @for place in places { (self.place(place)) }
+                @for run in own.chunk_by(|a, b| is_empty(a) && is_empty(b)) {
+                    @if let [level] = run {
+                        li { (self.level(level)) }
+                    } @else {
+                        li { details {
+                            summary.soft { (count(run.len(), "level")) " without a " (noun) }
+                            @for level in run { div { (self.level(level)) } }
+                        } }
                     }
                 }
                 @if !module_files.is_empty() {
@@ -96,6 +105,26 @@ impl<'c> HostView<'c> {
                         @for place in module_files { (self.place(place)) }
                     } }
                 }
+            }
+        }
+    }
+
+    fn level(&self, LevelOfHost { level, places, is_open, .. }: &LevelOfHost<'_>) -> Markup {
+        let noun = self.context.site().place_noun();
+        let (found, missing): (Vec<_>, Vec<_>) = places.iter().partition(|it| it.file.is_some());
+        html! {
+            (level.name) @if *level.layer == Layer::Global { span.soft { " (global)" } }
+            @if !level.is_known { p.soft { "Strata cannot run " code { (level.function) } } }
+            @else if *is_open { p.soft { "depends on unknown variables" } }
+            @else if places.is_empty() { p.soft { "no " (noun) } }
+            @if missing.len() > 1 {
+                @for place in found { (self.place(place)) }
+                details {
+                    summary.soft { (count(missing.len(), "name")) " without a " (noun) }
+                    @for place in missing { (self.place(place)) }
+                }
+            } @else {
+                @for place in places { (self.place(place)) }
             }
         }
     }
@@ -123,7 +152,10 @@ impl View for HostView<'_> {
                 (count(self.key_count, "key")) @if site.fleet.hiera().is_some() { " in " (site.environment(self.id)) } " · "
                 @if site.fleet.has_catalogs() { a href=(Route::Catalog(name.into())) { @if site.fleet.hiera().is_some() { "classes and " } "resources" } " · " }
                 a href=(Route::CompareHosts.with("a", name)) { "compare with another host" }
+                @if !is_description(name) && name != NO_FACTS { " · " a href=(Route::NewHost.with("model", label(name))) { "a new host like this" } }
+                " · " (self.context.csv_link())
             }
+            (environments::choice(self.context, self.id, Route::Host))
             @if let Some(error) = &self.failure { (html::error(site, error)) }
             (html::filter(address, &[("q", "Filter the keys")]))
             @if !self.keys.is_empty() {
@@ -184,5 +216,13 @@ impl View for HostView<'_> {
         fields.push(("levels", list(levels)));
         fields.push(("keys", list(keys)));
         record(fields)
+    }
+
+    fn table(&self) -> Option<Table> {
+        let mut table = Table::new("host", ["key", "value", "from"]);
+        for KeyRow { key, state, locations, .. } in &self.keys {
+            table.push([(*key).into(), state.into(), Cell::locations(locations)]);
+        }
+        Some(table)
     }
 }

@@ -10,7 +10,8 @@ use super::compare::Part;
 use super::facts::{fact, fact_name, host_fields};
 use super::paging::{ITEMS, Paging};
 use super::selection::{FIELDS, by_name_and_facts};
-use super::{Context, View};
+use super::{Context, View, environments};
+use crate::csv::{Cell, Table};
 use crate::html::{self, Page, count, thousands};
 use crate::problem::Problem;
 use crate::{Address, Route};
@@ -93,10 +94,12 @@ impl View for HostList<'_> {
             " · " a href=(Route::Keys) { (count(site.keys.len(), "key")) }
             " in " a href=(Route::Files) { (count(site.files.len(), "file")) }
             " · " a href=(Route::NewHost) { "try a new host" }
+            " · " (context.csv_link())
         };
         let page = form(context, &summary);
         let main = html! {
             (page.main)
+            (environments::tabs(context))
             @if !self.shown.is_empty() {
                 table.hosts {
                     thead { tr {
@@ -109,8 +112,8 @@ impl View for HostList<'_> {
                         @for host in &self.shown {
                             tr {
                                 td { a data-row href=(self.page_of(*host)) { (site.name(*host)) } }
-                                @if has_environments { td { (fact("environment", Some(&Value::string(site.environment(*host))))) } }
-                                @for name in &columns { td { (fact(name, site.fleet.variable(*host, name).as_ref())) } }
+                                @if has_environments { td { (fact(site, "environment", Some(&Value::string(site.environment(*host))))) } }
+                                @for name in &columns { td { (fact(site, name, site.fleet.variable(*host, name).as_ref())) } }
                                 @if has_samples {
                                     td { @if let Some(path) = self.first_file(*host) { (html::file_link(&path)) } }
                                     td { (thousands(site.fleet.keys_of(*host).len())) }
@@ -130,6 +133,22 @@ impl View for HostList<'_> {
         let variables = site.fleet.variables();
         let hosts = self.shown.iter().map(|host| record(host_fields(site, *host, &variables)));
         record(self.paging.fields().into_iter().chain([("hosts", list(hosts))]))
+    }
+
+    fn table(&self) -> Option<Table> {
+        let site = self.context.site();
+        let variables = site.fleet.variables();
+        let headings =
+            ["host", "environment"].into_iter().chain(variables.iter().map(|it| fact_name(it)));
+        let mut table = Table::new("hosts", headings);
+        for &host in &self.shown {
+            let facts =
+                variables.iter().map(|it| Cell::fact(site.fleet.variable(host, it).as_ref()));
+            table.push(
+                [site.name(host).into(), site.environment(host).into()].into_iter().chain(facts),
+            );
+        }
+        Some(table)
     }
 }
 

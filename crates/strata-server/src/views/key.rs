@@ -12,7 +12,7 @@ use strata_value::Value;
 use super::levels::{Reasons, location_or_null};
 use super::neighbors::neighbors;
 use super::paging::Paging;
-use super::{Context, STRATEGIES, View, values};
+use super::{Context, STRATEGIES, View, environments, history, parameter, values};
 use crate::html::{self, Colors, Page, count};
 use crate::problem::Problem;
 use crate::snapshot::Snapshot;
@@ -85,7 +85,7 @@ impl<'c> KeyView<'c> {
         }
         let rows = site.rows(&key, merge.clone(), site.hosts().collect());
         // A page can fill in the other hosts later, but a program gets one answer.
-        if context.is_api
+        if context.is_api()
             && let Err(problem) = rows
         {
             return Err(problem);
@@ -191,10 +191,7 @@ impl<'c> KeyView<'c> {
             && self.reasons.levels.iter().filter(|it| it.location.is_some()).count() > 1;
         html! {
             dl.about {
-                @if let Some(Parameter { ty, location, .. }) = &self.parameter {
-                    dt { "Parameter" }
-                    dd { code { (ty.as_deref().unwrap_or("Any")) } span.soft { " in " } (html::location(site, location, false)) }
-                }
+                (parameter::terms(self.context.site(), self.parameter.as_ref()))
                 @if !self.calls.is_empty() {
                     dt { "Read by" }
                     dd { @for call in self.calls.iter().take(MAX_CALLS) { div {
@@ -282,7 +279,8 @@ impl View for KeyView<'_> {
         let all = self.context.address.carry(Route::Values(name.into()), &["merge"]);
         let main = html! {
             h1.mono { (html::wrapping(name)) }
-            p.sub { (self.summary()) }
+            p.sub { (self.summary()) (history::link(site, &self.root, Some(self.host))) }
+            (environments::choice(self.context, self.host, |host| Route::Key(host, name.to_owned())))
             (self.answer(&mut colors))
             (self.details())
             (reasons)
@@ -311,16 +309,6 @@ impl View for KeyView<'_> {
             let location = location_or_null(site.fleet.locate(self.host, leaf.origin()).as_ref());
             record([("path", Value::string(path.to_string())), ("location", location)])
         });
-        let parameter =
-            self.parameter.as_ref().map(|Parameter { ty, default, location, .. }| {
-                let [ty, default] =
-                    [ty, default].map(|it| it.as_ref().map_or(Value::NULL, Value::string));
-                record([
-                    ("type", ty),
-                    ("default", default),
-                    ("location", records::location(location)),
-                ])
-            });
         let calls = self.calls.iter().map(|call| {
             record([
                 ("function", Value::string(&call.function)),
@@ -342,7 +330,7 @@ impl View for KeyView<'_> {
         fields.extend([
             ("locations", records::locations(&self.locations)),
             ("leaves", list(leaves)),
-            ("parameter", parameter.unwrap_or(Value::NULL)),
+            ("parameter", parameter::record_of(self.parameter.as_ref())),
             ("calls", list(calls)),
             ("merge", merge),
         ]);

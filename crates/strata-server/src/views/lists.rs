@@ -9,6 +9,7 @@ use super::levels::layer_name;
 use super::paging::{ITEMS, Paging};
 use super::{Context, View};
 use crate::Route;
+use crate::csv::{Cell, Table};
 use crate::html::{self, Page, count, thousands};
 use crate::problem::Problem;
 
@@ -37,7 +38,7 @@ impl<'c> Names<'c> {
             h1 { (title) }
             p.sub {
                 @if self.paging.total < self.all { (thousands(self.paging.total)) " of " }
-                (count(self.all, noun))
+                (count(self.all, noun)) " · " (self.context.csv_link())
             }
             (html::filter(self.context.address, &[("q", "Filter by name")]))
             @if !self.shown.is_empty() { table.list { (table) } }
@@ -87,6 +88,14 @@ impl View for KeyList<'_> {
         };
         self.0.json("keys", self.rows().map(row))
     }
+
+    fn table(&self) -> Option<Table> {
+        let mut table = Table::new("keys", ["key", "set in"]);
+        for (key, places) in self.rows() {
+            table.push([key.into(), Cell::locations(&places)]);
+        }
+        Some(table)
+    }
 }
 
 impl<'c> FileList<'c> {
@@ -133,5 +142,14 @@ impl View for FileList<'_> {
             ])
         };
         self.0.json("files", self.rows().map(row))
+    }
+
+    fn table(&self) -> Option<Table> {
+        let mut table = Table::new("files", ["file", "level", "keys", "hosts"]);
+        for file in self.rows() {
+            let [keys, hosts] = [file.keys().len(), file.readers().len()].map(Cell::Count);
+            table.push([file.path().into(), file.level().name.into(), keys, hosts]);
+        }
+        Some(table)
     }
 }

@@ -2,10 +2,13 @@
 
 mod catalog;
 mod compare;
+mod compare_cells;
 mod compare_form;
+mod environments;
 mod facts;
 mod file;
 mod findings;
+mod history;
 mod host;
 mod hosts;
 mod key;
@@ -14,49 +17,62 @@ mod lists;
 mod neighbors;
 mod new_host_form;
 mod paging;
+mod parameter;
 mod resources;
 mod search;
 mod selection;
 mod values;
-mod words;
 
 use std::sync::Arc;
 
-use maud::html;
+use maud::{Markup, html};
 use strata_hiera::LookupKey;
+use strata_site::search::Words;
 use strata_value::Value;
 
+use crate::csv::Table;
 use crate::findings::Finding;
 use crate::html::Page;
 use crate::live::Edition;
 use crate::problem::Problem;
 use crate::snapshot::Snapshot;
-use crate::{Address, Route, new_host};
+use crate::{Address, Response, Route, new_host};
 pub(crate) use file::LINES_PER_PAGE;
-use words::Words;
 
 /// One request, with the site that it is about.
 #[derive(Clone, Copy)]
 struct Context<'c> {
     edition: &'c Edition,
     address: &'c Address,
-    is_api: bool,
+    form: Form,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Form {
+    Page,
+    Json,
+    /// All pages of a list at once.
+    Csv,
 }
 
 trait View {
     fn page(&self) -> Page;
 
     fn json(&self) -> Value;
+
+    fn table(&self) -> Option<Table> {
+        None
+    }
 }
 
 pub(crate) fn page(edition: &Edition, address: &Address) -> Result<Page, Problem> {
     let edition = &new_host::edition_for(edition, address)?;
-    Ok(view(Context { edition, address, is_api: false })?.page())
+    Ok(view(Context { edition, address, form: Form::Page })?.page())
 }
 
 /// A page with a form keeps it, so that the input can be corrected.
 pub(crate) fn failed(edition: &Edition, address: &Address, problem: &Problem) -> Page {
-    let context = Context { edition, address, is_api: false };
+    let context = Context { edition, address, form: Form::Page };
     let form = match &context.address.route {
         Route::Hosts => hosts::form(context, &html! {}),
         Route::Values(key) if context.site().has_key(key) => values::form(context, key, &html! {}),
@@ -69,7 +85,14 @@ pub(crate) fn failed(edition: &Edition, address: &Address, problem: &Problem) ->
 
 pub(crate) fn json(edition: &Edition, address: &Address) -> Result<Value, Problem> {
     let edition = &new_host::edition_for(edition, address)?;
-    Ok(view(Context { edition, address, is_api: true })?.json())
+    Ok(view(Context { edition, address, form: Form::Json })?.json())
+}
+
+pub(crate) fn csv(edition: &Edition, address: &Address) -> Result<Response, Problem> {
+    let edition = &new_host::edition_for(edition, address)?;
+    let table = view(Context { edition, address, form: Form::Csv })?.table();
+    let hint = "follow the link `CSV` on a page that has one";
+    table.map(Table::into_response).ok_or_else(|| Problem::invalid("this page has no table", hint))
 }
 
 fn view<'c>(context: Context<'c>) -> Result<Box<dyn View + 'c>, Problem> {
@@ -89,6 +112,7 @@ fn view<'c>(context: Context<'c>) -> Result<Box<dyn View + 'c>, Problem> {
         Route::CompareHosts => Box::new(compare::Comparison::of_hosts(context)?),
         Route::CompareRevisions => Box::new(compare::Comparison::of_revisions(context)?),
         Route::Findings => Box::new(findings::FindingList::new(context)?),
+        Route::History(key) => Box::new(history::KeyHistory::new(context, key)?),
         Route::Search => Box::new(search::Search::new(context)?),
     })
 }
@@ -100,6 +124,16 @@ fn boxed<'c>(view: impl View + 'c) -> Box<dyn View + 'c> {
 impl<'c> Context<'c> {
     fn site(self) -> &'c Arc<Snapshot> {
         &self.edition.site
+    }
+
+    /// Whether a program asks, which gets one answer and cannot fill in a form.
+    fn is_api(self) -> bool {
+        self.form != Form::Page
+    }
+
+    /// Links to the table of this page, with the rows of all its pages.
+    fn csv_link(self) -> Markup {
+        html! { a href={ "/csv" (self.address.clone().with("page", "")) } download { "CSV" } }
     }
 
     fn get(self, name: &str) -> Option<&'c str> {

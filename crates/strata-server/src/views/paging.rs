@@ -5,7 +5,7 @@ use std::ops::Range;
 use maud::{Markup, html};
 use strata_site::records::{Field, number};
 
-use super::Context;
+use super::{Context, Form};
 use crate::Address;
 use crate::html::thousands;
 use crate::limits::PAGE_ITEMS;
@@ -25,10 +25,13 @@ pub(super) struct Paging {
 impl Paging {
     /// A list may shrink while it is open, so a browser gets the last page instead of an empty one.
     pub(super) fn new(context: Context<'_>, total: usize, size: usize) -> Result<Self, Problem> {
+        if context.form == Form::Csv {
+            return Ok(Self { total, page: 1, size: total.max(1) });
+        }
         let size = context.address.number("limit", PAGE_ITEMS)?.unwrap_or(size);
         let page = context.address.number("page", 1_000_000)?.unwrap_or(1);
         let mut paging = Self { total, page, size };
-        if !context.is_api {
+        if !context.is_api() {
             paging.page = page.min(paging.pages());
         }
         Ok(paging)

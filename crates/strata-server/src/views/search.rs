@@ -1,21 +1,19 @@
-//! Finds keys, hosts and files by name. A host and a key together find that host's value.
-//!
-//! A name matches if it contains every word. Each word gets the [`Rank`] of its best place in the
-//! name, and the name gets that of its worst word. For `port`, the order is `port`, `web::port`,
-//! `web::ports` and `web::support`.
+//! Finds keys, hosts and files by name, and values by their text. A host and a key together find that host's value.
 //!
 //! For `db port`, each word is also tried as a host, with the others as a key. That finds the key
 //! `port` of the host `db1`.
 
-use maud::html;
+use maud::{Markup, html};
 use strata_site::HostId;
 use strata_site::records::{list, record};
+use strata_site::search::{FoundValue, Rank};
 use strata_value::Value;
 
 use super::{Context, View, Words};
 use crate::Route;
-use crate::html::{self, Page};
+use crate::html::{self, Page, count};
 use crate::limits::PAGE_ITEMS;
+use crate::new_host::{self, is_description};
 use crate::problem::Problem;
 use crate::snapshot::Snapshot;
 
@@ -26,9 +24,21 @@ const HOSTS: usize = 3;
 /// Each word is tried as a host.
 const MAX_WORDS: usize = 6;
 
+const ABOUT: &str = "Type parts of a name or a value. A host and a key together, such as `web01 port`, \
+    lead to that host's value. Facts, such as `role=web`, lead to a new host.";
+
 pub(super) struct Search<'c> {
     context: Context<'c>,
     matches: Vec<Match<'c>>,
+    /// A page does not keep the names waiting for these.
+    values: Result<FoundValues, Problem>,
+}
+
+#[derive(Default)]
+struct FoundValues {
+    total: usize,
+    shown: Vec<FoundValue>,
+    unread_files: usize,
 }
 
 struct Match<'c> {
@@ -44,34 +54,29 @@ enum Kind {
     Key,
     Host,
     File,
+    Value,
+    NewHost,
 }
 
 impl Kind {
-    const ALL: [Self; 3] = [Self::Key, Self::Host, Self::File];
+    const ALL: [Self; 5] = [Self::Key, Self::Host, Self::File, Self::Value, Self::NewHost];
 
     fn name(self) -> &'static str {
         match self {
             Self::Key => "key",
             Self::Host => "host",
             Self::File => "file",
+            Self::Value => "value",
+            Self::NewHost => "new-host",
         }
     }
-}
-
-/// How well a word fits a name, best first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Rank {
-    Whole,
-    /// A word is one of the name's parts, such as `port` in `web::port`.
-    Part,
-    StartOfPart,
-    Inside,
 }
 
 impl<'c> Search<'c> {
     pub(super) fn new(context: Context<'c>) -> Result<Self, Problem> {
         let site = context.site();
         let words = context.words();
+        let text = context.get("q").unwrap_or_default();
         let limit = context.address.number("limit", PAGE_ITEMS)?.unwrap_or(MATCHES);
         let only = context.address.word("kind", &Kind::ALL.map(Kind::name))?;
         let is_wanted = |kind: Kind| only.is_none_or(|only| only == kind.name());
@@ -84,19 +89,41 @@ impl<'c> Search<'c> {
             }
             matches.extend(keys_of_named_hosts(site, &words, limit));
             // A key that leads to a host's value need not be listed again.
-            let mut keys = best(Kind::Key, &site.keys, &words, limit);
+            let mut keys = best(Kind::Key, all(&site.keys), &words, limit);
             keys.retain(|key| matches.iter().all(|known| known.name != key.name));
             matches.extend(keys);
+            // A parameter that no data sets has a page too.
+            if !site.has_key(text)
+                && site.fleet.hiera().is_some_and(|it| it.parameter(0, text).is_some())
+            {
+                matches.push(Match { rank: Rank::Whole, kind: Kind::Key, name: text, host: None });
+            }
         }
         if is_wanted(Kind::Host) {
-            matches.extend(best(Kind::Host, &site.host_names, &words, limit));
+            matches.extend(best(Kind::Host, all(&site.host_names), &words, limit));
         }
         if is_wanted(Kind::File) {
-            matches.extend(best(Kind::File, &site.files, &words, limit));
+            matches.extend(best(Kind::File, all(&site.files), &words, limit));
         }
         // The sort is stable, so among equals, keys stay ahead of hosts and files.
         matches.sort_by_key(|it| it.rank);
-        Ok(Self { context, matches })
+        if is_wanted(Kind::NewHost)
+            && is_description(text)
+            && new_host::parse(text).is_ok()
+            && site.find_host(text).is_none()
+        {
+            matches.push(Match { rank: Rank::Inside, kind: Kind::NewHost, name: text, host: None });
+        }
+        let values = if is_wanted(Kind::Value) {
+            FoundValues::new(context, &words, limit)
+        } else {
+            Ok(FoundValues::default())
+        };
+        // A program gets one answer.
+        match values {
+            Err(problem) if context.is_api() => Err(problem),
+            values => Ok(Self { context, matches, values }),
+        }
     }
 }
 
@@ -104,46 +131,94 @@ impl Match<'_> {
     fn route(&self) -> Route {
         let name = self.name.to_owned();
         match (self.kind, self.host) {
-            (Kind::Host, _) => Route::Host(name),
+            (Kind::Host | Kind::NewHost, _) => Route::Host(name),
             (Kind::File, _) => Route::File(name),
-            (Kind::Key, Some(host)) => Route::Key(host.to_owned(), name),
-            (Kind::Key, None) => Route::Values(name),
+            (Kind::Key | Kind::Value, Some(host)) => Route::Key(host.to_owned(), name),
+            (Kind::Key | Kind::Value, None) => Route::Values(name),
         }
     }
 }
 
 impl View for Search<'_> {
     fn page(&self) -> Page {
+        let has_no_values = self.values.as_ref().is_ok_and(|values| values.total == 0);
         let main = html! {
             h1 { "Search" }
-            p.sub { (html::prose("Type parts of a name. A host and a key together, such as `web01 port`, lead to that host's value.")) }
-            (html::filter(self.context.address, &[("q", "A key, host or file")]))
-            @if self.matches.is_empty() {
-                @if self.context.get("q").is_some() { p.empty { "No key, host or file matches." } }
-            } @else {
+            p.sub { (html::prose(ABOUT)) }
+            (html::filter(self.context.address, &[("q", "A key, value, host or file")]))
+            @if !self.matches.is_empty() {
                 table.list { tbody {
                     @for it in &self.matches {
                         tr {
                             td { a.mono data-row href=(it.route()) { (html::wrapping(it.name)) } }
-                            td.soft { (it.kind.name()) @if let Some(host) = it.host { " on " (host) } }
+                            td.soft { (it.kind.name().replace('-', " ")) @if let Some(host) = it.host { " on " (host) } }
                         }
                     }
                 } }
+            } @else if has_no_values && self.context.get("q").is_some() {
+                p.empty { "No key, value, host or file matches. Secrets, facts and code are not searched." }
+            }
+            @match &self.values {
+                Ok(values) => (values.html(self.context)),
+                Err(problem) => (html::problem(problem)),
             }
         };
         Page::new("Search", main)
     }
 
     fn json(&self) -> Value {
-        let matches = self.matches.iter().map(|it| {
-            record([
-                ("kind", Value::string(it.kind.name())),
-                ("name", Value::string(it.name)),
-                ("host", it.host.map_or(Value::NULL, Value::string)),
-                ("page", Value::string(it.route().to_string())),
-            ])
+        let fields = |kind: Kind, name: &str, host: Option<&str>, page: String| {
+            vec![
+                ("kind", Value::string(kind.name())),
+                ("name", Value::string(name)),
+                ("host", host.map_or(Value::NULL, Value::string)),
+                ("page", Value::string(page)),
+            ]
+        };
+        let names =
+            self.matches.iter().map(|it| fields(it.kind, it.name, it.host, it.route().to_string()));
+        let values = self.values.iter().flat_map(|it| &it.shown).map(|it| {
+            [fields(Kind::Value, &it.path, None, html::line_address(&it.location)), it.fields()]
+                .concat()
         });
-        record([("matches", list(matches))])
+        record([("matches", list(names.chain(values).map(record)))])
+    }
+}
+
+impl FoundValues {
+    fn new(context: Context<'_>, words: &Words, limit: usize) -> Result<Self, Problem> {
+        if words.all().is_empty() {
+            return Ok(Self::default());
+        }
+        let index = context.site().values()?;
+        let (total, shown) = index.find(words, limit);
+        Ok(Self { total, shown, unread_files: index.unread_files().len() })
+    }
+
+    fn html(&self, context: Context<'_>) -> Markup {
+        let site = context.site();
+        let more =
+            context.address.clone().with("kind", Kind::Value.name()).with("limit", PAGE_ITEMS);
+        html! {
+            @if self.total > 0 {
+                h2 { (count(self.total, "value")) ", as written" }
+                table.stacked.keys { tbody {
+                    @for FoundValue { key, path, value, location, .. } in &self.shown {
+                        tr {
+                            td {
+                                // No host may read the file.
+                                @if site.has_key(key) { a.mono data-row href=(Route::Values((*key).into())) { (html::wrapping(path)) } }
+                                @else { code { (html::wrapping(path)) } }
+                            }
+                            td { @if let Some(value) = value { (html::brief(value)) } }
+                            td { (html::location(Some(site), location, false)) }
+                        }
+                    }
+                } }
+            }
+            @if self.total > self.shown.len() && self.shown.len() < PAGE_ITEMS { p.more { a href=(more) { "More values" } } }
+            @if self.unread_files > 0 { p.more.soft { "Strata cannot read " (count(self.unread_files, "file")) ", and did not search there." } }
+        }
     }
 }
 
@@ -154,14 +229,15 @@ fn keys_of<'s>(site: &'s Snapshot, host: HostId, words: &Words, limit: usize) ->
 }
 
 fn keys_of_named_hosts<'s>(site: &'s Snapshot, words: &Words, limit: usize) -> Vec<Match<'s>> {
-    if !(2..=MAX_WORDS).contains(&words.0.len()) {
+    if !(2..=MAX_WORDS).contains(&words.all().len()) {
         return Vec::new();
     }
     let mut matches = Vec::new();
-    for at in 0..words.0.len() {
-        let mut key_words = Words(words.0.clone());
-        let host_word = Words(vec![key_words.0.remove(at)]);
-        for host in best(Kind::Host, &site.host_names, &host_word, HOSTS) {
+    for at in 0..words.all().len() {
+        let mut others = words.all().to_vec();
+        let host_word = Words::new(&others.remove(at));
+        let key_words = Words::new(&others.join(" "));
+        for host in best(Kind::Host, all(&site.host_names), &host_word, HOSTS) {
             let Some(id) = site.find_host(host.name) else { continue };
             for key in keys_of(site, id, &key_words, limit) {
                 matches.push(Match { rank: key.rank.max(host.rank), ..key });
@@ -173,48 +249,16 @@ fn keys_of_named_hosts<'s>(site: &'s Snapshot, words: &Words, limit: usize) -> V
     matches
 }
 
-/// Returns the best matches. Among equals, shorter names come first.
-fn best<'s, N: AsRef<str> + ?Sized + 's>(
+fn best<'s>(
     kind: Kind,
-    names: impl IntoIterator<Item = &'s N>,
+    names: impl IntoIterator<Item = &'s str>,
     words: &Words,
     limit: usize,
 ) -> Vec<Match<'s>> {
-    let mut matches = Vec::new();
-    for name in names {
-        let name = name.as_ref();
-        if let Some(rank) = rank_of_name(name, words) {
-            matches.push(Match { rank, kind, name, host: None });
-        }
-    }
-    matches.sort_by_key(|it| (it.rank, it.name.len()));
-    matches.truncate(limit);
-    matches
+    let found = words.best(names).into_iter().take(limit);
+    found.map(|(rank, name)| Match { rank, kind, name, host: None }).collect()
 }
 
-/// Returns `None` if the name lacks a word, or if there are no words.
-fn rank_of_name(name: &str, words: &Words) -> Option<Rank> {
-    let name = name.to_lowercase();
-    let mut worst = None;
-    for word in &words.0 {
-        let places = name.match_indices(word.as_str());
-        let best =
-            places.map(|(start, _)| rank_of_place(&name, start, start + word.len())).min()?;
-        worst = worst.max(Some(best));
-    }
-    worst
-}
-
-fn rank_of_place(name: &str, start: usize, end: usize) -> Rank {
-    if start == 0 && end == name.len() {
-        return Rank::Whole;
-    }
-    let is_word_character = |c: char| c.is_alphanumeric() || c == '_';
-    if name[..start].ends_with(is_word_character) {
-        Rank::Inside
-    } else if name[end..].starts_with(is_word_character) {
-        Rank::StartOfPart
-    } else {
-        Rank::Part
-    }
+fn all(names: &[String]) -> impl Iterator<Item = &str> {
+    names.iter().map(String::as_str)
 }

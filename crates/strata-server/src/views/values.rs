@@ -5,13 +5,14 @@ use std::sync::Arc;
 
 use maud::{Markup, html};
 use strata_site::records::{self, list, number, record};
-use strata_site::{Call, HostId, Row, State};
+use strata_site::{Call, HostId, Parameter, Row, State};
 use strata_value::Value;
 
 use super::paging::Paging;
 use super::selection::{FIELDS, FILTERS, HostSet, by_name_and_facts};
-use super::{Context, View};
+use super::{Context, View, history, parameter};
 use crate::Route;
+use crate::csv::{Cell, Table};
 use crate::html::{self, Page, count, thousands};
 use crate::problem::Problem;
 
@@ -23,6 +24,7 @@ pub(super) struct ValueList<'c> {
     root: String,
     hosts: usize,
     merging_call: Option<Call>,
+    parameter: Option<Parameter>,
     rows: Arc<[Row]>,
     paging: Paging,
 }
@@ -35,8 +37,12 @@ impl<'c> ValueList<'c> {
         let hosts = by_name_and_facts(context)?;
         let total = hosts.len();
         let rows = site.rows(&key, context.merge(&key)?, hosts)?;
+        let parameter = site.fleet.hiera().and_then(|fleet| fleet.parameter(0, &root));
         // If every lookup fails, the key may be in a broken file, and the page should say why.
-        if !site.has_key(&root) && rows.iter().any(|row| row.state == State::Missing) {
+        if !site.has_key(&root)
+            && parameter.is_none()
+            && rows.iter().any(|row| row.state == State::Missing)
+        {
             return Err(site.no_key(name, Route::Values));
         }
         let paging = Paging::new(context, rows.len(), ROWS)?;
@@ -46,6 +52,7 @@ impl<'c> ValueList<'c> {
             root,
             hosts: total,
             merging_call: site.merging_call(&key),
+            parameter,
             rows,
             paging,
         })
@@ -63,6 +70,7 @@ impl View for ValueList<'_> {
             @else if let Some(call) = &self.merging_call {
                 ", merged " b { (call.strategy().unwrap_or_default()) } " by " (html::location(Some(context.site()), &call.location, false))
             }
+            (history::link(context.site(), &self.root, None)) " · " (context.csv_link())
         };
         // The other rows show how they differ from the most common value.
         let first = rows.iter().map(|row| &row.state).find(|state| state.value().is_some());
@@ -70,6 +78,7 @@ impl View for ValueList<'_> {
         let page = form(context, self.key, &summary);
         let main = html! {
             (page.main)
+            @if self.parameter.is_some() { dl.about.above { (parameter::terms(context.site(), self.parameter.as_ref())) } }
             (table(context, self.key, rows.iter(), first.unwrap_or(&State::Missing), None, self.hosts))
             (self.paging.links(context.address))
             (super::findings::excerpt(context.site(), findings, &Route::Findings.with("key", &self.root)))
@@ -81,7 +90,20 @@ impl View for ValueList<'_> {
         let rows = self.rows[self.paging.range()].iter();
         let values = list(rows.map(|row| row_record(self.context, self.key, row)));
         let fields = [("key", Value::string(self.key)), ("hosts", number(self.hosts))].into_iter();
-        record(fields.chain(self.paging.fields()).chain([("values", values)]))
+        let rest =
+            [("values", values), ("parameter", parameter::record_of(self.parameter.as_ref()))];
+        record(fields.chain(self.paging.fields()).chain(rest))
+    }
+
+    fn table(&self) -> Option<Table> {
+        let mut table = Table::new("values", ["host", "value", "from"]);
+        for row in self.rows.iter() {
+            for host in &row.hosts {
+                let name = self.context.site().name(*host);
+                table.push([name.into(), (&row.state).into(), Cell::locations(&row.locations)]);
+            }
+        }
+        Some(table)
     }
 }
 

@@ -221,3 +221,35 @@ fn the_facts_of_a_new_host_choose_no_file_outside_the_data() {
         );
     }
 }
+
+#[test]
+fn a_search_finds_where_a_value_is_written() {
+    let found = &api(&explorer(FILES), 200, "/search?q=zsh")["matches"];
+    assert_eq!(each(found, "path"), json!(["users.bob.shell"]));
+    assert_eq!(each(found, "location"), json!([at("roles/web", 3)]));
+}
+
+#[test]
+fn a_parameter_has_its_text_and_its_default() {
+    let class = "# @param port\n#   Where it\n#   listens.\n# @param tls On or off.\n\
+                 class web (Integer $port = 80, $tls = true) {}";
+    let explorer = explorer(&[FILES, &[("modules/web/manifests/init.pp", class)]].concat());
+    for target in ["/keys/web::port", "/hosts/web1/keys/web::port"] {
+        let parameter = &api(&explorer, 200, target)["parameter"];
+        assert_eq!(parameter["description"], "Where it listens.", "{target}");
+        assert_eq!(parameter["default"], "80", "{target}");
+    }
+}
+
+#[test]
+fn a_table_is_a_file_for_spreadsheets() {
+    let files = [("facts/db1", "role: '=1+1'"), ("data/common.yaml", "mode: '0755'\nport: -1")];
+    let explorer = explorer(&files);
+    let rows =
+        |target| get(&explorer, target).body().split("\r\n").skip(1).collect::<Vec<_>>().join("\n");
+    assert!(rows("/csv/hosts").contains(r#""'=1+1""#), "{}", rows("/csv/hosts"));
+    let expected = r#""mode","""0755""","data/common.yaml:1"
+"port","'-1","data/common.yaml:2"
+"#;
+    assert_eq!(rows("/csv/hosts/db1"), expected);
+}

@@ -173,7 +173,7 @@ pub(crate) fn answers_are_safe(bytes: &[u8]) {
     }
     check(&EXPLORER.respond(bytes), &text);
     check(&get(&EXPLORER, &format!("/{text}")), &text);
-    for prefix in ["", "/api"] {
+    for prefix in ["", "/api", "/csv"] {
         let target = format!("{prefix}{}", target(bytes));
         check(&get(&EXPLORER, &target), &target);
     }
@@ -188,6 +188,8 @@ pub(crate) fn check(response: &Response, request: &str) {
     assert!(secret.is_none(), "{request} shows a secret after {secret:?}");
     if response.content_type() == "application/json" {
         assert!(strata_hiera::value::json::parse(body).is_ok(), "{request}: {body}");
+    } else if response.content_type().starts_with("text/csv") {
+        assert!(head.contains("\r\nContent-Disposition: attachment"), "{request}: {head}");
     } else {
         assert!(!body.contains(MARKUP), "{request} has markup: {body}");
     }
@@ -201,7 +203,7 @@ fn target(bytes: &[u8]) -> String {
         WORDS.get(at).map_or_else(|| String::from_utf8_lossy(free).into(), |it| (*it).to_owned())
     };
     let [host, name] = [pick(6), pick(WORDS.len() + 4)].map(word);
-    let route = match pick(14) {
+    let route = match pick(15) {
         0 => Route::Hosts,
         1 => Route::Host(host),
         2 | 3 => Route::Key(host, name),
@@ -213,6 +215,7 @@ fn target(bytes: &[u8]) -> String {
         10 => Route::CompareRevisions,
         11 => Route::Findings,
         12 => Route::Search,
+        13 => Route::History(name),
         _ => return Route::Key(host, name).to_string().replacen("/hosts", "/v1/nodes", 1),
     };
     let (names, mut address) = (route.parameters(), strata_server::Address::from(route));

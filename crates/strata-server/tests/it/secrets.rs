@@ -47,11 +47,21 @@ fn no_link_leads_to_a_secret() {
     starts
         .extend(["/", "/hosts/web1/keys/vault::users.list", "/search?q=vault"].map(str::to_owned));
     let seen = crawl(&explorer(SITE), &starts);
-    for address in
-        ["/files/data/roles/unread.yaml", "/hosts/db1/keys/app::url", "/keys/vault::hocon"]
-    {
+    for address in [
+        "/files/data/roles/unread.yaml",
+        "/hosts/db1/keys/app::url",
+        "/keys/vault::hocon",
+        "/csv/hosts/web1",
+    ] {
         assert!(seen.contains(address), "the crawl missed {address}");
     }
+}
+
+#[test]
+fn a_search_does_not_confirm_a_guess() {
+    let explorer = explorer(SITE);
+    assert_eq!(api(&explorer, 200, "/search?q=unter2")["matches"], json!([]));
+    assert_eq!(api(&explorer, 200, "/search?q=443")["matches"][0]["key"], "port");
 }
 
 #[test]
@@ -79,7 +89,7 @@ fn secrets_stay_hidden_with_any_line_ending() {
             "/files/data/common.yaml",
         );
         check(&response, ending);
-        assert!(response.body().contains("port: 80"));
+        assert!(response.body().contains(" 80</span>"));
     }
 }
 

@@ -5,6 +5,7 @@ mod clues;
 mod file;
 mod layout;
 mod modules;
+pub(crate) mod parameter_text;
 mod part;
 pub(crate) mod puppetfile;
 mod sensitive;

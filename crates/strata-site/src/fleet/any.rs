@@ -11,6 +11,7 @@ use strata_value::{Origin, Value};
 use super::{Error, Fate, File, Fleet, HostLevel, Location};
 use crate::any_fleet::{Asked, FleetKind, Merging};
 use crate::diff::Diff;
+use crate::listing::Contents;
 use crate::question::{FleetQuestion, Merge};
 use crate::{AnyFile, AnyFleet, HostId, LevelName, LevelOfHost, Line, Place};
 
@@ -146,6 +147,14 @@ impl AnyFile for File<'_> {
 
     fn listing(&self) -> Vec<Line> {
         self.listing()
+    }
+
+    fn last_line(&self, line: usize) -> usize {
+        self.parsed().last_line(line)
+    }
+
+    fn contents(&self) -> Option<Contents<'_>> {
+        self.contents()
     }
 }
 

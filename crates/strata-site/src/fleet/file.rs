@@ -10,7 +10,7 @@ use strata_value::{Key, Value};
 use super::{Fleet, Location, Part};
 use crate::data_file::{DataFile, FileId};
 use crate::hierarchy::Source;
-use crate::listing::{Line, Parsed, RootValue};
+use crate::listing::{Contents, Line, Parsed, RootValue};
 use crate::secrets::marks::hidden_if;
 use crate::{HostId, Site};
 
@@ -117,18 +117,23 @@ impl<'f> File<'f> {
     ///
     /// Comments are hidden if they are next to a secret, or look as if they had one.
     pub fn listing(&self) -> Vec<Line> {
-        let file = self.data();
-        if file.document().is_none() {
-            return Vec::new();
-        }
+        let Some(contents) = self.contents() else { return Vec::new() };
+        self.parsed().listing(&contents.values, |key| self.is_secret(key))
+    }
+
+    pub(super) fn contents(&self) -> Option<Contents<'f>> {
+        self.data().document()?;
         let mut values = Vec::new();
         for (name, line) in self.keys() {
             if let Some(value) = self.written(name) {
                 values.push(RootValue { name, line, value });
             }
         }
-        Parsed { text: &file.text, outline: file.outline() }
-            .listing(&values, |key| self.is_secret(key))
+        Some(Contents { text: &self.data().text, values })
+    }
+
+    pub(super) fn parsed(&self) -> Parsed<'f> {
+        Parsed { text: &self.data().text, outline: self.data().outline() }
     }
 
     fn is_secret(&self, key: &str) -> bool {

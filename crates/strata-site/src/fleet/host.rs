@@ -11,6 +11,7 @@ use strata_value::{Origin, Value};
 use super::{Error, Fleet, Location, State};
 use crate::HostId;
 use crate::any_fleet::Asked as _;
+use crate::code::parameter_text::parameter_text;
 use crate::question::{FleetQuestion, Merge};
 use crate::records::SENSITIVE;
 use crate::samples::short_name;
@@ -37,6 +38,8 @@ pub struct Parameter {
     pub ty: Option<String>,
     /// The default, as written. It is [`SENSITIVE`] if the key, its name or the text suggests a secret.
     pub default: Option<String>,
+    /// Its `@param` text in the comment above the class.
+    pub description: Option<String>,
     /// Where the parameter is declared.
     pub location: Location,
 }
@@ -208,7 +211,11 @@ impl Fleet {
             .default
             .as_ref()
             .map(|it| if is_secret(&it.text) { SENSITIVE } else { &it.text });
+        let (file, range) = part.site.sources().resolve(parameter.span)?;
+        let name = key.rsplit("::").next().unwrap_or(key);
+        let description = parameter_text(&file.text()[..range.start], name);
         Some(Parameter {
+            description: description.filter(|text| !content::is_secret(text)),
             default: default.map(str::to_owned),
             ty: parameter.ty.as_ref().map(|ty| ty.text.clone()),
             location: Location::at(parameter.span.start, part.site.sources())?,

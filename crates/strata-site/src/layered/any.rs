@@ -11,9 +11,7 @@ use super::file::File;
 use super::{Choice, LayeredFleet};
 use crate::any_fleet::{Asked, FleetKind, Merging};
 use crate::diff::Diff;
-use crate::{
-    AnyFile, AnyFleet, Error, HostId, LevelName, LevelOfHost, Location, Place, State,
-};
+use crate::{AnyFile, AnyFleet, Error, HostId, LevelName, LevelOfHost, Location, Place, State};
 
 struct Question<'f> {
     fleet: &'f LayeredFleet,

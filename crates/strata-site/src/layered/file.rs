@@ -1,12 +1,13 @@
 //! One file of a layered fleet: a layer, or a whole document.
 
-use strata_diagnostics::{Diagnostics, Report};
+use strata_codec::yaml::Outline;
+use strata_diagnostics::{Diagnostics, Report, SourceFile};
 use strata_hiera::index::Reader;
 use strata_value::{Entry, Key, Marks, Origin, Value};
 
 use super::{Layer, LayerId, LayeredFleet, name_of};
 use crate::data_file::outline;
-use crate::listing::{Parsed, RootValue};
+use crate::listing::{Contents, Parsed, RootValue};
 use crate::{AnyFile, Fate, HostId, LevelName, Line, Location};
 
 pub(super) struct File<'f> {
@@ -95,14 +96,8 @@ impl AnyFile for File<'_> {
 
     fn listing(&self) -> Vec<Line> {
         let fleet = self.fleet;
-        let Some(text) = &self.first().source else { return Vec::new() };
-        let mut values = Vec::new();
-        for (_, entry) in self.entries() {
-            let value = fleet.as_written(entry);
-            values.push(RootValue { name: name_of(entry), line: self.line_of(entry), value });
-        }
-        let is_json = text.text().trim_start().starts_with('{');
-        let outline = outline(text, is_json.then_some(Reader::Json));
+        let Some(Contents { text, mut values }) = self.contents() else { return Vec::new() };
+        let outline = outline_of(text);
         // The metadata of `sops` says nothing to a reader, and the resources of a CCM manifest may have credentials.
         let other = if fleet.has_ccm_resources() { "ccm" } else { "sops" };
         for entry in outline.entries.iter().filter(|entry| entry.parent.is_none()) {
@@ -116,4 +111,24 @@ impl AnyFile for File<'_> {
         let is_secret = |key: &str| Key::known(key).is_some_and(|key| fleet.is_secret_key(key));
         Parsed { text, outline: &outline }.listing(&values, is_secret)
     }
+
+    fn last_line(&self, line: usize) -> usize {
+        let Some(text) = &self.first().source else { return line };
+        Parsed { text, outline: &outline_of(text) }.last_line(line)
+    }
+
+    fn contents(&self) -> Option<Contents<'_>> {
+        let value = |(_, entry)| RootValue {
+            name: name_of(entry),
+            line: self.line_of(entry),
+            value: self.fleet.as_written(entry),
+        };
+        let text = self.first().source.as_deref()?;
+        Some(Contents { text, values: self.entries().map(value).collect() })
+    }
+}
+
+fn outline_of(text: &SourceFile) -> Outline {
+    let is_json = text.text().trim_start().starts_with('{');
+    outline(text, is_json.then_some(Reader::Json))
 }

@@ -26,6 +26,7 @@ mod guess;
 pub(crate) mod marks;
 mod mask;
 mod names;
+mod ordinary;
 mod published;
 mod tokens;
 

@@ -1,12 +1,13 @@
 //! Runs `git`. None of these commands changes the index or the work tree.
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 use std::io::Write as _;
+use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 use std::{env, thread};
 
-use super::{Commit, RevisionError, canonical};
+use super::{Blame, Commit, RevisionError, canonical};
 
 /// Returns the id of a commit, or `None` for `HEAD` before the first commit.
 /// See `--verify` and `--quiet` in git-rev-parse(1).
@@ -47,14 +48,53 @@ pub(super) fn merge_base(root: &Path, names: [&str; 2]) -> Result<String, Revisi
 
 /// Lists the latest commits of `HEAD`. See "Pretty formats" in git-log(1).
 pub(super) fn log(root: &Path, count: usize) -> Result<Vec<Commit>, RevisionError> {
-    let count = format!("--max-count={count}");
-    let output = run(root, &["log", "-z", "--no-show-signature", &count, "--format=%h %s"])?;
+    commits(root, &[&format!("--max-count={count}")])
+}
+
+fn commits(root: &Path, selection: &[&str]) -> Result<Vec<Commit>, RevisionError> {
+    let log = ["log", "-z", "--no-show-signature", "--format=%h%n%as%n%aN%n%p%n%s"];
+    let output = run(root, &[&log[..], selection].concat())?;
     let commit = |record| {
         let record = String::from_utf8_lossy(record);
-        let (id, subject) = record.split_once(' ')?;
-        Some(Commit { id: id.to_owned(), subject: subject.to_owned() })
+        let mut fields = record.splitn(5, '\n').map(str::to_owned);
+        Some(Commit {
+            id: fields.next()?,
+            date: fields.next()?,
+            author: fields.next()?,
+            has_parent: !fields.next()?.is_empty(),
+            subject: fields.next()?,
+        })
     };
     Ok(records(&output).filter_map(commit).collect())
+}
+
+/// Asks who last changed some lines of a file on the disk. See "The porcelain format" in git-blame(1).
+pub(super) fn blame(
+    root: &Path,
+    file: &Path,
+    lines: &RangeInclusive<usize>,
+) -> Result<Blame, RevisionError> {
+    if output(git(root, &["--literal-pathspecs", "ls-files", "--"]).arg(file))?.is_empty() {
+        return Ok(Blame::default());
+    }
+    let range = format!("-L{},{}", lines.start(), lines.end());
+    let mut blame = git(root, &["blame", "--porcelain", "--no-textconv", &range, "--"]);
+    let output = output(blame.arg(file))?;
+    let output = String::from_utf8_lossy(&output);
+    // The header of a line starts with its commit, and the line's own text with a tab.
+    let starts = output.lines().filter_map(|line| line.split(' ').next());
+    let is_id = |word: &&str| word.len() >= 40 && word.bytes().all(|it| it.is_ascii_hexdigit());
+    let mut ids: BTreeSet<_> = starts.filter(is_id).collect();
+    let count = ids.len();
+    ids.retain(|id| id.bytes().any(|digit| digit != b'0'));
+
+    let selection: Vec<_> = ["--no-walk"].into_iter().chain(ids.iter().copied()).collect();
+    Ok(Blame {
+        is_tracked: true,
+        has_uncommitted: ids.len() < count,
+        is_shallow: is_shallow(root)?,
+        commits: if ids.is_empty() { Vec::new() } else { commits(root, &selection)? },
+    })
 }
 
 /// Returns the current branch, and the paths that change when it moves. See git-rev-parse(1).

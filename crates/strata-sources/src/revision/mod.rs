@@ -3,6 +3,7 @@
 mod builder;
 mod error;
 mod git;
+mod history;
 mod objects;
 mod work_tree;
 
@@ -17,6 +18,7 @@ use strata_files::path::PathExt as _;
 use strata_files::{Cause, Changes, Contents, Disk, Entries, FileError, Files, SourceError};
 
 pub use error::RevisionError;
+pub use history::{Blame, Commit, History};
 use objects::Objects;
 
 /// The symbolic links that one path may go through, as on Linux.
@@ -59,28 +61,6 @@ pub enum Version {
     Working,
 }
 
-/// The recent past of a work tree.
-#[derive(Clone, Debug, Default)]
-#[non_exhaustive]
-pub struct History {
-    /// The current branch, unless `HEAD` is detached.
-    pub branch: Option<String>,
-    /// The latest commits, newest first.
-    pub commits: Vec<Commit>,
-    /// The files and directories that change when a branch or `HEAD` moves.
-    pub references: Vec<PathBuf>,
-}
-
-/// One commit of a [`History`].
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct Commit {
-    /// The abbreviated id.
-    pub id: String,
-    /// The first line of the message.
-    pub subject: String,
-}
-
 enum Node {
     Directory(BTreeSet<OsString>),
     File(Blob),
@@ -98,17 +78,6 @@ struct Blob {
     id: String,
     /// Whether git would convert it in a checkout.
     is_converted: bool,
-}
-
-impl History {
-    /// Reads up to `count` commits of the work tree whose top directory is `root`.
-    pub fn read(root: &Path, count: usize) -> Result<Self, RevisionError> {
-        let root = work_tree(root)?;
-        let (branch, references) = git::head(&root)?;
-        let has_commits = git::commit(&root, "HEAD")?.is_some();
-        let commits = if has_commits { git::log(&root, count)? } else { Vec::new() };
-        Ok(Self { branch, commits, references })
-    }
 }
 
 impl Revision {

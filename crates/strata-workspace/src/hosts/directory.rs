@@ -4,7 +4,7 @@ use std::fs;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-use strata_diagnostics::{Diagnostic, Diagnostics, count};
+use strata_diagnostics::{Diagnostic, Diagnostics, count, is_short_for};
 use strata_files::path::PathExt as _;
 
 /// The facts file of one host.
@@ -53,9 +53,10 @@ pub(super) fn file(
     let mut files = listed(directory)?;
     let mut names: Vec<&str> = files.iter().map(|file| file.name.as_str()).collect();
     names.dedup();
-    strata_facts::choose(&names, wanted, &directory.slashed())
+    let at = strata_facts::choose(&names, wanted, &directory.slashed())
         .map_err(|error| Diagnostics::from(*error))?;
-    files.retain(|file| Some(file.name.as_str()) == wanted);
+    let name = names[at].to_owned();
+    files.retain(|file| file.name == name);
     let of = |environment| files.iter().find(|file| file.environment.as_deref() == environment);
     match (of(environment).or_else(|| of(None)), files.as_slice()) {
         (Some(file), _) => Ok(file.clone()),
@@ -116,9 +117,10 @@ pub(super) fn skipped(others: &[HostFile]) -> Option<Diagnostic> {
     Some(warning.hint("add `.json` or `.yaml` to its name, or move it away"))
 }
 
-/// Whether a directory has a file for this host.
+/// Whether a directory has a file for this host, or for any that the name is short for.
 pub(crate) fn has_host(directory: &Path, name: &str) -> bool {
-    listed(directory).is_ok_and(|files| files.iter().any(|file| file.name == name))
+    let is_meant = |file: &HostFile| file.name == name || is_short_for(name, &file.name);
+    listed(directory).is_ok_and(|files| files.iter().any(is_meant))
 }
 
 /// Whether the extension says that a file is YAML.

@@ -1,6 +1,6 @@
 //! A host that does not exist yet: `--node NEW --fact role=web`, or `--like web1 --fact site=fra`.
 
-use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_diagnostics::{Diagnostic, Diagnostics, full_name};
 use strata_hiera::Facts;
 use strata_site::samples::{self, Sample};
 use strata_site::{Selection, host_name};
@@ -79,13 +79,19 @@ impl NewHost {
 
 /// Finds a name, or the only one whose first part it is.
 fn position(wanted: &str, names: &[&str]) -> Result<usize, Diagnostics> {
-    let wanted = samples::label(wanted);
-    let short: Vec<_> =
-        (0..names.len()).filter(|at| names[*at].split('.').next() == Some(wanted)).collect();
-    match (names.iter().position(|name| *name == wanted), &short[..]) {
-        (Some(at), _) | (None, &[at]) => Ok(at),
-        _ => Err(Selection::no_match(wanted, names).into()),
-    }
+    let full = full_name(samples::label(wanted), names.iter().copied());
+    let found = names.iter().position(|name| Some(*name) == full);
+    found.ok_or_else(|| Selection::no_match(wanted, names).into())
+}
+
+/// Returns a host as it would be in another environment. It can then take another name for display.
+pub(crate) fn in_environment(host: &Facts, environment: &str) -> Facts {
+    let mut moved = match super::certname(host) {
+        Some(certname) if !host.is_sample() => host.clone().with_certname(certname),
+        _ => host.clone(),
+    };
+    moved.environment = Some(environment.to_owned());
+    moved
 }
 
 /// Merges the facts of `--fact` into those of a host.

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use strata_codec::yaml::Flavor;
-use strata_diagnostics::{Code, Diagnostic, Diagnostics, Span, count, one_line};
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, Span, count, full_name, one_line};
 use strata_facts::Classification;
 use strata_files::path::PathExt as _;
 use strata_hiera::{Facts, Kind, code};
@@ -98,6 +98,12 @@ impl Workspace {
             if let Some(fetched) = self.fetched_host(name, &mut warnings)? {
                 fetched
             } else if let Some(sample) = self.sample_named(name) {
+                // Without facts, the short name could be a host too.
+                if sample.label() != samples::label(name) {
+                    let (name, full) = (one_line(name), one_line(sample.label()));
+                    let message = format!("`{name}` stands for `{full}`, which the data names");
+                    warnings.push(Diagnostic::info(NO_FACTS, message));
+                }
                 return self.host_of_sample(sample, warnings);
             } else if name.contains('=') {
                 // No host has such a name, so it is meant as a sample's.
@@ -131,7 +137,7 @@ impl Workspace {
     }
 
     fn sample_named(&self, name: &str) -> Option<Sample> {
-        self.samples().ok()?.into_iter().find(|it| it.label() == samples::label(name))
+        sample_named(&self.samples().ok()?, name).cloned()
     }
 
     fn host_of_sample(
@@ -195,7 +201,7 @@ impl Workspace {
         samples: &[Sample],
     ) -> Result<Option<Facts>, Diagnostics> {
         let name = self.options.select.name();
-        let is_sample = samples.iter().any(|it| Some(it.label()) == name.map(samples::label));
+        let is_sample = name.is_some_and(|name| sample_named(samples, name).is_some());
         if !self.describes_new_host(hosts) || is_sample && self.options.like.is_none() {
             return Ok(None);
         }
@@ -227,7 +233,7 @@ impl Workspace {
 
     /// Then `--fact` is for the new host only.
     fn describes_new_host(&self, hosts: &[Facts]) -> bool {
-        let is_new = |name| hosts.iter().all(|host| host_name(host) != name);
+        let is_new = |name| full_name(name, hosts.iter().map(host_name)).is_none();
         self.options.like.is_some()
             || !self.options.overrides.is_empty() && self.options.select.name().is_some_and(is_new)
     }
@@ -446,6 +452,11 @@ impl Workspace {
             }
         }
     }
+}
+
+fn sample_named<'s>(all: &'s [Sample], name: &str) -> Option<&'s Sample> {
+    let label = full_name(samples::label(name), all.iter().map(Sample::label))?;
+    all.iter().find(|sample| sample.label() == label)
 }
 
 pub(crate) fn environment_of(host: &Facts) -> &str {

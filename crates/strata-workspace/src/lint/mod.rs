@@ -15,6 +15,7 @@ use strata_hiera::Facts;
 use strata_secrets::HieraEyaml;
 use strata_site::Site;
 use strata_site::lint::{self, Rule, Settings};
+use strata_site::secrets::Names;
 use strata_sources::{Revision, Version as GitVersion};
 
 use crate::repository::{Repository, real, revision_error};
@@ -72,6 +73,11 @@ impl LintedSite {
     /// The files that locations refer to.
     pub const fn sources(&self) -> &Arc<SourceMap> {
         &self.sources
+    }
+
+    /// See [`Site::has_ordinary_values`]. The layers of a project are never quoted.
+    pub fn has_ordinary_values(&self, finding: &Diagnostic, names: &Names) -> bool {
+        self.hiera.as_ref().is_some_and(|site| site.has_ordinary_values(finding, names))
     }
 
     /// See [`Site::has_unsearched_secrets`].

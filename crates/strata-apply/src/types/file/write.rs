@@ -139,7 +139,8 @@ impl Write {
         let Err(mut problem) = host.run(&command)?.success() else { return Ok(()) };
         problem.message = format!("`validate` rejected the new content: {}", problem.message);
         if command.hides_output && !command.is_secret() && !self.content.is_secret {
-            problem = problem.help("the file is not world-readable; `--diff all` shows the output");
+            problem =
+                problem.help("the file is not world-readable; `--show-diff all` shows the output");
         }
         Err(problem)
     }

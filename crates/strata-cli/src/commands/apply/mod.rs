@@ -9,7 +9,6 @@ mod run;
 #[cfg(unix)]
 mod source;
 
-use std::ffi::OsString;
 use std::path::PathBuf;
 
 use clap::ValueEnum;
@@ -23,12 +22,7 @@ pub(crate) use run::{apply, plan};
 ///
 /// Each resource is checked against the host as the earlier ones will leave it. The signs are
 /// `+` create, `~` change, `-` remove, `!` refresh, `?` unknown until the run, and `x` will fail.
-///
-/// Exits with status 0 if there is nothing to do, 4 if there may be, and 1 if a resource will fail.
 #[derive(clap::Args, Debug)]
-#[command(
-    after_help = "Examples:\n  strata plan web1.bundle\n  strata plan manifest.yaml --only 'file#/etc/*'"
-)]
 pub(crate) struct PlanArgs {
     /// Limit the run to these resources and their dependencies; `*` and `?` are wildcards
     #[arg(long, value_name = "ID")]
@@ -40,7 +34,7 @@ pub(crate) struct PlanArgs {
     #[arg(long, value_enum, default_value_t = Format::Text)]
     format: Format,
     /// Which diffs to show; never those of sensitive content [default: public in a plan, otherwise none]
-    #[arg(long, value_enum, value_name = "FILES", num_args = 0..=1, default_missing_value = "public")]
+    #[arg(long = "show-diff", alias = "diff", value_enum, value_name = "FILES", num_args = 0..=1, default_missing_value = "public")]
     diff: Option<Diff>,
     /// Do not run `onlyif` and `unless` in a plan
     #[arg(long)]
@@ -53,12 +47,7 @@ pub(crate) struct PlanArgs {
 ///
 /// Everything is validated before the first change. If a resource fails, its dependents are skipped
 /// and the rest continue. A refresh that does not happen is made by the next run.
-///
-/// Exits with status 1 if a resource failed or another run holds the lock.
 #[derive(clap::Args, Debug)]
-#[command(
-    after_help = "Examples:\n  strata apply web1.bundle\n  ssh web1 sudo strata apply - < web1.bundle"
-)]
 pub(crate) struct ApplyArgs {
     /// Change nothing; the same as `strata plan`
     #[arg(long)]
@@ -117,21 +106,6 @@ impl From<Diff> for strata_apply::Diffs {
             Diff::None => Self::None,
         }
     }
-}
-
-/// Parses the command line again if `--diff` took the source for its optional value.
-pub(crate) fn retry_bare_diff(
-    command: &mut clap::Command,
-    words: &[OsString],
-    error: clap::Error,
-) -> Result<clap::ArgMatches, clap::Error> {
-    if error.kind() != clap::error::ErrorKind::InvalidValue {
-        return Err(error);
-    }
-    let words = words
-        .iter()
-        .map(|word| if word == "--diff" { "--diff=public".into() } else { word.clone() });
-    command.try_get_matches_from_mut(words).or(Err(error))
 }
 
 /// Refuses a command that works on a host's files, accounts and services.

@@ -29,7 +29,6 @@ enum Command {
     /// Print a bundle's outputs, resources and assets
     ///
     /// Sensitive values are shown as `"(sensitive)"`.
-    #[command(after_help = "Example:\n  strata bundle show web1.bundle --format yaml")]
     Show {
         /// The bundle; `-` is standard input
         #[arg(value_name = "FILE|-")]
@@ -42,9 +41,6 @@ enum Command {
         reveal: bool,
     },
     /// Print one output of a bundle, or all of them
-    ///
-    /// Exits with status 3 if there is no such output.
-    #[command(after_help = "Example:\n  strata bundle output web1.bundle url --format raw")]
     Output {
         /// The bundle; `-` is standard input
         #[arg(value_name = "FILE|-")]
@@ -58,11 +54,10 @@ enum Command {
         #[arg(long)]
         reveal: bool,
     },
-    /// Write a bundle's files, directories and symbolic links below a directory
+    /// Write a bundle's files and links below a directory
     ///
     /// Runs no command and removes nothing. Owners are not set, and only you can read sensitive
     /// content. To configure an image, use `strata apply --root` instead.
-    #[command(after_help = "Example:\n  strata bundle extract web1.bundle --root preview")]
     Extract {
         /// The bundle; `-` is standard input
         #[arg(value_name = "FILE|-")]
@@ -71,10 +66,9 @@ enum Command {
         #[arg(long, value_name = "DIR")]
         root: PathBuf,
     },
-    /// Show which resources and outputs differ between two bundles, or two directories of bundles
+    /// Show which resources and outputs differ between two bundles
     ///
-    /// Sensitive values are named but never shown. Exits with status 4 if there are differences.
-    #[command(after_help = "Example:\n  strata bundle diff deployed bundles --format markdown")]
+    /// It also compares two directories of bundles. Sensitive values are named but never shown.
     Diff {
         /// The old bundle, or a directory of `HOST.bundle` files; `-` is standard input
         old: PathBuf,
@@ -84,9 +78,6 @@ enum Command {
         format: FormatOptions,
     },
     /// Check a bundle's integrity and print its digest
-    ///
-    /// Exits with status 2 if any byte has changed.
-    #[command(after_help = "Example:\n  strata bundle verify web1.bundle")]
     Verify {
         /// The bundle; `-` is standard input
         #[arg(value_name = "FILE|-")]

@@ -135,9 +135,9 @@ impl Page<'_> {
 
     fn source(&self, (level, value): (LevelReport, Value)) -> Option<Source> {
         let (outcome, origin) = match level.outcome {
-            Outcome::Won(origin) => ("won", origin),
-            Outcome::Merged(origin) => ("merged", origin),
-            Outcome::Shadowed(origin) => ("shadowed", origin),
+            Outcome::Won(origin) => (derivation::Outcome::Won, origin),
+            Outcome::Merged(origin) => (derivation::Outcome::Merged, origin),
+            Outcome::Shadowed(origin) => (derivation::Outcome::Shadowed, origin),
             _ => return None,
         };
         let location = self.command.fleet.locate(self.host, origin);

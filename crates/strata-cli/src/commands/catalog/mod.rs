@@ -5,7 +5,7 @@ mod select;
 mod text;
 
 use std::collections::BTreeSet;
-use std::io;
+use std::io::{self, Write as _};
 use std::mem::ManuallyDrop;
 use std::sync::Arc;
 
@@ -22,21 +22,20 @@ use crate::fleet::FleetOptions;
 use crate::global::Global;
 use crate::output;
 use crate::report::{Failure, Report, Status, one_line};
+use crate::terminal::{Lines, Screen, unless_unread};
 use select::ResourceGlob;
 
 /// Show the resources that Puppet code or a layered project gives a host
 ///
 /// Evaluates the code without Puppet or Ruby, and applies nothing. A value that only Ruby can compute
 /// is shown as «the reason», and a resource that depends on one as `maybe`. It needs no private key, and
-/// shows no secret. With several hosts, it prints one line for each. The exit status is 2 if a host
-/// does not compile, and 3 if no resource matches.
+/// shows no secret. With several hosts, it prints one line for each.
 #[derive(clap::Args, Debug)]
-#[command(after_help = EXAMPLES)]
 pub(crate) struct Args {
     /// Show only these resources, for example `Service`, `'File[/etc/nginx/*]'` or `file.motd`
     #[arg(value_name = "RESOURCE", value_parser = ResourceGlob::parse)]
     resources: Vec<ResourceGlob>,
-    /// Show why each resource is there, and where its attributes come from
+    /// Show why each resource is there, with its values' origins
     #[arg(long)]
     explain: bool,
     /// Output format
@@ -53,14 +52,6 @@ enum Format {
     /// One object for each host.
     Json,
 }
-
-const EXAMPLES: &str = "\
-Examples:
-  strata catalog --node web1.example.com
-  strata catalog --node web1.example.com 'Service[nginx]' --explain
-  strata catalog --node '*'
-  strata catalog --node 'web*' 'Package[nginx]'
-  strata catalog --node web1 file.motd --explain";
 
 /// The hosts whose results wait in memory at once.
 const HOSTS_AT_ONCE: usize = 256;
@@ -90,17 +81,17 @@ pub(crate) fn run(
 
     let mut results = Results::default();
     let hosts: Vec<_> = (0..fleet.hosts().len() as HostId).collect();
+    let mut screen = Screen::new(global, Lines::wrapped_if(args.format == Format::Text));
     for hosts in hosts.chunks(HOSTS_AT_ONCE) {
         let shown = report.while_asking(&workspace, "evaluating", || {
             parallel::map_deep(hosts, |host| command.show(*host))
         });
-        output::print_result(Status::Success, |out| {
-            shown.iter().try_for_each(|it| out.write_all(it.text.as_bytes()))
-        })?;
         for of_host in shown {
+            unless_unread(screen.write_all(of_host.text.as_bytes()))?;
             results.add(of_host);
         }
     }
+    unless_unread(screen.finish())?;
     let (mut status, messages) = results.verdict(args, fleet.hiera().is_some());
     if status == Status::Success && is_summary && workspace.leaves_out_hosts() {
         status = Status::Operational;
@@ -165,7 +156,8 @@ struct Shown {
 
 impl Command<'_> {
     fn show(&self, host: HostId) -> Shown {
-        let shown = self.fleet.by_kind(|it| self.of_puppet(it, host), |it| self.of_layers(it, host));
+        let shown =
+            self.fleet.by_kind(|it| self.of_puppet(it, host), |it| self.of_layers(it, host));
         shown.unwrap_or_else(|errors| Shown {
             text: self.failure(host, &errors),
             errors,

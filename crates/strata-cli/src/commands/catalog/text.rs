@@ -7,10 +7,9 @@ use strata_site::Location;
 use strata_site::catalog::{HostCatalog, Reason, Resource, forms, reason_of};
 use strata_value::Value;
 
-use crate::output::brief::{Brief, aligned, count, painted};
+use crate::output::brief::{Brief, aligned, count, painted, width};
 use crate::report::one_line;
 
-const WIDTH: usize = 100;
 const MAX_REASONS: usize = 4;
 
 pub(super) struct Page<'c> {
@@ -69,7 +68,7 @@ impl<'c> Page<'c> {
         for class in &catalog.classes {
             let name =
                 format!("{}{}", one_line(&class.name), if class.is_certain { "" } else { "?" });
-            if line.len() + name.len() >= WIDTH {
+            if line.len() + name.len() >= width() {
                 let _ = writeln!(self.text, "{line}");
                 line = " ".repeat("classes".len());
             }

@@ -26,10 +26,10 @@ use store::Store;
 /// atomically. It contains secrets in plain text, so its mode is 0600. If the host's name is known,
 /// the bundle records it, and other hosts refuse to apply it.
 ///
-/// With `--hosts`, Strata compiles the hosts in parallel, each to `OUT/HOST.bundle`. A host that
+/// With `--out-dir`, Strata compiles the hosts in parallel, each to `DIR/HOST.bundle`. A host that
 /// fails does not stop the others. An existing bundle that is equal stays untouched.
 #[derive(clap::Args, Debug)]
-#[command(after_help = EXAMPLES, group(clap::ArgGroup::new("destination").required(true)))]
+#[command(group(clap::ArgGroup::new("destination").required(true)))]
 pub(crate) struct Args {
     #[command(flatten)]
     project: ProjectArgs,
@@ -44,14 +44,8 @@ pub(crate) struct Args {
         help_heading = "Result"
     )]
     out: Option<PathBuf>,
-    /// Write a bundle per host to this directory, creating it if needed
-    #[arg(
-        long,
-        value_name = "OUT",
-        conflicts_with = "facts",
-        group = "destination",
-        help_heading = "Result"
-    )]
+    /// Write a bundle per host to this directory; it is created if needed
+    #[arg(long, value_name = "DIR", group = "destination", help_heading = "Result")]
     out_dir: Option<PathBuf>,
     /// Replace existing bundles that differ; never a link or any other file
     #[arg(long, help_heading = "Result")]
@@ -59,11 +53,6 @@ pub(crate) struct Args {
     #[command(flatten)]
     servers: remote::Args,
 }
-
-const EXAMPLES: &str = "\
-Examples:
-  strata compile . --facts facts/web1.json --data-hierarchy layers/hierarchy.yaml --out web1.bundle
-  strata compile . --hosts facts --data-hierarchy layers/hierarchy.yaml --out-dir bundles";
 
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
     let sources = Arc::new(SourceMap::default());
@@ -96,6 +85,9 @@ impl Args {
     pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
         self.project.take_from(site);
         self.host = self.host.in_site(site, self.out.as_ref().map(|_| "--out"), |_| true)?;
+        if self.out_dir.is_some() {
+            self.host.from.hosts = self.host.from.hosts.or(self.host.from.facts.take());
+        }
         Ok(self)
     }
 

@@ -26,12 +26,9 @@ const LINE: &str = "STRATA_COMPLETE";
 const WORD: &str = "STRATA_COMPLETE_WORD";
 
 /// Print a script that completes commands, options, keys, hosts and environments
+///
+/// Add the line for your shell to its startup file.
 #[derive(clap::Args)]
-#[command(after_help = "Add the line for your shell to its startup file:
-  source <(strata completions bash)
-  source <(strata completions zsh)
-  strata completions fish | source
-  strata completions powershell | Out-String | Invoke-Expression")]
 pub(crate) struct Args {
     /// The shell
     #[arg(ignore_case = true)]

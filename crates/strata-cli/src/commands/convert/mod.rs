@@ -45,7 +45,7 @@ pub(crate) struct Args {
     #[arg(long, value_name = "TYPE[=LABELS]", value_delimiter = ',', value_parser = block)]
     blocks: Vec<(String, usize)>,
     /// The program that reads the file [default: from the file name]
-    #[arg(long, value_enum, value_name = "PROGRAM")]
+    #[arg(long = "for", alias = "dialect", value_enum, value_name = "PROGRAM")]
     dialect: Option<Program>,
     /// The output of `tofu providers schema -json`, which names the blocks of each resource
     #[arg(long, value_name = "FILE")]
@@ -136,7 +136,7 @@ impl Args {
             return usage("`--blocks` requires `--to hcl`", "remove `--blocks`");
         }
         if self.schema.is_some() && self.dialect() != Some(Dialect::Terraform) {
-            return usage("`--schema` is for Terraform's modules", "add `--dialect terraform`");
+            return usage("`--schema` is for Terraform's modules", "add `--for terraform`");
         }
         Ok(())
     }

@@ -6,8 +6,9 @@ use std::mem::ManuallyDrop;
 use std::path::PathBuf;
 
 use globset::{Glob, GlobMatcher};
-use strata_diagnostics::{Diagnostic, did_you_mean};
+use strata_diagnostics::Diagnostic;
 use strata_site::AnyFleet;
+use strata_site::search::similar_key;
 use strata_workspace::{Comparison, Settings};
 
 use crate::changes::{Changes, FormatOptions};
@@ -22,18 +23,16 @@ use crate::report::{Failure, Report, Status, one_line};
 ///
 /// Compares the keys of every host, and the resources that the code makes of them. By default, the
 /// last commit is compared with the working tree. The facts are always those of the working tree. It needs
-/// no private key, and shows no secret. The exit status is 4 if there are differences, and otherwise 1 if
-/// something could not be compared.
+/// no private key, and shows no secret.
 ///
 /// In a Terraform module, it compares the variables, locals, outputs and the arguments of all resources. That
 /// needs no credentials and no state.
 #[derive(clap::Args, Debug)]
-#[command(after_help = EXAMPLES)]
 pub(crate) struct Args {
     /// One git revision to compare with the working tree, two revisions, `A..B` or `A...B`
     #[arg(value_name = "REVISION", num_args = 0..=2)]
     revisions: Vec<String>,
-    /// Compare two hosts, two environments, or two `.tfvars` files, instead of revisions
+    /// Compare two hosts, environments or `.tfvars` files
     #[arg(long, num_args = 2, value_names = ["A", "B"], conflicts_with = "revisions",
         action = clap::ArgAction::Set)]
     between: Vec<String>,
@@ -56,15 +55,6 @@ pub(crate) struct Args {
     #[command(flatten)]
     module_options: ModuleOptions,
 }
-
-const EXAMPLES: &str = "\
-Examples:
-  strata diff
-  strata diff --staged
-  strata diff origin/production...HEAD --format markdown
-  strata diff --key 'nginx::*' --where 'facts.role == \"web\"'
-  strata diff --between web1.example.com web2.example.com
-  strata diff --between test.tfvars live.tfvars";
 
 pub(crate) fn run(
     args: &Args,
@@ -132,8 +122,8 @@ fn glob(text: &str) -> Result<GlobMatcher, String> {
     Glob::new(text).map(|glob| glob.compile_matcher()).map_err(|error| error.kind().to_string())
 }
 
-fn no_key<'k>(glob: &str, keys: impl Iterator<Item = &'k str>) -> Diagnostic {
-    let hint = did_you_mean(glob, keys).map_or_else(
+fn no_key<'k>(glob: &str, keys: impl Iterator<Item = &'k str> + Clone) -> Diagnostic {
+    let hint = similar_key(glob, keys).map_or_else(
         || "write a whole root key, with `*` for any characters".to_owned(),
         |close| format!("did you mean `{}`?", one_line(close)),
     );

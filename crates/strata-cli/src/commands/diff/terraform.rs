@@ -196,10 +196,6 @@ impl Pair {
             }
             changes.extend(own);
         }
-        // Most values differ through their inputs, and stay where they are.
-        for change in changes.iter_mut().filter(|it| it.old_locations == it.new_locations) {
-            change.old_locations.clear();
-        }
         let mut diff = Diff::of_changes(changes);
         diff.unknown = unknown;
         diff.gaps = self.gaps.clone();
@@ -262,9 +258,9 @@ fn of_doubt(doubt: &Doubt, path: &str, new: &State, sources: &SourceMap) -> Opti
 
 /// A value that stops being sensitive appears in plans and logs.
 fn of_sensitivity(address: &str, states: &[State; 2], sources: &SourceMap) -> Option<Change> {
-    let flags = states.each_ref().map(|state| {
-        state.clone().map(|value| Value::bool(value.contains_marks()).at(value.origin()))
-    });
+    let values = [states[0].value()?, states[1].value()?];
+    let flags =
+        values.map(|value| State::Value(Value::bool(value.contains_marks()).at(value.origin())));
     let mut change = Change::between(address, flags.each_ref(), [sources; 2]).pop()?;
     change.edit.path = format!("{address}.sensitive");
     Some(change)

@@ -16,7 +16,7 @@ use crate::input;
 ///   strata edit FILE… mv PATH NEW
 ///
 /// Nothing else in a file changes. If any file has an error, none is written. A FILE may be a directory,
-/// or `-` for standard input and output. The exit status is 3 if the path is in no file.
+/// or `-` for standard input and output.
 ///
 /// A PATH has names between dots, for example `module.web.version`, `ports[0]` or
 /// `containers[name=web].image`; see `strata query --help`. `set` adds what is missing, and `ports[+]` appends to a list.
@@ -45,7 +45,7 @@ pub(crate) struct Args {
     existing: bool,
     /// Act only where an HCL expression is true of the part that the last wildcard selects, or else of
     /// the document, for example `instance_type == "t3.micro"`
-    #[arg(long = "where", value_name = "CONDITION")]
+    #[arg(long = "if", alias = "where", value_name = "CONDITION")]
     condition: Option<String>,
     #[command(flatten)]
     pub(super) selection: FileOptions,

@@ -193,7 +193,7 @@ fn not_found(request: &Request, outcomes: &[Outcome]) -> Diagnostic {
     match outcomes.iter().find_map(|it| it.similar.as_ref()) {
         Some(close) => error.hint(format!("did you mean `{close}`?")),
         None if request.condition.is_some() => error.hint(
-            "`--where` tests the part that the last wildcard selects; try it with `strata query`",
+            "`--if` tests the part that the last wildcard selects; try it with `strata query`",
         ),
         None => error.hint("list the paths with `strata query '**' FILE --format table`"),
     }

@@ -7,7 +7,7 @@ use strata_terraform::{Assignment, Dependency, Expression};
 use strata_value::Value;
 
 use crate::evaluation::{Context, replace_unknown};
-use crate::output::derivation::{Source, Step};
+use crate::output::derivation::{Outcome, Source, Step};
 use crate::output::exact_numbers;
 
 /// Returns the expression as the first step, unless it is a single name.
@@ -44,7 +44,7 @@ struct Shown<'s> {
 impl Shown<'_> {
     fn step(&self, dependency: &Dependency) -> Step {
         let source = |(at, assignment): (usize, &Assignment)| Source {
-            outcome: if at == 0 { "won" } else { "shadowed" },
+            outcome: if at == 0 { Outcome::Won } else { Outcome::Shadowed },
             name: assignment.kind.to_owned(),
             value: assignment.value.as_ref().map(|it| self.value(it)),
             location: self.location(assignment.span),

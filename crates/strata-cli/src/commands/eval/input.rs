@@ -193,7 +193,7 @@ impl Input {
     /// Adds advice about this command's options.
     fn explained(&self, error: Diagnostic) -> Diagnostic {
         let error = match self.missing_variable(&error) {
-            Some(name) => error.hint(format!("set it with `--var '{name}=…'` or `--vars FILE`")),
+            Some(name) => error.hint(format!("set it with `--var '{name}=…'` or `--scope FILE`")),
             None => error,
         };
         if self.looks_like_file {

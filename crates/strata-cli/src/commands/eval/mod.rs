@@ -7,7 +7,7 @@ mod instances;
 mod repeated;
 mod unknown;
 
-use std::io::{self, Write as _};
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -20,6 +20,7 @@ use crate::global::Global;
 use crate::output::derivation::{self, Step};
 use crate::output::{self, Format, exact_numbers, redacted};
 use crate::report::{Failure, Report, Status};
+use crate::terminal;
 
 use input::Input;
 use unknown::Unknown;
@@ -27,7 +28,7 @@ use unknown::Unknown;
 /// Evaluate an HCL expression, template or file
 ///
 /// A file evaluates to an object, with blocks nested under their types and labels. Variables come
-/// from `--vars` and `--var`. To list the functions, type `:functions` in `strata console`.
+/// from `--scope` and `--var`. To list the functions, type `:functions` in `strata console`.
 ///
 /// In a directory with a Terraform module, expressions also see its variables, locals, outputs, local
 /// modules and files. A value that needs a provider is printed as a placeholder, with a warning.
@@ -59,9 +60,9 @@ pub(crate) struct Args {
     #[command(flatten)]
     module: ModuleOptions,
     /// Print the type instead of the value
-    #[arg(long = "type", conflicts_with_all = ["format", "reveal"], help_heading = "Result")]
+    #[arg(long, alias = "type", conflicts_with_all = ["format", "reveal"], help_heading = "Result")]
     show_type: bool,
-    /// Show the locals and variables that the value comes from, and which setting of each variable won
+    /// Show where the value comes from: its locals and variables, and which setting of each variable won
     #[arg(long, conflicts_with = "show_type", help_heading = "Result")]
     explain: bool,
     /// Instead of an expression, print the arguments of every instance of every resource, by address; the only
@@ -121,9 +122,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
             return Ok(Status::of_errors(&errors, &["io"]));
         }
     };
-    let mut out = io::stdout().lock();
-    out.write_all(text.as_bytes())?;
-    out.flush()?;
+    terminal::show_text(&text, global)?;
     Ok(Status::Success)
 }
 
@@ -187,5 +186,5 @@ fn unknown(value: &Value) -> Diagnostic {
     }
     Diagnostic::error("eval-unknown", "cannot print a value that is not known yet")
         .note(format!("{} is not known", paths.join(", ")))
-        .hint("print its type with `--type`")
+        .hint("print its type with `--show-type`")
 }

@@ -13,10 +13,10 @@ use crate::hosts::nested;
 #[derive(clap::Args, Clone, Debug)]
 pub(in crate::commands) struct FactArgs {
     /// Override the host's facts with a JSON or YAML file
-    #[arg(long, value_name = "FILE", help_heading = "Facts")]
+    #[arg(short, long, value_name = "PATH", help_heading = "Facts")]
     facts: Option<PathBuf>,
     /// Use environment variables as facts
-    #[arg(short = 'E', long, help_heading = "Facts")]
+    #[arg(short_alias = 'E', long, help_heading = "Facts")]
     env_facts: bool,
     #[command(flatten)]
     host: HostArgs,

@@ -21,7 +21,7 @@ pub(in crate::commands) struct HostArgs {
     #[arg(long, value_name = "FILE", help_heading = "Facts")]
     host_facts: Option<PathBuf>,
     /// The host to use, if the facts describe several
-    #[arg(long, value_name = "NAME", help_heading = "Facts", add = candidates::hosts())]
+    #[arg(short, long, alias = "host", value_name = "NAME", help_heading = "Facts", add = candidates::hosts())]
     node: Option<String>,
 }
 

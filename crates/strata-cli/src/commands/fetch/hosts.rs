@@ -33,7 +33,7 @@ pub(super) struct Args {
     /// A file with a token, instead of a certificate [default: the token in `STRATA_PUPPETDB_TOKEN`, or ~/.puppetlabs/token]
     #[arg(long, value_name = "FILE")]
     puppetdb_token_file: Option<PathBuf>,
-    /// Run this node classifier for each host, as in `external_nodes` [default: `STRATA_CLASSIFIER`]
+    /// Run this node classifier for each host; as in `external_nodes` [default: `STRATA_CLASSIFIER`]
     #[arg(long, value_name = "COMMAND")]
     classifier: Option<String>,
 }

@@ -1,4 +1,4 @@
-//! `strata fetch`: the one command that asks `PuppetDB`, a node classifier, a Forge and git.
+//! `strata fetch`: the one command that asks PuppetDB, a node classifier, a Forge and git.
 
 mod hosts;
 mod modules;
@@ -19,17 +19,16 @@ use crate::{directories, interrupt};
 
 /// Fetch the modules and the hosts that a control repository lacks
 ///
-/// Modules come from the Forge and from git, as the Puppetfile says. Hosts come from `PuppetDB`, with the
+/// Modules come from the Forge and from git, as the Puppetfile says. Hosts come from PuppetDB, with the
 /// settings of `puppet query`. Both go to a private cache outside the checkout, which all other commands
-/// read. If a fetch fails, the cache keeps what it had, and the exit status is 1.
+/// read. If a fetch fails, the cache keeps what it had.
 #[derive(clap::Args, Debug)]
-#[command(after_help = EXAMPLES)]
 pub(crate) struct Args {
     /// What to fetch [default: all that the site has settings for]
     #[arg(value_enum)]
     part: Option<Part>,
-    /// Write plain files to this directory, for `--facts` or `--modulepath`
-    #[arg(long, value_name = "DIR", requires = "part")]
+    /// Write plain files to this directory; `--facts` or `--modulepath` reads them
+    #[arg(long = "out-dir", alias = "out", value_name = "DIR", requires = "part")]
     out: Option<PathBuf>,
     /// How long to wait for a server, in seconds [default: 60]
     #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..=86_400))]
@@ -49,13 +48,6 @@ enum Part {
     /// The modules of the Puppetfile, of `.fixtures.yml` or of `metadata.json`.
     Modules,
 }
-
-const EXAMPLES: &str = "\
-Examples:
-  strata fetch
-  strata fetch modules --revision origin/production
-  strata fetch hosts --classifier /etc/puppetlabs/puppet/node.rb
-  strata fetch hosts --out /srv/ci/facts";
 
 /// What both parts need.
 struct Context<'c> {

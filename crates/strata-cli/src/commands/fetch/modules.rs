@@ -21,7 +21,7 @@ use crate::report::{Failure, Status};
 #[command(next_help_heading = "Modules")]
 #[group(skip)]
 pub(super) struct Args {
-    /// Also fetch the modules of this revision, for `strata diff`; repeatable [default: HEAD, HEAD~1,
+    /// Also fetch the modules of this revision; `strata diff` needs them; repeatable [default: HEAD, HEAD~1,
     /// origin/HEAD and where the branch left it]
     #[arg(long, value_name = "REVISION")]
     revision: Vec<String>,
@@ -67,7 +67,7 @@ pub(super) fn fetch(context: &Context<'_>) -> Result<Ending, Failure> {
         return Ok(Ending::NothingToAsk(error.hint(hint).into()));
     }
     if homes.len() > 1 && context.out().is_some() {
-        let error = Diagnostic::error("usage", "`--out` takes the modules of one environment");
+        let error = Diagnostic::error("usage", "`--out-dir` takes the modules of one environment");
         return Err(Diagnostics::from(error.hint("choose it with `--environment`")).into());
     }
     let mut tally = Tally::default();
@@ -94,7 +94,7 @@ pub(super) fn fetch(context: &Context<'_>) -> Result<Ending, Failure> {
     Ok(Ending::Done(if has_failed { Status::Operational } else { Status::Success }))
 }
 
-/// Warns of the modules in the directory of `--out` that are not listed. They may be the user's own, so they stay.
+/// Warns of the modules in the directory of `--out-dir` that are not listed. They may be the user's own, so they stay.
 fn left_over(out: &Path, listed: &Dependencies) -> Option<Diagnostic> {
     let entries = fs::read_dir(out).ok()?.flatten().filter(|it| it.path().is_dir());
     let mut names: BTreeSet<_> =
@@ -135,7 +135,7 @@ fn read(home: &Path) -> Result<Option<Dependencies>, Diagnostics> {
 
 impl Wanted {
     fn add(&mut self, module: Module, asker: Asker) {
-        // Two modules of the working tree may have one source, and `--out` needs both.
+        // Two modules of the working tree may have one source, and `--out-dir` needs both.
         let is_known = matches!(asker, Asker::Revision(..))
             && self.modules.iter().any(|it| it.source == module.source);
         if module.source != Source::Local && !is_known {

@@ -11,13 +11,12 @@ use super::output::Format;
 use crate::commands::completions::candidates;
 use crate::fleet::FleetOptions;
 
-/// Check Hiera data against the Puppet code and the hosts
+/// Check the data against the code and the hosts
 ///
-/// Run it in a control repository. It needs neither Puppet nor a private key. The exit status is 4
-/// if it finds errors or warnings.
+/// Run it in a control repository or a project. It needs neither Puppet nor a private key.
 ///
 /// To silence a finding, write `# strata: allow(RULE)` at the end of its line or above it.
-/// `strata explain lint-RULE` describes a rule.
+/// `strata explain RULE` describes a rule.
 #[derive(clap::Args, Debug)]
 #[command(after_long_help = rules())]
 #[expect(clippy::struct_excessive_bools, reason = "they are switches")]
@@ -31,7 +30,7 @@ pub(crate) struct Args {
     /// Skip these rules; repeatable
     #[arg(long, value_name = "RULE", value_delimiter = ',', value_parser = rule_named, add = candidates::rules())]
     pub(super) ignore: Vec<Rule>,
-    /// Show only findings that this git commit, branch or tag does not have
+    /// Show only findings that are new since this git revision
     #[arg(long, value_name = "REVISION")]
     pub(super) since: Option<String>,
     /// Check the staged files instead of the working tree, as a Git hook should
@@ -40,7 +39,7 @@ pub(crate) struct Args {
     /// Also evaluate every host, to find those that fail and the keys that none reads
     #[arg(long, conflicts_with_all = ["fix", "diff"])]
     catalogs: bool,
-    /// Remove unused, redundant and duplicate keys, and rename misspelled parameters
+    /// Fix what is safe to fix: remove unused, redundant and duplicate keys, and rename misspelled parameters
     #[arg(long, conflicts_with_all = ["fact", "like"])]
     pub(super) fix: bool,
     /// Write nothing; show what `--fix` would change, without the values

@@ -14,6 +14,7 @@ pub(crate) use args::Args;
 
 use crate::global::Global;
 use crate::report::{Failure, Report, Status};
+use crate::terminal::{self, Lines};
 
 pub(crate) fn run(
     args: &Args,
@@ -26,7 +27,8 @@ pub(crate) fn run(
         report.show(&errors, workspace.sources());
         (String::new(), Status::of_errors(&errors, &["io", fix::CANNOT_FIX]))
     });
-    crate::output::print_result(status, |out| out.write_all(text.as_bytes()))
+    let lines = Lines::wrapped_if(args.format == output::Format::Text && !args.diff);
+    terminal::show(status, global, lines, |out| out.write_all(text.as_bytes()))
 }
 
 fn lint(
@@ -53,7 +55,7 @@ fn lint(
         report.show(&fix::summary("would fix", &linted).into(), sources);
         fix::diff(&linted.fixes, global.colors(&io::stdout()))
     } else {
-        output::render(args, &linted, global)
+        output::render(args, &linted, workspace.settings().secret_names(), global)
     };
     let fails = args.diff && !text.is_empty()
         || linted.report.findings.iter().any(|finding| args.fails_on(finding));

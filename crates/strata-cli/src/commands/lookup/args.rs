@@ -37,9 +37,9 @@ pub(crate) struct Args {
     hosts: bool,
     #[command(flatten)]
     pub(crate) select: SelectOptions,
-    /// Output of `facter`, `puppet facts` or `puppet query`: a file, `-` for standard input, or a
-    /// directory with one file per host
-    #[arg(short, long, value_name = "FILE", help_heading = "Hosts")]
+    /// The facts of one or more hosts: output of `facter`, `puppet facts` or `puppet query`, `-` for standard
+    /// input, or a directory with one file per host
+    #[arg(short, long, value_name = "PATH", help_heading = "Hosts")]
     pub(crate) facts: Option<PathBuf>,
     #[command(flatten)]
     new_host: NewHostOptions,

@@ -9,6 +9,7 @@ use strata_value::{Key, Marks, Origin, Value};
 use super::Command;
 use crate::output::brief::{aligned, painted};
 use crate::report::{Failure, one_line};
+use crate::terminal::{Lines, Screen};
 
 impl Command<'_> {
     pub(super) fn blame(&self, found: &[(LookupKey, Value)]) -> Result<(), Failure> {
@@ -22,7 +23,7 @@ impl Command<'_> {
             lines.iter().filter_map(|(line, origin)| Some([line.clone(), self.comment(*origin)?]));
         let mut located = aligned(located.collect()).into_iter();
         let color = self.global.colors(&io::stdout());
-        let mut out = io::BufWriter::new(io::stdout().lock());
+        let mut out = Screen::new(self.global, Lines::Verbatim);
         for (line, origin) in &lines {
             match origin.address().and_then(|_| located.next()) {
                 Some([line, comment]) => {
@@ -31,7 +32,7 @@ impl Command<'_> {
                 None => writeln!(out, "{line}")?,
             }
         }
-        Ok(out.flush()?)
+        Ok(out.finish()?)
     }
 
     fn comment(&self, origin: Origin) -> Option<String> {

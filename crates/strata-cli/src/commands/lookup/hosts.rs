@@ -4,22 +4,25 @@ use std::fmt::Write as _;
 use std::io;
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, did_you_mean};
-use strata_hiera::{Explanation, LookupKey, Query};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_hiera::{Dialect, Explanation, LookupKey, Query};
 use strata_site::records::{self, list, number, record};
+use strata_site::search::similar_key;
 use strata_site::{AnyFleet, Row, State};
 use strata_value::{Marks, Value};
 use strata_workspace::Workspace;
 
-use super::{Args, merge_in_code, variables};
+use super::explain::Explainer;
+use super::{Args, NOT_FOUND_HINT, merge_in_code, variables};
 use crate::global::Global;
 use crate::output::brief::{Brief, aligned, count, first_of, host_noun, painted};
 use crate::report::{Failure, Report, Status, one_line};
-use crate::{fleet, output};
+use crate::{fleet, output, terminal};
 
 struct Table<'a> {
     args: &'a Args,
     key: LookupKey,
+    dialect: Dialect,
     merge: Option<Value>,
     fleet: Arc<dyn AnyFleet>,
     rows: Vec<Row>,
@@ -52,7 +55,7 @@ pub(super) fn run(
     if args.wants_data() {
         output::print(&table.record(), args.format(), global)?;
     } else {
-        output::print_result(status, |out| out.write_all(table.text(global).as_bytes()))?;
+        terminal::show_text(&table.text(global), global)?;
     }
     report.show(&messages, sources);
     if global.verbose {
@@ -63,8 +66,8 @@ pub(super) fn run(
 
 impl<'a> Table<'a> {
     fn new(args: &'a Args, workspace: &Workspace) -> Result<Self, Diagnostics> {
-        let key = LookupKey::parse(&args.keys[0], workspace.options().tree.dialect())
-            .map_err(|error| *error)?;
+        let dialect = workspace.options().tree.dialect();
+        let key = LookupKey::parse(&args.keys[0], dialect).map_err(|error| *error)?;
         let fleet = workspace.any_fleet()?;
         let merge = args.merge_option(fleet.hiera())?;
         let default = args.default.as_deref().map(Value::string);
@@ -74,7 +77,7 @@ impl<'a> Table<'a> {
                 *value = records::redacted_as(value, Marks::SENSITIVE, "(encrypted)");
             }
         }
-        Ok(Self { args, key, merge, fleet, rows })
+        Ok(Self { args, key, dialect, merge, fleet, rows })
     }
 
     /// The status is that of `lookup` for the worst row, but some hosts may lack the key.
@@ -102,10 +105,10 @@ impl<'a> Table<'a> {
 
     fn not_found(&self) -> Diagnostic {
         let (root, keys) = (self.key.root().to_string(), self.fleet.keys());
-        let hint = match did_you_mean(&root, keys.iter().copied()) {
+        let hint = match similar_key(&root, keys.iter().copied()) {
             _ if keys.contains(root.as_str()) => format!("look up `{root}` to see its value"),
             Some(close) => format!("did you mean `{}`?", one_line(close)),
-            None => "add `--explain` to see which levels were searched".to_owned(),
+            None => NOT_FOUND_HINT.to_owned(),
         };
         Diagnostic::error("hiera-not-found", format!("no host has the key `{}`", self.key.as_str()))
             .hint(hint)
@@ -141,7 +144,10 @@ impl<'a> Table<'a> {
             }
             if let Some(detail) = self.args.explain {
                 let (explanation, sources) = self.explain(row);
-                let text = explanation.text_in(self.fleet.terms(), detail.into(), false, sources)
+                let fleet = Some(&*self.fleet);
+                let explainer =
+                    Explainer { fleet, host: row.hosts[0], sources, dialect: self.dialect, global };
+                let text = explainer.text(&explanation, detail.into())
                     + &variables::text(&*self.fleet, row.hosts[0], false);
                 let text = text.replace('\n', "\n  ");
                 let _ =

@@ -3,6 +3,7 @@
 mod all;
 mod args;
 mod blame;
+mod explain;
 mod hiera;
 mod hosts;
 mod layered;
@@ -14,25 +15,26 @@ mod subject;
 mod variables;
 mod vault;
 
-use std::io::{self, Write as _};
 use std::mem::ManuallyDrop;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_hiera::{
     DECRYPTED, Detail, Explanation, Kind, LookupKey, Query, Terms, UnknownLevel, code,
 };
 use strata_site::AnyFleet;
+use strata_site::search::similar_key;
 use strata_value::{Marks, Value};
 use strata_workspace::Settings;
 
 pub(crate) use args::Args;
+use explain::Explainer;
 use hiera::HieraSite;
 use layered::LayeredHost;
 use subject::Subject;
 
 use crate::global::Global;
-use crate::output;
 use crate::report::{Failure, Report, Status};
+use crate::{output, terminal};
 
 pub(crate) fn run(
     args: &Args,
@@ -222,7 +224,9 @@ impl Command<'_> {
             let value = explanation.to_value_in(terms, sources);
             values.push(fleet.map_or(value.clone(), |it| variables::added_to(&value, it, 0)));
         } else {
-            out.push_str(&explanation.text_in(terms, detail, self.global.verbose, sources));
+            let dialect = self.host.dialect();
+            let explainer = Explainer { fleet, host: 0, sources, dialect, global: self.global };
+            out.push_str(&explainer.text(explanation, detail));
             if let Some(fleet) = fleet.filter(|_| !self.args.all) {
                 out.push_str(&variables::text(fleet, 0, self.global.verbose));
             }
@@ -231,8 +235,7 @@ impl Command<'_> {
 
     fn print_explanations(&self, text: &str, mut values: Vec<Value>) -> Result<(), Failure> {
         if !self.args.wants_data() {
-            io::stdout().lock().write_all(text.as_bytes())?;
-            return Ok(());
+            return terminal::show_text(text, self.global);
         }
         let one = if values.len() == 1 { values.pop() } else { None };
         self.print(&one.unwrap_or_else(|| Value::list(values)))
@@ -263,6 +266,9 @@ fn status_of_explanation(explanation: &Explanation) -> Status {
     }
 }
 
+const NOT_FOUND_HINT: &str =
+    "add `--explain` to see which levels were searched, or find the key with `strata search`";
+
 fn not_found(host: &dyn Subject, keys: &[&str]) -> Diagnostic {
     let quoted: Vec<String> = keys.iter().map(|key| format!("`{key}`")).collect();
     let message = match quoted.as_slice() {
@@ -280,8 +286,8 @@ fn not_found(host: &dyn Subject, keys: &[&str]) -> Diagnostic {
             "`{root}` exists, but has nothing at that path; look up `{root}` to see its value"
         ));
     }
-    match did_you_mean(first, names.iter().map(LookupKey::as_str)) {
+    match similar_key(first, names.iter().map(LookupKey::as_str)) {
         Some(close) => found.hint(format!("did you mean `{close}`?")),
-        None => found.hint("add `--explain` to see which levels were searched"),
+        None => found.hint(NOT_FOUND_HINT),
     }
 }

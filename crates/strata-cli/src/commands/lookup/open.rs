@@ -41,11 +41,7 @@ pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Statu
     writeln!(io::stdout(), "{url}")?;
     let opened =
         if server.token.is_some() { browser::open_privately(&url) } else { browser::open(&url) };
-    if let Err(why) = opened {
-        let warning = Diagnostic::warning("serve-open", format!("cannot start a browser: {why}"));
-        let hint = "open the address yourself, or set `BROWSER` to a program";
-        report.show(&warning.hint(hint).into(), &SourceMap::default());
-    }
+    browser::warn_of_failure(opened, report);
     Ok(Status::Success)
 }
 

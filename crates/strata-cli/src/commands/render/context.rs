@@ -17,7 +17,7 @@ use crate::{input, remote};
 #[derive(clap::Args, Debug)]
 pub(in crate::commands) struct ContextArgs {
     /// A JSON or YAML file to merge over all other data
-    #[arg(long, value_name = "FILE")]
+    #[arg(long = "data-file", alias = "data", value_name = "FILE")]
     data: Option<PathBuf>,
     /// A document to resolve and merge over the manifest's data [env: `CCM_HIERA_DATA`]
     #[arg(long, value_name = "SOURCE")]
@@ -56,7 +56,7 @@ impl ContextArgs {
     /// Returns the first given option that only affects rendering.
     pub(in crate::commands) fn rendering_option(&self) -> Option<&'static str> {
         let own = [
-            ("--data", self.data.is_some()),
+            ("--data-file", self.data.is_some()),
             ("--hiera", self.hiera.is_some()),
             ("--fact", !self.fact.is_empty()),
             ("--read-env", self.read_env),

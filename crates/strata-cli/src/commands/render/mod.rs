@@ -138,7 +138,7 @@ impl Args {
 }
 
 impl Context<'_> {
-    /// Resolves the document, merges `--data` over it and checks its rules.
+    /// Resolves the document, merges `--data-file` over it and checks its rules.
     fn data_over(&self, document: &Document) -> Result<Value, Diagnostics> {
         let mut data =
             document.resolve(&at_this_time(Environment::of_facts(self.facts.clone())))?;

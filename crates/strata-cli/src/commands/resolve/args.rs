@@ -26,7 +26,7 @@ pub(crate) struct Args {
     pub(crate) set: Vec<String>,
 
     /// A JSON or YAML facts file; replaces facts of the same name
-    #[arg(short, long, value_name = "FILE", help_heading = "Facts")]
+    #[arg(short, long, value_name = "PATH", help_heading = "Facts")]
     pub(crate) facts: Option<PathBuf>,
     /// Gather this host's facts; all other facts override them
     #[arg(short = 'S', long, help_heading = "Facts")]
@@ -36,7 +36,7 @@ pub(crate) struct Args {
     #[command(flatten)]
     pub(crate) fact: FactOptions,
     /// Use environment variables as facts
-    #[arg(short = 'E', long, help_heading = "Facts")]
+    #[arg(short_alias = 'E', long, help_heading = "Facts")]
     pub(crate) env_facts: bool,
 
     /// Override a top-level key with a string
@@ -50,7 +50,7 @@ pub(crate) struct Args {
     pub(crate) data_key: String,
 
     /// Print the match of a GJSON path, or null
-    #[arg(long, value_name = "PATH", help_heading = "Result")]
+    #[arg(long, value_name = "QUERY", help_heading = "Result")]
     pub(crate) query: Option<String>,
     /// Output format [default: json, pretty on a terminal]
     #[arg(long, value_enum, help_heading = "Result")]
@@ -59,7 +59,7 @@ pub(crate) struct Args {
     #[arg(long, conflicts_with = "format", help_heading = "Result")]
     yaml: bool,
     /// Print `PREFIX_KEY=value` lines without quotes, as `ccm hiera parse` does; for a shell use
-    /// `--format dotenv`
+    /// `--format env`
     #[arg(long, conflicts_with = "format", help_heading = "Result")]
     env: bool,
     /// The prefix for the names that `--env` prints

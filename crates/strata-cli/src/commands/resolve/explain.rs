@@ -2,41 +2,87 @@
 
 use std::fmt::Write as _;
 
-use strata_ccm::document::{LevelReport, Outcome, Trace};
+use strata_ccm::document::{LevelReport, Outcome, Trace, plain_data, whole_numbers};
 use strata_diagnostics::SourceMap;
+use strata_hiera::{PlaceRow, Standing};
 use strata_merge::Decision;
-use strata_value::{Key, Map, Origin, Path, Step, Value, json};
+use strata_site::secrets::content;
+use strata_site::{Location, State};
+use strata_value::{Key, Map, Origin, Path, Step, Value};
 
-pub(super) fn text(trace: &Trace, data: Option<&Value>, sources: &SourceMap) -> String {
-    let mut out = String::from("levels, lowest first\n");
-    for (at, level) in trace.levels.iter().enumerate() {
-        let _ = write!(out, "  {} {}", at + 1, level.entry);
-        if let Some(name) = level.name.as_deref().filter(|name| *name != level.entry) {
-            let _ = write!(out, " = {name}");
-        }
-        let _ = writeln!(out, ": {}", outcome(level, sources));
+use crate::global::Global;
+use crate::output::derivation::{self, Source};
+
+/// Lists the entries of `hierarchy.order`, and then each value with the sections that it replaces.
+pub(super) fn text(
+    trace: &Trace,
+    data: Option<&Value>,
+    sources: &SourceMap,
+    global: Global,
+) -> String {
+    let color = global.colors(&std::io::stdout());
+    let mut out = String::from("hierarchy.order\n");
+    let rows: Vec<_> = trace.levels.iter().map(|level| row(level, sources)).collect();
+    for line in PlaceRow::lines(&rows, color) {
+        let _ = writeln!(out, "  {line}");
     }
-    if trace.levels.is_empty() {
+    if rows.is_empty() {
         out.push_str("  none\n");
     }
-    let Some(data) = data else { return out };
-    out.push_str("values\n");
-    for Leaf { path, value, source, origin } in leaves(data) {
-        let _ = write!(out, "  {path} = {}", shown(value));
-        let _ = match (location(origin, sources), trace.section_of(&source, origin)) {
-            (Some(location), Some(section)) => writeln!(out, "  ({location}, {section})"),
-            (Some(location), None) => writeln!(out, "  ({location})"),
-            (None, _) => writeln!(out, "  (given as data)"),
+    let leaves = data.map(leaves).unwrap_or_default();
+    let steps: Vec<_> = leaves.iter().map(|leaf| step(leaf, trace, sources)).collect();
+    out + &derivation::text(&steps, global.verbose, color)
+}
+
+fn row(level: &LevelReport, sources: &SourceMap) -> PlaceRow {
+    let (standing, outcome) = match level.outcome {
+        Outcome::Applied(_) => (Standing::Counts, "applied"),
+        Outcome::Base => (Standing::Counts, "the base data"),
+        Outcome::Empty => (Standing::Absent, "skipped: empty"),
+        Outcome::NoSection => (Standing::Absent, "skipped: no section"),
+        Outcome::Behind => (Standing::Absent, "skipped: an earlier level wins"),
+    };
+    let name = match level.name.as_deref() {
+        Some(name) if name != level.entry => format!("{} = {name}", level.entry),
+        _ => level.entry.clone(),
+    };
+    let place = location(section(level.outcome).unwrap_or(level.origin), sources);
+    PlaceRow::new(standing, outcome.to_owned(), place.unwrap_or_default(), name)
+}
+
+fn step(leaf: &Leaf<'_>, trace: &Trace, sources: &SourceMap) -> derivation::Step {
+    let locate = |origin: Origin| Location::at(origin.address()?, sources);
+    let is_merge = |(path, decision): &(Path, Decision)| {
+        *path == leaf.source && matches!(decision, Decision::Merged { .. })
+    };
+    let is_merged = leaf.value.as_seq().is_some() && trace.decisions.iter().any(is_merge);
+    let is_given = trace.section_of(&leaf.source, leaf.origin).is_none() && !is_merged;
+    let mut written = Vec::new();
+    for (section, value) in trace.written_at(if is_given { &leaf.path } else { &leaf.source }) {
+        let outcome = if is_merged && value.as_seq().is_some() {
+            derivation::Outcome::Merged
+        } else if value.origin() == leaf.origin {
+            derivation::Outcome::Won
+        } else {
+            derivation::Outcome::Shadowed
         };
-        for (decided, decision) in &trace.decisions {
-            if decided == &path
-                && let Some(lost) = lost(decision, sources)
-            {
-                let _ = writeln!(out, "    {lost}");
-            }
-        }
+        let location = locate(value.origin());
+        let value = Some(content::mark(&whole_numbers(&plain_data(value))));
+        written.push(Source { outcome, name: section.to_owned(), value, location });
     }
-    out
+    if is_given {
+        let outcome = derivation::Outcome::Won;
+        let value = Some(leaf.value.clone());
+        let name = "given as data".to_owned();
+        written.insert(0, Source { outcome, name, value, location: locate(leaf.origin) });
+    }
+    derivation::Step {
+        depth: 0,
+        name: leaf.path.to_string(),
+        state: State::Value(leaf.value.clone()),
+        location: None,
+        sources: written,
+    }
 }
 
 pub(super) fn data(trace: &Trace, data: Option<&Value>, sources: &SourceMap) -> Value {
@@ -65,19 +111,6 @@ pub(super) fn data(trace: &Trace, data: Option<&Value>, sources: &SourceMap) -> 
     ])
 }
 
-fn outcome(level: &LevelReport, sources: &SourceMap) -> String {
-    match level.outcome {
-        Outcome::Applied(section) => match location(section, sources) {
-            Some(location) => format!("applied ({location})"),
-            None => "applied".to_owned(),
-        },
-        Outcome::Empty => "skipped, its expressions are empty".to_owned(),
-        Outcome::Base => "the base data".to_owned(),
-        Outcome::NoSection => "skipped, `overrides` has no such section".to_owned(),
-        Outcome::Behind => "skipped, the first matching level wins".to_owned(),
-    }
-}
-
 const fn outcome_name(outcome: Outcome) -> &'static str {
     match outcome {
         Outcome::Applied(_) => "applied",
@@ -91,19 +124,6 @@ const fn outcome_name(outcome: Outcome) -> &'static str {
 const fn section(outcome: Outcome) -> Option<Origin> {
     match outcome {
         Outcome::Applied(section) => Some(section),
-        _ => None,
-    }
-}
-
-/// Describes the value that a decision replaced or merged.
-fn lost(decision: &Decision, sources: &SourceMap) -> Option<String> {
-    match *decision {
-        Decision::Shadowed { lost, .. } | Decision::Replaced { lost, .. } => {
-            Some(format!("overrides {}", location(lost, sources)?))
-        }
-        Decision::Merged { high, low } => {
-            Some(format!("{} merged with {}", location(low, sources)?, location(high, sources)?))
-        }
         _ => None,
     }
 }
@@ -137,10 +157,6 @@ fn leaves(data: &Value) -> Vec<Leaf<'_>> {
         }));
     }
     found
-}
-
-fn shown(value: &Value) -> String {
-    json::write(value, &json::Options::default()).unwrap_or_else(|_| "(not shown)".to_owned())
 }
 
 fn location(origin: Origin, sources: &SourceMap) -> Option<String> {

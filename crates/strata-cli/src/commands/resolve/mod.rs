@@ -20,8 +20,8 @@ use args::Form;
 use super::now;
 use crate::global::Global;
 use crate::output::{self, Format};
-use crate::remote;
 use crate::report::{Failure, Report, Status};
+use crate::{remote, terminal};
 
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
     let sources = SourceMap::default();
@@ -129,7 +129,7 @@ fn explain(
 ) -> Result<(), Failure> {
     let data = data.map(|data| plain_data(&output::redacted(data, Marks::NONE)));
     if !args.wants_data() {
-        return write(&explain::text(trace, data.as_ref(), sources));
+        return terminal::show_text(&explain::text(trace, data.as_ref(), sources, global), global);
     }
     let Form::Common(format) = args.form() else { return Ok(()) };
     output::print(&explain::data(trace, data.as_ref(), sources), format, global)

@@ -24,17 +24,8 @@ use crate::remote;
 /// For each host, Strata gathers facts, compiles and plans. It shows each change once, asks, and then
 /// applies exactly what it has planned. It uses your `ssh` and the host's `sudo`, and copies itself to a
 /// host that lacks this version.
-///
-/// Exits with status 1 if a host has failed or was left out, and with 4 if changes remain.
 #[derive(clap::Args, Debug)]
-#[command(
-    mut_arg("directory", here),
-    after_help = "\
-Examples:
-  strata deploy --node web1 --node web2
-  strata deploy --plan --node 'web*' --data-hierarchy layers/hierarchy.yaml
-  strata deploy --yes --batch 10% --max-failures 2"
-)]
+#[command(mut_arg("directory", here))]
 pub(crate) struct DeployArgs {
     #[command(flatten)]
     project: ProjectArgs,
@@ -52,7 +43,13 @@ pub(crate) struct DeployArgs {
     #[arg(long, value_name = "N")]
     max_failures: Option<usize>,
     /// Which diffs the plan shows; never those of sensitive content
-    #[arg(long, value_enum, value_name = "FILES", default_value = "public")]
+    #[arg(
+        long = "show-diff",
+        alias = "diff",
+        value_enum,
+        value_name = "FILES",
+        default_value = "public"
+    )]
     diff: Diff,
     /// Write each host's facts into the directory of facts, for `publish` and other commands
     #[arg(long)]
@@ -85,14 +82,7 @@ pub(crate) struct DeployHostArgs;
 /// With `--node` or `--where`, only those hosts move, and the others keep their bundles. Otherwise the
 /// release has exactly the hosts in the facts.
 #[derive(clap::Args, Debug)]
-#[command(
-    mut_arg("directory", here),
-    after_help = "\
-Examples:
-  strata publish --to s3://fleet/prod --key release --release \"$(git describe)\"
-  strata publish --to nats://nats1/prod --key release --node web1
-  strata publish --to /srv/releases --key release --rollback"
-)]
+#[command(mut_arg("directory", here))]
 pub(crate) struct PublishArgs {
     #[command(flatten)]
     project: ProjectArgs,
@@ -100,7 +90,7 @@ pub(crate) struct PublishArgs {
     #[arg(long, value_name = "URL", help_heading = "Release")]
     to: String,
     /// The SSH key that signs: a private one, or the public one of a key in your SSH agent
-    #[arg(long, value_name = "FILE", help_heading = "Release")]
+    #[arg(long = "signing-key", alias = "key", value_name = "FILE", help_heading = "Release")]
     key: PathBuf,
     /// Other public keys that may have signed earlier releases
     #[arg(long, value_name = "FILE", help_heading = "Release")]
@@ -130,11 +120,6 @@ pub(crate) struct PublishArgs {
 /// The agent runs at an interval, and whenever a source changes. While a source is unavailable, it uses
 /// the last good one. Options replace the settings of the same meaning.
 #[derive(clap::Args, Debug)]
-#[command(after_help = "\
-Examples:
-  strata agent --from s3://fleet/prod
-  strata agent --once --config /etc/choria/ccm/config.yaml
-  strata agent --pause 'replacing a disk'")]
 pub(crate) struct AgentArgs {
     /// The settings [default: /etc/strata/agent.yaml, or else config.yaml or agent.yaml in /etc/choria/ccm]
     #[arg(long, value_name = "FILE")]
@@ -146,7 +131,7 @@ pub(crate) struct AgentArgs {
     #[arg(long, value_name = "FILE")]
     signers: Option<PathBuf>,
     /// The host's name in a release [default: its own]
-    #[arg(long, value_name = "NAME")]
+    #[arg(short, long, alias = "host", value_name = "NAME")]
     node: Option<String>,
     /// The private key that decrypts the bundle [default: those of the SSH server]
     #[arg(long, value_name = "FILE")]
@@ -154,7 +139,7 @@ pub(crate) struct AgentArgs {
     /// Work on an image or chroot, which then also has the default files
     #[arg(long, value_name = "DIR")]
     root: Option<PathBuf>,
-    /// Run once and exit, with status 1 if a resource has failed or a source is not fresh
+    /// Run once and exit; the status is 1 if a resource has failed or a source is not fresh
     #[arg(long, group = "action")]
     once: bool,
     /// Keep the agent and `strata deploy` from changing this host, and exit
@@ -168,13 +153,7 @@ pub(crate) struct AgentArgs {
 }
 
 /// Show the last run of this host, or the state of a fleet
-///
-/// Exits with status 4 if something needs attention.
 #[derive(clap::Args, Debug)]
-#[command(after_help = "\
-Examples:
-  sudo strata status
-  strata status --from s3://fleet/prod --node 'web*' --wait")]
 pub(crate) struct StatusArgs {
     /// Show the fleet that follows this store
     #[arg(long, value_name = "URL")]
@@ -182,7 +161,7 @@ pub(crate) struct StatusArgs {
     /// Check that one of these public keys has signed the release
     #[arg(long, value_name = "FILE", requires = "from")]
     signers: Option<PathBuf>,
-    /// First wait for the hosts to run the current release, at most this long [default: 600]
+    /// First wait for the hosts to run the current release; at most this long [default: 600]
     #[arg(long, value_name = "SECONDS", requires = "from", num_args = 0..=1, default_missing_value = "600")]
     wait: Option<u32>,
     /// Show an image or chroot

@@ -17,11 +17,11 @@ const MAX_TOKEN_BYTES: u64 = 4096;
 
 #[derive(clap::Args, Debug)]
 pub(super) struct AccessOptions {
-    /// The IP address and port, or only a port. Other than loopback, it needs `--token-file` or `--behind-proxy`
+    /// The IP address and port, or only a port; other than loopback, it needs `--token-file` or `--behind-proxy`
     #[arg(long, value_name = "ADDRESS", default_value_t = DEFAULT_ADDRESS, value_parser = address,
         help_heading = "Access")]
     pub(super) listen: SocketAddr,
-    /// Require the token in this file, as a password or as a bearer token
+    /// Require the token in this file; clients send it as a password or as a bearer token
     #[arg(long, value_name = "FILE", help_heading = "Access")]
     token_file: Option<PathBuf>,
     /// Listen without a token, because a proxy in front authenticates the users
@@ -30,6 +30,9 @@ pub(super) struct AccessOptions {
     /// Also answer requests for this host name; repeatable
     #[arg(long, value_name = "NAME", value_parser = host_name, help_heading = "Access")]
     allow_host: Vec<String>,
+    /// The path below which a proxy shows the explorer, for example `/strata`
+    #[arg(long, value_name = "PATH", value_parser = base_path, help_heading = "Access")]
+    pub(super) base_path: Option<String>,
 }
 
 impl AccessOptions {
@@ -43,6 +46,7 @@ impl AccessOptions {
         }
         let access = if is_loopback { Access::loopback() } else { Access::network() };
         let access = access.with_names(self.allow_host.iter().cloned());
+        let access = access.below(self.base_path.as_deref().unwrap_or_default());
         Ok(match &self.token_file {
             Some(path) => access.with_token(&token(path)?),
             None => access,
@@ -78,6 +82,16 @@ fn address(text: &str) -> Result<SocketAddr, &'static str> {
     }
     text.parse()
         .map_err(|_| "write an IP address and a port, such as `127.0.0.1:7878` or `[::1]:7878`")
+}
+
+/// Returns the path with its first slash, and without its last one.
+fn base_path(text: &str) -> Result<String, &'static str> {
+    let is_plain = |c: char| c.is_ascii_alphanumeric() || "-._/".contains(c);
+    let segments: Vec<_> = text.split('/').filter(|it| !it.is_empty()).collect();
+    if !text.chars().all(is_plain) || segments.iter().any(|it| it.starts_with('.')) {
+        return Err("write only a path of letters, digits, `-`, `.` and `_`, such as `/strata`");
+    }
+    Ok(segments.into_iter().flat_map(|it| ["/", it]).collect())
 }
 
 fn host_name(text: &str) -> Result<String, &'static str> {

@@ -15,6 +15,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_server::{Access, Explorer};
 use strata_workspace::{Change, Checkout, Options, Settings, Watcher, Workspace};
 
+use crate::browser;
 use crate::fleet::FleetOptions;
 use crate::output::brief::{count, host_noun};
 use crate::report::{Failure, Report, Status};
@@ -26,19 +27,15 @@ use registry::Record;
 /// The explorer is read-only, follows changes to the files, and shows no secret. It prints its
 /// address, and runs until it is interrupted. `/api/openapi.json` describes the API.
 #[derive(clap::Args, Debug)]
-#[command(after_help = EXAMPLES)]
 pub(crate) struct Args {
+    /// Open the explorer in the browser
+    #[arg(long)]
+    open: bool,
     #[command(flatten)]
     access: AccessOptions,
     #[command(flatten)]
     fleet: FleetOptions,
 }
-
-const EXAMPLES: &str = "\
-Examples:
-  strata serve
-  strata serve --listen 0.0.0.0:7878 --token-file token.txt --allow-host puppet.example.com
-  strata lookup profile::users --node web1.example.com --open";
 
 /// The time between two checks whether the server is idle.
 const TICK: Duration = Duration::from_secs(10);
@@ -64,7 +61,12 @@ pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
             Ok(server) => server,
             Err(status) => return Ok(status),
         };
-    writeln!(io::stdout(), "http://{}/", server.record.address)?;
+    let base_path = args.access.base_path.as_deref().unwrap_or_default();
+    let url = format!("http://{}{base_path}/", server.record.address);
+    writeln!(io::stdout(), "{url}")?;
+    if args.open {
+        browser::warn_of_failure(browser::open(&url), report);
+    }
     let hosts = count(server.explorer.hosts(), host_noun(server.explorer.has_samples()));
     let ready = Diagnostic::info("serve-ready", format!("serving {hosts}; press Ctrl-C to stop"));
     report.show(&ready.into(), &SourceMap::default());

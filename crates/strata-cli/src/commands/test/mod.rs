@@ -16,14 +16,22 @@ use crate::fleet::{self, FleetOptions};
 use crate::global::Global;
 use crate::output::brief::{Brief, count};
 use crate::report::{Failure, Report, Status, one_line};
+use crate::terminal::{self, Lines};
 use output::{Format, Results};
 
 /// Check that hosts get the values you rely on
 ///
 /// Runs the tests in the YAML files below `tests`, next to the site file, for all hosts. It needs
-/// no private key, and shows no secret. The exit status is 4 if a test fails.
+/// no private key, and shows no secret. A file of tests:
+///
+///   - name: web servers speak TLS
+///     where: facts.role == "web"
+///     expect: {profile::web::port: 443}
+///     absent: [profile::web::legacy]
+///     assert: len(lookup("ntp::servers")) >= 2
 #[derive(clap::Args, Debug)]
-#[command(after_help = EXAMPLE)]
+#[command(verbatim_doc_comment)]
+#[expect(clippy::doc_markdown, reason = "it is help, not Markdown")]
 pub(crate) struct Args {
     /// Files of tests, or directories of them [default: tests]
     #[arg(value_name = "FILE")]
@@ -38,15 +46,6 @@ pub(crate) struct Args {
     fleet: FleetOptions,
 }
 
-const EXAMPLE: &str = r#"A file of tests:
-  - name: web servers speak TLS
-    where: facts.role == "web"
-    expect:
-      profile::web::port: 443
-    absent: [profile::web::legacy]
-    assert:
-      - len(lookup("ntp::servers")) >= 2"#;
-
 pub(crate) fn run(
     args: &Args,
     site: &Settings,
@@ -56,7 +55,8 @@ pub(crate) fn run(
     let workspace = args.fleet.open(site)?;
     match args.test(workspace, global, report) {
         Ok((text, status)) => {
-            crate::output::print_result(status, |out| out.write_all(text.as_bytes()))
+            let lines = Lines::wrapped_if(args.format == Format::Text);
+            terminal::show(status, global, lines, |out| out.write_all(text.as_bytes()))
         }
         Err(errors) => Ok(report.errors(&errors, workspace.sources())),
     }

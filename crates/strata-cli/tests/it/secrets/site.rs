@@ -26,7 +26,7 @@ hierarchy:
 ";
 
 /// The commands that follow `strata`. The key `db::login` is the secret, and `other` may copy it.
-const COMMANDS: [&str; 8] = [
+const COMMANDS: [&str; 10] = [
     "lookup --all --explain=leaves --node web1",
     "lookup --all --explain --node web1 --format json",
     "lookup --all --blame --node web1",
@@ -35,6 +35,8 @@ const COMMANDS: [&str; 8] = [
     "diff --between web1 db1",
     "test",
     "lint --strict",
+    "search orch",
+    "search other --json",
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq)]

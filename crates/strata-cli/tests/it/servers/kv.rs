@@ -57,10 +57,10 @@ fn resolved() -> Result<(), Failed> {
         r#"$ strata resolve kv://CFG/site env=prod --nats-server nats://[HOST]
 {"port":443}
 $ NATS_URL=nats://[HOST] strata resolve kv://CFG/site --explain
-levels, lowest first
-  1 env:{{ lookup('facts.env') }}: skipped, its expressions are empty
-values
-  port = 80  (kv://CFG/site:2, data)
+hierarchy.order
+  skipped: empty  kv://CFG/site:1  env:{{ lookup('facts.env') }}
+port = 80
+  won  kv://CFG/site:2  data
 "#,
     )?;
     drop(server);

@@ -78,10 +78,10 @@ fn credentials() -> Result<(), Failed> {
         r#"$ strata resolve http://ann:s3cret@[HOST]/private.yaml
 {"port":80}
 $ strata resolve http://ann:s3cret@[HOST]/private.yaml?token=s3cret --explain
-levels, lowest first
-  1 env:{{ lookup('facts.env') }}: skipped, its expressions are empty
-values
-  port = 80  (http://REDACTED@[HOST]/private.yaml?REDACTED:3, data)
+hierarchy.order
+  skipped: empty  http://REDACTED@[HOST]/private.yaml?REDACTED:1  env:{{ lookup('facts.env') }}
+port = 80
+  won  http://REDACTED@[HOST]/private.yaml?REDACTED:3  data
 $ strata resolve http://ann:s3cr3t@[HOST]/private.yaml
 [stderr]
 error[fetch]: cannot fetch `http://REDACTED@[HOST]/private.yaml`: the server rejected the user name or password (401)

@@ -13,6 +13,7 @@ use strata_value::{Key, Value};
 
 use self::leaves::{Leaf, Winner, leaves};
 use self::removed::Removed;
+pub use self::render::ExplainedPath;
 use super::Inputs;
 use super::prefix::{Prefix, Slot};
 use super::select::Selection;

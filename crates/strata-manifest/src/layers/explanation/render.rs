@@ -31,6 +31,37 @@ impl Explanation {
     }
 }
 
+impl Explanation {
+    /// Lists the input paths in order. A secret has no sources.
+    pub fn paths(&self) -> impl Iterator<Item = ExplainedPath<'_>> {
+        self.inputs.iter().map(|input| ExplainedPath {
+            path: input.path.iter().copied().map(Step::Key).collect(),
+            selected: input.selected.as_deref(),
+            removed_by: input.removed_by.as_deref(),
+            shadowed: input.shadowed.iter().map(|source| &**source).collect(),
+        })
+    }
+
+    /// Lists the optional layers that have no file, if they were asked for.
+    pub fn skipped_layers(&self) -> impl Iterator<Item = &str> {
+        self.skipped.iter().map(|layer| &*layer.path)
+    }
+}
+
+/// The sources of one input path.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct ExplainedPath<'e> {
+    /// It starts with the variable.
+    pub path: Path,
+    /// The source of the value.
+    pub selected: Option<&'e str>,
+    /// The layer that removes the path.
+    pub removed_by: Option<&'e str>,
+    /// The other sources, highest first.
+    pub shadowed: Vec<&'e str>,
+}
+
 fn sources(input: &Input) -> String {
     let mut text = String::new();
     if let Some(selected) = &input.selected {

@@ -98,8 +98,8 @@ fn an_incomplete_value_lists_its_layers() {
 fn a_variable_must_have_a_value() {
     let expected = "\
 Configuration
-main.hcl:2:10: error[manifest-unset]: the variable `a` has no value (help: set it in a layer (`--data-hierarchy`) or with `--vars-file`, or give it a `default`)
-main.hcl:3:10: error[manifest-unset]: the variable `b` has no value (help: set it in a layer (`--data-hierarchy`) or with `--vars-file`, or give it a `default`)
+main.hcl:2:10: error[manifest-unset]: the variable `a` has no value (help: set it in a layer (`--data-hierarchy`) or with `--var-file`, or give it a `default`)
+main.hcl:3:10: error[manifest-unset]: the variable `b` has no value (help: set it in a layer (`--data-hierarchy`) or with `--var-file`, or give it a `default`)
 ";
     check_errors(
         r#"

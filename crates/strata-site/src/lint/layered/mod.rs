@@ -188,9 +188,7 @@ impl LayeredFleet {
             .collect()
     }
 
-    fn checked_files(
-        &self,
-    ) -> Vec<(Arc<SourceFile>, Option<Reader>)> {
+    fn checked_files(&self) -> Vec<(Arc<SourceFile>, Option<Reader>)> {
         let layers = self.table.layers.iter().filter_map(|layer| layer.source.clone());
         let manifest = if let Form::Manifest { file, .. } = &self.table.form {
             Some(file.clone())

@@ -7,7 +7,8 @@ use std::collections::HashMap;
 use std::io;
 
 use clap::ValueEnum;
-use strata_diagnostics::{Diagnostic, Diagnostics, Label, Severity, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, Label, Look, Severity, SourceMap};
+use strata_site::secrets::Names;
 use strata_workspace::lint::{Linted, LintedSite};
 
 use super::Args;
@@ -36,8 +37,13 @@ pub(super) enum Format {
     Junit,
 }
 
-pub(super) fn render(args: &Args, checked: &Linted<LintedSite>, global: Global) -> String {
-    use strata_diagnostics::Format::{Concise, Json, Terminal};
+pub(super) fn render(
+    args: &Args,
+    checked: &Linted<LintedSite>,
+    names: &Names,
+    global: Global,
+) -> String {
+    use strata_diagnostics::Format::{Concise, Json};
     let findings = Findings {
         all: &checked.report.findings,
         notices: &checked.report.notices,
@@ -47,12 +53,12 @@ pub(super) fn render(args: &Args, checked: &Linted<LintedSite>, global: Global) 
     };
     match args.format {
         Format::Text => {
-            let mut parts = findings.each(Terminal, global.colors(&io::stdout()));
+            let mut parts = findings.for_terminal(names, global);
             parts.extend((!global.quiet).then(|| findings.summary(checked) + &coverage(checked)));
             parts.join("\n")
         }
-        Format::Concise => findings.each(Concise, false).concat(),
-        Format::Json => findings.each(Json, false).concat(),
+        Format::Concise => findings.each(Concise).concat(),
+        Format::Json => findings.each(Json).concat(),
         Format::Sarif => sarif::render(&findings),
         Format::Github => {
             let all = findings.all.iter().chain(findings.notices);
@@ -115,13 +121,25 @@ struct Findings<'a> {
 }
 
 impl Findings<'_> {
+    fn for_terminal(&self, names: &Names, global: Global) -> Vec<String> {
+        let mut look = Look::default();
+        look.color = global.colors(&io::stdout());
+        look.width = crate::terminal::columns();
+        let render = |finding: &Diagnostic| {
+            look.shows_values = self.linted.site.has_ordinary_values(finding, names);
+            let text = for_people(finding).for_terminal(self.sources, look);
+            format!("{}\n", text.trim_end_matches('\n'))
+        };
+        self.all.iter().map(render).collect()
+    }
+
     /// Rendering them together would sort by address, which depends on the timing of threads.
-    fn each(&self, format: strata_diagnostics::Format, color: bool) -> Vec<String> {
+    fn each(&self, format: strata_diagnostics::Format) -> Vec<String> {
         let render = |finding: &Diagnostic| {
             let mut text = String::new();
             let is_json = format == strata_diagnostics::Format::Json;
             let finding = if is_json { finding.clone() } else { for_people(finding) };
-            Diagnostics::from(finding).render(self.sources, format, color, &mut text);
+            Diagnostics::from(finding).render(self.sources, format, false, &mut text);
             text
         };
         self.all.iter().map(render).collect()

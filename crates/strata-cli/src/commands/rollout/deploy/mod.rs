@@ -171,7 +171,7 @@ impl Compiler<'_> {
 
 fn make_directory(facts: Option<&Path>) -> Result<(), Diagnostics> {
     let error = Diagnostic::error("usage", "`--save-facts` needs a directory of facts")
-        .hint("pass `--hosts DIR`, or set `facts` in strata.toml");
+        .hint("pass `--facts DIR`, or set `facts` in strata.toml");
     let Some(facts) = facts else { return Err(error.into()) };
     std::fs::create_dir_all(facts).map_err(|why| error.note(why.to_string()).into())
 }

@@ -11,8 +11,8 @@ use strata_workspace::Settings;
 
 use super::{Format, StatusArgs, status_of};
 use crate::global::Global;
-use crate::output::print_result;
 use crate::report::{Failure, Report, Status};
+use crate::terminal::{self, Lines};
 
 /// The state of a host or of a fleet.
 trait State {
@@ -48,7 +48,9 @@ pub(crate) fn run(
         }
     };
     let status = if state.needs_attention() { Status::Found } else { Status::Success };
-    print_result(status, |out| match args.format {
+    terminal::show(status, global, Lines::wrapped_if(args.format == Format::Text), |out| match args
+        .format
+    {
         Format::Json => writeln!(out, "{}", state.json()),
         Format::Text if global.quiet => Ok(()),
         Format::Text => state.print(global, out),

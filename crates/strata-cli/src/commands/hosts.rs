@@ -1,0 +1,124 @@
+//! `strata hosts`: lists the hosts, with the facts that choose their levels.
+
+use std::io;
+use std::mem::ManuallyDrop;
+
+use clap::ValueEnum;
+use strata_site::records::{self, list, record};
+use strata_site::samples::{label, short_name};
+use strata_site::{AnyFleet, DEFAULT_ENVIRONMENT, HostId};
+use strata_value::{Key, Map, Value};
+use strata_workspace::Settings;
+
+use crate::fleet::FleetOptions;
+use crate::global::Global;
+use crate::output;
+use crate::output::brief::{Brief, aligned, painted};
+use crate::report::{Failure, Report, Status, one_line};
+use crate::terminal;
+
+/// List the hosts, with the facts that choose their levels
+///
+/// Without facts, it lists the samples that stand in for the hosts. Each name works with `--node`.
+#[derive(clap::Args, Debug)]
+pub(crate) struct Args {
+    /// Output format
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    format: Format,
+    #[command(flatten)]
+    fleet: FleetOptions,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum Format {
+    /// One line for each host, with its facts
+    Text,
+    /// Only the names
+    Names,
+    /// A list of objects with `name`, `environment` and `facts`
+    Json,
+}
+
+pub(crate) fn run(
+    args: &Args,
+    site: &Settings,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
+    let workspace = args.fleet.open(site)?;
+    let fleet = match report.while_asking(workspace, "reading the hosts", || workspace.any_fleet())
+    {
+        // Freeing a large site takes time, and the program is about to end.
+        Ok(fleet) => ManuallyDrop::new(fleet),
+        Err(errors) => return Ok(report.errors(&errors, workspace.sources())),
+    };
+    let table = Table { fleet: &**fleet, names: fleet.names(), variables: fleet.variables() };
+    match args.format {
+        Format::Text => terminal::show_text(&table.text(global), global)?,
+        Format::Names => {
+            let lines: Vec<_> = table.names.iter().map(|it| one_line(label(it)) + "\n").collect();
+            terminal::show_text(&lines.concat(), global)?;
+        }
+        Format::Json => output::print(&table.records(), output::Format::Json, global)?,
+    }
+    Ok(if workspace.leaves_out_hosts() { Status::Operational } else { Status::Success })
+}
+
+struct Table<'f> {
+    fleet: &'f dyn AnyFleet,
+    names: Vec<&'f str>,
+    variables: Vec<&'f str>,
+}
+
+impl Table<'_> {
+    fn text(&self, global: Global) -> String {
+        let brief = Brief { names: &[], is_verbose: global.verbose };
+        let color = global.colors(&io::stdout());
+        let rows = (0..).zip(&self.names).map(|(host, name)| {
+            [one_line(label(name)), self.facts(host, label(name), brief).join("  ")]
+        });
+        let mut text = String::new();
+        for [name, facts] in aligned(rows.collect()) {
+            text += format!("{name}  {}", painted(&facts, "2", color)).trim_end();
+            text.push('\n');
+        }
+        text
+    }
+
+    /// Lists the facts that say more than the name does, as `--fact` takes them.
+    fn facts(&self, host: HostId, name: &str, brief: Brief<'_>) -> Vec<String> {
+        let mut facts = Vec::new();
+        for variable in &self.variables {
+            let Some(value) = self.fleet.variable(host, variable) else { continue };
+            let text = value.as_str().map_or_else(|| brief.value(&value), one_line);
+            let fact = format!("{}={text}", one_line(short_name(variable)));
+            let is_of_name = text == name || strata_diagnostics::is_short_for(&text, name);
+            if !is_of_name && !name.contains(&fact) && !facts.contains(&fact) {
+                facts.push(fact);
+            }
+        }
+        let environment = format!("environment={}", one_line(self.environment(host)));
+        if self.environment(host) != DEFAULT_ENVIRONMENT && !facts.contains(&environment) {
+            facts.push(environment);
+        }
+        facts
+    }
+
+    fn environment(&self, host: HostId) -> &str {
+        self.fleet.environment_or_default(host)
+    }
+
+    fn records(&self) -> Value {
+        list((0..).zip(&self.names).map(|(host, name)| {
+            let fact = |variable: &&str| {
+                let value = self.fleet.variable(host, variable);
+                (Key::new(variable), value.as_ref().map_or(Value::NULL, records::writable))
+            };
+            record([
+                ("name", Value::string(label(name))),
+                ("environment", Value::string(self.environment(host))),
+                ("facts", Value::map(self.variables.iter().map(fact).collect::<Map>())),
+            ])
+        }))
+    }
+}

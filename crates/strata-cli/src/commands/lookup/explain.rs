@@ -1,0 +1,47 @@
+//! The text of `--explain`.
+
+use std::io;
+
+use strata_diagnostics::SourceMap;
+use strata_hiera::{Detail, Dialect, Explanation, LookupKey, TextOptions};
+use strata_site::{AnyFleet, HostId};
+use strata_value::{Marks, Origin, Value};
+
+use crate::global::Global;
+use crate::output::brief::width;
+
+/// Explains the values of one host.
+pub(super) struct Explainer<'e> {
+    /// It knows the kind of site, and which of the values that lost are secrets.
+    pub fleet: Option<&'e dyn AnyFleet>,
+    pub host: HostId,
+    pub sources: &'e SourceMap,
+    pub dialect: Dialect,
+    pub global: Global,
+}
+
+impl Explainer<'_> {
+    pub(super) fn text(&self, explanation: &Explanation, detail: Detail) -> String {
+        let written = |origin| self.written(explanation, origin);
+        let mut options = TextOptions::default();
+        options.terms = self.fleet.map(<dyn AnyFleet>::terms).unwrap_or_default();
+        options.detail = detail;
+        options.is_full = self.global.verbose;
+        options.color = self.global.colors(&io::stdout());
+        options.width = width();
+        options.written = Some(&written);
+        explanation.text_with(&options, self.sources)
+    }
+
+    /// Returns what one level has for the key.
+    fn written(&self, explanation: &Explanation, origin: Origin) -> Option<Value> {
+        let key = LookupKey::parse(&explanation.key, self.dialect).ok()?;
+        let (_, whole) = self.fleet?.written(self.host, &key.root().to_string(), origin)?;
+        let whole = whole?;
+        let part =
+            if whole.marks().is_empty() { key.dig(&whole, self.dialect).ok()?? } else { whole };
+        // A value that loses against a secret is often a real password too, although it is not encrypted.
+        let answer = explanation.result.as_ref().ok()?.as_ref()?;
+        Some(if answer.value.contains_marks() { part.marked(Marks::SENSITIVE) } else { part })
+    }
+}

@@ -1,0 +1,166 @@
+//! `strata search`: finds keys, values and hosts by a part of their text.
+
+use std::fmt::Write as _;
+use std::io;
+use std::mem::ManuallyDrop;
+
+use clap::ValueEnum;
+use strata_diagnostics::{Diagnostic, SourceMap};
+use strata_site::AnyFleet;
+use strata_site::records::{self, list, number, record};
+use strata_site::samples::label;
+use strata_site::search::{FoundValue, ValueIndex, Words};
+use strata_value::Value;
+use strata_workspace::Settings;
+
+use crate::fleet::FleetOptions;
+use crate::global::Global;
+use crate::output;
+use crate::output::brief::{Brief, aligned, count, first_of, host_noun, painted};
+use crate::report::{Failure, Report, Status, one_line};
+use crate::terminal;
+
+/// The matches of each kind that the text shows, unless `--verbose` is given.
+const SHOWN: usize = 20;
+
+/// Find keys, values and hosts by a part of their text
+///
+/// A match has all the words, in any letter case. Values are searched as they are written in the data
+/// files, with the names inside them. Secrets, facts and code are not searched.
+#[derive(clap::Args, Debug)]
+pub(crate) struct Args {
+    /// The words to find, for example `10.0.0.7` or `web port`
+    #[arg(value_name = "TEXT", required = true)]
+    words: Vec<String>,
+    /// Output format
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    format: Format,
+    #[command(flatten)]
+    fleet: FleetOptions,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum Format {
+    /// The best matches of each kind
+    Text,
+    /// One object, with all `keys`, `values` and `hosts`
+    Json,
+}
+
+/// Each list has the best match first.
+struct Matches<'f> {
+    fleet: &'f dyn AnyFleet,
+    keys: Vec<&'f str>,
+    values: Vec<FoundValue>,
+    hosts: Vec<&'f str>,
+}
+
+pub(crate) fn run(
+    args: &Args,
+    site: &Settings,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
+    let workspace = args.fleet.open(site)?;
+    let fleet = match report.while_asking(workspace, "reading the site", || workspace.any_fleet()) {
+        // Freeing a large site takes time, and the program is about to end.
+        Ok(fleet) => ManuallyDrop::new(fleet),
+        Err(errors) => return Ok(report.errors(&errors, workspace.sources())),
+    };
+    let text = args.words.join(" ");
+    let words = Words::new(&text);
+    let index = report.while_asking(workspace, "searching", || ValueIndex::new(&**fleet));
+    let names = |ranked: Vec<(_, _)>| ranked.into_iter().map(|(_, name)| name).collect();
+    let matches = Matches {
+        fleet: &**fleet,
+        keys: names(words.best(fleet.keys())),
+        values: index.find(&words, usize::MAX).1,
+        hosts: names(words.best(fleet.names().into_iter().map(label))),
+    };
+    match args.format {
+        Format::Text => terminal::show_text(&matches.text(global), global)?,
+        Format::Json => output::print(&matches.record(), output::Format::Json, global)?,
+    }
+
+    let show = |message: Diagnostic| report.show(&message.into(), &SourceMap::default());
+    let unread = index.unread_files();
+    if !unread.is_empty() {
+        let message =
+            format!("did not search {}: {}", count(unread.len(), "file"), first_of(unread));
+        show(Diagnostic::info("search-incomplete", message).hint("`strata lint` says why"));
+    }
+    if !(matches.keys.is_empty() && matches.values.is_empty() && matches.hosts.is_empty()) {
+        return Ok(Status::Success);
+    }
+    let message = format!("no key, value or host has `{}`", one_line(&text));
+    let error = Diagnostic::error("search-not-found", message);
+    show(
+        error
+            .note("secrets, facts and code are not searched")
+            .hint("try fewer or shorter words; `strata hosts --where` finds a fact"),
+    );
+    Ok(Status::NotFound)
+}
+
+impl Matches<'_> {
+    fn text(&self, global: Global) -> String {
+        let brief = Brief { names: &[], is_verbose: global.verbose };
+        let shown = brief.at_most(SHOWN);
+        let key = |key: &&str| [one_line(key), brief.locations(&self.fleet.definitions(key))];
+        let value = |found: &FoundValue| {
+            [
+                one_line(&found.path),
+                found.value.as_ref().map(|it| brief.value(it)).unwrap_or_default(),
+                brief.locations([&found.location]),
+                count(self.readers(found), host_noun(self.fleet.has_samples())),
+            ]
+        };
+        let keys = lines(self.keys.iter().take(shown).map(key).collect());
+        let values = lines(self.values.iter().take(shown).map(value).collect());
+        let hosts = self.hosts.iter().take(shown).map(|name| one_line(name)).collect();
+
+        let color = global.colors(&io::stdout());
+        let mut text = String::new();
+        for (noun, total, lines) in [
+            ("key", self.keys.len(), keys),
+            ("value", self.values.len(), values),
+            ("host", self.hosts.len(), hosts),
+        ] {
+            if total > 0 {
+                let _ = writeln!(text, "{}", painted(&count(total, noun), "1", color));
+            }
+            for line in &lines {
+                let _ = writeln!(text, "  {line}");
+            }
+            if total > lines.len() {
+                let _ =
+                    writeln!(text, "  … and {} more; `--verbose` shows them", total - lines.len());
+            }
+        }
+        text
+    }
+
+    /// Counts the hosts that read the file of a value. Another level may still win for them.
+    fn readers(&self, found: &FoundValue) -> usize {
+        self.fleet.file(&found.location.file).map_or(0, |file| file.readers().len())
+    }
+
+    fn record(&self) -> Value {
+        let key = |key: &&str| {
+            let locations = records::locations(&self.fleet.definitions(key));
+            record([("key", Value::string(*key)), ("locations", locations)])
+        };
+        let value = |found: &FoundValue| {
+            record(found.fields().into_iter().chain([("readers", number(self.readers(found)))]))
+        };
+        record([
+            ("keys", list(self.keys.iter().map(key))),
+            ("values", list(self.values.iter().map(value))),
+            ("hosts", list(self.hosts.iter().map(|name| Value::string(*name)))),
+        ])
+    }
+}
+
+fn lines<const N: usize>(rows: Vec<[String; N]>) -> Vec<String> {
+    aligned(rows).iter().map(|row| row.join("  ").trim_end().to_owned()).collect()
+}
