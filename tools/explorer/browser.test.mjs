@@ -282,13 +282,14 @@ inBrowser("levels without a file are folded", {}, async (page, site, open) => {
 });
 
 inBrowser("YAML and comparisons have color", {}, async (page, site, open) => {
-  const colors = (selector) => page.locator(selector).evaluateAll((all) => new Set(all.map((it) => getComputedStyle(it).color)).size);
+  const colors = (selector, property) =>
+    page.locator(selector).evaluateAll((all, property) => new Set(all.map((it) => getComputedStyle(it)[property])).size, property);
   await open("/files/data/common.yaml");
-  assert.ok((await colors("[id^=L] span")) >= 3);
+  assert.ok((await colors("[id^=L] span", "color")) >= 3);
   site.edit("data/common.yaml", "port: 443", "port: 8443");
   await open("/compare/revisions");
   await shows(page, "ins", "8443");
-  assert.equal(await colors("ins, del"), 2);
+  assert.equal(await colors("ins, del", "backgroundColor"), 2);
 });
 
 inBrowser("lists that differ a lot take one row", {}, async (page, site, open) => {
@@ -316,11 +317,13 @@ function withEnvironments(site) {
     site.write(`environments/${name}/data/common.yaml`, `stage: in ${name}`);
   }
   site.write("strata.toml", '[site]\nenvironmentpath = "environments"\nfacts = "facts"');
-  site.write("facts/lab.json", '{"environment": "staging"}');
+  site.write("facts/staging/lab.json", "{}");
   return [];
 }
 
 inBrowser("the environment can be chosen", { serve: withEnvironments }, async (page, site, open) => {
+  await open("/hosts/web01@staging/keys/stage");
+  await shows(page, ".value", "in staging");
   await open("/hosts/web01.example.com/keys/stage");
   await shows(page, ".value", "in production");
   await page.getByText("Environment: production").click();

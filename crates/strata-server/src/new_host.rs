@@ -76,7 +76,7 @@ fn checkout_with(site: &Snapshot, name: &str) -> Result<Checkout, Problem> {
     let Some((host, environment)) = moved(site, name) else {
         return Ok(site.checkout.with_new_host(&parse(name)?, name)?);
     };
-    let facts = if let Some(host) = site.find_host(host) {
+    let facts = if let Some(host) = site.meant_host(host) {
         site.fleet.hosts()[host as usize].clone()
     } else {
         let with_host = site.checkout.with_new_host(&parse(host)?, host)?;
@@ -88,7 +88,7 @@ fn checkout_with(site: &Snapshot, name: &str) -> Result<Checkout, Problem> {
 /// Splits `web1@staging`, if the site has that environment and that host, or if the host is a new one.
 fn moved<'n>(site: &Snapshot, name: &'n str) -> Option<(&'n str, &'n str)> {
     let (host, environment) = name.rsplit_once('@')?;
-    let is_host = site.find_host(host).is_some() || is_description(host);
+    let is_host = site.meant_host(host).is_some() || is_description(host);
     let has_tree = site.checkout.environments.iter().any(|it| it == environment);
     (is_host && has_tree).then_some((host, environment))
 }
@@ -97,7 +97,7 @@ fn moved<'n>(site: &Snapshot, name: &'n str) -> Option<(&'n str, &'n str)> {
 pub(crate) fn name_in(site: &Snapshot, host: HostId, environment: &str) -> String {
     let name = samples::label(site.name(host));
     let own = moved(site, name).map_or(name, |(own, _)| own);
-    match site.find_host(own) {
+    match site.meant_host(own) {
         Some(host) if site.environment(host) == environment => own.to_owned(),
         _ => format!("{own}@{environment}"),
     }

@@ -112,14 +112,18 @@ impl Snapshot {
         found.or_else(|| Some(self.fleet.has_samples().then(as_sample)?? as HostId))
     }
 
-    /// Like [`Self::find_host`], but takes a short name that only one host has, and suggests one for a wrong name.
+    /// Like [`Self::find_host`], but also takes a short name that only one host has.
+    pub(crate) fn meant_host(&self, name: &str) -> Option<HostId> {
+        let names = self.host_names.iter().map(String::as_str);
+        self.find_host(name).or_else(|| self.find_host(full_name(name, names)?))
+    }
+
+    /// Like [`Self::meant_host`], with a suggestion for a wrong name.
     pub(crate) fn host(&self, name: &str) -> Result<HostId, Problem> {
-        let names = || self.host_names.iter().map(String::as_str);
-        if let Some(host) =
-            self.find_host(name).or_else(|| self.find_host(full_name(name, names())?))
-        {
+        if let Some(host) = self.meant_host(name) {
             return Ok(host);
         }
+        let names = || self.host_names.iter().map(String::as_str);
         let with_domain = names().find(|full| is_short_for(name, full));
         let similar = with_domain.or_else(|| did_you_mean(name, names()));
         Err(Problem::not_found("host", name, similar.map(|it| (it, Route::Host(it.to_owned())))))

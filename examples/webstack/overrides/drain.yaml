@@ -1,3 +1,3 @@
-# For --vars-file: these values replace those from the layers.
+# For --var-file: these values replace those from the layers.
 drained: true
 resolvers: [203.0.113.99]

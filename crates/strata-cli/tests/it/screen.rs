@@ -20,14 +20,13 @@ hierarchy:
 ";
 
 /// Each has a line of more than 80 columns in a pipe.
-const REPORTS: [&str; 7] = [
+const REPORTS: [&str; 6] = [
     "lookup profile::monitoring::alerts::recipient --node web1 --explain",
     "lookup profile::monitoring::alerts::recipient --hosts",
     "search example.com",
     "diff --between web1 db1",
     "lint",
     "explain never-wins",
-    "lookup --help",
 ];
 
 type Test = fn(&Terminal) -> Result<(), Failed>;
@@ -38,7 +37,7 @@ pub(crate) fn trials() -> Vec<Trial> {
         ("no text is lost, and data is not broken", text_is_kept),
         ("an explanation has color, and the values that lost", explanation),
         ("a page of a code is rendered", rendered_page),
-        ("`-h` fits", short_help),
+        ("help fits", help),
         ("only a long result goes to the pager", choice_of_pager),
         ("`less` shows a long result, and the status survives it", less),
     ];
@@ -151,16 +150,20 @@ fn explanation(terminal: &Terminal) -> Result<(), Failed> {
 }
 
 fn rendered_page(terminal: &Terminal) -> Result<(), Failed> {
-    assert!(terminal.piped("explain site-no-facts")?.contains("```"));
+    assert!(terminal.piped("explain site-no-facts")?.starts_with("# site-no-facts"));
     let text = terminal.run("strata --no-pager explain site-no-facts")?;
-    assert!(text.contains("\x1b[1m") && !text.contains("```"), "{text:?}");
+    assert!(text.contains("\x1b[1m") && !text.contains("# "), "{text:?}");
     Ok(())
 }
 
-fn short_help(terminal: &Terminal) -> Result<(), Failed> {
+fn help(terminal: &Terminal) -> Result<(), Failed> {
     for arguments in ["-h", "lookup -h", "apply -h"] {
         let text = terminal.plain(arguments)?;
         assert!(text.lines().count() < ROWS && widest(&text) <= 80, "{text}");
+    }
+    for arguments in ["--help", "lookup --help"] {
+        let text = terminal.plain(arguments)?;
+        assert!(widest(&text) <= terminal.columns, "{text}");
     }
     Ok(())
 }

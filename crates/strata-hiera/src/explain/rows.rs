@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::fmt::Write as _;
 
-use strata_value::Origin;
+use strata_value::{Origin, Value};
 
 use super::table::{FAINT, PlaceRow, Standing, painted};
 use super::text::{Locator, TextOptions};
@@ -18,6 +18,7 @@ pub(super) fn is_long(levels: &[LevelReport]) -> bool {
 /// Writes the levels under their layers. Adjacent levels that lack the key may share a line.
 pub(super) fn level_lines(
     levels: &[LevelReport],
+    answer: Option<&Value>,
     options: &TextOptions<'_>,
     locator: &Locator<'_>,
     out: &mut String,
@@ -26,9 +27,10 @@ pub(super) fn level_lines(
     let share_line = |a: &LevelReport, b: &LevelReport| {
         is_folded && same_layer(a, b) && lacks_key(a) && lacks_key(b)
     };
+    let scalar = scalar_origin(levels, answer, options);
     let runs: Vec<_> = levels.chunk_by(share_line).collect();
     let single = runs.iter().filter(|run| run.len() == 1);
-    let rows: Vec<_> = single.map(|run| row(&run[0], options, locator)).collect();
+    let rows: Vec<_> = single.map(|run| row(&run[0], scalar, options, locator)).collect();
     let mut rows = PlaceRow::lines(&rows, options.color).into_iter();
 
     let mut hint = "; `-v` shows them";
@@ -97,7 +99,31 @@ fn count(levels: &[LevelReport]) -> String {
     parts.join(", ")
 }
 
-fn row(level: &LevelReport, options: &TextOptions<'_>, locator: &Locator<'_>) -> PlaceRow {
+/// Returns the origin of an answer that is one scalar inside a merged value, such as `limits.files`.
+///
+/// The levels are merged for the root key, but only one of them supplies that scalar.
+fn scalar_origin(
+    levels: &[LevelReport],
+    answer: Option<&Value>,
+    options: &TextOptions<'_>,
+) -> Option<Origin> {
+    // A secret hides its kind.
+    let answer = answer.filter(|it| !it.contains_marks() && it.depth() == 0)?;
+    let written = options.written?;
+    let mut parts = levels.iter().filter_map(|level| match level.outcome {
+        Outcome::Merged(origin) => written(origin),
+        _ => None,
+    });
+    let origin = answer.origin();
+    (origin != Origin::NONE && parts.any(|part| part.origin() == origin)).then_some(origin)
+}
+
+fn row(
+    level: &LevelReport,
+    scalar: Option<Origin>,
+    options: &TextOptions<'_>,
+    locator: &Locator<'_>,
+) -> PlaceRow {
     let (outcome, origin) = outcome(&level.outcome, options.terms);
     let shown = match (&level.outcome, &level.place) {
         (Outcome::Failed(why), None) => why.clone(),
@@ -117,7 +143,15 @@ fn row(level: &LevelReport, options: &TextOptions<'_>, locator: &Locator<'_>) ->
         (&level.outcome, options.written)
         && let Some(value) = written(origin)
     {
-        row.value = brief(&value, options.width / 2);
+        match scalar {
+            Some(winner) if value.origin() == winner => "won".clone_into(&mut row.outcome),
+            Some(_) => {
+                row.standing = Standing::Lost;
+                "shadowed".clone_into(&mut row.outcome);
+                row.value = brief(&value, options.width / 2);
+            }
+            None => row.value = brief(&value, options.width / 2),
+        }
     }
     row
 }

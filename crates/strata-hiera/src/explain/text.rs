@@ -76,7 +76,8 @@ impl Explanation {
         self.headline(options, sources, &mut out);
         let locator = Locator::new(self, sources);
         self.strategy_line(options.terms, &locator, &mut out);
-        level_lines(&self.levels, options, &locator, &mut out);
+        let answer = self.result.as_ref().ok().and_then(Option::as_ref);
+        level_lines(&self.levels, answer.map(|it| &it.value), options, &locator, &mut out);
         self.decision_lines(&locator, &mut out);
         self.reference_lines(&locator, &mut out);
         if options.detail == Detail::Leaves {

@@ -71,7 +71,9 @@ fn summary(
             UNDEFINED,
             format!("without facts, {names} {} undefined", verb(variables.len().max(1))),
         ));
-        hints.push("choose a host with `--node` or `--fact`, or see all values with `--hosts`");
+        hints.push(
+            "add `--fact`, choose a host with facts by `--node`, or see all values with `--hosts`",
+        );
     }
     if !directories.is_empty() {
         parts.push((DATADIR, format!("there is no data at {}", first_of(directories))));

@@ -3,11 +3,11 @@
 mod gitlab;
 mod sarif;
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::io;
 
 use clap::ValueEnum;
-use strata_diagnostics::{Diagnostic, Diagnostics, Label, Look, Severity, SourceMap};
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, Label, Look, Severity, SourceMap};
 use strata_site::secrets::Names;
 use strata_workspace::lint::{Linted, LintedSite};
 
@@ -111,6 +111,32 @@ pub(super) fn for_people(finding: &Diagnostic) -> Diagnostic {
     shown
 }
 
+/// Puts the notes last, so that they bury no error or warning.
+///
+/// If a rule has many notes, only the first are kept, and the others are counted.
+fn in_reading_order(
+    all: &[Diagnostic],
+    is_verbose: bool,
+) -> (Vec<&Diagnostic>, BTreeMap<Code, usize>) {
+    const MANY: usize = 10;
+    const KEPT: usize = 3;
+    let (notes, mut shown): (Vec<_>, Vec<_>) =
+        all.iter().partition(|finding| finding.severity == Severity::Note);
+    let mut by_rule: BTreeMap<Code, Vec<&Diagnostic>> = BTreeMap::new();
+    for note in notes {
+        by_rule.entry(note.code).or_default().push(note);
+    }
+    let mut folded = BTreeMap::new();
+    for (code, mut notes) in by_rule {
+        if notes.len() > MANY && !is_verbose {
+            folded.insert(code, notes.len() - KEPT);
+            notes.truncate(KEPT);
+        }
+        shown.extend(notes);
+    }
+    (shown, folded)
+}
+
 struct Findings<'a> {
     all: &'a [Diagnostic],
     /// What could not be checked.
@@ -125,12 +151,17 @@ impl Findings<'_> {
         let mut look = Look::default();
         look.color = global.colors(&io::stdout());
         look.width = crate::terminal::columns();
+        let (shown, folded) = in_reading_order(self.all, global.verbose);
         let render = |finding: &Diagnostic| {
             look.shows_values = self.linted.site.has_ordinary_values(finding, names);
             let text = for_people(finding).for_terminal(self.sources, look);
             format!("{}\n", text.trim_end_matches('\n'))
         };
-        self.all.iter().map(render).collect()
+        let mut texts: Vec<_> = shown.into_iter().map(render).collect();
+        for (code, more) in folded {
+            texts.push(format!("… and {more} more of `{code}`; `--verbose` shows them\n"));
+        }
+        texts
     }
 
     /// Rendering them together would sort by address, which depends on the timing of threads.
