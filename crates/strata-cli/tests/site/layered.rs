@@ -82,6 +82,10 @@ fn a_validation_of_a_secret_is_a_gap_once_the_code_changes() {
     let variable = r#"variable "pin" {\n type = number\n validation {\n condition = var.pin > 3\n error_message = "short"\n }\n}\n"#;
     site.run(&format!("{ENCRYPT} printf '{variable}' >more.hcl; encrypt '{{metrics_key: orchid, pin: 7.0}}'; commit"));
     site.says(0, "strata diff", "no host changes");
+    let lint = "strata lint --catalogs --ignore never-wins";
+    site.says(0, lint, "did not run the validations that depend on an encrypted value");
+    site.run("mkdir -p tests; echo '- {name: all compile, compiles: true}' >tests/a.yaml; commit");
+    site.says(1, "strata test", "all compile");
     site.says(
         1,
         "sed -i 's/> 3/> 30/' more.hcl; strata diff --format json",
