@@ -69,6 +69,14 @@ fn a_new_ciphertext_may_change_what_is_computed_from_it() {
 }
 
 #[test]
+fn a_merged_secret_changes_in_the_layer_that_was_edited() {
+    let Some(site) = with_secrets() else { return };
+    site.run(&format!("{ENCRYPT} encrypt '{{metrics_key: orchid, gateway: {{headers: {{X-Key: tulip}}}}}}'; commit"));
+    let edit = "sed -i 's/workers: 16/workers: 32/' layers/hosts/web1.yaml; strata diff";
+    site.says(4, edit, "~ gateway  (sensitive) changed  layers/hosts/web1.yaml:");
+}
+
+#[test]
 fn a_secret_that_chooses_resources_is_a_gap() {
     let Some(site) = with_secrets() else { return };
     site.run(r#"printf 'resource "package" "a" {\n control { if = nonsensitive(var.metrics_key) == "" }\n}\n' >more.hcl; commit"#);

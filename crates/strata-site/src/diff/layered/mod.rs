@@ -7,7 +7,7 @@ mod resources;
 
 use std::collections::BTreeSet;
 
-use strata_value::{Key, Map};
+use strata_value::{Key, Map, Origin};
 
 use super::compare::keys_of_both;
 use super::tally::Tally;
@@ -114,9 +114,13 @@ impl Sides<'_> {
         for hosts in self.groups(|fleet| (fleet as &dyn AnyFleet).ask_as_code_does(&key).column()) {
             let Some([old, new]) = self.values(hosts[0]) else { continue };
             if old.get(key.root()) != new.get(key.root()) {
-                let [old, new] = self.each(hosts[0], |fleet, host| {
+                let [mut old, mut new] = self.each(hosts[0], |fleet, host| {
                     fleet.state(host, &key).map(|value| hidden_if(is_secret, value))
                 });
+                if is_secret && let Some([was, is]) = self.changed_entries(hosts[0], key.root()) {
+                    old = old.map(|value| value.clone().at(was));
+                    new = new.map(|value| value.clone().at(is));
+                }
                 tally.add(&hosts, Edit::between(name, &old, &new), Some(sources));
             }
         }
@@ -129,6 +133,18 @@ impl Sides<'_> {
         tally = fold::by_name(tally, &self.names);
         // Only a document has facts in its values.
         if new.has_catalogs() { tally } else { fold::by_variables(tally, &self.names, strings) }
+    }
+
+    /// Locates the highest entries of a key that differ.
+    ///
+    /// A merged secret is compared whole, so its own origin would name the highest layer, changed or not.
+    fn changed_entries(&self, host: HostId, key: Key) -> Option<[Origin; 2]> {
+        let [old, new] = self.each(host, |fleet, host| {
+            let links = fleet.chain(host, key).into_iter().rev();
+            links.filter_map(move |link| Some(&fleet.entry(link, key)?.value))
+        });
+        let (old, new) = old.zip(new).find(|(old, new)| old != new)?;
+        Some([old.origin(), new.origin()])
     }
 
     fn differing_keys(&self, host: HostId) -> Vec<Key> {
