@@ -183,6 +183,18 @@ describe("strata serve", { concurrency: 3 }, () => {
     await until(site, port, "value", 4);
   });
 
+  onSite("the history of an alias has the commits of its anchor", async (site) => {
+    site.write("data/common-time.yaml", "first: &servers\n  - a\nbetween: 1\nsecond: *servers\n");
+    site.commit("Share the servers");
+    site.edit("data/common-time.yaml", "- a", "- b");
+    site.commit("Move to b");
+    site.edit("data/common-time.yaml", "between: 1", "between: 2");
+    site.commit("Count on");
+    await site.serve();
+    const [{ commits }] = (await api(site, "/history/second")).places;
+    assert.deepEqual(commits.map((it) => it.subject).sort(), ["Move to b", "Share the servers"]);
+  });
+
   onSite("a new branch shows in the header", async (site) => {
     await site.serve();
     site.edit("data/common.yaml", "port: 443", "port: 8443");

@@ -5,8 +5,9 @@ use std::ffi::OsString;
 use clap::error::{Error, ErrorKind};
 use clap::{ArgMatches, Args as _, Command, CommandFactory as _, FromArgMatches as _};
 
+use crate::global::{Color, Global, MessageFormat};
 use crate::help::{self, Length};
-use crate::{Cli, SharedOptions, VERSION, single_dash, typography};
+use crate::{Cli, SharedOptions, VERSION, single_dash, terminal, typography};
 
 /// If the command line is wrong, each of these words is tried in its other form.
 ///
@@ -17,8 +18,8 @@ const RESPELLINGS: [(&str, &str); 3] = [
     ("--diff", "--diff=public"),
 ];
 
-/// Prints help or an error, and exits, unless there is a command to run.
-pub(crate) fn parse() -> Cli {
+/// Returns `None` after it has shown help on a terminal. For other help and for an error, it exits.
+pub(crate) fn parse() -> Option<Cli> {
     let mut words: Vec<_> = std::env::args_os().collect();
     single_dash::respell(&mut words);
     let mut command = commands_among(&words);
@@ -32,7 +33,29 @@ pub(crate) fn parse() -> Cli {
     let parsed = parsed.or_else(|error| respelled(&mut command, &words).ok_or(error));
     let changed: Option<Error> = typography::check(&mut command, parsed.as_ref(), &words);
     let cli = changed.map_or(parsed, Err).and_then(|matches| Cli::from_arg_matches(&matches));
-    cli.unwrap_or_else(|error| error.exit())
+    match cli {
+        Ok(cli) => Some(cli),
+        Err(help) if help.kind() == ErrorKind::DisplayHelp && page(&help, &words) => None,
+        Err(error) => error.exit(),
+    }
+}
+
+/// Shows help as a result, if there is a terminal. The options were not parsed, so it has the default colors.
+fn page(help: &Error, words: &[OsString]) -> bool {
+    if terminal::columns().is_none() {
+        return false;
+    }
+    let global = Global {
+        color: Color::Auto,
+        message_format: MessageFormat::Full,
+        quiet: false,
+        verbose: false,
+        no_pager: words.iter().any(|word| word == "--no-pager"),
+    };
+    let text = help.render();
+    let has_color = global.colors(&std::io::stdout());
+    let text = if has_color { text.ansi().to_string() } else { text.to_string() };
+    terminal::show_text(&text, global).is_ok()
 }
 
 /// A parser for only those commands that `words` name. clap copies the shared options into each of its

@@ -119,7 +119,7 @@ fn main() -> ExitCode {
         anstream::AutoStream::always_ansi(std::io::stdout()),
         anstream::AutoStream::always_ansi(std::io::stderr()),
     ));
-    let cli = arguments::parse();
+    let Some(cli) = arguments::parse() else { return ExitCode::SUCCESS };
     let report = Report::new(cli.options.global);
     run(cli, &report).unwrap_or_else(|failure| report.failure(failure)).into()
 }

@@ -5,12 +5,13 @@ use std::io::{self, Write as _};
 use std::process::ExitCode;
 
 pub(crate) use strata_diagnostics::one_line;
-use strata_diagnostics::{Code, Diagnostic, Diagnostics, Format, Severity, SourceMap};
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, Format, Look, Severity, SourceMap};
 use strata_workspace::Workspace;
 use strata_workspace::input::ReadError;
 
 use crate::global::{Global, MessageFormat};
 use crate::progress::Progress;
+use crate::terminal;
 
 pub(crate) struct Report {
     format: Format,
@@ -72,9 +73,23 @@ impl Report {
         }
         let apart = self.begun.replace(true) && self.format == Format::Terminal;
         let mut text = String::from(if apart { "\n" } else { "" });
-        shown.render(sources, self.format, self.color, &mut text);
+        match terminal::message_columns() {
+            Some(columns) if self.format == Format::Terminal => {
+                text += &self.fitted(shown, sources, columns);
+            }
+            _ => shown.render(sources, self.format, self.color, &mut text),
+        }
         // Nothing can be done if standard error is gone.
         let _ = io::stderr().lock().write_all(text.as_bytes());
+    }
+
+    fn fitted(&self, mut messages: Diagnostics, sources: &SourceMap, columns: usize) -> String {
+        let mut look = Look::default();
+        look.color = self.color;
+        look.width = Some(columns);
+        messages.sort();
+        let render = |it: &Diagnostic| format!("{}\n", it.for_terminal(sources, look).trim_end());
+        terminal::wrapped(&messages.iter().map(render).collect::<Vec<_>>().join("\n"), columns)
     }
 
     /// Asks a workspace, and shows its warnings. If that takes long, a terminal shows `activity` meanwhile.

@@ -4,7 +4,7 @@
 //! It takes a cell as text after an apostrophe. So text gets one unless its first character already rules that out.
 
 use http::StatusCode;
-use strata_site::{Location, State, records};
+use strata_site::{State, records};
 use strata_value::Value;
 
 use crate::Response;
@@ -83,8 +83,8 @@ impl From<&State> for Cell {
 }
 
 impl Cell {
-    pub(crate) fn locations<'l>(all: impl IntoIterator<Item = &'l Location>) -> Self {
-        Self::Text(all.into_iter().map(Location::to_string).collect::<Vec<_>>().join(", "))
+    pub(crate) fn joined(all: impl IntoIterator<Item: ToString>) -> Self {
+        Self::Text(all.into_iter().map(|it| it.to_string()).collect::<Vec<_>>().join(", "))
     }
 
     pub(crate) fn fact(value: Option<&Value>) -> Self {

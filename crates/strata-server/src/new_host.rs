@@ -111,7 +111,9 @@ pub(crate) fn parse(description: &str) -> Result<NewHost, Problem> {
         ));
     }
     let mut new = NewHost::default();
-    for word in description.split_whitespace() {
+    // Samples have commas between their facts, and a model may be a sample.
+    let words = description.split_whitespace();
+    for word in words.flat_map(|word| word.split(move |c| c == ',' && !word.starts_with(LIKE))) {
         if let Some(model) = word.strip_prefix(LIKE) {
             new.like = Some(model.to_owned());
         } else if let Some((name, value)) = word.split_once('=') {

@@ -90,7 +90,7 @@ impl Snapshot {
         let Some(root) = &self.checkout.repository else {
             return Err(Problem::invalid("the site is not in a git repository", "serve a clone"));
         };
-        let lines = *line..=self.file(file)?.last_line(*line);
+        let lines = self.file(file)?.lines_of(*line);
         Blame::read(root, file.as_ref(), &lines)
             .map_err(|it| Problem::invalid(it.message(), &it.help()))
     }

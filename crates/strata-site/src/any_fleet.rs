@@ -1,6 +1,7 @@
 //! [`AnyFleet`]: the questions that every kind of site answers.
 
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostics, Report, SourceMap};
@@ -9,7 +10,7 @@ use strata_value::{Origin, Value};
 
 use crate::diff::Diff;
 use crate::layered::LayeredFleet;
-use crate::listing::Contents;
+use crate::listing::{Contents, line_in};
 use crate::{Error, Fate, Fleet, HostId, Line, Location, State, host_name};
 pub(crate) use sealed::{Asked, FleetKind, Merging};
 
@@ -100,11 +101,33 @@ pub trait AnyFile: Sync {
     fn listing(&self) -> Vec<Line>;
 
     /// Returns the last line of the value of one of [`Self::keys`], given the line of the key.
+    #[doc(hidden)]
     fn last_line(&self, line: usize) -> usize;
 
     /// `None` if the file cannot be read.
     #[doc(hidden)]
     fn contents(&self) -> Option<Contents<'_>>;
+}
+
+impl dyn AnyFile + '_ {
+    /// Returns the lines that decide one of the [keys](AnyFile::keys), given its line: its own, and those
+    /// that it takes from anchors.
+    pub fn lines_of(&self, line: usize) -> Vec<RangeInclusive<usize>> {
+        let own = line..=self.last_line(line);
+        let Some(Contents { text, values }) = self.contents() else { return vec![own] };
+        let mut others = BTreeSet::new();
+        for root in values.iter().filter(|root| root.line == line) {
+            others.extend(root.value.leaves().filter_map(|(_, leaf)| line_in(text, leaf.origin())));
+        }
+        let mut all = vec![own.clone()];
+        for other in others.into_iter().filter(|other| !own.contains(other)) {
+            match all.last_mut() {
+                Some(last) if *last.end() + 1 == other => *last = *last.start()..=other,
+                _ => all.push(other..=other),
+            }
+        }
+        all
+    }
 }
 
 /// What to call a level.

@@ -19,7 +19,7 @@ use std::ops::Range;
 
 use strata_codec::yaml::{self, Outline};
 use strata_diagnostics::SourceFile;
-use strata_value::{Key, Map, Marks, Value};
+use strata_value::{Key, Map, Marks, Origin, Value};
 
 use crate::records::{SENSITIVE, redacted_as};
 use crate::secrets::{comments, content};
@@ -48,6 +48,12 @@ const HIDDEN_COMMENT: &str = "# …";
 pub(crate) struct Parsed<'f> {
     pub text: &'f SourceFile,
     pub outline: &'f Outline,
+}
+
+/// Returns the line of an origin, if it is in this file.
+pub(crate) fn line_in(text: &SourceFile, origin: Origin) -> Option<usize> {
+    let offset = origin.address()?.checked_sub(text.base())?;
+    ((offset as usize) < text.text().len()).then(|| text.line_at(offset))
 }
 
 impl Parsed<'_> {

@@ -139,6 +139,7 @@ impl Selection {
         if selected.is_empty() {
             return Err(Diagnostic::error(CODE, "the condition matches no host")
                 .at(file.span(0..file.text().len()), "")
+                .note("a variable that Puppet code or a classifier sets is not a fact")
                 .hint("check the names and values of the facts; a missing fact is `nil`")
                 .into());
         }

@@ -42,7 +42,8 @@ fn find(typed: &str) -> Result<&'static Page, Diagnostics> {
     }
     let codes = || pages().map(|page| page.code);
     let with_family = codes().find(|it| it.split_once('-').is_some_and(|(_, name)| name == code));
-    let hint = match with_family.or_else(|| did_you_mean(code, codes())) {
+    let rules = codes().filter_map(|it| it.strip_prefix("lint-"));
+    let hint = match with_family.or_else(|| did_you_mean(code, codes().chain(rules))) {
         Some(close) => format!("did you mean `{close}`?"),
         None => "`strata explain` lists all codes".to_owned(),
     };

@@ -25,8 +25,8 @@ const SHOWN: usize = 20;
 
 /// Find keys, values and hosts by a part of their text
 ///
-/// A match has all the words, in any letter case. Values are searched as they are written in the data
-/// files, with the names inside them. Secrets, facts and code are not searched.
+/// A match has all the words, in any letter case. Values are searched as they are written, with the
+/// names inside them, and as hosts get them from tokens. Secrets, facts and code are not searched.
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// The words to find, for example `10.0.0.7` or `web port`
@@ -50,6 +50,7 @@ enum Format {
 /// Each list has the best match first.
 struct Matches<'f> {
     fleet: &'f dyn AnyFleet,
+    words: &'f Words,
     keys: Vec<&'f str>,
     values: Vec<FoundValue>,
     hosts: Vec<&'f str>,
@@ -73,6 +74,7 @@ pub(crate) fn run(
     let names = |ranked: Vec<(_, _)>| ranked.into_iter().map(|(_, name)| name).collect();
     let matches = Matches {
         fleet: &**fleet,
+        words: &words,
         keys: names(words.best(fleet.keys())),
         values: index.find(&words, usize::MAX).1,
         hosts: names(words.best(fleet.names().into_iter().map(label))),
@@ -88,6 +90,12 @@ pub(crate) fn run(
         let message =
             format!("did not search {}: {}", count(unread.len(), "file"), first_of(unread));
         show(Diagnostic::info("search-incomplete", message).hint("`strata lint` says why"));
+    }
+    let unresolved = index.unresolved_keys();
+    if !unresolved.is_empty() {
+        let message = format!("did not replace the tokens in {}", first_of(unresolved));
+        let hint = "select fewer hosts with `--node` or `--where`";
+        show(Diagnostic::info("search-incomplete", message).hint(hint));
     }
     if !(matches.keys.is_empty() && matches.values.is_empty() && matches.hosts.is_empty()) {
         return Ok(Status::Success);
@@ -110,7 +118,7 @@ impl Matches<'_> {
         let value = |found: &FoundValue| {
             [
                 one_line(&found.path),
-                found.value.as_ref().map(|it| brief.value(it)).unwrap_or_default(),
+                found.excerpt(self.words).map(|it| brief.value(&it)).unwrap_or_default(),
                 brief.locations([&found.location]),
                 count(self.readers(found), host_noun(self.fleet.has_samples())),
             ]

@@ -32,6 +32,8 @@ const STATUSES: [(u8, &str); 5] = [
     (4, "A check found differences or problems"),
 ];
 
+const SHORTHANDS: &str = "`--json` is short for `--format json`, and `--host` works for `--node`.";
+
 const MORE: &str = "`strata COMMAND -h` has examples, and `strata COMMAND --help` all options.";
 
 pub(super) fn added_to(strata: Command, length: Length) -> Command {
@@ -46,7 +48,7 @@ pub(super) fn added_to(strata: Command, length: Length) -> Command {
             let commands = with_summaries(&strata);
             let options = heading("Global options:");
             strata.help_template(format!(
-                "{start}\n{usage}\n{commands}{options}{{options}}\n\n{MORE}\n\n{}",
+                "{start}\n{usage}\n{commands}{options}{{options}}\n\n{SHORTHANDS}\n{MORE}\n\n{}",
                 statuses(&STATUSES)
             ))
         }
@@ -63,7 +65,7 @@ pub(super) fn added_to(strata: Command, length: Length) -> Command {
 
 fn first_steps() -> String {
     let mut text =
-        heading("First steps, in a Puppet repository; elsewhere, run `strata init` first:");
+        heading("First steps, in a Puppet repository (for layers, run `strata init` first):");
     for (command, purpose) in FIRST_STEPS {
         let _ = writeln!(text, "  {LITERAL}{command:<27}{LITERAL:#}{purpose}");
     }

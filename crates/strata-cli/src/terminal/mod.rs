@@ -11,6 +11,8 @@ use crate::global::Global;
 use crate::report::{Failure, Status};
 pub(crate) use wrap::wrapped;
 
+const MIN_COLUMNS: usize = 40;
+
 #[derive(Clone, Copy)]
 struct Size {
     columns: usize,
@@ -19,7 +21,6 @@ struct Size {
 
 /// `None` unless standard output is a terminal that knows its size.
 static SIZE: LazyLock<Option<Size>> = LazyLock::new(|| {
-    const MIN_COLUMNS: usize = 40;
     if !io::stdout().is_terminal() {
         return None;
     }
@@ -30,6 +31,12 @@ static SIZE: LazyLock<Option<Size>> = LazyLock::new(|| {
 /// The width of the terminal, if the result goes to one.
 pub(crate) fn columns() -> Option<usize> {
     SIZE.map(|size| size.columns)
+}
+
+/// The width of the terminal, if messages go to one.
+pub(crate) fn message_columns() -> Option<usize> {
+    let (width, _) = terminal_size::terminal_size_of(io::stderr())?;
+    Some(MIN_COLUMNS.max(width.0.into()))
 }
 
 /// Says whether the lines of a result may be broken.

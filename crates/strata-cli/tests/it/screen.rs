@@ -108,11 +108,11 @@ impl Terminal {
     }
 
     fn plain(&self, arguments: &str) -> Result<String, Failed> {
-        self.run(&format!("export NO_COLOR=1; strata --no-pager {arguments} 2>/dev/null"))
+        self.run(&format!("export NO_COLOR=1; strata --no-pager {arguments}"))
     }
 
     fn piped(&self, arguments: &str) -> Result<String, Failed> {
-        self.run(&format!("strata {arguments} 2>/dev/null | cat"))
+        self.run(&format!("strata {arguments} 2>&1 | cat"))
     }
 }
 
@@ -169,6 +169,8 @@ fn help(terminal: &Terminal) -> Result<(), Failed> {
 }
 
 fn choice_of_pager(terminal: &Terminal) -> Result<(), Failed> {
+    let paged_help = terminal.run("export PAGER=\"sed 's/^/paged /'\"; strata lookup --help")?;
+    assert!(paged_help.starts_with("paged "), "{paged_help}");
     let long = "strata lookup --all --blame --node db1";
     for (line, is_paged) in [
         (long.to_owned(), true),

@@ -94,6 +94,9 @@ fn count(levels: &[LevelReport]) -> String {
         };
         counts[kind].0 += 1;
     }
+    if counts[1].0 == 1 {
+        counts[1].1 = "file missing";
+    }
     let parts = counts.iter().filter(|(count, _)| *count > 0);
     let parts: Vec<String> = parts.map(|(count, what)| format!("{count} {what}")).collect();
     parts.join(", ")

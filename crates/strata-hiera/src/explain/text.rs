@@ -1,6 +1,7 @@
 //! The text form of an explanation, sized to fit one screen.
 
 use std::borrow::Cow;
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use strata_diagnostics::SourceMap;
@@ -35,6 +36,8 @@ pub struct TextOptions<'w> {
     pub is_full: bool,
     /// Whether to use escape codes.
     pub color: bool,
+    /// Whether a person reads it. Otherwise, the first line of a long hierarchy has the location too, for `head`.
+    pub is_for_terminal: bool,
     /// The columns that values are cut to fit into.
     pub width: usize,
     /// Returns the value that starts at an origin, with its secrets marked. Then the levels show theirs.
@@ -48,6 +51,7 @@ impl Default for TextOptions<'_> {
             detail: Detail::Levels,
             is_full: false,
             color: false,
+            is_for_terminal: false,
             width: 100,
             written: None,
         }
@@ -94,7 +98,7 @@ impl Explanation {
         let name = painted(&key, BOLD, options.color);
         let _ = match &self.result {
             Ok(Some(answer)) => {
-                let place = self.place_of(answer, sources);
+                let place = self.place_of(answer, options, sources);
                 let room = options.width.saturating_sub(key.len() + place.len() + 6).max(24);
                 let place = painted(&place, FAINT, options.color);
                 let line = format!("{name} = {}  {place}", brief(&answer.value, room));
@@ -108,14 +112,18 @@ impl Explanation {
         };
     }
 
-    /// Says where an answer comes from, unless a short table of levels says the same.
-    fn place_of(&self, answer: &Answer, sources: &SourceMap) -> String {
+    /// Says where an answer comes from, unless the table of levels says the same.
+    fn place_of(&self, answer: &Answer, options: &TextOptions<'_>, sources: &SourceMap) -> String {
         match answer.found_in {
             FoundIn::Data => {
                 let own = place(answer.value.origin(), sources);
                 let locator = Locator::new(self, sources);
                 let is_in_table = self.levels.iter().any(|it| locator.of(origin_of(it)) == own);
-                if is_in_table && !is_long(&self.levels) { String::new() } else { own }
+                if is_in_table && (options.is_for_terminal || !is_long(&self.levels)) {
+                    String::new()
+                } else {
+                    own
+                }
             }
             FoundIn::Overrides => "from the overrides".to_owned(),
             FoundIn::DefaultValues => "from the default values".to_owned(),
@@ -163,7 +171,7 @@ impl Explanation {
     }
 
     fn reference_lines(&self, locator: &Locator<'_>, out: &mut String) {
-        let lines: Vec<String> = self
+        let mut lines: Vec<String> = self
             .references
             .iter()
             .map(|reference| match reference.found_at {
@@ -171,6 +179,8 @@ impl Explanation {
                 None => format!("`{}` was not found", reference.key),
             })
             .collect();
+        let mut seen = BTreeSet::new();
+        lines.retain(|line| seen.insert(line.clone()));
         section("looked up", &lines, out);
     }
 

@@ -106,8 +106,13 @@ pub(crate) fn brief(value: &Value) -> Markup {
     html! { code.soft[!value.marks().is_empty()] { (text) @if is_cut { "…" } } }
 }
 
-/// Like [`brief`]. A value that does not fit unfolds to YAML.
+/// Like [`brief`]. A list of scalars wraps between them, and any other value that does not fit unfolds to YAML.
 pub(crate) fn folded(value: &Value) -> Markup {
+    if let Some(list) = value.as_seq().filter(|it| (2..=FOLDED_LINES).contains(&it.len()))
+        && value.depth() == 1
+    {
+        return html! { ul.members { @for member in list.iter() { li { (brief(member)) } } } };
+    }
     let (_, is_cut) = one_line(value);
     if !is_cut {
         return brief(value);
@@ -134,7 +139,8 @@ pub(crate) fn edits(from: &State, to: &State) -> Option<Markup> {
         return None;
     }
     let edits = Edit::between("", from, to);
-    if edits.is_empty() {
+    // The value itself shows its order.
+    if edits.iter().all(|edit| edit.kind == Kind::Reordered && edit.path.is_empty()) {
         return None;
     }
     let list = html! {
@@ -176,8 +182,10 @@ fn one_edit(edit: &Edit) -> Markup {
     let path = edit.path.trim_start_matches('.');
     let is_member = matches!(edit.kind, Kind::MemberAdded | Kind::MemberRemoved);
     // The path alone names a removed entry of a map, but a member of a list has only its value.
-    let value =
-        if edit.kind == Kind::Removed { None } else { edit.new.value().or(edit.old.value()) };
+    let value = match edit.kind {
+        Kind::Removed | Kind::Reordered => None,
+        _ => edit.new.value().or(edit.old.value()),
+    };
     html! {
         span.soft { (words) }
         @if !path.is_empty() && !is_member { code { (path) @if value.is_some() { ": " } } }

@@ -153,8 +153,8 @@ impl<'c> Comparison<'c> {
                 @if left != right && !is_name {
                     tr {
                         td.soft { "fact " (fact_name(variable)) }
-                        td data-side=(left_name) { (fact(self.context.site(), variable, left.as_ref())) }
-                        td data-side=(right_name) { (fact(self.context.site(), variable, right.as_ref())) }
+                        td data-side=(left_name) { (fact(self.context.site(), hosts[0], variable, left.as_ref())) }
+                        td data-side=(right_name) { (fact(self.context.site(), hosts[1], variable, right.as_ref())) }
                     }
                 }
             }

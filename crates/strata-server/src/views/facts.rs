@@ -1,6 +1,7 @@
 //! The facts that choose a host's files.
 
 use maud::{Markup, html};
+use strata_site::catalog::Source;
 pub(super) use strata_site::samples::short_name as fact_name;
 use strata_site::{HostId, records};
 use strata_value::{Key, Map, Value};
@@ -26,11 +27,12 @@ pub(super) fn host_fields(
     ]
 }
 
-/// Shows a fact. A string links to the hosts that have the same.
-pub(super) fn fact(site: &Snapshot, variable: &str, value: Option<&Value>) -> Markup {
+/// Shows a variable of a host. A fact that is a string links to the hosts that have the same.
+pub(super) fn fact(site: &Snapshot, host: HostId, variable: &str, value: Option<&Value>) -> Markup {
     let Some(value) = value else { return html! { span.soft { "–" } } };
     if let Some(text) = value.as_str()
         && !text.is_empty()
+        && is_fact(site, host, variable)
         && !is_only_of_new_host(site, variable, value)
         && let Some(condition) = condition(fact_name(variable), value)
     {
@@ -40,6 +42,12 @@ pub(super) fn fact(site: &Snapshot, variable: &str, value: Option<&Value>) -> Ma
         Some(strings) if !strings.is_empty() => html! { (strings.join(", ")) },
         _ => brief(value),
     }
+}
+
+/// A condition cannot select by a variable that Puppet code or a classifier sets.
+fn is_fact(site: &Snapshot, host: HostId, variable: &str) -> bool {
+    let all = site.fleet.variables_of(host);
+    all.iter().all(|it| it.name != variable || it.source == Source::Host)
 }
 
 fn is_only_of_new_host(site: &Snapshot, variable: &str, value: &Value) -> bool {

@@ -142,7 +142,7 @@ impl View for FindingList<'_> {
     fn table(&self) -> Option<Table> {
         let mut table = Table::new("findings", ["severity", "rule", "location", "message"]);
         for finding in &self.found {
-            let location = Cell::locations(finding.location());
+            let location = Cell::joined(finding.location());
             let message = finding.message.as_str().into();
             table.push([finding.severity.name().into(), finding.rule.into(), location, message]);
         }

@@ -77,13 +77,21 @@ impl<'c> HostView<'c> {
             |level: &&LevelOfHost<'_>| level.level.is_known && !level.is_open && !has_file(level);
         let mut variables = fleet.variables();
         variables.retain(|name| fleet.variable(self.id, name).as_ref() != Some(&own_name));
+        // `facts.os.family` and `::os.family` are one fact.
+        let mut shown = BTreeSet::new();
+        variables.retain(|name| {
+            shown.insert((
+                fact_name(name),
+                fleet.variable(self.id, name).map(|it| records::json(&it)),
+            ))
+        });
         html! {
             @if !variables.is_empty() {
                 h2 { "Facts in use" }
                 dl.facts {
                     @for name in variables {
                         dt { (fact_name(name)) }
-                        dd { (fact(self.context.site(), name, fleet.variable(self.id, name).as_ref())) }
+                        dd { (fact(self.context.site(), self.id, name, fleet.variable(self.id, name).as_ref())) }
                     }
                 }
             }
@@ -152,7 +160,7 @@ impl View for HostView<'_> {
                 (count(self.key_count, "key")) @if site.fleet.hiera().is_some() { " in " (site.environment(self.id)) } " · "
                 @if site.fleet.has_catalogs() { a href=(Route::Catalog(name.into())) { @if site.fleet.hiera().is_some() { "classes and " } "resources" } " · " }
                 a href=(Route::CompareHosts.with("a", name)) { "compare with another host" }
-                @if !is_description(name) && name != NO_FACTS { " · " a href=(Route::NewHost.with("model", label(name))) { "a new host like this" } }
+                @if !is_description(name) && name != NO_FACTS && !label(name).contains(' ') { " · " a href=(Route::NewHost.with("model", label(name))) { "a new host like this" } }
                 " · " (self.context.csv_link())
             }
             (environments::choice(self.context, self.id, Route::Host))
@@ -219,9 +227,14 @@ impl View for HostView<'_> {
     }
 
     fn table(&self) -> Option<Table> {
-        let mut table = Table::new("host", ["key", "value", "from"]);
-        for KeyRow { key, state, locations, .. } in &self.keys {
-            table.push([(*key).into(), state.into(), Cell::locations(locations)]);
+        let mut table = Table::new("host", ["key", "value", "from", "may differ by"]);
+        for KeyRow { key, state, locations, depends_on } in &self.keys {
+            table.push([
+                (*key).into(),
+                state.into(),
+                Cell::joined(locations),
+                Cell::joined(depends_on),
+            ]);
         }
         Some(table)
     }

@@ -112,8 +112,8 @@ impl View for HostList<'_> {
                         @for host in &self.shown {
                             tr {
                                 td { a data-row href=(self.page_of(*host)) { (site.name(*host)) } }
-                                @if has_environments { td { (fact(site, "environment", Some(&Value::string(site.environment(*host))))) } }
-                                @for name in &columns { td { (fact(site, name, site.fleet.variable(*host, name).as_ref())) } }
+                                @if has_environments { td { (fact(site, *host, "environment", Some(&Value::string(site.environment(*host))))) } }
+                                @for name in &columns { td { (fact(site, *host, name, site.fleet.variable(*host, name).as_ref())) } }
                                 @if has_samples {
                                     td { @if let Some(path) = self.first_file(*host) { (html::file_link(&path)) } }
                                     td { (thousands(site.fleet.keys_of(*host).len())) }

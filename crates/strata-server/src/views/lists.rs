@@ -92,7 +92,7 @@ impl View for KeyList<'_> {
     fn table(&self) -> Option<Table> {
         let mut table = Table::new("keys", ["key", "set in"]);
         for (key, places) in self.rows() {
-            table.push([key.into(), Cell::locations(&places)]);
+            table.push([key.into(), Cell::joined(&places)]);
         }
         Some(table)
     }

@@ -39,6 +39,7 @@ struct FoundValues {
     total: usize,
     shown: Vec<FoundValue>,
     unread_files: usize,
+    unresolved_keys: usize,
 }
 
 struct Match<'c> {
@@ -192,25 +193,27 @@ impl FoundValues {
         }
         let index = context.site().values()?;
         let (total, shown) = index.find(words, limit);
-        Ok(Self { total, shown, unread_files: index.unread_files().len() })
+        let unread_files = index.unread_files().len();
+        Ok(Self { total, shown, unread_files, unresolved_keys: index.unresolved_keys().len() })
     }
 
     fn html(&self, context: Context<'_>) -> Markup {
         let site = context.site();
+        let words = context.words();
         let more =
             context.address.clone().with("kind", Kind::Value.name()).with("limit", PAGE_ITEMS);
         html! {
             @if self.total > 0 {
-                h2 { (count(self.total, "value")) ", as written" }
+                h2 { (count(self.total, "value")) }
                 table.stacked.keys { tbody {
-                    @for FoundValue { key, path, value, location, .. } in &self.shown {
+                    @for found @ FoundValue { key, path, location, .. } in &self.shown {
                         tr {
                             td {
                                 // No host may read the file.
                                 @if site.has_key(key) { a.mono data-row href=(Route::Values((*key).into())) { (html::wrapping(path)) } }
                                 @else { code { (html::wrapping(path)) } }
                             }
-                            td { @if let Some(value) = value { (html::brief(value)) } }
+                            td { @if let Some(value) = found.excerpt(&words) { (html::brief(&value)) } }
                             td { (html::location(Some(site), location, false)) }
                         }
                     }
@@ -218,6 +221,7 @@ impl FoundValues {
             }
             @if self.total > self.shown.len() && self.shown.len() < PAGE_ITEMS { p.more { a href=(more) { "More values" } } }
             @if self.unread_files > 0 { p.more.soft { "Strata cannot read " (count(self.unread_files, "file")) ", and did not search there." } }
+            @if self.unresolved_keys > 0 { p.more.soft { "The tokens in " (count(self.unresolved_keys, "key")) " were not replaced, because the site has too many hosts." } }
         }
     }
 }

@@ -96,11 +96,16 @@ impl View for ValueList<'_> {
     }
 
     fn table(&self) -> Option<Table> {
-        let mut table = Table::new("values", ["host", "value", "from"]);
+        let mut table = Table::new("values", ["host", "value", "from", "may differ by"]);
         for row in self.rows.iter() {
             for host in &row.hosts {
                 let name = self.context.site().name(*host);
-                table.push([name.into(), (&row.state).into(), Cell::locations(&row.locations)]);
+                table.push([
+                    name.into(),
+                    (&row.state).into(),
+                    Cell::joined(&row.locations),
+                    Cell::joined(&row.depends_on),
+                ]);
             }
         }
         Some(table)

@@ -230,6 +230,20 @@ fn a_search_finds_where_a_value_is_written() {
 }
 
 #[test]
+fn a_search_finds_the_result_of_a_token() {
+    let found = &api(&explorer(FILES), 200, "/search?q=h:8443")["matches"];
+    assert_eq!(each(found, "path"), json!(["url"]));
+    assert_eq!(each(found, "location"), json!([at("roles/web", 4)]));
+}
+
+#[test]
+fn a_list_in_another_order_is_shown() {
+    let lists = [("data/roles/web.yaml", "a: [x, y]"), ("data/common.yaml", "a: [y, x]")];
+    let page = get(&explorer(&[&FILES[..3], &lists].concat()), "/keys/a");
+    assert_eq!(page.body().matches(r#"class="members""#).count(), 2, "{}", page.body());
+}
+
+#[test]
 fn a_parameter_has_its_text_and_its_default() {
     let class = "# @param port\n#   Where it\n#   listens.\n# @param tls On or off.\n\
                  class web (Integer $port = 80, $tls = true) {}";
@@ -248,8 +262,8 @@ fn a_table_is_a_file_for_spreadsheets() {
     let rows =
         |target| get(&explorer, target).body().split("\r\n").skip(1).collect::<Vec<_>>().join("\n");
     assert!(rows("/csv/hosts").contains(r#""'=1+1""#), "{}", rows("/csv/hosts"));
-    let expected = r#""mode","""0755""","data/common.yaml:1"
-"port","'-1","data/common.yaml:2"
+    let expected = r#""mode","""0755""","data/common.yaml:1",""
+"port","'-1","data/common.yaml:2",""
 "#;
     assert_eq!(rows("/csv/hosts/db1"), expected);
 }

@@ -5,7 +5,7 @@ mod words;
 
 use strata_diagnostics::did_you_mean;
 
-pub use values::{FoundValue, ValueIndex};
+pub use values::{FoundValue, MAX_LOOKUPS, ValueIndex};
 pub use words::{Rank, Words};
 
 /// Returns the key that a missing one may be meant as: one that has a class before it, or a similar one.

@@ -49,14 +49,14 @@ pub(crate) fn is_secret(text: &str) -> bool {
     may_have_secret(text) && !secrets_in(text).is_empty()
 }
 
-/// Each kind of secret has `[`, `@` or `-----`, and most strings have none.
+/// Each kind of secret has `[`, `@`, `=` or `-----`, and most strings have none.
 pub(crate) fn may_have_secret(text: &str) -> bool {
     let bytes = text.as_bytes();
     // Most strings are short words and paths, for which `memchr` takes longer to start than to search.
     if bytes.len() < "-----BEGIN OpenVPN".len() {
-        return bytes.iter().any(|byte| matches!(byte, b'[' | b'@'));
+        return bytes.iter().any(|byte| matches!(byte, b'[' | b'@' | b'='));
     }
-    memchr::memchr2(b'[', b'@', bytes).is_some() || text.contains("-----")
+    memchr::memchr3(b'[', b'@', b'=', bytes).is_some() || text.contains("-----")
 }
 
 /// Returns the offsets at which secrets start.
@@ -70,7 +70,7 @@ pub(crate) fn secrets_in(text: &str) -> Vec<usize> {
     if text.contains("-----") {
         starts.extend(private_keys(text));
     }
-    if has(b'@') {
+    if has(b'@') || has(b'=') {
         let urls = text.match_indices("://");
         starts.extend(
             urls.filter(|(at, it)| password_at(&text[at + it.len()..]).is_some()).map(|it| it.0),
@@ -111,9 +111,26 @@ pub(super) fn url_passwords(text: &str) -> impl Iterator<Item = &str> {
     text.split("://").skip(1).filter_map(password_at)
 }
 
-/// Takes the text after `://`. See RFC 3986, section 3.2.1.
+/// Takes the text after `://`.
 fn password_at(rest: &str) -> Option<&str> {
     let url = rest.split(|c: char| c == '"' || c.is_whitespace()).next()?;
+    password_of_user(url).or_else(|| password_in_parameters(url))
+}
+
+/// JDBC drivers and many APIs take it as `?password=…`, and that of SQL Server as `;password=…`.
+fn password_in_parameters(url: &str) -> Option<&str> {
+    const ENDINGS: [&str; 7] =
+        ["password", "passwd", "pwd", "secret", "token", "apikey", "api_key"];
+    url.split(['?', '&', ';']).skip(1).find_map(|parameter| {
+        let (name, value) = parameter.split_once('=')?;
+        let name = name.to_ascii_lowercase();
+        let is_password = ENDINGS.iter().any(|ending| name.ends_with(ending));
+        (is_password && !value.is_empty()).then_some(value)
+    })
+}
+
+/// See RFC 3986, section 3.2.1.
+fn password_of_user(url: &str) -> Option<&str> {
     let authority = url.split(['/', '?', '#']).next()?;
     let (user_info, _) = match authority.rsplit_once('@') {
         Some(parts) => parts,
@@ -146,11 +163,15 @@ mod tests {
             "--url=https://ann:a@example.com",
             "mysql://app:s3cr/et#Pw@db/x",
             "-----BEGIN OpenVPN Static key V1-----",
+            "jdbc:postgresql://db/x?user=app&password=a",
+            "jdbc:sqlserver://db;user=app;Password=a",
+            "a://b?pwd=c",
         ] {
             assert!(is_secret(text), "{text}");
         }
         for text in [
             "DECIMAL [1]",
+            "https://example.com/password=a?user=b&token=",
             "-----BEGIN CERTIFICATE-----\nPRIVATE KEY",
             "ssh://git@example.com:22/a",
             "https://example.com:8443/@ann",

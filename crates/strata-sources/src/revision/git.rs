@@ -72,14 +72,14 @@ fn commits(root: &Path, selection: &[&str]) -> Result<Vec<Commit>, RevisionError
 pub(super) fn blame(
     root: &Path,
     file: &Path,
-    lines: &RangeInclusive<usize>,
+    lines: &[RangeInclusive<usize>],
 ) -> Result<Blame, RevisionError> {
     if output(git(root, &["--literal-pathspecs", "ls-files", "--"]).arg(file))?.is_empty() {
         return Ok(Blame::default());
     }
-    let range = format!("-L{},{}", lines.start(), lines.end());
-    let mut blame = git(root, &["blame", "--porcelain", "--no-textconv", &range, "--"]);
-    let output = output(blame.arg(file))?;
+    let mut blame = git(root, &["blame", "--porcelain", "--no-textconv"]);
+    blame.args(lines.iter().map(|range| format!("-L{},{}", range.start(), range.end())));
+    let output = output(blame.arg("--").arg(file))?;
     let output = String::from_utf8_lossy(&output);
     // The header of a line starts with its commit, and the line's own text with a tab.
     let starts = output.lines().filter_map(|line| line.split(' ').next());

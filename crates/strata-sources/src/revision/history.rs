@@ -63,7 +63,7 @@ impl Blame {
     pub fn read(
         root: &Path,
         file: &Path,
-        lines: &RangeInclusive<usize>,
+        lines: &[RangeInclusive<usize>],
     ) -> Result<Self, RevisionError> {
         let root = work_tree(root)?;
         let file = super::canonical(file)?;

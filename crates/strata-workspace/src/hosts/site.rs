@@ -5,14 +5,17 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use strata_codec::yaml::Flavor;
-use strata_diagnostics::{Code, Diagnostic, Diagnostics, Span, count, full_name, one_line};
+use strata_diagnostics::{
+    Code, Diagnostic, Diagnostics, Severity, Span, ambiguous_name, count, full_name, one_line,
+};
 use strata_facts::Classification;
 use strata_files::path::PathExt as _;
 use strata_hiera::{Facts, Kind, code};
+use strata_site::catalog::{Source, Variable};
 use strata_site::layered::Project;
 use strata_site::samples::{self, Sample};
 use strata_site::{DEFAULT_ENVIRONMENT, Fleet, Selection, host_name};
-use strata_value::Map;
+use strata_value::{Key, Map};
 
 use super::classifier::{self, classify};
 use super::fleet::belongs;
@@ -64,7 +67,33 @@ impl Workspace {
     /// a sample: a variable that it lacks is undefined.
     pub fn one_host(&self, option: &str) -> Result<(Facts, Diagnostics), Diagnostics> {
         let (host, warnings) = self.single_host(option, None)?;
-        Ok((host.without_unknowns(), warnings))
+        Ok((self.without_unknowns(host), warnings))
+    }
+
+    /// Keeps the variables that the main manifest computes only for a sample.
+    ///
+    /// A sample from `nodes/%{::short_name}.yaml` has that variable, but not the certname that it comes from. Code
+    /// that takes the role from `$short_name` still works for it, but fails for a host without a certname.
+    fn without_unknowns(&self, sample: Facts) -> Facts {
+        if !sample.is_sample() || self.project().is_some() {
+            return sample.without_unknowns();
+        }
+        let host = sample.clone().without_unknowns();
+        // The command opens the tree again, and reports its errors.
+        let (Ok(of_sample), Ok(of_host)) = (self.fleet_of_one(&sample), self.fleet_of_one(&host))
+        else {
+            return host;
+        };
+        let mut lost = Vec::new();
+        for Variable { name, value, source, .. } in of_sample.variables_of(0) {
+            if let (Source::Code(_), Some(value)) = (source, value)
+                && !name.contains('.')
+                && of_host.variable(0, &name).as_ref() != Some(&value)
+            {
+                lost.push((Key::new(name.trim_start_matches("::")), value));
+            }
+        }
+        host.with_variables(&lost.into_iter().collect())
     }
 
     /// Like [`Self::one_host`], but a host that has only a name and the facts of `--fact` is a sample.
@@ -110,10 +139,12 @@ impl Workspace {
                 let names = self.host_names()?;
                 let names: Vec<_> = names.iter().map(String::as_str).collect();
                 return Err(Selection::no_match(name, &names).into());
-            } else if let Some(sample) = unlisted {
-                return self.host_of_sample(sample, warnings);
             } else {
-                Facts::default().with_name(name)
+                warnings.extend(self.taken_literally(name));
+                match unlisted {
+                    Some(sample) => return self.host_of_sample(sample, warnings),
+                    None => Facts::default().with_name(name),
+                }
             }
         } else {
             let mut host = Facts::default();
@@ -134,6 +165,20 @@ impl Workspace {
         let may_be_new =
             !self.options.overrides.is_empty() && is_fleet(facts) && !has_host(facts, name);
         self.options.like.is_some() || may_be_new
+    }
+
+    /// Without facts any name is a host, even one that was meant as a glob or a short name.
+    fn taken_literally(&self, name: &str) -> Option<Diagnostic> {
+        let samples = self.samples().unwrap_or_default();
+        let labels: Vec<_> = samples.iter().map(Sample::label).collect();
+        let doubt = if Selection::is_glob(name) {
+            Diagnostic::error(NO_FACTS, format!("no host matches `{}`", one_line(name)))
+                .hint("`strata hosts` lists the names")
+        } else {
+            ambiguous_name(NO_FACTS, name, &labels)?
+        };
+        let warning = Diagnostic { severity: Severity::Warning, ..doubt };
+        Some(warning.note("the result is that of a host with exactly this name"))
     }
 
     fn sample_named(&self, name: &str) -> Option<Sample> {

@@ -28,6 +28,7 @@ impl Explainer<'_> {
         options.detail = detail;
         options.is_full = self.global.verbose;
         options.color = self.global.colors(&io::stdout());
+        options.is_for_terminal = crate::terminal::columns().is_some();
         options.width = width();
         options.written = Some(&written);
         explanation.text_with(&options, self.sources)

@@ -24,6 +24,8 @@ pub(super) fn text(fleet: &dyn AnyFleet, host: HostId, is_verbose: bool) -> Stri
         let source = match &variable.source {
             Source::Code(Some(location)) => one_line(&location.to_string()),
             _ if variable.value.is_none() => String::new(),
+            // A sample has such variables too.
+            Source::Given => "given".to_owned(),
             source => name(source).to_owned(),
         };
         [one_line(&variable.name), value, source]
