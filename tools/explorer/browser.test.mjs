@@ -328,7 +328,7 @@ inBrowser("the environment can be chosen", { serve: withEnvironments }, async (p
   await shows(page, ".value", "in production");
   await page.getByText("Environment: production").click();
   assert.deepEqual(await violations(page), []);
-  await page.getByRole("link", { name: "staging" }).click();
+  await page.getByRole("link", { name: "staging", exact: true }).click();
   await shows(page, ".value", "in staging");
   await open("/hosts");
   await page.getByRole("navigation", { name: "Environments" }).getByRole("link", { name: "staging" }).click();
