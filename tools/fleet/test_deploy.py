@@ -70,7 +70,8 @@ def test_fresh_facts_replace_those_of_the_site(lab: Lab) -> None:
     facts.write_text('{"role": "db", "kernel": "Minix", "network": {"zone": "dmz"}}')
     content = '"${try(facts.role, "none")} ${facts.kernel}"'
     (lab.site / "main.hcl").write_text(f'resource "file" "a" {{\npath = "/srv/a"\ncontent = {content}\n}}\n')
-    lab.strata("deploy", "--yes", "--node", "old.example.org").exits(2).says("old.example.com")
+    lab.strata("deploy", "--plan", "--node", "old").exits(4).says("old.example.com")
+    lab.strata("deploy", "--yes", "--node", "old.example.com.test").exits(2).says("old.example.com")
     lab.strata("deploy", "--yes", "--node", "old*", "--node", "new", "--save-facts").exits(0)
     assert (old.read("/srv/a"), new.read("/srv/a")) == ("db Linux", "none Linux")
     saved = json.loads(facts.read_text())

@@ -39,7 +39,7 @@ impl dyn AnyFleet + '_ {
         self.rows_among(key, merge, default, |_| true)
     }
 
-    /// Like [`Self::rows`], for some of the hosts.
+    /// Like `rows`, for some of the hosts.
     pub fn rows_among(
         &self,
         key: &LookupKey,
@@ -79,7 +79,7 @@ impl dyn AnyFleet + '_ {
         Ok(rows)
     }
 
-    /// Counts the lookups that [`Self::rows_among`] takes. A key that uses a host's name takes one per host.
+    /// Counts the lookups that `rows_among` takes. A key that uses a host's name takes one per host.
     pub fn lookups_among(&self, key: &LookupKey, is_wanted: impl Fn(HostId) -> bool) -> usize {
         let question = self.ask(key, None.into());
         question.map_or(0, |question| Self::groups_among(&*question, is_wanted).len())

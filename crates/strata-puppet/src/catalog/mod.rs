@@ -17,7 +17,7 @@ use crate::value::text::Text;
 use crate::value::{flattened, reference};
 pub use compare::differs;
 
-/// What a host gets. Values may be [opaque](crate::opaque), `Sensitive`, or marked [`SECRET`](crate::SECRET).
+/// What a host gets. Values may be [opaque], `Sensitive`, or marked [`SECRET`](crate::SECRET).
 #[non_exhaustive]
 pub struct Catalog {
     /// The variables that code has set in the top scope.

@@ -32,6 +32,7 @@ use output::{Format, Results};
 #[derive(clap::Args, Debug)]
 #[command(verbatim_doc_comment)]
 #[expect(clippy::doc_markdown, reason = "it is help, not Markdown")]
+#[allow(rustdoc::broken_intra_doc_links, reason = "it is help, not Markdown")]
 pub(crate) struct Args {
     /// Files of tests, or directories of them [default: tests]
     #[arg(value_name = "FILE")]
