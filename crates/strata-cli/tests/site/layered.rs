@@ -80,7 +80,8 @@ fn a_merged_secret_changes_in_the_layer_that_was_edited() {
 fn a_secret_that_chooses_resources_is_a_gap() {
     let Some(site) = with_secrets() else { return };
     site.run(r#"printf 'resource "package" "a" {\n control { if = nonsensitive(var.metrics_key) == "" }\n}\n' >more.hcl; commit"#);
-    site.says(1, "strata diff --format json", r#""reason":"encrypted""#);
+    site.says(0, "strata diff", "no host changes");
+    site.says(1, "echo >>more.hcl; strata diff --format json", r#""reason":"encrypted""#);
     site.says(1, "strata catalog --node web1", "config-opaque");
 }
 

@@ -59,6 +59,11 @@ impl LayeredFleet {
     pub fn compile(&self, host: HostId) -> Result<Compiled<'_>, Failure> {
         let values =
             self.result(host).as_ref().map_err(|it| Failure::of_configuration(it.clone()))?;
+        self.compile_with(host, values)
+    }
+
+    /// `values` must equal those of the host.
+    pub(crate) fn compile_with(&self, host: HostId, values: &Map) -> Result<Compiled<'_>, Failure> {
         let Some(configuration) = self.configuration() else {
             let error = Diagnostic::error("usage", "a CCM document has no catalog");
             let hint = "`strata plan` shows the resources of a CCM manifest";

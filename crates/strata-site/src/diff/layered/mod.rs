@@ -100,7 +100,13 @@ impl Sides<'_> {
 
         let mut diff = groups.finish(self.names.len());
         if is_wanted.is_none() && self.fleets.iter().any(|fleet| fleet.has_catalogs()) {
-            self.add_catalogs(&mut diff);
+            let mut of_hosts = vec![&[][..]; self.names.len()];
+            for (hosts, keys) in sharing.iter().zip(&differing) {
+                for host in hosts {
+                    of_hosts[*host as usize] = keys;
+                }
+            }
+            self.add_catalogs(&of_hosts, &mut diff);
         }
         diff
     }

@@ -1,7 +1,7 @@
 //! Compares the catalogs of a layered manifest.
 //!
-//! Both sides of every host are evaluated, because an expression can read any file. Hosts that agree on their
-//! values and on the facts in use share that work.
+//! If only layers differ, the hosts whose values change are evaluated. Otherwise all are, because an expression
+//! can read any file. Hosts that agree on their values and on the facts in use share that work.
 //!
 //! An attribute that is computed from an encrypted value is unknown on both sides. It may change if anything in
 //! its derivation does: an expression, a plain value, or a ciphertext.
@@ -46,11 +46,13 @@ struct Catalogs<'c> {
 }
 
 impl Sides<'_> {
-    pub(super) fn add_catalogs(&self, diff: &mut Diff) {
+    /// `changed_keys` has those of each host.
+    pub(super) fn add_catalogs(&self, changed_keys: &[&[Key]], diff: &mut Diff) {
         let groups = self.groups(LayeredFleet::catalog_column);
         let tally = Mutex::new(Tally::default());
         let verdicts = parallel::map_deep(&groups, |hosts| {
-            let (verdict, changes) = self.compare_host(hosts[0]);
+            let (verdict, changes) =
+                self.compare_host(hosts[0], changed_keys[hosts[0] as usize].to_vec());
             let mut tally = tally.lock().unwrap_or_else(PoisonError::into_inner);
             for (at, change) in changes.into_iter().enumerate() {
                 tally.merge(Tallied::new(hosts.clone(), change, at));
@@ -81,12 +83,27 @@ impl Sides<'_> {
         diff.count(|host| !matches!(of_hosts[&host], Verdict::NoCatalog(_)));
     }
 
-    fn compare_host(&self, host: HostId) -> (Verdict, Vec<Change>) {
-        if self.values(host).is_none() {
+    fn compare_host(&self, host: HostId, changed_keys: Vec<Key>) -> (Verdict, Vec<Change>) {
+        let Some([old, new]) = self.values(host) else {
             return (Verdict::NoCatalog(None), Vec::new());
+        };
+        if changed_keys.is_empty() && !self.files.has_other_than_layers {
+            return (Verdict::Compared(changed_keys), Vec::new());
         }
-        let changed_keys = self.differing_keys(host);
-        let results = self.each(host, LayeredFleet::compile);
+        let [old_host, new_host] = self.hosts(host);
+        let old = if self.files.has_other_than_layers {
+            self.fleets[OLD].compile(old_host)
+        } else {
+            // Attributes that share their memory compare at once, however large they are.
+            let shared = old.map_values(|_, entry| match new.get(entry.key) {
+                Some(same) if !changed_keys.contains(&entry.key) => same.clone(),
+                _ => entry.value.clone(),
+            });
+            // An error needs the origins of its own side.
+            let fleet = self.fleets[OLD];
+            fleet.compile_with(old_host, &shared).or_else(|_| fleet.compile(old_host))
+        };
+        let results = [old, self.fleets[NEW].compile(new_host)];
         if results.iter().any(|it| it.as_ref().is_err_and(strata_manifest::Failure::is_opaque)) {
             return (Verdict::NoCatalog(Some(Gap::Encrypted)), Vec::new());
         }
