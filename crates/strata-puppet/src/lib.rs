@@ -39,6 +39,7 @@ use strata_diagnostics::{Diagnostics, SourceFile};
 
 pub use catalog::Catalog;
 pub use environment::{Body, Declared, Environment, GlobalVariable, Layout, add_source};
+pub use functions::clues;
 pub use functions::ruby::variables_set_by_ruby;
 pub use host::{Found, Host, Question, Variables};
 pub use pattern::{Part, Pattern};

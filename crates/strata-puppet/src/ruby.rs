@@ -8,23 +8,30 @@ mod lexer;
 
 use std::borrow::Cow;
 
-use memchr::memmem;
-
 use crate::Language;
 use crate::error::Result;
+use crate::functions::clues::may_look_up;
 use crate::tree::{Expr, Kind, group_pairs};
+pub(crate) use lexer::tokenize;
+
+/// The name of the call that stands for a token of Hiera in a string.
+pub(crate) const INTERPOLATION: &str = "%{}";
 
 /// How many tokens are read as the arguments of a call without parentheses.
 const MAX_BARE_TOKENS: usize = 64;
 
 pub(crate) fn parse(text: &str, language: Language) -> Result<Expr<'static>> {
     let mut found = Vec::new();
-    let mut clues = ["lookup", "hiera", "scope[", "scope()", "%{alias("].into_iter();
-    if clues.any(|clue| memmem::find(text.as_bytes(), clue.as_bytes()).is_some()) {
-        let code = if language == Language::Erb { erb::code(text).into() } else { Cow::from(text) };
-        search(&lexer::tokenize(&code)?, &mut found);
+    let clues = ["lookupvar", "scope[", "scope()", "%{alias("];
+    if may_look_up(text) || clues.iter().any(|clue| text.contains(clue)) {
+        search(&tokenize(&code_of(text, language))?, &mut found);
     }
     Ok(Expr::node(Kind::Block, 0..text.len(), found))
+}
+
+/// Returns the Ruby of a file, at the offsets that it has there.
+pub(crate) fn code_of(text: &str, language: Language) -> Cow<'_, str> {
+    if language == Language::Erb { erb::code(text).into() } else { text.into() }
 }
 
 fn search(tokens: &[Expr<'_>], found: &mut Vec<Expr<'static>>) {
@@ -34,7 +41,7 @@ fn search(tokens: &[Expr<'_>], found: &mut Vec<Expr<'static>>) {
             Kind::Name if !defines => found.extend(method(token, &tokens[index + 1..])),
             Kind::String => found.extend(token.text.split("%{").skip(1).filter_map(|rest| {
                 let key = Expr::leaf(Kind::String, hiera_key(rest)?.to_owned(), 0..0);
-                Some(call(token, "%{}", vec![key]))
+                Some(call(token, INTERPOLATION, vec![key]))
             })),
             _ => {}
         }
@@ -78,6 +85,11 @@ fn call(at: &Expr<'_>, function: &str, mut arguments: Vec<Expr<'static>>) -> Exp
 }
 
 fn arguments(after: &[Expr<'_>]) -> Vec<Expr<'static>> {
+    values(argument_tokens(after))
+}
+
+/// Takes the tokens after the name of a method, and returns those of its arguments.
+pub(crate) fn argument_tokens<'t>(after: &'t [Expr<'t>]) -> &'t [Expr<'t>] {
     let continues = |token: &&Expr<'_>| match token.kind {
         Kind::Name => !matches!(
             &*token.text,
@@ -86,9 +98,9 @@ fn arguments(after: &[Expr<'_>]) -> Vec<Expr<'static>> {
         _ => token.symbol() != ";",
     };
     match after.first().map(|first| first.kind) {
-        Some(Kind::Parentheses) => values(&after[0].children),
-        Some(Kind::Symbol) => Vec::new(),
-        _ => values(&after[..after.iter().take(MAX_BARE_TOKENS).take_while(continues).count()]),
+        Some(Kind::Parentheses) => &after[0].children,
+        Some(Kind::Symbol) => &[],
+        _ => &after[..after.iter().take(MAX_BARE_TOKENS).take_while(continues).count()],
     }
 }
 

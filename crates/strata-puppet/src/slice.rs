@@ -16,26 +16,8 @@ use hashbrown::HashSet;
 use strata_value::Key;
 
 use crate::ast::{Expr, Form, Operator, Place};
-use crate::functions;
+use crate::functions::{Effect, is_builtin};
 use crate::value::text_of;
-
-const DECLARING: [&str; 6] =
-    ["include", "contain", "require", "hiera_include", "create_resources", "ensure_resource"];
-
-/// These read variables that their call does not name. Lookups do so through the paths of levels.
-const READING_SCOPE: [&str; 11] = [
-    "lookup",
-    "hiera",
-    "hiera_array",
-    "hiera_hash",
-    "hiera_include",
-    "getvar",
-    "defined",
-    "epp",
-    "inline_epp",
-    "template",
-    "inline_template",
-];
 
 /// What the statements after some point depend on.
 #[derive(Default)]
@@ -116,10 +98,13 @@ impl Effects {
             }
             Form::Call(call) => {
                 let name = call.name.as_str().unwrap_or_default();
-                self.declares_class |= DECLARING.contains(&name);
                 // A function of the site or of a module sees at least the top scope.
-                self.reads_scope |= READING_SCOPE.contains(&name) || !functions::is_builtin(name);
-                self.reads_class |= name == "getvar";
+                self.reads_scope |= !is_builtin(name);
+                if let Some(effect) = Effect::of(name) {
+                    self.declares_class |= effect.may_declare_class();
+                    self.reads_scope |= effect.reads_scope();
+                    self.reads_class |= effect.reads_classes();
+                }
             }
             Form::MatchGroup(_) => self.reads_groups = true,
             Form::Binary(Operator::Match | Operator::NoMatch | Operator::In, _) => {

@@ -4,10 +4,12 @@
 
 use std::collections::BTreeSet;
 
+use strata_puppet::clues;
+
 use crate::Site;
 
 /// What stands before the name of a fact in Puppet, EPP, ERB or Ruby. Blanks, brackets and quotes may follow.
-const BEFORE_FACTS: [&str; 14] = [
+const BEFORE_FACTS: [&str; 12] = [
     "$::",
     "${::",
     "'::",
@@ -18,17 +20,8 @@ const BEFORE_FACTS: [&str; 14] = [
     "facts,",
     "'facts.",
     "\"facts.",
-    "fact(",
-    "getvar(",
     "lookupvar(",
     "scope[",
-];
-
-/// The facts that the functions of Puppet and of stdlib read by themselves.
-const OF_FUNCTIONS: [(&str, &[&str]); 3] = [
-    ("fqdn_r", &["fqdn", "networking"]),
-    ("has_i", &["networking"]),
-    ("seeded_rand", &["fqdn", "networking"]),
 ];
 
 impl Site {
@@ -68,11 +61,13 @@ fn add_named_facts(text: &str, names: &mut BTreeSet<String>) {
             names.extend(name_at(&text[at + start.len()..]).map(str::to_owned));
         }
     }
-    for (function, facts) in OF_FUNCTIONS {
-        if text.contains(function) {
-            names.extend(facts.iter().map(|it| (*it).to_owned()));
+    for function in clues::fact_readers() {
+        for (at, _) in text.match_indices(function) {
+            let arguments = text[at + function.len()..].strip_prefix('(');
+            names.extend(arguments.and_then(name_at).map(str::to_owned));
         }
     }
+    names.extend(clues::facts_of_functions(text).into_iter().map(str::to_owned));
 }
 
 fn name_at(text: &str) -> Option<&str> {

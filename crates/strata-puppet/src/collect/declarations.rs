@@ -3,6 +3,7 @@
 use std::slice;
 
 use super::Collector;
+use crate::functions::Effect;
 use crate::tree::{Expr, Kind};
 use crate::{Context, Declaration, Part, Pattern};
 
@@ -22,14 +23,14 @@ impl<'a> Collector<'a> {
             return;
         }
         let shared = rest.first().map(hash_keys).unwrap_or_default();
-        match function {
-            "ensure_resource" => self.declare_resource(titles, [&shared, &[]]),
-            "create_resources" | "ensure_resources" if titles.kind == Kind::Hash => {
+        match Effect::of(function) {
+            Some(Effect::DeclaresTitles) => self.declare_resource(titles, [&shared, &[]]),
+            Some(Effect::DeclaresHash) if titles.kind == Kind::Hash => {
                 for (title, own) in titles.pairs() {
                     self.declare_resource(title, [&hash_keys(own), &shared]);
                 }
             }
-            "create_resources" | "ensure_resources" => {
+            Some(Effect::DeclaresHash) => {
                 self.declare(titles, &Part::Computed.into(), self.context).splat = true;
             }
             _ => {}
@@ -101,7 +102,7 @@ impl<'a> Collector<'a> {
 }
 
 fn is_include(function: &str) -> bool {
-    matches!(function, "include" | "contain" | "require")
+    Effect::of(function) == Some(Effect::Includes)
 }
 
 /// Recognizes `|$class| { include $class }`.
@@ -134,7 +135,7 @@ fn members<'a>(expr: &'a Expr<'a>) -> Option<&'a [Expr<'a>]> {
         (Kind::Selector | Kind::Arm, _) => Some(&expr.children[1..]),
         (Kind::Access, _) if expr.type_name() == Some("Class") => Some(&expr.children[1..]),
         _ => match expr.call()? {
-            ("concat" | "flatten" | "sort" | "union" | "unique", lists) => Some(lists),
+            (function, lists) if Effect::of(function) == Some(Effect::JoinsLists) => Some(lists),
             _ => None,
         },
     }

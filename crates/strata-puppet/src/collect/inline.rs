@@ -3,18 +3,15 @@
 use strata_diagnostics::SourceFile;
 
 use super::Collector;
+use crate::functions::{Effect, clues, template_arguments};
 use crate::pattern::HOLE;
 use crate::tree::{Expr, Kind};
 use crate::{Language, Lookup, Merge, Owner, Part};
 
 impl<'a> Collector<'a> {
     pub(super) fn template_call(&mut self, function: &str, arguments: &'a [Expr<'a>]) {
-        let (language, count) = match function {
-            "inline_epp" => (Language::Epp, 1),
-            "inline_template" => (Language::Erb, arguments.len()),
-            _ => return,
-        };
-        for argument in arguments.iter().take(count) {
+        let Some(Effect::RendersText(language)) = Effect::of(function) else { return };
+        for argument in template_arguments(language, arguments) {
             let template = self.scopes.take(argument).map_or(argument, |(value, _)| value);
             self.inline_templates.push((template, language));
         }
@@ -49,7 +46,7 @@ impl<'a> Collector<'a> {
             }
             // The manifest is valid, and interpolation may complete the template. It may then read
             // any key.
-            Err(_) if text.contains("lookup") || text.contains("hiera") => vec![Lookup {
+            Err(_) if clues::may_look_up(text) => vec![Lookup {
                 function: "lookup".to_owned(),
                 key: Part::Computed.into(),
                 span: file.span(0..0),

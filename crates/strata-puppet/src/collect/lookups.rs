@@ -3,17 +3,20 @@
 use strata_value::{Key, Map, Value};
 
 use super::Collector;
+use crate::functions::Effect;
+use crate::functions::LookupForm::{self, Classes, Fixed, Full, OfDefinedType, WithOptions};
 use crate::pattern::HOLE;
+use crate::ruby::INTERPOLATION;
 use crate::tree::{Expr, Kind};
 use crate::{Context, Lookup, Merge, Part, Pattern};
 
 impl Collector<'_> {
     pub(super) fn lookup_call(&mut self, call: &Expr<'_>, function: &str, arguments: &[Expr<'_>]) {
-        let Some(merge) = merge(function, arguments) else { return };
-        let keys = match (function, arguments) {
-            ("simplib::dlookup", [define, name, rest @ ..]) => self.define_keys(define, name, rest),
-            ("lookup" | "simplib::lookup", [key, ..]) => self.keys(key),
-            (_, [key, ..]) if !function.contains(':') => self.keys(key),
+        let Some(form) = lookup_form(function) else { return };
+        let merge = merge(form, arguments);
+        let keys = match (form, arguments) {
+            (OfDefinedType, [define, name, rest @ ..]) => self.define_keys(define, name, rest),
+            (_, [key, ..]) if Effect::of(function).is_some() => self.keys(key),
             // Each key repeats the function's name, which has no length limit.
             (_, [key, ..]) => vec![self.scopes.pattern(key)],
             (_, []) => return,
@@ -21,12 +24,12 @@ impl Collector<'_> {
         let (span, first) = (self.span(&call.children[0]), self.found.lookups.len());
         let has_block = call.children.last().is_some_and(|it| it.kind == Kind::Lambda);
         // A `Deferred` call runs on the host, which has other data.
-        let is_direct = call.children[0].name() == function;
+        // A token of Hiera gives an empty string for a missing key.
+        let is_direct = call.children[0].name() == function && function != INTERPOLATION;
         let must_find =
-            is_direct && !has_block && keys.len() == 1 && lacks_default(function, arguments);
-        let ty = required_type(function, arguments)
-            .filter(|_| is_direct)
-            .and_then(|it| self.excerpt(it));
+            is_direct && !has_block && keys.len() == 1 && lacks_default(form, arguments);
+        let ty =
+            required_type(form, arguments).filter(|_| is_direct).and_then(|it| self.excerpt(it));
         self.found.lookups.extend(keys.into_iter().map(|key| Lookup {
             function: function.to_owned(),
             key,
@@ -38,7 +41,7 @@ impl Collector<'_> {
             included: None,
         }));
         self.calls.insert(call.range.clone(), first..self.found.lookups.len());
-        if function == "hiera_include" {
+        if form == Classes {
             self.include_lookup(call, self.context);
         }
     }
@@ -78,31 +81,40 @@ impl Collector<'_> {
     }
 }
 
-fn required_type<'a>(function: &str, arguments: &'a [Expr<'a>]) -> Option<&'a Expr<'a>> {
-    let ty = match (function, arguments) {
-        ("lookup", [options] | [_, options]) if options.kind == Kind::Hash => {
+/// Returns `None` if the function does not look data up.
+fn lookup_form(function: &str) -> Option<LookupForm> {
+    match Effect::of(function) {
+        Some(Effect::LooksUp(form)) => Some(form),
+        None if function == INTERPOLATION => Some(Fixed(None)),
+        // By convention, a module gives this name to its wrapper.
+        None if function.ends_with("::lookup") => Some(WithOptions),
+        _ => None,
+    }
+}
+
+fn required_type<'a>(form: LookupForm, arguments: &'a [Expr<'a>]) -> Option<&'a Expr<'a>> {
+    let ty = match (form, arguments) {
+        (Full, [options] | [_, options]) if options.kind == Kind::Hash => {
             options.get("value_type")?
         }
-        ("lookup", [_, ty, ..]) => ty,
+        (Full, [_, ty, ..]) => ty,
         _ => return None,
     };
     ty.type_name().map(|_| ty)
 }
 
-fn lacks_default(function: &str, arguments: &[Expr<'_>]) -> bool {
+fn lacks_default(form: LookupForm, arguments: &[Expr<'_>]) -> bool {
     let has_no_default = |options: &Expr<'_>| {
         options
             .pairs()
             .all(|(key, _)| matches!(key.string(), Some("name" | "value_type" | "merge")))
     };
-    match (function, arguments) {
+    match (form, arguments) {
         _ if arguments.iter().any(|it| it.is(Kind::Unary, "*")) => false,
-        ("lookup", [options] | [_, options]) if options.kind == Kind::Hash => {
-            has_no_default(options)
-        }
-        ("lookup", [_, ty]) => ty.type_name().is_some(),
-        ("lookup", [_] | [_, _, _]) => true,
-        ("hiera" | "hiera_array" | "hiera_hash" | "hiera_include", [key]) => key.kind != Kind::List,
+        (Full, [options] | [_, options]) if options.kind == Kind::Hash => has_no_default(options),
+        (Full, [_, ty]) => ty.type_name().is_some(),
+        (Full, [_] | [_, _, _]) => true,
+        (Fixed(_) | Classes, [key]) => key.kind != Kind::List,
         _ => false,
     }
 }
@@ -131,22 +143,20 @@ pub(super) fn deferred<'a>(
     Some((name.string()?, list.map_or(&UNKNOWN[..], |list| &list.children)))
 }
 
-/// Returns `None` if the function does not look data up.
-fn merge(function: &str, arguments: &[Expr<'_>]) -> Option<Merge> {
+fn merge(form: LookupForm, arguments: &[Expr<'_>]) -> Merge {
     let is_splat = |expr: &Expr<'_>| expr.is(Kind::Unary, "*");
-    Some(match (function, arguments) {
-        ("hiera" | "%{}", _) | ("simplib::dlookup", [_, _]) => Merge::Unspecified,
-        ("hiera_array" | "hiera_include", _) => Merge::Literal(Value::text("unique")),
-        ("hiera_hash", _) => Merge::Literal(Value::text("hash")),
-        ("simplib::dlookup", [.., options]) => merge_option(options),
-        _ if function != "lookup" && !function.ends_with("::lookup") => return None,
+    match (form, arguments) {
+        (Fixed(None), _) | (OfDefinedType, [_, _]) => Merge::Unspecified,
+        (Classes, _) => Merge::Literal(Value::text("unique")),
+        (Fixed(Some(merge)), _) => Merge::Literal(Value::text(merge)),
+        (OfDefinedType, [.., options]) => merge_option(options),
         _ if arguments.iter().take(3).any(is_splat) => Merge::Computed,
         (_, [key]) if key.kind != Kind::Hash => Merge::Unspecified,
         (_, [_, ty]) if ty.type_name().is_some() || ty.symbol() == "undef" => Merge::Unspecified,
         (_, [options] | [_, options]) => merge_option(options),
-        ("lookup", [_, _, merge, ..]) => merge_argument(merge),
+        (Full, [_, _, merge, ..]) => merge_argument(merge),
         _ => Merge::Computed,
-    })
+    }
 }
 
 fn merge_option(options: &Expr<'_>) -> Merge {

@@ -12,8 +12,9 @@ use arcstr::ArcStr;
 use strata_value::Key;
 
 use super::{Environment, Reads};
+use crate::Language;
 use crate::ast::{Definition, Expr, Form};
-use crate::functions::is_builtin;
+use crate::functions::{Effect, FileUse};
 use crate::slice::is_class;
 use crate::value::{View, view};
 
@@ -113,18 +114,18 @@ impl Backlog {
             Some(Need::Definition(Key::new(expr.literal_text()?.trim_start_matches("::"))))
         };
         match &expr.kind {
-            Form::Call(call) => match call.name.as_str().unwrap_or_default() {
-                "include" | "contain" | "require" => {
+            Form::Call(call) => match call.name.as_str().and_then(Effect::of) {
+                Some(Effect::Includes) => {
                     self.definitions.extend(call.arguments.iter().filter_map(class));
                 }
-                "template" => self.others.extend(
+                Some(Effect::ReadsFile(FileUse::Rendered(Language::Erb))) => self.others.extend(
                     call.arguments
                         .iter()
                         .filter_map(Expr::literal_text)
                         .cloned()
                         .map(Need::Template),
                 ),
-                name if !is_builtin(name) && name.contains("::") => {
+                None if call.name.as_str().is_some_and(|name| name.contains("::")) => {
                     self.others.push(Need::Function(call.name));
                 }
                 _ => {}

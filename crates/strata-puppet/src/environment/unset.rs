@@ -17,6 +17,7 @@ use strata_value::Key;
 
 use super::{Environment, Reads};
 use crate::ast::{Callable, Definition, Expr, Form, Place};
+use crate::functions::Effect;
 use crate::value::{View, view};
 
 /// Classes that inherit from each other would otherwise be followed forever.
@@ -87,7 +88,7 @@ impl Finder {
                 if let Some(block) = &call.block {
                     self.callable(block, &mut set.clone());
                 }
-                if matches!(call.name.as_str(), Some("fail" | "return")) {
+                if call.name.as_str().and_then(Effect::of) == Some(Effect::Leaves) {
                     *set = None;
                 }
             }

@@ -2,6 +2,9 @@
 
 use strata_value::{Key, Seq, Value};
 
+use super::Effect::{
+    CallsByName, ChangesCatalog, DeclaresHash, Includes, Leaves, ReadsCatalog, TestsDefinition,
+};
 use super::Flow::Own;
 use super::{Builtin, Call, MANY, builtin};
 use crate::ast::Variable;
@@ -13,15 +16,15 @@ use crate::value::{self, View, flattened, key_value, reference, secrecy, view};
 use crate::{SECRET, opaque};
 
 pub(super) const ALL: &[Builtin] = &[
-    builtin("include", 1..=MANY, Own, |call| include(call, |_, _| Ok(()))),
-    builtin("contain", 1..=MANY, Own, contain),
-    builtin("require", 1..=MANY, Own, require),
-    builtin("create_resources", 2..=3, Own, create_resources),
-    builtin("realize", 1..=MANY, Own, realize),
-    builtin("defined", 1..=MANY, Own, defined),
-    builtin("tag", 0..=MANY, Own, tag),
-    builtin("tagged", 0..=MANY, Own, tagged),
-    builtin("fail", 0..=MANY, Own, fail),
+    builtin("include", 1..=MANY, Own, |call| include(call, |_, _| Ok(()))).with(Includes),
+    builtin("contain", 1..=MANY, Own, contain).with(Includes),
+    builtin("require", 1..=MANY, Own, require).with(Includes),
+    builtin("create_resources", 2..=3, Own, create_resources).with(DeclaresHash).legacy(),
+    builtin("realize", 1..=MANY, Own, realize).with(ChangesCatalog),
+    builtin("defined", 1..=MANY, Own, defined).with(TestsDefinition),
+    builtin("tag", 0..=MANY, Own, tag).with(ChangesCatalog),
+    builtin("tagged", 0..=MANY, Own, tagged).with(ReadsCatalog),
+    builtin("fail", 0..=MANY, Own, fail).with(Leaves),
     builtin("notice", 0..=MANY, Own, notice),
     builtin("alert", 0..=MANY, Own, nothing),
     builtin("crit", 0..=MANY, Own, nothing),
@@ -30,11 +33,11 @@ pub(super) const ALL: &[Builtin] = &[
     builtin("err", 0..=MANY, Own, nothing),
     builtin("info", 0..=MANY, Own, nothing),
     builtin("warning", 0..=MANY, Own, nothing),
-    builtin("return", 0..=1, Own, |call| Err(exit(call, Exit::Return))),
+    builtin("return", 0..=1, Own, |call| Err(exit(call, Exit::Return))).with(Leaves),
     builtin("next", 0..=1, Own, |call| Err(exit(call, Exit::Next))),
     builtin("break", 0..=0, Own, |call| Err(exit(call, Exit::Break))),
     builtin("import", 0..=MANY, Own, |call| Err(call.error("is no longer supported"))),
-    builtin("call", 1..=MANY, Own, call_by_name),
+    builtin("call", 1..=MANY, Own, call_by_name).with(CallsByName),
 ];
 
 #[expect(clippy::unnecessary_wraps, reason = "all functions have this type")]

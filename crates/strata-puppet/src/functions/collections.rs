@@ -5,9 +5,10 @@ use std::cmp::Ordering;
 use hashbrown::HashSet;
 use strata_value::{Key, Value};
 
+use super::Effect::{Digs, DigsDotted, JoinsLists, ReadsVariable};
 use super::Flow::{Moves, Own, Reads, Writes};
 use super::iteration::{items, results};
-use super::{Builtin, Call, MANY, builtin};
+use super::{Builtin, Call, MANY, Maps, builtin};
 use crate::ast::Variable;
 use crate::eval::access::index;
 use crate::eval::budget::check_length;
@@ -25,16 +26,17 @@ pub(super) const ALL: &[Builtin] = &[
     builtin("values", 1..=1, Moves, |call| {
         Ok(value::array(call.hash(0)?.iter().map(|it| it.value.clone())))
     }),
-    builtin("flatten", 0..=MANY, Own, flatten),
+    builtin("flatten", 0..=MANY, Own, flatten).with(JoinsLists),
     builtin("length", 1..=1, Moves, length),
     builtin("size", 1..=1, Moves, length),
     builtin("empty", 1..=1, Own, empty),
-    builtin("join", 1..=2, Writes, join),
-    builtin("sort", 1..=1, Reads, sort),
-    builtin("unique", 1..=1, Reads, unique),
-    builtin("dig", 1..=MANY, Own, |call| dig(call, call.get(0).clone(), &call.arguments[1..])),
-    builtin("get", 1..=3, Own, get),
-    builtin("getvar", 1..=2, Own, getvar),
+    builtin("join", 1..=2, Writes, join).mapping(Maps::Nothing),
+    builtin("sort", 1..=1, Reads, sort).with(JoinsLists),
+    builtin("unique", 1..=1, Reads, unique).with(JoinsLists),
+    builtin("dig", 1..=MANY, Own, |call| dig(call, call.get(0).clone(), &call.arguments[1..]))
+        .with(Digs),
+    builtin("get", 1..=3, Own, get).with(DigsDotted),
+    builtin("getvar", 1..=2, Own, getvar).with(ReadsVariable),
 ];
 
 fn flatten(call: &mut Call<'_, '_>) -> Outcome<Value> {

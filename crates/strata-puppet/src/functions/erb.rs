@@ -15,7 +15,6 @@ use strata_value::{Key, Origin, Value};
 
 use super::Call;
 use super::mentions::Mentions;
-use super::ruby::keys_in;
 use crate::ast::Variable;
 use crate::environment::loader::module_of;
 use crate::environment::{Environment, Reads};
@@ -83,7 +82,7 @@ pub(super) fn render(
     call.spend(reach.inputs.iter().map(|it| 1 + it.content_len() as usize).sum())?;
     let inputs: SmallVec<[_; 16]> = reach.inputs.iter().collect();
     let result = opaque::string(&template.reason, &inputs);
-    call.evaluator.add_blind_spots(&reach, &result, call.span);
+    call.evaluator.add_effects_of_ruby(&reach, &result, call.span);
     for name in reach.visited.iter().flat_map(|it| &it.changed) {
         call.evaluator.blur_variable(*name, &result);
     }
@@ -100,7 +99,7 @@ impl Mentions {
         erb
     }
 
-    pub(super) fn add_erb(&mut self, text: &str) {
+    fn add_erb(&mut self, text: &str) {
         let tags = text.split("<%").skip(1).filter(|tag| !tag.starts_with(['#', '%']));
         let code: Vec<_> =
             tags.map(|tag| &tag[..positions(tag, "%>").next().unwrap_or(tag.len())]).collect();
@@ -109,38 +108,21 @@ impl Mentions {
                 let (name, rest) = rest.split_at(run(rest.as_bytes(), is_word));
                 self.add_ruby_variable(name, rest);
             }
-            if tag.contains("function") {
-                self.add_ruby_calls(tag);
-            }
         }
         let code = code.join("\n");
         self.reads_tags |=
             ["classes", "tags", "all_tags"].into_iter().any(|name| is_called(&code, name));
-        self.add_ruby_reads(&code);
+        self.add_disk_reads(&code);
         self.changed.extend(changed_variables(&code));
-        let keys = keys_in(text, Language::Erb);
-        self.may_read_any_key |= keys.is_none();
-        self.keys.extend(keys.unwrap_or_default());
+        self.add_ruby(text, Language::Erb);
     }
 
-    pub(super) fn add_ruby_reads(&mut self, code: &str) {
-        for rest in ["scope[", "self[", "lookupvar"].into_iter().flat_map(|word| after(code, word))
-        {
-            if let Some((name, rest)) = first_literal(rest) {
-                self.add_ruby_variable(name, rest.get(1..).unwrap_or_default());
-            } else {
-                let string = rest.trim_start_matches(is_before_argument).strip_prefix(['"', '\'']);
-                let start = string.and_then(|it| it.split(['"', '\'', '#']).next());
-                self.add_computed_variable(start.unwrap_or_default());
-            }
-        }
+    pub(super) fn add_disk_reads(&mut self, code: &str) {
         let readers = ["File.", "IO.", "Dir.", "Dir[", "load_file", "ERB.new", "`", "%x"];
         if has_any(code, &readers) {
             let lines = code.lines().filter(|line| has_any(line, &readers));
             self.disk_reads.extend(lines.map(Value::string));
         }
-        let lists_variables = ["instance_variable", "scope.to_hash", "has_variable?", "binding"];
-        self.reads_everything |= has_any(code, &lists_variables);
     }
 
     /// `rest` may start with keys, as in `['os']['family']`.
@@ -157,63 +139,6 @@ impl Mentions {
         }
         self.add_variable(variable);
     }
-
-    pub(super) fn add_ruby_calls(&mut self, code: &str) {
-        let mut calls = Vec::new();
-        for rest in after(code, "call_function") {
-            let rest = rest
-                .strip_prefix("_with_scope")
-                .map_or(rest, |it| it.split_once(',').unwrap_or_default().1);
-            let symbol = rest.trim_start_matches(is_before_argument).strip_prefix(':');
-            let name = symbol
-                .map(|it| it.split_at(run(it.as_bytes(), is_word)))
-                .filter(|it| !it.0.is_empty());
-            match name.or_else(|| first_literal(symbol.unwrap_or(rest))) {
-                Some(call) => calls.push(call),
-                None if is_chosen_locally(code, rest) => {
-                    calls.extend(
-                        code.split(['\'', '"'])
-                            .filter(|it| is_function_name(it))
-                            .map(|it| (it, "")),
-                    );
-                }
-                None => self.add_computed_call(),
-            }
-        }
-        for at in positions(code, "function_") {
-            if !code[..at].bytes().next_back().is_some_and(is_word) {
-                let rest = &code[at + "function_".len()..];
-                calls.push(rest.split_at(run(rest.as_bytes(), is_word)));
-            }
-        }
-        for (name, arguments) in calls {
-            self.add_call(name.trim_start_matches("::"), first_literal(arguments).map(|it| it.0));
-        }
-    }
-}
-
-/// Whether the first argument is a variable that gets a literal, as in `name = windows ? 'a' : 'b'`.
-/// Any string in the code may then be the name of the function.
-fn is_chosen_locally(code: &str, arguments: &str) -> bool {
-    let arguments = arguments.trim_start_matches(is_before_argument);
-    let (name, rest) = arguments.split_at(run(arguments.as_bytes(), is_word));
-    let assignment = format!("{name} = ");
-    let chooses = |(at, _): (usize, &str)| {
-        let value = code[at + assignment.len()..].lines().next().unwrap_or_default();
-        let is_choice =
-            value.starts_with("if ") || value.starts_with("case ") || value.contains(" ? ");
-        !value.contains("#{") && (is_choice || literal(value).is_some())
-    };
-    !name.is_empty()
-        && rest.starts_with([',', ')'])
-        && code.contains(&assignment)
-        && code.match_indices(&assignment).all(chooses)
-}
-
-fn is_function_name(text: &str) -> bool {
-    text.split("::").all(|part| {
-        part.starts_with(|it: char| it.is_ascii_lowercase()) && part.bytes().all(is_word)
-    })
 }
 
 /// Lists the rest of the code after each occurrence of a word.
@@ -240,14 +165,6 @@ fn is_called(code: &str, name: &'static str) -> bool {
             && !rest.bytes().next().is_some_and(is_word)
             && !rest.starts_with(" = ")
     })
-}
-
-const fn is_before_argument(character: char) -> bool {
-    character.is_ascii_whitespace() || matches!(character, '(' | '[' | ',')
-}
-
-fn first_literal(arguments: &str) -> Option<(&str, &str)> {
-    literal(arguments.trim_start_matches(is_before_argument))
 }
 
 /// Finds the variables that Ruby changes in place, as in `@list << 1`, or in `own = @list` and `own.push(1)`.

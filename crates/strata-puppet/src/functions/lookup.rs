@@ -3,7 +3,9 @@
 use strata_diagnostics::{Severity, Span};
 use strata_value::{Entry, Key, Value};
 
+use super::Effect::LooksUp;
 use super::Flow::Own;
+use super::LookupForm::{Classes, Fixed, Full};
 use super::collections::option;
 use super::{Builtin, Call, builtin};
 use crate::ast::Variable;
@@ -15,11 +17,13 @@ use crate::value::{UNDEF, View, flattened, is_undef, key_of, secrecy, text_of, v
 use crate::{Question, Variables, opaque};
 
 pub(super) const ALL: &[Builtin] = &[
-    builtin("lookup", 1..=4, Own, lookup),
-    builtin("hiera", 1..=3, Own, |call| hiera(call, "first")),
-    builtin("hiera_array", 1..=3, Own, |call| hiera(call, "unique")),
-    builtin("hiera_hash", 1..=3, Own, |call| hiera(call, "hash")),
-    builtin("hiera_include", 1..=3, Own, hiera_include),
+    builtin("lookup", 1..=4, Own, lookup).with(LooksUp(Full)),
+    builtin("hiera", 1..=3, Own, |call| hiera(call, "first")).with(LooksUp(Fixed(None))),
+    builtin("hiera_array", 1..=3, Own, |call| hiera(call, "unique"))
+        .with(LooksUp(Fixed(Some("unique")))),
+    builtin("hiera_hash", 1..=3, Own, |call| hiera(call, "hash"))
+        .with(LooksUp(Fixed(Some("hash")))),
+    builtin("hiera_include", 1..=3, Own, hiera_include).with(LooksUp(Classes)),
 ];
 
 const OPTIONS: [&str; 6] =

@@ -2,10 +2,19 @@
 //!
 //! Each built-in function has a [`Flow`], which says how opaque and secret arguments reach its result.
 //! So the functions themselves mostly see known values, and none can forget a mark.
+//!
+//! It also has an [`Effect`], which says what it reads or declares. One entry thus tells all passes
+//! about a function:
+//!
+//! ```text
+//! builtin("getvar", 1..=2, Own, getvar).with(ReadsVariable)
+//! ```
 
 mod call;
 mod catalog;
+pub mod clues;
 mod collections;
+mod effect;
 pub(crate) mod erb;
 mod iteration;
 mod legacy;
@@ -20,6 +29,7 @@ mod stdlib;
 mod strings;
 mod templates;
 mod types;
+mod unevaluated;
 
 use std::ops::RangeInclusive;
 use std::sync::{Arc, LazyLock};
@@ -37,13 +47,12 @@ use crate::eval::stop::{Outcome, Stop};
 use crate::value::{View, marks_in, secrecy, view};
 use crate::{SECRET, opaque};
 use call::Call;
+pub(crate) use effect::{Effect, FileUse, LookupForm, template_arguments};
 use ruby::RubyFunction;
 
 #[derive(Clone)]
 pub(crate) enum Callee {
     Builtin(&'static Builtin),
-    /// See [`legacy`].
-    Legacy(&'static Builtin),
     Written(Arc<Definition>),
     Ruby(Arc<RubyFunction>),
 }
@@ -52,6 +61,10 @@ pub(crate) struct Builtin {
     name: &'static str,
     arity: RangeInclusive<usize>,
     flow: Flow,
+    effect: Effect,
+    maps: Maps,
+    /// See [`legacy`].
+    is_legacy: bool,
     run: Run,
 }
 
@@ -71,6 +84,14 @@ enum Flow {
     Own,
 }
 
+/// The collections for which a function with [`Flow::Writes`] returns a collection of strings.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Maps {
+    Nothing,
+    Arrays,
+    ArraysAndHashes,
+}
+
 /// For an arity without an upper bound.
 const MANY: usize = usize::MAX;
 
@@ -80,7 +101,30 @@ const fn builtin(
     flow: Flow,
     run: Run,
 ) -> Builtin {
-    Builtin { name, arity, flow, run }
+    Builtin { name, arity, flow, effect: Effect::Pure, maps: Maps::Arrays, is_legacy: false, run }
+}
+
+impl Builtin {
+    const fn with(self, effect: Effect) -> Self {
+        Self { effect, ..self }
+    }
+
+    const fn mapping(self, maps: Maps) -> Self {
+        Self { maps, ..self }
+    }
+
+    const fn legacy(self) -> Self {
+        Self { is_legacy: true, ..self }
+    }
+
+    fn may_return_collection(&self, argument: &Value) -> bool {
+        match view(argument) {
+            _ if self.maps == Maps::Nothing => false,
+            View::Array(_) => true,
+            View::Hash(_) => self.maps == Maps::ArraysAndHashes,
+            _ => opaque::is_any(argument),
+        }
+    }
 }
 
 static CORE: [&[Builtin]; 10] = [
@@ -96,20 +140,17 @@ static CORE: [&[Builtin]; 10] = [
     types::ALL,
 ];
 
-/// Puppet's own functions that run a program, read the clock, or that Strata does not implement.
-const OPAQUE_CORE: [&str; 11] = [
-    "annotate",
-    "digest",
-    "eyaml_lookup_key",
-    "generate",
-    "hocon_data",
-    "json_data",
-    "module_directory",
-    "scanf",
-    "strftime",
-    "tree_each",
-    "yaml_data",
-];
+/// Lists every function that Strata knows, whether or not it runs it.
+fn entries() -> impl Iterator<Item = &'static Builtin> {
+    let lists = CORE.into_iter().chain([unevaluated::CORE, unevaluated::OF_MODULES]);
+    lists.flatten().chain(stdlib::entries())
+}
+
+fn entry(name: &str) -> Option<&'static Builtin> {
+    static BY_NAME: LazyLock<Builtins> =
+        LazyLock::new(|| entries().map(|builtin| (builtin.name, builtin)).collect());
+    BY_NAME.get(stdlib::unqualified(name)).copied()
+}
 
 /// Whether Strata has a function by this name itself.
 pub(crate) fn is_builtin(name: &str) -> bool {
@@ -125,12 +166,6 @@ type Builtins = HashMap<&'static str, &'static Builtin>;
 
 fn by_name(lists: &[&'static [Builtin]]) -> Builtins {
     lists.iter().copied().flatten().map(|builtin| (builtin.name, builtin)).collect()
-}
-
-impl Callee {
-    fn of(builtin: &'static Builtin) -> Self {
-        if legacy::is_legacy(builtin.name) { Self::Legacy(builtin) } else { Self::Builtin(builtin) }
-    }
 }
 
 impl Evaluator<'_> {
@@ -157,11 +192,11 @@ impl Evaluator<'_> {
         }
         let may_raise = matches!(&callee, Callee::Ruby(function) if function.may_raise);
         let result = match callee {
-            Callee::Builtin(builtin) => self.call_builtin(builtin, arguments, block, span)?,
-            Callee::Legacy(builtin) => {
+            Callee::Builtin(builtin) if builtin.is_legacy => {
                 let converted: SmallVec<[_; 4]> = arguments.iter().map(legacy::argument).collect();
                 self.call_builtin(builtin, &converted, block, span)?
             }
+            Callee::Builtin(builtin) => self.call_builtin(builtin, arguments, block, span)?,
             Callee::Written(function) => {
                 return self
                     .call_written(&function.code, arguments, span)
@@ -187,7 +222,7 @@ impl Evaluator<'_> {
         block: Option<&Callable>,
         span: Span,
     ) -> Outcome<Value> {
-        let Builtin { name, arity, flow, run } = builtin;
+        let Builtin { name, arity, flow, run, .. } = builtin;
         if !arity.contains(&arguments.len()) {
             return Err(Stop::error(
                 span,
@@ -210,7 +245,7 @@ impl Evaluator<'_> {
                 let code = block.map_or(Ok(Value::NULL), |block| self.identity_of_block(block))?;
                 let inputs: SmallVec<[_; 4]> = arguments.iter().chain([&code]).collect();
                 let is_string = *flow == Flow::Writes
-                    && !arguments.first().is_some_and(|it| may_return_collection(name, it));
+                    && !arguments.first().is_some_and(|it| builtin.may_return_collection(it));
                 let derive = if is_string { opaque::derived_string } else { opaque::derived };
                 Ok(derive(name, &inputs).at(Origin::NONE))
             }
@@ -232,19 +267,22 @@ impl Evaluator<'_> {
     fn find_function(&mut self, key: Key) -> Outcome<Option<Callee>> {
         let name = key.as_str().unwrap_or_default();
         if let Some(core) = core_function(name) {
-            return Ok(Some(Callee::of(core)));
+            return Ok(Some(Callee::Builtin(core)));
         }
-        if OPAQUE_CORE.contains(&name) {
+        if let Some(core) = unevaluated::CORE.iter().find(|it| it.name == name) {
             let code = opaque::value(&format!("Strata does not run `{name}`"), &[]);
-            let function =
-                if name == "generate" { RubyFunction::program } else { RubyFunction::pure };
+            let function = if core.effect == Effect::RunsProgram {
+                RubyFunction::program
+            } else {
+                RubyFunction::pure
+            };
             return Ok(Some(Callee::Ruby(function(code).into())));
         }
         if let Some(written) = self.environment.function(key, &mut self.log.reads)? {
             return Ok(Some(Callee::Written(written)));
         }
         if let Some(builtin) = self.stdlib_function(name) {
-            return Ok(Some(Callee::of(builtin)));
+            return Ok(Some(Callee::Builtin(builtin)));
         }
         if let Some(function) = self.environment.ruby_function(key, &mut self.log.reads)? {
             return Ok(Some(Callee::Ruby(function)));
@@ -266,12 +304,13 @@ fn is_check(name: &str) -> bool {
     last.starts_with("validate") || last.starts_with("assert")
 }
 
-/// Many functions of strings take a collection too, and then return one.
-fn may_return_collection(function: &str, argument: &Value) -> bool {
-    match view(argument) {
-        _ if function == "join" => false,
-        View::Array(_) => true,
-        View::Hash(_) => matches!(function, "upcase" | "downcase"),
-        _ => opaque::is_any(argument),
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn each_function_has_one_entry() {
+        let mut names = hashbrown::HashSet::new();
+        for entry in super::entries() {
+            assert!(names.insert(entry.name), "`{}` has two entries", entry.name);
+        }
     }
 }

@@ -5,6 +5,7 @@ use rand_mt::Mt;
 use sha1::Sha1;
 use strata_value::Value;
 
+use super::Effect::ReadsFacts;
 use super::Flow::{Reads, Writes};
 use super::collections::{dig, like_subject, variable_along};
 use super::iteration::items;
@@ -17,14 +18,20 @@ use crate::value::text::ruby;
 use crate::value::{View, flattened, integer, secrecy};
 
 pub(super) const CORE: &[Builtin] =
-    &[builtin("fqdn_rand", 1..=MANY, Reads, |call| with_fqdn(call, fqdn_rand))];
+    &[builtin("fqdn_rand", 1..=MANY, Reads, |call| with_fqdn(call, fqdn_rand))
+        .with(ReadsFacts(FQDN))];
 
 pub(super) const STDLIB: &[Builtin] = &[
-    builtin("fqdn_rand_string", 1..=MANY, Writes, |call| with_fqdn(call, fqdn_rand_string)),
-    builtin("fqdn_rotate", 1..=MANY, Reads, |call| with_fqdn(call, fqdn_rotate)),
-    builtin("fqdn_uuid", 1..=1, Writes, fqdn_uuid),
+    builtin("fqdn_rand_string", 1..=MANY, Writes, |call| with_fqdn(call, fqdn_rand_string))
+        .with(ReadsFacts(FQDN)),
+    builtin("fqdn_rotate", 1..=MANY, Reads, |call| with_fqdn(call, fqdn_rotate))
+        .with(ReadsFacts(FQDN)),
+    builtin("fqdn_uuid", 1..=1, Writes, fqdn_uuid).legacy(),
     builtin("seeded_rand", 2..=2, Reads, |call| Ok(integer(below(limit(call)?, call.string(1)?)))),
 ];
+
+/// Older versions of Puppet read the legacy fact.
+const FQDN: &[&str] = &["networking.fqdn", "fqdn"];
 
 /// Seeding the generator fills 624 words.
 const STEPS_OF_A_SEED: usize = 100;

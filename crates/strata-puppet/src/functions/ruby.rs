@@ -6,41 +6,22 @@
 
 use std::sync::Arc;
 
-use strata_diagnostics::{SourceFile, Span};
+use strata_diagnostics::Span;
 use strata_files::escape_glob;
 use strata_value::{Key, Value};
 
-use super::mentions::Mentions;
-use crate::ast::Callable;
+use super::mentions::{Mentions, Reach};
+use crate::ast::{Callable, Place};
 use crate::environment::{Environment, Loaded, Reads};
 use crate::eval::Evaluator;
 use crate::eval::scopes::{ScopeId, TOP};
 use crate::eval::stop::{Exit, Outcome};
 use crate::limits::MAX_FILE_BYTES;
-use crate::{Language, Part, Question, opaque, value};
-
-const READS_SCOPE: [&str; 6] =
-    ["lookupvar", "scope[", "self[", "closure_scope", "scope_param", "hiera"];
-
-const DECLARES: [&str; 9] = [
-    "create_resources",
-    "ensure_resource",
-    "evaluate_classes",
-    "function_include",
-    "call_function('include",
-    "call_function(\"include",
-    "call_function(:include",
-    "call_function('contain",
-    "call_function('require",
-];
-
-/// These declare only resources that have no code.
-const DECLARES_PLAINLY: [&str; 2] = ["ensure_packages", "add_resource"];
+use crate::{Language, Question, opaque, value};
 
 pub(crate) struct RubyFunction {
     /// Its text is an opaque value with the reason, and the identity of the code.
     pub(super) mentions: Arc<Mentions>,
-    may_declare: bool,
     /// Whether its code can make the host fail on purpose.
     pub(super) may_raise: bool,
     /// The top-scope variables that it may set.
@@ -60,20 +41,6 @@ pub fn variables_set_by_ruby(text: &str) -> Vec<String> {
     names
 }
 
-/// Lists the keys that Ruby or ERB looks up. Returns `None` if it computes one.
-pub(super) fn keys_in(text: &str, language: Language) -> Option<Vec<String>> {
-    if !["hiera", "lookup'", "lookup\"", ":lookup", "function_lookup"]
-        .iter()
-        .any(|word| text.contains(word))
-    {
-        return Some(Vec::new());
-    }
-    let found = crate::read(&SourceFile::without_place("", text.into()), language).ok()?;
-    let literal =
-        |parts: &[Part]| if let [Part::Literal(key)] = parts { Some(key.clone()) } else { None };
-    found.lookups.iter().map(|lookup| literal(lookup.key.parts())).collect()
-}
-
 /// Matches `scope[…] =` and `scope[…] ||=`, but not `==` or `=~`.
 fn assigns_to_scope(line: &str) -> bool {
     let Some((_, rest)) = line.split_once("scope[") else { return false };
@@ -90,7 +57,7 @@ fn without_comments(text: &str) -> String {
 impl RubyFunction {
     pub(super) fn pure(code: Value) -> Self {
         let mentions = Arc::new(Mentions { text: Some(code), ..Mentions::default() });
-        Self { mentions, may_declare: false, may_raise: false, sets: Vec::new() }
+        Self { mentions, may_raise: false, sets: Vec::new() }
     }
 
     /// A function that runs the program which its arguments name.
@@ -105,36 +72,29 @@ impl RubyFunction {
 
     /// A function whose text is not there.
     pub(super) fn unseen(code: Value) -> Self {
-        Self { may_declare: true, ..Self::pure(code) }
+        let mentions =
+            Mentions { text: Some(code.clone()), may_change_catalog: true, ..Mentions::default() };
+        Self { mentions: Arc::new(mentions), ..Self::pure(code) }
     }
 
     /// `identity` is that of all Ruby in its module.
     fn read(text: &str, identity: Value, helpers: impl FnOnce() -> Vec<String>) -> Self {
         let code = without_comments(text);
-        let has_any = |words: &[&str]| words.iter().any(|word| code.contains(word));
-        let keys = keys_in(text, Language::Ruby);
-        let mut mentions = Mentions {
-            text: Some(identity),
-            reads_everything: has_any(&READS_SCOPE),
-            may_read_any_key: keys.is_none(),
-            may_run_any_code: has_any(&DECLARES),
-            keys: keys.unwrap_or_default(),
-            ..Mentions::default()
-        };
-        mentions.add_ruby_calls(&code);
-        mentions.add_ruby_reads(&code);
+        let mut mentions = Mentions { text: Some(identity), ..Mentions::default() };
+        mentions.add_ruby(text, Language::Ruby);
+        mentions.add_disk_reads(&code);
         // A helper may do the work.
         if code.contains("PuppetX") || code.contains("puppet_x") {
             for helper in helpers() {
-                mentions.keys.extend(keys_in(&helper, Language::Ruby).unwrap_or_default());
-                mentions.add_ruby_calls(&without_comments(&helper));
-                mentions.add_ruby_reads(&without_comments(&helper));
+                mentions.add_ruby(&helper, Language::Ruby);
+                mentions.add_disk_reads(&without_comments(&helper));
             }
         }
+        // A function may see the top scope or that of its caller, so a short name is ambiguous.
+        mentions.reads_everything |= mentions.variables.iter().any(|it| it.place == Place::Nearest);
         Self {
             mentions: Arc::new(mentions),
-            may_declare: has_any(&DECLARES) || has_any(&DECLARES_PLAINLY),
-            may_raise: has_any(&["raise", "fail"]),
+            may_raise: code.contains("raise") || code.contains("fail"),
             sets: variables_set_by_ruby(text).iter().map(|it| Key::new(it)).collect(),
         }
     }
@@ -213,14 +173,23 @@ impl Evaluator<'_> {
                 }
             });
         }
-        if function.may_declare {
-            self.add_wide_gap(result.clone(), span);
-        }
-        self.add_blind_spots(&reach, &result, span);
+        self.add_effects_of_ruby(&reach, &result, span);
         if reach.visited.iter().any(|it| !it.disk_reads.is_empty()) {
             self.log.unseen_paths.extend_from_slice(arguments);
         }
         Ok(result)
+    }
+
+    /// Notes what a function or a template may have declared, and its blind spots.
+    pub(super) fn add_effects_of_ruby(&mut self, reach: &Reach, result: &Value, span: Span) {
+        let declares_code = reach.visited.iter().any(|it| it.may_declare_code);
+        if declares_code || reach.visited.iter().any(|it| it.may_change_catalog) {
+            self.add_wide_gap(result.clone(), span);
+        }
+        if declares_code {
+            self.add_unseen_code(result.clone(), span);
+        }
+        self.add_blind_spots(reach, result, span);
     }
 
     /// Returns a value that changes whenever the result of a lookup in Ruby may.

@@ -8,13 +8,15 @@ use sha2::{Digest, Sha256};
 use strata_value::Value;
 
 use super::Flow::Writes;
-use super::{Builtin, Call, MANY, builtin, sprintf};
+use super::{Builtin, Call, MANY, Maps, builtin, sprintf};
 use crate::eval::stop::{Outcome, Stop};
 use crate::value::{self, View, flattened, key_value, text_of, view};
 
 pub(super) const ALL: &[Builtin] = &[
-    builtin("downcase", 1..=1, Writes, |call| changed(call, str::to_lowercase)),
-    builtin("upcase", 1..=1, Writes, |call| changed(call, str::to_uppercase)),
+    builtin("downcase", 1..=1, Writes, |call| changed(call, str::to_lowercase))
+        .mapping(Maps::ArraysAndHashes),
+    builtin("upcase", 1..=1, Writes, |call| changed(call, str::to_uppercase))
+        .mapping(Maps::ArraysAndHashes),
     builtin("capitalize", 1..=1, Writes, |call| changed(call, capitalized)),
     builtin("camelcase", 1..=1, Writes, |call| {
         changed(call, |it| it.split('_').map(capitalized).collect())

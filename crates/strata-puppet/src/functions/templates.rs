@@ -6,6 +6,8 @@ use strata_diagnostics::SourceFile;
 use strata_files::path;
 use strata_value::{Key, Map, Origin, Value};
 
+use super::Effect::{ReadsFile, RendersText};
+use super::FileUse::{Plain, Rendered};
 use super::Flow::{Names, Own};
 use super::erb::{ErbFile, render};
 use super::{Builtin, Call, MANY, builtin};
@@ -15,17 +17,19 @@ use crate::eval::stop::{Outcome, Stop};
 use crate::limits::MAX_FILE_BYTES;
 use crate::value::text::{Text, shown};
 use crate::value::{View, flattened, secrecy, text_of, view};
-use crate::{SECRET, opaque};
+use crate::{Language, SECRET, opaque};
 
 pub(super) const ALL: &[Builtin] = &[
-    builtin("epp", 1..=2, Own, epp),
-    builtin("inline_epp", 1..=2, Own, inline_epp),
-    builtin("template", 1..=MANY, Own, template),
-    builtin("inline_template", 1..=MANY, Own, inline_template),
-    builtin("file", 1..=MANY, Own, file),
-    builtin("binary_file", 1..=1, Own, binary_file),
-    builtin("find_file", 1..=MANY, Names, |call| find(call, "files")),
-    builtin("find_template", 1..=MANY, Names, |call| find(call, "templates")),
+    builtin("epp", 1..=2, Own, epp).with(ReadsFile(Rendered(Language::Epp))),
+    builtin("inline_epp", 1..=2, Own, inline_epp).with(RendersText(Language::Epp)),
+    builtin("template", 1..=MANY, Own, template).with(ReadsFile(Rendered(Language::Erb))),
+    builtin("inline_template", 1..=MANY, Own, inline_template).with(RendersText(Language::Erb)),
+    builtin("file", 1..=MANY, Own, file).with(ReadsFile(Plain("files"))),
+    builtin("binary_file", 1..=1, Own, binary_file).with(ReadsFile(Plain("files"))),
+    builtin("find_file", 1..=MANY, Names, |call| find(call, "files"))
+        .with(ReadsFile(Plain("files"))),
+    builtin("find_template", 1..=MANY, Names, |call| find(call, "templates"))
+        .with(ReadsFile(Plain("templates"))),
 ];
 
 /// What a name such as `web/site.conf` leads to.

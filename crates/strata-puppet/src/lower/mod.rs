@@ -13,6 +13,7 @@ use crate::ast::{
     Arm, Arrow, Call, Callable, Choice, Collector, Declaration, Expr, Form, Manifest, Operator,
     Setting, Variable, WrittenType,
 };
+use crate::functions::Effect;
 use crate::tree::{Expr as Node, Kind};
 use crate::{Language, parser, validate, value};
 use constants::string;
@@ -179,11 +180,15 @@ impl Lowering<'_> {
         let (name, start) = if callee.kind == Kind::Name { (callee.name(), 1) } else { ("new", 0) };
         let mut arguments = self.all(&node.children[start..end]);
         // `$facts.dig('os', …)` and `$facts.get('os.family')` read only that fact.
-        if matches!(name, "dig" | "get")
+        if let Some(effect @ (Effect::Digs | Effect::DigsDotted)) = Effect::of(name)
             && let Some(key) = node.children[start..end].get(1).and_then(|it| it.string())
             && let Some(variable) = path_start(&mut arguments[0], 0)
         {
-            let first = if name == "get" { key.split('.').next().unwrap_or(key) } else { key };
+            let first = if effect == Effect::DigsDotted {
+                key.split('.').next().unwrap_or(key)
+            } else {
+                key
+            };
             if first.starts_with(|it: char| it.is_ascii_alphabetic())
                 && first.bytes().all(crate::lexer::is_word)
             {

@@ -12,7 +12,7 @@ use crate::tree::{Expr, Kind};
 /// `list <<item` looks like a heredoc until the search for its end fails. This limits such searches.
 const MAX_FALSE_HEREDOCS: u32 = 32;
 
-pub(super) fn tokenize(text: &str) -> Result<Vec<Expr<'_>>> {
+pub(crate) fn tokenize(text: &str) -> Result<Vec<Expr<'_>>> {
     let at = text.len() - text.trim_start_matches('\u{feff}').len();
     let mut lexer = Lexer { text, at, ..Lexer::default() };
     let mut tokens = Vec::new();

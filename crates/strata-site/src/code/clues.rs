@@ -60,8 +60,7 @@ pub(super) fn strings(text: &str) -> impl Iterator<Item = &str> {
 
 /// Lists the ends of the paths that code may read without Hiera, such as `/data/users.yaml`.
 pub(super) fn loaded_files(text: &str) -> Vec<String> {
-    const READERS: [&str; 5] = ["loadyaml", "loadjson", "parseyaml", "parsejson", "YAML."];
-    if !READERS.iter().any(|reader| text.contains(reader)) {
+    if !strata_puppet::clues::may_load_data(text) && !text.contains("YAML.") {
         return Vec::new();
     }
     let ends = strings(text).filter_map(|path| {

@@ -50,7 +50,7 @@ impl CodeFile {
             // Such a file cannot be parsed, but its words tell which keys it may read.
             let text = lossy(bytes);
             let is_code = self.place.directory == "plans" || text.contains("<%");
-            if is_code && (text.contains("lookup") || text.contains("hiera")) {
+            if is_code && strata_puppet::clues::may_look_up(&text) {
                 self.unparsed = Some(Unparsed::new(&register(tree, path, &text)));
             }
             return;

@@ -116,7 +116,7 @@ impl Unseen {
     }
 
     fn add(&mut self, path: String, text: &str) {
-        if text.contains("lookup") || text.contains("hiera") {
+        if strata_puppet::clues::may_look_up(text) {
             self.files.push((path, words(text).map(str::to_owned).collect()));
         }
     }

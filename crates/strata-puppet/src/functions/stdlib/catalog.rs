@@ -6,6 +6,11 @@ use strata_value::{Key, Value};
 use crate::eval::collectors::reference_text;
 use crate::eval::declarations::{Attributes, Statement};
 use crate::eval::stop::{Outcome, Stop};
+use crate::functions::Effect::{
+    ChangesCatalog, DeclaresHash, DeclaresTitles, ReadsCatalog, ReadsFacts, ReadsFile,
+    ReadsNamedFact, TestsFunction,
+};
+use crate::functions::FileUse::Metadata;
 use crate::functions::Flow::{Names, Own, Reads};
 use crate::functions::catalog::{instances, nothing};
 use crate::functions::collections::{dig, dotted, variable_along};
@@ -16,17 +21,21 @@ use crate::value::text::{Text, ruby, shown};
 use crate::value::{self, View, flattened, is_undef, reference, text_of, view};
 
 pub(super) const ALL: &[Builtin] = &[
-    builtin("ensure_resource", 2..=3, Own, ensure_resource),
-    builtin("ensure_resources", 2..=3, Own, ensure_resources),
-    builtin("ensure_packages", 1..=2, Own, ensure_packages),
-    builtin("defined_with_params", 1..=2, Own, defined_with_params),
-    builtin("getparam", 2..=2, Reads, getparam),
+    builtin("ensure_resource", 2..=3, Own, ensure_resource).with(DeclaresTitles),
+    builtin("ensure_resources", 2..=3, Own, ensure_resources).with(DeclaresHash),
+    builtin("ensure_packages", 1..=2, Own, ensure_packages).with(ChangesCatalog),
+    builtin("defined_with_params", 1..=2, Own, defined_with_params).with(ReadsCatalog),
+    builtin("getparam", 2..=2, Reads, getparam).with(ReadsCatalog),
     builtin("assert_private", 0..=1, Own, assert_private),
     builtin("deprecation", 2..=MANY, Own, deprecation),
-    builtin("fact", 1..=1, Names, |call| fact(call, &dotted(call, call.string(0)?)?)),
-    builtin("has_interface_with", 1..=2, Reads, has_interface_with),
-    builtin("has_function", 1..=1, Names, has_function),
-    builtin("load_module_metadata", 1..=2, Names, load_module_metadata),
+    builtin("fact", 1..=1, Names, |call| fact(call, &dotted(call, call.string(0)?)?))
+        .with(ReadsNamedFact),
+    builtin("has_interface_with", 1..=2, Reads, has_interface_with)
+        .with(ReadsFacts(&["networking"])),
+    builtin("has_function", 1..=1, Names, has_function).with(TestsFunction),
+    builtin("load_module_metadata", 1..=2, Names, load_module_metadata)
+        .with(ReadsFile(Metadata))
+        .legacy(),
 ];
 
 fn optional_attributes(call: &mut Call<'_, '_>, hash: &Value) -> Outcome<Attributes> {

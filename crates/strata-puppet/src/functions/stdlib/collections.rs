@@ -5,6 +5,7 @@ use strata_value::{Entry, Map, Value};
 
 use crate::eval::access::index;
 use crate::eval::stop::{Outcome, Stop};
+use crate::functions::Effect::JoinsLists;
 use crate::functions::Flow::{Moves, Own, Reads};
 use crate::functions::collections::{distinct, like_subject, merge_sort};
 use crate::functions::iteration::{
@@ -18,35 +19,39 @@ use crate::value::text::ruby;
 use crate::value::{self, View, flattened, integer, is_undef, key_value, secrecy, text_of, view};
 
 pub(super) const ALL: &[Builtin] = &[
-    builtin("pick", 0..=MANY, Own, |call| pick(call, false)),
-    builtin("pick_default", 1..=MANY, Own, |call| pick(call, true)),
+    builtin("pick", 0..=MANY, Own, |call| pick(call, false)).legacy(),
+    builtin("pick_default", 1..=MANY, Own, |call| pick(call, true)).legacy(),
     builtin("merge", 1..=MANY, Own, merge),
-    builtin("deep_merge", 2..=MANY, Moves, deep_merge),
-    builtin("concat", 2..=MANY, Own, concat),
-    builtin("any2array", 0..=MANY, Own, any2array),
-    builtin("member", 2..=2, Reads, member),
-    builtin("count", 1..=2, Reads, count),
-    builtin("delete", 2..=2, Moves, delete),
-    builtin("delete_at", 2..=2, Moves, delete_at),
-    builtin("delete_regex", 2..=2, Reads, delete_regex),
+    builtin("deep_merge", 2..=MANY, Moves, deep_merge).legacy(),
+    builtin("concat", 2..=MANY, Own, concat).with(JoinsLists).legacy(),
+    builtin("any2array", 0..=MANY, Own, any2array).legacy(),
+    builtin("member", 2..=2, Reads, member).legacy(),
+    builtin("count", 1..=2, Reads, count).legacy(),
+    builtin("delete", 2..=2, Moves, delete).legacy(),
+    builtin("delete_at", 2..=2, Moves, delete_at).legacy(),
+    builtin("delete_regex", 2..=2, Reads, delete_regex).legacy(),
     builtin("delete_values", 2..=2, Reads, |call| {
         Ok(without(call.hash(0)?, |it| ruby_equals(&it.value, call.get(1))))
-    }),
-    builtin("delete_undef_values", 1..=1, Moves, delete_undef_values),
-    builtin("union", 2..=MANY, Reads, union),
+    })
+    .legacy(),
+    builtin("delete_undef_values", 1..=1, Moves, delete_undef_values).legacy(),
+    builtin("union", 2..=MANY, Reads, union).with(JoinsLists).legacy(),
     builtin("intersection", 2..=2, Reads, |call| {
         shared(call, true).map(|it| Value::list(distinct(it)))
-    }),
-    builtin("difference", 2..=2, Reads, |call| shared(call, false).map(Value::list)),
-    builtin("grep", 2..=2, Reads, |call| grep(call, true)),
-    builtin("reject", 2..=2, Reads, |call| grep(call, false)),
-    builtin("prefix", 1..=2, Reads, |call| affixed(call, |text, affix| [affix, text].concat())),
-    builtin("suffix", 1..=2, Reads, |call| affixed(call, |text, affix| [text, affix].concat())),
-    builtin("reverse", 1..=1, Moves, reverse),
-    builtin("zip", 2..=3, Moves, zip),
-    builtin("values_at", 2..=MANY, Moves, values_at),
+    })
+    .legacy(),
+    builtin("difference", 2..=2, Reads, |call| shared(call, false).map(Value::list)).legacy(),
+    builtin("grep", 2..=2, Reads, |call| grep(call, true)).legacy(),
+    builtin("reject", 2..=2, Reads, |call| grep(call, false)).legacy(),
+    builtin("prefix", 1..=2, Reads, |call| affixed(call, |text, affix| [affix, text].concat()))
+        .legacy(),
+    builtin("suffix", 1..=2, Reads, |call| affixed(call, |text, affix| [text, affix].concat()))
+        .legacy(),
+    builtin("reverse", 1..=1, Moves, reverse).legacy(),
+    builtin("zip", 2..=3, Moves, zip).legacy(),
+    builtin("values_at", 2..=MANY, Moves, values_at).legacy(),
     builtin("nested_values", 1..=1, Moves, nested_values),
-    builtin("range", 1..=3, Reads, range),
+    builtin("range", 1..=3, Reads, range).legacy(),
     builtin("sort_by", 1..=1, Moves, sort_by),
 ];
 

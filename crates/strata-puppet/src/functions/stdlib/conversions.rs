@@ -11,16 +11,18 @@ use crate::value::text::ruby;
 use crate::value::{View, flattened};
 
 pub(super) const ALL: &[Builtin] = &[
-    builtin("str2bool", 1..=MANY, Reads, |call| str2bool(call).map(Value::bool)),
-    builtin("bool2num", 1..=MANY, Reads, |call| str2bool(call).map(|it| Value::int(it.into()))),
+    builtin("str2bool", 1..=MANY, Reads, |call| str2bool(call).map(Value::bool)).legacy(),
+    builtin("bool2num", 1..=MANY, Reads, |call| str2bool(call).map(|it| Value::int(it.into())))
+        .legacy(),
     builtin("num2bool", 1..=1, Reads, |call| {
         num2bool(call).map(Value::bool).ok_or_else(|| call.wrong(0, "a number"))
-    }),
-    builtin("any2bool", 1..=MANY, Reads, any2bool),
-    builtin("bool2str", 1..=3, Writes, bool2str),
-    builtin("to_bytes", 1..=1, Reads, to_bytes),
-    builtin("clamp", 1..=3, Reads, clamp),
-    builtin("convert_base", 2..=2, Writes, convert_base),
+    })
+    .legacy(),
+    builtin("any2bool", 1..=MANY, Reads, any2bool).legacy(),
+    builtin("bool2str", 1..=3, Writes, bool2str).legacy(),
+    builtin("to_bytes", 1..=1, Reads, to_bytes).legacy(),
+    builtin("clamp", 1..=3, Reads, clamp).legacy(),
+    builtin("convert_base", 2..=2, Writes, convert_base).legacy(),
     builtin("is_a", 2..=2, Own, is_a),
     builtin("type_of", 1..=1, Reads, |call| type_of(call, "detailed")),
     builtin("validate_legacy", 3..=MANY, Own, validate_legacy),

@@ -8,6 +8,7 @@ use strata_diagnostics::SourceFile;
 use strata_value::Value;
 
 use crate::eval::stop::{Outcome, Stop};
+use crate::functions::Effect::ParsesData;
 use crate::functions::Flow::{Reads, Writes};
 use crate::functions::iteration::without;
 use crate::functions::{Builtin, Call, builtin};
@@ -15,8 +16,8 @@ use crate::value::text::ruby;
 use crate::value::{self, View, is_undef, key_value, view};
 
 pub(super) const ALL: &[Builtin] = &[
-    builtin("parsejson", 1..=2, Reads, |call| parsed(call, parse)),
-    builtin("parseyaml", 1..=2, Reads, |call| parsed(call, parse_yaml)),
+    builtin("parsejson", 1..=2, Reads, |call| parsed(call, parse)).with(ParsesData).legacy(),
+    builtin("parseyaml", 1..=2, Reads, |call| parsed(call, parse_yaml)).with(ParsesData).legacy(),
     builtin("to_json", 1..=1, Writes, |call| written(call.get(0), None).map(Value::string)),
     builtin("to_json_pretty", 1..=3, Writes, to_json_pretty),
     builtin("to_yaml", 1..=2, Writes, super::yaml::to_yaml),

@@ -37,7 +37,12 @@ pub(super) fn kept_function(name: &str) -> Option<&'static Builtin> {
     BY_NAME.get(unqualified(name)).copied()
 }
 
-fn unqualified(name: &str) -> &str {
+/// Lists the functions of all versions.
+pub(super) fn entries() -> impl Iterator<Item = &'static Builtin> {
+    KEPT.into_iter().flatten().chain(validation::REMOVED_IN_9)
+}
+
+pub(super) fn unqualified(name: &str) -> &str {
     name.strip_prefix("stdlib::").unwrap_or(name)
 }
 

@@ -15,32 +15,34 @@ use crate::value::text::ruby;
 use crate::value::{self, View, flattened, is_undef, key_value, text_of, view};
 
 pub(super) const ALL: &[Builtin] = &[
-    builtin("basename", 1..=2, Writes, basename),
-    builtin("dirname", 1..=1, Writes, dirname),
+    builtin("basename", 1..=2, Writes, basename).legacy(),
+    builtin("dirname", 1..=1, Writes, dirname).legacy(),
     builtin("extname", 1..=1, Writes, extname),
     builtin("start_with", 2..=2, Reads, |call| {
         has_affix(call, |text, affix| text.starts_with(affix))
     }),
     builtin("end_with", 2..=2, Reads, |call| has_affix(call, |text, affix| text.ends_with(affix))),
-    builtin("squeeze", 1..=2, Writes, squeeze),
-    builtin("swapcase", 1..=1, Writes, |call| changed(call, swapped)),
-    builtin("regexpescape", 1..=1, Writes, |call| changed(call, as_pattern)),
+    builtin("squeeze", 1..=2, Writes, squeeze).legacy(),
+    builtin("swapcase", 1..=1, Writes, |call| changed(call, swapped)).legacy(),
+    builtin("regexpescape", 1..=1, Writes, |call| changed(call, as_pattern)).legacy(),
     builtin("uriescape", 1..=1, Writes, |call| {
         if call.evaluator.environment.layout.is_strict {
             return Err(call.error("does not work in Puppet 8"));
         }
         changed(call, as_uri)
-    }),
+    })
+    .legacy(),
     builtin("dos2unix", 1..=1, Writes, |call| {
         Ok(Value::string(call.string(0)?.replace("\r\n", "\n")))
-    }),
-    builtin("unix2dos", 1..=1, Writes, unix2dos),
+    })
+    .legacy(),
+    builtin("unix2dos", 1..=1, Writes, unix2dos).legacy(),
     builtin("shell_escape", 1..=1, Writes, |call| Ok(Value::string(as_word(&ruby(call.get(0)))))),
-    builtin("shell_join", 1..=1, Writes, shell_join),
-    builtin("shell_split", 1..=1, Reads, shell_split),
-    builtin("base64", 2..=3, Writes, base64),
-    builtin("join_keys_to_values", 2..=2, Reads, join_keys_to_values),
-    builtin("enclose_ipv6", 1..=1, Reads, enclose_ipv6),
+    builtin("shell_join", 1..=1, Writes, shell_join).legacy(),
+    builtin("shell_split", 1..=1, Reads, shell_split).legacy(),
+    builtin("base64", 2..=3, Writes, base64).legacy(),
+    builtin("join_keys_to_values", 2..=2, Reads, join_keys_to_values).legacy(),
+    builtin("enclose_ipv6", 1..=1, Reads, enclose_ipv6).legacy(),
 ];
 
 fn last_name(path: &str) -> &str {

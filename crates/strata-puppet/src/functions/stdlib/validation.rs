@@ -20,7 +20,8 @@ pub(super) const REMOVED_IN_9: &[Builtin] = &[
     builtin("is_bool", 1..=1, Moves, |call| is(call, is_bool)),
     builtin("is_string", 1..=1, Moves, |call| {
         is(call, |it| text_of(it).is_some() && !is_canonical_number(it))
-    }),
+    })
+    .legacy(),
     builtin("is_integer", 1..=1, Moves, |call| is(call, is_integer)),
     builtin("is_float", 1..=1, Moves, |call| {
         is(call, |it| is_canonical_number(it) && !is_integer(it))

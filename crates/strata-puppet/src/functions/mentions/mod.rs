@@ -3,6 +3,9 @@
 //! ERB may call a function in Puppet, which renders an EPP template, which looks up a key. Each of them
 //! *mentions* the next. [`Evaluator::reach`] follows all mentions, and collects the texts and the values on its way.
 
+mod calls;
+mod ruby;
+
 use std::sync::Arc;
 
 use arcstr::ArcStr;
@@ -10,16 +13,16 @@ use smallvec::{SmallVec, smallvec};
 use strata_diagnostics::Span;
 use strata_value::{Key, Value};
 
-use super::Callee;
-use super::ruby::keys_in;
 use super::templates::Source;
-use crate::ast::{Call, Callable, Declaration, Definition, DefinitionKind, Expr, Form, Variable};
+use super::{Callee, FileUse};
+use crate::ast::{Callable, Declaration, Definition, DefinitionKind, Expr, Form, Place, Variable};
 use crate::eval::Evaluator;
 use crate::eval::resource_types::{ResourceType, TypeKind};
 use crate::eval::stop::Outcome;
 use crate::eval::tags::Tag;
 use crate::value::{self, View, text_of, view};
-use crate::{Language, opaque};
+use crate::{Language, lexer, opaque};
+use calls::Argument;
 
 /// What the text of one template or function names.
 #[derive(Default)]
@@ -31,11 +34,13 @@ pub(crate) struct Mentions {
     /// Whether it sees only the variables of the node and of the top scope.
     pub is_global: bool,
     pub functions: Vec<Key>,
-    /// Each with the function that reads it: `template`, `epp` or `file`.
-    pub files: Vec<(&'static str, Value)>,
+    pub files: Vec<(FileUse, Value)>,
+    pub inline_templates: Vec<(Language, String)>,
     pub keys: Vec<String>,
-    /// The classes that it includes, or of which it may read any variable.
+    /// The classes that it includes, or whose existence it tests.
     pub classes: Vec<Key>,
+    /// The classes of which it may read any variable.
+    pub scopes: Vec<Key>,
     /// The resource types that it declares.
     pub types: Vec<Key>,
     /// The data types that it writes, which may name aliases.
@@ -46,6 +51,12 @@ pub(crate) struct Mentions {
     pub reads_all_classes: bool,
     /// Whether it reads the names or the tags of the classes so far.
     pub reads_tags: bool,
+    /// Whether it reads the resources so far.
+    pub reads_catalog: bool,
+    /// Whether it may declare classes or instances of defined types.
+    pub may_declare_code: bool,
+    /// Whether it may add or change other resources.
+    pub may_change_catalog: bool,
     /// The lines of Ruby that may read a file.
     pub disk_reads: Vec<Value>,
     pub may_read_any_file: bool,
@@ -66,22 +77,30 @@ impl Mentions {
         opaque::string("", &[&Value::string(text)]).reveal(opaque::UNKNOWN)
     }
 
-    /// Notes a call. `first` is its first argument, if that is a literal string.
-    pub(super) fn add_call(&mut self, name: &str, first: Option<&str>) {
-        let reader = ["template", "epp", "file"].into_iter().find(|it| *it == name);
-        match (reader, first) {
-            (Some(reader), Some(file)) => self.files.push((reader, Value::string(file))),
-            (Some(reader), None) => {
-                self.may_read_any_file = true;
-                self.reads_all_classes |= reader != "file";
+    /// Returns an identity that comments and spacing do not change.
+    fn identity_of_code(text: &str) -> Value {
+        match lexer::tokenize(text, Language::Manifest) {
+            // In a piece of EPP, `#` may be part of the output.
+            Ok(tokens) if !text.contains("%>") && !text.contains("<%") => {
+                let words: Vec<_> = tokens.iter().map(|it| (it.kind, &it.text)).collect();
+                Self::identity_of(&format!("{words:?}"))
             }
-            (None, _) if self.functions.contains(&Key::new(name)) => {}
-            (None, _) => self.functions.push(Key::new(name)),
+            _ => Self::identity_of(text),
         }
     }
 
-    pub(super) const fn add_computed_call(&mut self) {
-        self.reads_everything = true;
+    /// Notes code that may read any variable, resource, key or file.
+    const fn add_unknown_reads(&mut self) {
+        self.reads_all_classes = true;
+        self.reads_catalog = true;
+        self.may_read_any_key = true;
+        self.may_read_any_file = true;
+    }
+
+    /// Notes a call of a function or a class whose name is not known.
+    const fn add_computed_call(&mut self) {
+        self.add_unknown_reads();
+        self.may_declare_code = true;
         self.may_run_any_code = true;
     }
 
@@ -93,7 +112,7 @@ impl Mentions {
 
     fn of_puppet(code: &Callable, text: &str, is_global: bool) -> Self {
         let mut mentions =
-            Self { text: Some(Self::identity_of(text)), is_global, ..Self::default() };
+            Self { text: Some(Self::identity_of_code(text)), is_global, ..Self::default() };
         for default in code.parameters().iter().filter_map(|it| it.default.as_ref()) {
             mentions.add_expression(default);
         }
@@ -114,7 +133,8 @@ impl Mentions {
             Form::Variable(variable) => self.add_variable(variable.clone()),
             Form::Type(written) => self.data_types.push(written.text.clone()),
             Form::Call(call) => {
-                self.add_puppet_call(call);
+                let arguments: Vec<_> = call.arguments.iter().map(Argument::of).collect();
+                self.add_call(call.name.as_str().unwrap_or_default(), &arguments);
                 call.block.iter().for_each(|block| self.add_signature(block));
             }
             Form::Resource(declaration) => self.add_declaration(declaration),
@@ -124,6 +144,7 @@ impl Mentions {
     }
 
     fn add_declaration(&mut self, declaration: &Declaration) {
+        self.may_change_catalog = true;
         match literal(&declaration.ty) {
             Some("class") => {
                 declaration.bodies.iter().for_each(|(title, _)| self.add_class(literal(title)));
@@ -143,57 +164,24 @@ impl Mentions {
     }
 
     /// Takes the start of the name of a variable, such as `web::params::`.
-    pub(super) fn add_computed_variable(&mut self, start: &str) {
+    fn add_computed_variable(&mut self, start: &str) {
         match start.trim_start_matches("::").rsplit_once("::") {
-            Some((class, _)) => self.add_class(Some(class)),
+            Some((class, _)) => self.scopes.push(Key::new(&class.to_ascii_lowercase())),
             None => self.reads_all_classes = true,
         }
     }
 
-    fn add_puppet_call(&mut self, call: &Call) {
-        let first = call.arguments.first().and_then(literal);
-        match (call.name.as_str().unwrap_or_default(), first) {
-            ("lookup" | "hiera" | "hiera_array" | "hiera_hash", Some(key)) => {
-                self.keys.push(key.to_owned());
-            }
-            ("lookup" | "hiera" | "hiera_array" | "hiera_hash", None) => {
-                self.may_read_any_key = true;
-            }
-            ("include" | "contain" | "require", _) => {
-                call.arguments.iter().for_each(|it| self.add_class(literal(it)));
-            }
-            ("create_resources" | "ensure_resource" | "ensure_resources", Some(ty))
-                if ty != "class" =>
-            {
-                self.types.push(Key::new(ty));
-            }
-            ("inline_template", Some(text)) => self.add_erb(text),
-            // A text in a variable is an input already. It is taken to read only variables.
-            ("inline_template" | "inline_epp", _) => {
-                self.reads_everything = true;
-                self.keys
-                    .extend(first.and_then(|it| keys_in(it, Language::Epp)).unwrap_or_default());
-            }
-            ("getvar", Some(name)) => {
-                self.add_variable(Variable::named(name.split('.').next().unwrap_or(name)));
-            }
-            ("getvar", None) => {
-                self.add_computed_variable(call.arguments.first().map_or("", literal_start));
-            }
-            ("fact", _) => self.reads_everything = true,
-            ("hiera_include" | "create_resources" | "call", _) => self.add_computed_call(),
-            (name, _) => self.add_call(name, first),
+    /// Notes all variables of the scope that would have the one with this name.
+    fn add_scope_of(&mut self, name: &str) {
+        match Variable::named(name).place {
+            Place::Class(class) => self.scopes.push(class),
+            Place::Nearest | Place::Top => self.reads_everything = true,
         }
     }
 }
 
 fn literal(expr: &Expr) -> Option<&str> {
     expr.literal_text().map(ArcStr::as_str)
-}
-
-fn literal_start(expr: &Expr) -> &str {
-    let start = if let Form::Interpolated(parts) = &expr.kind { parts.first() } else { Some(expr) };
-    start.and_then(literal).unwrap_or_default()
 }
 
 impl Evaluator<'_> {
@@ -226,8 +214,11 @@ impl Evaluator<'_> {
                     _ => {}
                 }
             }
-            for (reader, name) in &mentions.files {
-                self.add_file(reader, name, &mut reach)?;
+            for (usage, name) in &mentions.files {
+                self.add_file(*usage, name, &mut reach)?;
+            }
+            for (language, text) in &mentions.inline_templates {
+                reach.add(self.mentions_of_text(*language, text, mentions.is_global));
             }
         }
         Ok(reach)
@@ -289,7 +280,13 @@ impl Evaluator<'_> {
         if mentions.reads_all_classes {
             inputs.extend([self.whole_scope(), self.variables_of_classes()]);
         }
-        if mentions.reads_tags {
+        for scope in mentions.scopes.iter().filter_map(|class| self.scopes.of_classes.get(class)) {
+            inputs.push(self.variables_from(*scope));
+        }
+        if mentions.reads_catalog {
+            inputs.push(self.resources_so_far());
+        }
+        if mentions.reads_tags || mentions.reads_catalog {
             inputs.push(self.tags_so_far());
         }
         self.log.unseen_paths.extend_from_slice(&mentions.disk_reads);
@@ -300,6 +297,19 @@ impl Evaluator<'_> {
         scopes.sort_unstable();
         let bindings = scopes.into_iter().flat_map(|scope| &self.scopes.all[*scope].variables);
         value::array(bindings.flat_map(|it| [it.name.to_value(), it.value.clone()]))
+    }
+
+    /// Stands for all resources and their attributes.
+    fn resources_so_far(&self) -> Value {
+        let mut all = Vec::new();
+        for resource in &self.resources.all {
+            all.push(resource.as_value());
+            all.extend(resource.others.clone());
+            for attribute in &resource.attributes {
+                all.extend([attribute.name.to_value(), attribute.value.clone()]);
+            }
+        }
+        opaque::string("", &[&Value::list(all)]).reveal(opaque::UNKNOWN)
     }
 
     /// Lists each class and the running instance, with the tags that code has given it.
@@ -326,11 +336,15 @@ impl Evaluator<'_> {
         value
     }
 
-    fn add_file(&mut self, reader: &str, name: &Value, reach: &mut Reach) -> Outcome<()> {
+    fn add_file(&mut self, usage: FileUse, name: &Value, reach: &mut Reach) -> Outcome<()> {
         let text = text_of(name).map_or("", ArcStr::as_str);
-        let kind = if reader == "file" { "files" } else { "templates" };
+        let kind = match usage {
+            FileUse::Plain(directory) => directory,
+            FileUse::Rendered(_) => "templates",
+            FileUse::Metadata => return self.add_metadata(text, reach),
+        };
         let mut found = self.source(kind, name, text)?;
-        if reader == "epp" && matches!(found, Source::Missing) {
+        if usage == FileUse::Rendered(Language::Epp) && matches!(found, Source::Missing) {
             found = self.source(kind, name, &format!("{text}.epp"))?;
         }
         let file = match found {
@@ -344,15 +358,44 @@ impl Evaluator<'_> {
         let environment = self.environment;
         let id = Key::new(file.name());
         reach.inputs.push(environment.identities.get(id, || Mentions::identity_of(file.text())));
-        if reader == "template" {
+        if usage == FileUse::Rendered(Language::Erb) {
             reach.add(environment.mentions.get(id, || Arc::new(Mentions::of_erb(file.text()))));
-        } else if reader == "epp"
+        } else if usage == FileUse::Rendered(Language::Epp)
             && let Ok(code) = environment.template(id, || Arc::clone(&file))
         {
             let read = || Arc::new(Mentions::of_puppet(&code, "", true));
             reach.add(environment.mentions.get(Key::new(&format!("epp\0{id}")), read));
         }
         Ok(())
+    }
+
+    fn add_metadata(&mut self, module: &str, reach: &mut Reach) -> Outcome<()> {
+        let reads = &mut self.log.reads;
+        if let Some(directory) = self.environment.module(module, reads)
+            && let Some(file) =
+                self.environment.text(&format!("{directory}/metadata.json"), reads)?
+        {
+            reach.inputs.push(Mentions::identity_of(file.text()));
+        }
+        Ok(())
+    }
+
+    /// Reads an inline template, which sees the variables of the code that renders it.
+    fn mentions_of_text(&self, language: Language, text: &str, is_global: bool) -> Arc<Mentions> {
+        let environment = self.environment;
+        environment.mentions.get(Key::new(&format!("{language:?} {is_global}\0{text}")), || {
+            if language == Language::Erb {
+                return Arc::new(Mentions { is_global, ..Mentions::of_erb(text) });
+            }
+            let add = || environment.sources.add("(inline template)", text.into());
+            if let Ok(code) = environment.template(Key::new(&format!("\0{text}")), add) {
+                return Arc::new(Mentions::of_puppet(&code, "", is_global));
+            }
+            // The reader of Ruby does not decode all escapes, so the real text may be valid.
+            let mut mentions = Mentions::default();
+            mentions.add_unknown_reads();
+            Arc::new(mentions)
+        })
     }
 
     fn mentions_of(&self, definition: &Definition) -> Arc<Mentions> {
