@@ -27,6 +27,12 @@ fn a_diff_names_each_resource_that_changes_in_puppet() {
 }
 
 #[test]
+fn every_kind_of_diff_earns_its_all_clear() {
+    let probe = format!("git --version; command -v puppet; command -v tofu; {OFFLINE} true");
+    law(&probe, OFFLINE, "verdict.py", 12);
+}
+
+#[test]
 fn an_edit_of_yaml_changes_one_thing() {
     law("ruby --version", "", "edit_yaml.py", 50);
 }

@@ -1,0 +1,88 @@
+"""Asks the reference what each host of a site in verdict-sites gets. A judge may change the copy that it is given.
+
+Unlike `strata diff`, the judges know what is outside the repository: a fact of one host, and the variables and the
+workspace of the stack.
+"""
+
+import functools
+import json
+import os
+import subprocess
+from pathlib import Path
+
+from cases import attempt, write
+from catalog_diff import with_files
+
+# What each host gets, as a string. A host that fails has no entry.
+Results = dict[str, str]
+
+KEYS = ["base::admins", "base::shell", "web::port", "store::size", "greeting"]
+STACK = "stack"
+
+
+def complete_facts(site: Path) -> list[Path]:
+    """Gives each host its licence, and removes those whose facts are not JSON."""
+    files = sorted(site.glob("facts/*.json"))
+    for file, text in [(file, file.read_bytes()) for file in files]:
+        file.unlink()
+        try:
+            file.write_text(json.dumps({**json.loads(text), "licence": "paid"}))
+        except ValueError:
+            files.remove(file)
+    return files
+
+
+@functools.cache
+def recorder() -> subprocess.Popen[str]:
+    script = Path(__file__).with_name("recorder.rb")
+    return subprocess.Popen(["ruby", script], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+
+
+def puppet_catalogs(site: Path) -> Results:
+    complete_facts(site)
+    puppet = recorder()
+    assert puppet.stdin and puppet.stdout
+    arguments = ["--site", str(site), "--facts", str(site / "facts"), "--out", str(site / "out")]
+    print(json.dumps(arguments), file=puppet.stdin, flush=True)
+    # Puppet may refuse the whole environment.
+    if not json.loads(puppet.stdout.readline()):
+        return {}
+    results = {}
+    for file in site.glob("out/*.json"):
+        resources = json.loads(file.read_text()).get("resources")
+        if resources is not None:
+            results[file.stem] = str(sorted(with_files(site, it) for it in resources))
+    return results
+
+
+def puppet_keys(site: Path) -> Results:
+    lookups = [f"notify {{ '{key}': message => [lookup('{key}', undef, undef, undef)] }}\n" for key in KEYS]
+    write(site / "manifests/site.pp", "".join(lookups))
+    return puppet_catalogs(site)
+
+
+def compiled(site: Path) -> Results:
+    """Leaves the bundles in `out`."""
+    (site / "out").mkdir()
+    for facts in complete_facts(site):
+        attempt(site, "strata", "compile", ".", "--facts", str(facts), "--out", f"out/{facts.stem}.bundle")
+    return {bundle.stem: bundle.read_bytes().hex() for bundle in site.glob("out/*.bundle")}
+
+
+def resolved(site: Path) -> Results:
+    results = {}
+    for facts in complete_facts(site):
+        result = attempt(site, "strata", "resolve", "site.yaml", "--host-facts", str(facts))
+        if result.returncode == 0:
+            results[facts.stem] = json.dumps(json.loads(result.stdout), sort_keys=True)
+    return results
+
+
+def planned(site: Path) -> Results:
+    variables = "-var-file=../values/live.tfvars"
+    environment = {**os.environ, "TF_WORKSPACE": "live"}
+    for step in (["get", variables], ["plan", variables, "-input=false", "-out=plan"], ["show", "-json", "plan"]):
+        result = subprocess.run(["tofu", *step], cwd=site / STACK, env=environment, capture_output=True, check=False)
+        if result.returncode != 0:
+            return {}
+    return {STACK: json.dumps(json.loads(result.stdout)["planned_values"], sort_keys=True)}

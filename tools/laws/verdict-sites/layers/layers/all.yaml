@@ -1,0 +1,3 @@
+port: 80
+admins: [ann]
+size: 10

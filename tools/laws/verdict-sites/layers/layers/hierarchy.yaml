@@ -1,0 +1,3 @@
+layers:
+  - path: all.yaml
+  - path: roles/${facts.role}.yaml

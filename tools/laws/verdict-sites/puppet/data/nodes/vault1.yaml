@@ -1,0 +1,2 @@
+base::admins: [eve]
+store::size: 20

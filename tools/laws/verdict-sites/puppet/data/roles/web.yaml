@@ -1,0 +1,2 @@
+base::admins: [bob]
+web::port: 443

@@ -1,0 +1,4 @@
+version: 5
+hierarchy:
+  - name: Defaults
+    path: all.yaml

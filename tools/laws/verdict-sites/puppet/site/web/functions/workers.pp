@@ -1,0 +1,3 @@
+function web::workers(Integer $cores) {
+  $cores * 4
+}

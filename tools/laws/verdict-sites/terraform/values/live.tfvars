@@ -1,0 +1,3 @@
+stage    = "live"
+replicas = 2
+limits   = { memory = 4 }

@@ -1,0 +1,154 @@
+#!/usr/bin/env python3
+"""Law: every kind of diff earns its all-clear, and still gives one.
+
+Each case changes any tracked files of a site in verdict-sites, in any way. If the reference then gives a host
+another result, the status is not 0, and the host is not listed only as having no effect. A commit to the README and
+to the comments of the code gives 0. Both hold beside a failing host and beside variables without values.
+
+Needs `strata`, git, Puppet and `tofu` on PATH. Give it no network.
+"""
+
+import atexit
+import functools
+import json
+import random
+import shutil
+import subprocess
+import tempfile
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+
+import judges
+from cases import attempt, check, require, run
+from mutations import add_comment, mutate
+
+SITES = Path(__file__).resolve().parent / "verdict-sites"
+FAILING_HOST = "vault1"
+
+
+@dataclass(frozen=True)
+class Kind:
+    """A kind of diff."""
+
+    name: str
+    site: str
+    judge: Callable[[Path], judges.Results]
+    options: tuple[str, ...] = ()
+    # A directory that this kind leaves out of the site.
+    without: str | None = None
+
+
+BUNDLES = Kind("bundles", "layers", judges.compiled)
+KINDS = [
+    Kind("keys", "puppet", judges.puppet_keys, without="manifests"),
+    Kind("catalogs", "puppet", judges.puppet_catalogs),
+    Kind("layers", "layers", judges.compiled),
+    Kind("layers of a document", "document", judges.resolved),
+    BUNDLES,
+    Kind("Terraform", "terraform", judges.planned, options=("-C", judges.STACK, "--allow-read", "..")),
+]
+
+
+def create(kind: Kind, has_failing_host: bool, site: Path) -> None:
+    shutil.copytree(SITES / kind.site, site)
+    if kind.without:
+        shutil.rmtree(site / kind.without)
+    if not has_failing_host:
+        (site / f"facts/{FAILING_HOST}.json").unlink(missing_ok=True)
+
+
+@functools.cache
+def original(kind: Kind, has_failing_host: bool) -> tuple[Path, judges.Results]:
+    """Returns the judge's copy of the unchanged site, and its results."""
+    scratch = Path(tempfile.mkdtemp()).resolve()
+    atexit.register(shutil.rmtree, scratch)
+    site = scratch / "site"
+    create(kind, has_failing_host, site)
+    hosts = {facts.stem for facts in site.glob("facts/*")} or {judges.STACK}
+    results = kind.judge(site)
+    require(results.keys() == hosts, f"{kind.name}: the reference has results only for {list(results)}")
+    return site, results
+
+
+def commit(site: Path) -> None:
+    run(site, "git", "add", "--all")
+    author = ["-c", "user.name=Test", "-c", "user.email=test@example.com"]
+    run(site, "git", *author, "commit", "--quiet", "--allow-empty", "--message", "Change")
+
+
+def judge(kind: Kind, site: Path, copy: Path) -> judges.Results:
+    shutil.copytree(site, copy, symlinks=True, ignore=shutil.ignore_patterns(".git"))
+    return kind.judge(copy)
+
+
+def diff_revisions(rng: random.Random, kind: Kind, site: Path) -> subprocess.CompletedProcess[str]:
+    """Compares the last commit with the working tree, by way of the index or another commit."""
+    revisions = rng.choice([[], ["--staged"], ["HEAD^"], ["HEAD^", "HEAD"]])
+    if "HEAD^" in revisions:
+        commit(site)
+    else:
+        run(site, "git", "add", "--all")
+    return attempt(site, "strata", "diff", "--format", "json", *kind.options, *revisions)
+
+
+def diff_bundles(old: Path, new: Path) -> subprocess.CompletedProcess[str]:
+    return attempt(new, "strata", "bundle", "diff", "--format", "json", str(old / "out"), "out")
+
+
+def hosts_without_effect(output: str) -> set[str]:
+    """Lists the hosts that a diff names under "no effect" and nowhere else.
+
+    Beside a file that was not compared, that file may be what changes them.
+    """
+    diff = json.loads(output or "{}")
+    idle, keys, resources = (
+        {host for group in diff.get(part, []) for host in group["hosts"]}
+        for part in ("no_effect", "groups", "resources")
+    )
+    if any(gap["reason"] != "failing-host" for gap in diff.get("not_compared", [])):
+        return set()
+    return idle - keys - resources
+
+
+def check_kind(rng: random.Random, kind: Kind, scratch: Path) -> str:
+    has_failing_host = rng.random() < 0.5
+    judged, before = original(kind, has_failing_host)
+    site = scratch / "site"
+    create(kind, has_failing_host, site)
+    files = sorted(path for path in site.rglob("*") if path.is_file())
+    run(site, "git", "init", "--quiet")
+    commit(site)
+
+    for path in files:
+        if path == site / "README.md" or path.suffix in (".pp", ".hcl", ".tf") and rng.random() < 0.5:
+            add_comment(rng, path)
+    if kind == BUNDLES:
+        judge(kind, site, scratch / "commented")
+        result = diff_bundles(judged, scratch / "commented")
+    else:
+        result = diff_revisions(rng, kind, site)
+    require(result.returncode == 0, f"{kind.name}: comments are not clear:\n{result.stdout}{result.stderr}")
+    commit(site)
+
+    chosen = rng.sample(files, rng.choice([1, 1, 1, 2]))
+    others = [path for path in files if path not in chosen]
+    change = ", ".join(f"{path.relative_to(site)}: {mutate(rng, path, others)}" for path in chosen)
+    after = judge(kind, site, scratch / "changed")
+    result = diff_bundles(judged, scratch / "changed") if kind == BUNDLES else diff_revisions(rng, kind, site)
+    changed = {host for host in before.keys() | after.keys() if before.get(host) != after.get(host)}
+    story = f"{kind.name}: {change}; that changes {changed}, but the diff says\n{result.stdout}{result.stderr}"
+    require(result.returncode in range(5), story)
+    if not changed:
+        return f"{kind.name}: same, {'clear' if result.returncode == 0 else 'flagged'}"
+    require(result.returncode != 0, story)
+    require(changed.isdisjoint(hosts_without_effect(result.stdout)), story)
+    return f"{kind.name}: changed"
+
+
+def law(rng: random.Random, scratch: Path) -> list[str]:
+    return [check_kind(rng, kind, scratch / str(at)) for at, kind in enumerate(KINDS)]
+
+
+if __name__ == "__main__":
+    check(law, [f"{kind.name}: changed" for kind in KINDS])
