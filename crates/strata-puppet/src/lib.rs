@@ -81,6 +81,15 @@ pub fn read(file: &SourceFile, language: Language) -> Result<Signatures, Diagnos
     Ok(found)
 }
 
+/// Whether two manifests differ only in their comments and in spaces that mean nothing.
+pub fn is_same_code(old: &str, new: &str) -> bool {
+    let [Ok(old), Ok(new)] = [old, new].map(|text| lexer::tokenize(text, Language::Manifest))
+    else {
+        return false;
+    };
+    old.len() == new.len() && old.iter().zip(&new).all(|(old, new)| old.is(new.kind, &new.text))
+}
+
 fn parse(text: &str, language: Language) -> error::Result<tree::Expr<'_>> {
     match language {
         Language::Erb | Language::Ruby => ruby::parse(text, language),

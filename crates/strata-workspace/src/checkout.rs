@@ -16,14 +16,15 @@ use strata_site::{AnyFleet, Fleet, Site, lint};
 use strata_sources::{RevisionError, Version as GitVersion};
 use strata_value::Value;
 
+use crate::host_files::HostFiles;
 use crate::hosts::new_host::in_environment;
 use crate::hosts::{SiteHosts, environment_of};
 use crate::modules::Modules;
 use crate::project::{self, Revisions, reading};
 use crate::repository::{real, revision_error};
-use crate::revisions::unlocated;
+use crate::revisions::{TreeRevisions, unlocated};
 use crate::version::Version;
-use crate::{NewHost, TreeOptions, Workspace, layout, revisions};
+use crate::{NewHost, TreeOptions, Workspace, layout};
 
 type Open = dyn Fn(Option<&str>, Arc<dyn Files>) -> Result<Tree, Report> + Send + Sync;
 
@@ -47,6 +48,7 @@ pub struct Checkout {
     samples: Arc<[Sample]>,
     version: Version,
     modules: Modules,
+    host_files: HostFiles,
     open: Arc<Open>,
     /// Those that `open` uses, if the checkout is of a [`Workspace`].
     options: Option<TreeOptions>,
@@ -75,6 +77,7 @@ impl Checkout {
             samples: Arc::default(),
             version: Version::of(files),
             modules: Modules::default(),
+            host_files: HostFiles::default(),
             options: None,
             open: Arc::new(open),
             fleet: OnceLock::new(),
@@ -147,6 +150,7 @@ impl Checkout {
             samples: Arc::clone(&self.samples),
             version: self.version.clone(),
             modules: self.modules.clone(),
+            host_files: self.host_files.clone(),
             open: Arc::clone(&self.open),
             options: self.options.clone(),
             fleet: OnceLock::new(),
@@ -202,16 +206,14 @@ impl Checkout {
             None => self.fleet_of(version),
         };
         let open = |[old, new]: [&Version; 2]| Ok([side(old)?, side(new)?]);
-        let compared = revisions::compare(
-            root,
-            versions,
-            (&module_path, &self.modules),
-            self.options.as_ref(),
-            None,
-            &open,
-            revisions::Depth::Catalogs,
-        );
-        Ok(compared?.diff)
+        let revisions = TreeRevisions {
+            module_path: &module_path,
+            modules: &self.modules,
+            options: self.options.as_ref(),
+            host_files: &self.host_files,
+            open: &open,
+        };
+        Ok(revisions.compare(root, versions, None)?.diff)
     }
 
     fn tree(&self, version: &Version, environment: Option<&str>) -> Result<Tree, Report> {
@@ -286,6 +288,7 @@ impl Workspace {
             repository: Some(self.repository()?.root).filter(|root| root.join(".git").exists()),
             version: self.version.clone(),
             modules: self.modules(),
+            host_files: self.host_files()?,
             open: Arc::new(open),
             options: Some(self.options.tree.clone()),
             fleet: fleet.map(OnceLock::from).unwrap_or_default(),

@@ -18,6 +18,8 @@
 
 mod changes;
 mod checkout;
+mod compat;
+mod host_files;
 pub mod hosts;
 pub mod input;
 mod layout;

@@ -4,17 +4,16 @@ use std::path::Path;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap};
-use strata_files::Changes;
-use strata_files::path::PathExt as _;
 use strata_hiera::Facts;
-use strata_site::diff::{Diff, Gap, Gaps};
+use strata_site::diff::{Diff, Gap, Ledger};
 use strata_site::secrets::Publication;
 use strata_site::{AnyFleet, DEFAULT_ENVIRONMENT, Fleet, Selection, host_name, samples};
 use strata_sources::{Revision, Version as GitVersion};
 
+use crate::host_files::HostFiles;
 use crate::hosts::{environment_of, samples_of};
 use crate::modules::{Modules, on_control_branch};
-use crate::repository::{real, revision_error};
+use crate::repository::revision_error;
 use crate::sides::{HEAD, versions};
 use crate::version::Version;
 use crate::{Settings, TreeOptions, Workspace, layout, moved};
@@ -30,20 +29,10 @@ pub struct Comparison<F: ?Sized = Fleet> {
     pub pair: Option<[String; 2]>,
 }
 
-/// What to compare.
-#[derive(Clone, Copy)]
-pub(crate) enum Depth<'w> {
-    /// The root keys that are wanted.
-    Keys(&'w dyn Fn(&str) -> bool),
-    Catalogs,
-}
+/// Says which root keys to compare. With `None`, it is all of them, and the catalogs too.
+type Wanted<'w> = Option<&'w dyn Fn(&str) -> bool>;
 
 impl Comparison {
-    /// Applies the stricter rule for secrets, for output that many people read.
-    pub fn hide_for_publishing(&mut self, settings: &Settings) {
-        publish(&mut self.diff, [&*self.fleets[0], &*self.fleets[1]], settings);
-    }
-
     fn into_any(self) -> Comparison<dyn AnyFleet> {
         let Self { diff, fleets: [old, new], pair } = self;
         Comparison { diff, fleets: [old, new], pair }
@@ -57,7 +46,7 @@ impl Comparison<dyn AnyFleet> {
     }
 }
 
-fn publish(diff: &mut Diff, fleets: [&dyn AnyFleet; 2], settings: &Settings) {
+pub(crate) fn publish(diff: &mut Diff, fleets: [&dyn AnyFleet; 2], settings: &Settings) {
     if diff.is_empty() {
         return;
     }
@@ -69,8 +58,9 @@ fn publish(diff: &mut Diff, fleets: [&dyn AnyFleet; 2], settings: &Settings) {
 }
 
 impl Workspace {
-    /// Compares revisions of any kind of site. `arguments` are as for [`Self::compare_revisions`].
+    /// Compares revisions of any kind of site. Both sides have the hosts of the working tree.
     ///
+    /// `arguments` are as for git-diff(1): none, one revision, two, `A..B` or `A...B`.
     /// Without `is_wanted`, it compares all keys and the catalogs.
     pub fn diff_revisions(
         &self,
@@ -79,8 +69,7 @@ impl Workspace {
         is_wanted: Option<&dyn Fn(&str) -> bool>,
     ) -> Result<Comparison<dyn AnyFleet>, Diagnostics> {
         let Some(project) = self.project() else {
-            let depth = is_wanted.map_or(Depth::Catalogs, Depth::Keys);
-            return self.revisions(arguments, is_staged, depth).map(Comparison::into_any);
+            return self.revisions(arguments, is_staged, is_wanted).map(Comparison::into_any);
         };
         let root = self.repository()?.root;
         let versions = versions(arguments, is_staged, &root)?;
@@ -97,15 +86,14 @@ impl Workspace {
         Ok(comparison)
     }
 
-    /// Like [`Self::diff_revisions`], for two hosts or [two environments](Self::compare_between).
+    /// Like [`Self::diff_revisions`], for two hosts, or two environments if one name is that of an environment and neither of a host.
     pub fn diff_between(
         &self,
         names: [&str; 2],
         is_wanted: Option<&dyn Fn(&str) -> bool>,
     ) -> Result<Comparison<dyn AnyFleet>, Diagnostics> {
         let Some(project) = self.project() else {
-            let depth = is_wanted.map_or(Depth::Catalogs, Depth::Keys);
-            return self.between(names, depth).map(Comparison::into_any);
+            return self.between(names, is_wanted).map(Comparison::into_any);
         };
         let site = self.hosts()?;
         if site.all.is_empty() {
@@ -122,32 +110,11 @@ impl Workspace {
         })
     }
 
-    /// Compares revisions for the wanted root keys. Both sides have the hosts of the working tree.
-    ///
-    /// `arguments` are as for git-diff(1): none, one revision, two, `A..B` or `A...B`.
-    pub fn compare_revisions(
+    pub(crate) fn revisions(
         &self,
         arguments: &[String],
         is_staged: bool,
-        is_wanted: &dyn Fn(&str) -> bool,
-    ) -> Result<Comparison, Diagnostics> {
-        self.revisions(arguments, is_staged, Depth::Keys(is_wanted))
-    }
-
-    /// Like [`Self::compare_revisions`], for all keys and for the [catalogs](Fleet::diff_catalogs).
-    pub fn compare_catalogs_of_revisions(
-        &self,
-        arguments: &[String],
-        is_staged: bool,
-    ) -> Result<Comparison, Diagnostics> {
-        self.revisions(arguments, is_staged, Depth::Catalogs)
-    }
-
-    fn revisions(
-        &self,
-        arguments: &[String],
-        is_staged: bool,
-        depth: Depth<'_>,
+        is_wanted: Wanted<'_>,
     ) -> Result<Comparison, Diagnostics> {
         let root = self.repository()?.root;
         let versions = versions(arguments, is_staged, &root)?;
@@ -174,39 +141,27 @@ impl Workspace {
                 |version: &Version| version.fleet(&version.own_options(&self.options.tree), &hosts);
             Ok([fleet(old)?, fleet(new)?])
         };
-        let Compared { mut diff, fleets, changes } = compare(
-            &root,
-            &versions,
-            (&module_path, &self.modules()),
-            Some(&self.options.tree),
-            Some(&real(self.facts_path()?)),
-            &|versions| open(versions).map_err(unlocated),
-            depth,
-        )
-        .map_err(Report::into_diagnostics)?;
-        diff.gaps.extend(self.gaps_of_hosts(&changes)?);
+        let revisions = TreeRevisions {
+            module_path: &module_path,
+            modules: &self.modules(),
+            options: Some(&self.options.tree),
+            host_files: &self.host_files()?,
+            open: &|versions| open(versions).map_err(unlocated),
+        };
+        let mut comparison =
+            revisions.compare(&root, &versions, is_wanted).map_err(Report::into_diagnostics)?;
         if self.options.select.is_given() || site.new.is_some() {
             // They are probably for the other hosts.
-            diff.unread.clear();
+            comparison.diff.unread.clear();
         }
-        self.checked(Comparison { diff, fleets: fleets.map(Arc::new), pair: None })
+        self.checked(comparison)
     }
 
-    /// Compares two hosts, or two environments if one name is an environment and neither is a host.
-    pub fn compare_between(
+    pub(crate) fn between(
         &self,
         names: [&str; 2],
-        is_wanted: &dyn Fn(&str) -> bool,
+        is_wanted: Wanted<'_>,
     ) -> Result<Comparison, Diagnostics> {
-        self.between(names, Depth::Keys(is_wanted))
-    }
-
-    /// Like [`Self::compare_between`], for all keys and for the [catalogs](Fleet::diff_catalogs).
-    pub fn compare_catalogs_between(&self, names: [&str; 2]) -> Result<Comparison, Diagnostics> {
-        self.between(names, Depth::Catalogs)
-    }
-
-    fn between(&self, names: [&str; 2], depth: Depth<'_>) -> Result<Comparison, Diagnostics> {
         let mut hosts: Arc<[_]> = self.read_hosts(self.own_environment())?.into();
         let samples = if hosts.is_empty() { self.samples()? } else { Vec::new() };
         let new = self.new_host(&hosts, &samples)?;
@@ -222,18 +177,16 @@ impl Workspace {
             let [a, b] = names.map(|name| self.in_environment(name, &hosts, &selected));
             if a.is_ok() || b.is_ok() {
                 let fleets = [a?, b?].map(Arc::new);
-                let diff = match depth {
-                    Depth::Keys(is_wanted) => fleets[0].diff(&fleets[1], is_wanted),
-                    Depth::Catalogs => fleets[0].diff_catalogs(&fleets[1], None),
-                };
+                let ledger = Ledger::of_hosts(&fleets[1].names());
+                let diff = fleets[0].diff_in(&fleets[1], ledger, is_wanted);
                 return self.checked(Comparison { diff, fleets, pair: None });
             }
         }
         let pair = self.pair(names, &hosts, new.is_some())?;
         let fleet = Arc::new(self.version.fleet(&self.options.tree, &pair)?);
-        let diff = match depth {
-            Depth::Keys(is_wanted) => fleet.diff_hosts([0, 1], is_wanted),
-            Depth::Catalogs => fleet.diff_catalogs_of_hosts([0, 1]),
+        let diff = match is_wanted {
+            Some(is_wanted) => fleet.diff_hosts([0, 1], is_wanted),
+            None => fleet.diff_catalogs_of_hosts([0, 1]),
         };
         let fleets = [Arc::clone(&fleet), fleet];
         self.checked(Comparison { diff, fleets, pair: Some(names.map(str::to_owned)) })
@@ -262,31 +215,6 @@ impl Workspace {
             self.note_samples(new)?;
         }
         Ok(comparison)
-    }
-
-    /// Names the changed files of facts and variables, and the missing environments that changed.
-    fn gaps_of_hosts(&self, changes: &Changes) -> Result<Gaps, Diagnostics> {
-        let facts = real(self.facts_path()?);
-        let variables: Vec<_> = [&self.options.classified, &self.options.scope]
-            .into_iter()
-            .flatten()
-            .map(real)
-            .collect();
-        let environments = self.options.tree.environments().map(real).unwrap_or_default();
-        let missing = &self.hosts()?.missing_environments;
-        let mut gaps = Gaps::new();
-        for path in changes.changed.iter().map(Path::new) {
-            let is_in = |name: &&String| path.starts_with(environments.join(name));
-            // A fresh export in the working tree is not part of the change.
-            let is_facts = path.starts_with(&facts) && !changes.has_working_tree;
-            if is_facts || variables.iter().any(|it| path.starts_with(it)) {
-                let name = path.strip_prefix(&changes.root).unwrap_or(path);
-                gaps.entry(Gap::Facts).or_default().insert(name.slashed().into_owned());
-            } else if let Some(name) = missing.iter().find(is_in) {
-                gaps.entry(Gap::Environment).or_default().insert(name.clone());
-            }
-        }
-        Ok(gaps)
     }
 
     fn host_named(&self, name: &str, hosts: &[Facts]) -> Result<Facts, Diagnostics> {
@@ -325,54 +253,53 @@ impl Workspace {
 
 type OpenBoth<'o> = dyn Fn([&Version; 2]) -> Result<[Fleet; 2], Report> + 'o;
 
-pub(crate) struct Compared {
-    pub diff: Diff,
-    fleets: [Fleet; 2],
-    changes: Changes,
+/// What a comparison of two revisions of a Hiera tree needs.
+pub(crate) struct TreeRevisions<'r> {
+    pub module_path: &'r [String],
+    pub modules: &'r Modules,
+    pub options: Option<&'r TreeOptions>,
+    pub host_files: &'r HostFiles,
+    /// Gives both versions their hosts.
+    pub open: &'r OpenBoth<'r>,
 }
 
-/// Compares two versions in the repository at `root`. `open` gives both their hosts, which come from `facts`.
-pub(crate) fn compare(
-    root: &Path,
-    versions: &[GitVersion; 2],
-    (module_path, modules): (&[String], &Modules),
-    options: Option<&TreeOptions>,
-    facts: Option<&Path>,
-    open: &OpenBoth<'_>,
-    depth: Depth<'_>,
-) -> Result<Compared, Report> {
-    let (revisions, mut changes) = Revision::compare(root, versions, module_path)
-        .map_err(|error| unlocated(revision_error(&error)))?;
-    let revisions = revisions.map(Arc::new);
-    let [old, new] = modules.beside_both(&revisions, &mut changes).map(Version::of);
-    let fleets = open([&old, &new])?;
-    let mut diff = match depth {
-        Depth::Keys(is_wanted) => fleets[0].diff_revisions(&fleets[1], &changes, is_wanted),
-        Depth::Catalogs => {
-            // A fresh export of facts must not make it evaluate all hosts.
-            let mut of_site = changes.clone();
-            of_site.changed.retain(|path| facts.is_none_or(|it| !Path::new(path).starts_with(it)));
-            fleets[0].diff_catalogs(&fleets[1], Some(&of_site))
-        }
-    };
-    if let Some(options) = options {
-        for trees in fleets[0].trees().zip(fleets[1].trees()) {
-            for item in moved::between([&old, &new], trees.into(), options) {
-                diff.gaps.entry(Gap::Layout).or_default().insert(item);
+impl TreeRevisions<'_> {
+    /// Compares two versions in the repository at `root`.
+    pub(crate) fn compare(
+        &self,
+        root: &Path,
+        versions: &[GitVersion; 2],
+        is_wanted: Wanted<'_>,
+    ) -> Result<Comparison, Report> {
+        let (revisions, mut changes) = Revision::compare(root, versions, self.module_path)
+            .map_err(|error| unlocated(revision_error(&error)))?;
+        let revisions = revisions.map(Arc::new);
+        let [old, new] = self.modules.beside_both(&revisions, &mut changes).map(Version::of);
+        let fleets = (self.open)([&old, &new])?;
+
+        let mut ledger = Ledger::of_changes(&changes, &fleets[1].names());
+        self.host_files.account([&*old.files, &*new.files], &changes, &mut ledger);
+        if let Some(options) = self.options {
+            for trees in fleets[0].trees().zip(fleets[1].trees()) {
+                for item in moved::between([&old, &new], trees.into(), options) {
+                    ledger.add_gap(Gap::Layout, item);
+                }
             }
         }
-    }
-    // Both sides have the modules of the current branch, but r10k would give each its own.
-    if versions.iter().any(may_be_other_branch) {
-        for line in fleets.iter().flat_map(Fleet::trees).flat_map(on_control_branch) {
-            diff.gaps.entry(Gap::Puppetfile).or_default().insert(line);
+        // Both sides have the modules of the current branch, but r10k would give each its own.
+        if versions.iter().any(may_be_other_branch) {
+            for line in fleets.iter().flat_map(Fleet::trees).flat_map(on_control_branch) {
+                ledger.add_gap(Gap::Puppetfile, line);
+            }
         }
+        let diff = fleets[0].diff_in(&fleets[1], ledger, is_wanted);
+
+        // If git failed, files only seemed missing or broken.
+        if let Some(failure) = revisions.iter().find_map(|revision| revision.failure()) {
+            return Err(unlocated(revision_error(failure)));
+        }
+        Ok(Comparison { diff, fleets: fleets.map(Arc::new), pair: None })
     }
-    // If git failed, files only seemed missing or broken.
-    if let Some(failure) = revisions.iter().find_map(|revision| revision.failure()) {
-        return Err(unlocated(revision_error(failure)));
-    }
-    Ok(Compared { diff, fleets, changes })
 }
 
 /// Returns the whole name of the host that a user means.

@@ -12,7 +12,7 @@ use std::io::{self, Write};
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_site::HostId;
-use strata_site::diff::{Diff, Kind};
+use strata_site::diff::{Diff, Kind, Verdict};
 
 use crate::global::Global;
 use crate::output::brief::{Brief, count, first_of, host_noun, painted};
@@ -100,10 +100,10 @@ impl Changes<'_> {
         global: Global,
         report: &Report,
     ) -> Result<Status, Failure> {
-        let status = match (self.diff.is_empty(), self.diff.is_complete()) {
-            (false, _) => Status::Found,
-            (true, false) => Status::Operational,
-            (true, true) => Status::Success,
+        let status = match self.diff.verdict() {
+            Verdict::Clear => Status::Success,
+            Verdict::Incomplete => Status::Operational,
+            _ => Status::Found,
         };
         let sections =
             || self.sections(options.stat, Brief { names: self.names, is_verbose: global.verbose });
@@ -139,7 +139,7 @@ impl Changes<'_> {
             let all = count(*hosts, noun);
             return match changed {
                 0 if *may_change > 0 => format!("{may_change} of {all} may change{unknown}"),
-                0 if !self.diff.is_complete() => {
+                0 if !self.diff.is_conclusive() => {
                     format!("hosts may change: no difference in the {compared} of {all}{unknown}")
                 }
                 0 => format!("no {noun} changes ({hosts} compared){unknown}"),
@@ -152,6 +152,7 @@ impl Changes<'_> {
         }
         let changes = groups.iter().chain(resources).flat_map(|group| &group.changes);
         match changes.filter(|change| change.edit.kind != Kind::StillFails).count() {
+            0 if !self.diff.is_conclusive() => format!("{old} and {new} may differ{unknown}"),
             0 => format!("no differences between {old} and {new}{unknown}"),
             changes => format!("{} between {old} and {new}{unknown}", count(changes, "difference")),
         }

@@ -37,11 +37,14 @@ fn revisions_mean_what_they_do_in_git() {
 #[test]
 fn facts_are_those_of_the_working_tree() {
     let Some(site) = Scratch::with(GIT) else { return };
+    site.says(0, "commit; echo 'role: db' >facts/export.yaml; strata diff", "no host changes");
     site.says(
-        0,
-        "commit; echo 'role: web' >facts/db01.example.com.yaml; strata diff",
-        "no host changes",
+        1,
+        "git add facts; strata diff",
+        "changed facts or classifications: `facts/export.yaml`",
     );
+    site.run("git rm -qf facts/export.yaml; echo 'role: web' >facts/db01.example.com.yaml");
+    site.says(1, "strata diff", "`facts/db01.example.com.yaml`");
     site.says(4, "echo 'new: 1' >>data/roles/web.yaml; strata diff", "2 of 2 hosts change");
 }
 
@@ -187,7 +190,7 @@ fn whatever_is_not_compared_is_named_in_every_format() {
     for (before, change, reason, item) in [
         (
             "true",
-            "echo '#' >>site/profile/manifests/web.pp",
+            "echo 'class profile::web::more {}' >>site/profile/manifests/web.pp",
             "code",
             "site/profile/manifests/web.pp",
         ),
@@ -286,8 +289,12 @@ fn whatever_is_not_compared_is_named_in_every_format() {
 fn a_host_that_fails_on_both_sides_is_named() {
     let Some(site) = Scratch::with(GIT) else { return };
     site.run("commit; echo '# Changed' >>site/profile/manifests/base.pp");
+    site.says(0, "strata diff", "no host changes");
+    site.run("echo 'class profile::base::a {}' >>site/profile/manifests/base.pp");
     site.says(1, "strata diff", "hosts that fail on both sides: `web01.example.com`");
-    site.run(&format!("{COMPILES}; commit; echo '# Again' >>site/profile/manifests/base.pp"));
+    site.run(&format!(
+        "{COMPILES}; commit; echo 'class profile::base::b {{}}' >>site/profile/manifests/base.pp"
+    ));
     site.says(0, "strata diff", "no host changes (2 compared)");
 }
 

@@ -60,7 +60,7 @@ fn a_collector_changes_with_its_type_its_attributes_and_its_arrows() {
         check(main, define, &format!("sed -i '{change}"), 4, "other hosts may export a `A::D`");
     }
     let inline = "put manifests/d.pp 'define a::d ($mode) { notify { inline_template($mode): } }'";
-    check(main, inline, "echo '# A comment' >>manifests/site.pp", 0, "no host changes");
+    check(main, inline, "echo 'class unused {}' >>manifests/site.pp", 0, "no host changes");
 }
 
 #[test]
@@ -123,7 +123,7 @@ fn a_computed_name_counts_only_for_the_files_that_it_can_mean() {
     check(
         main,
         "put manifests/b.pp 'class a::b {}'",
-        "echo '#' >>site/a/manifests/b.pp",
+        "echo 'class a::b::c {}' >>site/a/manifests/b.pp",
         0,
         "no host changes",
     );
@@ -172,7 +172,7 @@ fn ruby_that_raises_is_a_check_by_any_name() {
 fn a_new_condition_for_the_same_error_may_fail() {
     let main = "package { 'p': }\nif a::f() == 7 { fail('no') }";
     check(main, "true", "sed -i s/7/1/ manifests/site.pp", 4, "may start or stop failing");
-    check(main, "true", "echo '#' >>manifests/site.pp", 0, "no host changes");
+    check(main, "true", "echo 'class unused {}' >>manifests/site.pp", 0, "no host changes");
 }
 
 #[test]
@@ -242,4 +242,59 @@ fn an_alias_counts_in_code_that_only_ruby_calls() {
 fn a_blind_spot_counts_that_only_the_old_side_has() {
     let change = "echo 'k: 1' >>data/common.yaml; echo >manifests/site.pp";
     check("lookup(a::f(), undef, undef, 1)", "true", change, 4, "may read any key");
+}
+
+#[test]
+fn a_directory_on_the_server_names_all_of_its_files() {
+    let before = "mkdir -p conf/skel; touch conf/skel/.bashrc";
+    let change = "echo 1 >conf/skel/.bashrc";
+    for source in ["'puppet:///conf/skel'", "\"puppet:///conf/skel/${a::f()}\""] {
+        let main = format!("file {{ '/x': source => {source}, recurse => true }}");
+        check(&main, before, change, 4, "the changed file `.bashrc`");
+        check(&format!("{main} fail('no')"), before, change, 1, "`conf/skel/.bashrc`");
+    }
+    check("fail('no')", before, change, 0, "no host changes");
+}
+
+#[test]
+fn the_files_of_the_server_and_the_classifier_are_not_compared() {
+    for file in ["puppet.conf", "bin/enc.rb", "external_nodes/web.yaml"] {
+        let change = format!("mkdir -p bin external_nodes; echo 1 >{file}");
+        check("package { 'p': }", "true", &change, 1, &format!("`{file}`"));
+    }
+}
+
+#[test]
+fn a_link_to_other_modules_changes_them_all() {
+    let before = "put manifests/init.pp 'class a {}'; mv site one; cp -R one two; ln -s one site
+        echo 'class a { package { p: } }' >two/a/manifests/init.pp";
+    check("include a", before, "ln -sfn two site", 4, "+ Package[p]");
+}
+
+#[test]
+fn a_missing_module_may_use_the_site_unless_it_is_on_the_forge() {
+    let main = "include far; package { 'p': }";
+    let class = "put manifests/init.pp 'class a ($v) { package { q: } }'";
+    let in_git = format!("{class}; echo \"mod 'far', git: 'https://example.com/far'\" >Puppetfile");
+    let on_forge = format!("{class}; echo \"mod 'x-far'\" >Puppetfile");
+
+    let code = "sed -i s/q:/r:/ site/a/manifests/init.pp";
+    check(main, &in_git, code, 1, "not compared: changed Puppet code");
+    check(main, &on_forge, code, 0, "no host reads 1 changed file");
+    let data = "echo 'a::v: 1' >>data/common.yaml";
+    check(main, &in_git, data, 4, "not installed: `far`");
+    check(main, &on_forge, data, 4, "no effect: `a::v`");
+}
+
+#[test]
+fn a_failing_host_may_collect_what_changes() {
+    let main = "if $role == 'web' { @@host { 'w': ip => lookup('ip') } } else { fail('no') }";
+    let before = "echo 'ip: a' >>data/roles/web.yaml";
+    check(
+        main,
+        before,
+        "sed -i 's/ip: a/ip: b/' data/roles/web.yaml",
+        4,
+        "both sides: `db01.example.com`",
+    );
 }

@@ -81,7 +81,8 @@ fn a_secret_that_chooses_resources_is_a_gap() {
     let Some(site) = with_secrets() else { return };
     site.run(r#"printf 'resource "package" "a" {\n control { if = nonsensitive(var.metrics_key) == "" }\n}\n' >more.hcl; commit"#);
     site.says(0, "strata diff", "no host changes");
-    site.says(1, "echo >>more.hcl; strata diff --format json", r#""reason":"encrypted""#);
+    site.says(0, "echo '# More' >>more.hcl; strata diff", "no host changes");
+    site.says(1, "sed -i s/==/!=/ more.hcl; strata diff --format json", r#""reason":"encrypted""#);
     site.says(1, "strata catalog --node web1", "config-opaque");
 }
 

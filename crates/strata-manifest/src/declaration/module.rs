@@ -16,6 +16,7 @@ use crate::reference::Uses;
 pub(crate) struct Module {
     /// Relative to the root module.
     pub(crate) directory: String,
+    pub(crate) files: Vec<ModuleFile>,
     pub(crate) variables: Vec<Variable>,
     pub(crate) locals: Vec<Local>,
     pub(crate) outputs: Vec<Output>,

@@ -16,7 +16,7 @@ use crate::{Entries, FileError, Files};
 
 /// Shared between hosts, so that each file is read once.
 pub(crate) struct FileCache {
-    files: Arc<dyn Files>,
+    pub(crate) files: Arc<dyn Files>,
     known: Mutex<HashMap<String, Arc<Content>>>,
     /// The results of `fileset` by module directory, path and pattern.
     sets: Mutex<HashMap<[String; 3], Value>>,

@@ -138,7 +138,8 @@ impl Loader<'_> {
                 None => error.hint("use the directory that contains the configuration files"),
             });
         }
-        self.modules.push(Module::read(directory, &parsed, self.errors));
+        let module = Module::read(directory, &parsed, self.errors);
+        self.modules.push(Module { files: parsed, ..module });
     }
 
     fn parse(&mut self, directory: &str, name: &str) -> Option<ModuleFile> {

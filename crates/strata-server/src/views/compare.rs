@@ -122,11 +122,12 @@ impl<'c> Comparison<'c> {
         html! {
             p.verdict {
                 @match (self.hosts, diff.changed) {
-                    (Some(_), _) if self.paging.total == 0 && diff.possible.is_empty() => "no differences",
+                    (Some(_), _) if self.paging.total == 0 && !diff.is_conclusive() => "the hosts may differ",
+                    (Some(_), _) if self.paging.total == 0 => "no differences",
                     (Some(_), _) => (count(self.paging.total, "difference")),
                     (None, 0) if !self.context.site().has_facts() && !diff.has_samples => "hosts may change: no difference for a host without facts",
                     (None, 0) if diff.may_change > 0 => { (thousands(diff.may_change)) " of " (count(diff.hosts, "host")) " may change" }
-                    (None, 0) if !diff.is_complete() => { "hosts may change: no difference in their " (if diff.has_catalogs { "catalogs" } else { "data" }) }
+                    (None, 0) if !diff.is_conclusive() => { "hosts may change: no difference in their " (if diff.has_catalogs { "catalogs" } else { "data" }) }
                     (None, 0) => { "no host changes " span.soft { "(" (thousands(diff.hosts)) " compared)" } }
                     (None, hosts) => { (thousands(hosts)) " of " (count(diff.hosts, "host")) @if hosts == 1 { " changes" } @else { " change" } }
                 }

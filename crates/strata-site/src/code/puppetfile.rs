@@ -15,7 +15,7 @@ use crate::diff::listed;
 pub(crate) const INSTALL: &str = "run `strata fetch modules`, or set `--modulepath`";
 
 /// Returns the path of a tree's Puppetfile, and its content if it is readable.
-fn read(tree: &Tree) -> (String, Dependencies) {
+pub(crate) fn read(tree: &Tree) -> (String, Dependencies) {
     let path = join(&tree.layout().environment_directory(tree.files()), PUPPETFILE);
     let contents = tree.files().read(&path, u64::MAX).ok().flatten();
     (path, contents.map(|bytes| Dependencies::of_puppetfile(&lossy(&bytes))).unwrap_or_default())

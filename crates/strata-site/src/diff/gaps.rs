@@ -25,7 +25,7 @@ pub enum Gap {
     Loaded,
     /// Changed keys for which code asks for another merge than their options give.
     Merge,
-    /// Modules that the Puppetfile lists and the checkout lacks, whose keys changed.
+    /// Modules that the Puppetfile lists and the checkout lacks, which may read or set a changed key.
     Module,
     /// Submodules that are not checked out, or that lack a commit.
     Submodule,
@@ -55,6 +55,10 @@ pub enum Gap {
     Encrypted,
     /// The resources of a CCM manifest, or the files that they may read.
     CcmResources,
+    /// Any other changed file that may be an input.
+    OtherFile,
+    /// Hosts that may differ in something that the diff does not show.
+    OtherHost,
 }
 
 /// The files, keys or modules of each kind of gap.
@@ -85,6 +89,8 @@ impl Gap {
             Self::VariableFile => "variable-file",
             Self::Encrypted => "encrypted",
             Self::CcmResources => "ccm-resources",
+            Self::OtherFile => "other-file",
+            Self::OtherHost => "other-host",
         }
     }
 
@@ -156,9 +162,16 @@ impl Gap {
                 "the resources of a CCM manifest, and the files that they may read",
                 "`strata plan` shows what they do on a host",
             ),
+            Self::OtherFile => {
+                ("changed files that may be read in a way that Strata cannot follow", BY_HAND)
+            }
+            Self::OtherHost => (
+                "hosts that may differ in more than is shown",
+                "compare their two results yourself",
+            ),
             Self::Failing => (
                 "the catalogs of hosts that fail on both sides",
-                "`strata catalog --node HOST` shows why, and `--data-only` compares their keys",
+                "`strata catalog --node HOST` shows why",
             ),
         };
         let message = format!("not compared: {subject}: {}", listed(items));

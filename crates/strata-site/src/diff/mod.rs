@@ -11,8 +11,8 @@
 //! 4. `tally` joins equal edits and their hosts, and `fold` those that differ only by a host's name.
 //! 5. Edits that reach the same hosts form a [`Group`].
 //!
-//! For two revisions, `ledger` then checks that each changed file was compared, or else names a [`Gap`].
 //! `catalogs` goes on to the resources. `layered` takes the same steps for a manifest or a document.
+//! Each of them accounts for the changed files and for the hosts in a [`Ledger`], which makes the result.
 
 mod catalogs;
 mod compare;
@@ -21,9 +21,11 @@ mod gaps;
 mod inputs;
 mod layered;
 mod ledger;
+mod names;
 mod side;
 mod sites;
 mod tally;
+mod tree_changes;
 mod unchanged;
 
 use std::cmp::Reverse;
@@ -43,6 +45,7 @@ use compare::compare;
 pub(crate) use gaps::listed;
 pub use gaps::{Gap, Gaps};
 pub use layered::ChangedFiles;
+pub use ledger::{Differences, Evidence, Ledger, is_document};
 use tally::{Tallied, Tally};
 pub(crate) use unchanged::is_same_order;
 
@@ -76,6 +79,18 @@ pub struct Diff {
     pub gaps: Gaps,
     /// The files that differ between two revisions, but that no host reads.
     pub unread: BTreeSet<String>,
+}
+
+/// The answer of a [`Diff`] to the question whether anything changes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Verdict {
+    /// Everything was compared, and nothing changes.
+    Clear,
+    /// No difference was found, but something was not compared.
+    Incomplete,
+    /// Something changes, may change or fails.
+    Differs,
 }
 
 /// The changes that reach exactly the same hosts.
@@ -164,28 +179,51 @@ impl Diff {
         names: &[&str],
         read: impl Fn(HostId) -> Result<[Option<Map>; 2], E> + Sync,
     ) -> Result<Self, E> {
+        Self::of_digested_maps(names, |host| Ok(read(host)?.map(|map| Some((map?, ())))))
+    }
+
+    /// Like [`Self::of_maps`], with a digest of all that each map stands for.
+    ///
+    /// If the digests of a host differ and its maps do not, the host is a [gap](Gap::OtherHost).
+    pub fn of_digested_maps<D: PartialEq, E: Send>(
+        names: &[&str],
+        read: impl Fn(HostId) -> Result<[Option<(Map, D)>; 2], E> + Sync,
+    ) -> Result<Self, E> {
+        let mut ledger = Ledger::of_hosts(names);
         let tally = Mutex::new(Tally::default());
-        let hosts: Vec<_> = (0..names.len() as HostId).collect();
-        let results = parallel::map(&hosts, |host| {
-            let edits = edits_of_maps(read(*host)?);
+        let hosts: Vec<_> = ledger.host_ids().collect();
+        let are_explained = parallel::map(&hosts, |host| {
+            let [(old, old_digest), (new, new_digest)] = read(*host)?.map(Option::unzip);
+            let edits = edits_of_maps([old, new]);
+            let is_explained = old_digest == new_digest || !edits.is_empty();
             tally.lock().unwrap_or_else(PoisonError::into_inner).add(&[*host], edits, None);
-            Ok(())
+            Ok(is_explained)
         });
-        results.into_iter().collect::<Result<(), E>>()?;
+        for (host, is_explained) in hosts.into_iter().zip(are_explained) {
+            if is_explained? {
+                ledger.close_host(host);
+            }
+        }
         let tally = tally.into_inner().unwrap_or_else(PoisonError::into_inner);
         let groups = Groups::default();
         groups.add(fold::by_name(tally, names));
-        Ok(groups.finish(names.len()))
+        Ok(ledger.settle(groups.finish()))
     }
 
-    /// Returns the diff of one pair, such as two states of a Terraform module. Its only host has the id 0.
+    /// Returns the diff of one pair whose values were all compared. Its only host has the id 0.
     pub fn of_changes(changes: Vec<Change>) -> Self {
-        let mut diff = Groups::default().finish(1);
-        if !changes.is_empty() {
-            diff.groups.push(Group { hosts: vec![0], changes });
+        let mut ledger = Ledger::of_hosts(&[""]);
+        ledger.close_host(0);
+        ledger.settle(Differences::of_pair(changes, BTreeSet::new()))
+    }
+
+    /// Says whether anything changes.
+    pub fn verdict(&self) -> Verdict {
+        match (self.is_empty(), self.is_complete()) {
+            (true, true) => Verdict::Clear,
+            (true, false) => Verdict::Incomplete,
+            (false, _) => Verdict::Differs,
         }
-        diff.count(|_| false);
-        diff
     }
 
     /// Whether no key and no resource differs.
@@ -199,6 +237,14 @@ impl Diff {
     /// Whether everything that could change a host was compared. Only then does an empty diff mean that nothing changes.
     pub fn is_complete(&self) -> bool {
         self.unknown.is_empty() && self.gaps.is_empty()
+    }
+
+    /// Whether all hosts without a listed change stay as they are. A broken file leaves that open, as a gap does.
+    pub fn is_conclusive(&self) -> bool {
+        let mut changes = self.groups.iter().flat_map(|group| &group.changes);
+        self.is_complete()
+            && self.possible.is_empty()
+            && changes.all(|it| it.edit.kind != Kind::StillFails)
     }
 
     /// Explains [`Self::gaps`] and [`Self::unread`].
@@ -276,70 +322,6 @@ impl Diff {
         rows.sort_by_key(|(.., hosts)| Reverse(*hosts));
         rows
     }
-
-    /// Counts the hosts that change and those that may. The keys of a host count if it has no catalog.
-    fn count(&mut self, has_catalog: impl Fn(HostId) -> bool) {
-        // For each host, whether its change is certain, if it has any.
-        let mut certainty = vec![None; self.hosts];
-        let mut add = |host: HostId, is_certain: bool| {
-            let known = &mut certainty[host as usize];
-            *known = Some(is_certain).max(*known);
-        };
-        for group in &self.resources {
-            let is_certain = group.is_certain();
-            group.hosts.iter().for_each(|host| add(*host, is_certain));
-        }
-        for group in &self.groups {
-            let changes = group.changes.iter().filter(|it| it.edit.kind != Kind::StillFails);
-            if let Some(is_certain) = changes.map(|it| it.edit.doubt.is_none()).max() {
-                let hosts = group.hosts.iter().filter(|host| !has_catalog(**host));
-                hosts.for_each(|host| add(*host, is_certain));
-            }
-        }
-        self.possible.values().flatten().for_each(|host| add(*host, false));
-        self.changed = certainty.iter().filter(|it| **it == Some(true)).count();
-        self.may_change = certainty.iter().filter(|it| **it == Some(false)).count();
-    }
-
-    /// Leaves in `groups` the changes of keys that take effect for a host, and moves the others to `no_effect`.
-    fn split_by_effect(&mut self, has_effect: impl Fn(HostId, &str) -> bool) {
-        let with_effect = Groups::default();
-        let without_effect = Groups::default();
-        for Group { hosts, changes } in std::mem::take(&mut self.groups) {
-            for change in changes {
-                // A broken file is worth showing even if the host fails anyway.
-                let is_reached = |host: &HostId| {
-                    change.edit.kind == Kind::StillFails || has_effect(*host, &change.edit.key)
-                };
-                let (reached, others) = hosts.iter().copied().partition(is_reached);
-                without_effect.add_change(others, change.clone());
-                with_effect.add_change(reached, change);
-            }
-        }
-        self.groups = with_effect.into_sorted();
-        self.no_effect = without_effect.into_sorted();
-    }
-
-    /// Splits each group of resources into its certain changes and the others. Hosts that start or stop failing come first.
-    fn set_resources(&mut self, tally: Tally, names: &[&str]) {
-        let groups = Groups::default();
-        groups.add(fold::without_values(fold::by_name(tally, names)));
-        for Group { hosts, changes } in groups.into_sorted() {
-            let parts: (Vec<_>, Vec<_>) =
-                changes.into_iter().partition(|it| it.edit.doubt.is_none());
-            for changes in <[_; 2]>::from(parts).into_iter().filter(|it| !it.is_empty()) {
-                self.resources.push(Group { hosts: hosts.clone(), changes });
-            }
-        }
-        self.resources.sort_by_key(|group| !group.has_failure());
-        self.has_catalogs = true;
-    }
-
-    fn add_gaps(&mut self, gaps: Gaps) {
-        for (gap, items) in gaps {
-            self.gaps.entry(gap).or_default().extend(items);
-        }
-    }
 }
 
 impl Group {
@@ -355,6 +337,17 @@ impl Group {
 }
 
 impl Change {
+    /// Returns a change without values that may happen at `path`, which starts with the root key.
+    pub fn doubtful(key: &str, path: &str, reason: &str, location: Option<Location>) -> Self {
+        let whole = Edit::whole(key, Kind::Changed, State::Missing, State::Missing);
+        Self {
+            edit: Edit { path: path.to_owned(), doubt: Some(reason.to_owned()), ..whole },
+            old_locations: BTreeSet::new(),
+            new_locations: BTreeSet::from_iter(location),
+            is_per_host: false,
+        }
+    }
+
     /// Like [`Edit::between`], with the locations of the values in the old and the new sources.
     pub fn between(key: &str, [old, new]: [&State; 2], sources: [&SourceMap; 2]) -> Vec<Self> {
         let mut tally = Tally::default();
@@ -464,24 +457,27 @@ impl Groups {
         groups
     }
 
-    fn finish(self, hosts: usize) -> Diff {
-        let mut diff = Diff {
-            hosts,
-            changed: 0,
-            may_change: 0,
-            groups: self.into_sorted(),
-            has_catalogs: false,
-            resources: Vec::new(),
-            no_effect: Vec::new(),
-            has_samples: false,
-            possible: BTreeMap::new(),
-            unknown: BTreeSet::new(),
-            gaps: Gaps::new(),
-            unread: BTreeSet::new(),
-        };
-        diff.count(|_| false);
-        diff
+    fn finish(self) -> Differences {
+        Differences { groups: self.into_sorted(), ..Differences::default() }
     }
+}
+
+/// Splits each group of resources into its certain changes and the others. Hosts that start or stop failing come first.
+fn groups_of_resources(tally: Tally, names: &[&str]) -> Vec<Group> {
+    let groups = Groups::default();
+    groups.add(fold::without_values(fold::by_name(tally, names)));
+    let mut all = Vec::new();
+    for Group { hosts, changes } in groups.into_sorted() {
+        let (certain, doubtful): (Vec<_>, Vec<_>) =
+            changes.into_iter().partition(|it| it.edit.doubt.is_none());
+        for changes in [certain, doubtful] {
+            if !changes.is_empty() {
+                all.push(Group { hosts: hosts.clone(), changes });
+            }
+        }
+    }
+    all.sort_by_key(|group| !group.has_failure());
+    all
 }
 
 /// Counts the distinct hosts in some groups. `hosts` is the number of all hosts.

@@ -9,8 +9,9 @@ use strata_hiera::Layer;
 use strata_hiera::index::Level;
 
 use super::gaps::Gap;
+use super::ledger::{from_root, is_document};
 use crate::Site;
-use crate::code::{module_directories, puppetfile};
+use crate::code::{main_manifest_path, module_directories, puppetfile};
 use crate::fleet::Part;
 
 /// One tree on one side. Paths are identities, as in [`Changes`].
@@ -22,6 +23,8 @@ pub(super) struct Side<'s> {
     pub configs: BTreeMap<String, Layer>,
     /// The directory of the environment, and then those of its modules.
     homes: Vec<Home>,
+    /// A file or a directory.
+    main_manifest: PathBuf,
 }
 
 /// The directory of an environment or a module.
@@ -50,7 +53,8 @@ impl<'s> Side<'s> {
 
         let paths = site.hierarchy.by_path.iter();
         let data_files = paths.map(|(path, id)| (files.identity(path), *id)).collect();
-        Self { site, files: data_files, configs, homes }
+        let main_manifest = files.identity(&main_manifest_path(&site.tree, &homes[0].name)).into();
+        Self { site, files: data_files, configs, homes, main_manifest }
     }
 
     /// Names a path as the user would: from the nearest known directory, or else from the repository.
@@ -60,6 +64,60 @@ impl<'s> Side<'s> {
             return clean(&Path::new(&home.name).join(rest).slashed());
         }
         path.strip_prefix(&changes.root).unwrap_or(path).slashed().into_owned()
+    }
+
+    /// Returns a path from the top of its module or its environment, or else of the repository.
+    pub(super) fn inside_home<'p>(&self, path: &'p str, changes: &Changes) -> &'p Path {
+        self.home_of(Path::new(path)).map_or_else(|| from_root(path, changes), |(_, rest)| rest)
+    }
+
+    /// Whether a file is in a module of the module path.
+    pub(super) fn is_in_module(&self, path: &str) -> bool {
+        self.homes[1..].iter().any(|module| Path::new(path).starts_with(&module.identity))
+    }
+
+    /// Whether a file has this name at the top of the environment.
+    pub(super) fn is_own(&self, path: &str, name: &str) -> bool {
+        path == self.site.tree.files().identity(&format!("{}/{name}", self.homes[0].name))
+    }
+
+    /// Whether a directory has modules or the environment, and so more than data.
+    pub(super) fn has_home_in(&self, directory: &str) -> bool {
+        self.homes.iter().any(|home| home.identity.starts_with(directory))
+    }
+
+    /// Whether a file is in the directory of an environment beside this one, and nothing to this one.
+    pub(super) fn is_in_other_environment(&self, path: &str) -> bool {
+        if self.files.contains_key(path)
+            || self.configs.contains_key(path)
+            || self.may_have_data(path)
+        {
+            return false;
+        }
+        let path = Path::new(path);
+        let all = self.homes[0].identity.parent();
+        let Some(other) = path.ancestors().skip(1).find(|it| it.parent() == all) else {
+            return false;
+        };
+        let has = |name: &&str| self.site.tree.files().exists(&other.join(name).slashed());
+        let is_environment = all.is_some_and(|it| it.ends_with("environments"))
+            || ["environment.conf", "hiera.yaml"].iter().any(has);
+        is_environment && self.home_of(path).is_none()
+    }
+
+    /// Whether a file that is neither data nor code is for people, for tests, for Bolt or for a tool such as git.
+    ///
+    /// Most names show that only at the top: `conf/.bashrc` and `conf/motd.md` may well be for hosts.
+    pub(super) fn is_incidental(&self, path: &str, changes: &Changes) -> bool {
+        const NAMES: [&str; 7] =
+            ["Gemfile", "Gemfile.lock", "Rakefile", "doc", "docs", "plans", "tasks"];
+        let inside = self.inside_home(path, changes);
+        let top = Path::new(inside.iter().next().unwrap_or_default());
+        is_document(inside)
+            || is_for_tests(top)
+            || top.extension().is_some_and(|it| it == "md")
+            || top.as_os_str().as_encoded_bytes().starts_with(b".")
+            || NAMES.iter().any(|name| top == Path::new(name))
     }
 
     /// Whether hosts take a module from where the Puppetfile puts it, or else data from there.
@@ -115,9 +173,9 @@ impl<'s> Side<'s> {
         self.site.hierarchy.levels.iter().filter_map(|level| self.datadir(level))
     }
 
-    pub(super) fn may_have_data(&self, submodule: &str) -> bool {
-        let submodule = Path::new(submodule);
-        self.datadirs().any(|it| it.starts_with(submodule) || submodule.starts_with(it))
+    pub(super) fn may_have_data(&self, directory: &str) -> bool {
+        let directory = Path::new(directory);
+        self.datadirs().any(|it| it.starts_with(directory) || directory.starts_with(it))
     }
 
     /// Whether a file is in a `datadir`, or belongs to a `hiera.yaml` that no host uses.
@@ -138,12 +196,12 @@ impl<'s> Side<'s> {
 
     /// Classifies a file by its own path, and by the paths through links that lead to it.
     pub(super) fn gap_of_linked_code(&self, path: &str, changes: &Changes) -> Option<Gap> {
-        if let Some(gap) = self.gap_of_code(path) {
+        if let Some(gap) = self.gap_of_code(path, changes) {
             return Some(gap);
         }
         changes.links.iter().find_map(|(link, target)| {
             let below_target = Path::new(path).strip_prefix(target).ok()?;
-            self.gap_of_code(&Path::new(link).join(below_target).slashed())
+            self.gap_of_code(&Path::new(link).join(below_target).slashed(), changes)
         })
     }
 
@@ -151,30 +209,35 @@ impl<'s> Side<'s> {
     ///
     /// It walks down from the file's home. In `dist/web/templates/a.erb`, the name `templates` counts if
     /// `dist/web` is a known module or has `manifests`. So modules outside the module path are found too.
-    fn gap_of_code(&self, path: &str) -> Option<Gap> {
+    fn gap_of_code(&self, path: &str, changes: &Changes) -> Option<Gap> {
         // An editor's backup, which Puppet does not load.
         if path.ends_with(".pp~") {
             return None;
         }
+        let rest = self.inside_home(path, changes);
         let path = Path::new(path);
         if self.is_puppetfile_above(path) {
             return Some(Gap::Puppetfile);
         }
-        let (home, rest) = self.home_of(path)?;
-        let mut parent = home.identity.clone();
+        let is_manifest = path.extension().is_some_and(|extension| extension == "pp");
+        if path == self.main_manifest || is_manifest && path.starts_with(&self.main_manifest) {
+            return Some(Gap::Code);
+        }
+        let home = self.home_of(path).map(|(home, _)| &home.identity);
+        let mut parent = home.cloned().unwrap_or_else(|| PathBuf::from(&changes.root));
         for name in rest {
             if is_for_tests(Path::new(name)) || name == "plans" {
                 return None;
             }
             let is_in_environment = parent == self.homes[0].identity;
             if let Some(gap) = gap_of_entry(name.to_str().unwrap_or_default(), is_in_environment)
-                && (parent == home.identity || self.has_manifests(&parent))
+                && (Some(&parent) == home || self.has_manifests(&parent))
             {
-                return Some(gap);
+                // Puppet serves and renders files of any name, but does not run a README.
+                return if gap == Gap::Code && is_document(path) { None } else { Some(gap) };
             }
             parent.push(name);
         }
-        let is_manifest = path.extension().is_some_and(|extension| extension == "pp");
         if is_manifest || self.is_module(path) { Some(Gap::Code) } else { None }
     }
 
@@ -222,6 +285,6 @@ fn gap_of_entry(name: &str, is_in_environment: bool) -> Option<Gap> {
     }
 }
 
-pub(super) fn is_for_tests(path: &Path) -> bool {
+fn is_for_tests(path: &Path) -> bool {
     path.iter().any(|name| ["spec", "examples", "tests"].iter().any(|it| name == *it))
 }

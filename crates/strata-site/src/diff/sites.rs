@@ -9,10 +9,10 @@ use strata_value::Value;
 
 use super::compare::compare;
 use super::inputs::HostInputs;
-use super::ledger::Ledger;
 use super::tally::Tally;
+use super::tree_changes::TreeChanges;
 use super::unchanged::{SitePair, is_same_order};
-use super::{Diff, Edit, Gap, Gaps, Groups, WHOLE_HOST, fold};
+use super::{Diff, Differences, Edit, Gap, Gaps, Groups, Ledger, WHOLE_HOST, fold};
 use crate::fleet::Part;
 use crate::hierarchy::Failure;
 use crate::question::Question;
@@ -62,7 +62,30 @@ impl Fleet {
     ///
     /// If the fleets differ in their number of hosts, or in which hosts share a tree.
     pub fn diff(&self, new: &Self, is_wanted: impl Fn(&str) -> bool) -> Diff {
-        self.diff_keys(new, &is_wanted, Merges::OfOptions)
+        self.diff_in(new, Ledger::of_hosts(&new.names()), Some(&is_wanted))
+    }
+
+    /// Like [`Self::diff`], with a ledger in which the caller has accounted for what is not part of the trees.
+    ///
+    /// Without `is_wanted`, it compares all root keys and the [catalogs](Self::diff_catalogs).
+    pub fn diff_in(
+        &self,
+        new: &Self,
+        mut ledger: Ledger<'_>,
+        is_wanted: Option<&dyn Fn(&str) -> bool>,
+    ) -> Diff {
+        if is_wanted.is_none() && (self.has_catalogs() || new.has_catalogs()) {
+            let found = self.compare_catalogs(new, &mut ledger);
+            return ledger.settle(found);
+        }
+        let found = self.diff_keys(new, is_wanted.unwrap_or(&|_| true), Merges::OfOptions);
+        if let Some(files) = TreeChanges::sort([self, new], &mut ledger) {
+            files.close_without_catalogs(&mut ledger);
+        }
+        for host in ledger.host_ids() {
+            ledger.close_host(host);
+        }
+        ledger.settle(found)
     }
 
     pub(super) fn diff_keys(
@@ -70,7 +93,7 @@ impl Fleet {
         new: &Self,
         is_wanted: &dyn Fn(&str) -> bool,
         merges: Merges,
-    ) -> Diff {
+    ) -> Differences {
         assert!(self.parts.iter().map(|it| &it.ids).eq(new.parts.iter().map(|it| &it.ids)));
         let mut pairs = Vec::new();
         for (old, new) in self.parts.iter().zip(&new.parts) {
@@ -112,13 +135,12 @@ impl Fleet {
             groups.add(tally);
             omissions
         });
-        let mut diff = groups.finish(names.len());
+        let mut found = groups.finish();
         for (key, omissions) in touched.into_iter().zip(omissions) {
-            omissions.add_to(&mut diff, key);
+            omissions.add_to(&mut found, key);
         }
-        diff.has_samples = new.has_samples();
-        diff.count(|_| false);
-        diff
+        found.has_samples = new.has_samples();
+        found
     }
 
     /// Like [`Self::diff`], for two revisions. It also accounts for each file that differs.
@@ -128,14 +150,12 @@ impl Fleet {
         changes: &Changes,
         is_wanted: impl Fn(&str) -> bool,
     ) -> Diff {
-        let mut diff = self.diff(new, is_wanted);
-        Ledger::of([self, new], changes).add_to(&mut diff);
-        diff
+        self.diff_in(new, Ledger::of_changes(changes, &new.names()), Some(&is_wanted))
     }
 
     /// Compares two hosts, for the wanted root keys. The result has one host, whose id is 0.
     pub fn diff_hosts(&self, hosts: [HostId; 2], is_wanted: impl Fn(&str) -> bool) -> Diff {
-        self.diff_keys_of_hosts(hosts, &is_wanted, Merges::OfOptions)
+        self.diff_values_of_hosts(hosts, &is_wanted, Merges::OfOptions)
     }
 
     /// Like [`Self::diff_hosts`], with each key merged as the code that reads it does.
@@ -144,7 +164,19 @@ impl Fleet {
         hosts: [HostId; 2],
         is_wanted: impl Fn(&str) -> bool,
     ) -> Diff {
-        self.diff_keys_of_hosts(hosts, &is_wanted, Merges::OfCode)
+        self.diff_values_of_hosts(hosts, &is_wanted, Merges::OfCode)
+    }
+
+    fn diff_values_of_hosts(
+        &self,
+        hosts: [HostId; 2],
+        is_wanted: &dyn Fn(&str) -> bool,
+        merges: Merges,
+    ) -> Diff {
+        let mut ledger = Ledger::of_hosts(&[crate::host_name(&self.hosts()[hosts[1] as usize])]);
+        let found = self.diff_keys_of_hosts(hosts, is_wanted, merges);
+        ledger.close_host(0);
+        ledger.settle(found)
     }
 
     pub(super) fn diff_keys_of_hosts(
@@ -152,7 +184,7 @@ impl Fleet {
         hosts: [HostId; 2],
         is_wanted: &dyn Fn(&str) -> bool,
         merges: Merges,
-    ) -> Diff {
+    ) -> Differences {
         let mut keys: Vec<_> = hosts.iter().flat_map(|host| self.keys_of(*host)).collect();
         keys.retain(|key| is_wanted(key.as_str()));
         keys.sort_by_key(|key| key.as_str());
@@ -186,13 +218,12 @@ impl Fleet {
 
         let groups = Groups::default();
         groups.add(tally);
-        let mut diff = groups.finish(1);
+        let mut found = groups.finish();
         for (key, omissions) in all_omissions {
-            omissions.add_to(&mut diff, key);
+            omissions.add_to(&mut found, key);
         }
-        diff.has_samples = self.has_samples();
-        diff.count(|_| false);
-        diff
+        found.has_samples = self.has_samples();
+        found
     }
 
     /// Lists the data files that differ in `new`, but that no host reads on either side.
@@ -339,15 +370,17 @@ impl Omissions {
         self.gaps.entry(gap).or_default().insert(item.to_owned());
     }
 
-    fn add_to(mut self, diff: &mut Diff, key: &LookupKey) {
+    fn add_to(mut self, found: &mut Differences, key: &LookupKey) {
         if !self.possible.is_empty() {
             self.possible.sort_unstable();
-            diff.possible.insert(key.as_str().to_owned(), self.possible);
+            found.possible.insert(key.as_str().to_owned(), self.possible);
         }
         if self.is_unknown {
-            diff.unknown.insert(key.as_str().to_owned());
+            found.unknown.insert(key.as_str().to_owned());
         }
-        diff.add_gaps(self.gaps);
+        for (gap, items) in self.gaps {
+            found.gaps.entry(gap).or_default().extend(items);
+        }
     }
 }
 

@@ -1,101 +1,328 @@
-//! Accounts for every file that differs between two revisions: it was compared, or it is a [`Gap`].
+//! Accounts for the changed files of Hiera trees and their Puppet code.
 //!
-//! Each side of each tree says what a changed file is to it. `data/common.yaml` is data that hosts read,
-//! so the lookups have covered it. `data/roles/wbe.yaml` is data that no host reads, which gets a note.
-//! `manifests/site.pp` is code, and so a gap. `README.md` is none of these, and cannot change a host.
+//! Each side of each tree says what a changed file is to it:
+//!
+//! | file | what it is | what closes it |
+//! | --- | --- | --- |
+//! | `data/common.yaml` | data that hosts read | the lookups |
+//! | `data/roles/wbe.yaml` | data that no host reads | the lookups, with a note |
+//! | `manifests/site.pp` | code | the catalogs, or that only its comments differ |
+//! | `README.md` | for people | its name |
+//! | `conf/motd` | *foreign*: no tree knows it | that no path in the code or the data leads to it |
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use strata_files::Changes;
 use strata_files::path::PathExt as _;
+use strata_puppet::dependencies::PUPPETFILE;
+use strata_value::Value;
 
-use super::gaps::{Gap, Gaps};
-use super::side::{Side, is_for_tests};
-use super::{Diff, is_same_order};
+use super::names::Names;
+use super::side::Side;
+use super::{Evidence, Gap, Ledger, is_document, is_same_order};
 use crate::code::puppetfile;
 use crate::fleet::Part;
 use crate::hierarchy::{absent, is_data};
 use crate::{Fleet, HostId};
-use strata_value::Value;
 
-/// The changed files, as far as the trees so far account for them.
-pub(super) struct Ledger<'c> {
-    changes: &'c Changes,
-    gaps: Gaps,
-    /// The hosts that read a data file whose content has changed. `None` if a hierarchy has.
-    readers: Option<BTreeSet<HostId>>,
-    /// The changed data files, by identity.
-    data: BTreeMap<&'c str, ChangedData>,
+/// The changed files of two fleets, as far as lookups alone cannot close them.
+pub(super) struct TreeChanges<'t> {
+    fleets: [&'t Fleet; 2],
+    changes: &'t Changes,
+    /// The hosts that read a data file whose content has changed. `None` if any host may.
+    pub readers: Option<BTreeSet<HostId>>,
+    /// The files that only catalogs can close, by identity.
+    pub pending: BTreeMap<&'t str, PendingFile>,
+    /// The files that no tree knows, by identity. Each has its path from its module or its environment.
+    pub foreign: BTreeMap<&'t str, &'t Path>,
+    /// The names of all changed files that may be inputs.
+    pub names: Names,
+    /// Whether anything has changed that code can read, besides the data.
+    pub has_other_code: bool,
+    /// Whether a template, a function, a served file or a whole module may have.
+    pub has_other_files: bool,
 }
 
-struct ChangedData {
+pub(super) struct PendingFile {
     /// The path as the user knows it.
-    name: String,
-    /// Whether some host reads the file, on either side.
-    is_read: bool,
+    pub name: String,
+    /// What it is without catalogs.
+    pub gap: Gap,
+    /// Whether it is in a module of the module path, on some side.
+    pub is_in_module: bool,
 }
 
-impl<'c> Ledger<'c> {
-    pub(super) fn of([old, new]: [&Fleet; 2], changes: &'c Changes) -> Self {
-        let mut ledger = Self {
-            changes,
-            gaps: Gaps::new(),
+impl<'t> TreeChanges<'t> {
+    /// Accounts for the data, and collects the other files. Returns `None` unless revisions are compared.
+    pub(super) fn sort<'l: 't>(fleets: [&'t Fleet; 2], ledger: &mut Ledger<'l>) -> Option<Self> {
+        let mut sorted = Self {
+            fleets,
+            changes: ledger.changes()?,
             readers: Some(BTreeSet::new()),
-            data: BTreeMap::new(),
+            pending: BTreeMap::new(),
+            foreign: BTreeMap::new(),
+            names: Names::default(),
+            has_other_code: false,
+            has_other_files: false,
         };
-        for (old, new) in old.parts.iter().zip(&new.parts) {
-            ledger.add([old, new]);
+        let paths = ledger.open_paths();
+        for (old, new) in fleets[0].parts.iter().zip(&fleets[1].parts) {
+            sorted.add_tree([old, new], &paths, ledger);
         }
-        ledger
+        // A file is foreign only if it is so to every side.
+        let open: BTreeSet<_> = ledger.open_paths().into_iter().collect();
+        sorted.foreign.retain(|path, _| open.contains(path) && !sorted.pending.contains_key(path));
+        for inside in sorted.foreign.values() {
+            sorted.names.add(inside);
+        }
+        Some(sorted)
     }
 
-    pub(super) fn add_to(&self, diff: &mut Diff) {
-        diff.unread = self.unread();
-        diff.add_gaps(self.gaps.clone());
+    /// Accounts for the rest if only keys were compared.
+    pub(super) fn close_without_catalogs(&self, ledger: &mut Ledger<'_>) {
+        for (path, file) in &self.pending {
+            ledger.leave_open(path, file.gap);
+        }
+        self.close_unnamed(ledger);
     }
 
-    /// Whether a changed file is neither data nor meant for people or tools. Ruby or the server may read it.
-    pub(super) fn has_unknown_files(&self) -> bool {
-        self.changes.changed.iter().any(|path| {
-            !self.data.contains_key(path.as_str()) && !is_incidental(path, self.changes)
-        })
-    }
-
-    pub(super) fn readers(&self) -> Option<BTreeSet<HostId>> {
-        self.readers.clone()
+    /// Closes the foreign files to which no path in the code or the data leads, whichever host runs it.
+    pub(super) fn close_unnamed(&self, ledger: &mut Ledger<'_>) {
+        if self.foreign.is_empty() {
+            return;
+        }
+        let mut named = BTreeSet::new();
+        for part in self.fleets.iter().flat_map(|fleet| &fleet.parts) {
+            let data = part.site.hierarchy.files_in_use().map(|file| &**file.text.text());
+            for text in part.site.code.texts().chain(data) {
+                self.names.find_in(text, &mut named);
+            }
+        }
+        for (path, inside) in &self.foreign {
+            if !named.iter().any(|name| inside.ends_with(name)) {
+                ledger.close(path, Evidence::NoInput);
+            }
+        }
     }
 
     /// Adds the old and the new state of one tree.
-    fn add(&mut self, parts: [&Part; 2]) {
+    fn add_tree(&mut self, parts: [&Part; 2], paths: &[&'t str], ledger: &mut Ledger<'_>) {
         let sides = parts.map(Side::new);
         for side in &sides {
-            for path in &self.changes.changed {
-                self.add_changed(side, path);
+            for path in paths {
+                self.add_path(side, path, ledger);
             }
-            self.add_unseen(side);
+            self.add_unseen(side, ledger);
         }
-        for path in &self.changes.changed {
+        for path in paths {
             self.add_readers(parts, &sides, path);
         }
         let mut compared = self.changes.modules.clone();
         compared.retain(|module| sides.iter().all(|side| side.uses_as_listed(module)));
         for line in puppetfile::changed_lines(parts.map(|part| &part.site.tree), &compared) {
-            self.add_gap(Gap::Puppetfile, line);
+            ledger.add_gap(Gap::Puppetfile, line);
+            self.note_other_files();
         }
     }
 
-    /// Lists the changed data files that no host reads.
-    fn unread(&self) -> BTreeSet<String> {
-        let mut unread = BTreeSet::new();
-        for file in self.data.values() {
-            // A file in a gap may have readers that Strata does not know.
-            let is_in_gap = self.gaps.values().any(|items| items.contains(&file.name));
-            if !file.is_read && !is_in_gap {
-                unread.insert(file.name.clone());
+    fn add_path(&mut self, side: &Side<'_>, path: &'t str, ledger: &mut Ledger<'_>) {
+        if side.is_in_other_environment(path) && !self.is_linked(path) {
+            // If hosts use that environment, its own sides say more.
+            if !self.add_unnamed_data(side, path, ledger) {
+                self.foreign.entry(path).or_insert_with(|| file_name(path));
+            }
+            return;
+        }
+        ledger.rename(path, &side.name(path, self.changes));
+        if is_data(path) && side.site.code.loads(path) {
+            ledger.leave_open(path, Gap::Loaded);
+            self.has_other_code = true;
+        }
+        let is_input = self.add_submodule(path, ledger)
+            || self.add_data(side, path, ledger)
+            || self.add_hierarchy(side, path, ledger)
+            || self.add_code(side, path, ledger)
+            || self.add_settings(side, path, ledger)
+            || self.add_link(side, path, ledger)
+            || self.add_unnamed_data(side, path, ledger);
+        if is_input {
+            self.names.add(file_name(path));
+        } else if side.is_incidental(path, self.changes) {
+            ledger.close(path, Evidence::NoInput);
+        } else if is_for_server(side.inside_home(path, self.changes)) {
+            ledger.leave_open(path, Gap::OtherFile);
+        } else {
+            self.foreign.insert(path, side.inside_home(path, self.changes));
+        }
+    }
+
+    // Each of the next functions returns whether the path is of its kind.
+
+    fn add_submodule(&mut self, path: &str, ledger: &mut Ledger<'_>) -> bool {
+        let is_absent = self.changes.absent.iter().any(|submodule| submodule == path);
+        if is_absent {
+            ledger.leave_open(path, Gap::Submodule);
+            self.note_other_files();
+        }
+        is_absent
+    }
+
+    fn add_data(&mut self, side: &Side<'_>, path: &'t str, ledger: &mut Ledger<'_>) -> bool {
+        let hierarchy = &side.site.hierarchy;
+        let Some(&id) = side.files.get(path) else {
+            let gap = side.gap_of_unnamed(path).filter(|_| !is_document(Path::new(path)));
+            if let Some(gap) = gap {
+                self.add_gap_of_level(side, path, gap, ledger);
+            }
+            return gap.is_some();
+        };
+        let file = &hierarchy.files[id];
+        ledger.rename(path, file.text.name());
+        match side.gap_of(&hierarchy.levels[hierarchy.named_by[id]]) {
+            Some(gap) => self.add_gap_of_level(side, path, gap, ledger),
+            None if !file.is_read => ledger.close(path, Evidence::Unread),
+            None if file.has_no_keys() => ledger.leave_open(path, Gap::NoKeys),
+            None => ledger.close(path, Evidence::Compared),
+        }
+        // A module may also serve the file, itself or through a link.
+        if side.is_in_module(path) || self.is_linked(path) {
+            self.add_code(side, path, ledger);
+        }
+        true
+    }
+
+    fn add_hierarchy(&mut self, side: &Side<'_>, path: &'t str, ledger: &mut Ledger<'_>) -> bool {
+        let Some(layer) = side.configs.get(path) else { return false };
+        for level in side.site.hierarchy.levels.iter().filter(|level| level.layer() == layer) {
+            if let Some(gap) = side.gap_of(level) {
+                self.add_gap_of_level(side, path, gap, ledger);
+            }
+            for absent in absent(&side.site.tree, level) {
+                if absent.position.is_none() {
+                    ledger.add_gap(Gap::Datadir, absent.path);
+                }
             }
         }
-        unread
+        ledger.close(path, Evidence::Compared);
+        true
+    }
+
+    fn add_code(&mut self, side: &Side<'_>, path: &'t str, ledger: &mut Ledger<'_>) -> bool {
+        let Some(gap) = side.gap_of_linked_code(path, self.changes) else { return false };
+        if gap == Gap::Code && self.differs_only_in_comments(path) {
+            ledger.close(path, Evidence::NoInput);
+            return true;
+        }
+        self.has_other_code = true;
+        let is_manifest = side.inside_home(path, self.changes).iter().any(|it| it == "manifests");
+        self.has_other_files |= gap != Gap::Code || !is_manifest;
+        self.add_pending(side, path, gap);
+        true
+    }
+
+    /// Adds the Puppetfile and the metadata of modules.
+    fn add_settings(&mut self, side: &Side<'_>, path: &str, ledger: &mut Ledger<'_>) -> bool {
+        if side.is_own(path, PUPPETFILE) {
+            // Each statement that differs is a gap of its own, or the files of its module are entries.
+            ledger.close(path, Evidence::NoInput);
+            return true;
+        }
+        if side.inside_home(path, self.changes) != Path::new("metadata.json") {
+            return false;
+        }
+        // With `strict = error`, Puppet skips a module whose metadata is not JSON (`read_metadata` in module.rb).
+        let [old, new] = self
+            .texts(path)
+            .map(|text| text.is_none_or(|it| strata_value::json::parse(&it).is_ok()));
+        if old == new {
+            ledger.close(path, Evidence::Compared);
+        } else {
+            ledger.leave_open(path, Gap::OtherFile);
+        }
+        self.has_other_code = true;
+        true
+    }
+
+    /// A link that leads elsewhere changes all files behind it, and git lists none of them.
+    fn add_link(&mut self, side: &Side<'_>, path: &str, ledger: &mut Ledger<'_>) -> bool {
+        let mut is_input = false;
+        for (_, target) in self.changes.links.iter().filter(|(link, _)| link == path) {
+            if side.has_home_in(target) {
+                ledger.leave_open(path, Gap::Code);
+                self.note_other_files();
+                is_input = true;
+            } else if side.files.contains_key(target)
+                || side.configs.contains_key(target)
+                || side.may_have_data(target)
+            {
+                ledger.close(path, Evidence::Compared);
+                self.readers = None;
+                is_input = true;
+            }
+        }
+        is_input
+    }
+
+    /// Adds a file that looks like data, but that no level can name.
+    fn add_unnamed_data(&self, side: &Side<'_>, path: &str, ledger: &mut Ledger<'_>) -> bool {
+        if !is_data(path) {
+            return false;
+        }
+        if !side.is_incidental(path, self.changes)
+            && may_be_deployed(side, &side.name(path, self.changes))
+        {
+            ledger.leave_open(path, Gap::Layout);
+            return true;
+        }
+        let is_in_tree = side.is_in_some_tree(path);
+        if is_in_tree {
+            ledger.close(path, Evidence::Unread);
+        }
+        is_in_tree
+    }
+
+    /// Adds a file of a level whose readers the lookups do not know. A catalog may know its variables.
+    fn add_gap_of_level(
+        &mut self,
+        side: &Side<'_>,
+        path: &'t str,
+        gap: Gap,
+        ledger: &mut Ledger<'_>,
+    ) {
+        self.readers = None;
+        if gap == Gap::Variable {
+            self.add_pending(side, path, gap);
+        } else {
+            ledger.leave_open(path, gap);
+        }
+    }
+
+    fn add_pending(&mut self, side: &Side<'_>, path: &'t str, gap: Gap) {
+        let file = PendingFile { name: side.name(path, self.changes), gap, is_in_module: false };
+        self.pending.entry(path).or_insert(file).is_in_module |= side.is_in_module(path);
+    }
+
+    const fn note_other_files(&mut self) {
+        self.has_other_code = true;
+        self.has_other_files = true;
+    }
+
+    fn is_linked(&self, path: &str) -> bool {
+        self.changes.links.iter().any(|(_, target)| Path::new(path).starts_with(target))
+    }
+
+    fn differs_only_in_comments(&self, path: &str) -> bool {
+        Path::new(path).extension().is_some_and(|it| it == "pp")
+            && matches!(self.texts(path), [Some(old), Some(new)] if strata_puppet::is_same_code(&old, &new))
+    }
+
+    /// Reads a file on both sides. A side has `None` if the file is missing, unreadable or not UTF-8.
+    fn texts(&self, path: &str) -> [Option<String>; 2] {
+        self.fleets.map(|fleet| {
+            let contents = fleet.trees().next()?.files().read(path, u64::MAX).ok()??;
+            String::from_utf8(contents.into_vec()).ok()
+        })
     }
 
     fn add_readers(&mut self, parts: [&Part; 2], sides: &[Side<'_>; 2], path: &str) {
@@ -120,53 +347,8 @@ impl<'c> Ledger<'c> {
         }
     }
 
-    fn add_changed(&mut self, side: &Side<'_>, path: &'c str) {
-        let hierarchy = &side.site.hierarchy;
-        let name = side.name(path, self.changes);
-        if is_data(path) && side.site.code.loads(path) {
-            self.add_gap(Gap::Loaded, name.clone());
-        }
-        if self.changes.absent.iter().any(|submodule| submodule == path) {
-            self.add_gap(Gap::Submodule, name);
-        } else if let Some(&id) = side.files.get(path) {
-            let file = &hierarchy.files[id];
-            let name = file.text.name();
-            if let Some(gap) = side.gap_of(&hierarchy.levels[hierarchy.named_by[id]]) {
-                self.add_gap(gap, name.to_owned());
-            } else if file.is_read && file.has_no_keys() {
-                self.add_gap(Gap::NoKeys, name.to_owned());
-            }
-            let unread = ChangedData { name: name.to_owned(), is_read: false };
-            self.data.entry(path).or_insert(unread).is_read |= file.is_read;
-        } else if let Some(layer) = side.configs.get(path) {
-            let levels = hierarchy.levels.iter().filter(|level| level.layer() == layer);
-            for level in levels {
-                if let Some(gap) = side.gap_of(level) {
-                    self.add_gap(gap, name.clone());
-                }
-                for absent in
-                    absent(&side.site.tree, level).into_iter().filter(|it| it.position.is_none())
-                {
-                    self.add_gap(Gap::Datadir, absent.path);
-                }
-            }
-            self.data.insert(path, ChangedData { name, is_read: true });
-        } else if let Some(gap) =
-            side.gap_of_unnamed(path).or_else(|| side.gap_of_linked_code(path, self.changes))
-        {
-            self.add_gap(gap, name);
-        } else if is_data(path)
-            && !is_incidental(path, self.changes)
-            && may_be_deployed(side, &name)
-        {
-            self.add_gap(Gap::Layout, name);
-        } else if is_data(path) && side.is_in_some_tree(path) {
-            self.data.entry(path).or_insert(ChangedData { name, is_read: false });
-        }
-    }
-
     /// Notes the data that is the same on both sides only because git does not have it.
-    fn add_unseen(&mut self, side: &Side<'_>) {
+    fn add_unseen(&self, side: &Side<'_>, ledger: &mut Ledger<'_>) {
         let Changes { root, changed, untracked, absent, has_working_tree, .. } = self.changes;
         // Installed modules are expected to be outside git.
         let mut own_files: Vec<&Path> = Vec::new();
@@ -189,7 +371,7 @@ impl<'c> Ledger<'c> {
                 None if has_no_history => file,
                 _ => continue,
             };
-            self.add_gap(Gap::Untracked, side.name(&unseen.slashed(), self.changes));
+            ledger.add_gap(Gap::Untracked, side.name(&unseen.slashed(), self.changes));
         }
         // An absent file may have the options that decide whether a change counts. A changed hierarchy
         // may also start or stop reading it.
@@ -198,13 +380,9 @@ impl<'c> Ledger<'c> {
             .any(|path| side.files.contains_key(path) || side.configs.contains_key(path))
         {
             for submodule in absent.iter().filter(|submodule| side.may_have_data(submodule)) {
-                self.add_gap(Gap::Submodule, side.name(submodule, self.changes));
+                ledger.add_gap(Gap::Submodule, side.name(submodule, self.changes));
             }
         }
-    }
-
-    fn add_gap(&mut self, gap: Gap, item: String) {
-        self.gaps.entry(gap).or_default().insert(item);
     }
 }
 
@@ -220,11 +398,17 @@ fn may_be_deployed(side: &Side<'_>, path: &str) -> bool {
     })
 }
 
-/// Whether a file is a document or a test, or has a name such as `.github`.
-pub(super) fn is_incidental(path: &str, changes: &Changes) -> bool {
-    let path = Path::new(path);
-    let path = path.strip_prefix(&changes.root).unwrap_or(path);
-    path.extension().is_some_and(|it| it == "md")
-        || is_for_tests(path)
-        || path.iter().any(|name| name.as_encoded_bytes().starts_with(b"."))
+/// Whether a file configures the server or r10k, or belongs to a node classifier. No code names those.
+fn is_for_server(path: &Path) -> bool {
+    const SETTINGS: [&str; 5] =
+        ["fileserver.conf", "g10k.yaml", "puppet.conf", "r10k.yaml", PUPPETFILE];
+    const CLASSIFIERS: [&str; 3] = ["classifier", "enc", "nodes"];
+    let stem = path.with_extension("");
+    let stem = stem.slashed();
+    SETTINGS.iter().any(|name| path.ends_with(name))
+        || stem.split(['/', '_', '-']).any(|word| CLASSIFIERS.contains(&word))
+}
+
+fn file_name(path: &str) -> &Path {
+    Path::new(Path::new(path).file_name().unwrap_or_default())
 }

@@ -12,7 +12,6 @@ use strata_hiera::Facts;
 use strata_site::AnyFleet;
 use strata_site::layered::{LayeredFleet, Project, Reading};
 
-use crate::repository::real;
 use crate::{Settings, Workspace};
 pub(crate) use revisions::Revisions;
 
@@ -72,8 +71,8 @@ impl Workspace {
     }
 
     pub(crate) fn revisions_of(&self, project: &Project) -> Result<Revisions, Diagnostics> {
-        let facts = real(self.facts_path()?);
-        Ok(Revisions { project: project.clone(), settings: self.settings.clone(), facts })
+        let host_files = self.host_files()?;
+        Ok(Revisions { project: project.clone(), settings: self.settings.clone(), host_files })
     }
 
     fn checked_project(&self, fleet: LayeredFleet) -> Result<LayeredFleet, Diagnostics> {

@@ -88,13 +88,13 @@ impl Settings {
         self.project.as_ref()
     }
 
-    /// Returns the project that the site file names in another version of the files, if it is valid there.
-    pub(crate) fn project_in(&self, files: &dyn Files) -> Option<Project> {
+    /// Reads the site file in another version of the files, if it is valid there.
+    pub(crate) fn in_version(&self, files: &dyn Files) -> Option<Self> {
         let path = self.file.as_ref()?;
         let name = path.slashed();
         let bytes = files.read(&name, MAX_BYTES).ok()??.into_vec();
         let file = SourceFile::new(&*name, strata_codec::decode(&name, bytes).ok()?);
-        read::read(&file, path.parent()?).ok()?.project
+        read::read(&file, path.parent()?).ok()
     }
 
     /// The path of the site file, if there is one.

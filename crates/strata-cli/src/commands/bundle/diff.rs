@@ -6,6 +6,7 @@ use std::sync::{Mutex, PoisonError};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_files::path::PathExt as _;
+use strata_manifest::bundle::Digest;
 use strata_manifest::{Catalog, Resource};
 use strata_site::diff::Diff;
 use strata_site::records::list;
@@ -60,10 +61,12 @@ fn compare(
     visit: impl Fn(&Map) + Sync,
 ) -> Result<Diff, Failed> {
     let names: Vec<_> = hosts.iter().map(|(name, _)| name.as_str()).collect();
-    Diff::of_maps(&names, |host| {
+    Diff::of_digested_maps(&names, |host| {
         let (_, paths) = &hosts[host as usize];
         let maps = maps(paths, sources)?;
-        maps.iter().flatten().for_each(&visit);
+        for (entries, _) in maps.iter().flatten() {
+            visit(entries);
+        }
         Ok(maps)
     })
 }
@@ -105,12 +108,13 @@ fn hosts(sides: [&Path; 2]) -> Result<Vec<(String, Paths)>, Failed> {
     Ok(hosts)
 }
 
-fn maps(paths: &Paths, sources: &SourceMap) -> Result<[Option<Map>; 2], Failed> {
+fn maps(paths: &Paths, sources: &SourceMap) -> Result<[Option<(Map, Digest)>; 2], Failed> {
     let read = |path: &Option<PathBuf>| {
         path.as_deref().map(|path| Ok((input::name(path), bytes(path, sources)?))).transpose()
     };
     let map = |(name, bytes): &(String, Vec<u8>)| {
-        Ok::<_, Failed>(entries(decode(name, bytes)?.catalog()))
+        let bundle = decode(name, bytes)?;
+        Ok::<_, Failed>((entries(bundle.catalog()), bundle.digest()))
     };
     let files: [Result<_, Failed>; 2] = paths.each_ref().map(read);
     let [old, new] = files;

@@ -7,16 +7,20 @@ use strata_hiera::Tree;
 
 use crate::Fleet;
 use crate::code::{module_directories, puppetfile};
-use crate::diff::{Gap, Gaps};
+use crate::diff::{Gap, Ledger};
 
 /// The code of a module that runs on the hosts.
 const PLUGINS: [&str; 4] =
     ["facts.d/*", "lib/facter/**/*.rb", "lib/puppet/type/**/*.rb", "lib/puppet/provider/**/*.rb"];
 
-pub(super) fn gaps([old, new]: [&Fleet; 2], changes: Option<&Changes>) -> Gaps {
-    let mut gaps = Gaps::new();
+pub(super) fn add_gaps([old, new]: [&Fleet; 2], ledger: &mut Ledger<'_>) {
+    let changes = ledger.changes();
+    let mut add = |gap, items: Vec<String>| {
+        for item in items {
+            ledger.add_gap(gap, item);
+        }
+    };
     for trees in old.trees().zip(new.trees()).map(<[_; 2]>::from) {
-        let mut add = |gap, items: Vec<String>| gaps.entry(gap).or_default().extend(items);
         if let Some(changes) = changes {
             add(Gap::Untracked, forgotten_modules(trees[1], changes));
         } else if !is_same_environment(trees) {
@@ -24,8 +28,6 @@ pub(super) fn gaps([old, new]: [&Fleet; 2], changes: Option<&Changes>) -> Gaps {
             add(Gap::Code, changed_plugins(trees));
         }
     }
-    gaps.retain(|_, items| !items.is_empty());
-    gaps
 }
 
 /// Lists the modules that git neither tracks nor ignores, and that no installer has put there.

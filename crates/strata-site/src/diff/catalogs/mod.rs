@@ -11,24 +11,30 @@
 pub(super) mod attributes;
 mod beside;
 mod causes;
+mod coverage;
 mod host;
+mod missing;
 mod order;
 mod reach;
 mod served;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use hashbrown::{HashMap, HashSet};
+use hashbrown::HashSet;
 use strata_files::Changes;
 
-use super::ledger::Ledger;
+use super::ledger::HostEvidence;
+use super::names::Names;
 use super::sites::Merges;
 use super::tally::{Tallied, Tally};
-use super::{Diff, Gap};
+use super::tree_changes::TreeChanges;
+use super::{Diff, Differences, Evidence, Gap, Group, Ledger, groups_of_resources};
 use crate::{Fleet, HostId, parallel};
-use host::{HostPair, Verdict};
-use reach::Reads;
+use coverage::Reads;
+use host::{HostOutcome, HostPair};
+use missing::MissingModules;
+use reach::Reach;
 use served::ServedFiles;
 
 /// What the hosts of one comparison share.
@@ -39,10 +45,22 @@ struct Sides<'f> {
     has_other_code: bool,
     /// Whether anything but manifests may.
     has_other_files: bool,
-    changed_names: BTreeSet<String>,
+    /// Those of the changed files, if revisions are compared.
+    changed_names: Option<&'f Names>,
+    missing: MissingModules,
     /// Whether the patterns of node definitions are in another order, so that a host may run another one.
     has_reordered_nodes: bool,
     reads: Mutex<Reads>,
+}
+
+/// Says for which of the evaluated hosts the catalogs speak.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Extent {
+    AllHosts,
+    /// The others fail on both sides, and stay open.
+    CompilingHosts,
+    /// Some hosts are closed by their keys alone, so the changed code stays open.
+    KeysOnly,
 }
 
 impl Fleet {
@@ -54,39 +72,47 @@ impl Fleet {
     ///
     /// If the fleets differ in their number of hosts, or in which hosts share a tree.
     pub fn diff_catalogs(&self, new: &Self, changes: Option<&Changes>) -> Diff {
-        let has_catalogs = self.has_catalogs() || new.has_catalogs();
-        let merges = if has_catalogs { Merges::OfCode } else { Merges::OfOptions };
-        let mut diff = self.diff_keys(new, &|_| true, merges);
-        let ledger = changes.map(|changes| Ledger::of([self, new], changes));
-        if let Some(ledger) = &ledger {
-            ledger.add_to(&mut diff);
-        }
-        if has_catalogs {
-            let has_other_code = changes.is_none_or(|it| reach::has_other_code(&diff.gaps, it));
-            let has_other_files = changes.is_none() || reach::has_other_files(&diff.gaps);
-            let changed_names = changes.map(reach::changed_names).unwrap_or_default();
-            let mut hosts = reach::hosts([self, new], &diff, ledger.as_ref(), has_other_code);
-            if !has_other_code && ledger.as_ref().is_some_and(Ledger::has_unknown_files) {
-                hosts = reach::with_unseen_readers(new, &hosts, &changed_names);
+        let ledger = match changes {
+            Some(changes) => Ledger::of_changes(changes, &new.names()),
+            None => Ledger::of_hosts(&new.names()),
+        };
+        self.diff_in(new, ledger, None)
+    }
+
+    pub(super) fn compare_catalogs(&self, new: &Self, ledger: &mut Ledger<'_>) -> Differences {
+        let fleets = [self, new];
+        let mut found = self.diff_keys(new, &|_| true, Merges::OfCode);
+        let files = TreeChanges::sort(fleets, ledger);
+        let files = files.as_ref();
+        let sides = Sides {
+            fleets,
+            served: ServedFiles::new(fleets, ledger.changes()),
+            has_other_code: files.is_none_or(|it| it.has_other_code),
+            has_other_files: files.is_none_or(|it| it.has_other_files),
+            changed_names: files.map(|it| &it.names),
+            missing: MissingModules::of(fleets),
+            has_reordered_nodes: new.has_samples() && reach::has_reordered_nodes(fleets),
+            reads: Mutex::default(),
+        };
+
+        let reach = Reach::of(fleets, &found, files);
+        let mut pairs = Vec::new();
+        for id in ledger.host_ids() {
+            if reach.hosts.contains(&id) {
+                pairs.push((id, [id, id]));
+            } else {
+                ledger.close_host_with(id, HostEvidence::Unreached);
             }
-            let served = ServedFiles::new([self, new], changes);
-            let sides = Sides {
-                fleets: [self, new],
-                served,
-                has_other_code,
-                has_other_files,
-                changed_names,
-                has_reordered_nodes: new.has_samples() && reach::has_reordered_nodes([self, new]),
-                reads: Mutex::default(),
-            };
-            let pairs: Vec<_> = hosts.into_iter().map(|id| (id, [id, id])).collect();
-            sides.add_catalogs(&mut diff, &pairs, &new.names());
-            if reach::is_own_module(new) && reach::has_other_options([self, new]) {
-                diff.gaps.entry(Gap::OtherUses).or_default().insert("lookup_options".to_owned());
-            }
-            diff.add_gaps(beside::gaps([self, new], changes));
         }
-        diff
+        let extent = sides.add_catalogs(&pairs, &new.names(), &mut found, ledger);
+        if let Some(files) = files {
+            sides.close_files(files, extent, &reach, ledger);
+        }
+        if coverage::is_own_module(new) && coverage::has_other_options(fleets) {
+            ledger.add_gap(Gap::OtherUses, "lookup_options");
+        }
+        beside::add_gaps(fleets, ledger);
+        found
     }
 
     /// Like [`Self::diff_hosts`], and also compares their catalogs, if they have any.
@@ -94,7 +120,7 @@ impl Fleet {
         if !self.has_catalogs() {
             return self.diff_hosts(hosts, |_| true);
         }
-        let mut diff = self.diff_keys_of_hosts(hosts, &|_| true, Merges::OfCode);
+        let mut found = self.diff_keys_of_hosts(hosts, &|_| true, Merges::OfCode);
         let fleets = [self, self];
         let has_other_code = self.places[hosts[0] as usize].0 != self.places[hosts[1] as usize].0;
         let sides = Sides {
@@ -102,12 +128,15 @@ impl Fleet {
             served: ServedFiles::new(fleets, None),
             has_other_code,
             has_other_files: has_other_code,
-            changed_names: BTreeSet::new(),
+            changed_names: None,
+            missing: MissingModules::of(fleets),
             has_reordered_nodes: false,
             reads: Mutex::default(),
         };
-        sides.add_catalogs(&mut diff, &[(0, hosts)], &[self.names()[hosts[1] as usize]]);
-        diff
+        let names = [self.names()[hosts[1] as usize]];
+        let mut ledger = Ledger::of_hosts(&names);
+        sides.add_catalogs(&[(0, hosts)], &names, &mut found, &mut ledger);
+        ledger.settle(found)
     }
 
     /// Whether there is a main manifest, or a host with classes from a node classifier.
@@ -123,55 +152,85 @@ impl Sides<'_> {
     }
 
     /// Each pair has its id in the diff, and its host on each side.
-    fn add_catalogs(&self, diff: &mut Diff, pairs: &[(HostId, [HostId; 2])], names: &[&str]) {
+    fn add_catalogs(
+        &self,
+        pairs: &[(HostId, [HostId; 2])],
+        names: &[&str],
+        found: &mut Differences,
+        ledger: &mut Ledger<'_>,
+    ) -> Extent {
         if !pairs.is_empty() {
             for fleet in self.fleets {
                 fleet.prepare_catalogs();
             }
         }
-        let (verdicts, mut tally) = self.compare_all(pairs, &ChangedKeys::new(diff));
+        let changed_keys = ChangedKeys::new(&found.groups, &found.possible, names.len());
+        let (outcomes, mut tally) = self.compare_all(pairs, &changed_keys);
+        let extent = close_hosts(&outcomes, ledger);
 
-        let failing = pairs.iter().filter(|(id, _)| matches!(verdicts[id], Verdict::StillFails));
-        let failing: BTreeSet<_> = failing.map(|(id, _)| names[*id as usize].to_owned()).collect();
         // If no host has a catalog, Strata probably lacks a part of the site. The data is then all that it knows.
-        let has_catalog = |it: &Verdict| matches!(it, Verdict::Compared(_));
-        if !pairs.is_empty() && !verdicts.values().any(has_catalog) {
-            diff.gaps.extend((!failing.is_empty()).then_some((Gap::Failing, failing)));
-            return;
+        if !pairs.is_empty() && outcomes.values().all(|it| it.compared().is_none()) {
+            for id in outcomes.keys() {
+                ledger.close_host(*id);
+            }
+            return Extent::KeysOnly;
         }
-        if !verdicts.values().any(|it| matches!(it, Verdict::NoCatalog)) {
-            reach::remove_compared(diff, self.fleets, &self.reads());
-        }
-        diff.gaps.extend((!failing.is_empty()).then_some((Gap::Failing, failing)));
-
-        // Two hosts of one site collect from the same others.
-        if !std::ptr::eq(self.fleets[0], self.fleets[1]) {
-            self.add_collectors(&mut tally, &verdicts);
-        }
-        diff.set_resources(tally, names);
-        let changed_keys = keys_of(diff);
-        split_by_effect(diff, &verdicts);
-        if reach::is_own_module(self.fleets[1]) {
+        if coverage::is_own_module(self.fleets[1]) {
             // Another class of the module may read a key that has no effect on the samples.
-            for key in changed_keys.difference(&keys_of(diff)) {
-                diff.gaps.entry(Gap::OtherUses).or_default().insert(key.clone());
+            for key in changed_keys.idle_everywhere(&outcomes) {
+                ledger.add_gap(Gap::OtherUses, key);
             }
         }
-        diff.count(|host| !matches!(verdicts.get(&host), Some(Verdict::NoCatalog)));
+        if extent != Extent::KeysOnly {
+            // The catalogs have followed each call with its own merge, and with the variables that code sets.
+            found.gaps.remove(&Gap::Merge);
+            if self.fleets.into_iter().all(coverage::has_all_variables) {
+                found.gaps.remove(&Gap::Variable);
+            }
+        }
+        // Two hosts of one site collect from the same others.
+        if !std::ptr::eq(self.fleets[0], self.fleets[1]) {
+            self.add_collectors(&mut tally, &outcomes, ledger);
+        }
+        found.resources = Some(groups_of_resources(tally, names));
+        extent
+    }
+
+    fn close_files(
+        &self,
+        files: &TreeChanges<'_>,
+        extent: Extent,
+        reach: &Reach,
+        ledger: &mut Ledger<'_>,
+    ) {
+        if extent == Extent::KeysOnly {
+            return files.close_without_catalogs(ledger);
+        }
+        if !files.pending.is_empty() {
+            coverage::close_pending(files, self.fleets, &self.reads(), &self.missing, ledger);
+        }
+        if extent == Extent::AllHosts && !reach.has_unknown_reader {
+            // Each host that may read one has a change or a doubt.
+            for path in files.foreign.keys() {
+                ledger.close(path, Evidence::Compared);
+            }
+        } else {
+            files.close_unnamed(ledger);
+        }
     }
 
     fn compare_all(
         &self,
         pairs: &[(HostId, [HostId; 2])],
         changed_keys: &ChangedKeys<'_>,
-    ) -> (HashMap<HostId, Verdict>, Tally) {
+    ) -> (BTreeMap<HostId, HostOutcome>, Tally) {
         let tally = Mutex::new(Tally::default());
-        let verdicts = parallel::map_deep(pairs, |(id, hosts)| {
-            let (verdict, mut changes) = HostPair::compare(self, *hosts, &changed_keys.of(*id));
+        let outcomes = parallel::map_deep(pairs, |(id, hosts)| {
+            let (outcome, mut changes) = HostPair::compare(self, *hosts, &changed_keys.of(*id));
             // The sample that reads the changed file for certain shows what it does.
             let is_only_possible = !self.has_other_code
                 && changed_keys.groups[*id as usize].is_empty()
-                && verdict.compared().is_some_and(|it| !it.keys.is_empty());
+                && outcome.compared().is_some_and(|it| it.has_effective_key);
             if is_only_possible {
                 changes.retain(|it| it.edit.doubt.is_none());
             }
@@ -179,25 +238,34 @@ impl Sides<'_> {
             for (at, change) in changes.into_iter().enumerate() {
                 tally.merge(Tallied::new(vec![*id], change, at));
             }
-            (*id, verdict)
+            (*id, outcome)
         });
-        (verdicts.into_iter().collect(), tally.into_inner().unwrap_or_else(PoisonError::into_inner))
+        (outcomes.into_iter().collect(), tally.into_inner().unwrap_or_else(PoisonError::into_inner))
     }
 
     /// If an exported resource changes, so may each host that collects its type.
-    fn add_collectors(&self, tally: &mut Tally, verdicts: &HashMap<HostId, Verdict>) {
-        let compared = || verdicts.values().filter_map(Verdict::compared);
+    fn add_collectors(
+        &self,
+        tally: &mut Tally,
+        outcomes: &BTreeMap<HostId, HostOutcome>,
+        ledger: &mut Ledger<'_>,
+    ) {
+        let compared = || outcomes.values().filter_map(HostOutcome::compared);
         let exported: HashSet<_> = compared().flat_map(|it| &it.changed_exports).copied().collect();
         if exported.is_empty() {
             return;
         }
         let fleet = self.fleets[1];
         let hosts: Vec<_> = (0..fleet.hosts().len() as HostId).collect();
-        let collectors = parallel::map_deep(&hosts, |id| match verdicts.get(id) {
-            Some(verdict) => verdict.compared().map(|it| it.collectors.clone()),
+        let collectors = parallel::map_deep(&hosts, |id| match outcomes.get(id) {
+            Some(HostOutcome::NoCatalog) => Some(Vec::new()),
+            Some(outcome) => outcome.compared().map(|it| it.collectors.clone()),
             None => fleet.catalog(*id).ok().map(|it| host::collectors(&it)),
         });
         for (id, collectors) in hosts.into_iter().zip(collectors) {
+            if collectors.is_none() {
+                ledger.leave_host_open(id, Gap::Failing);
+            }
             for collector in collectors.into_iter().flatten() {
                 if exported.contains(collector.ty) {
                     tally.merge(Tallied::new(vec![id], collector.into_change(), usize::MAX));
@@ -216,13 +284,9 @@ struct ChangedKeys<'d> {
 }
 
 impl<'d> ChangedKeys<'d> {
-    fn new(diff: &'d Diff) -> Self {
-        let mut all = Self {
-            of_groups: Vec::new(),
-            groups: vec![Vec::new(); diff.hosts],
-            possible: &diff.possible,
-        };
-        for (at, group) in diff.groups.iter().enumerate() {
+    fn new(groups: &'d [Group], possible: &'d BTreeMap<String, Vec<HostId>>, hosts: usize) -> Self {
+        let mut all = Self { of_groups: Vec::new(), groups: vec![Vec::new(); hosts], possible };
+        for (at, group) in groups.iter().enumerate() {
             all.of_groups.push(group.changes.iter().map(|it| it.edit.key.as_str()).collect());
             for host in &group.hosts {
                 all.groups[*host as usize].push(at);
@@ -236,22 +300,40 @@ impl<'d> ChangedKeys<'d> {
         let possible = self.possible.iter().filter(|(_, hosts)| hosts.binary_search(&host).is_ok());
         changed.copied().chain(possible.map(|(key, _)| key.as_str())).collect()
     }
+
+    /// Lists the keys that take effect on none of their hosts.
+    fn idle_everywhere(&self, outcomes: &BTreeMap<HostId, HostOutcome>) -> BTreeSet<&'d str> {
+        let mut idle: BTreeSet<_> = outcomes.keys().flat_map(|id| self.of(*id)).collect();
+        for (id, outcome) in outcomes {
+            let changed = self.of(*id);
+            let is_idle =
+                |key: &str| outcome.compared().is_some_and(|it| it.idle_keys.contains(key));
+            idle.retain(|key| !changed.contains(key) || is_idle(key));
+        }
+        idle
+    }
 }
 
-/// Lists the root keys that change for some host, or may.
-fn keys_of(diff: &Diff) -> BTreeSet<String> {
-    let changes = diff.groups.iter().flat_map(|group| &group.changes);
-    changes.map(|change| &change.edit.key).chain(diff.possible.keys()).cloned().collect()
-}
-
-fn split_by_effect(diff: &mut Diff, verdicts: &HashMap<HostId, Verdict>) {
-    diff.split_by_effect(|host, key| match &verdicts[&host] {
-        Verdict::StillFails => false,
-        Verdict::Compared(compared) => compared.keys.contains(key),
-        Verdict::NoCatalog => true,
-    });
-    diff.possible.retain(|key, hosts| {
-        hosts.retain(|host| verdicts[host].compared().is_none_or(|it| it.keys.contains(key)));
-        !hosts.is_empty()
-    });
+fn close_hosts(outcomes: &BTreeMap<HostId, HostOutcome>, ledger: &mut Ledger<'_>) -> Extent {
+    let mut extent = Extent::AllHosts;
+    for (id, outcome) in outcomes {
+        match outcome {
+            HostOutcome::Compared(compared) => {
+                let idle_keys = Arc::clone(&compared.idle_keys);
+                ledger.close_host_with(*id, HostEvidence::Catalogs { idle_keys });
+                for module in &compared.missing_readers {
+                    ledger.add_gap(Gap::Module, module);
+                }
+            }
+            HostOutcome::StillFails => {
+                ledger.leave_host_open(*id, Gap::Failing);
+                extent = extent.max(Extent::CompilingHosts);
+            }
+            HostOutcome::NoCatalog => {
+                ledger.close_host(*id);
+                extent = Extent::KeysOnly;
+            }
+        }
+    }
+    extent
 }

@@ -3,6 +3,7 @@
 //! Every host has its values already. So this finds the keys that differ for some host, and then compares each
 //! once for all hosts that agree on it on both sides. `resources` goes on to the catalogs.
 
+mod files;
 mod resources;
 
 use std::collections::BTreeSet;
@@ -11,7 +12,7 @@ use strata_value::{Key, Map, Origin};
 
 use super::compare::keys_of_both;
 use super::tally::Tally;
-use super::{Diff, Edit, Gap, Groups, WHOLE_HOST, fold};
+use super::{Diff, Edit, Gap, Groups, Ledger, WHOLE_HOST, fold};
 use crate::hosts::{Column, by_columns};
 use crate::layered::{Form, LayeredFleet};
 use crate::secrets::marks::hidden_if;
@@ -54,9 +55,28 @@ impl LayeredFleet {
         files: ChangedFiles,
         is_wanted: Option<&dyn Fn(&str) -> bool>,
     ) -> Diff {
+        self.diff_files(new, files, Ledger::of_hosts(&(new as &dyn AnyFleet).names()), is_wanted)
+    }
+
+    /// Like [`Self::diff`], with a ledger in which the caller has accounted for what is not part of the project.
+    pub fn diff_in(
+        &self,
+        new: &Self,
+        mut ledger: Ledger<'_>,
+        is_wanted: Option<&dyn Fn(&str) -> bool>,
+    ) -> Diff {
+        let files = files::account([self, new], is_wanted.is_none(), &mut ledger);
+        self.diff_files(new, files, ledger, is_wanted)
+    }
+
+    fn diff_files(
+        &self,
+        new: &Self,
+        files: ChangedFiles,
+        mut ledger: Ledger<'_>,
+        is_wanted: Wanted<'_>,
+    ) -> Diff {
         assert_eq!(self.hosts.len(), new.hosts.len());
-        let names = (new as &dyn AnyFleet).names();
-        let mut diff = Sides { fleets: [self, new], pair: None, names, files }.diff(is_wanted);
         let resources = [self, new].map(|fleet| match &fleet.table.form {
             Form::Document { file, resources: Some(resources), .. } => {
                 Some((file.name(), resources))
@@ -64,10 +84,12 @@ impl LayeredFleet {
             _ => None,
         });
         if resources[0] != resources[1] {
-            let names = resources.into_iter().flatten().map(|(name, _)| name.to_owned());
-            diff.gaps.entry(Gap::CcmResources).or_default().extend(names);
+            for (name, _) in resources.into_iter().flatten() {
+                ledger.add_gap(Gap::CcmResources, name);
+            }
         }
-        diff
+        let names = (new as &dyn AnyFleet).names();
+        Sides { fleets: [self, new], pair: None, names, files }.diff(ledger, is_wanted)
     }
 
     /// Like [`Self::diff`], for two hosts. The result has one host, whose id is 0.
@@ -75,12 +97,13 @@ impl LayeredFleet {
         let names = vec![crate::host_name(&self.hosts[hosts[1] as usize])];
         // The facts differ too, so a changed key is not the only possible cause.
         let files = ChangedFiles { has_other_than_layers: true, ..ChangedFiles::default() };
-        Sides { fleets: [self, self], pair: Some(hosts), names, files }.diff(is_wanted)
+        let ledger = Ledger::of_hosts(&names);
+        Sides { fleets: [self, self], pair: Some(hosts), names, files }.diff(ledger, is_wanted)
     }
 }
 
 impl Sides<'_> {
-    fn diff(&self, is_wanted: Wanted<'_>) -> Diff {
+    fn diff(&self, mut ledger: Ledger<'_>, is_wanted: Wanted<'_>) -> Diff {
         let sharing = self.groups(|fleet| fleet.table.result_of.clone());
         let groups = Groups::default();
         let mut failures = Tally::default();
@@ -98,7 +121,7 @@ impl Sides<'_> {
             keys.into_iter().filter(|key| is_wanted.is_none_or(|it| it(key))).collect();
         parallel::map(&keys, |key| groups.add(self.compare_key(key)));
 
-        let mut diff = groups.finish(self.names.len());
+        let mut found = groups.finish();
         if is_wanted.is_none() && self.fleets.iter().any(|fleet| fleet.has_catalogs()) {
             let mut of_hosts = vec![&[][..]; self.names.len()];
             for (hosts, keys) in sharing.iter().zip(&differing) {
@@ -106,9 +129,16 @@ impl Sides<'_> {
                     of_hosts[*host as usize] = keys;
                 }
             }
-            self.add_catalogs(&of_hosts, &mut diff);
+            found.resources = Some(self.compare_catalogs(&of_hosts, &mut ledger));
+        } else {
+            for host in ledger.host_ids() {
+                ledger.close_host(host);
+            }
         }
-        diff
+        if let Some(changes) = ledger.changes() {
+            files::add_untracked(self.fleets[1], changes, &mut ledger);
+        }
+        ledger.settle(found)
     }
 
     fn compare_key(&self, name: &str) -> Tally {

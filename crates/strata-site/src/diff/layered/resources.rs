@@ -1,13 +1,13 @@
 //! Compares the catalogs of a layered manifest.
 //!
-//! If only layers differ, the hosts whose values change are evaluated. Otherwise all are, because an expression
-//! can read any file. Hosts that agree on their values and on the facts in use share that work.
+//! If only layers differ, the hosts whose values change are evaluated. If the code does, or a file that it
+//! may read, all are. Hosts that agree on their values and on the facts in use share that work.
 //!
 //! An attribute that is computed from an encrypted value is unknown on both sides. It may change if anything in
 //! its derivation does: an expression, a plain value, or a ciphertext.
 
 use std::collections::BTreeSet;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 
 use hashbrown::HashMap;
 use strata_diagnostics::Span;
@@ -18,8 +18,9 @@ use super::Sides;
 use crate::data_file::span;
 use crate::diff::catalogs::attributes;
 use crate::diff::compare::keys_of_both;
+use crate::diff::ledger::HostEvidence;
 use crate::diff::tally::{Tallied, Tally};
-use crate::diff::{Change, Diff, Edit, Gap, Kind, WHOLE_HOST};
+use crate::diff::{Change, Edit, Gap, Group, Kind, Ledger, WHOLE_HOST, groups_of_resources};
 use crate::layered::{Compiled, CompiledResource, LayeredFleet, root_of};
 use crate::{HostId, State, parallel};
 
@@ -27,13 +28,41 @@ const OLD: usize = 0;
 const NEW: usize = 1;
 
 /// How the comparison of one host ends.
-enum Verdict {
+enum HostOutcome {
     /// With the changed keys that take effect.
     Compared(Vec<Key>),
     /// Likewise, but a validation of an encrypted value may start or stop failing.
     Unvalidated(Vec<Key>),
-    /// Only its keys are compared, for this reason. Without one, the changes of the keys say why.
-    NoCatalog(Option<Gap>),
+    /// Its values and the code are the same.
+    Unreached,
+    /// Its values fail on some side, which the changes of the keys show.
+    NoValues,
+    /// Only its keys are compared, for this reason.
+    NoCatalog(Gap),
+}
+
+impl HostOutcome {
+    fn record(&self, hosts: &[HostId], changed_keys: &[Key], ledger: &mut Ledger<'_>) {
+        let of_catalogs = |effective: &[Key]| {
+            let idle = changed_keys.iter().filter(|key| !effective.contains(key));
+            HostEvidence::Catalogs { idle_keys: Arc::new(idle.map(Key::to_string).collect()) }
+        };
+        let (evidence, gap) = match self {
+            Self::Compared(keys) => (Some(of_catalogs(keys)), None),
+            Self::Unvalidated(keys) => (Some(of_catalogs(keys)), Some(Gap::Encrypted)),
+            Self::Unreached => (Some(HostEvidence::Unreached), None),
+            Self::NoValues => (Some(HostEvidence::Values), None),
+            Self::NoCatalog(gap) => (None, Some(*gap)),
+        };
+        for host in hosts {
+            if let Some(evidence) = &evidence {
+                ledger.close_host_with(*host, evidence.clone());
+            }
+            if let Some(gap) = gap {
+                ledger.leave_host_open(*host, gap);
+            }
+        }
+    }
 }
 
 /// The two catalogs of one host.
@@ -47,48 +76,34 @@ struct Catalogs<'c> {
 
 impl Sides<'_> {
     /// `changed_keys` has those of each host.
-    pub(super) fn add_catalogs(&self, changed_keys: &[&[Key]], diff: &mut Diff) {
+    pub(super) fn compare_catalogs(
+        &self,
+        changed_keys: &[&[Key]],
+        ledger: &mut Ledger<'_>,
+    ) -> Vec<Group> {
         let groups = self.groups(LayeredFleet::catalog_column);
         let tally = Mutex::new(Tally::default());
-        let verdicts = parallel::map_deep(&groups, |hosts| {
-            let (verdict, changes) =
+        let outcomes = parallel::map_deep(&groups, |hosts| {
+            let (outcome, changes) =
                 self.compare_host(hosts[0], changed_keys[hosts[0] as usize].to_vec());
             let mut tally = tally.lock().unwrap_or_else(PoisonError::into_inner);
             for (at, change) in changes.into_iter().enumerate() {
                 tally.merge(Tallied::new(hosts.clone(), change, at));
             }
-            verdict
+            outcome
         });
-        diff.set_resources(tally.into_inner().unwrap_or_else(PoisonError::into_inner), &self.names);
-
-        let mut of_hosts = HashMap::new();
-        for (hosts, verdict) in groups.iter().zip(&verdicts) {
-            of_hosts.extend(hosts.iter().map(|host| (*host, verdict)));
-            let gap = match verdict {
-                Verdict::Compared(_) => None,
-                Verdict::Unvalidated(_) => Some(Gap::Encrypted),
-                Verdict::NoCatalog(gap) => *gap,
-            };
-            if let Some(gap) = gap {
-                let names = hosts.iter().map(|host| self.names[*host as usize].to_owned());
-                diff.gaps.entry(gap).or_default().extend(names);
-            }
+        for (hosts, outcome) in groups.iter().zip(&outcomes) {
+            outcome.record(hosts, changed_keys[hosts[0] as usize], ledger);
         }
-        diff.split_by_effect(|host, name| match of_hosts[&host] {
-            Verdict::Compared(keys) | Verdict::Unvalidated(keys) => {
-                keys.iter().any(|key| key.as_str() == Some(name))
-            }
-            Verdict::NoCatalog(_) => true,
-        });
-        diff.count(|host| !matches!(of_hosts[&host], Verdict::NoCatalog(_)));
+        groups_of_resources(tally.into_inner().unwrap_or_else(PoisonError::into_inner), &self.names)
     }
 
-    fn compare_host(&self, host: HostId, changed_keys: Vec<Key>) -> (Verdict, Vec<Change>) {
+    fn compare_host(&self, host: HostId, changed_keys: Vec<Key>) -> (HostOutcome, Vec<Change>) {
         let Some([old, new]) = self.values(host) else {
-            return (Verdict::NoCatalog(None), Vec::new());
+            return (HostOutcome::NoValues, Vec::new());
         };
         if changed_keys.is_empty() && !self.files.has_other_than_layers {
-            return (Verdict::Compared(changed_keys), Vec::new());
+            return (HostOutcome::Unreached, Vec::new());
         }
         let [old_host, new_host] = self.hosts(host);
         let old = if self.files.has_other_than_layers {
@@ -105,7 +120,7 @@ impl Sides<'_> {
         };
         let results = [old, self.fleets[NEW].compile(new_host)];
         if results.iter().any(|it| it.as_ref().is_err_and(strata_manifest::Failure::is_opaque)) {
-            return (Verdict::NoCatalog(Some(Gap::Encrypted)), Vec::new());
+            return (HostOutcome::NoCatalog(Gap::Encrypted), Vec::new());
         }
         let [old, new] = match results {
             [Ok(old), Ok(new)] => {
@@ -114,7 +129,8 @@ impl Sides<'_> {
                 let may_fail = (old.may_fail() || new.may_fail())
                     && self.pair.is_none()
                     && (has_new_secret || self.files.has_code);
-                let verdict = if may_fail { Verdict::Unvalidated } else { Verdict::Compared };
+                let outcome =
+                    if may_fail { HostOutcome::Unvalidated } else { HostOutcome::Compared };
                 let compiled = [old, new];
                 let effective_keys = Vec::new();
                 let mut catalogs = Catalogs {
@@ -125,7 +141,7 @@ impl Sides<'_> {
                     changes: Vec::new(),
                 };
                 catalogs.compare();
-                return (verdict(catalogs.effective_keys), catalogs.changes);
+                return (outcome(catalogs.effective_keys), catalogs.changes);
             }
             results => results.map(Result::err),
         };
@@ -135,10 +151,10 @@ impl Sides<'_> {
         };
         let edit = Edit::of_failure(WHOLE_HOST, state(OLD, old), state(NEW, new));
         if edit.kind == Kind::StillFails {
-            return (Verdict::NoCatalog(Some(Gap::Failing)), Vec::new());
+            return (HostOutcome::NoCatalog(Gap::Failing), Vec::new());
         }
         let cause = self.only_cause(&changed_keys);
-        (Verdict::Compared(changed_keys), vec![change(edit, cause, [None, None])])
+        (HostOutcome::Compared(changed_keys), vec![change(edit, cause, [None, None])])
     }
 
     /// If nothing else has changed, one key needs no search.

@@ -109,7 +109,8 @@ impl HostPair<'_> {
     }
 
     pub(super) fn add_unseen_reads(&mut self) {
-        for name in reach::read_unseen(self.catalogs[NEW], &self.sides.changed_names) {
+        let Some(names) = self.sides.changed_names else { return };
+        for name in reach::read_unseen(self.catalogs[NEW], names) {
             self.push_doubt(
                 format!("Ruby or the server may read the changed file `{name}`"),
                 None,

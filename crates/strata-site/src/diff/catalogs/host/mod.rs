@@ -3,6 +3,7 @@
 mod doubts;
 
 use std::collections::{BTreeSet, VecDeque};
+use std::sync::Arc;
 
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::{Diagnostics, Span};
@@ -10,7 +11,8 @@ use strata_puppet::catalog::{differs, forms};
 use strata_value::{Key, Value};
 
 use super::causes::Causes;
-use super::{Sides, attributes, order, served};
+use super::missing::MissingModules;
+use super::{Sides, attributes, order, reach, served};
 use crate::catalog::{HostCatalog, Resource, hides_content, reason_of};
 use crate::diff::compare::keys_of_both;
 use crate::diff::{Change, Edit, Kind, WHOLE_HOST};
@@ -21,7 +23,7 @@ const OLD: usize = 0;
 const NEW: usize = 1;
 
 /// What the catalogs of a host say about its changed keys.
-pub(super) enum Verdict {
+pub(super) enum HostOutcome {
     Compared(Compared),
     /// No code declares anything for the host, so a node classifier that Strata does not know may do so.
     NoCatalog,
@@ -31,8 +33,12 @@ pub(super) enum Verdict {
 
 #[derive(Default)]
 pub(super) struct Compared {
-    /// The changed root keys that take effect, or may.
-    pub keys: HashSet<String>,
+    /// Whether a changed root key takes effect, or has given the host a doubt.
+    pub has_effective_key: bool,
+    /// The changed root keys that have no effect.
+    pub idle_keys: Arc<HashSet<String>>,
+    /// The missing modules that may read a changed key which has no effect otherwise.
+    pub missing_readers: BTreeSet<String>,
     /// The types of its exported resources that change.
     pub changed_exports: HashSet<&'static str>,
     pub collectors: Vec<Collector>,
@@ -49,9 +55,29 @@ pub(super) struct HostPair<'p> {
     served: Vec<String>,
 }
 
-impl Verdict {
+impl HostOutcome {
     pub(super) const fn compared(&self) -> Option<&Compared> {
         if let Self::Compared(compared) = self { Some(compared) } else { None }
+    }
+}
+
+impl Compared {
+    /// A key that changes nothing in the catalogs is idle, unless a part that they lack may read it.
+    fn set_idle_keys<'k>(
+        &mut self,
+        keys: impl Iterator<Item = &'k str>,
+        lacked: &[String],
+        missing: &MissingModules,
+    ) {
+        let mut idle_keys = HashSet::new();
+        for key in keys {
+            let mut readers = lacked.iter().filter(|it| missing.may_read(it, key)).peekable();
+            if readers.peek().is_none() {
+                idle_keys.insert(key.to_owned());
+            }
+            self.missing_readers.extend(readers.cloned());
+        }
+        self.idle_keys = Arc::new(idle_keys);
     }
 }
 
@@ -61,7 +87,7 @@ impl<'p> HostPair<'p> {
         sides: &Sides<'_>,
         hosts: [HostId; 2],
         changed_keys: &HashSet<&str>,
-    ) -> (Verdict, Vec<Change>) {
+    ) -> (HostOutcome, Vec<Change>) {
         let is_all = !sides.has_other_code && hosts[OLD] == hosts[NEW];
         let explains = Causes::new(changed_keys, is_all).need_explanation();
         let evaluate = if explains { Fleet::explained_catalog } else { Fleet::catalog };
@@ -69,12 +95,12 @@ impl<'p> HostPair<'p> {
             [Ok(old), Ok(new)] => [old, new],
             [Err(_), Err(_)] => {
                 sides.reads().is_partial = true;
-                return (Verdict::StillFails, Vec::new());
+                return (HostOutcome::StillFails, Vec::new());
             }
             results => return of_failure(sides, hosts, &results.map(Result::err), changed_keys),
         };
-        if catalogs.iter().all(|it| it.catalog.resources.is_empty() && it.catalog.gaps.is_empty()) {
-            return (Verdict::NoCatalog, Vec::new());
+        if catalogs.iter().all(reach::is_empty) {
+            return (HostOutcome::NoCatalog, Vec::new());
         }
         let mut read_keys = HashSet::new();
         if !changed_keys.is_empty() {
@@ -108,8 +134,15 @@ impl<'p> HostPair<'p> {
         if sides.has_other_code {
             sides.reads().add(served, &catalogs);
         }
-        let collectors = collectors(&catalogs[NEW]);
-        (Verdict::Compared(Compared { keys, changed_exports, collectors }), changes)
+        let mut compared = Compared {
+            has_effective_key: !keys.is_empty(),
+            changed_exports,
+            collectors: collectors(&catalogs[NEW]),
+            ..Compared::default()
+        };
+        let others = changed_keys.iter().copied().filter(|key| !keys.contains(*key));
+        compared.set_idle_keys(others, &catalogs[NEW].catalog.missing_modules, &sides.missing);
+        (HostOutcome::Compared(compared), changes)
     }
 
     fn add_resources(&mut self) {
@@ -325,14 +358,14 @@ fn of_failure(
     hosts: [HostId; 2],
     errors: &[Option<Diagnostics>; 2],
     changed_keys: &HashSet<&str>,
-) -> (Verdict, Vec<Change>) {
+) -> (HostOutcome, Vec<Change>) {
     let [old, new] = [OLD, NEW].map(|side| match &errors[side] {
         Some(errors) => State::failed(errors, sides.fleets[side].tree(hosts[side]).sources()),
         None => State::Missing,
     });
     sides.reads().is_partial = true;
     let kind = if errors[NEW].is_some() { Kind::Fails } else { Kind::Recovers };
-    let keys = changed_keys.iter().map(|key| (*key).to_owned()).collect();
+    let has_effective_key = !changed_keys.is_empty();
     let change = change(Edit::whole(WHOLE_HOST, kind, old, new), None, (NEW, None));
-    (Verdict::Compared(Compared { keys, ..Compared::default() }), vec![change])
+    (HostOutcome::Compared(Compared { has_effective_key, ..Compared::default() }), vec![change])
 }

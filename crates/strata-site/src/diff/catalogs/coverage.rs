@@ -1,0 +1,165 @@
+//! Decides which changed files a comparison of catalogs speaks for.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use hashbrown::HashSet;
+use strata_hiera::Tree;
+use strata_puppet::catalog::Range;
+
+use super::missing::MissingModules;
+use crate::Fleet;
+use crate::catalog::HostCatalog;
+use crate::diff::tree_changes::{PendingFile, TreeChanges};
+use crate::diff::{Evidence, Gap, Ledger};
+
+/// The files that the catalogs of both sides have read.
+#[derive(Default)]
+pub(super) struct Reads {
+    paths: HashSet<&'static str>,
+    served: BTreeSet<String>,
+    missing_modules: BTreeSet<String>,
+    has_unseen_reader: bool,
+    /// Whether some host may read more: it has a blind spot, or no catalog on some side.
+    pub is_partial: bool,
+}
+
+impl Reads {
+    pub(super) fn add(&mut self, served: Vec<String>, catalogs: &[HostCatalog; 2]) {
+        self.served.extend(served);
+        for HostCatalog { catalog, .. } in catalogs {
+            self.paths.extend(&catalog.files);
+            self.missing_modules.extend(catalog.missing_modules.iter().cloned());
+            self.has_unseen_reader |= catalog.has_unseen_reader;
+            self.is_partial |= catalog.blind_spots.iter().any(|it| it.range != Range::Keys);
+        }
+    }
+}
+
+/// Accounts for the changed code, templates and served files.
+///
+/// A file that no catalog has read only gets a note, unless something may read it unseen.
+pub(super) fn close_pending(
+    changes: &TreeChanges<'_>,
+    fleets: [&Fleet; 2],
+    reads: &Reads,
+    missing: &MissingModules,
+    ledger: &mut Ledger<'_>,
+) {
+    let mut read = HashSet::new();
+    for files in fleets.iter().filter_map(|fleet| fleet.trees().next().map(Tree::files)) {
+        let paths = reads.paths.iter().copied().chain(reads.served.iter().map(String::as_str));
+        read.extend(paths.map(|path| files.identity(path)));
+    }
+    let homes = fleets[1].trees().map(|it| it.layout().environment_directory(it.files()));
+    let coverage = Coverage {
+        has_unseen_reader: reads.has_unseen_reader,
+        has_unknown_level: fleets.iter().any(|it| !it.unknown_level_flags().is_empty()),
+        lacks_own_module: reads.missing_modules.iter().any(|it| !missing.is_public(it)),
+        may_install_itself: missing.may_include_repository,
+        own_files: homes.map(|it| strata_files::path::clean(&format!("{it}/files"))).collect(),
+    };
+    let has_variables = fleets.into_iter().all(has_all_variables);
+    for (path, file) in &changes.pending {
+        let is_read = read.contains(*path) || file.name.ends_with("environment.conf");
+        if file.gap == Gap::Variable && has_variables {
+            ledger.close(path, Evidence::Compared);
+        } else if !coverage.includes(file) || !is_read && coverage.may_be_read_unseen(file) {
+            ledger.leave_open(path, file.gap);
+        } else if is_own_module(fleets[1]) {
+            ledger.leave_open(path, Gap::OtherUses);
+        } else if is_read || reads.is_partial {
+            // A host that may read more than its catalog lists has a doubt, or is open itself.
+            ledger.close(path, Evidence::Compared);
+        } else {
+            ledger.close(path, Evidence::Unread);
+        }
+    }
+}
+
+/// Whether the hosts are the samples of a module's own repository. They declare only its main class.
+pub(super) fn is_own_module(fleet: &Fleet) -> bool {
+    let mut layouts = fleet.parts.iter().map(|part| part.site.code.environment().layout());
+    fleet.has_samples() && layouts.any(|layout| layout.own_module.is_some())
+}
+
+/// Whether the `lookup_options` of any file differ.
+pub(super) fn has_other_options(fleets: [&Fleet; 2]) -> bool {
+    let [old, new] = fleets.map(|fleet| {
+        let files = fleet.parts.iter().flat_map(|part| &part.site.hierarchy.files);
+        files.filter_map(|file| Some((file.text.name(), file.map.get("lookup_options".into())?)))
+    });
+    !old.eq(new)
+}
+
+/// What may read a changed file besides the catalogs.
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
+struct Coverage {
+    has_unseen_reader: bool,
+    has_unknown_level: bool,
+    /// Whether a host uses a missing module that may be the site's own, and so declare its classes.
+    lacks_own_module: bool,
+    /// Whether code outside the module path may be installed into it.
+    may_install_itself: bool,
+    /// The `files` directory of each environment.
+    own_files: Vec<String>,
+}
+
+impl Coverage {
+    /// Whether a file of this kind can only act through a catalog.
+    fn includes(&self, file: &PendingFile) -> bool {
+        let path = &file.name;
+        match file.gap {
+            Gap::Code => is_compiled(path),
+            // The server may serve the environment's own files through a mount that Strata does not know.
+            Gap::File => {
+                let is_own = self.own_files.iter().any(|it| Path::new(path).starts_with(it));
+                let is_script = has_directory(path, "scripts") && !has_directory(path, "files");
+                !is_own && !is_script
+            }
+            Gap::Template => true,
+            _ => false,
+        }
+    }
+
+    /// Whether Puppet may read a file although no catalog lists it.
+    fn may_be_read_unseen(&self, file: &PendingFile) -> bool {
+        if self.may_install_itself && !file.is_in_module {
+            return true;
+        }
+        let path = &file.name;
+        match file.gap {
+            // Hiera runs the function of a level, and Strata has its own versions of those of stdlib.
+            Gap::Code if has_directory(path, "functions") => {
+                self.has_unseen_reader || self.has_unknown_level || has_directory(path, "stdlib")
+            }
+            Gap::Code => self.lacks_own_module,
+            _ => self.has_unseen_reader,
+        }
+    }
+}
+
+/// Whether a file of code runs only in the compiler. Facts, types and providers run on the host.
+fn is_compiled(path: &str) -> bool {
+    let path_in_lib = format!("/{path}");
+    Path::new(path).extension().is_some_and(|it| it == "pp")
+        || Path::new(path).ends_with("environment.conf")
+        || ["/lib/puppet/functions/", "/lib/puppet/parser/functions/"]
+            .iter()
+            .any(|it| path_in_lib.contains(it))
+}
+
+fn has_directory(path: &str, name: &str) -> bool {
+    path.split('/').any(|part| part == name)
+}
+
+/// Whether the hosts or the code set each variable of the levels and tokens.
+pub(super) fn has_all_variables(fleet: &Fleet) -> bool {
+    fleet.parts.iter().all(|part| {
+        let site = &part.site;
+        let of_levels = site.hierarchy.levels.iter().flat_map(|level| &level.tokens().variables);
+        let tokens = site.hierarchy.files_in_use().flat_map(|file| file.tokens.iter());
+        let mut variables = of_levels.chain(tokens.flat_map(|it| &it.variables));
+        variables.all(|it| !site.hosts.may_get_later(&it.name) || site.code.sets_variable(&it.name))
+    })
+}
