@@ -6,6 +6,7 @@ usage: tools/released/generate/main.py COMMIT
 Needs Rust 1.95 and Python 3.10. The file is written once per release, and never edited.
 """
 
+import json
 import os
 import subprocess
 import sys
@@ -20,14 +21,24 @@ PACKAGE = Path(__file__).resolve().parent.parent
 PROJECT = PACKAGE.parent.parent
 
 
+def unpublished(workspace: Path) -> list[str]:
+    """Names the packages with `publish = false`."""
+    command = ["cargo", "metadata", "--no-deps", "--format-version", "1"]
+    metadata = subprocess.run(command, cwd=workspace, check=True, stdout=subprocess.PIPE)
+    return [package["name"] for package in json.loads(metadata.stdout)["packages"] if package["publish"] == []]
+
+
 def document(commit: str, scratch: Path) -> Path:
     """Runs rustdoc on the libraries of a commit, and returns the directory with its JSON."""
     archive = subprocess.run(["git", "archive", commit], cwd=PROJECT, check=True, stdout=subprocess.PIPE)
     subprocess.run(["tar", "-x"], input=archive.stdout, cwd=scratch, check=True)
     command = ["cargo", "doc", "--quiet", "--locked", "--lib", "--no-deps", "--all-features", "--workspace"]
-    for unpublished in ("xtask", "strata-bench", "strata-released", "strata-testing"):
-        command += ["--exclude", unpublished]
+    for name in unpublished(scratch):
+        command += ["--exclude", name]
     variables = {
+        # Nothing is linked, so the C code of dependencies need not be compiled.
+        "AR": str(PROJECT / ".ci/no-toolchain"),
+        "CC": str(PROJECT / ".ci/no-toolchain"),
         "CARGO_TARGET_DIR": str(scratch / "target"),
         "RUSTC_BOOTSTRAP": "1",
         "RUSTDOCFLAGS": "-Zunstable-options --output-format json --document-hidden-items",

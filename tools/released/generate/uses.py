@@ -128,12 +128,20 @@ def trait(writer: Writer, path: str, details: Json) -> Iterator[str]:
     if details["is_dyn_compatible"] and all(kind(it) == "function" for it in members):
         yield f"fn f{generics.declared()}(_: &dyn {own}){generics.where()} {{}}"
     caller = replace(writer, self_type="This")
+    # A trait is sealed if no program can name a supertrait, or a type in a required member.
+    is_sealed = False
     for member in members:
-        yield of_member(caller, f"<This as {own}>", member, generics + Generics(("This",), (f"This: {own}",)))
+        try:
+            yield of_member(caller, f"<This as {own}>", member, generics + Generics(("This",), (f"This: {own}",)))
+        except Unnameable:
+            if not is_required(member):
+                raise
+            is_sealed = True
     try:
         supertraits = writer.bounds(details["bounds"])
     except Unnameable:
-        # The trait is sealed.
+        is_sealed = True
+    if is_sealed:
         return
     bounds = [f"Self: {supertraits}"]
     for member in members:

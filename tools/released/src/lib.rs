@@ -11,3 +11,4 @@ fn same<T: ?Sized>(_: &&T) {}
 
 include!("844d0fb.rs");
 include!("4890d416.rs");
+include!("93c6e8b6.rs");
