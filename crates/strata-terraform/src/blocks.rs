@@ -13,17 +13,16 @@ use strata_syntax::json::{self, ValueKind};
 use strata_syntax::schema::{self, Schema};
 use strata_value::Key;
 
-use crate::Expression;
 use crate::declarations::with_body;
-use crate::expression::digest;
 use crate::variable::constant;
+use crate::{Expression, digest};
 
 /// The parts of a block that tell Terraform how to treat it. They have references, and no values.
-const UNEVALUATED: [&str; 6] =
+pub(crate) const UNEVALUATED: [&str; 6] =
     ["provider", "providers", "depends_on", "lifecycle", "provisioner", "connection"];
 
 /// The top-level blocks that have values, with their labels.
-const EVALUATED: [(&str, &[&str]); 5] = [
+pub(crate) const EVALUATED: [(&str, &[&str]); 5] = [
     ("resource", &["type", "name"]),
     ("data", &["type", "name"]),
     ("ephemeral", &["type", "name"]),
@@ -74,6 +73,18 @@ pub(crate) struct Nested {
 pub(crate) struct Text {
     pub(crate) span: Span,
     pub(crate) digest: u64,
+    /// The address of the block that it is in, if any.
+    pub(crate) owner: Option<String>,
+    /// Its attributes at any depth. Some are not meant as values, such as `ignore_changes`.
+    pub(crate) expressions: Vec<(Key, Expression)>,
+}
+
+/// An attribute or a block.
+pub(crate) struct Member<'t> {
+    pub(crate) name: String,
+    pub(crate) range: Range<usize>,
+    expression: Option<schema::Expression<'t>>,
+    body: Option<schema::Body<'t>>,
 }
 
 impl Blocks {
@@ -93,11 +104,19 @@ impl Blocks {
         for block in body.partial_content(&schema).0.blocks {
             self.add_block(&block, file);
         }
-        for (name, range) in items(body) {
+        for output in body.partial_content(&Schema::new().block("output", ["name"])).0.blocks {
+            for member in members(&output.body) {
+                if matches!(&*member.name, "depends_on" | "precondition") {
+                    self.add_text(Some(&address(&output, file)), &member, file);
+                }
+            }
+        }
+        for member in members(body) {
+            let name = &*member.name;
             let has_values = EVALUATED.iter().any(|(it, _)| *it == name)
-                || matches!(&*name, "variable" | "locals" | "output" | "//");
+                || matches!(name, "variable" | "locals" | "output" | "//");
             if !has_values {
-                self.add_text(name, range, file);
+                self.add_text(None, &member, file);
             }
         }
     }
@@ -105,9 +124,9 @@ impl Blocks {
     /// A second block with the same address is an override (Terraform, "Override Files").
     fn add_block(&mut self, block: &schema::Block<'_>, file: &SourceFile) {
         let address = address(block, file);
-        for (name, range) in items(&block.body) {
-            if UNEVALUATED.contains(&&*name) {
-                self.add_text(format!("{address}.{name}"), range, file);
+        for member in members(&block.body) {
+            if UNEVALUATED.contains(&&*member.name) {
+                self.add_text(Some(&address), &member, file);
             }
         }
         let mut body = Body::read(&block.body, file, &UNEVALUATED);
@@ -123,11 +142,33 @@ impl Blocks {
         }
     }
 
-    /// The sum does not depend on the order of the parts, or on their files.
-    fn add_text(&mut self, name: String, range: Range<usize>, file: &SourceFile) {
-        let more = digest(&file.text()[range.clone()]);
-        let text = self.texts.entry(name).or_insert(Text { span: file.span(range), digest: 0 });
-        text.digest = text.digest.wrapping_add(more);
+    fn add_text(&mut self, owner: Option<&str>, member: &Member<'_>, file: &SourceFile) {
+        let name = owner.map_or_else(|| member.name.clone(), |it| format!("{it}.{}", member.name));
+        let text = self.texts.entry(name).or_insert_with(|| Text {
+            span: file.span(member.range.clone()),
+            digest: 0,
+            owner: owner.map(str::to_owned),
+            expressions: Vec::new(),
+        });
+        let more = digest::of_code(&file.text()[member.range.clone()]);
+        // Provisioners run in their order. Top-level blocks can be in any order, and in any file.
+        text.digest = match owner {
+            Some(_) => digest::of((text.digest, more)),
+            None => text.digest.wrapping_add(more),
+        };
+        member.add_expressions(file, &mut text.expressions);
+    }
+}
+
+impl Member<'_> {
+    /// The parser's limit on nesting bounds the recursion.
+    fn add_expressions(&self, file: &SourceFile, all: &mut Vec<(Key, Expression)>) {
+        if let Some(expression) = self.expression {
+            all.push((Key::new(&self.name), Expression::new(expression, file)));
+        }
+        for inner in self.body.iter().flat_map(members) {
+            inner.add_expressions(file, all);
+        }
     }
 }
 
@@ -223,7 +264,7 @@ impl Body {
     }
 }
 
-fn address(block: &schema::Block<'_>, file: &SourceFile) -> String {
+pub(crate) fn address(block: &schema::Block<'_>, file: &SourceFile) -> String {
     let mut names: Vec<String> = block.labels.iter().map(|it| it.value.to_string()).collect();
     if block.block_type != "resource" {
         names.insert(0, block.block_type.to_string());
@@ -243,12 +284,17 @@ fn enabled(body: &schema::Body<'_>, file: &SourceFile) -> Option<Switch> {
     Some(Switch::Enabled(Expression::new(inner.attribute("enabled")?.expression?, file)))
 }
 
-/// Lists the names and ranges of a body's attributes and blocks.
-fn items(body: &schema::Body<'_>) -> Vec<(String, Range<usize>)> {
-    let attributes =
-        body.just_attributes().0.into_iter().map(|it| (it.name.into_owned(), it.range));
-    let blocks = body.native().into_iter().flat_map(strata_syntax::ast::Body::blocks);
-    attributes.chain(blocks.map(|it| (it.block_type().to_owned(), it.range()))).collect()
+pub(crate) fn members<'t>(body: &schema::Body<'t>) -> Vec<Member<'t>> {
+    let mut members = Vec::new();
+    for schema::Attribute { name, range, expression, .. } in body.just_attributes().0 {
+        members.push(Member { name: name.into_owned(), range, expression, body: None });
+    }
+    for block in body.native().into_iter().flat_map(strata_syntax::ast::Body::blocks) {
+        let name = block.block_type().to_owned();
+        let body = Some(schema::Body::of_block(block));
+        members.push(Member { name, range: block.range(), expression: None, body });
+    }
+    members
 }
 
 fn has_dynamic(value: json::Value<'_>) -> bool {

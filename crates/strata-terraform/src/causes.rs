@@ -8,11 +8,11 @@ use strata_diagnostics::Span;
 use strata_eval::Scope;
 use strata_value::{Path, Step};
 
-use crate::expression::{Reference, digest};
+use crate::expression::Reference;
 use crate::links::{Link, part_of};
 use crate::resolve::Object;
 use crate::state::{Node, Place, View};
-use crate::{Expression, Module};
+use crate::{Expression, Module, digest};
 
 /// Something that only a plan, or a value from the user, would make known.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -135,7 +135,7 @@ impl Origins {
 impl<'c> Search<'c> {
     fn visit(&mut self, place: &Place<'c>, expression: &Expression, path: &[Step]) {
         let source = expression.source_at(path);
-        digest(source).hash(&mut self.hasher);
+        digest::of_code(source).hash(&mut self.hasher);
         let words = source.split(|c: char| !c.is_alphanumeric() && c != '_');
         self.found.words.extend(words.map(str::to_owned));
         for function in expression.provided_functions() {
@@ -148,7 +148,7 @@ impl<'c> Search<'c> {
                     self.add_block(node, &object, reference, expression);
                 }
                 Link::Own(value) => {
-                    value.hash(&mut self.hasher);
+                    digest::of_value(&value).hash(&mut self.hasher);
                     if value.contains_unknown()
                         && let Some((outside, switch)) = place.switch_of(reference.root)
                     {
@@ -162,7 +162,7 @@ impl<'c> Search<'c> {
     fn follow(&mut self, node: Node, path: Vec<Step>, span: Span) {
         let View { configuration, state } = self.view;
         let Some((value, _)) = state.values.get(&node).map(|it| part_of(it, &path)) else { return };
-        value.hash(&mut self.hasher);
+        digest::of_value(&value).hash(&mut self.hasher);
         if !value.contains_unknown() || !self.visited.insert((node, path.clone())) {
             return;
         }

@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_files::path;
-use strata_value::{Key, Map, Value};
+use strata_value::{Key, Map, Type, Value};
 
 use crate::declarations::{Declarations, has_module, names};
+use crate::early::{self, Variables};
 use crate::inputs::{Assignments, Setting};
 use crate::limits::MAX_MODULES;
 use crate::{EPHEMERAL, Host, Inputs};
@@ -16,10 +17,14 @@ pub(crate) struct Configuration {
     /// The root comes first. A directory is here once, however many calls it has.
     pub(crate) modules: Vec<Declared>,
     /// The variables of the root, with those that only [`Inputs::given`] has.
-    pub(crate) variables: BTreeMap<String, Result<Value, Diagnostics>>,
+    pub(crate) variables: Variables,
     pub(crate) settings: BTreeMap<String, Vec<Setting>>,
     pub(crate) given: Map,
     pub(crate) warnings: Diagnostics,
+    pub(crate) variable_files: Vec<String>,
+    /// The absolute path of the root module.
+    pub(crate) home: String,
+    pub(crate) has_chosen_workspace: bool,
 }
 
 /// The files of one directory.
@@ -43,13 +48,19 @@ impl Configuration {
         inputs: &Inputs,
         sources: &SourceMap,
     ) -> Result<Self, Diagnostics> {
-        let root = Declared::read(host, directory, ".", sources);
+        let chosen = chosen_workspace(host, directory);
+        let workspace = match &chosen {
+            Some(name) => Value::text(name),
+            None if inputs.is_any_workspace => Value::unknown_of(Type::String),
+            None => Value::string("default"),
+        };
+        let root = Declared::read(host, directory, ".", &workspace, sources);
         if !root.errors.is_empty() {
             return Err(root.errors);
         }
         let declared = &root.declarations.variables;
         let entries = names(host.files(), directory)?;
-        let Assignments { settings, messages, .. } =
+        let Assignments { settings, messages, files, .. } =
             Assignments::read(declared, host, (directory, &entries), inputs, sources);
         if messages.has_errors() {
             return Err(messages);
@@ -64,16 +75,27 @@ impl Configuration {
             });
             variables.insert(name.clone(), value);
         }
-        let modules = with_children(root, host, directory, sources);
-        Ok(Self { modules, variables, settings, given: inputs.given.clone(), warnings: messages })
+        let modules = with_children(root, &variables, host, directory, &workspace, sources);
+        Ok(Self {
+            modules,
+            variables,
+            settings,
+            given: inputs.given.clone(),
+            warnings: messages,
+            variable_files: files,
+            home: path::join(&host.working_directory(), &host.files().identity(directory)),
+            has_chosen_workspace: chosen.is_some(),
+        })
     }
 }
 
 /// Reads the modules that `root` calls, and theirs in turn. `base` is the directory of the root.
 fn with_children(
     root: Declared,
+    variables: &Variables,
     host: &dyn Host,
     base: &str,
+    workspace: &Value,
     sources: &SourceMap,
 ) -> Vec<Declared> {
     let mut modules = vec![root];
@@ -81,19 +103,18 @@ fn with_children(
     let mut at = 0;
     while let Some(parent) = modules.get(at) {
         let from = parent.directory.clone();
-        for (name, source) in parent.declarations.module_sources.clone() {
-            // Any other source is an address on a server (Terraform, "Local paths").
-            let source = source.replace('\\', "/");
+        // The variables of a child differ from call to call.
+        let known = if at == 0 { variables } else { &Variables::new() };
+        for (name, source) in early::sources(parent, known) {
             let directory = path::join(&from, &source);
-            let is_local = source.starts_with("./") || source.starts_with("../");
-            if !is_local
+            if !early::is_local(&source)
                 || modules.len() == MAX_MODULES
                 || !has_module(host.files(), &path::join(base, &directory))
             {
                 continue;
             }
             let position = *positions.entry(directory).or_insert_with_key(|directory| {
-                modules.push(Declared::read(host, base, directory, sources));
+                modules.push(Declared::read(host, base, directory, workspace, sources));
                 modules.len() - 1
             });
             modules[at].children.insert(name, position);
@@ -104,7 +125,13 @@ fn with_children(
 }
 
 impl Declared {
-    fn read(host: &dyn Host, base: &str, directory: &str, sources: &SourceMap) -> Self {
+    fn read(
+        host: &dyn Host,
+        base: &str,
+        directory: &str,
+        workspace: &Value,
+        sources: &SourceMap,
+    ) -> Self {
         let full = if directory == "." { base.to_owned() } else { path::join(base, directory) };
         let (declarations, errors) = Declarations::read(host.files(), &full, sources);
         let paths = object([
@@ -113,7 +140,7 @@ impl Declared {
             ("cwd", Value::text(&host.working_directory())),
         ]);
         let run = object([
-            ("workspace", Value::text(&workspace(host, base))),
+            ("workspace", workspace.clone()),
             ("applying", Value::bool(false).marked(EPHEMERAL)),
         ]);
         let unknown =
@@ -159,7 +186,7 @@ pub(crate) fn nested(values: BTreeMap<Vec<String>, Value>) -> Map {
 }
 
 /// `terraform workspace select` writes the name to a file.
-fn workspace(host: &dyn Host, directory: &str) -> String {
+fn chosen_workspace(host: &dyn Host, directory: &str) -> Option<String> {
     let variable = |name| host.environment(name).filter(|it| !it.is_empty());
     let selected = || {
         let data =
@@ -167,5 +194,5 @@ fn workspace(host: &dyn Host, directory: &str) -> String {
         let name = host.files().read(&path::join(&data, "environment"), 4096).ok()??;
         Some(String::from_utf8_lossy(&name).trim().to_owned()).filter(|it| !it.is_empty())
     };
-    variable("TF_WORKSPACE").or_else(selected).unwrap_or_else(|| "default".to_owned())
+    variable("TF_WORKSPACE").or_else(selected)
 }

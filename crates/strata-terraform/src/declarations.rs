@@ -33,10 +33,12 @@ pub(crate) struct Declarations {
     pub(crate) outputs: BTreeMap<String, Output>,
     /// The addresses of resources, data sources and module calls, split at their dots.
     pub(crate) objects: BTreeMap<Vec<String>, Source>,
-    /// The `source` of each module call that has a constant one.
-    pub(crate) module_sources: BTreeMap<String, String>,
+    /// The `source` of each module call.
+    pub(crate) module_sources: BTreeMap<String, Expression>,
+    /// The paths of all files that were read.
+    pub(crate) paths: Vec<String>,
     /// The valid files, each with whether it overrides the others.
-    texts: Vec<(Arc<SourceFile>, bool)>,
+    pub(crate) texts: Vec<(Arc<SourceFile>, bool)>,
     blocks: OnceLock<Blocks>,
 }
 
@@ -70,6 +72,7 @@ impl Declarations {
         for overrides in [false, true] {
             let is_due = |name: &&String| stem(name).is_some_and(|it| is_override(it) == overrides);
             for name in names.iter().filter(is_due).filter(|name| !replaced.contains(*name)) {
+                reader.found.paths.push(path::join(directory, name));
                 let read = source(files, &path::join(directory, name), sources).and_then(|file| {
                     with_body(&file, |body| reader.file(&body, &file, overrides))?;
                     reader.found.texts.push((file, overrides));
@@ -167,10 +170,10 @@ impl Reader {
         let (content, ..) = block.body.partial_content(&Schema::new().optional("source"));
         if let Some(label) = block.labels.first()
             && let Some(expression) = content.attribute("source").and_then(|it| it.expression)
-            && let Ok(source) = constant(expression, file)
-            && let Some(source) = source.value.as_str()
         {
-            self.found.module_sources.insert(label.value.to_string(), source.to_owned());
+            self.found
+                .module_sources
+                .insert(label.value.to_string(), Expression::new(expression, file));
         }
     }
 

@@ -1,14 +1,15 @@
 //! Compiled expressions, and what they refer to.
 
-use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::ops::Range;
+use std::sync::OnceLock;
 
 use strata_diagnostics::{Diagnostics, SourceFile, Span};
 use strata_eval::static_analysis::{self as read, MapKey, StepKind};
 use strata_eval::{Program, Scope};
-use strata_syntax::{SyntaxKind, Tree, ast, parse_body, schema};
+use strata_syntax::{Tree, ast, schema};
 use strata_value::{Key, Step, Value};
 
+use crate::digest;
 use crate::functions::namespaced;
 
 /// An expression that is ready to be evaluated, in a module or outside one.
@@ -22,6 +23,8 @@ pub struct Expression {
     parts: Part,
     /// The text of `parts.range`.
     source: Box<str>,
+    pub(crate) is_json: bool,
+    code: OnceLock<u64>,
 }
 
 /// A name and the constant steps after it.
@@ -62,6 +65,8 @@ impl Expression {
             namespaced: words.filter(|word| word.contains("::")).map(str::to_owned).collect(),
             parts: Part::of(syntax),
             source: file.text().get(syntax.range()).unwrap_or_default().into(),
+            is_json: matches!(syntax, schema::Expression::Json(_)),
+            code: OnceLock::new(),
         }
     }
 
@@ -73,7 +78,16 @@ impl Expression {
         } else {
             let (references, namespaced, parts, source) = Default::default();
             let (program, span) = (Program::of_tree(tree, file), file.span(0..0));
-            Self { program, span, references, namespaced, parts, source }
+            Self {
+                program,
+                span,
+                references,
+                namespaced,
+                parts,
+                source,
+                is_json: false,
+                code: OnceLock::new(),
+            }
         }
     }
 
@@ -102,6 +116,11 @@ impl Expression {
         let (part, path) = self.part_at(path);
         let within = self.references.iter().filter(|it| part.range.contains(&it.range.start));
         within.map(move |it| (it, if it.range == part.range { path } else { &[] }))
+    }
+
+    /// Digests its text without layout and comments.
+    pub(crate) fn code(&self) -> u64 {
+        *self.code.get_or_init(|| digest::of_code(&self.source))
     }
 
     /// Returns the text that the value at `path` comes from.
@@ -170,18 +189,6 @@ fn step(kind: &StepKind) -> Option<Step> {
         },
         _ => None,
     }
-}
-
-/// Digests some HCL or JSON without its layout and comments. The result holds only within one process.
-pub(crate) fn digest(source: &str) -> u64 {
-    let tree = parse_body(format!("{source}\n"));
-    let mut hasher = DefaultHasher::new();
-    for leaf in tree.leaves() {
-        if !leaf.kind().is_trivia() && leaf.kind() != SyntaxKind::Newline {
-            leaf.text().hash(&mut hasher);
-        }
-    }
-    hasher.finish()
 }
 
 pub(crate) fn all(errors: Vec<strata_diagnostics::Diagnostic>) -> Diagnostics {

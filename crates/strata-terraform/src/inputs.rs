@@ -21,6 +21,8 @@ pub struct Inputs {
     /// Names that all expressions see. They override everything, including resources.
     /// Each is also available under `var`, as is each entry of one called `var`.
     pub given: Map,
+    /// Whether `terraform.workspace` is unknown instead of `default`, unless the user has chosen one.
+    pub is_any_workspace: bool,
 }
 
 /// An option that sets variables.
@@ -32,11 +34,22 @@ pub enum Input {
     Variable(String, Arc<SourceFile>),
 }
 
+/// Lists the names that a file of variables sets. Returns `None` if it is not valid as one.
+pub fn assigned_names(name: &str, text: &str) -> Option<Vec<String>> {
+    let names = with_body(&SourceFile::new(name, text), |body| {
+        let (attributes, errors) = body.just_attributes();
+        errors.is_empty().then(|| attributes.iter().map(|it| it.name.to_string()).collect())
+    });
+    names.ok()?
+}
+
 pub(crate) struct Assignments<'m> {
     variables: &'m BTreeMap<String, Variable>,
     /// For each variable, the places that set it. The last one wins.
     pub(crate) settings: BTreeMap<String, Vec<Setting>>,
     pub(crate) messages: Diagnostics,
+    /// The names of the files that were read.
+    pub(crate) files: Vec<String>,
 }
 
 /// One place that sets a variable of the root module.
@@ -58,7 +71,12 @@ impl<'m> Assignments<'m> {
         inputs: &Inputs,
         sources: &SourceMap,
     ) -> Self {
-        let mut all = Self { variables, settings: BTreeMap::new(), messages: Diagnostics::new() };
+        let mut all = Self {
+            variables,
+            settings: BTreeMap::new(),
+            messages: Diagnostics::new(),
+            files: Vec::new(),
+        };
         for (name, variable) in variables {
             let key = format!("TF_VAR_{name}");
             if let Some(text) = host.environment(&key) {
@@ -119,6 +137,7 @@ impl<'m> Assignments<'m> {
 
     fn file(&mut self, file: &Arc<SourceFile>, kind: &'static str, given: &Map) {
         file.hide_values();
+        self.files.push(file.name().to_owned());
         let read = with_body(file, |body| {
             let (attributes, errors) = body.just_attributes();
             self.messages.extend(diagnostics(&errors, file));

@@ -60,6 +60,20 @@ impl Instance {
         Self { key: InstanceKey::Only, names: Map::default(), frame: None }
     }
 
+    /// Returns an instance that stands for any that a switch can make.
+    pub(crate) fn any(switch: Option<&Switch>) -> Self {
+        let key = InstanceKey::Unknown;
+        match switch {
+            Some(Switch::Count(_)) => Self::counted(key, Value::unknown_of(Type::Number)),
+            Some(Switch::ForEach(_)) => Self::any_element(),
+            Some(Switch::Enabled(_)) | None => Self { key, ..Self::only() },
+        }
+    }
+
+    fn any_element() -> Self {
+        Self::of_element(InstanceKey::Unknown, Value::unknown_of(Type::String), Value::dynamic())
+    }
+
     fn counted(key: InstanceKey, index: Value) -> Self {
         let names = [(Key::new("count"), object([("index", index)]))].into_iter().collect();
         Self { key, names, frame: None }
@@ -97,8 +111,8 @@ pub(crate) fn instances(switch: &Switch, value: &Value) -> Result<Vec<Instance>,
     };
     let (plain, marks) = value.unmark();
     match switch {
-        Switch::Count(_) if !plain.is_known() => {
-            Ok(vec![Instance::counted(InstanceKey::Unknown, Value::unknown_of(Type::Number))])
+        Switch::Count(_) | Switch::Enabled(_) if !plain.is_known() => {
+            Ok(vec![Instance::any(Some(switch))])
         }
         Switch::Count(expression) => {
             let number = convert(&plain, &Type::Number).ok().and_then(|it| it.as_int());
@@ -112,9 +126,6 @@ pub(crate) fn instances(switch: &Switch, value: &Value) -> Result<Vec<Instance>,
             let instance =
                 |(at, index)| Instance::counted(InstanceKey::Index(at), Value::count(index));
             Ok((0..count).zip(0..).map(instance).collect())
-        }
-        Switch::Enabled(_) if !plain.is_known() => {
-            Ok(vec![Instance { key: InstanceKey::Unknown, ..Instance::only() }])
         }
         Switch::Enabled(_) => match convert(&plain, &Type::Bool).ok().and_then(|it| it.as_bool()) {
             Some(true) => Ok(vec![Instance::only()]),
@@ -144,10 +155,7 @@ fn elements(collection: &Value) -> Option<Vec<Instance>> {
         Kind::Set(all) if !collection.contains_unknown() => {
             all.iter().map(|it| Some(instance(Key::new(it.as_str()?), it))).collect()
         }
-        Kind::Set(_) | Kind::Unknown(_) => {
-            let name = Value::unknown_of(Type::String);
-            Some(vec![Instance::of_element(InstanceKey::Unknown, name, Value::dynamic())])
-        }
+        Kind::Set(_) | Kind::Unknown(_) => Some(vec![Instance::any_element()]),
         _ => None,
     }
 }

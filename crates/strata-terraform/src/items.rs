@@ -12,7 +12,7 @@ use crate::explain::{assignments, declaration};
 use crate::instances::{Instance, InstanceKey, collected, iterator};
 use crate::run::Run;
 use crate::state::{Kind, Node, Place};
-use crate::{Cause, Expression, Module};
+use crate::{Cause, Expression, Module, placeholder, replace_unknown, unset_placeholder};
 
 /// A value of a module, or one instance of a block.
 #[derive(Clone, Debug)]
@@ -48,6 +48,15 @@ impl Item {
     /// Lists what the unknown value at a path depends on.
     pub fn causes(&self, path: &[Step]) -> &[Cause] {
         self.unknowns.iter().find(|(it, _)| it == path).map_or(&[], |(_, origins)| &origins.causes)
+    }
+
+    /// Returns its value, with a string in place of each unknown value that names the causes.
+    pub fn with_placeholders(&self) -> Result<Value, &Diagnostics> {
+        Ok(replace_unknown(self.value.as_ref()?, &mut |path, unknown| {
+            let causes = self.causes(path);
+            let text = unset_placeholder(causes).unwrap_or_else(|| placeholder(causes));
+            Value::string(text).at(unknown.origin())
+        }))
     }
 
     fn new(address: String, kind: ItemKind, span: Span, value: Result<Value, Diagnostics>) -> Self {
@@ -345,7 +354,7 @@ impl<'c> Arguments<'c> {
 }
 
 impl<'c> Place<'c> {
-    fn with_iterator(&self, name: Key, value: Value, for_each: &'c Expression) -> Self {
+    pub(crate) fn with_iterator(&self, name: Key, value: Value, for_each: &'c Expression) -> Self {
         let names = self.names.iter().map(|it| (it.key, it.value.clone())).chain([(name, value)]);
         Self {
             frame: self.frame,
@@ -356,7 +365,10 @@ impl<'c> Place<'c> {
 }
 
 /// Lists the values of a `dynamic` block's iterator, or returns `None` if their number is unknown.
-fn iterators(collection: &Value, for_each: &Expression) -> Result<Option<Vec<Value>>, Diagnostics> {
+pub(crate) fn iterators(
+    collection: &Value,
+    for_each: &Expression,
+) -> Result<Option<Vec<Value>>, Diagnostics> {
     Ok(Some(match collection.kind() {
         ValueKind::Unknown(_) => return Ok(None),
         ValueKind::Set(_) if collection.contains_unknown() => return Ok(None),

@@ -47,6 +47,12 @@ impl Module {
             .collect()
     }
 
+    /// Lists the files of code and of variables that it was loaded from.
+    pub fn files(&self) -> Vec<String> {
+        let code = self.configuration.modules.iter().flat_map(|it| &it.declarations.paths);
+        code.chain(&self.configuration.variable_files).cloned().collect()
+    }
+
     /// Returns the names that expressions can use, with unknown values for the locals and outputs that none
     /// has needed yet.
     pub fn names(&self) -> Map {

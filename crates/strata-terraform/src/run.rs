@@ -237,7 +237,12 @@ impl<'c, 's> Run<'c, 's> {
         check_number(self.state.instance_count, span)
     }
 
-    fn check_child(&self, module: usize, depth: usize, call: Span) -> Result<(), Diagnostics> {
+    pub(crate) fn check_child(
+        &self,
+        module: usize,
+        depth: usize,
+        call: Span,
+    ) -> Result<(), Diagnostics> {
         let errors = &self.configuration.modules[module].errors;
         if !errors.is_empty() {
             return Err(errors.clone());

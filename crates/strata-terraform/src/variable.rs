@@ -8,14 +8,16 @@ use strata_value::{Marks, Type, Value, convert};
 
 use crate::declarations::diagnostics;
 use crate::expression::all;
-use crate::{Expression, secrets};
+use crate::{Expression, digest, secrets};
 
 #[derive(Debug)]
 pub(crate) struct Variable {
     pub(crate) span: Span,
     ty: Option<TypeExpression>,
     pub(crate) default: Option<Assigned>,
-    is_nullable: bool,
+    /// The digest of the type as it is written, with the defaults of optional attributes.
+    pub(crate) type_code: u64,
+    pub(crate) is_nullable: bool,
     pub(crate) marks: Marks,
     pub(crate) validations: Vec<Validation>,
 }
@@ -36,7 +38,7 @@ pub(crate) struct Validation {
 impl Variable {
     pub(crate) fn new(span: Span) -> Self {
         let (ty, default, marks, validations) = Default::default();
-        Self { span, ty, default, is_nullable: true, marks, validations }
+        Self { span, ty, type_code: 0, default, is_nullable: true, marks, validations }
     }
 
     /// Takes the arguments that a block sets, so an override keeps the others.
@@ -68,6 +70,7 @@ impl Variable {
     ) -> Result<(), Diagnostics> {
         if name == "type" {
             self.ty = Some(read_type(expression, file)?);
+            self.type_code = digest::of_code(&file.text()[expression.range()]);
             return Ok(());
         }
         let Assigned { value, span } = constant(expression, file)?;

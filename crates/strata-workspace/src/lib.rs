@@ -35,6 +35,7 @@ mod search;
 mod settings;
 mod sides;
 mod survey;
+pub mod terraform;
 mod test_files;
 mod testing;
 mod version;

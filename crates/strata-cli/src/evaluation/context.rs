@@ -3,11 +3,12 @@
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_eval::{Functions, Scope};
 use strata_files::path::PathExt as _;
 use strata_terraform::{Cause, Dependency, Expression, Host as _, Inputs, Module, has_module};
 use strata_value::{Key, Map, Step, Value};
+use strata_workspace::terraform::no_module;
 
 use super::system::System;
 use super::{ModuleOptions, Variables};
@@ -45,12 +46,6 @@ pub(crate) fn all_functions() -> &'static Functions {
     })
 }
 
-pub(super) fn no_module(directory: &str) -> Diagnostics {
-    Diagnostic::error("usage", format!("there is no Terraform module in `{directory}`"))
-        .hint("name a directory with `.tf` files, or use `--scope` and `--var` outside a module")
-        .into()
-}
-
 impl Context {
     pub(crate) fn new(
         place: Place<'_>,
@@ -59,9 +54,10 @@ impl Context {
         sources: &Arc<SourceMap>,
     ) -> Result<Self, Diagnostics> {
         let (Place::Module(path) | Place::Within(path) | Place::Beside(path)) = place;
-        let (system, directory) = (Arc::new(System::new(options.allowed(path)?)), path.slashed());
+        let (system, directory) =
+            (Arc::new(System::new(options.allowed(Some(path))?)), path.slashed());
         let mut inputs = Inputs::default();
-        (inputs.given, inputs.options) = (variables.load(sources)?, options.inputs(None, sources)?);
+        (inputs.given, inputs.options) = (variables.load(sources)?, options.inputs(sources)?);
         let is_required = matches!(place, Place::Module(_)) || !inputs.options.is_empty();
         let exists = !matches!(place, Place::Beside(_)) && has_module(system.files(), &directory);
         if is_required && !exists {

@@ -4,9 +4,7 @@ mod body;
 mod context;
 mod file;
 mod options;
-mod plan;
 mod system;
-mod unknown;
 mod variables;
 
 use std::sync::Arc;
@@ -20,8 +18,7 @@ use strata_value::{Map, Value};
 pub(crate) use body::{begins_body, json_body, native_body};
 pub(crate) use context::{Context, Place, all_functions};
 pub(crate) use options::ModuleOptions;
-pub(crate) use plan::Plan;
-pub(crate) use unknown::{placeholder, replace_unknown, unset_placeholder};
+pub(crate) use strata_terraform::{placeholder, replace_unknown, unset_placeholder};
 pub(crate) use variables::{Variables, with};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

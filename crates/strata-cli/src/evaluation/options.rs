@@ -1,13 +1,16 @@
 //! The options for Terraform's modules.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use clap::{ArgMatches, Command, Error, FromArgMatches};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_files::Disk;
 use strata_files::path::PathExt as _;
-use strata_files::{Disk, Files};
 use strata_terraform::Input;
+use strata_workspace::terraform::{Stack, VariableOption};
 
+use super::system::System;
 use crate::input;
 
 #[derive(clap::Args, Debug)]
@@ -28,14 +31,8 @@ struct Declared {
 /// Like [`Declared`], but it knows the order of files and variables, because the last one wins.
 #[derive(Debug, Default)]
 pub(crate) struct ModuleOptions {
-    settings: Vec<Setting>,
+    settings: Vec<VariableOption>,
     allow_read: Vec<PathBuf>,
-}
-
-#[derive(Clone, Debug)]
-enum Setting {
-    File(PathBuf),
-    Variable(String),
 }
 
 impl clap::Args for ModuleOptions {
@@ -52,9 +49,10 @@ impl FromArgMatches for ModuleOptions {
     fn from_arg_matches(matches: &ArgMatches) -> Result<Self, Error> {
         let Declared { var_file, set, allow_read } = Declared::from_arg_matches(matches)?;
         let positions = |id| matches.indices_of(id).into_iter().flatten();
-        let files = positions("var_file").zip(var_file.into_iter().map(Setting::File));
-        let mut all: Vec<_> =
-            files.chain(positions("set").zip(set.into_iter().map(Setting::Variable))).collect();
+        let files = positions("var_file").zip(var_file.into_iter().map(VariableOption::File));
+        let mut all: Vec<_> = files
+            .chain(positions("set").zip(set.into_iter().map(VariableOption::Assignment)))
+            .collect();
         all.sort_by_key(|(position, _)| *position);
         Ok(Self { settings: all.into_iter().map(|(_, setting)| setting).collect(), allow_read })
     }
@@ -69,46 +67,27 @@ impl ModuleOptions {
         !self.settings.is_empty() || !self.allow_read.is_empty()
     }
 
-    /// Returns the same options, with a last `-var-file`.
-    pub(crate) fn with_file(&self, path: &Path) -> Self {
-        let settings = [&self.settings[..], &[Setting::File(path.to_owned())]].concat();
-        Self { settings, allow_read: self.allow_read.clone() }
+    pub(crate) fn stack(
+        &self,
+        directory: &Path,
+        sources: &Arc<SourceMap>,
+    ) -> Result<Stack, Diagnostics> {
+        let system = Arc::new(System::new(self.allowed(None)?));
+        Ok(Stack::new(directory, self.settings.clone(), system, Arc::clone(sources)))
     }
 
-    /// With a `revision`, the files come from there.
-    pub(super) fn inputs(
-        &self,
-        revision: Option<&dyn Files>,
-        sources: &SourceMap,
-    ) -> Result<Vec<Input>, Diagnostics> {
-        let input = |setting: &Setting| match setting {
-            Setting::File(path) => match revision {
-                Some(files) => input::source_in(files, path, sources).map(Input::File),
-                None => input::source(path, sources).map(Input::File),
-            },
-            Setting::Variable(text) => {
-                // The text is not quoted, because it may be a secret.
-                let (name, value) = text.split_once('=').ok_or_else(|| {
-                    Diagnostic::error("usage", "`-var` needs a name and a value")
-                        .hint("write `-var zone=eu`")
-                })?;
-                Ok(Input::Variable(
-                    name.to_owned(),
-                    sources.add_private(format!("-var {name}"), value.into()),
-                ))
-            }
-        };
-        self.settings.iter().map(input).collect()
+    pub(super) fn inputs(&self, sources: &SourceMap) -> Result<Vec<Input>, Diagnostics> {
+        self.settings.iter().map(|it| it.read(sources)).collect()
     }
 
     /// Returns the directories that functions may read.
-    pub(super) fn allowed(&self, module: &Path) -> Result<Vec<Disk>, Diagnostics> {
+    pub(super) fn allowed(&self, module: Option<&Path>) -> Result<Vec<Disk>, Diagnostics> {
         let confined = |directory: &Path| {
             Disk::confined_to(directory).map_err(|why| {
                 let message = format!("cannot read `{}`: {why}", directory.slashed());
                 Diagnostic::error("io", message).hint(input::CHECK_PATH).into()
             })
         };
-        self.allow_read.iter().map(PathBuf::as_path).chain([module]).map(confined).collect()
+        self.allow_read.iter().map(PathBuf::as_path).chain(module).map(confined).collect()
     }
 }

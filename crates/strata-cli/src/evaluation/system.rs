@@ -1,37 +1,22 @@
 //! The machine, as Terraform's functions and modules see it.
 
-use std::collections::BTreeSet;
 use std::env;
 use std::path::Path;
-use std::sync::{Arc, Mutex, PoisonError, RwLock};
+use std::sync::{PoisonError, RwLock};
 
 use strata_files::path::PathExt as _;
 use strata_files::{Disk, Files};
 use strata_terraform::Host;
 
 pub(super) struct System {
-    /// The disk, or a revision.
-    files: Arc<dyn Files>,
+    files: Disk,
     /// The directories that functions may read.
     allowed: RwLock<Vec<Disk>>,
-    /// The absolute paths that functions have looked at.
-    looked_at: Mutex<BTreeSet<String>>,
-    is_repeatable: bool,
 }
 
 impl System {
     pub(super) fn new(allowed: Vec<Disk>) -> Self {
-        Self {
-            files: Arc::new(Disk::unconfined()),
-            allowed: allowed.into(),
-            looked_at: Mutex::default(),
-            is_repeatable: false,
-        }
-    }
-
-    /// Like [`Self::new`], but time and chance are unknown, as in a plan.
-    pub(super) fn for_plan(allowed: Vec<Disk>, files: Arc<dyn Files>) -> Self {
-        Self { files, is_repeatable: true, ..Self::new(allowed) }
+        Self { files: Disk::unconfined(), allowed: allowed.into() }
     }
 
     /// Lets functions read the directories of child modules, which may be outside the root's.
@@ -39,27 +24,17 @@ impl System {
         let confined = directories.iter().filter_map(|it| Disk::confined_to(Path::new(it)).ok());
         self.allowed.write().unwrap_or_else(PoisonError::into_inner).extend(confined);
     }
-
-    pub(super) fn looked_at(&self) -> BTreeSet<String> {
-        self.looked_at.lock().unwrap_or_else(PoisonError::into_inner).clone()
-    }
 }
 
 impl Host for System {
     fn files(&self) -> &dyn Files {
-        &*self.files
+        &self.files
     }
 
     fn may_read(&self, path: &str) -> bool {
         let path = strata_files::path::join(&self.working_directory(), path);
         let allowed = self.allowed.read().unwrap_or_else(PoisonError::into_inner);
-        let is_allowed = allowed.iter().any(|directory| directory.contains(&path));
-        self.looked_at.lock().unwrap_or_else(PoisonError::into_inner).insert(path);
-        is_allowed
-    }
-
-    fn is_repeatable(&self) -> bool {
-        self.is_repeatable
+        allowed.iter().any(|directory| directory.contains(&path))
     }
 
     fn working_directory(&self) -> String {

@@ -6,7 +6,6 @@ pub(crate) mod github;
 mod json;
 pub(crate) mod junit;
 mod notation;
-mod number;
 pub(crate) mod place;
 mod text;
 
@@ -19,7 +18,7 @@ use strata_site::records::redacted_as;
 use strata_value::{Marks, Value};
 
 pub(crate) use notation::{notation, verbatim};
-pub(crate) use number::exact_numbers;
+pub(crate) use strata_terraform::exact_numbers;
 
 use crate::global::Global;
 use crate::report::{Failure, Status};

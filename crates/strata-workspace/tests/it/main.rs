@@ -4,3 +4,4 @@
 
 mod changes;
 mod reads;
+mod terraform;

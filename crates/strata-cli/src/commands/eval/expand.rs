@@ -9,7 +9,7 @@ use strata_value::{Key, Map, Value};
 
 use super::Args;
 use super::unknown::Unknown;
-use crate::evaluation::{Plan, replace_unknown};
+use crate::evaluation::replace_unknown;
 
 /// Returns the instances by their addresses, and the warnings. An instance that fails is left out, and has
 /// its errors among those.
@@ -18,11 +18,11 @@ pub(super) fn instances(
     sources: &Arc<SourceMap>,
 ) -> Result<(Value, Diagnostics), Diagnostics> {
     let directory = Path::new(args.input.as_deref().unwrap_or("."));
-    let plan = Plan::of(directory, None, &args.module, args.variables.load(sources)?, sources)?;
-    let mut messages = plan.warnings;
+    let stack = args.module.stack(directory, sources)?;
+    let (items, mut messages) = stack.items(args.variables.load(sources)?)?;
     let mut unknown = Unknown::default();
     let mut entries = Vec::new();
-    for item in plan.items.iter().filter(|it| it.kind == ItemKind::Block) {
+    for item in items.iter().filter(|it| it.kind == ItemKind::Block) {
         match &item.value {
             Ok(value) => {
                 let shown =

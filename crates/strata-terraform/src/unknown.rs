@@ -1,13 +1,11 @@
 //! Replaces unknown values with what they are.
 
-use strata_terraform::{Cause, Source};
 use strata_value::{Kind, Seq, Step, Value};
 
+use crate::{Cause, Source};
+
 /// Replaces each unknown value with the result of `replace` for its path.
-pub(crate) fn replace_unknown(
-    value: &Value,
-    replace: &mut dyn FnMut(&[Step], &Value) -> Value,
-) -> Value {
+pub fn replace_unknown(value: &Value, replace: &mut dyn FnMut(&[Step], &Value) -> Value) -> Value {
     walk(value, &mut Vec::new(), replace)
 }
 
@@ -45,7 +43,7 @@ fn walk(
 }
 
 /// Returns a placeholder if only variables without a value keep a value from being known.
-pub(crate) fn unset_placeholder(causes: &[Cause]) -> Option<String> {
+pub fn unset_placeholder(causes: &[Cause]) -> Option<String> {
     let is_unset = !causes.is_empty() && causes.iter().all(|it| it.source == Source::Variable);
     let names: Vec<_> = causes.iter().map(|it| it.address.as_str()).collect();
     is_unset.then(|| format!("(no value: set {})", names.join(", ")))
@@ -53,7 +51,7 @@ pub(crate) fn unset_placeholder(causes: &[Cause]) -> Option<String> {
 
 /// For example `(known after apply: resource aws_instance.web.id)`. Terraform's console has the same
 /// words before the colon.
-pub(crate) fn placeholder(causes: &[Cause]) -> String {
+pub fn placeholder(causes: &[Cause]) -> String {
     let named: Vec<String> = causes.iter().take(3).map(Cause::to_string).collect();
     let (colon, more) =
         (if named.is_empty() { "" } else { ": " }, if causes.len() > 3 { ", …" } else { "" });

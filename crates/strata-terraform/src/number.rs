@@ -6,7 +6,7 @@ use strata_value::{BigNumber, Kind, Path, Value};
 
 /// Converts numbers so that they print with all their digits. In HCL, `1` equals `1.0`, and
 /// precision exceeds 64 bits.
-pub(crate) fn exact_numbers(value: &Value) -> Value {
+pub fn exact_numbers(value: &Value) -> Value {
     let replaced: Result<Value, Infallible> =
         value.replace_leaves(&mut |_: &Path, leaf| Ok(exact(leaf)));
     match replaced {

@@ -1,0 +1,53 @@
+//! Digests of code and of values. They hold only within one process.
+
+use std::hash::{DefaultHasher, Hash, Hasher as _};
+
+use strata_syntax::{SyntaxKind, parse_body};
+use strata_value::Value;
+
+/// Whether two files in the native syntax are valid, and differ only in layout and comments.
+pub fn is_same_code(old: &str, new: &str) -> bool {
+    let is_valid = |text: &str| parse_body(text).errors().is_empty();
+    is_valid(old) && is_valid(new) && of_code(old) == of_code(new)
+}
+
+pub(crate) fn of(parts: impl Hash) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    parts.hash(&mut hasher);
+    hasher.finish()
+}
+
+/// Digests some HCL or JSON without its layout and comments.
+pub(crate) fn of_code(source: &str) -> u64 {
+    let tree = parse_body(format!("{source}\n"));
+    let mut hasher = DefaultHasher::new();
+    for leaf in tree.leaves() {
+        if !leaf.kind().is_trivia() && leaf.kind() != SyntaxKind::Newline {
+            leaf.text().hash(&mut hasher);
+        }
+    }
+    hasher.finish()
+}
+
+/// Digests all of a value. Its own hash is meant for tables, and stops after a few levels.
+pub(crate) fn of_value(value: &Value) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    let mut pending = vec![value.clone()];
+    while let Some(value) = pending.pop() {
+        let (plain, marks) = value.unmark();
+        (marks, std::mem::discriminant(&plain.kind())).hash(&mut hasher);
+        if let Some(map) = plain.as_map() {
+            map.len().hash(&mut hasher);
+            for entry in map.sorted() {
+                entry.key.hash(&mut hasher);
+                pending.push(entry.value.clone());
+            }
+        } else if let Some(elements) = plain.as_seq() {
+            elements.len().hash(&mut hasher);
+            pending.extend(elements.iter().cloned());
+        } else {
+            plain.hash(&mut hasher);
+        }
+    }
+    hasher.finish()
+}

@@ -1,0 +1,224 @@
+//! Finds the errors in the form of blocks, which evaluation passes over but Terraform refuses.
+
+use std::collections::BTreeSet;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span};
+use strata_eval::static_analysis::keyword;
+use strata_syntax::schema::{Block, Body, Schema};
+use strata_syntax::{ast, is_identifier};
+use strata_value::{Type, convert};
+
+use crate::blocks::{self, EVALUATED, UNEVALUATED, address, members};
+use crate::declarations::{Declarations, diagnostics, with_body};
+use crate::digest;
+use crate::variable::constant;
+
+/// A call uses these names itself (Terraform, "Declaring an input variable").
+const RESERVED: [&str; 9] = [
+    "source",
+    "version",
+    "providers",
+    "count",
+    "for_each",
+    "lifecycle",
+    "depends_on",
+    "locals",
+    "provider",
+];
+
+/// A block with errors.
+pub(super) struct Malformed {
+    pub(super) address: String,
+    /// The digest of the block. A later version of Terraform may accept it, and then all of it counts.
+    pub(super) code: u64,
+    pub(super) errors: Diagnostics,
+}
+
+pub(super) fn of_module(declared: &Declarations) -> Vec<Malformed> {
+    let mut schema = Schema::new().block("variable", ["name"]).block("output", ["name"]);
+    for (name, labels) in EVALUATED {
+        schema = schema.block(name, labels.iter().copied());
+    }
+    let mut all = Vec::new();
+    let mut seen = BTreeSet::new();
+    for (file, overrides) in &declared.texts {
+        let of_file = with_body(file, |body| {
+            let (content, _, errors) = body.partial_content(&schema);
+            for block in &content.blocks {
+                let mut check = Check { file, overrides: *overrides, errors: Diagnostics::new() };
+                let address = address(block, file);
+                check.header(block, &address, seen.insert(address.clone()));
+                check.contents(block);
+                if !check.errors.is_empty() {
+                    let code = members(&block.body)
+                        .into_iter()
+                        .map(|it| digest::of_code(&file.text()[it.range]));
+                    let code = digest::of(code.collect::<Vec<_>>());
+                    all.push(Malformed { address, code, errors: check.errors });
+                }
+            }
+            let mut check = Check { file, overrides: *overrides, errors: Diagnostics::new() };
+            check.errors.extend(diagnostics(&errors, file));
+            check.top_level(&body);
+            check.errors
+        });
+        let (Ok(errors) | Err(errors)) = of_file;
+        if !errors.is_empty() {
+            let code = digest::of_code(file.text());
+            all.push(Malformed { address: file.name().to_owned(), code, errors });
+        }
+    }
+    all
+}
+
+/// Lists the arguments and blocks of a call that its local module does not take, by name.
+pub(super) fn of_call(call: &blocks::Block, child: &Declarations) -> Vec<(String, Diagnostics)> {
+    let mut all = Vec::new();
+    for (name, expression) in &call.body.arguments {
+        let name = name.to_string();
+        if name != "source" && !child.variables.contains_key(&name) {
+            let error = Diagnostic::error(
+                "module-undeclared",
+                format!("the module has no variable `{name}`"),
+            )
+            .at(expression.span, "")
+            .hint("remove the argument, or declare the variable");
+            all.push((name, error.into()));
+        }
+    }
+    for block in &call.body.blocks {
+        let error = Diagnostic::error(
+            "module-declaration",
+            format!("a call takes no block `{}`", block.name),
+        )
+        .at(call.span, "")
+        .hint(format!("write `{} = {{ … }}`", block.name));
+        all.push((block.name.to_string(), error.into()));
+    }
+    all
+}
+
+struct Check<'f> {
+    file: &'f SourceFile,
+    overrides: bool,
+    errors: Diagnostics,
+}
+
+impl Check<'_> {
+    fn top_level(&mut self, body: &Body<'_>) {
+        for attribute in body.native().into_iter().flat_map(ast::Body::attributes) {
+            self.refuse(
+                self.file.span(attribute.name_range()),
+                attribute.name(),
+                "is outside any block",
+            );
+        }
+        for member in members(body) {
+            if self.overrides && matches!(&*member.name, "moved" | "import" | "removed" | "check") {
+                self.refuse(
+                    self.file.span(member.range),
+                    &member.name,
+                    "is not allowed in an override file",
+                );
+            }
+        }
+    }
+
+    fn header(&mut self, block: &Block<'_>, address: &str, is_first: bool) {
+        let span = self.file.span(block.def_range.clone());
+        if !is_first && !self.overrides {
+            self.refuse(span, address, "is declared twice");
+        }
+        // A provider needs no block of its own.
+        if is_first && self.overrides && block.block_type != "provider" {
+            self.refuse(span, address, "overrides nothing");
+        }
+        for label in &block.labels {
+            let is_reserved = block.block_type == "variable" && RESERVED.contains(&&*label.value);
+            if is_reserved || !is_identifier(&label.value) {
+                self.refuse(span, &label.value, "is not a valid name");
+            }
+        }
+    }
+
+    fn contents(&mut self, block: &Block<'_>) {
+        let own = match &*block.block_type {
+            "variable" => ["type", "default", "nullable"]
+                .into_iter()
+                .fold(Schema::new(), Schema::optional)
+                .block("validation", [""; 0]),
+            "output" if self.overrides => Schema::new().optional("value"),
+            "output" => Schema::new()
+                .required("value")
+                .optional("depends_on")
+                .block("precondition", [""; 0]),
+            _ => return self.arguments(block),
+        };
+        let shared = ["description", "deprecated", "sensitive", "ephemeral"];
+        let (content, errors) = block.body.content(&shared.into_iter().fold(own, Schema::optional));
+        self.errors.extend(diagnostics(&errors, self.file));
+        for attribute in content.attributes {
+            let (ty, problem) = match &*attribute.name {
+                "description" | "deprecated" => (Type::String, "must be a constant string"),
+                "sensitive" | "ephemeral" => (Type::Bool, "must be `true` or `false`"),
+                _ => continue,
+            };
+            let written = attribute.expression.and_then(|it| constant(it, self.file).ok());
+            if written.is_none_or(|it| it.value.is_null() || convert(&it.value, &ty).is_err()) {
+                self.refuse(self.file.span(attribute.range), &attribute.name, problem);
+            }
+        }
+    }
+
+    fn arguments(&mut self, block: &Block<'_>) {
+        let (attributes, errors) = block.body.just_attributes();
+        // The parser finds repeated attributes only in the native syntax.
+        if block.body.native().is_none() {
+            self.errors.extend(diagnostics(&errors, self.file));
+        }
+        let has = |name: &str| attributes.iter().any(|it| it.name == name);
+        if has("count") && has("for_each") {
+            self.refuse(
+                self.file.span(block.def_range.clone()),
+                "count",
+                "cannot be used with `for_each`",
+            );
+        }
+        self.nested_blocks(&block.body, &UNEVALUATED);
+    }
+
+    /// The parser's limit on nesting bounds the recursion.
+    fn nested_blocks(&mut self, body: &Body<'_>, skipped: &[&str]) {
+        for block in body.native().into_iter().flat_map(ast::Body::blocks) {
+            let span = self.file.span(block.def_range());
+            let inner = Body::of_block(block);
+            match (block.block_type(), block.labels().count()) {
+                (name, _) if skipped.contains(&name) => continue,
+                ("dynamic", 1) => self.dynamic(&inner, span),
+                ("dynamic", _) => self.refuse(span, "dynamic", "needs one label"),
+                (_, 0) => {}
+                (name, _) => self.refuse(span, name, "takes no label"),
+            }
+            self.nested_blocks(&inner, &[]);
+        }
+    }
+
+    fn dynamic(&mut self, body: &Body<'_>, span: Span) {
+        let schema =
+            Schema::new().required("for_each").optional("iterator").block("content", [""; 0]);
+        let (content, errors) = body.content(&schema);
+        self.errors.extend(diagnostics(&errors, self.file));
+        if content.blocks.len() != 1 {
+            self.refuse(span, "dynamic", "needs one `content` block");
+        }
+        if content.attribute("iterator").is_some_and(|it| it.expression.and_then(keyword).is_none())
+        {
+            self.refuse(span, "iterator", "must be a name");
+        }
+    }
+
+    fn refuse(&mut self, span: Span, subject: &str, problem: &str) {
+        let error = Diagnostic::error("module-declaration", format!("`{subject}` {problem}"));
+        self.errors.push(error.at(span, ""));
+    }
+}

@@ -1,0 +1,112 @@
+//! The paths that a module names, and the files that they can stand for.
+
+use strata_files::path;
+
+use super::spellings::ANY;
+use crate::configuration::Configuration;
+
+/// A path in a module. Parts of it may be unknown.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub struct Mention {
+    /// What the module does with it.
+    pub kind: MentionKind,
+    /// Whether it says nothing about the file, as in `var.file` or `"${path.module}/${var.file}"`.
+    pub is_vague: bool,
+    /// Absolute, unless it starts with an unknown part. It may be a secret.
+    pattern: String,
+    is_written_absolute: bool,
+}
+
+/// The kind of a [`Mention`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum MentionKind {
+    /// A function such as `file` reads it, for a result that is unknown.
+    Function,
+    /// A provider or a provisioner gets it, and may read the file or the whole directory.
+    Argument,
+    /// It is the source of a module that may be local, and that Strata cannot enter.
+    Module,
+}
+
+impl Mention {
+    /// Whether it can stand for a file in the repository at `top`. Both paths are absolute.
+    pub fn covers(&self, file: &str, top: &str) -> bool {
+        let is_argument = self.kind == MentionKind::Argument;
+        // An argument such as `/` or `/home` is about another machine.
+        if is_argument && self.is_written_absolute && !is_within(&self.pattern, top) {
+            return false;
+        }
+        // A link or a submodule can be on the way.
+        if is_within(&self.pattern, file) || fits(&self.pattern, file) {
+            return true;
+        }
+        is_argument && file.match_indices('/').any(|(at, _)| fits(&self.pattern, &file[..at]))
+    }
+
+    pub(super) fn new(kind: MentionKind, written: &str, configuration: &Configuration) -> Self {
+        let home = &configuration.home;
+        let pattern = match written.split_once(ANY) {
+            // Above an unknown directory, there can be any other.
+            Some((start, rest)) if start.is_empty() || rest.contains("..") => {
+                let end = rest.rsplit("..").next().unwrap_or(rest);
+                path::clean(&format!("{ANY}{end}"))
+            }
+            _ => path::join(home, written),
+        };
+        let known = pattern.trim_end_matches([ANY, '/', '.']);
+        let mut directories =
+            configuration.modules.iter().map(|it| path::join(home, &it.directory));
+        let is_vague = pattern.ends_with(ANY)
+            && (known.is_empty() || directories.any(|it| is_within(&it, known)));
+        Self { kind, is_vague, pattern, is_written_absolute: path::is_absolute(written) }
+    }
+}
+
+/// Lists the parts of an argument's string that may be paths: all of it, and each word with a slash.
+///
+/// Only a provider knows which arguments are paths. In a `command`, any word may be one.
+pub(super) fn paths_in(name: &str, text: &str) -> Vec<String> {
+    let is_separator = |c: char| c.is_whitespace() || "\"'`;|&<>()=,@".contains(c);
+    let words = text.split(is_separator).filter(|it| name == "command" || it.contains('/'));
+    let mut paths = Vec::new();
+    for part in words.chain([text]) {
+        let part = part.strip_prefix("file://").unwrap_or(part).replace('*', &ANY.to_string());
+        // Most unknown strings are names and ids, so one must start like a path.
+        let is_path = match part.split_once(ANY) {
+            Some((start, _)) => start.contains('/'),
+            None => !part.is_empty() && !part.contains('\n'),
+        };
+        if is_path {
+            paths.push(part);
+        }
+    }
+    paths
+}
+
+/// Whether the name of an argument says that it is a local path, as `source_dir` does.
+pub(super) fn names_path(name: &str) -> bool {
+    matches!(name, "source" | "source_path" | "config_path" | "chart")
+        || matches!(name.rsplit('_').next(), Some("dir" | "file" | "filename"))
+}
+
+fn is_within(path: &str, directory: &str) -> bool {
+    path.strip_prefix(directory).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+/// An unknown part stands for any characters, also slashes.
+fn fits(pattern: &str, path: &str) -> bool {
+    let mut parts = pattern.split(ANY);
+    let Some(mut rest) = parts.next().and_then(|start| path.strip_prefix(start)) else {
+        return false;
+    };
+    let Some(end) = parts.next_back() else { return rest.is_empty() };
+    for part in parts {
+        match rest.split_once(part) {
+            Some((_, after)) => rest = after,
+            None => return false,
+        }
+    }
+    rest.ends_with(end)
+}

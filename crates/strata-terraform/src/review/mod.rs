@@ -1,0 +1,192 @@
+//! Records all that decides a plan, so that two equal records prove that the plans are equal.
+//!
+//! Equal [items](Module::items) do not prove that. They leave out the values inside child modules, the blocks
+//! without instances, and how an unset variable would be converted. A review visits every *statement*: each
+//! argument, local, output and part of a variable, in every local module. Take this child module:
+//!
+//! ```hcl
+//! locals {
+//!   sizes = { live = 8 }
+//!   size  = local.sizes[var.stage]
+//! }
+//! ```
+//!
+//! `sizes` is known, so it counts only where it is used. If `var.stage` is unknown, `size` is *open*: its record
+//! has its code and its inputs, which decide its value and its errors for every stage. An unknown input has
+//! a record of its own, so no record needs to look further than one step.
+
+mod form;
+mod mentions;
+mod spellings;
+mod walk;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, mpsc};
+
+use strata_diagnostics::{Diagnostics, Span};
+use strata_eval::{Accepts, Custom, Function, Functions, OwnedParameter, Scope};
+use strata_value::{Key, Marks, Type, Value};
+
+use crate::run::Run;
+use crate::{Module, digest};
+pub use mentions::{Mention, MentionKind};
+
+/// All that decides the plan of a module. It holds secrets in plain text, so it has no `Debug`.
+#[derive(Default)]
+#[non_exhaustive]
+pub struct Review {
+    /// The paths that a plan or a run may read, beyond those whose contents went into known values.
+    pub mentions: BTreeSet<Mention>,
+    /// The values that go into `sensitive`, or into a sensitive variable or output. They are marked.
+    pub secrets: Vec<Value>,
+    /// The names and values of arguments that the items lack, such as those of a call of a local module.
+    pub arguments: Vec<(Key, Value)>,
+    /// Whether the code uses `terraform.workspace`, and the user has not chosen one.
+    pub has_open_workspace: bool,
+    statements: BTreeMap<Address, Statement>,
+}
+
+/// A statement that differs between two reviews.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Concern {
+    /// The address of its block or value without the keys of instances, such as `module.net.var.zone`.
+    pub address: String,
+    /// The same, followed by the name of the argument if it is one.
+    pub path: String,
+    /// Where it is written.
+    pub span: Span,
+    /// How it differs.
+    pub kind: ConcernKind,
+}
+
+/// The kind of a [`Concern`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ConcernKind {
+    /// It starts to fail.
+    Fails(Diagnostics),
+    /// Its own code differs, and the effect depends on an unknown value.
+    Code,
+    /// Anything else, such as its inputs or its type. This usually follows from a difference between the items.
+    Other,
+}
+
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Address {
+    block: String,
+    /// Empty for the block or the value itself.
+    part: String,
+}
+
+/// The record of one statement, for all its instances.
+#[derive(Default)]
+struct Statement {
+    span: Span,
+    /// The digests of its expressions. Repeated nested blocks give several.
+    code: BTreeSet<u64>,
+    is_open: bool,
+    /// The sum of the digests of all that a plan can observe. It is zero for a known local.
+    evidence: u64,
+    /// The first errors that Terraform is sure to report too.
+    errors: Option<Diagnostics>,
+}
+
+impl Module {
+    /// Evaluates every statement of every local module, with the functions of `scope`.
+    pub fn review(&mut self, scope: &Scope<'_>) -> Review {
+        let (sender, secrets) = mpsc::channel();
+        let mut functions = Functions::new();
+        functions.insert("sensitive", reporting_sensitive(sender));
+        let scope = scope.child().with_functions(&functions);
+        // The items have counted the same `dynamic` blocks.
+        let counted = std::mem::take(&mut self.state.instance_count);
+        let mut review = walk::review(Run::new(&self.configuration, &mut self.state, &scope));
+        self.state.instance_count = counted;
+        review.secrets.extend(secrets.try_iter());
+        review
+    }
+}
+
+impl Review {
+    /// Lists the statements that differ in `new`.
+    ///
+    /// The plans are equal if there are none, the items are equal, and no [mentioned](Self::mentions) file differs.
+    pub fn concerns(&self, new: &Self) -> Vec<Concern> {
+        let absent = Statement::default();
+        let addresses: BTreeSet<_> = self.statements.keys().chain(new.statements.keys()).collect();
+        let mut concerns = Vec::new();
+        for address in addresses {
+            let before = self.statements.get(address).unwrap_or(&absent);
+            let after = new.statements.get(address).unwrap_or(&absent);
+            if before.evidence == after.evidence {
+                continue;
+            }
+            let block = address.with_part("");
+            let is_edited = before.code != after.code
+                && self.statements.contains_key(&block)
+                && new.statements.contains_key(&block);
+            let kind = match (&before.errors, &after.errors) {
+                (None, Some(errors)) => ConcernKind::Fails(errors.clone()),
+                _ if is_edited && (before.is_open || after.is_open) => ConcernKind::Code,
+                _ => ConcernKind::Other,
+            };
+            let span = if after.span.is_none() { before.span } else { after.span };
+            concerns.push(Concern { address: block.block, path: address.path(), span, kind });
+        }
+        concerns
+    }
+
+    fn statement(&mut self, address: &Address, span: Span) -> &mut Statement {
+        self.statements.entry(address.clone()).or_insert(Statement { span, ..Statement::default() })
+    }
+}
+
+impl Address {
+    fn with_part(&self, part: &str) -> Self {
+        Self { block: self.block.clone(), part: part.to_owned() }
+    }
+
+    fn path(&self) -> String {
+        if self.part.is_empty() {
+            self.block.clone()
+        } else {
+            format!("{}.{}", self.block, self.part)
+        }
+    }
+}
+
+impl Statement {
+    fn observe(&mut self, evidence: impl std::hash::Hash) {
+        self.evidence = self.evidence.wrapping_add(digest::of(evidence));
+    }
+
+    fn fail(&mut self, errors: &Diagnostics, is_certain: bool) {
+        for error in errors {
+            self.observe((error.code, &error.message));
+        }
+        if is_certain && self.errors.is_none() {
+            self.errors = Some(errors.clone());
+        }
+    }
+}
+
+/// Returns a `sensitive` that also sends its results. In `sha256(sensitive(var.pin))`, no statement has that value.
+fn reporting_sensitive(results: mpsc::Sender<Value>) -> Function {
+    Function::Custom(Arc::new(Custom {
+        description: "Marks a value as sensitive.".to_owned(),
+        parameters: vec![OwnedParameter {
+            name: "value".to_owned(),
+            description: "The value.".to_owned(),
+            ty: Type::Dynamic,
+            accepts: Accepts { null: true, unknown: true, dynamic: true, marked: true },
+        }],
+        variadic: None,
+        result: Box::new(|_| Ok(Type::Dynamic)),
+        body: Box::new(move |arguments| {
+            let secret = arguments[0].clone().marked(Marks::SENSITIVE);
+            results.send(secret.clone()).expect("the receiver outlives the review");
+            Ok(secret)
+        }),
+    }))
+}

@@ -1,0 +1,335 @@
+//! Visits every statement of every instance of every local module.
+
+mod record;
+
+use std::collections::HashMap;
+
+use strata_diagnostics::Span;
+use strata_value::{Key, Step, Value};
+
+use super::spellings::Memo;
+use super::{Address, Review, form};
+use crate::blocks::{Block, Body, Nested};
+use crate::declarations::Output;
+use crate::digest;
+use crate::instances::{Instance, InstanceKey, iterator};
+use crate::items::iterators;
+use crate::run::Run;
+use crate::state::{Frame, Kind, Node, Place};
+use crate::variable::Variable;
+
+pub(super) fn review(run: Run<'_, '_>) -> Review {
+    let malformed: Vec<_> =
+        run.configuration.modules.iter().map(|it| form::of_module(&it.declarations)).collect();
+    let mut walk = Walk {
+        run,
+        review: Review::default(),
+        malformed,
+        spellings: Memo::new(),
+        inputs: HashMap::new(),
+    };
+    walk.module(&Position {
+        address: Address { block: String::new(), part: String::new() },
+        place: Place::default(),
+        presence: Presence::Certain,
+        instance: 0,
+    });
+    walk.review
+}
+
+struct Walk<'c, 's> {
+    run: Run<'c, 's>,
+    review: Review,
+    /// By the position of the module.
+    malformed: Vec<Vec<form::Malformed>>,
+    spellings: Memo,
+    /// The digests of parts of nodes. Each instance of a block may read the same large map.
+    inputs: HashMap<(Node, Vec<Step>), u64>,
+}
+
+/// One instance of a module, a block or a statement.
+#[derive(Clone)]
+struct Position<'c> {
+    address: Address,
+    place: Place<'c>,
+    presence: Presence,
+    /// Digests the keys and the nested blocks on the way here, which the address leaves out.
+    instance: u64,
+}
+
+/// Whether a plan has an instance.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+enum Presence {
+    Certain,
+    Possible,
+    /// The block has no instance. Terraform still validates it.
+    Absent,
+}
+
+impl Position<'_> {
+    /// Goes from a module to one of its blocks or values.
+    fn member(&self, name: &str) -> Self {
+        let module = &self.address.block;
+        let block = if module.is_empty() { name.to_owned() } else { format!("{module}.{name}") };
+        Self { address: Address { block, part: String::new() }, ..self.clone() }
+    }
+
+    /// Goes to an argument or a nested block. All of a nested block is one statement.
+    fn part(&self, name: &str) -> Self {
+        let mut inner = self.clone();
+        inner.instance = digest::of((self.instance, name));
+        if inner.address.part.is_empty() {
+            name.clone_into(&mut inner.address.part);
+        }
+        inner
+    }
+
+    fn node(&self, kind: Kind, name: &str) -> Node {
+        Node { frame: self.place.frame, kind, name: Key::new(name) }
+    }
+}
+
+impl<'c> Walk<'c, '_> {
+    /// The limit on the depth of modules bounds the recursion.
+    fn module(&mut self, at: &Position<'c>) {
+        let module = self.run.state.frames[at.place.frame].module;
+        let declared = &self.run.configuration.modules[module].declarations;
+        for block in &self.malformed[module] {
+            let statement = self.review.statement(&at.member(&block.address).address, Span::NONE);
+            statement.observe(block.code);
+            statement.fail(&block.errors, true);
+        }
+        for (name, variable) in &declared.variables {
+            self.variable(&at.member(&format!("var.{name}")), name, variable);
+        }
+        for (name, expression) in &declared.locals {
+            self.expression(&at.member(&format!("local.{name}")), expression);
+        }
+        for (name, block) in &declared.blocks().by_address {
+            self.block(&at.member(name), name, block);
+        }
+        for (name, output) in &declared.outputs {
+            let name = format!("output.{name}");
+            self.output(&at.member(&name), output);
+            self.texts_of(&at.member(&name), &name);
+        }
+        for (name, text) in &declared.blocks().texts {
+            if text.owner.is_none() {
+                self.text(&at.member(name), text);
+            }
+        }
+    }
+
+    fn variable(&mut self, at: &Position<'c>, name: &str, variable: &'c Variable) {
+        let node = at.node(Kind::Variable, name);
+        let result = self.run.node(node);
+        let definition = self.run.state.definition(self.run.configuration, node);
+        let statement = self.review.statement(&at.address, variable.span);
+        if let Err(errors) = &result {
+            let is_missing = definition.is_none() && variable.default.is_none();
+            statement.fail(errors, is_missing || at.presence == Presence::Certain);
+        }
+        // Terraform checks a default even if a value replaces it.
+        if let Err(errors) = variable.value(name, None) {
+            statement.fail(&errors, true);
+        }
+        if let Some((place, argument)) = definition
+            && !variable.marks.is_empty()
+        {
+            self.add_secret(&place, argument);
+        }
+        for rule in &variable.validations {
+            let at = at.part("validation");
+            self.expression(&at, &rule.condition);
+            let is_about_it =
+                rule.condition.references.iter().any(|it| it.name(0) == Some(node.name));
+            let message = self.expression(&at, &rule.message);
+            // Terraform refuses these, even if the condition holds.
+            if !is_about_it || message.is_some_and(|it| it.as_str().is_none()) {
+                self.observe(&at, rule.condition.span, is_about_it);
+            }
+        }
+        self.declaration(at, variable, result.is_ok_and(|value| !value.contains_unknown()));
+    }
+
+    /// Records what a variable does to its value. If that is known, the result says it all.
+    fn declaration(&mut self, at: &Position<'c>, variable: &Variable, is_known: bool) {
+        let mut parts = vec![
+            ("type", variable.type_code),
+            ("nullable", u64::from(variable.is_nullable)),
+            ("sensitive", digest::of(variable.marks)),
+        ];
+        // The default replaces null.
+        if let Some(default) = &variable.default
+            && !variable.is_nullable
+        {
+            parts.push(("default", digest::of_value(&default.value)));
+        }
+        for rule in &variable.validations {
+            parts.push(("validation", rule.message.code()));
+        }
+        for (name, code) in parts {
+            let statement = self.review.statement(&at.address.with_part(name), variable.span);
+            statement.code.insert(code);
+            if !is_known {
+                statement.observe((at.instance, code));
+                statement.is_open |= at.presence != Presence::Absent;
+            }
+        }
+    }
+
+    fn output(&mut self, at: &Position<'c>, output: &'c Output) {
+        let Some(expression) = &output.value else { return };
+        let value = self.expression(at, expression).unwrap_or_else(Value::dynamic);
+        // The caller of a child sees an output's value, unless the instances of the call are unknown.
+        if at.place.frame == 0 || at.presence != Presence::Certain {
+            self.observe_value(at, expression.span, &value);
+        }
+        // Terraform refuses a secret in an output that is not declared as one.
+        let (_, marks) = value.unmark_deep();
+        if !(marks | output.marks).is_empty() {
+            self.observe(at, expression.span, (marks, output.marks));
+        }
+        if !output.marks.is_empty() {
+            self.add_secret(&at.place, expression);
+        }
+    }
+
+    fn block(&mut self, at: &Position<'c>, name: &str, block: &'c Block) {
+        let node = at.node(Kind::Instances, name);
+        if let Some(switch) = &block.switch {
+            self.expression(&at.part(switch.name()), switch.expression());
+        }
+        let any = || vec![Instance::any(block.switch.as_ref())];
+        let (instances, presence) = match self.run.node(node) {
+            Ok(_) => match &self.run.state.instances[&node][..] {
+                [] => (any(), Presence::Absent),
+                all @ [Instance { key: InstanceKey::Unknown, .. }] => {
+                    (all.to_vec(), Presence::Possible)
+                }
+                all => (all.to_vec(), Presence::Certain),
+            },
+            Err(errors) => {
+                self.review
+                    .statement(&at.address, block.span)
+                    .fail(&errors, at.presence == Presence::Certain);
+                (any(), Presence::Possible)
+            }
+        };
+        let children = &self.run.state.module(self.run.configuration, node.frame).children;
+        let child = name.strip_prefix("module.").map(|name| children.get(name));
+        for instance in instances {
+            let at = Position {
+                address: at.address.clone(),
+                place: Place::within(node.frame, block, &instance.names),
+                presence: presence.max(at.presence),
+                instance: digest::of((at.instance, instance.key.to_string())),
+            };
+            self.observe(&at, block.span, at.presence);
+            match child {
+                Some(Some(module)) => self.local_call(&at, (node, block), instance, *module),
+                Some(None) => {
+                    self.body(&at, &block.body, block.span);
+                    self.mention_source(&at, block);
+                }
+                None => self.body(&at, &block.body, block.span),
+            }
+            self.texts_of(&at, name);
+        }
+    }
+
+    fn local_call(
+        &mut self,
+        at: &Position<'c>,
+        (node, block): (Node, &'c Block),
+        instance: Instance,
+        module: usize,
+    ) {
+        for (name, expression) in &block.body.arguments {
+            let value = self.expression(&at.part(&name.to_string()), expression);
+            let value = self.known_or_choices(&at.place, expression, value);
+            self.review.arguments.push((*name, value));
+        }
+        let depth = self.run.state.frames[node.frame].depth + 1;
+        let checked = self.run.check_child(module, depth, block.span);
+        if let Err(errors) = checked.and_then(|()| self.run.count_instances(1, block.span)) {
+            self.review.statement(&at.address, block.span).fail(&errors, true);
+            return;
+        }
+        for (name, errors) in
+            form::of_call(block, &self.run.configuration.modules[module].declarations)
+        {
+            self.review.statement(&at.address.with_part(&name), block.span).fail(&errors, true);
+        }
+        let state = &mut *self.run.state;
+        let frame = instance.frame.unwrap_or(state.frames.len());
+        if instance.frame.is_none() {
+            let prefix = format!("{}{}.", state.address(node), instance.key);
+            state.frames.push(Frame { module, prefix, call: Some((node, instance.names)), depth });
+        }
+        self.module(&Position { place: Place::of(frame), ..at.clone() });
+    }
+
+    /// Records the arguments that go to a provider. The parser's limit on nesting bounds the recursion.
+    fn body(&mut self, at: &Position<'c>, body: &'c Body, span: Span) {
+        for (name, expression) in &body.arguments {
+            let at = at.part(&name.to_string());
+            let value = self.expression(&at, expression).unwrap_or_else(Value::dynamic);
+            self.observe_value(&at, expression.span, &value);
+            self.mention_argument(&at, *name, expression, &value);
+            if value.contains_unknown() || at.presence != Presence::Certain {
+                let value = self.known_or_choices(&at.place, expression, Some(value));
+                self.review.arguments.push((*name, value));
+            }
+        }
+        // Only the order among the blocks of one type counts.
+        let mut counts: HashMap<Key, usize> = HashMap::new();
+        for block in &body.blocks {
+            let count = counts.entry(block.name).or_default();
+            let of_type = at.part(&block.name.to_string());
+            for mut inner in self.repetitions(&of_type.part(&count.to_string()), block) {
+                inner.instance = digest::of((of_type.instance, *count));
+                *count += 1;
+                self.observe(&inner, span, inner.presence);
+                self.body(&inner, &block.body, span);
+            }
+        }
+    }
+
+    fn repetitions(&mut self, at: &Position<'c>, block: &'c Nested) -> Vec<Position<'c>> {
+        let Some((name, for_each)) = &block.repetition else { return vec![at.clone()] };
+        let collection = self.expression(at, for_each).unwrap_or_else(Value::dynamic);
+        let counted = iterators(&collection.unmark().0, for_each).and_then(|all| {
+            self.run.count_instances(all.as_ref().map_or(0, Vec::len), for_each.span)?;
+            Ok(all)
+        });
+        let any = vec![iterator(Value::dynamic(), Value::dynamic())];
+        let (values, presence) = match counted {
+            Ok(Some(all)) if all.is_empty() => (any, Presence::Absent),
+            Ok(Some(all)) => (all, Presence::Certain),
+            Ok(None) => (any, Presence::Possible),
+            Err(errors) => {
+                self.review
+                    .statement(&at.address, for_each.span)
+                    .fail(&errors, at.presence == Presence::Certain);
+                (any, Presence::Possible)
+            }
+        };
+        let position = |value| Position {
+            place: at.place.with_iterator(*name, value, for_each),
+            presence: presence.max(at.presence),
+            ..at.clone()
+        };
+        values.into_iter().map(position).collect()
+    }
+
+    /// Records the parts of a block such as `lifecycle` and `provisioner`.
+    fn texts_of(&mut self, at: &Position<'c>, block: &str) {
+        let module = self.run.state.module(self.run.configuration, at.place.frame);
+        let start = format!("{block}.");
+        for (name, text) in module.declarations.blocks().texts.range(start.clone()..) {
+            let Some(part) = name.strip_prefix(&start) else { break };
+            self.text(&at.part(part), text);
+        }
+    }
+}

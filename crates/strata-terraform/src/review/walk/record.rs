@@ -1,0 +1,228 @@
+//! Records one expression: its code, inputs and errors, the paths that it names, and its secrets.
+
+use std::hash::Hash;
+
+use strata_diagnostics::Span;
+use strata_value::{Key, Marks, Value};
+
+use super::{Position, Presence, Walk};
+use crate::blocks::{Block, Text};
+use crate::causes::Origins;
+use crate::links::{Link, part_of};
+use crate::resolve::Target;
+use crate::review::mentions::{names_path, paths_in};
+use crate::review::spellings::{self, ANY, Speller, Spellings};
+use crate::state::{Kind, Place};
+use crate::{Expression, Mention, MentionKind, Source, digest, early};
+
+impl<'c> Walk<'c, '_> {
+    /// Evaluates and records an expression. Returns `None` if it fails.
+    pub(super) fn expression(
+        &mut self,
+        at: &Position<'c>,
+        expression: &Expression,
+    ) -> Option<Value> {
+        self.record(at, expression, true)
+    }
+
+    /// Records a part such as `lifecycle`. Strata does not know which of its attributes are values, so no error is certain.
+    pub(super) fn text(&mut self, at: &Position<'c>, text: &'c Text) {
+        self.observe(at, text.span, text.digest);
+        for (name, expression) in &text.expressions {
+            let at =
+                &Position { instance: digest::of((at.instance, expression.code())), ..at.clone() };
+            let value = self.record(at, expression, false).unwrap_or_else(Value::dynamic);
+            self.observe_value(at, text.span, &value);
+            if name.as_str() != Some("error_message") {
+                self.mention_argument(at, *name, expression, &value);
+            }
+            let value = self.known_or_choices(&at.place, expression, Some(value));
+            self.review.arguments.push((*name, value));
+        }
+    }
+
+    pub(super) fn observe(&mut self, at: &Position<'c>, span: Span, evidence: impl Hash) {
+        self.review.statement(&at.address, span).observe((at.instance, evidence));
+    }
+
+    /// Records a value that leaves the module. Without an instance, only its type is checked.
+    pub(super) fn observe_value(&mut self, at: &Position<'c>, span: Span, value: &Value) {
+        if at.presence == Presence::Absent {
+            self.observe(at, span, std::mem::discriminant(&value.unmark_deep().0.ty()));
+        } else {
+            self.observe(at, span, digest::of_value(value));
+        }
+    }
+
+    pub(super) fn add_secret(&mut self, place: &Place<'c>, expression: &Expression) {
+        let value = self.run.evaluate(place, expression).ok();
+        let value = self.known_or_choices(place, expression, value);
+        self.review.secrets.push(value.marked(Marks::SENSITIVE));
+    }
+
+    /// Returns a value, or else the whole strings that it can be, as those of `var.unset ? var.a : var.b`.
+    pub(super) fn known_or_choices(
+        &mut self,
+        place: &Place<'c>,
+        expression: &Expression,
+        value: Option<Value>,
+    ) -> Value {
+        if let Some(value) = value.filter(|it| it.unmark().0.is_known()) {
+            return value;
+        }
+        let spellings = self.spell(place, expression);
+        let whole = spellings.iter().filter(|it| !it.contains(ANY));
+        Value::tuple(whole.map(|it| Value::text(it)).collect::<Vec<_>>())
+    }
+
+    pub(super) fn mention_argument(
+        &mut self,
+        at: &Position<'c>,
+        name: Key,
+        expression: &Expression,
+        value: &Value,
+    ) {
+        if at.presence == Presence::Absent {
+            return;
+        }
+        let name = name.as_str().unwrap_or_default();
+        let mut texts = Spellings::new();
+        if value.contains_unknown() {
+            texts = self.spell(&at.place, expression);
+            // A provider's path is usually that of a file that it makes, but the user's can be any.
+            if names_path(name) && !self.waits_for_provider(&at.place, expression) {
+                for text in texts.iter().filter(|it| !it.is_empty()) {
+                    self.mention(MentionKind::Argument, text);
+                }
+            }
+        }
+        texts.extend(spellings::of_value(value));
+        for path in texts.iter().flat_map(|text| paths_in(name, text)) {
+            self.mention(MentionKind::Argument, &path);
+        }
+    }
+
+    /// A local module that Strata has not entered may call any other, and read any file.
+    pub(super) fn mention_source(&mut self, at: &Position<'c>, call: &Block) {
+        let Some(source) = call.body.argument(Key::new("source")) else { return };
+        let may_be_local =
+            |it: &String| early::is_local(it) || it.trim_start_matches('.').starts_with(ANY);
+        if self.spell(&at.place, source).iter().any(may_be_local) {
+            self.mention(MentionKind::Module, &ANY.to_string());
+        }
+    }
+
+    fn record(
+        &mut self,
+        at: &Position<'c>,
+        expression: &Expression,
+        is_value: bool,
+    ) -> Option<Value> {
+        let result = self.run.evaluate(&at.place, expression);
+        let is_present = at.presence != Presence::Absent;
+        let is_open = self.has_open_input(at, expression)
+            || !result.as_ref().is_ok_and(|it| !(is_present && it.contains_unknown()));
+        if is_open {
+            let inputs = if is_present { self.inputs(&at.place, expression) } else { 0 };
+            self.observe(at, expression.span, (expression.code(), inputs));
+        }
+        if is_open && is_present {
+            for path in
+                Speller::new(&mut self.run, &mut self.spellings).files(&at.place, expression)
+            {
+                self.mention(MentionKind::Function, &path);
+            }
+        }
+        let statement = self.review.statement(&at.address, expression.span);
+        statement.code.insert(expression.code());
+        statement.is_open |= is_open && is_present;
+        if let Err(errors) = &result {
+            // Terraform checks references whatever the instances are.
+            let is_undeclared = errors.iter().all(|it| it.code == "module-undeclared");
+            statement.fail(errors, is_value && (is_undeclared || at.presence == Presence::Certain));
+        }
+        result.ok()
+    }
+
+    /// Whether an expression may fail in Terraform although it has a value here, as `length([var.unset.a])` may.
+    fn has_open_input(&mut self, at: &Position<'c>, expression: &Expression) -> bool {
+        let view = self.run.view();
+        let is_present = at.presence != Presence::Absent;
+        let mut is_open = !expression.namespaced.is_empty();
+        for reference in &expression.references {
+            if matches!(reference.root.as_str(), Some("terraform" | "tofu"))
+                && reference.name(0) != Some(Key::new("applying"))
+            {
+                self.review.has_open_workspace = !view.configuration.has_chosen_workspace;
+            }
+            is_open |= match view.target(&at.place, reference) {
+                // Only Strata has `output.NAME`, and `var` or `local` alone.
+                Ok(Target::Values(kind, _)) => kind == Kind::Output || reference.name(0).is_none(),
+                // Terraform refuses a name such as `path.modul` even in a branch that is not taken.
+                Ok(Target::Other) if at.place.names.get(reference.root).is_none() => {
+                    let root = view.module(at.place.frame).names.get(reference.root);
+                    let value =
+                        root.zip(reference.steps.first()).and_then(|(it, step)| it.step(*step));
+                    value.is_none_or(Value::contains_unknown)
+                }
+                _ => false,
+            };
+        }
+        for (link, _) in view.links(&at.place, expression, &[]) {
+            is_open |= match link {
+                Link::Value(node, path) => {
+                    is_present && part_of(&view.value(node), &path).0.contains_unknown()
+                }
+                Link::Own(value) => is_present && value.contains_unknown(),
+                // The attribute may not exist, or the reference may close a cycle.
+                Link::Block(..) => true,
+            };
+        }
+        is_open
+    }
+
+    /// Digests the values that an expression refers to. A block has its own statements.
+    fn inputs(&mut self, place: &Place<'c>, expression: &Expression) -> u64 {
+        let view = self.run.view();
+        let mut inputs = Vec::new();
+        for reference in &expression.references {
+            if matches!(reference.root.as_str(), Some("path" | "terraform" | "tofu")) {
+                inputs.extend(
+                    view.module(place.frame).names.get(reference.root).map(digest::of_value),
+                );
+            }
+        }
+        let links = view.links(place, expression, &[]);
+        let mut nodes = Vec::new();
+        for (link, _) in links {
+            match link {
+                Link::Value(node, path) => nodes.push((node, path)),
+                Link::Own(value) => inputs.push(digest::of_value(&value)),
+                Link::Block(..) => {}
+            }
+        }
+        for (node, path) in nodes {
+            // An error in the expression may have kept the node from being computed. Its own errors have their record.
+            let value = self.run.node(node).unwrap_or_else(|_| Value::dynamic());
+            let digest = self
+                .inputs
+                .entry((node, path))
+                .or_insert_with_key(|(_, path)| digest::of_value(&part_of(&value, path).0));
+            inputs.push(digest::of((node.name, *digest)));
+        }
+        digest::of(inputs)
+    }
+
+    fn waits_for_provider(&self, place: &Place<'c>, expression: &Expression) -> bool {
+        let origins = Origins::of(self.run.view(), [(place.clone(), expression, Vec::new())]);
+        origins.causes.iter().any(|it| it.source != Source::Variable)
+    }
+
+    fn spell(&mut self, place: &Place<'c>, expression: &Expression) -> Spellings {
+        Speller::new(&mut self.run, &mut self.spellings).result(place, expression, &[])
+    }
+
+    fn mention(&mut self, kind: MentionKind, path: &str) {
+        self.review.mentions.insert(Mention::new(kind, path, self.run.configuration));
+    }
+}

@@ -1,0 +1,260 @@
+//! Tells the ledger what each changed file is to a stack.
+//!
+//! Terraform reaches a file in four ways: it loads it as code, a function reads it, an argument names it for a
+//! provider, or the user passes it as variables. A file outside the modules' directories is no input if none
+//! of these can apply. Inside them, only documents and the files of tools are, because a script may read any other.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use strata_files::path::PathExt as _;
+use strata_files::{Changes, Files};
+use strata_site::diff::{Evidence, Gap, Ledger, is_document};
+use strata_terraform::{
+    Mention, MentionKind, assigned_names, declaring_files, has_module, is_same_code,
+};
+
+use super::plan::{Plan, Side};
+use crate::Sides;
+
+/// The number of paths to one file that are tried. A link to a directory above itself gives endless ones.
+const MAX_ALIASES: usize = 1000;
+
+const CODE: [&str; 4] = [".tf", ".tofu", ".tf.json", ".tofu.json"];
+const TESTS: [&str; 5] =
+    [".tftest.hcl", ".tofutest.hcl", ".tfmock.hcl", ".tftest.json", ".tofutest.json"];
+const VARIABLES: [&str; 2] = [".tfvars", ".tfvars.json"];
+
+pub(super) struct Account<'a> {
+    plans: Vec<&'a Plan>,
+    mentions: BTreeSet<&'a Mention>,
+    /// The names of the root module's variables.
+    variables: BTreeSet<&'a str>,
+    changes: &'a Changes,
+    files: [Arc<dyn Files>; 2],
+}
+
+/// A file that differs.
+struct Changed<'a> {
+    path: &'a str,
+    /// Its own path, and those that lead to it through links.
+    aliases: Vec<PathBuf>,
+    is_loaded: bool,
+    is_looked_at: bool,
+}
+
+impl<'a> Account<'a> {
+    pub(super) fn new(sides: &'a [Side; 2], revisions: &'a Sides) -> Self {
+        let plans: Vec<_> = sides.iter().flat_map(Side::plans).collect();
+        let mentions = plans.iter().flat_map(|it| &it.review.mentions).collect();
+        let items = plans.iter().flat_map(|it| &it.items);
+        let variables = items.filter_map(|it| it.address.strip_prefix("var.")).collect();
+        Self { plans, mentions, variables, changes: &revisions.changes, files: revisions.files() }
+    }
+
+    /// Whether a function may read a changed file for a result that is unknown.
+    pub(super) fn has_unfollowed_reads(&self) -> bool {
+        self.changed().any(|file| {
+            let mut mentions = self.mentions_of(&file);
+            mentions
+                .any(|it| it.kind == MentionKind::Function && (file.is_looked_at || !it.is_vague))
+        })
+    }
+
+    /// Enters each changed file, and returns the names of the code that was compared.
+    pub(super) fn enter(&self, ledger: &mut Ledger<'_>, has_differences: bool) -> BTreeSet<String> {
+        let mut changed_code = BTreeSet::new();
+        for file in self.changed() {
+            match self.judge(&file, has_differences) {
+                Ok(evidence) => {
+                    ledger.close(file.path, evidence);
+                    if file.is_loaded && evidence == Evidence::Compared {
+                        changed_code.insert(self.name(Path::new(file.path)));
+                    }
+                }
+                Err(gap) => ledger.leave_open(file.path, gap),
+            }
+        }
+        // Both sides take an untracked file from the disk, where it may have been edited.
+        if self.changes.has_working_tree {
+            for path in self.plans.iter().flat_map(|it| it.loaded.iter().chain(&it.looked_at)) {
+                if self.changes.untracked.iter().any(|it| path.starts_with(it)) {
+                    ledger.add_gap(Gap::Untracked, self.name(path));
+                }
+            }
+        }
+        changed_code
+    }
+
+    fn judge(&self, file: &Changed<'_>, has_differences: bool) -> Result<Evidence, Gap> {
+        let is_absent = self.changes.absent.iter().any(|it| it == file.path);
+        if is_absent && (file.is_loaded || file.is_looked_at) {
+            return Err(Gap::Submodule);
+        }
+        let gap = if is_absent { Gap::Submodule } else { Gap::File };
+        let mentions: Vec<_> = self.mentions_of(file).collect();
+        // With `source = "a.zip"` beside `etag = filemd5("a.zip")`, the difference already tells.
+        if file.is_looked_at && (has_differences || mentions.is_empty()) {
+            return Ok(Evidence::Compared);
+        }
+        if file.is_looked_at || mentions.iter().any(|it| !it.is_vague) {
+            return Err(gap);
+        }
+        if self.differs_only_in_comments(file) {
+            return Ok(Evidence::NoInput);
+        }
+        if file.is_loaded {
+            // A call that was not entered may use the same child with other arguments.
+            let is_shared = mentions.iter().any(|it| it.kind == MentionKind::Module)
+                && file.has_suffix(&CODE)
+                && !self.is_in_root(file);
+            return if is_shared { Err(gap) } else { Ok(Evidence::Compared) };
+        }
+        if self.may_set_variables(file) {
+            return Err(Gap::VariableFile);
+        }
+        if file.aliases.iter().all(|it| self.is_incidental(it)) {
+            return Ok(Evidence::NoInput);
+        }
+        let is_inside = file.aliases.iter().any(|it| self.is_inside(it));
+        if !mentions.is_empty() || is_inside && !file.has_suffix(&TESTS) {
+            return Err(gap);
+        }
+        Ok(Evidence::NoInput)
+    }
+
+    fn changed(&self) -> impl Iterator<Item = Changed<'a>> {
+        self.changes.changed.iter().map(|path| {
+            let aliases = self.aliases(Path::new(path));
+            // A changed link or submodule is above the files that were read through it.
+            let is_among = |paths: &BTreeSet<PathBuf>| {
+                aliases.iter().any(|alias| {
+                    paths.range(alias.clone()..).next().is_some_and(|it| it.starts_with(alias))
+                })
+            };
+            let is_loaded = self.plans.iter().any(|it| is_among(&it.loaded));
+            let is_looked_at = self.plans.iter().any(|it| is_among(&it.looked_at));
+            Changed { path, aliases, is_loaded, is_looked_at }
+        })
+    }
+
+    fn aliases(&self, path: &Path) -> Vec<PathBuf> {
+        let mut aliases = vec![path.to_owned()];
+        let mut at = 0;
+        while at < aliases.len() && aliases.len() < MAX_ALIASES {
+            for (link, target) in &self.changes.links {
+                if !aliases[at].starts_with(link)
+                    && let Ok(rest) = aliases[at].strip_prefix(target)
+                {
+                    aliases.push(Path::new(link).iter().chain(rest).collect());
+                }
+            }
+            at += 1;
+        }
+        aliases
+    }
+
+    fn mentions_of(&self, file: &Changed<'_>) -> impl Iterator<Item = &'a Mention> {
+        let paths: Vec<_> = file.aliases.iter().map(|it| it.slashed().into_owned()).collect();
+        self.mentions
+            .iter()
+            .copied()
+            .filter(move |it| paths.iter().any(|path| it.covers(path, &self.changes.root)))
+    }
+
+    fn differs_only_in_comments(&self, file: &Changed<'_>) -> bool {
+        file.has_suffix(&[".tf", ".tofu", ".tfvars"])
+            && matches!(self.texts(file), [Some(old), Some(new)] if is_same_code(&old, &new))
+    }
+
+    /// Whether the user may pass a file with `-var-file`, which takes any name.
+    fn may_set_variables(&self, file: &Changed<'_>) -> bool {
+        let is_named_so = file.has_suffix(&VARIABLES);
+        if is_named_so && file.aliases.iter().any(|it| self.is_inside(it)) {
+            return true;
+        }
+        for text in self.texts(file).into_iter().flatten() {
+            let names = assigned_names(file.path, &text);
+            let is_ours = |name: &String| self.variables.contains(name.as_str());
+            let fits = match &names {
+                Some(names) => {
+                    names.iter().any(is_ours) && (is_named_so || names.iter().all(is_ours))
+                }
+                // It may be encrypted.
+                None => is_named_so,
+            };
+            if fits && !self.is_for_other_module(Path::new(file.path), &names.unwrap_or_default()) {
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Whether a file of variables is in a module that shares no code with the stack, and that declares all these names.
+    fn is_for_other_module(&self, path: &Path, names: &[String]) -> bool {
+        let Some(module) = self.module_around(path) else { return false };
+        if self.plans.iter().flat_map(|it| &it.loaded).any(|it| it.starts_with(module)) {
+            return false;
+        }
+        self.files.iter().any(|files| {
+            let declared = declaring_files(&**files, &module.slashed());
+            names.iter().all(|name| declared.contains_key(&format!("variable.{name}")))
+        })
+    }
+
+    fn is_in_root(&self, file: &Changed<'_>) -> bool {
+        let parent = Path::new(file.path).parent();
+        parent.is_some_and(|parent| self.plans.iter().any(|it| it.home.contains(parent)))
+    }
+
+    /// Whether the nearest module around a path is one of the stack. The modules in `.terraform` are too.
+    fn is_inside(&self, path: &Path) -> bool {
+        let path = path.ancestors().find(|it| it.ends_with(".terraform")).unwrap_or(path);
+        self.module_around(path)
+            .is_some_and(|module| self.plans.iter().any(|it| it.directories.contains(module)))
+    }
+
+    fn module_around<'p>(&self, path: &'p Path) -> Option<&'p Path> {
+        let mut directories =
+            path.ancestors().skip(1).take_while(|it| it.starts_with(&self.changes.root));
+        directories.find(|it| self.files.iter().any(|files| has_module(&**files, &it.slashed())))
+    }
+
+    /// Whether a file is a document, or belongs to another tool. The lock file chooses providers.
+    fn is_incidental(&self, path: &Path) -> bool {
+        let is_above_module = |it: &Path| {
+            self.plans
+                .iter()
+                .flat_map(|plan| &plan.directories)
+                .any(|module| module.starts_with(it))
+        };
+        let mut names =
+            path.ancestors().take_while(|it| !is_above_module(it)).filter_map(Path::file_name);
+        let is_hidden = names.any(|name| {
+            name.as_encoded_bytes().starts_with(b".")
+                && name != ".terraform"
+                && name != ".terraform.lock.hcl"
+        });
+        is_hidden || is_document(path) || path.extension().is_some_and(|it| it == "md")
+    }
+
+    /// A side has no text if it lacks the file, or if that is very large.
+    fn texts(&self, file: &Changed<'_>) -> [Option<String>; 2] {
+        let limit = if file.has_suffix(&VARIABLES) { u64::MAX } else { 1 << 20 };
+        self.files.each_ref().map(|files| {
+            let contents = files.read(file.path, limit).ok()??;
+            Some(String::from_utf8_lossy(&contents).into_owned())
+        })
+    }
+
+    fn name(&self, path: &Path) -> String {
+        path.strip_prefix(&self.changes.root).unwrap_or(path).slashed().into_owned()
+    }
+}
+
+impl Changed<'_> {
+    fn has_suffix(&self, suffixes: &[&str]) -> bool {
+        suffixes.iter().any(|it| self.path.ends_with(it))
+    }
+}

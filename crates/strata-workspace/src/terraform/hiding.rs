@@ -1,0 +1,77 @@
+//! Hides the secrets in a diff of Terraform, and the inputs that go unchanged into them.
+//!
+//! Only a provider knows which arguments are secrets. So here, names such as `password` count in any format.
+
+use std::collections::BTreeSet;
+use std::convert::Infallible;
+
+use strata_site::State;
+use strata_site::diff::{Diff, Edit};
+use strata_site::secrets::Publication;
+use strata_value::{Key, Map, Marks, Path, Value};
+
+use super::plan::Side;
+use crate::Settings;
+
+pub(super) fn hide(diff: &mut Diff, sides: &[Side; 2], settings: &Settings) {
+    if diff.is_empty() {
+        return;
+    }
+    let mut publication = Publication::new(settings.secret_names());
+    let mut add = |key: &str, value: Value| {
+        publication.add_resources(&Map::from_iter([(Key::new(key), value)]))
+    };
+    for plan in sides.iter().flat_map(Side::plans) {
+        for item in &plan.items {
+            if let Ok(value) = &item.value {
+                add(&item.address, value.clone());
+            }
+        }
+        for (name, value) in &plan.review.arguments {
+            add(&format!("var.{name}"), value.clone());
+        }
+        add("sensitive", Value::tuple(plan.review.secrets.clone()));
+    }
+    let before: Vec<_> = edits(diff).map(|edit| numbers_in(edit)).collect();
+    publication.hide(diff);
+
+    // A publication does not search for small numbers, which equal too many counts. One that changes with a secret is that secret.
+    let [old, new] =
+        sides.each_ref().map(|side| numbers(side.plans().flat_map(|it| &it.review.secrets)));
+    let mut secret = &old ^ &new;
+    for (edit, before) in edits(diff).zip(before) {
+        secret.extend(&before - &numbers_in(edit));
+    }
+    for edit in edits(diff) {
+        hide_numbers(&mut edit.old, &secret);
+        hide_numbers(&mut edit.new, &secret);
+    }
+}
+
+fn edits(diff: &mut Diff) -> impl Iterator<Item = &mut Edit> {
+    diff.groups.iter_mut().flat_map(|group| &mut group.changes).map(|change| &mut change.edit)
+}
+
+fn numbers_in(edit: &Edit) -> BTreeSet<String> {
+    numbers(edit.old.value().into_iter().chain(edit.new.value()))
+}
+
+/// Strings count too, because the type of a variable can make one of a number.
+fn numbers<'v>(values: impl Iterator<Item = &'v Value>) -> BTreeSet<String> {
+    let mut all = BTreeSet::new();
+    for value in values {
+        for (_, leaf) in value.unmark_deep().0.leaves() {
+            all.extend(leaf.number_text().or_else(|| leaf.as_str().map(str::to_owned)));
+        }
+    }
+    all
+}
+
+fn hide_numbers(state: &mut State, secret: &BTreeSet<String>) {
+    let State::Value(value) = state else { return };
+    let Ok(hidden) = value.replace_leaves::<Infallible>(&mut |_: &Path, leaf| {
+        let is_secret = leaf.number_text().is_some_and(|it| secret.contains(&it));
+        Ok(is_secret.then(|| Value::NULL.marked(Marks::SENSITIVE)))
+    });
+    *value = hidden;
+}

@@ -1,0 +1,116 @@
+//! What a diff of Terraform makes of each changed file, and what it hides.
+
+use std::fs;
+use std::os::unix::fs::symlink;
+use std::process::Command;
+use std::sync::Arc;
+
+use strata_files::{Disk, Files};
+use strata_site::diff::{Diff, Gap, Verdict};
+use strata_terraform::Host;
+use strata_workspace::terraform::Stack;
+use strata_workspace::{Options, Settings};
+
+struct Machine(Disk);
+
+impl Host for Machine {
+    fn files(&self) -> &dyn Files {
+        &self.0
+    }
+}
+
+/// Compares the module in `app` before and after an edit of one file.
+fn diff(main: &str, path: &str, [old, new]: [&str; 2]) -> Diff {
+    let top = tempfile::tempdir().expect("a directory");
+    let write = |path: &str, text: &str| {
+        let path = top.path().join(path);
+        fs::create_dir_all(path.parent().expect("a parent")).expect("a directory");
+        fs::write(path, text).expect("a file");
+    };
+    write("app/main.tf", &format!("variable stage {{}}\n{main}\n"));
+    write("other/main.tf", "variable stage {}\n");
+    write(
+        "child/main.tf",
+        "variable a { sensitive = true }\nvariable password { default = null }\n",
+    );
+    write("src/index.js", "");
+    write(path, old);
+    symlink("../shared", top.path().join("src/lib")).expect("a link");
+    for arguments in [
+        "init -q",
+        "add -Af",
+        "-c user.name=A -c user.email=a@example.com -c commit.gpgsign=false commit -qm First",
+    ] {
+        let status = Command::new("git").args(arguments.split(' ')).current_dir(&top).status();
+        assert!(status.expect("git").success());
+    }
+    write(path, new);
+    let machine = Arc::new(Machine(Disk::unconfined()));
+    let stack = Stack::new(&top.path().join("app"), Vec::new(), machine, Arc::default());
+    stack.diff_revisions(&[], false, &|_| true, &Settings::default()).expect("a comparison").diff
+}
+
+#[test]
+fn a_file_that_may_be_an_input_is_named() {
+    let archive = r#"data archive_file a { source_dir = "../src" }"#;
+    for (main, path, gap) in [
+        (archive, "src/README.md", Gap::File),
+        (archive, "shared/.env", Gap::File),
+        (r#"module m { source = "../modules/${var.stage}" }"#, "modules/a/main.tf", Gap::File),
+        ("locals { a = file(var.stage) }", "keys/a.pub", Gap::File),
+        ("", "app/.terraform.lock.hcl", Gap::File),
+        ("", "values/live.tfvars", Gap::VariableFile),
+        ("", "values/live.hcl", Gap::VariableFile),
+    ] {
+        let name = if gap == Gap::VariableFile { "stage" } else { "other" };
+        let diff = diff(main, path, [&format!("{name} = 1"), &format!("{name} = 2")]);
+        assert!(diff.gaps.get(&gap).is_some_and(|it| it.contains(path)), "{path}: {diff:?}");
+    }
+}
+
+#[test]
+fn a_change_that_nothing_can_notice_is_clear() {
+    let main = r#"locals {
+        size = { live = 2 }[terraform.workspace]
+        conf = file("../conf/${var.stage}.yaml")
+    }"#;
+    for (path, texts) in [
+        ("app/README.md", ["a", "b"]),
+        ("conf/README.md", ["a", "b"]),
+        ("app/more.tf", ["# a", "# b"]),
+        ("values/live.tfvars", ["stage = 1", "stage = 1 # a"]),
+        ("values/dns.tfvars", ["zone = 1", "zone = 2"]),
+        ("other/live.tfvars", ["stage = 1", "stage = 2"]),
+        ("other/more.tf", ["", "resource a_b c {}"]),
+        ("app/examples/main.tf", ["", "resource a_b c {}"]),
+    ] {
+        assert_eq!(diff(main, path, texts).verdict(), Verdict::Clear, "{path}");
+    }
+}
+
+#[test]
+fn the_input_of_a_secret_is_hidden() {
+    let strings = [r#"stage = "orchid-one""#, r#"stage = "orchid-two""#];
+    let numbers = ["stage = 731", "stage = 842"];
+    for (main, texts) in [
+        ("module m {\nsource = \"../child\"\na = var.stage\n}", numbers),
+        ("module m {\nsource = \"../child\"\na = 1\npassword = var.stage\n}", strings),
+        ("locals { a = sha256(sensitive(var.stage)) }", strings),
+        ("output a {\nvalue = { b = var.stage }\nsensitive = true\n}", strings),
+        ("resource a_b c { password = var.stage }", numbers),
+        ("resource a_b c {\nconnection { password = var.stage }\n}", strings),
+    ] {
+        let diff = diff(main, "app/terraform.tfvars", texts);
+        let edit = &diff.groups[0].changes[0].edit;
+        assert_eq!(edit.key, "var.stage");
+        assert!(edit.old.has_secret() && edit.new.has_secret(), "{main}");
+    }
+}
+
+#[test]
+fn the_options_of_a_site_are_refused() {
+    let mut options = Options::default();
+    assert!(Stack::check_options(&options).is_ok());
+    options.select.names.push("web1".to_owned());
+    assert!(Stack::check_options(&options).is_err());
+}
