@@ -12,7 +12,7 @@
 //! branch called `fail`, the first would hold: a host that compiles has taken it.
 
 use hashbrown::{HashMap, HashSet};
-use smallvec::SmallVec;
+use smallvec::{SmallVec, smallvec};
 use strata_value::Value;
 
 use crate::opaque;
@@ -28,21 +28,62 @@ pub(crate) struct Conditions {
 }
 
 struct Condition {
-    /// Of a branch, the condition around it. Of a join, its alternatives.
-    within: SmallVec<[ConditionId; 2]>,
-    /// Of a branch, the other one.
-    sibling: Option<ConditionId>,
+    shape: Shape,
     /// The opaque value that decides.
     cause: Value,
+    /// Whether code under it ends in an error. Then no host that compiles is under it.
     has_failed: bool,
     /// Whether the code under this join ran with other parameters than it may really get.
     is_blurred: bool,
 }
 
+enum Shape {
+    Always,
+    /// One side of a test that runs under `outer`. `sibling` is the other side.
+    Branch {
+        outer: ConditionId,
+        sibling: ConditionId,
+    },
+    /// It holds if any of these alternatives does. Its code ran under the first.
+    Join(SmallVec<[ConditionId; 2]>),
+}
+
+impl Condition {
+    /// Lists the conditions directly around this one.
+    fn within(&self) -> &[ConditionId] {
+        match &self.shape {
+            Shape::Always => &[],
+            Shape::Branch { outer, .. } => std::slice::from_ref(outer),
+            Shape::Join(alternatives) => alternatives,
+        }
+    }
+}
+
+/// The conditions that a search has yet to visit. Joins can form cycles, so each comes only once.
+struct Search {
+    pending: Vec<ConditionId>,
+    seen: HashSet<ConditionId>,
+}
+
+impl Search {
+    fn starting_at(id: ConditionId) -> Self {
+        Self { pending: vec![id], seen: HashSet::new() }
+    }
+
+    fn pop(&mut self) -> Option<ConditionId> {
+        loop {
+            let id = self.pending.pop()?;
+            if self.seen.insert(id) {
+                return Some(id);
+            }
+        }
+    }
+}
+
 impl Conditions {
     pub(super) fn new() -> Self {
         let mut conditions = Self { all: Vec::new(), current: ALWAYS };
-        conditions.push(&[], None, Value::NULL);
+        conditions.push(Shape::Always, Value::NULL);
         conditions
     }
 
@@ -54,26 +95,18 @@ impl Conditions {
         self.all.len()
     }
 
-    fn push(
-        &mut self,
-        within: &[ConditionId],
-        sibling: Option<ConditionId>,
-        cause: Value,
-    ) -> ConditionId {
-        self.all.push(Condition {
-            within: SmallVec::from_slice(within),
-            sibling,
-            cause,
-            has_failed: false,
-            is_blurred: false,
-        });
+    fn push(&mut self, shape: Shape, cause: Value) -> ConditionId {
+        self.all.push(Condition { shape, cause, has_failed: false, is_blurred: false });
         self.all.len() - 1
     }
 
     /// Adds the two branches of a test below the current condition.
     pub(crate) fn split(&mut self, cause: &Value) -> [ConditionId; 2] {
         let first = self.all.len();
-        [first + 1, first].map(|sibling| self.push(&[self.current], Some(sibling), cause.clone()))
+        let second = first + 1;
+        self.push(Shape::Branch { outer: self.current, sibling: second }, cause.clone());
+        self.push(Shape::Branch { outer: self.current, sibling: first }, cause.clone());
+        [first, second]
     }
 
     /// Returns the condition for something that the running code declares.
@@ -81,13 +114,15 @@ impl Conditions {
         if self.current == ALWAYS {
             return ALWAYS;
         }
-        self.push(&[self.current], None, self.cause(self.current).clone())
+        self.push(Shape::Join(smallvec![self.current]), self.cause(self.current).clone())
     }
 
     /// Makes a join hold under the current condition too.
     pub(super) fn extend(&mut self, join: ConditionId) {
-        if !self.holds(join) {
-            self.all[join].within.push(self.current);
+        if !self.holds(join)
+            && let Shape::Join(alternatives) = &mut self.all[join].shape
+        {
+            alternatives.push(self.current);
         }
     }
 
@@ -119,33 +154,56 @@ impl Conditions {
         id == ALWAYS || id == given || self.is_implied(id, given)
     }
 
+    /// Searches from `id` through the conditions that are enough for it, until one follows from `given`.
+    ///
+    /// In the example above, the join of `web` has both branches. So the condition around the test is
+    /// enough for it, and that is [`ALWAYS`]. The join of `db` leads only to the first branch.
     #[inline(never)]
     fn is_implied(&self, id: ConditionId, given: ConditionId) -> bool {
-        let mut implied: HashSet<_> = HashSet::from([ALWAYS, given]);
-        let mut next = given;
-        while let [outer] = self.all[next].within[..] {
-            implied.insert(outer);
-            next = outer;
-        }
-        self.reaches(id, |id, condition, next| {
-            if implied.contains(&id) {
+        let known = self.consequences(given);
+        let mut search = Search::starting_at(id);
+        while let Some(id) = search.pop() {
+            if known.contains(&id) {
                 return true;
             }
-            match condition.sibling {
-                Some(sibling) if self.all[sibling].has_failed => next.extend(&condition.within),
-                None if !condition.is_blurred => {
-                    next.extend(&condition.within);
-                    // Both branches of a test hold wherever the test runs.
-                    for branch in condition.within.iter().map(|id| &self.all[*id]) {
-                        if branch.sibling.is_some_and(|it| condition.within.contains(&it)) {
-                            next.extend(&branch.within);
+            let condition = &self.all[id];
+            match &condition.shape {
+                // The other branch fails, so a host that reaches the test takes this one.
+                Shape::Branch { outer, sibling } if self.all[*sibling].has_failed => {
+                    search.pending.push(*outer);
+                }
+                // Any alternative is enough for a join.
+                Shape::Join(alternatives) if !condition.is_blurred => {
+                    search.pending.extend(alternatives);
+                    for alternative in alternatives {
+                        // It has both branches of a test, so reaching the test is enough.
+                        if let Shape::Branch { outer, sibling } = self.all[*alternative].shape
+                            && alternatives.contains(&sibling)
+                        {
+                            search.pending.push(outer);
                         }
                     }
                 }
-                _ => {}
+                // Nothing else is enough for an open branch, or for a blurred join.
+                Shape::Always | Shape::Branch { .. } | Shape::Join(_) => {}
             }
-            false
-        })
+        }
+        false
+    }
+
+    /// Returns a condition and those around it, up to a join with several alternatives.
+    fn consequences(&self, mut id: ConditionId) -> HashSet<ConditionId> {
+        let mut all = HashSet::from([ALWAYS, id]);
+        while let [outer] = *self.all[id].within() {
+            all.insert(outer);
+            id = outer;
+        }
+        all
+    }
+
+    /// Lists a condition and those under which its code ran, ending with [`ALWAYS`].
+    fn outwards(&self, id: ConditionId) -> impl Iterator<Item = ConditionId> {
+        std::iter::successors(Some(id), |id| self.all[*id].within().first().copied())
     }
 
     /// Returns an opaque value that stands for a whole condition: each test on the way to it, and its branch.
@@ -155,19 +213,18 @@ impl Conditions {
         id: ConditionId,
         known: &mut HashMap<ConditionId, Value>,
     ) -> Value {
-        // A join may have later alternatives, which may lie within itself. So they count with their tests only.
-        let outer = |id: &ConditionId| self.all[*id].within.first().copied();
-        let is_new = |id: &ConditionId| *id != ALWAYS && !known.contains_key(id);
-        let chain: Vec<_> = std::iter::successors(Some(id), outer).take_while(is_new).collect();
-        for id in chain.into_iter().rev() {
-            let within = &self.all[id].within;
+        let missing: Vec<_> =
+            self.outwards(id).take_while(|id| *id != ALWAYS && !known.contains_key(id)).collect();
+        // Start with the outermost, because each identity includes the one around it.
+        for id in missing.into_iter().rev() {
+            let within = self.all[id].within();
             let mut inputs = self.test_of(id).to_vec();
             inputs.extend(known.get(&within[0]).cloned());
+            // A later alternative may lie within the join itself, so only its tests count.
             for alternative in &within[1..] {
-                inputs.extend(
-                    std::iter::successors(Some(*alternative), outer)
-                        .flat_map(|it| self.test_of(it)),
-                );
+                for outer in self.outwards(*alternative) {
+                    inputs.extend(self.test_of(outer));
+                }
             }
             known.insert(id, opaque::derived("condition", &Vec::from_iter(&inputs)));
         }
@@ -181,43 +238,32 @@ impl Conditions {
 
     /// Returns the cause, and whether this is the first branch.
     fn test_of(&self, id: ConditionId) -> [Value; 2] {
-        let Condition { cause, sibling, .. } = &self.all[id];
-        [cause.clone(), Value::bool(sibling.is_some_and(|it| it > id))]
+        let is_first = matches!(self.all[id].shape, Shape::Branch { sibling, .. } if sibling > id);
+        [self.cause(id).clone(), Value::bool(is_first)]
     }
 
     /// Whether a host that compiles can be under a condition.
     #[inline]
     pub(crate) fn is_possible(&self, id: ConditionId) -> bool {
-        id == ALWAYS
-            || self.reaches(id, |id, condition, next| {
-                if !condition.has_failed {
-                    next.extend(&condition.within);
-                }
-                id == ALWAYS
-            })
+        id == ALWAYS || self.has_path_without_error(id)
+    }
+
+    #[inline(never)]
+    fn has_path_without_error(&self, id: ConditionId) -> bool {
+        let mut search = Search::starting_at(id);
+        while let Some(id) = search.pop() {
+            if id == ALWAYS {
+                return true;
+            }
+            if !self.all[id].has_failed {
+                search.pending.extend(self.all[id].within());
+            }
+        }
+        false
     }
 
     /// Whether the values that were computed under a condition may be wrong.
     pub(super) fn is_blurred(&self, id: ConditionId) -> bool {
-        // Only the first alternative is the one under which the code ran.
-        let outer = |id: &ConditionId| self.all[*id].within.first().copied();
-        std::iter::successors(Some(id), outer).any(|id| self.all[id].is_blurred)
-    }
-
-    /// Searches the graph. `visit` says whether it has arrived, and adds the conditions to go on with.
-    #[inline(never)]
-    fn reaches(
-        &self,
-        start: ConditionId,
-        visit: impl Fn(ConditionId, &Condition, &mut Vec<ConditionId>) -> bool,
-    ) -> bool {
-        let mut seen = HashSet::new();
-        let mut next = vec![start];
-        while let Some(id) = next.pop() {
-            if seen.insert(id) && visit(id, &self.all[id], &mut next) {
-                return true;
-            }
-        }
-        false
+        self.outwards(id).any(|id| self.all[id].is_blurred)
     }
 }
