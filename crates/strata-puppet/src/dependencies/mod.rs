@@ -35,6 +35,28 @@ pub struct Dependencies {
     pub modules: Vec<Module>,
     /// All that Strata does not understand.
     pub unread: Vec<Unread>,
+    /// The places that r10k may refuse or read in another way, although their intent is clear.
+    pub flaws: Vec<Flaw>,
+    /// The modules from a Forge that have no version. Unlike with `:latest`, r10k does not upgrade them.
+    pub unversioned: Vec<String>,
+}
+
+/// Something in a Puppetfile that Strata reads past, such as a stray comma or an unknown option.
+#[derive(Clone)]
+#[non_exhaustive]
+pub struct Flaw {
+    /// The first line of its statement.
+    pub line: usize,
+    /// What is wrong. It quotes no address.
+    pub reason: String,
+    /// Is equal for two flaws that differ only in their place.
+    pub identity: String,
+}
+
+impl Flaw {
+    fn new(line: usize, reason: &str, subject: impl std::fmt::Debug) -> Self {
+        Self { line, reason: reason.to_owned(), identity: format!("{reason} {subject:?}") }
+    }
 }
 
 /// A module to install.

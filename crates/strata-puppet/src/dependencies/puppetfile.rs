@@ -2,12 +2,14 @@
 //!
 //! It knows `forge`, `moduledir`, `mod`, and variables with strings. Any other statement is [`Unread`], and
 //! so is each statement in a block: Strata cannot tell whether Ruby would run it.
+//!
+//! Where r10k fails but the intent is clear, the module still counts, and the statement has a [`Flaw`].
 
 use std::collections::BTreeMap;
 
 use super::tokens::{Piece, Statement, Token, statements};
 use super::{
-    DEFAULT_DIRECTORY, Dependencies, Module, PUPPETFILE, Reference, Release, Source, Unread,
+    DEFAULT_DIRECTORY, Dependencies, Flaw, Module, PUPPETFILE, Reference, Release, Source, Unread,
     is_version, owner_and_name,
 };
 
@@ -18,12 +20,20 @@ const MAX_STRING_BYTES: usize = 4096;
 const PUBLIC_FORGE: [&str; 4] =
     ["forge.puppet.com", "forge.puppetlabs.com", "forgeapi.puppet.com", "forgeapi.puppetlabs.com"];
 
+/// The options that name a commit.
+const REFERENCES: [&str; 5] = ["version", "branch", "tag", "commit", "ref"];
+
+/// Ruby's reserved words, which are not variables.
+const KEYWORDS: &str = "BEGIN END __ENCODING__ __FILE__ __LINE__ alias and begin break case class def \
+    do else elsif end ensure false for if in module next nil not or redo rescue retry return self \
+    super then true undef unless until when while yield";
+
 const NEEDS_RUBY: &str = "only Ruby can run this";
 
 /// The error says why a statement is unread.
 type Understood<T> = Result<T, String>;
 
-#[derive(Clone, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 enum Argument {
     Text(String),
     Symbol(String),
@@ -46,7 +56,10 @@ struct Reader {
 
 pub(super) fn read(text: &str) -> Dependencies {
     let mut reader = Reader::default();
-    for statement in statements(text) {
+    for statement in statements(text, &mut reader.found.flaws) {
+        if let Some(reason) = syntax_error(&statement) {
+            reader.found.flaws.push(Flaw::new(statement.line, reason, &statement.tokens));
+        }
         if let Err(reason) = reader.statement(&statement) {
             reader.add_unread(&statement, reason);
         }
@@ -62,7 +75,7 @@ impl Reader {
             return Err("it is in a block, which only Ruby can run".to_owned());
         }
         match &statement.tokens[..] {
-            [Token::Word(name), Token::Mark('='), value @ ..] => {
+            [Token::Word(name), Token::Mark('='), value @ ..] if is_variable(name) => {
                 self.variables.insert(name.clone(), self.text(value)?);
             }
             [Token::Word(call), rest @ ..] if call == "forge" => {
@@ -114,18 +127,21 @@ impl Reader {
             }
             _ => may_list_modules = true,
         }
-        // It may use any of the variables.
-        let identity =
-            format!("{:?}", (&statement.tokens, &self.variables, &self.forge, &self.directory));
+        // It may use any of the variables. It may also end the file, so the modules before it count.
+        let earlier = if may_list_modules { &self.found.modules[..] } else { &[] };
+        let place = (earlier.len(), earlier.last().map(|it| &it.name));
+        let identity = format!(
+            "{:?}",
+            (&statement.tokens, &self.variables, &self.forge, &self.directory, place)
+        );
         let line = statement.line;
         self.found.unread.push(Unread { line, reason, module, may_list_modules, identity });
     }
 
-    fn module(&self, arguments: &[Token], line: usize) -> Understood<Module> {
+    fn module(&mut self, arguments: &[Token], line: usize) -> Understood<Module> {
         let comma = arguments.iter().position(|it| *it == Token::Mark(','));
-        let (title, rest) = comma.map_or((arguments, &[][..]), |at| {
-            (&arguments[..at], between('{', '}', &arguments[at + 1..]))
-        });
+        let (title, rest) =
+            comma.map_or((arguments, &[][..]), |at| (&arguments[..at], &arguments[at + 1..]));
         let title = self.text(title)?;
         let (owner, name) =
             owner_and_name(&title).ok_or("the name must be `OWNER/NAME` or `NAME`")?;
@@ -138,11 +154,41 @@ impl Reader {
             None => self.directory.clone().unwrap_or_else(|| Ok(DEFAULT_DIRECTORY.to_owned()))?,
         };
         let source = self.source(owner, name, &options)?;
+        self.check_module(name, &source, &options, line);
         Ok(Module { name: name.to_owned(), directory, source, line })
     }
 
+    /// Notes what r10k cares about, but a [`Module`] does not show.
+    fn check_module(&mut self, name: &str, source: &Source, options: &Options, line: usize) {
+        let found = &mut self.found;
+        if found.names().any(|it| it == name) {
+            found.flaws.push(Flaw::new(line, &format!("`{name}` may be listed twice"), ""));
+        }
+        for (option, value) in options {
+            if !is_known_option(source, option) {
+                let reason = format!("unknown option `{option}` of `{name}`");
+                found.flaws.push(Flaw::new(line, &reason, (value, name)));
+            }
+        }
+        if let Some(Argument::Text(path)) = option(options, &["install_path"])
+            && matches!(strata_files::path::clean(path).split('/').next(), Some("" | ".."))
+        {
+            found.flaws.push(Flaw::new(line, "`install_path` leaves the environment", path));
+        }
+        if matches!(source, Source::Forge { .. })
+            && matches!(option(options, &["version"]), None | Some(Argument::Nil))
+        {
+            found.unversioned.push(name.to_owned());
+        }
+    }
+
     /// A lone version is short for `type: 'forge', version: …`.
-    fn options(&self, tokens: &[Token]) -> Understood<Options> {
+    fn options(&self, written: &[Token]) -> Understood<Options> {
+        let tokens = between('{', '}', written);
+        let has_braces = tokens.len() < written.len();
+        if has_braces && tokens.is_empty() {
+            return Err("its options name no source".to_owned());
+        }
         let entries = tokens.split(|it| *it == Token::Mark(',')).filter(|it| !it.is_empty());
         let mut options = Options::new();
         for entry in entries {
@@ -151,7 +197,7 @@ impl Reader {
                 | [Token::Symbol(name), Token::Arrow, value @ ..] => {
                     options.push((name.clone(), self.argument(value)?));
                 }
-                _ if entry.len() + 1 >= tokens.len() => {
+                _ if !has_braces && entry.len() + 1 >= tokens.len() => {
                     options.push(("type".to_owned(), Argument::Text("forge".to_owned())));
                     options.push(("version".to_owned(), self.argument(entry)?));
                 }
@@ -162,7 +208,10 @@ impl Reader {
     }
 
     fn source(&self, owner: Option<&str>, name: &str, options: &Options) -> Understood<Source> {
-        if option(options, &["local"]) == Some(&Argument::Bool(true)) {
+        // r10k tries git and Subversion first.
+        let is_remote = option(options, &["git", "svn"]).is_some()
+            || matches!(text_option(options, &["type"])?.as_deref(), Some("git" | "svn"));
+        if !is_remote && option(options, &["local"]) == Some(&Argument::Bool(true)) {
             return Ok(Source::Local);
         }
         // These belong to other sources, to librarian-puppet and to g10k.
@@ -230,8 +279,43 @@ impl Reader {
     }
 }
 
+/// Finds the errors of syntax that the rest of the reader overlooks.
+fn syntax_error(statement: &Statement) -> Option<&'static str> {
+    let tokens = &statement.tokens[..];
+    let comma = Token::Mark(',');
+    if tokens.last() == Some(&comma) {
+        return Some("trailing comma");
+    }
+    if tokens.windows(2).any(|pair| matches!(pair, [Token::Mark(',' | '{'), Token::Mark(',')])) {
+        return Some("stray comma");
+    }
+    if let [_, Token::Mark('('), inner @ .., Token::Mark(')')] = tokens
+        && statement.is_spaced
+        && inner.contains(&comma)
+    {
+        return Some("space before `(`");
+    }
+    None
+}
+
+fn is_variable(name: &str) -> bool {
+    let bare = name.trim_start_matches(['@', '$']);
+    bare.starts_with(|it: char| !it.is_ascii_digit()) && !KEYWORDS.split(' ').any(|it| it == name)
+}
+
+/// r10k 3 warns about an option that it does not know, and other installers may act on it.
+fn is_known_option(source: &Source, name: &str) -> bool {
+    let is_of_source = match source {
+        Source::Git { .. } => {
+            REFERENCES.contains(&name) || matches!(name, "git" | "default_branch")
+        }
+        Source::Forge { .. } => name == "version",
+        Source::Local => name == "local",
+    };
+    is_of_source || matches!(name, "type" | "source" | "install_path" | "exclude_spec")
+}
+
 fn git(options: &Options) -> Understood<Source> {
-    const REFERENCES: [&str; 5] = ["version", "branch", "tag", "commit", "ref"];
     let url = text_option(options, &["git", "source"])?.ok_or("it lacks the address")?;
     let reference = match option(options, &REFERENCES) {
         Some(Argument::Symbol(symbol)) if symbol == "control_branch" => Reference::ControlBranch,

@@ -16,9 +16,13 @@ pub(crate) const INSTALL: &str = "run `strata fetch modules`, or set `--modulepa
 
 /// Returns the path of a tree's Puppetfile, and its content if it is readable.
 pub(crate) fn read(tree: &Tree) -> (String, Dependencies) {
+    read_with(tree, lossy)
+}
+
+fn read_with(tree: &Tree, decode: fn(&[u8]) -> String) -> (String, Dependencies) {
     let path = join(&tree.layout().environment_directory(tree.files()), PUPPETFILE);
     let contents = tree.files().read(&path, u64::MAX).ok().flatten();
-    (path, contents.map(|bytes| Dependencies::of_puppetfile(&lossy(&bytes))).unwrap_or_default())
+    (path, contents.map(|bytes| Dependencies::of_puppetfile(&decode(&bytes))).unwrap_or_default())
 }
 
 /// Whether the Puppetfile may list modules whose names Strata does not see.
@@ -35,18 +39,29 @@ pub(crate) fn place_of(tree: &Tree, name: &str) -> Option<String> {
 
 /// Locates the statements that only one of two trees has, such as `Puppetfile:7 (stdlib)`.
 ///
-/// It leaves out the modules in `compared`, whose files are compared instead.
+/// It leaves out the modules in `compared`, whose files are compared instead. A change that r10k
+/// may refuse, or that Strata does not understand, always counts. One of comments or layout does not.
 pub(crate) fn changed_lines(trees: [&Tree; 2], compared: &[String]) -> Vec<String> {
-    let [(_, old), (path, new)] = trees.map(read);
+    // Stray bytes stay in the text, because Ruby fails at them.
+    let decode = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+    let [(_, old), (path, new)] = trees.map(|tree| read_with(tree, decode));
     let mut lines = Vec::new();
-    for module in new.modules.iter().filter(|it| !compared.contains(&it.name)) {
-        if !old.module(&module.name).is_some_and(|it| it.is_same(module)) {
-            lines.push(format!("{path}:{} ({})", module.line, module.name));
+    for module in &new.modules {
+        let name = &module.name;
+        let before = old.module(name);
+        let is_changed = if before.is_some_and(|it| it.is_same(module)) {
+            old.unversioned.contains(name) != new.unversioned.contains(name)
+        } else {
+            !compared.contains(name)
+        };
+        if is_changed {
+            lines.push(format!("{path}:{} ({name})", module.line));
         }
     }
-    let has =
-        |side: &Dependencies, identity: &str| side.unread.iter().any(|it| it.identity == identity);
-    for added in new.unread.iter().filter(|it| !has(&old, it.identity.as_str())) {
+    for flaw in unmatched(&new.flaws, &old.flaws, |it| &it.identity) {
+        lines.push(format!("{path}:{} ({})", flaw.line, flaw.reason));
+    }
+    for added in unmatched(&new.unread, &old.unread, |it| &it.identity) {
         let module = added.module.as_ref().map(|name| format!(" ({name})")).unwrap_or_default();
         lines.push(format!("{path}:{}{module}", added.line));
     }
@@ -55,11 +70,27 @@ pub(crate) fn changed_lines(trees: [&Tree; 2], compared: &[String]) -> Vec<Strin
             lines.push(format!("{path} ({name} removed)"));
         }
     }
-    let removed = old.unread.iter().find(|it| !has(&new, it.identity.as_str()));
-    if let Some(removed) = removed.filter(|_| lines.is_empty()) {
-        lines.push(format!("{path} (line {} removed)", removed.line));
+    if lines.is_empty() {
+        if let Some(flaw) = unmatched(&old.flaws, &new.flaws, |it| &it.identity).first() {
+            lines.push(format!("{path} (line {} repaired)", flaw.line));
+        } else if let Some(gone) = unmatched(&old.unread, &new.unread, |it| &it.identity).first() {
+            lines.push(format!("{path} (line {} removed)", gone.line));
+        }
     }
     lines
+}
+
+/// Lists the items that `others` does not have in the same order. So a second `end` counts, and so
+/// does a `mod` that moves to the other side of an `else`.
+fn unmatched<'i, T>(items: &'i [T], mut others: &[T], identity: fn(&T) -> &String) -> Vec<&'i T> {
+    let mut found = Vec::new();
+    for item in items {
+        match others.iter().position(|other| identity(other) == identity(item)) {
+            Some(at) => others = &others[at + 1..],
+            None => found.push(item),
+        }
+    }
+    found
 }
 
 /// Lists the modules that the Puppetfile names, but that are not in the module path.
@@ -96,4 +127,76 @@ pub fn missing_modules_warning(modules: &BTreeSet<String>) -> Option<Diagnostic>
     let names = listed(modules);
     let message = format!("the result lacks the data and options of uninstalled modules: {names}");
     Some(Diagnostic::warning("site-missing-module", message).hint(INSTALL))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use strata_files::Memory;
+
+    use super::*;
+
+    const VALID: &str = "mod 'a', git: 'u', tag: 'v1'\nmod 'x/b'\n";
+    const CHOICE: &str = "if ENV['A']\nmod 'x/a'\nelse\nmod 'x/b'\nend\n";
+
+    fn changes(old: &str, new: &str) -> Vec<String> {
+        let trees = [old, new].map(|text| {
+            let files = Memory::from_iter([("hiera.yaml", "version: 5"), (PUPPETFILE, text)]);
+            Tree::open_in("hiera.yaml", Arc::new(files)).unwrap()
+        });
+        changed_lines(trees.each_ref(), &["a".to_owned(), "b".to_owned()])
+    }
+
+    #[test]
+    fn a_refused_or_unknown_change_and_its_repair_count() {
+        for (old, from, to) in [
+            (VALID, "'v1'", "'v1',"),
+            (VALID, "'x/b'", "'x/b',"),
+            (VALID, "'u',", "'u',,"),
+            (VALID, "'u',", "'u',;"),
+            (VALID, "'u',", "'u'"),
+            (VALID, "'x/b'", "'x/b"),
+            (VALID, "'x/b'", "'x/b', {}"),
+            (VALID, "'x/b'", "'x/b', {nil}"),
+            (VALID, "'x/b'", "('x/b', nil)"),
+            (VALID, " 'x/b'", "('x/b'\n, nil)"),
+            (VALID, "\n", "\r"),
+            (VALID, "", "\0"),
+            (VALID, "\n", "\n\u{feff}"),
+            (VALID, "'x/b'", "'x/b'\nmod 'x/b'"),
+            (VALID, "'x/b'", "'x/b'\n=begin"),
+            (VALID, "'x/b'", "'x/b'\n=begin\n=ended"),
+            (VALID, "'x/b'", "'x/b'\nmodule = 'c'"),
+            (VALID, "'x/b'", "'x/b'\n>>>>>>> main"),
+            (VALID, "mod 'a'", "# coding: none\nmod 'a'"),
+            (VALID, "'v1'", "'v1', install_path: '../up'"),
+            (VALID, "'v1'", "'v1', brnach: 'main'"),
+            (VALID, "'v1'", "'v1', default_branch_override: 'main'"),
+            (VALID, "'x/b'", "'x/b', :latest"),
+            (CHOICE, "end", "end\nend"),
+            (CHOICE, "else\nmod 'x/b'", "mod 'x/b'\nelse"),
+            ("mod %Q(x/#{a})", "{a}", "{b}"),
+        ] {
+            let new = old.replace(from, to);
+            assert!(!changes(old, &new).is_empty(), "{new}");
+            assert!(!changes(&new, old).is_empty(), "{new}");
+        }
+    }
+
+    #[test]
+    fn comments_and_layout_do_not_count() {
+        for old in [VALID, CHOICE, "mod('a',\ngit: 'u', shallow: true\n)\n", "mod 'x/a',\n"] {
+            for (from, to) in [
+                ("\n", " # it's why,\n"),
+                ("\n", "\n\n  # mod 'c'\n"),
+                ("\n", "\n=begin\nmod 'c'\n=end\n"),
+                ("\n", "\r\n"),
+                ("'", "\""),
+            ] {
+                let new = old.replace(from, to);
+                assert_eq!(changes(old, &new), [""; 0], "{new}");
+            }
+        }
+    }
 }
