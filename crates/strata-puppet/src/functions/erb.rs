@@ -14,6 +14,7 @@ use strata_diagnostics::SourceFile;
 use strata_value::{Key, Origin, Value};
 
 use super::Call;
+use super::encoding::without_bom;
 use super::mentions::Mentions;
 use crate::ast::Variable;
 use crate::environment::loader::module_of;
@@ -42,7 +43,7 @@ impl ErbFile {
     pub(super) fn of_file(environment: &Environment, name: &str, file: &SourceFile) -> Self {
         Self {
             origin: Origin::at(file.base()),
-            ..Self::new(environment, name, Key::new(file.name()), file.text())
+            ..Self::new(environment, name, Key::new(file.name()), without_bom(file.text()))
         }
     }
 }

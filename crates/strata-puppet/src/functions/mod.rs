@@ -15,6 +15,7 @@ mod catalog;
 pub mod clues;
 mod collections;
 mod effect;
+mod encoding;
 pub(crate) mod erb;
 mod iteration;
 mod legacy;

@@ -9,6 +9,7 @@ use strata_value::{Key, Map, Origin, Value};
 use super::Effect::{ReadsFile, RendersText};
 use super::FileUse::{Plain, Rendered};
 use super::Flow::{Names, Own};
+use super::encoding::{RawFile, without_bom};
 use super::erb::{ErbFile, render};
 use super::{Builtin, Call, MANY, builtin};
 use crate::ast::Callable;
@@ -24,7 +25,7 @@ pub(super) const ALL: &[Builtin] = &[
     builtin("inline_epp", 1..=2, Own, inline_epp).with(RendersText(Language::Epp)),
     builtin("template", 1..=MANY, Own, template).with(ReadsFile(Rendered(Language::Erb))),
     builtin("inline_template", 1..=MANY, Own, inline_template).with(RendersText(Language::Erb)),
-    builtin("file", 1..=MANY, Own, file).with(ReadsFile(Plain("files"))),
+    builtin("file", 1..=MANY, Own, |call| file(call, false)).with(ReadsFile(Plain("files"))),
     builtin("binary_file", 1..=1, Own, binary_file).with(ReadsFile(Plain("files"))),
     builtin("find_file", 1..=MANY, Names, |call| find(call, "files"))
         .with(ReadsFile(Plain("files"))),
@@ -35,6 +36,7 @@ pub(super) const ALL: &[Builtin] = &[
 /// What a name such as `web/site.conf` leads to.
 pub(super) enum Source {
     File(Arc<SourceFile>),
+    NotUtf8(RawFile),
     /// An opaque string that stands for the content.
     Unseen(Value),
     Missing,
@@ -84,13 +86,12 @@ impl Evaluator<'_> {
             Ok(file) => return Ok(file.map_or(Source::Missing, Source::File)),
             Err(error) => error,
         };
-        // Bytes that are not UTF-8 make no string here.
+        // If the file can be read, the error was about its encoding.
         let Ok(Some(bytes)) = environment.files.read(&path, MAX_FILE_BYTES) else {
             return Err(error.into());
         };
-        let content = Value::string(bytes.escape_ascii().to_string());
-        let scope = if kind == "templates" { self.whole_scope() } else { Value::NULL };
-        Ok(Source::Unseen(opaque::string(&error.message, &[&content, &scope])))
+        let name = environment.files.display(&path);
+        Ok(Source::NotUtf8(RawFile { name, bytes: bytes.into_vec() }))
     }
 }
 
@@ -98,14 +99,23 @@ fn not_found(call: &Call<'_, '_>, name: &Value) -> Stop {
     call.error(&format!("cannot find `{}`", shown(name)))
 }
 
-fn file(call: &mut Call<'_, '_>) -> Outcome<Value> {
+fn refused(call: &Call<'_, '_>, file: &RawFile) -> Stop {
+    call.error(&format!("cannot read `{}`, which is not UTF-8", file.name)).hint("save it as UTF-8")
+}
+
+fn file(call: &mut Call<'_, '_>, is_binary: bool) -> Outcome<Value> {
     for (at, name) in call.arguments.iter().enumerate() {
         match source(call, "files", name)? {
             Source::File(file) => {
-                let content = Value::string(&**file.text()).at(Origin::at(file.base()));
+                let text = if is_binary { &**file.text() } else { without_bom(file.text()) };
+                let content = Value::string(text).at(Origin::at(file.base()));
                 let is_secret = call.evaluator.host.is_secret(file.text());
                 return Ok(if is_secret { content.marked(SECRET) } else { content });
             }
+            Source::NotUtf8(file) if file.is_wide() && !is_binary => {
+                return Err(refused(call, &file));
+            }
+            Source::NotUtf8(file) => return Ok(file.content()),
             Source::Unseen(content) if at + 1 == call.arguments.len() => return Ok(content),
             Source::Unseen(content) => {
                 return Ok(opaque::derived_string(
@@ -120,7 +130,7 @@ fn file(call: &mut Call<'_, '_>) -> Outcome<Value> {
 }
 
 fn binary_file(call: &mut Call<'_, '_>) -> Outcome<Value> {
-    let content = file(call)?;
+    let content = file(call, true)?;
     let binary = call.evaluator.type_named("Binary", call.span)?.value.clone();
     call.evaluator.call_function(
         "new".into(),
@@ -158,6 +168,7 @@ fn epp(call: &mut Call<'_, '_>) -> Outcome<Value> {
     }
     let file = match found {
         Source::File(file) => file,
+        Source::NotUtf8(file) => return Err(refused(call, &file)),
         Source::Unseen(content) => {
             return Ok(opaque::derived_string("epp", &[&content, call.get(1)]));
         }
@@ -228,6 +239,13 @@ fn render_file(call: &mut Call<'_, '_>, name: &Value, origins: &mut Vec<Origin>)
     match source(call, "templates", name)? {
         Source::File(file) => {
             render(call, &ErbFile::of_file(environment, &shown(name), &file), origins)
+        }
+        Source::NotUtf8(file) if file.is_refused_as_erb() => Err(refused(call, &file)),
+        Source::NotUtf8(file) => {
+            let id = Key::new(&file.name);
+            let template = ErbFile::new(environment, &shown(name), id, &file.lossy_text());
+            let rendered = render(call, &template, origins)?;
+            Ok(opaque::derived_string("template", &[&file.content(), &rendered]))
         }
         Source::Unseen(content) => Ok(content),
         Source::Missing => Err(not_found(call, name)),

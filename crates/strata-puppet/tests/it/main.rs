@@ -2,6 +2,7 @@
 
 mod declarations;
 mod dependencies;
+mod effects;
 mod errors;
 mod laws;
 mod lookups;

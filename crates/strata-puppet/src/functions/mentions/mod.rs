@@ -349,6 +349,13 @@ impl Evaluator<'_> {
         }
         let file = match found {
             Source::File(file) => file,
+            Source::NotUtf8(file) => {
+                reach.inputs.push(file.content());
+                if usage == FileUse::Rendered(Language::Erb) {
+                    reach.add(self.mentions_of_text(Language::Erb, &file.lossy_text(), false));
+                }
+                return Ok(());
+            }
             Source::Unseen(content) => {
                 reach.inputs.push(content);
                 return Ok(());
