@@ -1,12 +1,16 @@
 //! A Puppet environment: its name, its `environment.conf` and its `modulepath`.
 
+mod conf;
+
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, Report};
-use strata_files::Files;
 use strata_files::path::{PathExt as _, clean, split_list};
+use strata_files::{Files, escape_glob};
 
 use crate::Layout;
+pub use conf::EnvironmentConf;
 
 const DEFAULT_CODEDIR: &str = "/etc/puppetlabs/code";
 const DEFAULT_CONFDIR: &str = "/etc/puppetlabs/puppet";
@@ -96,6 +100,10 @@ impl Settings {
                 Some(("environmentpath", rest)) => {
                     directories.push(join(&parent(&environment), rest));
                 }
+                _ if entry.contains(['*', '?', '[']) => {
+                    let base = PathBuf::from(escape_glob(&environment.slashed()));
+                    directories.extend(matching_directories(&join(&base, &entry), files)?);
+                }
                 _ => directories.push(join(&environment, &entry)),
             }
         }
@@ -118,10 +126,26 @@ fn read_modulepath(path: &str, files: &dyn Files) -> Result<Option<String>, Repo
     let Some(contents) = contents else { return Ok(None) };
     let mut bytes = contents.into_vec();
     mask_non_utf8_comments(&mut bytes);
-    Ok(strata_codec::decode(path, bytes)?.split(['\n', '\r']).find_map(|line| {
-        let (name, value) = line.split_once('=')?;
-        (name.trim() == "modulepath").then(|| value.trim().trim_matches(['"', '\'']).to_owned())
-    }))
+    let text = strata_codec::decode(path, bytes)?;
+    let Some(list) = EnvironmentConf::parse(&text).get("modulepath") else { return Ok(None) };
+    // An empty entry is the environment's own directory, except at the end.
+    let entries = list.trim_end_matches(':').split_terminator(':');
+    let entries: Vec<_> = entries.map(|it| if it.is_empty() { "." } else { it }).collect();
+    Ok(Some(entries.join(":")))
+}
+
+/// Expands a pattern in the module path. A glob finds only files, so this looks for those of modules.
+fn matching_directories(pattern: &str, files: &dyn Files) -> Result<BTreeSet<String>, Report> {
+    // From `web/hiera.yaml` down to `web/lib/puppet/parser/functions/port.rb`.
+    const DEPTHS: std::ops::RangeInclusive<usize> = 2..=6;
+    let mut directories = BTreeSet::new();
+    for depth in DEPTHS {
+        let found = files.glob(&(clean(pattern) + &"/*".repeat(depth)));
+        for file in found.map_err(|failure| Diagnostic::error("io", failure.message))? {
+            directories.extend(file.rsplitn(depth + 1, '/').last().map(str::to_owned));
+        }
+    }
+    Ok(directories)
 }
 
 /// Tolerates Latin-1 in comments. Masking keeps the offsets of encoding errors elsewhere correct.

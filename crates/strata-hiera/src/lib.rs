@@ -34,7 +34,7 @@ pub use backends::unknown::UnknownLevel;
 #[expect(deprecated, reason = "the former path")]
 pub use compat::{Files, FilesError, Node};
 pub use dialect::Dialect;
-pub use environment::{Settings, environment_name};
+pub use environment::{EnvironmentConf, Settings, environment_name};
 pub use error::{Kind, code};
 pub use explain::{
     Detail, Explanation, Leaf, LevelReport, Outcome, PlaceRow, Reference, Standing, StrategySource,

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Report, did_you_mean};
+use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
 use strata_files::path::PathExt as _;
 use strata_files::{Disk, Entries, Files};
 use strata_hiera::{Layer, Layout, Settings, Tree};
@@ -144,8 +144,15 @@ fn layout(
             .any(|it| files.exists(&text(&directory.join(it))))
             .then(|| directory.join("hiera.yaml"))
     });
-    layout.module_path =
-        settings.module_path(config.as_deref(), files).map_err(Report::into_diagnostics)?;
+    layout.module_path = match settings.module_path(config.as_deref(), files) {
+        Ok(path) => path,
+        // A revision may have an unreadable `environment.conf` that has been repaired since. Its hosts
+        // fail, and it borrows the module path so that it can be compared.
+        Err(error) => {
+            let repaired = settings.module_path(config.as_deref(), &*disk());
+            repaired.map_err(|_| error.into_diagnostics())?
+        }
+    };
     Ok(layout)
 }
 

@@ -51,6 +51,10 @@ pub struct Layout {
     pub may_lack_modules: bool,
     /// Whether to be as strict as Puppet 8, where an unknown variable is an error.
     pub is_strict: bool,
+    /// The error with which Puppet refuses the whole environment. Every catalog fails with it.
+    pub refusal: Option<Diagnostic>,
+    /// The names and values of the settings that may make a host fail, and that only a server can try.
+    pub untried_settings: Vec<(&'static str, String)>,
 }
 
 impl Layout {

@@ -177,7 +177,20 @@ impl<'e> Evaluator<'e> {
         }
     }
 
+    fn check_settings(&mut self) -> Outcome<()> {
+        let layout = &self.environment.layout;
+        if let Some(refusal) = &layout.refusal {
+            return Err(Box::new(refusal.clone()).into());
+        }
+        for (name, value) in &layout.untried_settings {
+            let reason = format!("Strata does not try the `{name}` of environment.conf");
+            self.log.checks.push(crate::opaque::value(&reason, &[&Value::string(value)]));
+        }
+        Ok(())
+    }
+
     fn run(&mut self) -> Outcome<()> {
+        self.check_settings()?;
         let main = self.environment.main()?;
         self.reserve();
         self.log.reads.extend(&main.reads);

@@ -154,6 +154,7 @@ pub(crate) fn environment(tree: &Tree) -> Environment {
     layout.missing_modules = crate::missing_modules(tree);
     layout.missing_modules.extend(code::empty_modules(tree));
     layout.own_module = code::own_module(tree.files(), &layout.directory);
+    code::settings::check_environment_conf(tree.files(), &mut layout);
     // A module does not list what its dependencies need.
     layout.may_lack_modules = layout.own_module.is_some() || code::puppetfile::is_computed(tree);
     layout.is_strict = tree.dialect() == Dialect::Puppet8;

@@ -9,7 +9,7 @@ pub(crate) mod parameter_text;
 mod part;
 pub(crate) mod puppetfile;
 mod sensitive;
-mod settings;
+pub(crate) mod settings;
 mod unseen;
 
 use std::collections::BTreeMap;

@@ -36,7 +36,7 @@ fn only_the_code_that_puppet_loads_counts() {
 
 #[test]
 fn the_main_manifest_is_a_file_or_a_directory() {
-    for setting in ["manifest = code/a/b.pp\r\n", "\u{feff}manifest='code/' # all"] {
+    for setting in ["manifest = code/a/b.pp\r\n", "\u{feff}# all\nmanifest='code/'"] {
         assert_eq!(lint(&[DATA, ("environment.conf", setting), ("code/a/b.pp", WEB)]), GONE);
     }
     let files =

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use strata_files::path::{PathExt as _, clean, is_absolute, join};
 use strata_files::{Files, escape_glob};
-use strata_hiera::{Layer, Tree};
+use strata_hiera::{EnvironmentConf, Layer, Tree};
 use strata_puppet::dependencies::{Dependencies, PUPPETFILE};
 
 use super::{Found, candidates};
@@ -45,7 +45,7 @@ pub(super) fn complete(found: &mut Found, directory: &Path) {
 
 fn has_modulepath(root: &Path) -> bool {
     let text = fs::read(root.join("environment.conf")).unwrap_or_default();
-    String::from_utf8_lossy(&text).lines().any(|line| line.trim_start().starts_with("modulepath"))
+    EnvironmentConf::parse(&String::from_utf8_lossy(&text)).get("modulepath").is_some()
 }
 
 /// If no level has its `datadir`, returns the directory of the checkout that the longest end of one names.
