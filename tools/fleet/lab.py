@@ -141,7 +141,7 @@ class Lab:
         return self.run(self.program, *words, stdin=stdin)
 
     def new_key(self, path: Path, kind: str = "ed25519") -> Path:
-        self.run("ssh-keygen", "-q", "-t", kind, "-N", "", "-f", path).exits(0)
+        self.run("ssh-keygen", "-q", "-t", kind, "-N", "", "-C", "lab", "-f", path).exits(0)
         return path
 
     def host(self, name: str, has_program: bool = True, layers: Sequence[str] = ()) -> "Host":

@@ -15,6 +15,7 @@ import test_agent
 import test_assets
 import test_deploy
 import test_release
+import test_upgrade
 from lab import NAMESPACES, Lab
 
 # The tests mostly wait.
@@ -24,7 +25,7 @@ TESTS: dict[str, Callable[[Lab], None]] = {
     for module in [test_release, test_agent, test_assets, test_deploy]
     for name, function in vars(module).items()
     if name.startswith("test_")
-}
+} | test_upgrade.TESTS
 
 
 def inside(name: str) -> None:

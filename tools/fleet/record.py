@@ -1,0 +1,141 @@
+"""Keeps what a released program writes, in `fixtures/COMMIT`. It skips the archives that exist.
+
+Usage: record.py COMMIT
+
+It needs what `run.py` needs. `STRATA_PROGRAM` is the program of that commit.
+"""
+
+import hashlib
+import json
+import subprocess
+import sys
+from collections.abc import Callable
+from xml.etree import ElementTree
+
+import upgrade
+from lab import NAMESPACES, Lab, Result, Word
+from servers import S3, Nats, web
+from test_agent import manifest
+
+KEYS = [
+    "release",
+    "release.pub",
+    "web1/root/etc/strata/signers",
+    "web1/root/etc/ssh/ssh_host_ed25519_key",
+    "web1/root/etc/ssh/ssh_host_ed25519_key.pub",
+]
+STATE = "web1/root/var/lib/strata"
+PRINTED = "printed.json"
+
+
+def keep_output(lab: Lab, result: Result) -> None:
+    (lab.work / PRINTED).write_text(json.dumps(result.json(), indent=1))
+
+
+def fill_store(lab: Lab, store: Word) -> list[str]:
+    """`web1` has applied the second release. `web2` was paused after the first."""
+    hosts = [lab.host("web1"), lab.host("web2")]
+    for version in [1, 2]:
+        upgrade.configure_fleet(lab, version)
+        lab.publish(store, "--release", f"v{version}").exits(0)
+        for host in hosts:
+            host.once(store).exits(0)
+        hosts[1].strata("agent", "--pause", "a new disk").exits(0)
+    keep_output(lab, lab.strata("status", "--from", store, "--format", "json"))
+    return [*KEYS, "web2/root/etc/strata/signers", PRINTED]
+
+
+def directory(lab: Lab) -> list[str]:
+    return [*fill_store(lab, lab.store), "store"]
+
+
+def s3(lab: Lab) -> list[str]:
+    server = S3(lab)
+    paths = fill_store(lab, server.store)
+    headers = {}
+    for element in ElementTree.fromstring(server.curl("fleet").exits(0).out).findall(".//{*}Key"):
+        key = element.text or ""
+        if key.startswith("prod/"):
+            head = server.curl(f"fleet/{key}", "-D-", "--create-dirs", "-o", lab.work / "bucket" / key).exits(0).out
+            stored = ("cache-control:", "content-encoding:", "content-type:", "etag:", "x-amz-meta-")
+            headers[key] = [line for line in head.splitlines() if line.lower().startswith(stored)]
+    (lab.work / "headers.json").write_text(json.dumps(headers, indent=1))
+    return [*paths, "bucket", "headers.json"]
+
+
+def nats(lab: Lab) -> list[str]:
+    server = Nats(lab).start()
+    paths = fill_store(lab, server.store)
+    server.jobs[4222].process.terminate()
+    server.jobs[4222].process.wait()
+    return [*paths, "nats-data-4222"]
+
+
+def agent(lab: Lab) -> list[str]:
+    host = lab.host("web1")
+    upgrade.configure_fleet(lab, 1)
+    lab.publish(lab.store, "--sequence", "7").exits(0)
+    served = lab.work / "served"
+    served.mkdir()
+    (served / "data.yaml").write_text("data: {greeting: hi}\n")
+    (served / "manifest.yaml").write_text(manifest(1))
+    lab.sh(f"cd {served}; tar czf m.tar.gz manifest.yaml")
+    web(lab, served)
+    upgrade.configure_agent(lab, host)
+    host.write("/etc/choria/ccm/facts.yaml", "role: web\n")
+    host.strata("agent", "--once").exits(0)
+    host.strata("agent", "--pause", "a new disk").exits(0)
+    keep_output(lab, host.strata("status", "--format", "json"))
+
+    # The other facts describe the machine that runs the lab.
+    cache = "web1/root/etc/choria/ccm/source"
+    path = lab.work / cache / "strata" / hashlib.sha256(b"facts").hexdigest()
+    facts = json.loads(path.read_text())
+    path.write_text(json.dumps({"role": facts["role"]}))
+    return [*KEYS, STATE, cache, PRINTED]
+
+
+def runs(lab: Lab) -> list[str]:
+    host = lab.host("web1")
+    upgrade.compile_application(lab, host, 1)
+    host.strata("apply", "/srv/bundle").exits(1).says("exec.restart")
+    host.strata("apply", "/srv/bundle", "--only", "archive.app").exits(0)
+    keep_output(lab, host.strata("status", "--format", "json"))
+    return [STATE, "web1/root/srv/app", "web1/root/srv/bundle", PRINTED]
+
+
+def fetch(lab: Lab) -> list[str]:
+    upgrade.enter_checkout(lab)
+    for name in ["exact", "latest", "tagged", "tracking"]:
+        upgrade.release_module(lab, name, "1.0.0")
+    web(lab, lab.work / "forge")
+    lab.strata("fetch", "modules").exits(0)
+    upgrade.fetch_hosts(lab, {"web1": "Debian", "web2": "RedHat"}).exits(0)
+    return ["home/.cache"]
+
+
+# Each returns the paths in its lab to keep.
+RECORDERS: dict[str, Callable[[Lab], list[str]]] = {
+    recorder.__name__: recorder for recorder in [directory, s3, nats, agent, runs, fetch]
+}
+
+
+def main(words: list[str]) -> None:
+    match words:
+        case ["--inside", name, target]:
+            lab = Lab()
+            paths = RECORDERS[name](lab)
+            lab.check_secrets()
+            lab.run("tar", "-C", lab.work, "--sort=name", "--numeric-owner", "-czf", target, *paths).exits(0)
+        case [commit] if commit.isalnum():
+            (upgrade.FIXTURES / commit).mkdir(exist_ok=True)
+            for name in RECORDERS:
+                archive = upgrade.FIXTURES / commit / f"{name}.tar.gz"
+                if not archive.exists():
+                    subprocess.run([*NAMESPACES, sys.executable, "-B", __file__, "--inside", name, archive], check=True)
+        case _:
+            sys.exit(__doc__)
+
+
+if __name__ == "__main__":
+    main(sys.argv[1:])

@@ -1,0 +1,150 @@
+"""Today's program opens what each release wrote, and goes on from there. See `fixtures/README.md`."""
+
+import json
+from collections.abc import Callable
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+import upgrade
+from lab import SECRET, Lab, Word
+from servers import S3, Nats, web
+
+
+def restore(lab: Lab, archive: Path, hosts: list[str]) -> None:
+    for name in hosts:
+        lab.host(name)
+    lab.run("tar", "-C", lab.work, "-xpzf", archive).exits(0)
+
+
+def printed(lab: Lab) -> Any:
+    return json.loads((lab.work / "printed.json").read_text())
+
+
+def assert_keeps(old: Any, new: Any) -> None:
+    """Today's JSON may have more members."""
+    if isinstance(old, dict):
+        for name, value in old.items():
+            assert_keeps(value, new[name])
+    elif isinstance(old, list):
+        for pair in zip(old, new, strict=True):
+            assert_keeps(*pair)
+    else:
+        assert old == new, f"the release printed {old!r}, and today's program {new!r}"
+
+
+def all_reach(lab: Lab, store: Word, version: str) -> None:
+    for host in lab.hosts:
+        host.once(store).exits(0)
+        assert host.read("/srv/version") == version
+
+
+def continue_store(lab: Lab, store: Word) -> None:
+    # The standings depend on today's date, but the reports do not.
+    old = printed(lab)
+    del old["summary"]
+    for host in old["hosts"]:
+        del host["standing"], host["causes"]
+    assert_keeps(old, lab.strata("status", "--from", store, "--signers", f"{lab.key}.pub", "--format", "json").json())
+
+    all_reach(lab, store, "2")
+    assert lab.hosts[0].read("/srv/secret") == SECRET
+    assert lab.hosts[1].read("/srv/large") == upgrade.LARGE
+    upgrade.configure_fleet(lab, 2)
+    lab.publish(store).exits(0).says("no changes")
+    lab.publish(store, "--rollback").exits(0).says("published release 3", "it restores release 1 (v1)")
+    all_reach(lab, store, "1")
+    upgrade.configure_fleet(lab, 3)
+    lab.publish(store).exits(0).says("published release 4")
+    all_reach(lab, store, "3")
+    assert lab.standings(store) == {"web1": "changed", "web2": "changed"}
+
+
+def directory(archive: Path, lab: Lab) -> None:
+    restore(lab, archive, ["web1", "web2"])
+    continue_store(lab, lab.store)
+
+
+def s3(archive: Path, lab: Lab) -> None:
+    restore(lab, archive, ["web1", "web2"])
+    server = S3(lab)
+    for key, headers in json.loads((lab.work / "headers.json").read_text()).items():
+        # The server computes the entity tag again.
+        [tag] = [header for header in headers if header.lower().startswith("etag:")]
+        options = [f"-H{header}" for header in headers if header != tag]
+        server.curl(f"fleet/{key}", "-D-", "-T", lab.work / "bucket" / key, *options).exits(0).says(tag.split()[1])
+    continue_store(lab, server.store)
+
+
+def nats(archive: Path, lab: Lab) -> None:
+    restore(lab, archive, ["web1", "web2"])
+    continue_store(lab, Nats(lab).start().store)
+
+
+def agent(archive: Path, lab: Lab) -> None:
+    restore(lab, archive, ["web1"])
+    [host] = lab.hosts
+    assert_keeps(printed(lab), host.strata("status", "--format", "json").json())
+
+    # The store is empty, the web server is down and the facts are broken, so all must come from the state.
+    upgrade.configure_agent(lab, host)
+    host.write("/etc/choria/ccm/facts.yaml", "role: [\n")
+    host.strata("agent", "--once")
+    assert host.read("/srv/version") is None, "the pause holds"
+    host.strata("agent", "--resume").exits(0)
+    host.strata("agent", "--once").exits(1)
+    assert [host.read(f"/srv/{name}") for name in ["version", "secret", "page"]] == ["1", SECRET, "1 hi web"]
+
+    host.path("/etc/strata/agent.yaml").unlink()
+    upgrade.configure_fleet(lab, 2)
+    lab.publish(lab.store).exits(0)
+    host.once(lab.store).exits(1).says("this host has seen release 7")
+    lab.publish(lab.store, "--sequence", "8").exits(0)
+    all_reach(lab, lab.store, "2")
+
+
+def runs(archive: Path, lab: Lab) -> None:
+    restore(lab, archive, ["web1"])
+    [host] = lab.hosts
+    assert_keeps(printed(lab), host.strata("status", "--format", "json").json())
+
+    # The refresh is still owed, and the archive needs no work.
+    host.write("/srv/ready", "yes")
+    host.strata("apply", "/srv/bundle").exits(0)
+    assert [resource["id"] for resource in host.last_run()["resources"]] == ["exec.restart"]
+    assert host.read("/srv/restarted") == "yes"
+
+    # Only the record knows the version, and which files the archive has brought.
+    host.write("/srv/app/own", "")
+    upgrade.compile_application(lab, host, 2)
+    host.strata("apply", "/srv/bundle").exits(0)
+    assert host.sh("ls /srv/app").split() == ["empty", "only-in-2", "own", "version"]
+    assert len(host.sh("ls /var/lib/strata/runs").split()) == 4
+    host.strata("status").exits(0)
+
+
+def fetch(archive: Path, lab: Lab) -> None:
+    restore(lab, archive, [])
+    upgrade.enter_checkout(lab)
+    unchanged = ["exact 1.0.0", "tagged 1.0.0", "port 80"]
+    for name, family in [("web1", "Debian"), ("web2", "RedHat")]:
+        catalog = lab.strata("catalog", "--node", name).exits(0)
+        catalog.says(*unchanged, "latest 1.0.0", "tracking 1.0.0", f"{family} gold shop")
+    lab.strata("lookup", "port", "--where", "facts.rack == 'a'").exits(1).says("run `strata fetch hosts`")
+
+    # No server has the pinned modules any more.
+    for name in ["latest", "tracking"]:
+        upgrade.release_module(lab, name, "2.0.0")
+    web(lab, lab.work / "forge")
+    lab.strata("fetch", "modules").exits(0)
+    upgrade.fetch_hosts(lab, {"web1": "Suse"}).exits(0)
+    catalog = lab.strata("catalog", "--node", "web1").exits(0)
+    catalog.says(*unchanged, "latest 2.0.0", "tracking 2.0.0", "Suse gold shop")
+
+
+RELEASES = sorted(path for path in upgrade.FIXTURES.iterdir() if path.is_dir())
+TESTS: dict[str, Callable[[Lab], None]] = {
+    f"{__name__}.{test.__name__}_of_{release.name}": partial(test, release / f"{test.__name__}.tar.gz")
+    for release in RELEASES
+    for test in [directory, s3, nats, agent, runs, fetch]
+}

@@ -1,0 +1,125 @@
+"""The sites on which `record.py` runs a release, and `test_upgrade.py` today's program."""
+
+import hashlib
+import json
+import threading
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from pathlib import Path
+
+from lab import SECRET, Host, Lab, Result
+from servers import WEB
+
+FIXTURES = Path(__file__).resolve().parent / "fixtures"
+
+# This needs two messages in NATS.
+LARGE = "x" * 600_000
+
+# The cache finds hosts by the path of their checkout, so this must not depend on TMPDIR.
+CHECKOUTS = Path("/tmp/strata-lab-checkouts")
+
+
+def configure_fleet(lab: Lab, version: int) -> None:
+    """`web1` has a key and a secret. `web2` has neither, so its large bundle is small in an archive."""
+    key = Path(f"{lab.hosts[0].key}.pub").read_text().split()[1]
+    (lab.site / "facts/web1.json").write_text(json.dumps({"role": "small", "ssh": {"ed25519": {"key": key}}}))
+    (lab.site / "facts/web2.json").write_text(json.dumps({"role": "large"}))
+    (lab.site / "large").write_text(LARGE)
+    (lab.site / "main.hcl").write_text(f"""
+        resource "file" "version" {{
+          path    = "/srv/version"
+          content = "{version}"
+        }}
+        resource "file" "secret" {{
+          control {{ if = facts.role == "small" }}
+          path    = "/srv/secret"
+          content = sensitive("{SECRET}")
+        }}
+        resource "file" "large" {{
+          control {{ if = facts.role == "large" }}
+          path   = "/srv/large"
+          source = asset("large")
+        }}
+    """)
+
+
+def configure_agent(lab: Lab, host: Host) -> None:
+    settings = {"store": "/var/store", "manifests": [f"{WEB}/m.tar.gz"], "external_data_url": f"{WEB}/data.yaml"}
+    host.write("/etc/strata/agent.yaml", json.dumps(settings))
+    host.path("/var/store").symlink_to(lab.store)
+
+
+def compile_application(lab: Lab, host: Host, version: int) -> None:
+    """Writes `/srv/bundle`, with an archive and a refresh that fails until `/srv/ready` exists."""
+    lab.sh(f"mkdir -p app/empty; echo {version} >app/version; touch app/only-in-{version}; tar czf app.tar.gz app")
+    (lab.site / "facts/web1.json").write_text('{"role": "app"}')
+    (lab.site / "main.hcl").write_text("""
+        resource "archive" "app" {
+          path           = "/srv/app.tar.gz"
+          source         = asset("app.tar.gz")
+          extract_parent = "/srv"
+          creates        = "/srv/app/version"
+          cleanup        = true
+        }
+        resource "exec" "restart" {
+          command     = "/bin/cp /srv/ready /srv/restarted"
+          refreshonly = true
+          subscribe   = [resource.archive.app]
+        }
+    """)
+    host.path("/srv/bundle").unlink(missing_ok=True)
+    lab.strata("compile", ".", "--node", "web1", "--out", host.path("/srv/bundle")).exits(0)
+
+
+def enter_checkout(lab: Lab) -> None:
+    """Makes a control repository the lab's site. It has a module from each kind of source."""
+    lab.sh(f"mkdir -p {CHECKOUTS}; mount -t tmpfs checkouts {CHECKOUTS}; mkdir -p {CHECKOUTS}/control/manifests")
+    lab.site = CHECKOUTS / "control"
+    lab.sh("git init -qb main; echo 'version: 5' >hiera.yaml")
+    (lab.site / "Puppetfile").write_text(f"""
+        forge '{WEB}'
+        mod 'example/exact', '1.0.0'
+        mod 'example/latest', :latest
+        mod 'tagged', git: '{CHECKOUTS}/tagged', tag: 'v1.0.0'
+        mod 'tracking', git: '{CHECKOUTS}/tracking', branch: :control_branch
+    """)
+    (lab.site / "manifests/site.pp").write_text("""
+        include exact, latest, tagged, tracking
+        class web ($port) { notify { "port ${port}": } }
+        notify { "${facts['os']['family']} ${tier} ${trusted['extensions']['pp_role']}": }
+    """)
+
+
+def release_module(lab: Lab, name: str, version: str) -> None:
+    """Puts a module into a git repository, and into the files of a Forge."""
+    module = CHECKOUTS / name
+    api = lab.work / "forge/v3"
+    slug = f"example-{name}-{version}"
+    lab.sh(f"mkdir -p {module}/manifests {module}/files {api}/files {api}/modules {api}/releases")
+    (module / "metadata.json").write_text(json.dumps({"name": f"example-{name}", "version": version}))
+    (module / "manifests/init.pp").write_text(f"class {name} {{ notify {{ '{name} {version}': }} }}\n")
+    lab.sh(f"""
+        tar -C {CHECKOUTS} -czf {api}/files/{slug}.tar.gz {name}
+        cd {module}; git init -qb main; git add .
+        git -c user.name=Test -c user.email=test@example.com commit -qm Release; git tag v{version}
+    """)
+    digest = hashlib.sha256((api / f"files/{slug}.tar.gz").read_bytes()).hexdigest()
+    (api / f"releases/{slug}").write_text(json.dumps({"file_uri": f"/v3/files/{slug}.tar.gz", "file_sha256": digest}))
+    (api / f"modules/example-{name}").write_text(json.dumps({"current_release": {"version": version}}))
+
+
+def fetch_hosts(lab: Lab, families: dict[str, str]) -> Result:
+    """Fetches hosts with these operating systems, from a stand-in for PuppetDB and a classifier."""
+    shared = {"environment": "production", "trusted": {"extensions": {"pp_role": "shop"}}}
+    hosts = [{"certname": name, "facts.os": {"family": family}, **shared} for name, family in families.items()]
+
+    class Inventory(BaseHTTPRequestHandler):
+        def do_POST(self) -> None:
+            self.rfile.read(int(self.headers["Content-Length"]))
+            self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + json.dumps(hosts).encode())
+
+    classifier = lab.work / "classifier"
+    classifier.write_text("echo '{classes: {web: {port: 80}}, parameters: {tier: gold, unused: 1}}'\n")
+    with HTTPServer(("127.0.0.1", 0), Inventory) as server:
+        threading.Thread(target=server.handle_request, daemon=True).start()
+        url = f"http://127.0.0.1:{server.server_port}"
+        return lab.strata("fetch", "hosts", "--puppetdb-url", url, "--classifier", f"sh {classifier}")
