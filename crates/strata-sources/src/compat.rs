@@ -12,6 +12,11 @@ use zeroize::Zeroizing;
 #[deprecated(note = "use `strata_files::Disk`")]
 pub type Files = strata_files::Disk;
 
+#[cfg(feature = "http")]
+#[doc(hidden)]
+#[deprecated(note = "use `HttpResponse`")]
+pub type PostResponse = crate::HttpResponse;
+
 impl crate::Fetcher {
     #[doc(hidden)]
     #[deprecated(note = "use `server_message`")]

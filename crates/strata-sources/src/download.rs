@@ -4,7 +4,7 @@ use std::fmt;
 use std::io::{self, Write};
 
 #[cfg(feature = "http")]
-use crate::http::{self, HttpFailure};
+use crate::http::{self, HttpFailure, HttpResponse};
 use crate::{Address, HttpAddress, Options};
 
 /// A GET request for a file of any size. It uses no cache and ignores `Content-Encoding`.
@@ -57,6 +57,16 @@ impl Download {
         #[cfg(feature = "http")]
         http::download(&self.address, &self.headers, out, options)?;
         Ok(())
+    }
+
+    /// Sends the request to an API, and returns the decoded response whatever its status.
+    ///
+    /// It returns a redirect that the headers may not follow, instead of going on without them.
+    #[cfg(feature = "http")]
+    pub fn send(&self, options: &Options) -> Result<HttpResponse, DownloadError> {
+        Self::require_possible(options)?;
+        http::get_from_one_server(&self.address, &self.headers, options)
+            .map_err(DownloadError::Http)
     }
 
     /// Like [`Self::write_to`], into memory. The file may have up to `limit` bytes.

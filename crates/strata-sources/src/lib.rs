@@ -64,10 +64,14 @@ pub use address::{Address, AddressError, HttpAddress, object as object_address};
 #[doc(hidden)]
 #[expect(deprecated, reason = "the former path")]
 pub use compat::Files;
+#[cfg(feature = "http")]
+#[doc(hidden)]
+#[expect(deprecated, reason = "the former name")]
+pub use compat::PostResponse;
 pub use download::{Download, DownloadError, download_whole};
 pub use fetch::{Archive, Document, FetchError, Fetcher, Freshness, Options};
 #[cfg(feature = "http")]
-pub use http::{HttpFailure, Post, PostResponse};
+pub use http::{HttpFailure, HttpResponse, Post};
 #[cfg(feature = "nats")]
 pub use nats::{Nats, NatsEntry, NatsFailure, NatsOptions};
 pub use project::{ConfigurationFiles, DecryptSops, ManifestFiles};

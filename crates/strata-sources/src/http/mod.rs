@@ -27,7 +27,8 @@ use client::Client;
 pub use failure::HttpFailure;
 #[cfg(feature = "s3")]
 pub(crate) use pool::Pool;
-pub use post::{Post, PostResponse};
+pub use post::Post;
+pub use response::HttpResponse;
 use response::Response;
 
 const BUFFER_BYTES: usize = 128 * 1024;
@@ -119,6 +120,26 @@ pub(crate) fn download(
     }
 }
 
+/// Follows only those redirects that the credentials may follow, and returns the last response.
+pub(crate) fn get_from_one_server(
+    address: &HttpAddress,
+    extra: &[(String, String)],
+    options: &Options,
+) -> Result<HttpResponse, HttpFailure> {
+    let client = Client::new(options)?;
+    let authorization = address.authorization();
+    let headers: Vec<_> = private_headers(authorization.as_deref(), extra).collect();
+    let mut url = Url::parse(address.request_url()).map_err(|_| HttpFailure::BadUrl)?;
+    for _ in 0..=MAX_REDIRECTS {
+        let response = client.send(&url, &headers, None)?;
+        match redirect_target(&response, &url)? {
+            Some(next) if stays_on_host(&url, &next) && next.port() == url.port() => url = next,
+            _ => return HttpResponse::new(response, &url),
+        }
+    }
+    Err(HttpFailure::TooManyRedirects)
+}
+
 /// The headers that only the server named by the user may see.
 fn private_headers<'a>(
     authorization: Option<&'a str>,
@@ -140,14 +161,23 @@ fn follow_redirects(
     let mut is_first_host = true;
     for _ in 0..=MAX_REDIRECTS {
         let response = send(&client, &url, is_first_host)?;
-        let Some(location) = response.redirect() else { return Ok(response) };
-        let next = url.join(&location).map_err(|_| HttpFailure::BadUrl)?;
-        if !matches!(next.scheme(), "http" | "https") {
-            return Err(HttpFailure::BadUrl);
-        }
-        let is_downgrade = url.scheme() == "https" && next.scheme() == "http";
-        is_first_host &= !is_downgrade && next.host_str() == url.host_str();
+        let Some(next) = redirect_target(&response, &url)? else { return Ok(response) };
+        is_first_host &= stays_on_host(&url, &next);
         url = next;
     }
     Err(HttpFailure::TooManyRedirects)
+}
+
+fn redirect_target(response: &Response, url: &Url) -> Result<Option<Url>, HttpFailure> {
+    let Some(location) = response.redirect() else { return Ok(None) };
+    match url.join(&location) {
+        Ok(next) if matches!(next.scheme(), "http" | "https") => Ok(Some(next)),
+        _ => Err(HttpFailure::BadUrl),
+    }
+}
+
+/// After a redirect from `https` to `http`, anyone on the way can answer for the host.
+fn stays_on_host(url: &Url, next: &Url) -> bool {
+    let is_downgrade = url.scheme() == "https" && next.scheme() == "http";
+    !is_downgrade && next.host_str() == url.host_str()
 }

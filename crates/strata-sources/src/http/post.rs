@@ -1,13 +1,12 @@
 //! Queries whose answer may not fit in memory.
 
 use std::fmt;
-use std::io::{self, Read};
 
 use url::Url;
 
-use super::body;
 use super::client::Client;
 use super::failure::HttpFailure;
+use super::response::HttpResponse;
 use crate::download::{self, Download, DownloadError};
 use crate::{HttpAddress, Options};
 
@@ -48,50 +47,23 @@ impl Post {
     /// Sends the request, and returns the response whatever its status.
     ///
     /// [`Options::whole_limit`] limits the wait for the response, and then each wait for more data.
-    pub fn send(&self, options: &Options) -> Result<PostResponse, DownloadError> {
+    pub fn send(&self, options: &Options) -> Result<HttpResponse, DownloadError> {
         Download::require_possible(options)?;
         self.exchange(options).map_err(DownloadError::Http)
     }
 
-    fn exchange(&self, options: &Options) -> Result<PostResponse, HttpFailure> {
+    fn exchange(&self, options: &Options) -> Result<HttpResponse, HttpFailure> {
         let url = Url::parse(self.address.request_url()).map_err(|_| HttpFailure::BadUrl)?;
         let authorization = self.address.authorization();
         let mut headers = vec![("content-type", "application/json")];
         headers.extend(super::private_headers(authorization.as_deref(), &self.headers));
-        let mut response = Client::new(options)?.send(&url, &headers, Some(&self.json))?;
-        response.limit_only_pauses();
-        Ok(PostResponse { status: response.status().as_u16(), body: body::decoded(response)? })
+        let response = Client::new(options)?.send(&url, &headers, Some(&self.json))?;
+        HttpResponse::new(response, &url)
     }
 }
 
 impl fmt::Debug for Post {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Post({})", self.address)
-    }
-}
-
-/// The answer to a [`Post`]. Reading decompresses the body as it arrives, and fails if the body is
-/// cut off. The caller limits its size.
-pub struct PostResponse {
-    status: u16,
-    body: Box<dyn Read + Send>,
-}
-
-impl PostResponse {
-    /// Returns the HTTP status.
-    pub fn status(&self) -> u16 {
-        self.status
-    }
-}
-
-impl Read for PostResponse {
-    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        self.body.read(buffer)
-    }
-}
-
-impl fmt::Debug for PostResponse {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "PostResponse({})", self.status)
     }
 }

@@ -1,5 +1,6 @@
 //! A response whose body is read with blocking calls, within a time limit.
 
+use std::fmt;
 use std::io::{self, Read};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -8,9 +9,54 @@ use hyper::body::Bytes;
 use percent_encoding::{CONTROLS, percent_encode};
 use reqwest::StatusCode;
 use reqwest::header::{self, HeaderName};
+use url::Url;
 
+use super::body;
 use super::failure::HttpFailure;
 use crate::runtime::Runtime;
+
+/// An answer of any status. Reading decompresses the body as it arrives, and fails if the body is
+/// cut off. The caller limits its size.
+pub struct HttpResponse {
+    status: u16,
+    redirected_to: Option<String>,
+    body: Box<dyn Read + Send>,
+}
+
+impl HttpResponse {
+    /// `url` is that of the request.
+    pub(super) fn new(mut response: Response, url: &Url) -> Result<Self, HttpFailure> {
+        let target = response.redirect().and_then(|location| url.join(&location).ok());
+        response.limit_only_pauses();
+        Ok(Self {
+            status: response.status().as_u16(),
+            redirected_to: target.map(|url| url.origin().ascii_serialization()),
+            body: body::decoded(response)?,
+        })
+    }
+
+    /// Returns the HTTP status.
+    pub fn status(&self) -> u16 {
+        self.status
+    }
+
+    /// For a redirect, returns the scheme, host and port of its target. The rest may have a secret.
+    pub fn redirected_to(&self) -> Option<&str> {
+        self.redirected_to.as_deref()
+    }
+}
+
+impl Read for HttpResponse {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        self.body.read(buffer)
+    }
+}
+
+impl fmt::Debug for HttpResponse {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "HttpResponse({})", self.status)
+    }
+}
 
 /// Reading yields the body as it was sent. Each `io::Error` holds an [`HttpFailure`].
 pub(super) struct Response {
