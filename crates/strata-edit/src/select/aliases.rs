@@ -1,6 +1,6 @@
 //! Follows the aliases and merge keys of YAML.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 use super::outline::{Form, Outline};
 
@@ -10,24 +10,32 @@ impl Outline {
         self.nodes[id].alias_of.unwrap_or(id)
     }
 
-    /// Finds the node that an alias of this name would mean at an offset.
-    pub(super) fn anchor_before(&self, name: &str, offset: usize) -> Option<usize> {
-        self.nodes.iter().rposition(|node| {
-            node.range.start < offset
-                && self.properties(node).any(|(_, word)| word.strip_prefix('&') == Some(name))
-        })
-    }
-
     /// Whether some alias is inside the node that it stands for.
     pub(super) fn has_loop(&self) -> bool {
         self.nodes.iter().any(|node| {
-            node.alias_of.is_some_and(|anchor| self.nodes[anchor].range.contains(&node.value.start))
+            let is_around = |anchor: usize, at| self.nodes[anchor].range.contains(at);
+            node.alias_of.is_some_and(|anchor| is_around(anchor, &node.value.start))
+                || node.key_alias_of.is_some_and(|anchor| is_around(anchor, &node.key.start))
         })
+    }
+
+    /// Counts the keys that an alias gives to a map that has them already.
+    pub(super) fn repeated_aliased_keys(&self) -> usize {
+        let mut count = 0;
+        for ((map, name), entries) in self.aliased_keys() {
+            count += entries.len() + self.children_named(*map, name).len() - 1;
+        }
+        count
+    }
+
+    /// Whether a map merges another, or another merges it.
+    pub(super) fn is_in_merge(&self, map: usize) -> bool {
+        !self.children_named(map, "<<").is_empty() || self.mergers().contains_key(&map)
     }
 
     /// Whether a map gets a key through `<<`.
     pub(super) fn is_merged_into(&self, map: usize, name: &str) -> bool {
-        self.merged_maps(map).into_iter().any(|id| !self.children_named(id, name).is_empty())
+        self.merged_maps(map).into_iter().any(|id| self.has_key(id, name))
     }
 
     /// Finds the entry, at or around a node, that a later `<<` replaces in Ruby's reader.
@@ -39,7 +47,7 @@ impl Outline {
                 self.maps_of(&merges[merges.partition_point(|merge| *merge <= id)..]).into_iter();
             if let [name] = &node.names[..]
                 && name != "<<"
-                && later.any(|map| !self.children_named(map, name).is_empty())
+                && later.any(|map| self.has_key(map, name))
             {
                 return Some(id);
             }
@@ -52,12 +60,12 @@ impl Outline {
     ///
     /// A key of its own wins in every reader only if it comes after its `<<`.
     pub(super) fn would_hide_elsewhere(&self, map: usize, name: &str) -> bool {
-        self.mergers.get_or_init(|| self.find_mergers()).get(&map).into_iter().flatten().any(
-            |merger| match self.children_named(*merger, name).last() {
+        self.mergers().get(&map).into_iter().flatten().any(|merger| {
+            match self.children_named(*merger, name).last() {
                 Some(own) => self.children_named(*merger, "<<").last() > Some(own),
-                None => self.is_merged_into(*merger, name),
-            },
-        )
+                None => self.has_key(*merger, name) || self.is_merged_into(*merger, name),
+            }
+        })
     }
 
     /// Whether replacing a node would take away other values of the maps that merge it. A list of merges
@@ -65,11 +73,33 @@ impl Outline {
     pub(super) fn would_break_merge(&self, id: usize, new: &Self) -> bool {
         let root = &new.nodes[0];
         let mut names = root.children.iter().filter_map(|child| new.nodes[*child].names.first());
-        self.mergers.get_or_init(|| self.find_mergers()).contains_key(&id)
+        self.mergers().contains_key(&id)
             && (matches!(root.form, Form::Scalar(_) | Form::List(_))
                 || names.any(|name| {
                     self.children_named(id, name).is_empty() && self.would_hide_elsewhere(id, name)
                 }))
+    }
+
+    /// Whether a map has a key of its own, which may be written as an alias.
+    fn has_key(&self, map: usize, name: &str) -> bool {
+        !self.children_named(map, name).is_empty()
+            || self.aliased_keys().contains_key(&(map, name.to_owned()))
+    }
+
+    fn aliased_keys(&self) -> &BTreeMap<(usize, String), Vec<usize>> {
+        self.aliased_keys.get_or_init(|| {
+            let mut keys: BTreeMap<_, Vec<_>> = BTreeMap::new();
+            for (id, node) in self.nodes.iter().enumerate() {
+                if let Some(name) = self.aliased_key(id) {
+                    keys.entry((node.parent, name.to_owned())).or_default().push(id);
+                }
+            }
+            keys
+        })
+    }
+
+    fn mergers(&self) -> &HashMap<usize, Vec<usize>> {
+        self.mergers.get_or_init(|| self.find_mergers())
     }
 
     /// Lists the maps that merge each map.

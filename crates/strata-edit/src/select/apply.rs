@@ -126,6 +126,12 @@ impl Outline {
                 Refusal::layout(&format!("the file would no longer be valid: {reason}"))
             })?,
         };
+        if after.unresolved_keys().count() > self.unresolved_keys().count() {
+            return Err(Refusal::layout("an alias in a key would have no anchor"));
+        }
+        if after.repeated_aliased_keys() > self.repeated_aliased_keys() {
+            return Err(Refusal::layout("a map would have a key twice, once as an alias"));
+        }
         if self.becomes(&after, operations) {
             Ok(after)
         } else {

@@ -18,6 +18,7 @@ use std::ops::Range;
 
 use strata_syntax::{NodeRef, SyntaxKind};
 
+use super::anchors::Anchor;
 use super::apply::{Entry, Operation};
 use super::change::NewValue;
 use super::outline::{Form, Language, Node, Outline};
@@ -82,7 +83,11 @@ impl Outline {
 
 impl<'c> Check<'c> {
     fn is_kept(&mut self, old: usize, new: usize) -> bool {
-        let (old, new) = (self.old.resolved(old), self.new.resolved(new));
+        // A new value for an alias replaces the alias, and not what it stands for.
+        let mut operations = self.operations.get(&old).into_iter().flatten();
+        let is_replaced = operations.any(|it| matches!(it, Operation::Replace(_)));
+        let old = if is_replaced { old } else { self.old.resolved(old) };
+        let new = self.new.resolved(new);
         if !self.seen.insert((old, new)) {
             return true;
         }
@@ -93,6 +98,10 @@ impl<'c> Check<'c> {
                 Operation::Add(entry) => added.push(entry),
                 Operation::Remove(_) | Operation::Rename(_) => {}
             }
+        }
+        // Only an alias of a key is still unresolved.
+        if let Some(name) = self.old.alias_name(old) {
+            return self.is_aliased(name, old, new);
         }
         let was_null = self.old.nodes[old].is_null() && !added.is_empty();
         if !was_null && !is_alike((self.old, old), (self.new, new)) {
@@ -137,10 +146,53 @@ impl<'c> Check<'c> {
         children
     }
 
-    /// A key can be an alias too.
+    /// Compares two keys of the same name, which can still differ in their types and their aliases.
     fn has_same_key(&mut self, old: usize, new: usize) -> bool {
-        let targets = self.old.nodes[old].key_alias_of.zip(self.new.nodes[new].key_alias_of);
-        targets.is_none_or(|(old, new)| self.is_kept(old, new))
+        let mut operations = self.operations.get(&old).into_iter().flatten();
+        if !self.old.is_yaml() || operations.any(|it| matches!(it, Operation::Rename(_))) {
+            return true;
+        }
+        if !self.is_key_written_alike(old, new) {
+            return false;
+        }
+        // A key follows a new value of its anchor, if it stays a scalar and can hide no merged key.
+        let name = self.new.aliased_key(new);
+        if name != self.old.aliased_key(old)
+            && (matches!(name, None | Some("<<"))
+                || self.new.is_in_merge(self.new.nodes[new].parent))
+        {
+            return false;
+        }
+        let mut anchors =
+            self.old.aliases_in_key(old).into_iter().zip(self.new.aliases_in_key(new));
+        anchors.all(|(old, new)| old.is_none() || self.is_same_anchor(old, new))
+    }
+
+    fn is_key_written_alike(&self, old: usize, new: usize) -> bool {
+        self.old.nodes[old].names == self.new.nodes[new].names
+            && self
+                .old
+                .written_key(old)
+                .split_whitespace()
+                .eq(self.new.written_key(new).split_whitespace())
+    }
+
+    fn is_same_anchor(&mut self, old: Option<Anchor>, new: Option<Anchor>) -> bool {
+        match old.zip(new) {
+            Some((Anchor::Value(old), Anchor::Value(new))) => self.is_kept(old, new),
+            Some((Anchor::Key(old), Anchor::Key(new))) => self.is_key_written_alike(old, new),
+            _ => false,
+        }
+    }
+
+    /// Whether the resolved node `new` is what an alias means at the end of the old node `place`.
+    fn is_aliased(&mut self, name: &str, place: usize, new: usize) -> bool {
+        let expected = self.old.anchor_before(name, place, self.old.nodes[place].range.end);
+        let actual = match self.new.alias_name(new) {
+            Some(name) => self.new.anchor_before(name, new, self.new.nodes[new].range.end),
+            None => Some(Anchor::Value(new)),
+        };
+        self.is_same_anchor(expected, actual)
     }
 
     fn is_entry(&mut self, entry: &Entry, parent: usize, mut new: usize) -> bool {
@@ -151,8 +203,11 @@ impl<'c> Check<'c> {
             }
         }
         let origin = entry.origin.as_ref().filter(|_| self.old.tree.is_none());
+        let keeps_key = origin.is_some_and(|origin| origin.key.is_some());
         match origin.and_then(|origin| self.old.find(&origin.path).first().map(|it| it.id)) {
-            Some(moved) => self.is_kept(moved, new),
+            Some(moved) => {
+                (!keeps_key || self.has_same_key(moved, new)) && self.is_kept(moved, new)
+            }
             None => self.is_value(&entry.value, parent, new),
         }
     }
@@ -171,11 +226,8 @@ impl<'c> Check<'c> {
     fn is_given(&mut self, given: &Outline, id: usize, place: usize, new: usize) -> bool {
         let (id, new) = (given.resolved(id), self.new.resolved(new));
         let node = &given.nodes[id];
-        if let Some(name) = given.text()[node.value.clone()].strip_prefix('*')
-            && node.form == Form::Opaque
-        {
-            let anchor = self.old.anchor_before(name, self.old.nodes[place].range.end);
-            return anchor.is_some_and(|anchor| self.is_kept(anchor, new));
+        if let Some(name) = given.alias_name(id) {
+            return self.is_aliased(name, place, new);
         }
         let actual = &self.new.nodes[new];
         // A string may get other quotes.
@@ -196,8 +248,12 @@ fn is_alike((old, old_id): (&Outline, usize), (new, new_id): (&Outline, usize)) 
     // Without quotes, a string such as `yes` is something else in YAML 1.1.
     let is_plain = |text: &str| !text.starts_with(['"', '\'', '|', '>']);
     is_same_form(before, after)
-        && match before.form {
+        && match &before.form {
             Form::Opaque => old_text == new_text,
+            // `010` and `10` are the same number only in YAML 1.2.
+            Form::Scalar(value) if value.as_str().is_none() && !value.is_null() => {
+                old_text == new_text
+            }
             Form::Scalar(_) => is_plain(old_text) == is_plain(new_text),
             _ => true,
         }

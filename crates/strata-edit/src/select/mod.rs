@@ -18,6 +18,7 @@
 //! ```
 
 mod aliases;
+mod anchors;
 mod apply;
 mod change;
 mod check;

@@ -131,12 +131,17 @@ impl Outline {
         }
         let origin = Origin {
             path: from.clone(),
-            key: (entry.names.last() == node.names.last())
-                .then(|| self.text()[node.key.clone()].to_owned()),
+            key: (entry.names.last() == node.names.last()).then(|| self.key_to_move(id)),
             text: self.after_sign(id, entry.names.is_empty()),
         };
         let entry = Entry { comments: self.comments(id).0, origin: Some(origin), ..entry };
         Ok(Plan::Copy(target.node, Box::new(entry)))
+    }
+
+    fn key_to_move(&self, id: usize) -> String {
+        // In YAML 1.2, a `:` right after an alias is part of its name.
+        let space = if self.has_alias_as_key(id) { " " } else { "" };
+        format!("{}{space}", self.written_key(id))
     }
 
     /// Returns all that follows the `:` or `-` of a YAML entry: its anchor, tag, value and comments.

@@ -1,6 +1,6 @@
 //! The named parts of a file, in a form that is the same for HCL, YAML and JSON.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
@@ -10,6 +10,8 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_syntax::ast::{Body, Expression, Item};
 use strata_syntax::{NodeRef, Tree, parse_body};
 use strata_value::Value;
+
+use super::anchors::Anchor;
 
 /// A file whose parts can be found and changed by path.
 #[derive(Debug)]
@@ -24,6 +26,10 @@ pub struct Outline {
     by_name: OnceLock<Vec<HashMap<String, Vec<usize>>>>,
     /// For each YAML map, the maps that merge it. Made on first use.
     pub(super) mergers: OnceLock<HashMap<usize, Vec<usize>>>,
+    /// The YAML anchors of each name, in the order of the file. Made on first use.
+    pub(super) anchors: OnceLock<HashMap<String, Vec<Anchor>>>,
+    /// The YAML entries whose key is an alias, by their map and the name that it stands for. Made on first use.
+    pub(super) aliased_keys: OnceLock<BTreeMap<(usize, String), Vec<usize>>>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -89,10 +95,7 @@ impl Outline {
 
     /// Reads a YAML file as it is written: aliases and `<<` are not followed.
     pub fn yaml(file: Arc<SourceFile>) -> Result<Self, Diagnostics> {
-        let is_valid = |it: &Vec<WrittenNode>| {
-            !it.iter().any(|it| matches!(it.form, WrittenForm::Alias(false)))
-        };
-        let Some(written) = layout(file.text()).filter(is_valid) else {
+        let Some(outline) = Self::valid_yaml(&file) else {
             let read = yaml::read(&file, Flavor::Core, &Limits::default());
             return Err(read.err().unwrap_or_else(|| {
                 let message =
@@ -100,9 +103,19 @@ impl Outline {
                 Diagnostic::error("yaml-syntax", message).into()
             }));
         };
-        let outline = Self::of_layout(file, written);
         outline.check_line_endings()?;
         Ok(outline)
+    }
+
+    /// Returns `None` for a syntax error, or if a value or a key is an alias without an anchor.
+    fn valid_yaml(file: &Arc<SourceFile>) -> Option<Self> {
+        let written = layout(file.text())?;
+        if written.iter().any(|it| matches!(it.form, WrittenForm::Alias(false))) {
+            return None;
+        }
+        let outline = Self::of_layout(Arc::clone(file), written);
+        let lacks_anchor = outline.unresolved_keys().any(|id| outline.has_alias_as_key(id));
+        (!lacks_anchor).then_some(outline)
     }
 
     /// Refuses a carriage return of its own, because everything here takes a line feed for the end of a line.
@@ -167,6 +180,8 @@ impl Outline {
             nodes: Vec::new(),
             by_name: OnceLock::new(),
             mergers: OnceLock::new(),
+            anchors: OnceLock::new(),
+            aliased_keys: OnceLock::new(),
         }
     }
 

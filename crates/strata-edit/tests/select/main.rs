@@ -1,5 +1,6 @@
 //! Property tests for changes by path.
 
+mod aliases;
 mod select_law;
 
 use proptest::prelude::*;

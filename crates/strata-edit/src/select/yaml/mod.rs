@@ -209,7 +209,7 @@ impl Outline {
         properties.into_iter()
     }
 
-    fn properties_end(&self, node: &Node) -> usize {
+    pub(super) fn properties_end(&self, node: &Node) -> usize {
         self.properties(node).last().map_or(node.head_end, |(at, word)| at + word.len())
     }
 }
