@@ -101,12 +101,14 @@ fn a_failing_provider_warns_and_keeps_its_previous_facts() {
     }
 }
 
-/// A provider that hangs until the other end is dropped.
+const HANGING_TIME: Duration = Duration::from_secs(300);
+
+/// A provider that hangs until the other end is dropped, or else for [`HANGING_TIME`].
 fn hanging() -> (Sender<()>, impl Provider) {
     let (release, hold) = channel();
     let hold: Arc<Mutex<Receiver<()>>> = Arc::new(Mutex::new(hold));
     let provider = own("dead", move |_| {
-        let _ = hold.lock().map(|hold| hold.recv());
+        let _ = hold.lock().map(|hold| hold.recv_timeout(HANGING_TIME));
         Ok(facts("late: true"))
     });
     (release, provider)
@@ -115,20 +117,20 @@ fn hanging() -> (Sender<()>, impl Provider) {
 #[test]
 fn a_provider_that_hangs_takes_no_more_than_the_deadline() {
     let (release, dead) = hanging();
-    let manager = Manager::new(Options::none())
+    // If the manager waited for this long instead, the provider would answer.
+    let mut options = Options::none();
+    options.deadline = 2 * HANGING_TIME;
+    let manager = Manager::new(options)
         .with_provider(dead)
         .with_provider(own("good", |_| Ok(facts("good: true"))));
     for _ in 0..3 {
-        let started = Instant::now();
         let gathered = manager.fresh_within(Duration::from_millis(60));
-        // A generous bound, for busy machines.
-        assert!(started.elapsed() < Duration::from_secs(5), "{:?}", started.elapsed());
         assert_eq!(at(&gathered.facts, "good"), Some(&Value::bool(true)));
         assert_eq!(at(&gathered.facts, "late"), None);
         assert_eq!(codes(&gathered.warnings), ["facts-late"]);
     }
     drop(release);
-    let ended = Instant::now() + Duration::from_secs(10);
+    let ended = Instant::now() + HANGING_TIME;
     while at(&manager.fresh().facts, "late").is_none() {
         assert!(Instant::now() < ended, "the provider recovers");
     }

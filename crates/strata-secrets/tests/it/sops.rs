@@ -50,7 +50,7 @@ impl Stub {
         let pids = self.note("pids");
         assert!(!pids.trim().is_empty(), "the script did not record its processes");
         for pid in pids.split_whitespace() {
-            let end = Instant::now() + Duration::from_secs(2);
+            let end = Instant::now() + Duration::from_secs(100);
             while is_alive(pid) {
                 assert!(Instant::now() < end, "process {pid} is still running");
                 thread::sleep(Duration::from_millis(5));
@@ -131,13 +131,14 @@ fn a_program_that_hangs_is_killed_with_its_children() {
         sleep 300 &
         echo "$$ $!" > "$here/pids"
         echo '{"a": "half-s3cret"'
-        wait"#;
+        wait
+        echo yes > "$here/finished""#;
     let stub = Stub::new(hang).within(500);
     let start = Instant::now();
     let error = stub.run(b"a: ENC\n").unwrap_err();
     assert_eq!(error.to_string(), "`sops` timed out after 0.5 seconds");
     assert!(start.elapsed() >= Duration::from_millis(500));
-    assert!(start.elapsed() < Duration::from_secs(10));
+    assert_eq!(stub.note("finished"), "");
     stub.assert_all_dead();
 }
 
@@ -165,19 +166,26 @@ fn a_child_that_holds_no_pipe_is_killed_at_the_end() {
 
 #[test]
 fn a_child_that_left_the_group_with_the_pipes_does_not_hold_us_up() {
-    let stub = Stub::new("setsid sleep 5 & echo '{}'").within(500);
-    let start = Instant::now();
+    // The child holds the pipes until the stub's directory is gone, or else for five minutes.
+    let hold = r#"setsid sh -c '
+        for _ in $(seq 300); do sleep 1; test -d "$0" || exit; done
+        echo yes > "$0/finished"' "$here" &
+        echo '{}'"#;
+    let stub = Stub::new(hold).within(500);
     assert!(matches!(stub.run(&vec![b'x'; 3 * MIB as usize]), Err(SopsError::Late(_))));
-    assert!(start.elapsed() < Duration::from_secs(4));
+    assert_eq!(stub.note("finished"), "");
 }
 
 #[test]
 fn a_program_that_floods_is_killed_at_once() {
-    let stub = Stub::new("cat > /dev/null; echo $$ > \"$here/pids\"; exec yes endless-s3cret");
-    let start = Instant::now();
+    // It can only finish if something reads far beyond the limit.
+    let flood = r#"cat > /dev/null; echo $$ > "$here/pids"
+        head -c 16777216 /dev/zero && echo yes > "$here/finished"
+        sleep 300; echo yes > "$here/finished""#;
+    let stub = Stub::new(flood).within(600_000);
     let error = stub.run(b"").unwrap_err();
     assert_eq!(error.to_string(), "`sops` printed more than 1048576 bytes and was killed");
-    assert!(start.elapsed() < Duration::from_secs(10));
+    assert_eq!(stub.note("finished"), "");
     stub.assert_all_dead();
     let error = FileError::from(error);
     assert_eq!((error.cause, error.too_large), (Cause::Operation, true));
@@ -185,18 +193,18 @@ fn a_program_that_floods_is_killed_at_once() {
 
 #[test]
 fn an_interrupt_kills_it() {
-    let stub = Stub::new("echo $$ > \"$here/pids\"; exec sleep 300");
+    let script = r#"echo $$ > "$here/pids"; sleep 300; echo yes > "$here/finished""#;
+    let stub = Stub::new(script).within(600_000);
     let interrupt = AtomicBool::new(false);
-    let start = Instant::now();
     thread::scope(|scope| {
-        scope.spawn(|| {
-            thread::sleep(Duration::from_millis(300));
-            interrupt.store(true, Ordering::Relaxed);
-        });
-        let done = stub.sops.decrypt(b"", false, MIB, &interrupt);
-        assert!(matches!(done, Err(SopsError::Interrupted)));
+        let decryption = scope.spawn(|| stub.sops.decrypt(b"", false, MIB, &interrupt));
+        while stub.note("pids").is_empty() && !decryption.is_finished() {
+            thread::sleep(Duration::from_millis(5));
+        }
+        interrupt.store(true, Ordering::Relaxed);
+        assert!(matches!(decryption.join().unwrap(), Err(SopsError::Interrupted)));
     });
-    assert!(start.elapsed() < Duration::from_secs(10));
+    assert_eq!(stub.note("finished"), "");
     stub.assert_all_dead();
 }
 

@@ -173,7 +173,8 @@ fn the_next_server_is_tried_unless_the_query_is_wrong() {
     let (wrong, good) = (Server::with(400, "no such field"), Server::with(200, HOSTS));
     site.says(1, &settings(["http://127.0.0.1:1", &wrong.url, &good.url]), "no such field");
     let echo = Server::with(401, "bad token: orchid");
-    site.run(&format!("! {} >out 2>&1; ! grep -r orchid out ~/.cache", echo.fetch("")));
+    site.expect(1, &echo.fetch(">out 2>&1"));
+    site.expect(1, "grep -r orchid out ~/.cache");
 }
 
 #[test]

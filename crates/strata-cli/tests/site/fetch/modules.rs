@@ -212,12 +212,10 @@ fn a_checkout_gets_no_credentials_and_runs_no_command() {
         site.run("test ! -e ~/ran");
     }
     // The stand-in is not a git server, but it logs the header.
-    site.run(
-        r#"list "mod 'clock', git: 'http://ann:orchid@${FORGE#http://}/clock'"
-        ! GIT_TRACE=~/trace strata fetch modules >out 2>&1
-        grep "Basic $(printf ann:orchid | base64)" ~/forge/requests
-        ! grep -r orchid out ~/trace ~/.cache"#,
-    );
+    site.run(r#"list "mod 'clock', git: 'http://ann:orchid@${FORGE#http://}/clock'""#);
+    site.says(1, "GIT_TRACE=~/trace strata fetch modules >out 2>&1", "");
+    site.run(r#"grep "Basic $(printf ann:orchid | base64)" ~/forge/requests"#);
+    site.says(1, "grep -r orchid out ~/trace ~/.cache", "");
     site.run(
         r#"push 1.0.0; echo 'clock::leak: 1' >~/private.yaml; ln -s ~/private.yaml ~/clock/data/leak.yaml; push 2.0.0
         list "mod 'clock', git: '$HOME/clock'"; strata fetch modules"#,
