@@ -157,6 +157,15 @@ impl Check<'_> {
         let shared = ["description", "deprecated", "sensitive", "ephemeral"];
         let (content, errors) = block.body.content(&shared.into_iter().fold(own, Schema::optional));
         self.errors.extend(diagnostics(&errors, self.file));
+        if self.overrides {
+            for inner in &content.blocks {
+                self.refuse(
+                    self.file.span(inner.def_range.clone()),
+                    &inner.block_type,
+                    "is not allowed in an override file",
+                );
+            }
+        }
         for attribute in content.attributes {
             let (ty, problem) = match &*attribute.name {
                 "description" | "deprecated" => (Type::String, "must be a constant string"),
@@ -164,7 +173,12 @@ impl Check<'_> {
                 _ => continue,
             };
             let written = attribute.expression.and_then(|it| constant(it, self.file).ok());
-            if written.is_none_or(|it| it.value.is_null() || convert(&it.value, &ty).is_err()) {
+            let text = written.as_ref().and_then(|it| it.value.as_str());
+            if attribute.name == "deprecated" && text.is_some_and(|it| it.trim().is_empty()) {
+                self.refuse(self.file.span(attribute.range), "deprecated", "must not be empty");
+            } else if written
+                .is_none_or(|it| it.value.is_null() || convert(&it.value, &ty).is_err())
+            {
                 self.refuse(self.file.span(attribute.range), &attribute.name, problem);
             }
         }

@@ -273,6 +273,20 @@ impl<'r, 'c, 's> Speller<'r, 'c, 's> {
     }
 }
 
+/// Whether an expression has a call of a function.
+pub(super) fn calls(expression: &Expression, name: &str) -> bool {
+    let source = expression.source_at(&[]);
+    let may_call = source.split(name).skip(1).any(|rest| rest.trim_start().starts_with('('));
+    may_call
+        && parse(expression, &[]).iter().any(|parsed| {
+            parsed
+                .root()
+                .descendants()
+                .filter_map(ast::Call::cast)
+                .any(|it| function_name(it) == name)
+        })
+}
+
 /// Spells the leaves of a value.
 pub(super) fn of_value(value: &Value) -> Spellings {
     let mut all = Spellings::new();

@@ -2,7 +2,7 @@
 
 mod record;
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use strata_diagnostics::Span;
 use strata_value::{Key, Step, Value};
@@ -11,12 +11,12 @@ use super::spellings::Memo;
 use super::{Address, Review, form};
 use crate::blocks::{Block, Body, Nested};
 use crate::declarations::Output;
-use crate::digest;
 use crate::instances::{Instance, InstanceKey, iterator};
 use crate::items::iterators;
 use crate::run::Run;
 use crate::state::{Frame, Kind, Node, Place};
 use crate::variable::Variable;
+use crate::{EPHEMERAL, digest};
 
 pub(super) fn review(run: Run<'_, '_>) -> Review {
     let malformed: Vec<_> =
@@ -27,6 +27,7 @@ pub(super) fn review(run: Run<'_, '_>) -> Review {
         malformed,
         spellings: Memo::new(),
         inputs: HashMap::new(),
+        independent: HashSet::new(),
     };
     walk.module(&Position {
         address: Address { block: String::new(), part: String::new() },
@@ -45,6 +46,8 @@ struct Walk<'c, 's> {
     spellings: Memo,
     /// The digests of parts of nodes. Each instance of a block may read the same large map.
     inputs: HashMap<(Node, Vec<Step>), u64>,
+    /// The nodes that are known to need no resource.
+    independent: HashSet<Node>,
 }
 
 /// One instance of a module, a block or a statement.
@@ -128,6 +131,10 @@ impl<'c> Walk<'c, '_> {
         if let Err(errors) = &result {
             let is_missing = definition.is_none() && variable.default.is_none();
             statement.fail(errors, is_missing || at.presence == Presence::Certain);
+        }
+        // Only a variable that is declared as ephemeral takes such a value.
+        if result.as_ref().is_ok_and(|it| it.unmark_deep().1.contains(EPHEMERAL)) {
+            statement.observe(variable.marks);
         }
         // Terraform checks a default even if a value replaces it.
         if let Err(errors) = variable.value(name, None) {
@@ -247,8 +254,7 @@ impl<'c> Walk<'c, '_> {
     ) {
         for (name, expression) in &block.body.arguments {
             let value = self.expression(&at.part(&name.to_string()), expression);
-            let value = self.known_or_choices(&at.place, expression, value);
-            self.review.arguments.push((*name, value));
+            self.add_argument(at, *name, expression, value);
         }
         let depth = self.run.state.frames[node.frame].depth + 1;
         let checked = self.run.check_child(module, depth, block.span);
@@ -278,8 +284,7 @@ impl<'c> Walk<'c, '_> {
             self.observe_value(&at, expression.span, &value);
             self.mention_argument(&at, *name, expression, &value);
             if value.contains_unknown() || at.presence != Presence::Certain {
-                let value = self.known_or_choices(&at.place, expression, Some(value));
-                self.review.arguments.push((*name, value));
+                self.add_argument(&at, *name, expression, Some(value));
             }
         }
         // Only the order among the blocks of one type counts.

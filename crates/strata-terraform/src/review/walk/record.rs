@@ -1,5 +1,6 @@
 //! Records one expression: its code, inputs and errors, the paths that it names, and its secrets.
 
+use std::collections::HashSet;
 use std::hash::Hash;
 
 use strata_diagnostics::Span;
@@ -36,8 +37,7 @@ impl<'c> Walk<'c, '_> {
             if name.as_str() != Some("error_message") {
                 self.mention_argument(at, *name, expression, &value);
             }
-            let value = self.known_or_choices(&at.place, expression, Some(value));
-            self.review.arguments.push((*name, value));
+            self.add_argument(at, *name, expression, Some(value));
         }
     }
 
@@ -48,7 +48,8 @@ impl<'c> Walk<'c, '_> {
     /// Records a value that leaves the module. Without an instance, only its type is checked.
     pub(super) fn observe_value(&mut self, at: &Position<'c>, span: Span, value: &Value) {
         if at.presence == Presence::Absent {
-            self.observe(at, span, std::mem::discriminant(&value.unmark_deep().0.ty()));
+            let (plain, marks) = value.unmark_deep();
+            self.observe(at, span, (std::mem::discriminant(&plain.ty()), marks));
         } else {
             self.observe(at, span, digest::of_value(value));
         }
@@ -60,8 +61,24 @@ impl<'c> Walk<'c, '_> {
         self.review.secrets.push(value.marked(Marks::SENSITIVE));
     }
 
+    /// Notes an argument whose name may say that it is a secret.
+    pub(super) fn add_argument(
+        &mut self,
+        at: &Position<'c>,
+        name: Key,
+        expression: &Expression,
+        value: Option<Value>,
+    ) {
+        let value = match at.presence {
+            // Without an instance, most arguments are unknown, and spelling them all is slow.
+            Presence::Absent => value.unwrap_or(Value::NULL),
+            _ => self.known_or_choices(&at.place, expression, value),
+        };
+        self.review.arguments.push((name, value));
+    }
+
     /// Returns a value, or else the whole strings that it can be, as those of `var.unset ? var.a : var.b`.
-    pub(super) fn known_or_choices(
+    fn known_or_choices(
         &mut self,
         place: &Place<'c>,
         expression: &Expression,
@@ -125,6 +142,8 @@ impl<'c> Walk<'c, '_> {
         if is_open {
             let inputs = if is_present { self.inputs(&at.place, expression) } else { 0 };
             self.observe(at, expression.span, (expression.code(), inputs));
+        } else if self.follows_block(&at.place, expression) {
+            self.observe(at, expression.span, expression.code());
         }
         if is_open && is_present {
             for path in
@@ -148,7 +167,8 @@ impl<'c> Walk<'c, '_> {
     fn has_open_input(&mut self, at: &Position<'c>, expression: &Expression) -> bool {
         let view = self.run.view();
         let is_present = at.presence != Presence::Absent;
-        let mut is_open = !expression.namespaced.is_empty();
+        // A provider may lack a function, and only the console has `type`.
+        let mut is_open = !expression.namespaced.is_empty() || spellings::calls(expression, "type");
         for reference in &expression.references {
             if matches!(reference.root.as_str(), Some("terraform" | "tofu"))
                 && reference.name(0) != Some(Key::new("applying"))
@@ -165,6 +185,10 @@ impl<'c> Walk<'c, '_> {
                         root.zip(reference.steps.first()).and_then(|(it, step)| it.step(*step));
                     value.is_none_or(Value::contains_unknown)
                 }
+                Ok(Target::Other) => {
+                    let own = at.place.names.get(reference.root).zip(reference.steps.first());
+                    own.is_none_or(|(it, step)| it.step(*step).is_none())
+                }
                 _ => false,
             };
         }
@@ -179,6 +203,34 @@ impl<'c> Walk<'c, '_> {
             };
         }
         is_open
+    }
+
+    /// Whether Terraform evaluates an expression only after some resource. Then a new reference can close a
+    /// cycle even if its value is known, as that of `length(aws_instance.web)` is.
+    fn follows_block(&mut self, place: &Place<'c>, expression: &Expression) -> bool {
+        let view = self.run.view();
+        let Ok(mut pending) = view.needs(place, expression) else { return true };
+        let mut visited = HashSet::new();
+        while let Some((node, _)) = pending.pop() {
+            if self.independent.contains(&node) || !visited.insert(node) {
+                continue;
+            }
+            if node.kind == Kind::Instances {
+                let module = view.module(node.frame);
+                let is_local_call = node
+                    .text()
+                    .strip_prefix("module.")
+                    .is_some_and(|it| module.children.contains_key(it));
+                let texts = &module.declarations.blocks().texts;
+                if !is_local_call || texts.contains_key(&format!("{}.depends_on", node.name)) {
+                    return true;
+                }
+            }
+            let Ok(more) = view.needs_of_node(node) else { return true };
+            pending.extend(more);
+        }
+        self.independent.extend(visited);
+        false
     }
 
     /// Digests the values that an expression refers to. A block has its own statements.
