@@ -18,6 +18,7 @@ libfuzzer_sys::fuzz_target!(|choices: &[u8]| {
     laws::fleet::fates_equal_explanations(choices);
     laws::fleet::tests_equal_lookups(choices);
     laws::samples::diffs_hold_for_all_that_fit(choices);
+    laws::spelling::spelling_keeps_secrets(choices);
     layered::rows_equal_own_values(choices);
     layered::diffs_equal_own_results(choices);
     layered::dead_values_change_nothing(choices);

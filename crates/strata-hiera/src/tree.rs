@@ -3,6 +3,7 @@
 //! The tree pulls files on demand through [`Files`]. It cannot list them in advance, because
 //! `%{lookup(…)}` makes the next file depend on the data.
 
+use std::any::Any;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::fmt;
 use std::path::Path;
@@ -56,6 +57,7 @@ pub struct Tree {
     aliases: OnceLock<Aliases>,
     load_main_manifest: Option<LoadMainManifest>,
     main_manifest: OnceLock<Arc<dyn MainManifest>>,
+    attachment: Option<Arc<dyn Any + Send + Sync>>,
     pub(crate) directories: RwLock<HashMap<String, bool>>,
     pub(crate) configs: RwLock<BTreeMap<String, Loaded<Config>>>,
     options: RwLock<Vec<(Map, Arc<KeyOptions>)>>,
@@ -113,6 +115,7 @@ impl Tree {
             aliases: OnceLock::new(),
             load_main_manifest: None,
             main_manifest: OnceLock::new(),
+            attachment: None,
             directories: RwLock::default(),
             configs: RwLock::default(),
             options: RwLock::default(),
@@ -196,10 +199,25 @@ impl Tree {
         self
     }
 
+    /// Attaches state for the loaders of [`Self::with_aliases`] and [`Self::with_main_manifest`], such as parsed code.
+    ///
+    /// It belongs to one version of the files, so [`Self::reopened`] drops it.
+    #[must_use]
+    pub fn with_attachment(mut self, attachment: Arc<dyn Any + Send + Sync>) -> Self {
+        self.attachment = Some(attachment);
+        self
+    }
+
+    /// The [attachment](Self::with_attachment), if it has this type.
+    pub fn attachment<T: Any>(&self) -> Option<&T> {
+        self.attachment.as_deref()?.downcast_ref()
+    }
+
     /// Returns another tree with the same settings and files, which shares the parsed ones.
     #[must_use]
     pub fn twin(&self) -> Self {
-        self.reopened(self.shared_files(), Arc::clone(&self.store))
+        let twin = self.reopened(self.shared_files(), Arc::clone(&self.store));
+        Self { attachment: self.attachment.clone(), ..twin }
     }
 
     pub(crate) fn aliases(&self) -> &Aliases {

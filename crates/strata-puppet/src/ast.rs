@@ -76,7 +76,8 @@ pub(crate) enum Place {
 
 pub(crate) struct WrittenType {
     pub text: ArcStr,
-    /// A file belongs to one environment, so its types are resolved once.
+    /// The type in the first environment that has used it. [`Self::reference`] and
+    /// [`Parameter::default_fits`] also count only where this [holds](TypeInfo::holds_in).
     pub resolved: OnceLock<Arc<TypeInfo>>,
     /// The result of `Package['nginx']`, if a literal title follows the type.
     pub reference: OnceLock<Value>,

@@ -1,6 +1,7 @@
 //! Walks a tree and fills in its [`Signatures`].
 
 mod declarations;
+mod flows;
 mod inline;
 mod lookups;
 mod scope;
@@ -13,7 +14,7 @@ use hashbrown::HashMap;
 use strata_diagnostics::{SourceFile, Span};
 
 use crate::pattern::HOLE;
-use crate::tree::{Expr, Kind};
+use crate::tree::{Expr, Kind, nodes};
 use crate::{
     Alias, Assignment, Context, Definition, Excerpt, Language, Node, NodeMatch, Owner, Parameter,
     Part, Signatures,
@@ -27,6 +28,7 @@ pub(crate) fn signatures(file: &SourceFile, root: &Expr<'_>, language: Language)
     Signatures {
         variables: collector.variables.into_iter().collect(),
         modules: collector.modules.into_iter().collect(),
+        flows: flows::flows(root, &collector.calls),
         ..collector.found
     }
 }
@@ -67,12 +69,14 @@ impl<'a> Collector<'a> {
     }
 
     fn visit(&mut self, expr: &'a Expr<'a>) {
-        let children = &expr.children[..];
+        let children = expr.children.as_slice();
         match expr.kind {
             Kind::Name | Kind::Type | Kind::Variable => self.reference(expr),
             Kind::Class | Kind::Define | Kind::Function | Kind::Node => self.owner(expr),
-            Kind::If | Kind::Case | Kind::Selector => self.branches(children),
-            Kind::Binary if matches!(&*expr.text, "and" | "or") => self.branches(children),
+            Kind::If | Kind::Case | Kind::Selector => self.branches(nodes::Choice(expr)),
+            Kind::Binary if matches!(&*expr.text, "and" | "or") => {
+                self.branches(nodes::Choice(expr))
+            }
             Kind::Parameter | Kind::Rest => {
                 self.conditionally(children);
                 self.scopes.bind(&expr.text, None);
@@ -81,10 +85,13 @@ impl<'a> Collector<'a> {
             _ => self.visit_all(children),
         }
         match expr.kind {
-            Kind::Assignment => self.assign(&children[0], Some(&children[1])),
-            Kind::Alias => self.alias(&children[0], &children[1]),
-            Kind::Resource if children[0].string() == Some("class") => {
-                self.class_resource(&children[1..]);
+            Kind::Assignment => {
+                let assignment = nodes::Assignment(expr);
+                self.assign(assignment.target(), Some(assignment.value()));
+            }
+            Kind::Alias => self.alias(nodes::Alias(expr)),
+            Kind::Resource if nodes::Resource(expr).ty().string() == Some("class") => {
+                self.class_resource(nodes::Resource(expr).bodies());
             }
             Kind::Access if expr.type_name() == Some("Class") => {
                 children.iter().filter_map(Expr::string).for_each(|class| self.refer_to(class));
@@ -99,9 +106,9 @@ impl<'a> Collector<'a> {
         }
     }
 
-    fn branches(&mut self, children: &'a [Expr<'a>]) {
-        self.visit(&children[0]);
-        self.conditionally(&children[1..]);
+    fn branches(&mut self, choice: nodes::Choice<'a, 'a>) {
+        self.visit(choice.subject());
+        self.conditionally(choice.branches());
     }
 
     fn conditionally(&mut self, exprs: &'a [Expr<'a>]) {
@@ -111,8 +118,8 @@ impl<'a> Collector<'a> {
     }
 
     fn call(&mut self, call: &'a Expr<'a>) {
-        let lambda = call.children.last().filter(|last| last.kind == Kind::Lambda);
-        self.visit_all(&call.children[..call.children.len() - usize::from(lambda.is_some())]);
+        let lambda = nodes::Call(call).lambda();
+        self.visit_all(nodes::Call(call).callee_and_arguments());
         let (function, arguments) = call.call().unwrap_or_default();
         match (function, arguments, lambda) {
             ("each", [list], Some(lambda)) if declarations::includes_its_parameter(lambda) => {
@@ -168,14 +175,14 @@ impl<'a> Collector<'a> {
     fn define(&mut self, expr: &Expr<'_>) -> Owner {
         match expr.kind {
             Kind::Class => {
-                if let Some(parent) = expr.children.get(2) {
+                if let Some(parent) = nodes::Definition(expr).parent() {
                     self.refer_to(&parent.text);
                 }
                 self.found.classes.push(self.definition(expr));
                 Owner::Class(self.found.classes.len() - 1)
             }
             Kind::Node => {
-                let matches = expr.children[0].children.iter().map(node_match).collect();
+                let matches = nodes::Node(expr).names().iter().map(node_match).collect();
                 self.found.nodes.push(Node { matches, span: self.span(expr) });
                 Owner::Node(self.found.nodes.len() - 1)
             }
@@ -188,17 +195,17 @@ impl<'a> Collector<'a> {
     }
 
     fn definition(&self, expr: &Expr<'_>) -> Definition {
-        let parameters = expr.children[0].children.iter().map(|parameter| Parameter {
+        let parameters = nodes::Definition(expr).parameters().iter().map(|parameter| Parameter {
             name: parameter.text.to_string(),
             span: self.span(parameter),
-            ty: self.excerpt(&parameter.children[0]),
-            default: self.excerpt(&parameter.children[1]),
+            ty: self.excerpt(nodes::Parameter(parameter).ty()),
+            default: self.excerpt(nodes::Parameter(parameter).default()),
         });
         Definition {
             name: expr.name().to_owned(),
             span: self.span(expr),
             parameters: parameters.collect(),
-            inherits: expr.children.get(2).map(|parent| parent.name().to_owned()),
+            inherits: nodes::Definition(expr).parent().map(|parent| parent.name().to_owned()),
         }
     }
 
@@ -207,12 +214,14 @@ impl<'a> Collector<'a> {
         (expr.kind != Kind::Absent).then(|| Excerpt { text: text.into(), span: self.span(expr) })
     }
 
-    fn alias(&mut self, name: &Expr<'_>, ty: &Expr<'_>) {
-        if let (Kind::Type, Some(ty)) = (name.kind, self.excerpt(ty)) {
+    fn alias(&mut self, alias: nodes::Alias<'_, '_>) {
+        let name = alias.name();
+        if let (Kind::Type, Some(ty)) = (name.kind, self.excerpt(alias.ty())) {
             self.found.aliases.push(Alias {
                 name: name.text.to_string(),
                 span: self.span(name),
                 ty,
+                names: flows::names_in(alias.ty()),
             });
         }
     }

@@ -20,14 +20,18 @@ pub mod dependencies;
 mod environment;
 mod error;
 mod eval;
+mod flows;
 mod functions;
 mod host;
 mod lexer;
 pub mod limits;
+pub mod loading;
 mod lower;
 pub mod opaque;
+mod parsed;
 mod parser;
 mod pattern;
+mod quoting;
 mod ruby;
 mod signatures;
 mod slice;
@@ -38,11 +42,14 @@ mod value;
 use strata_diagnostics::{Diagnostics, SourceFile};
 
 pub use catalog::Catalog;
-pub use environment::{Body, Declared, Environment, GlobalVariable, Layout, add_source};
+pub use environment::{Body, Declared, Environment, GlobalVariable, Layout};
+pub use flows::Inputs;
 pub use functions::clues;
 pub use functions::ruby::variables_set_by_ruby;
 pub use host::{Found, Host, Question, Variables};
+pub use parsed::{ParsedFile, ParsedFiles};
 pub use pattern::{Part, Pattern};
+pub use quoting::add_source;
 pub use signatures::{
     Alias, Assignment, Context, Declaration, Definition, Excerpt, Lookup, Merge, Node, NodeMatch,
     Owner, Parameter, Refusal, Signatures,

@@ -107,6 +107,11 @@ impl<'a> Parser<'a> {
         Expr::node(kind, start..self.end.max(start), children)
     }
 
+    /// Makes a node that starts with its first child.
+    fn node_of(&self, kind: Kind, children: Vec<Expr<'a>>) -> Expr<'a> {
+        self.node(kind, children.first().map_or(self.end, |first| first.range.start), children)
+    }
+
     /// Reads the opening bracket, items with commas between them, and `closing`.
     fn list(
         &mut self,

@@ -4,6 +4,7 @@ use strata_diagnostics::Span;
 use strata_value::Value;
 
 use crate::Pattern;
+use crate::flows::Flows;
 
 /// Everything in one file that concerns Hiera data.
 #[derive(Clone, Debug, Default)]
@@ -30,6 +31,7 @@ pub struct Signatures {
     pub modules: Vec<String>,
     /// Reasons why Puppet rejects the file after parsing it.
     pub refusals: Vec<Refusal>,
+    pub(crate) flows: Flows,
 }
 
 /// A class or a defined type.
@@ -80,6 +82,8 @@ pub struct Alias {
     pub span: Span,
     /// The right side.
     pub ty: Excerpt,
+    /// The names in the right side that are `Sensitive`, or may be other aliases.
+    pub names: Vec<String>,
 }
 
 /// A key that a call looks up.

@@ -1,9 +1,11 @@
 //! The syntax tree. All nodes have one shape, so a pass names only the kinds that it cares about.
 
+pub(crate) mod nodes;
+
 use std::borrow::Cow;
 use std::ops::Range;
 
-/// The comments give the children of a node.
+/// The comments give the children of a node. Read them through the views in [`nodes`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
     /// The end of the tokens, or an optional child that is not there.
@@ -165,29 +167,39 @@ impl<'a> Expr<'a> {
 
     /// The name of the type in `Name` or `Name[…]`.
     pub(crate) fn type_name(&self) -> Option<&str> {
-        let head = if self.kind == Kind::Access { &self.children[0] } else { self };
+        let head = if self.kind == Kind::Access { nodes::Access(self).target() } else { self };
         (head.kind == Kind::Type).then_some(&head.text)
     }
 
     pub(crate) fn without_parentheses(&self) -> &Self {
         match self.kind {
-            Kind::Parentheses => self.children[0].without_parentheses(),
+            Kind::Parentheses => nodes::Unary(self).operand().without_parentheses(),
             _ => self,
         }
     }
 
     /// The function's name and the arguments without the lambda, if this is a call by name.
     pub(crate) fn call(&self) -> Option<(&str, &[Self])> {
-        let (function, rest) = self.children.split_first().filter(|_| self.kind == Kind::Call)?;
-        let lambdas = usize::from(rest.last().is_some_and(|last| last.kind == Kind::Lambda));
-        matches!(function.kind, Kind::Name | Kind::Type)
-            .then(|| (function.name(), &rest[..rest.len() - lambdas]))
+        let call = nodes::Call(self);
+        let is_named =
+            self.kind == Kind::Call && matches!(call.callee().kind, Kind::Name | Kind::Type);
+        is_named.then(|| (call.callee().name(), call.arguments()))
+    }
+
+    /// This node and all below it, in source order.
+    pub(crate) fn descendants(&self) -> impl Iterator<Item = &Self> {
+        let mut pending: smallvec::SmallVec<[&Self; 8]> = smallvec::smallvec![self];
+        std::iter::from_fn(move || {
+            let next = pending.pop()?;
+            pending.extend(next.children.iter().rev());
+            Some(next)
+        })
     }
 
     /// The keys and values of a hash, and nothing for other kinds.
     pub(crate) fn pairs(&self) -> impl Iterator<Item = (&Self, &Self)> {
         let pairs = self.children.iter().take_while(|pair| pair.kind == Kind::Pair);
-        pairs.map(|pair| (&pair.children[0], &pair.children[1]))
+        pairs.map(nodes::Pair).map(|pair| (pair.key(), pair.value()))
     }
 
     pub(crate) fn get(&self, key: &str) -> Option<&Self> {

@@ -4,10 +4,12 @@
 
 mod definitions;
 
+use std::slice;
+
 use strata_diagnostics::SourceFile;
 
 use crate::ast::split_class;
-use crate::tree::{Expr, Kind};
+use crate::tree::{Expr, Kind, nodes};
 use crate::{Language, Refusal};
 
 pub(crate) fn refusals(file: &SourceFile, root: &Expr<'_>, language: Language) -> Vec<Refusal> {
@@ -30,7 +32,7 @@ impl<'a> Validator<'a> {
             None => self.check(expr),
         }
         if expr.kind == Kind::Collector {
-            self.query(&expr.children[1]);
+            self.query(nodes::Collector(expr).query());
         }
         self.ancestors.push(expr);
         for child in &expr.children {
@@ -91,17 +93,20 @@ impl<'a> Validator<'a> {
 
     fn own_issue(&self, expr: &Expr<'_>) -> Option<&'static str> {
         let (text, children) = (&*expr.text, &expr.children);
+        let callee = nodes::Call(expr).callee();
         Some(match expr.kind {
             Kind::Variable => return variable_issue(expr),
             Kind::Number if overflows(text) => "NUMERIC_OVERFLOW",
             Kind::Keyword if matches!(text, "attr" | "private") => "RESERVED_WORD",
-            Kind::Call if children[0].kind == Kind::TemplateText => "ILLEGAL_EPP_PARAMETERS",
-            Kind::Call if children[0].kind != Kind::Name && children[0].type_name().is_none() => {
+            Kind::Call if callee.kind == Kind::TemplateText => "ILLEGAL_EPP_PARAMETERS",
+            Kind::Call if callee.kind != Kind::Name && callee.type_name().is_none() => {
                 "ILLEGAL_EXPRESSION"
             }
-            Kind::Collector if children[0].kind != Kind::Type => "ILLEGAL_EXPRESSION",
+            Kind::Collector if nodes::Collector(expr).ty().kind != Kind::Type => {
+                "ILLEGAL_EXPRESSION"
+            }
             Kind::Case | Kind::Selector => {
-                let values = children[1..].iter().flat_map(operands);
+                let values = nodes::Choice(expr).branches().iter().flat_map(operands);
                 values.filter(|value| value.symbol() == "default").nth(1)?;
                 "DUPLICATE_DEFAULT"
             }
@@ -112,7 +117,9 @@ impl<'a> Validator<'a> {
             Kind::Append if matches!(self.ancestors.last()?.kind, Kind::Body | Kind::Defaults) => {
                 "ILLEGAL_ATTRIBUTE_APPEND"
             }
-            Kind::Resource if !text.is_empty() && children[0].is(Kind::Name, "class") => {
+            Kind::Resource
+                if !text.is_empty() && nodes::Resource(expr).ty().is(Kind::Name, "class") =>
+            {
                 "CLASS_NOT_VIRTUALIZABLE"
             }
             Kind::Defaults | Kind::Override if !text.is_empty() => "NOT_VIRTUALIZEABLE",
@@ -125,7 +132,7 @@ impl<'a> Validator<'a> {
         let in_default = outer.any(|outer| outer.kind == Kind::Parameters);
         self.refuse_if(in_default, expr, "ILLEGAL_ASSIGNMENT_CONTEXT");
         if expr.text == "=" {
-            self.target(&expr.children[0]);
+            self.target(nodes::Assignment(expr).target());
         } else {
             self.refuse(expr, "APPENDS_DELETES_NO_LONGER_SUPPORTED");
         }
@@ -157,7 +164,7 @@ impl<'a> Validator<'a> {
     fn block(&mut self, block: &Expr<'_>) {
         if self.lacks_title(block) {
             self.refuse(block, "RESOURCE_WITHOUT_TITLE");
-        } else if let [others @ .., _] = &block.children[..]
+        } else if let [others @ .., _] = block.children.as_slice()
             && let Some(idle) = others.iter().find(|statement| is_idle(statement))
         {
             self.refuse(idle, "IDEM_EXPRESSION_NOT_LAST");
@@ -180,9 +187,9 @@ fn operands<'e, 'a>(expr: &'e Expr<'a>) -> &'e [Expr<'a>] {
     match expr.kind {
         Append | Attribute | Binary | If | Interpolated | List | Pair | Parentheses
         | Relationship | Render | Unary => &expr.children,
-        Kind::Assignment if expr.text == "=" => &expr.children[1..],
-        Kind::Case | Kind::Selector => &expr.children[..1],
-        Kind::Arm => &expr.children[..expr.children.len() - 1],
+        Kind::Assignment if expr.text == "=" => slice::from_ref(nodes::Assignment(expr).value()),
+        Kind::Case | Kind::Selector => slice::from_ref(nodes::Choice(expr).subject()),
+        Kind::Arm => nodes::Arm(expr).options(),
         _ => &[],
     }
 }

@@ -1,20 +1,23 @@
 //! Builds sites and fleets that share their Puppet code.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use strata_hiera::{Facts, Tree};
+use strata_puppet::ParsedFiles;
 
 use crate::code::LazyCode;
-use crate::hierarchy::Reach;
+use crate::hierarchy::{Reach, is_data};
 use crate::hosts::Assume;
-use crate::{Ciphertext, DEFAULT_ENVIRONMENT, Fleet, HostId, Site};
+use crate::{Ciphertext, DEFAULT_ENVIRONMENT, Fleet, HostId, Site, parallel};
 
 /// Reads the code of each environment once, for all sites and fleets of trees that share a
-/// [`Store`](strata_hiera::Store). After the code has changed, use a new one.
+/// [`Store`](strata_hiera::Store). After the code has changed, use [`Self::without`] or a new one.
 #[derive(Default)]
 pub struct Builder {
     code: Mutex<Vec<LazyCode>>,
+    /// One for each source map.
+    parsed: Mutex<Vec<Arc<ParsedFiles>>>,
 }
 
 impl Builder {
@@ -24,7 +27,7 @@ impl Builder {
         // `lint` always needs the code. Here its files are read in parallel, unlike within a rule.
         code.read();
         let facts = Vec::from_iter(facts);
-        Site::index(tree.in_checkout(), &facts, code, Assume::OnlyProven, Reach::AllFiles)
+        Site::index(tree.in_checkout(), &facts, code, Assume::OnlyProven, Reach::AllFiles, None)
     }
 
     /// See [`Fleet::new`].
@@ -38,6 +41,60 @@ impl Builder {
     /// Creates a fleet of one host, which knows only the files that this host reads.
     pub fn fleet_of_one(&self, tree: Tree, host: Facts) -> Fleet {
         self.fleet_of_parts(&[host].into(), vec![(tree, vec![0])], Reach::OwnFiles)
+    }
+
+    /// Like [`Self::fleet_of_one`], but only for the host's [catalog](Fleet::catalog).
+    ///
+    /// It leaves out the libraries that the catalog does not use, so it cannot answer for other keys.
+    pub fn fleet_for_catalog(&self, tree: Tree, host: Facts) -> Fleet {
+        let code = self.code_of(&tree);
+        let hosts: Arc<[Facts]> = [host.clone()].into();
+        let index = |code: &LazyCode, modules: &BTreeSet<String>| {
+            // The values of a sample depend on the index, so it needs the data of all modules.
+            let modules = if host.is_sample() { None } else { Some(modules) };
+            site_of_fleet(tree.twin(), &[&host], code.clone(), Reach::OwnFiles, modules)
+        };
+        let fleet_of = |site| Fleet::of_sites(&hosts, vec![(site, vec![0].into())]);
+
+        // The trial may not know all secrets, so its errors are never shown.
+        let trial = fleet_of(index(&code.with_secrets_of(BTreeSet::new()), &BTreeSet::new()));
+        let Some(Ok(compiled)) = parallel::map_deep(&[0], |id| trial.catalog(*id)).pop() else {
+            return self.fleet_of_one(tree, host);
+        };
+        let trial = &trial.place(0).0.site;
+        let Some(mut modules) = trial.modules_for(&host, &compiled) else {
+            return self.fleet_of_one(tree, host);
+        };
+        let code = code.with_secrets_of(modules.clone());
+        let mut site = loop {
+            let site = index(&code, &modules);
+            let sharing = site.modules_of_shared_values();
+            if sharing.is_subset(&modules) {
+                break site;
+            }
+            modules.extend(sharing);
+        };
+        // The found keys lack a classifier's parameters, and those of a sample's other evaluation.
+        let are_all_keys = host.classes().is_empty() && !host.is_sample();
+        if are_all_keys && site.secrets().agrees_with(trial.secrets(), compiled.found_keys()) {
+            site.compiled = Mutex::new(Some(compiled));
+        }
+        fleet_of(site)
+    }
+
+    /// Makes the lookups in a tree share the code that this builder has parsed.
+    pub fn share_code_with(&self, tree: Tree) -> Tree {
+        self.code_of(&tree).attach_to(tree)
+    }
+
+    /// Returns a builder for the next version of the code. It keeps each parsed file whose path has not changed.
+    #[must_use]
+    pub fn without(&self, has_changed: impl Fn(&str) -> bool) -> Self {
+        // Code can load a data file, and a builder is not told about the edits of those.
+        let is_stale = |path: &str| is_data(path) || has_changed(path);
+        let stores = self.parsed.lock().unwrap_or_else(PoisonError::into_inner);
+        let kept = stores.iter().map(|store| Arc::new(store.without(is_stale)));
+        Self { code: Mutex::default(), parsed: Mutex::new(kept.collect()) }
     }
 
     /// Creates a fleet in which each host reads the tree of its environment, by default `production`.
@@ -68,10 +125,8 @@ impl Builder {
         let mut sites = Vec::new();
         for (tree, ids) in parts {
             let facts: Vec<_> = ids.iter().map(|id| &hosts[*id as usize]).collect();
-            let mut code = self.code_of(&tree);
-            code.expects_all = reach == Reach::AllFiles; // A fleet has no key, so encrypted strings are compared as they are written.
-            let tree = tree.in_checkout().with_decrypt(Arc::new(Ciphertext));
-            sites.push((Site::index(tree, &facts, code, Assume::Complete, reach), ids.into()));
+            let code = self.code_of(&tree);
+            sites.push((site_of_fleet(tree, &facts, code, reach, None), ids.into()));
         }
         Fleet::of_sites(hosts, sites)
     }
@@ -82,8 +137,30 @@ impl Builder {
         if let Some(code) = known.iter().find(|code| code.is_of(tree)) {
             return code.clone();
         }
-        let code = LazyCode::new(tree);
+        let code = LazyCode::new(tree, self.parsed_files_of(tree));
         known.push(code.clone());
         code
     }
+
+    fn parsed_files_of(&self, tree: &Tree) -> Arc<ParsedFiles> {
+        let mut known = self.parsed.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(store) = known.iter().find(|it| Arc::ptr_eq(it.sources(), tree.sources())) {
+            return Arc::clone(store);
+        }
+        let store = Arc::new(ParsedFiles::new(Arc::clone(tree.sources())));
+        known.push(Arc::clone(&store));
+        store
+    }
+}
+
+fn site_of_fleet(
+    tree: Tree,
+    facts: &[&Facts],
+    code: LazyCode,
+    reach: Reach,
+    modules: Option<&BTreeSet<String>>,
+) -> Site {
+    // A fleet has no key, so encrypted strings are compared as they are written.
+    let tree = tree.in_checkout().with_decrypt(Arc::new(Ciphertext));
+    Site::index(tree, facts, code, Assume::Complete, reach, modules)
 }

@@ -73,5 +73,5 @@ pub use strata_hiera::index::Outcome;
 
 /// Reads the type aliases in a tree's module path, without its data. Broken files define none.
 pub fn type_aliases(tree: &strata_hiera::Tree) -> strata_hiera::types::Aliases {
-    code::Code::read(tree).aliases
+    code::Code::read(&code::LazyCode::of(tree), |text| text.contains("type")).aliases
 }

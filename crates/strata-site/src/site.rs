@@ -1,7 +1,7 @@
 //! [`Site`] and its public questions.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use hashbrown::HashSet;
 use strata_diagnostics::SourceMap;
@@ -11,7 +11,7 @@ use strata_hiera::{Facts, LookupKey, Store, Tree};
 use strata_value::Key;
 
 use crate::Builder;
-use crate::catalog::Data;
+use crate::catalog::{Data, HostCatalog};
 use crate::code::{LazyCode, Unseen};
 use crate::hierarchy::{Hierarchy, Reach};
 use crate::hosts::{Assume, HostId, Hosts};
@@ -29,6 +29,8 @@ pub struct Site {
     pub(crate) verdicts: Verdicts,
     /// For catalogs.
     pub(crate) data: OnceLock<Data>,
+    /// The catalog of the only host, if [`Builder::fleet_for_catalog`] has made it already.
+    pub(crate) compiled: Mutex<Option<HostCatalog>>,
     pub(crate) keys_of_variables: OnceLock<HashSet<Key>>,
     pub(crate) computed_options: OnceLock<ComputedOptions>,
     pub(crate) missing_modules: OnceLock<BTreeSet<String>>,
@@ -53,16 +55,18 @@ impl Site {
         Builder::default().site(tree, facts)
     }
 
-    /// Resolves the levels for all hosts, and reads the files within `reach`.
+    /// Resolves the levels for all hosts, and reads the files within `reach`, of all modules or of some.
     pub(crate) fn index(
         tree: Tree,
         facts: &[&Facts],
         code: LazyCode,
         assume: Assume,
         reach: Reach,
+        modules: Option<&BTreeSet<String>>,
     ) -> Self {
+        let tree = code.attach_to(tree);
         let hosts = Hosts::new(&tree, facts, &code, assume);
-        let hierarchy = Hierarchy::new(&tree, &hosts, reach);
+        let hierarchy = Hierarchy::new(&tree, &hosts, reach, modules);
         let keys = Keys::new(&hierarchy);
         Self::of_index(tree, code, Arc::new(hosts), hierarchy, keys)
     }
@@ -83,7 +87,7 @@ impl Site {
         files: &Arc<dyn Files>,
         store: &Arc<Store>,
     ) -> Self {
-        let tree = self.tree.reopened(Arc::clone(files), Arc::clone(store));
+        let tree = self.code.attach_to(self.tree.reopened(Arc::clone(files), Arc::clone(store)));
         let hierarchy = self.hierarchy.with_files_read_again(&tree, paths);
         let keys = self.keys.after_edit(&self.hierarchy, &hierarchy);
         Self::of_index(tree, self.code.clone(), Arc::clone(&self.hosts), hierarchy, keys)
@@ -97,7 +101,7 @@ impl Site {
         files: &Arc<dyn Files>,
         store: &Arc<Store>,
     ) -> Option<Self> {
-        let tree = self.tree.reopened(Arc::clone(files), Arc::clone(store));
+        let tree = self.code.attach_to(self.tree.reopened(Arc::clone(files), Arc::clone(store)));
         let hosts_of = |facts: &[&Facts]| Hosts::new(&tree, facts, &self.code, self.hosts.assume);
         let mut changed = Vec::new();
         for (host, old_id) in facts.iter().zip(old_ids) {
@@ -111,6 +115,10 @@ impl Site {
         let hosts = Arc::new(hosts_of(facts));
         let keys = Keys::new(&hierarchy);
         Some(Self::of_index(tree, self.code.clone(), hosts, hierarchy, keys))
+    }
+
+    pub(crate) fn take_compiled(&self) -> Option<HostCatalog> {
+        self.compiled.lock().unwrap_or_else(PoisonError::into_inner).take()
     }
 
     fn of_index(
@@ -129,6 +137,7 @@ impl Site {
             keys,
             verdicts,
             data: OnceLock::new(),
+            compiled: Mutex::default(),
             keys_of_variables: OnceLock::new(),
             computed_options: OnceLock::new(),
             missing_modules: OnceLock::new(),

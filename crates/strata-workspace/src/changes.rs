@@ -4,7 +4,7 @@
 //! | --- | --- |
 //! | the content of a data file | that file; the table of hosts and files stays |
 //! | a facts file | that file; only its hosts move in the table |
-//! | any other file, or one that comes or goes | that file and the Puppet code; the index is built again from the parsed files |
+//! | code, any other file, or one that comes or goes | that file; the indexes are built again from the parsed files |
 //! | a directory, a link or the Puppetfile | all files, because any path may now lead elsewhere |
 //! | the site file | everything |
 //!
@@ -171,7 +171,7 @@ impl Workspace {
         self.forget_parsed_files(reach);
         if reach.has_other_file {
             // It may be Puppet code, which the builder keeps.
-            self.version.builder = Arc::default();
+            self.forget_code(reach);
         } else if has_new_hosts {
             if reach.data_paths.is_empty() {
                 self.fleet_of_old_hosts = fleet.or(older_fleet);
@@ -231,6 +231,13 @@ impl Workspace {
             (has_same_name || reach.has_other_file) && reach.files.contains(&real(path))
         };
         self.version.store = Arc::new(self.version.store.without(has_changed));
+    }
+
+    fn forget_code(&mut self, reach: &Reach) {
+        let Version { files, builder, .. } = &self.version;
+        // A file also goes with its directory, or with the target of its link.
+        let has_changed = |path: &str| reach.files.contains(&real(path)) || !files.exists(path);
+        self.version.builder = Arc::new(builder.without(has_changed));
     }
 
     fn read_settings(&mut self, sources: &SourceMap) -> Result<(), Diagnostics> {

@@ -29,7 +29,7 @@ impl Version {
         of_host: Option<&str>,
     ) -> Result<Tree, Diagnostics> {
         let tree = layout::open(options, of_host, Arc::clone(&self.files))?;
-        Ok(tree.with_store(Arc::clone(&self.store)))
+        Ok(self.builder.share_code_with(tree.with_store(Arc::clone(&self.store))))
     }
 
     /// Adapts what was guessed from the working tree to this version.

@@ -172,6 +172,11 @@ impl Workspace {
         Ok(self.version.builder.fleet_of_one(self.quiet_tree(host)?, host.clone()))
     }
 
+    /// Like [`Self::fleet_of_one`], but [only for the host's catalog](strata_site::Builder::fleet_for_catalog).
+    pub fn fleet_for_catalog(&self, host: &Facts) -> Result<Fleet, Diagnostics> {
+        Ok(self.version.builder.fleet_for_catalog(self.quiet_tree(host)?, host.clone()))
+    }
+
     /// Returns the selected hosts with their trees. If the site has no facts, they are [samples](strata_site::samples).
     pub fn fleet(&self) -> Result<Arc<Fleet>, Diagnostics> {
         if let Some(fleet) = self.fleet.get() {

@@ -4,7 +4,7 @@ use std::slice;
 
 use super::Collector;
 use crate::functions::Effect;
-use crate::tree::{Expr, Kind};
+use crate::tree::{Expr, Kind, nodes};
 use crate::{Context, Declaration, Part, Pattern};
 
 /// Classes that share parameters each get a copy of the names. Any further name counts as a splat.
@@ -58,10 +58,10 @@ impl<'a> Collector<'a> {
     }
 
     pub(super) fn class_resource(&mut self, bodies: &[Expr<'_>]) {
-        let is_default = |body: &&Expr<'_>| body.children[0].symbol() == "default";
+        let is_default = |body: &&Expr<'_>| nodes::Body(body).title().symbol() == "default";
         let shared = bodies.iter().find(is_default).map(attribute_names).unwrap_or_default();
         for body in bodies.iter().filter(|body| !is_default(body)) {
-            self.declare_resource(&body.children[0], [&attribute_names(body), &shared]);
+            self.declare_resource(nodes::Body(body).title(), [&attribute_names(body), &shared]);
         }
     }
 
@@ -107,13 +107,13 @@ fn is_include(function: &str) -> bool {
 
 /// Recognizes `|$class| { include $class }`.
 pub(super) fn includes_its_parameter(lambda: &Expr<'_>) -> bool {
-    let ([parameter], [statement]) =
-        (&lambda.children[0].children[..], &lambda.children[1].children[..])
+    let lambda = nodes::Definition(lambda);
+    let ([parameter], [statement]) = (lambda.parameters(), lambda.body().children.as_slice())
     else {
         return false;
     };
     let Some((function, [argument])) = statement.call() else { return false };
-    let variable = match (argument.kind, &argument.children[..]) {
+    let variable = match (argument.kind, argument.children.as_slice()) {
         (Kind::Interpolated, [start, inner, end])
             if start.name().is_empty() && end.text.is_empty() =>
         {
@@ -122,7 +122,7 @@ pub(super) fn includes_its_parameter(lambda: &Expr<'_>) -> bool {
         _ => argument,
     };
     is_include(function)
-        && parameter.children[1].kind == Kind::Absent
+        && nodes::Parameter(parameter).default().kind == Kind::Absent
         && variable.is(Kind::Variable, &parameter.text)
 }
 
@@ -132,8 +132,9 @@ fn members<'a>(expr: &'a Expr<'a>) -> Option<&'a [Expr<'a>]> {
         (Kind::List | Kind::Parentheses, _) | (Kind::Unary, "*") | (Kind::Binary, "+" | "<<") => {
             Some(&expr.children)
         }
-        (Kind::Selector | Kind::Arm, _) => Some(&expr.children[1..]),
-        (Kind::Access, _) if expr.type_name() == Some("Class") => Some(&expr.children[1..]),
+        (Kind::Selector, _) => Some(nodes::Choice(expr).branches()),
+        (Kind::Arm, _) => Some(slice::from_ref(nodes::Arm(expr).result())),
+        (Kind::Access, _) if expr.type_name() == Some("Class") => Some(nodes::Access(expr).keys()),
         _ => match expr.call()? {
             (function, lists) if Effect::of(function) == Some(Effect::JoinsLists) => Some(lists),
             _ => None,
@@ -142,10 +143,11 @@ fn members<'a>(expr: &'a Expr<'a>) -> Option<&'a [Expr<'a>]> {
 }
 
 fn attribute_names<'e>(body: &'e Expr<'_>) -> Vec<Option<&'e str>> {
-    let names = body.children[1..].iter().flat_map(|attribute| match &*attribute.text {
-        "*" => hash_keys(&attribute.children[0]),
-        name => vec![Some(name)],
-    });
+    let names =
+        nodes::Body(body).attributes().iter().flat_map(|attribute| match &*attribute.text {
+            "*" => hash_keys(nodes::Attribute(attribute).value()),
+            name => vec![Some(name)],
+        });
     names.collect()
 }
 

@@ -7,7 +7,7 @@ use crate::functions::Effect;
 use crate::functions::LookupForm::{self, Classes, Fixed, Full, OfDefinedType, WithOptions};
 use crate::pattern::HOLE;
 use crate::ruby::INTERPOLATION;
-use crate::tree::{Expr, Kind};
+use crate::tree::{Expr, Kind, nodes};
 use crate::{Context, Lookup, Merge, Part, Pattern};
 
 impl Collector<'_> {
@@ -21,11 +21,11 @@ impl Collector<'_> {
             (_, [key, ..]) => vec![self.scopes.pattern(key)],
             (_, []) => return,
         };
-        let (span, first) = (self.span(&call.children[0]), self.found.lookups.len());
-        let has_block = call.children.last().is_some_and(|it| it.kind == Kind::Lambda);
+        let (span, first) = (self.span(nodes::Call(call).callee()), self.found.lookups.len());
+        let has_block = nodes::Call(call).lambda().is_some();
         // A `Deferred` call runs on the host, which has other data.
         // A token of Hiera gives an empty string for a missing key.
-        let is_direct = call.children[0].name() == function && function != INTERPOLATION;
+        let is_direct = nodes::Call(call).callee().name() == function && function != INTERPOLATION;
         let must_find =
             is_direct && !has_block && keys.len() == 1 && lacks_default(form, arguments);
         let ty =

@@ -79,7 +79,7 @@ impl<'a> Scopes<'a> {
     }
 
     fn path(&self, expr: &Expr<'_>) -> Option<String> {
-        match (expr.kind, &expr.children[..]) {
+        match (expr.kind, expr.children.as_slice()) {
             (Kind::Variable, _) => (!self.is_ambiguous(expr)).then(|| expr.name().to_owned()),
             (Kind::Access, [target, key]) => {
                 let key =

@@ -1,6 +1,6 @@
 //! A map that threads fill on demand.
 
-use std::sync::{Arc, OnceLock, PoisonError, RwLock};
+use std::sync::{Arc, PoisonError, RwLock};
 
 use hashbrown::HashMap;
 use strata_value::Key;
@@ -41,21 +41,16 @@ impl<T: Clone> Searches<T> {
 }
 
 impl<T: Clone> Cache<T> {
+    pub(crate) fn known(&self, key: Key) -> Option<T> {
+        self.0.read().unwrap_or_else(PoisonError::into_inner).get(&key).cloned()
+    }
+
     /// `make` runs without the lock, so it may use this cache. If two threads run it, the first result stays.
     pub(crate) fn get(&self, key: Key, make: impl FnOnce() -> T) -> T {
-        if let Some(known) = self.0.read().unwrap_or_else(PoisonError::into_inner).get(&key) {
-            return known.clone();
+        if let Some(known) = self.known(key) {
+            return known;
         }
         let value = make();
         self.0.write().unwrap_or_else(PoisonError::into_inner).entry(key).or_insert(value).clone()
-    }
-}
-
-/// A cache of results that are slow to make. A second thread waits for the first, so `make` must not use this cache.
-pub(crate) type Slow<T> = Cache<Arc<OnceLock<T>>>;
-
-impl<T: Clone> Slow<T> {
-    pub(crate) fn once(&self, key: Key, make: impl FnOnce() -> T) -> T {
-        self.get(key, Arc::default).get_or_init(make).clone()
     }
 }

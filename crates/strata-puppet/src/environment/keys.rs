@@ -16,8 +16,8 @@ use strata_diagnostics::{Diagnostics, SourceFile, Span};
 use strata_files::Memory;
 use strata_value::{Key, Value};
 
-use super::{Environment, Layout};
-use crate::ast::{Definition, DefinitionKind, Expr};
+use super::{Environment, Layout, Loaded};
+use crate::ast::{Definition, DefinitionKind, Expr, Manifest};
 use crate::eval::Evaluator;
 use crate::eval::outline::Outline;
 use crate::eval::stop::Outcome;
@@ -52,13 +52,17 @@ impl Signatures {
     ///
     /// `file` is the one that these signatures are from, and `module` the name of its module.
     pub fn compute_names(&mut self, file: &SourceFile, module: Option<&str>) {
+        self.compute_names_in(|| lower::manifest(file, module.map(Key::new)).map(Arc::new));
+    }
+
+    pub(crate) fn compute_names_in(&mut self, lowered: impl FnOnce() -> Loaded<Arc<Manifest>>) {
         let keys = self.lookups.iter().map(|it| (&it.key, it.span));
         let names = keys.chain(self.declarations.iter().map(|it| (&it.class, it.span)));
         let open: Vec<_> = names.filter(|it| it.0.as_literal().is_none()).map(|it| it.1).collect();
         if open.is_empty() {
             return;
         }
-        let Ok(manifest) = lower::manifest(file, module.map(Key::new)) else { return };
+        let Ok(manifest) = lowered() else { return };
         let layout = Layout { may_lack_modules: true, ..Layout::default() };
         let environment = Environment::new(layout, Arc::new(Memory::new()), Arc::default());
         let has_open = |definition: &&Arc<Definition>| {

@@ -8,6 +8,8 @@ use strata_value::Key;
 
 use super::{Environment, Loaded, Reads};
 use crate::ast::{Definition, DefinitionKind, Manifest};
+pub(crate) use crate::loading::module_of;
+use crate::loading::{file_of, namespaces};
 
 impl Environment {
     /// Whether the environment needs a module that is not installed, or may do so.
@@ -27,20 +29,18 @@ impl Environment {
         self.definitions.find(name, reads, |reads| self.search_definition(name, reads))
     }
 
-    /// `web::site::tls` is in `site/tls.pp` of the module's `manifests`, or else in `site.pp` or `init.pp`.
     fn search_definition(&self, name: Key, reads: &mut Reads) -> Loaded<Option<Arc<Definition>>> {
         if let Some(definition) = self.main()?.definitions.get(&name) {
             return Ok(Some(Arc::clone(definition)));
         }
-        let mut namespace = name.as_str().unwrap_or_default();
-        let module = module_of(namespace);
-        if !namespace.split("::").all(is_segment) {
+        let text = name.as_str().unwrap_or_default();
+        let module = module_of(text);
+        if !text.split("::").all(is_segment) {
             return Ok(None);
         }
         let Some(directory) = self.module(module, reads) else { return Ok(None) };
-        loop {
-            let below = namespace.split_once("::").map_or("init", |(_, rest)| rest);
-            let path = manifest_path(&directory, "manifests", below);
+        for namespace in namespaces(text) {
+            let path = manifest_path(&directory, "manifests", namespace);
             if let Some(manifest) = self.manifest(&path, Some(Key::new(module)), reads)? {
                 check_placement(&manifest, namespace)?;
                 let is_wanted =
@@ -50,9 +50,8 @@ impl Environment {
                     return Ok(Some(Arc::clone(definition)));
                 }
             }
-            let Some((outer, _)) = namespace.rsplit_once("::") else { return Ok(None) };
-            namespace = outer;
         }
+        Ok(None)
     }
 
     /// Finds a function that is written in Puppet.
@@ -89,12 +88,12 @@ impl Environment {
         }
         let own = path::join(&self.layout.directory, kind);
         let own = format!("{own}/{}.pp", name.replace("::", "/"));
-        let (module, rest) = match name.split_once("::") {
+        let module = match name.split_once("::") {
             Some(("environment", _)) | None => return self.manifest(&own, None, reads),
-            Some(parts) => parts,
+            Some((module, _)) => module,
         };
         let Some(directory) = self.module(module, reads) else { return Ok(None) };
-        let path = manifest_path(&directory, kind, rest);
+        let path = manifest_path(&directory, kind, name);
         self.manifest(&path, Some(Key::new(module)), reads)
     }
 
@@ -151,13 +150,8 @@ impl Environment {
 
 /// Returns the file of `a::b` in the directory `kind` of a module. A module's own repository is `.`.
 fn manifest_path(module: &str, kind: &str, name: &str) -> String {
-    let below = format!("{kind}/{}.pp", name.replace("::", "/"));
+    let below = file_of(kind, name);
     if module == "." { below } else { format!("{module}/{below}") }
-}
-
-/// Returns the first segment of a name or of a path.
-pub(crate) fn module_of(name: &str) -> &str {
-    name.split([':', '/']).next().unwrap_or(name)
 }
 
 fn is_segment(name: &str) -> bool {
@@ -172,8 +166,8 @@ fn check_placement(manifest: &Manifest, namespace: &str) -> Loaded<()> {
         return Err(error(message, statement.span).hint("move this into a class").into());
     }
     for definition in &manifest.definitions {
-        let rest = definition.name.as_str().and_then(|name| name.strip_prefix(namespace));
-        if !rest.is_some_and(|rest| rest.is_empty() || rest.starts_with("::")) {
+        let name = definition.name.as_str().unwrap_or_default();
+        if namespaces(name).all(|outer| outer != namespace) {
             let message =
                 format!("`{}` cannot be defined in the file of `{namespace}`", definition.name);
             return Err(error(message, definition.span).hint("rename it, or move it").into());

@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, OnceLock};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
-use strata_files::{Files, path};
+use strata_files::{FileError, Files, path};
 use strata_puppet_types::code::Reader;
 use strata_value::Key;
 
@@ -25,9 +25,9 @@ use crate::functions::erb::ErbFile;
 use crate::functions::mentions::Mentions;
 use crate::functions::ruby::RubyFunction;
 use crate::limits::MAX_FILE_BYTES;
-use crate::{Catalog, Host, lower};
+use crate::{Catalog, Host, ParsedFile, ParsedFiles, lower};
 use ahead::Ahead;
-use cache::{Cache, Searches, Slow};
+use cache::{Cache, Searches};
 pub(crate) use main_manifest::MainManifest;
 use questions::{Assigned, Selection};
 pub use questions::{Body, Declared, GlobalVariable};
@@ -63,27 +63,14 @@ impl Layout {
     }
 }
 
-/// Adds a file of code to a source map. One with a literal secret is never quoted, since any excerpt could show it.
-pub fn add_source(sources: &SourceMap, name: &str, text: &str) -> Arc<SourceFile> {
-    const NAME: &str = "Sensitive";
-    let is_literal = |after: &str| {
-        let argument = after.trim_start_matches(".new").strip_prefix('(');
-        argument.is_some_and(|argument| argument.trim_start().starts_with(['\'', '"']))
-    };
-    if memchr::memmem::find_iter(text.as_bytes(), NAME)
-        .any(|at| is_literal(&text[at + NAME.len()..]))
-    {
-        sources.add_private(name, text.into())
-    } else {
-        sources.add(name, text.into())
-    }
-}
-
-/// The code of one environment. Each file is read and parsed once.
+/// The code of one environment: an index by name over [`ParsedFiles`].
 pub struct Environment {
     pub(crate) layout: Layout,
     pub(crate) files: Arc<dyn Files>,
     pub(crate) sources: Arc<SourceMap>,
+    parsed: Arc<ParsedFiles>,
+    /// Its address tells the types of this environment from those of others.
+    token: Arc<()>,
     pub(crate) reader: Reader,
     main: OnceLock<Loaded<MainManifest>>,
     /// The directories of all modules, also of those that an earlier one hides.
@@ -96,8 +83,7 @@ pub struct Environment {
     module_paths: Searches<Option<Arc<str>>>,
     /// The file that some module has at a path below its directory.
     plugins: Searches<Option<String>>,
-    texts: Cache<Loaded<Option<Arc<SourceFile>>>>,
-    manifests: Slow<Loaded<Option<Arc<Manifest>>>>,
+    texts: Cache<Loaded<Option<Arc<ParsedFile>>>>,
     templates: Cache<Loaded<Arc<Callable>>>,
     pub(crate) mentions: Cache<Arc<Mentions>>,
     pub(crate) ruby_functions: Searches<Loaded<Option<Arc<RubyFunction>>>>,
@@ -126,10 +112,21 @@ pub(crate) type Reads = hashbrown::HashSet<Key>;
 impl Environment {
     /// Reads nothing yet. The files of code are added to `sources`.
     pub fn new(layout: Layout, files: Arc<dyn Files>, sources: Arc<SourceMap>) -> Self {
+        Self::with_parsed_files(layout, files, Arc::new(ParsedFiles::new(sources)))
+    }
+
+    /// Like [`Self::new`], and shares the parsed files with other readers of `files`.
+    pub fn with_parsed_files(
+        layout: Layout,
+        files: Arc<dyn Files>,
+        parsed: Arc<ParsedFiles>,
+    ) -> Self {
         Self {
             layout,
             files,
-            sources,
+            sources: Arc::clone(parsed.sources()),
+            parsed,
+            token: Arc::default(),
             reader: Reader::default(),
             main: OnceLock::new(),
             module_directories: OnceLock::new(),
@@ -139,7 +136,6 @@ impl Environment {
             module_paths: Cache::default(),
             plugins: Cache::default(),
             texts: Cache::default(),
-            manifests: Cache::default(),
             templates: Cache::default(),
             mentions: Cache::default(),
             ruby_functions: Cache::default(),
@@ -173,20 +169,27 @@ impl Environment {
 
     /// Returns a text file, or `None` if it does not exist.
     pub(crate) fn text(&self, path: &str, reads: &mut Reads) -> Loaded<Option<Arc<SourceFile>>> {
+        Ok(self.text_file(path, reads)?.map(|file| Arc::clone(file.source())))
+    }
+
+    /// Returns a file in any encoding, or `None` if it does not exist.
+    pub(crate) fn file(&self, path: &str) -> Result<Option<Arc<ParsedFile>>, FileError> {
+        self.parsed.read(&*self.files, path, MAX_FILE_BYTES)
+    }
+
+    fn text_file(&self, path: &str, reads: &mut Reads) -> Loaded<Option<Arc<ParsedFile>>> {
         let key = Key::new(path);
         reads.insert(key);
-        self.texts.get(key, || {
-            let contents = self.files.read(path, MAX_FILE_BYTES).map_err(|error| Diagnostic {
-                hint: error.hint,
-                ..Diagnostic::error("io", error.message)
-            })?;
-            let Some(contents) = contents else { return Ok(None) };
-            let name = self.files.display(path);
-            let text = String::from_utf8(contents.into_vec()).map_err(|_| {
-                Diagnostic::error("io", format!("`{name}` is not valid UTF-8"))
-                    .hint("save it as UTF-8")
-            })?;
-            Ok(Some(add_source(&self.sources, &name, &text)))
+        self.texts.get(key, || match self.file(path) {
+            Ok(Some(file)) if !file.is_utf8() => {
+                let message = format!("`{}` is not valid UTF-8", self.files.display(path));
+                Err(Diagnostic::error("io", message).hint("save it as UTF-8").into())
+            }
+            Ok(file) => Ok(file),
+            Err(error) => {
+                Err(Diagnostic { hint: error.hint, ..Diagnostic::error("io", error.message) }
+                    .into())
+            }
         })
     }
 
@@ -196,8 +199,7 @@ impl Environment {
         module: Option<Key>,
         reads: &mut Reads,
     ) -> Loaded<Option<Arc<Manifest>>> {
-        let Some(file) = self.text(path, reads)? else { return Ok(None) };
-        self.manifests.once(Key::new(path), || Ok(Some(Arc::new(lower::manifest(&file, module)?))))
+        self.text_file(path, reads)?.map(|file| file.manifest(module)).transpose()
     }
 
     /// Parses an EPP template. `name` tells it from all others.
@@ -206,7 +208,14 @@ impl Environment {
         name: Key,
         file: impl FnOnce() -> Arc<SourceFile>,
     ) -> Loaded<Arc<Callable>> {
-        self.templates.get(name, || Ok(Arc::new(lower::template(&file())?)))
+        self.templates.get(name, || {
+            let source = file();
+            match self.texts.known(Key::new(source.name())) {
+                Some(Ok(Some(file))) if Arc::ptr_eq(file.source(), &source) => file.template(),
+                // An inline template has no file.
+                _ => lower::template(&source).map(Arc::new),
+            }
+        })
     }
 
     /// Returns the directory of a module.

@@ -37,6 +37,8 @@ pub(crate) struct TypeInfo {
     pub error: Option<Box<Diagnostic>>,
     pub reads: Reads,
     identity: OnceLock<Value>,
+    /// The token of the environment that has resolved the names.
+    environment: Arc<()>,
 }
 
 struct Resolver<'e> {
@@ -67,6 +69,7 @@ impl Environment {
                 error: None,
                 reads: Reads::new(),
                 identity: OnceLock::new(),
+                environment: Arc::clone(&self.token),
             };
             let is_name = matches!(written, Type::Unknown(_));
             let mut resolver =
@@ -117,6 +120,11 @@ impl Resolver<'_> {
 }
 
 impl TypeInfo {
+    /// Whether the type means the same in an environment. Another one may have other aliases.
+    pub(crate) fn holds_in(&self, environment: &Environment) -> bool {
+        !self.has_names || Arc::ptr_eq(&self.environment, &environment.token)
+    }
+
     /// A value that changes with any alias in the type.
     pub(crate) fn identity(&self) -> &Value {
         self.identity.get_or_init(|| Mentions::identity_of(&self.ty.to_string()))

@@ -1,5 +1,6 @@
 //! `value[key]`: elements, substrings, parameters of types, references and attributes.
 
+use std::borrow::Cow;
 use std::ops::Range;
 
 use strata_diagnostics::Span;
@@ -25,14 +26,14 @@ impl Evaluator<'_> {
             && ty.takes_title
             && let View::Type(name) = view(&ty.value)
         {
-            let is_literal = matches!(title.kind, Form::Literal(_));
+            let is_constant = matches!((&ty, &title.kind), (Cow::Borrowed(_), Form::Literal(_)));
             let title = self.eval(title)?;
             let Some(text) = value::text_of(&title).filter(|_| name != "Resource") else {
                 return self.references(name, &[title], span);
             };
             let make = || reference::new(reference::of_type(name, text), secrecy(title.marks()));
             let reference =
-                if is_literal { written.reference.get_or_init(make).clone() } else { make() };
+                if is_constant { written.reference.get_or_init(make).clone() } else { make() };
             return Ok(self.provenance.computed(reference, span, [title.origin()]));
         }
         let target = self.eval(target)?;

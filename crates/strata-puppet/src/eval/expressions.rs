@@ -328,7 +328,7 @@ impl Evaluator<'_> {
         expr: &'t Expr,
     ) -> Outcome<Option<Cow<'t, Arc<TypeInfo>>>> {
         if let Form::Type(written) = &expr.kind {
-            return Ok(Some(Cow::Borrowed(self.written_type(written, expr.span)?)));
+            return Ok(Some(self.written_type(written, expr.span)?));
         }
         match view(&self.eval(expr)?) {
             View::Type(text) => Ok(Some(Cow::Owned(self.type_named(text, expr.span)?))),
@@ -336,15 +336,19 @@ impl Evaluator<'_> {
         }
     }
 
+    /// The result is borrowed if what the file has cached holds in this environment.
     #[inline]
     pub(super) fn written_type<'t>(
         &mut self,
         written: &'t WrittenType,
         span: Span,
-    ) -> Outcome<&'t Arc<TypeInfo>> {
+    ) -> Outcome<Cow<'t, Arc<TypeInfo>>> {
         let ty = written.resolved.get_or_init(|| self.environment.type_info(&written.text));
+        if !ty.holds_in(self.environment) {
+            return self.type_named(&written.text, span).map(Cow::Owned);
+        }
         self.check_type(ty, span)?;
-        Ok(ty)
+        Ok(Cow::Borrowed(ty))
     }
 
     /// Resolves the text of a type that is a value.

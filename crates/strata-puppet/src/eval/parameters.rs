@@ -3,6 +3,7 @@
 //! A value in the declaration wins. For a class, Hiera comes next. The defaults are last, from left to
 //! right, and each can use the parameters that have a value by then.
 
+use std::borrow::Cow;
 use std::sync::LazyLock;
 
 use smallvec::SmallVec;
@@ -99,7 +100,7 @@ impl Evaluator<'_> {
     ) -> Outcome<()> {
         let constant = match &parameter.ty {
             Some(Expr { kind: Form::Type(written), span }) if is_literal => {
-                Some(self.written_type(written, *span)?)
+                Some(self.written_type(written, *span)?).filter(|ty| matches!(ty, Cow::Borrowed(_)))
             }
             _ => None,
         };

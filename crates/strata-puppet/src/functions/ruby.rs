@@ -16,7 +16,6 @@ use crate::environment::{Environment, Loaded, Reads};
 use crate::eval::Evaluator;
 use crate::eval::scopes::{ScopeId, TOP};
 use crate::eval::stop::{Exit, Outcome};
-use crate::limits::MAX_FILE_BYTES;
 use crate::{Language, Question, opaque, value};
 
 pub(crate) struct RubyFunction {
@@ -127,13 +126,9 @@ impl Environment {
         let pattern = format!("{}lib/**/*.rb", escape_glob(home));
         reads.insert(Key::new(&pattern));
         let texts = |pattern: &str| -> Vec<String> {
-            let read = |path: &String| self.files.read(path, MAX_FILE_BYTES).ok().flatten();
+            let read = |path: &String| self.file(path).ok().flatten();
             let paths = self.files.glob(pattern).unwrap_or_default();
-            paths
-                .iter()
-                .filter_map(read)
-                .map(|it| String::from_utf8_lossy(&it).into_owned())
-                .collect()
+            paths.iter().filter_map(read).map(|it| it.text().to_owned()).collect()
         };
         let library = self.identities.get(Key::new(home), || {
             let all = value::array(texts(&pattern).into_iter().map(Value::string));

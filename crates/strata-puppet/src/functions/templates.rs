@@ -15,7 +15,6 @@ use super::{Builtin, Call, MANY, builtin};
 use crate::ast::Callable;
 use crate::eval::Evaluator;
 use crate::eval::stop::{Outcome, Stop};
-use crate::limits::MAX_FILE_BYTES;
 use crate::value::text::{Text, shown};
 use crate::value::{View, flattened, secrecy, text_of, view};
 use crate::{Language, SECRET, opaque};
@@ -87,11 +86,11 @@ impl Evaluator<'_> {
             Err(error) => error,
         };
         // If the file can be read, the error was about its encoding.
-        let Ok(Some(bytes)) = environment.files.read(&path, MAX_FILE_BYTES) else {
+        let Ok(Some(file)) = environment.file(&path) else {
             return Err(error.into());
         };
         let name = environment.files.display(&path);
-        Ok(Source::NotUtf8(RawFile { name, bytes: bytes.into_vec() }))
+        Ok(Source::NotUtf8(RawFile { name, bytes: file.bytes().to_vec() }))
     }
 }
 

@@ -8,7 +8,7 @@ use strata_value::Key;
 use super::Lowering;
 use crate::NodeMatch;
 use crate::ast::{Callable, Definition, DefinitionKind, Parameter};
-use crate::tree::{Expr as Node, Kind};
+use crate::tree::{Expr as Node, Kind, nodes};
 
 /// How many variables a scope has room for besides its parameters.
 const USUAL_VARIABLES: usize = 16;
@@ -16,20 +16,19 @@ const USUAL_VARIABLES: usize = 16;
 impl Lowering<'_> {
     /// Returns whether the node is a definition.
     pub(super) fn add_definition(&mut self, node: &Node<'_>) -> bool {
-        let third = node.children.get(2);
         let lower_case = |node: &Node<'_>| Key::new(&node.name().to_ascii_lowercase());
         let (kind, mut code) = match node.kind {
-            Kind::Class => (DefinitionKind::Class, self.callable(node, None)),
-            Kind::Define => (DefinitionKind::Define, self.callable(node, None)),
-            Kind::Function => (DefinitionKind::Function, self.callable(node, third)),
+            Kind::Class => (DefinitionKind::Class, self.callable(node)),
+            Kind::Define => (DefinitionKind::Define, self.callable(node)),
+            Kind::Function => (DefinitionKind::Function, self.callable(node)),
             Kind::Node => {
-                let matches = node.children[0].children.iter().map(node_match).collect();
-                let body = self.expr(&node.children[1]);
+                let matches = nodes::Node(node).names().iter().map(node_match).collect();
+                let body = self.expr(nodes::Definition(node).body());
                 (DefinitionKind::Node(matches), Callable { parameters: None, body, returns: None })
             }
             Kind::Alias => {
-                let name = node.children[0].name().to_owned();
-                self.manifest.aliases.push((name, self.source(&node.children[1]).to_owned()));
+                let name = nodes::Alias(node).name().name().to_owned();
+                self.manifest.aliases.push((name, self.source(nodes::Alias(node).ty()).to_owned()));
                 return true;
             }
             _ => return false,
@@ -37,7 +36,7 @@ impl Lowering<'_> {
         if kind != DefinitionKind::Function {
             super::discard(&mut code.body);
         }
-        let parent = if kind == DefinitionKind::Class { third.map(lower_case) } else { None };
+        let parent = nodes::Definition(node).parent().map(lower_case);
         let name = lower_case(node);
         let span = self.span(node);
         let mut positions = HashMap::with_capacity(code.parameters().len() + USUAL_VARIABLES);
@@ -57,22 +56,22 @@ impl Lowering<'_> {
     }
 
     /// The node has parameters and a block.
-    pub(super) fn callable(&mut self, node: &Node<'_>, returns: Option<&Node<'_>>) -> Callable {
-        let written = &node.children[0];
+    pub(super) fn callable(&mut self, node: &Node<'_>) -> Callable {
+        let written = nodes::Definition(node).parameter_list();
         let mut parameters = Vec::with_capacity(written.children.len());
         for parameter in &written.children {
             parameters.push(Parameter {
                 name: Key::new(&parameter.text),
-                ty: self.optional(&parameter.children[0]),
-                default: self.optional(&parameter.children[1]),
+                ty: self.optional(nodes::Parameter(parameter).ty()),
+                default: self.optional(nodes::Parameter(parameter).default()),
                 is_rest: parameter.kind == Kind::Rest,
                 default_fits: OnceLock::new(),
             });
         }
         Callable {
             parameters: if written.kind == Kind::Absent { None } else { Some(parameters) },
-            body: self.expr(&node.children[1]),
-            returns: returns.map(|ty| self.expr(ty)),
+            body: self.expr(nodes::Definition(node).body()),
+            returns: nodes::Definition(node).return_type().map(|ty| self.expr(ty)),
         }
     }
 }

@@ -14,7 +14,7 @@ use crate::ast::{
     Setting, Variable, WrittenType,
 };
 use crate::functions::Effect;
-use crate::tree::{Expr as Node, Kind};
+use crate::tree::{Expr as Node, Kind, nodes};
 use crate::{Language, parser, validate, value};
 use constants::string;
 
@@ -23,16 +23,23 @@ pub(crate) fn manifest(
     file: &SourceFile,
     module: Option<Key>,
 ) -> Result<Manifest, Box<Diagnostic>> {
-    let root = parse(file, Language::Manifest)?;
+    Ok(manifest_of_tree(file, &parse(file, Language::Manifest)?, module))
+}
+
+pub(crate) fn manifest_of_tree(
+    file: &SourceFile,
+    root: &Node<'_>,
+    module: Option<Key>,
+) -> Manifest {
     let mut lowering = Lowering { file, module, manifest: Manifest::default() };
     let statements = lowering.statements(&root.children);
-    Ok(Manifest { statements, ..lowering.manifest })
+    Manifest { statements, ..lowering.manifest }
 }
 
 /// Reads an EPP template.
 pub(crate) fn template(file: &SourceFile) -> Result<Callable, Box<Diagnostic>> {
     let root = parse(file, Language::Epp)?;
-    Ok(Lowering { file, module: None, manifest: Manifest::default() }.callable(&root, None))
+    Ok(Lowering { file, module: None, manifest: Manifest::default() }.callable(&root))
 }
 
 fn parse(file: &SourceFile, language: Language) -> Result<Node<'_>, Box<Diagnostic>> {
@@ -75,8 +82,8 @@ impl Lowering<'_> {
         nodes.iter().map(|node| self.expr(node)).collect()
     }
 
-    fn first(&mut self, node: &Node<'_>) -> Expr {
-        self.expr(&node.children[0])
+    fn operand(&mut self, node: &Node<'_>) -> Expr {
+        self.expr(nodes::Unary(node).operand())
     }
 
     fn optional(&mut self, node: &Node<'_>) -> Option<Expr> {
@@ -106,17 +113,18 @@ impl Lowering<'_> {
                 let pairs = node.pairs().map(|(key, it)| (self.expr(key), self.expr(it)));
                 constants::hash(pairs.collect(), span)
             }
-            Kind::Parentheses => return self.expr(&node.children[0]),
+            Kind::Parentheses => return self.operand(node),
             Kind::Type => written_type(node.name()),
             Kind::Access => self.access(node),
-            Kind::Unary if text == "!" => Form::Not(self.first(node).into()),
-            Kind::Unary if text == "-" => Form::Negate(self.first(node).into()),
-            Kind::Unary => Form::Splat(self.first(node).into()),
+            Kind::Unary if text == "!" => Form::Not(self.operand(node).into()),
+            Kind::Unary if text == "-" => Form::Negate(self.operand(node).into()),
+            Kind::Unary => Form::Splat(self.operand(node).into()),
             Kind::Binary if text == "and" => Form::And(self.all(&node.children)),
             Kind::Binary if text == "or" => Form::Or(self.all(&node.children)),
             Kind::Binary => Form::Binary(operator(text), self.all(&node.children)),
             Kind::Assignment => {
-                Form::Assign(Box::new([self.expr(&node.children[0]), self.expr(&node.children[1])]))
+                let node = nodes::Assignment(node);
+                Form::Assign(Box::new([self.expr(node.target()), self.expr(node.value())]))
             }
             Kind::Call => self.call(node),
             Kind::Block => Form::Block(self.statements(&node.children)),
@@ -126,19 +134,19 @@ impl Lowering<'_> {
             Kind::TemplateText => {
                 Form::Render(Box::new(Expr { span, kind: literal(Value::string(text)) }))
             }
-            Kind::Render => Form::Render(self.first(node).into()),
+            Kind::Render => Form::Render(self.operand(node).into()),
             Kind::Resource => self.declaration(node),
-            Kind::Defaults => {
-                Form::Defaults(self.first(node).into(), self.settings(&node.children[1..]))
-            }
-            Kind::Override => {
-                Form::Override(self.first(node).into(), self.settings(&node.children[1..]))
+            Kind::Defaults | Kind::Override => {
+                let form =
+                    if node.kind == Kind::Defaults { Form::Defaults } else { Form::Override };
+                let node = nodes::Override(node);
+                form(self.expr(node.target()).into(), self.settings(node.attributes()))
             }
             Kind::Collector => Form::Collector(Box::new(Collector {
-                ty: node.children[0].name().into(),
+                ty: nodes::Collector(node).ty().name().into(),
                 is_exported: text == "<<|",
-                query: self.optional(&node.children[1]),
-                settings: self.settings(&node.children[2..]),
+                query: self.optional(nodes::Collector(node).query()),
+                settings: self.settings(nodes::Collector(node).attributes()),
             })),
             Kind::Relationship => {
                 let arrow = |sign: &[u8]| Arrow {
@@ -157,7 +165,7 @@ impl Lowering<'_> {
     }
 
     fn access(&mut self, node: &Node<'_>) -> Form {
-        let (target, keys) = (&node.children[0], &node.children[1..]);
+        let (target, keys) = (nodes::Access(node).target(), nodes::Access(node).keys());
         if target.kind == Kind::Type && is_data_type(target.name()) && keys.iter().all(is_constant)
         {
             return written_type(self.source(node));
@@ -173,15 +181,11 @@ impl Lowering<'_> {
     }
 
     fn call(&mut self, node: &Node<'_>) -> Form {
-        let callee = &node.children[0];
-        let lambda = node.children.last().filter(|last| last.kind == Kind::Lambda);
-        let end = node.children.len() - usize::from(lambda.is_some());
-        // `Integer('1')` is `new(Integer, '1')`.
-        let (name, start) = if callee.kind == Kind::Name { (callee.name(), 1) } else { ("new", 0) };
-        let mut arguments = self.all(&node.children[start..end]);
+        let (name, written) = nodes::Call(node).resolved();
+        let mut arguments = self.all(written);
         // `$facts.dig('os', …)` and `$facts.get('os.family')` read only that fact.
         if let Some(effect @ (Effect::Digs | Effect::DigsDotted)) = Effect::of(name)
-            && let Some(key) = node.children[start..end].get(1).and_then(|it| it.string())
+            && let Some(key) = written.get(1).and_then(|it| it.string())
             && let Some(variable) = path_start(&mut arguments[0], 0)
         {
             let first = if effect == Effect::DigsDotted {
@@ -198,13 +202,13 @@ impl Lowering<'_> {
         Form::Call(Box::new(Call {
             name: Key::new(name),
             arguments,
-            block: lambda.map(|lambda| self.callable(lambda, lambda.children.get(2)).into()),
+            block: nodes::Call(node).lambda().map(|lambda| self.callable(lambda).into()),
         }))
     }
 
     fn conditional(&mut self, node: &Node<'_>) -> Form {
         let mut parts = self.all(&node.children);
-        if self.source(node).starts_with("unless") {
+        if self.source(node).starts_with("unless") && !parts.is_empty() {
             let test = parts.remove(0);
             parts.insert(0, Expr { span: test.span, kind: Form::Not(Box::new(test)) });
         }
@@ -213,23 +217,22 @@ impl Lowering<'_> {
 
     fn choice(&mut self, node: &Node<'_>) -> Choice {
         let mut arms = Vec::new();
-        for arm in &node.children[1..] {
-            let mut options = self.all(&arm.children);
-            arms.extend(options.pop().map(|result| Arm { options, result }));
+        for arm in nodes::Choice(node).branches().iter().map(nodes::Arm) {
+            arms.push(Arm { options: self.all(arm.options()), result: self.expr(arm.result()) });
         }
-        Choice { subject: self.first(node), arms }
+        Choice { subject: self.expr(nodes::Choice(node).subject()), arms }
     }
 
     fn declaration(&mut self, node: &Node<'_>) -> Form {
         let mut bodies = Vec::new();
-        for body in &node.children[1..] {
-            bodies.push((self.expr(&body.children[0]), self.settings(&body.children[1..])));
+        let resource = nodes::Resource(node);
+        for body in resource.bodies().iter().map(nodes::Body) {
+            bodies.push((self.expr(body.title()), self.settings(body.attributes())));
         }
-        let type_name =
-            node.children[0].string().filter(|name| !name.eq_ignore_ascii_case("class"));
+        let type_name = resource.ty().string().filter(|name| !name.eq_ignore_ascii_case("class"));
         Form::Resource(Box::new(Declaration {
             type_name: type_name.map(Key::new),
-            ty: self.expr(&node.children[0]),
+            ty: self.expr(resource.ty()),
             is_virtual: !node.text.is_empty(),
             is_exported: node.text == "@@",
             is_discarded: false,
@@ -241,7 +244,7 @@ impl Lowering<'_> {
         let setting = |node: &Node<'_>| Setting {
             name: if node.text == "*" { None } else { Some(Key::new(&node.text)) },
             is_append: node.kind == Kind::Append,
-            value: self.expr(&node.children[0]),
+            value: self.expr(nodes::Attribute(node).value()),
             span: self.span(node),
         };
         nodes.iter().map(setting).collect()

@@ -52,7 +52,7 @@ impl<'a> Parser<'a> {
         let returns = self.return_type()?;
         let mut children = vec![parameters, self.block()?];
         children.extend(returns);
-        Ok(self.node(Kind::Lambda, children[0].range.start, children))
+        Ok(self.node_of(Kind::Lambda, children))
     }
 
     fn return_type(&mut self) -> Result<Option<Expr<'a>>> {
@@ -114,7 +114,7 @@ impl<'a> Parser<'a> {
         while self.eat(",") && !self.at("{") && !self.at("inherits") {
             names.push(self.host_name()?);
         }
-        let names = self.node(Kind::List, names[0].range.start, names);
+        let names = self.node_of(Kind::List, names);
         let parent = self.eat("inherits").then(|| self.host_name()).transpose()?;
         let mut children = vec![names, self.block()?];
         children.extend(parent);

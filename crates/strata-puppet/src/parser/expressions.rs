@@ -120,7 +120,7 @@ impl<'a> Parser<'a> {
             let kind = std::mem::replace(&mut text.kind, Kind::String);
             parts.push(text);
             if kind == Kind::StringEnd {
-                return Ok(self.node(Kind::Interpolated, parts[0].range.start, parts));
+                return Ok(self.node_of(Kind::Interpolated, parts));
             }
         }
     }
@@ -139,7 +139,7 @@ impl<'a> Parser<'a> {
             return Err(Error::new(key.range.clone(), "expected an expression, found a statement"));
         }
         children.insert(0, target);
-        Ok(self.node(Kind::Access, children[0].range.start, children))
+        Ok(self.node_of(Kind::Access, children))
     }
 
     fn method(&mut self, receiver: Expr<'a>) -> Parsed<'a> {

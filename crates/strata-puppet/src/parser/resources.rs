@@ -44,7 +44,7 @@ impl<'a> Parser<'a> {
             children.push(self.body()?);
         }
         self.close("}", opening)?;
-        Ok(self.node(Kind::Resource, children[0].range.start, children))
+        Ok(self.node_of(Kind::Resource, children))
     }
 
     fn body(&mut self) -> Parsed<'a> {
@@ -53,27 +53,29 @@ impl<'a> Parser<'a> {
             return Err(self.expected("`:` after the resource title"));
         }
         let children = self.attributes(vec![title])?;
-        Ok(self.node(Kind::Body, children[0].range.start, children))
+        Ok(self.node_of(Kind::Body, children))
     }
 
     fn without_title(&mut self, head: Expr<'a>, opening: usize) -> Parsed<'a> {
+        let head_kind = head.kind;
+        let is_call = is_statement_function(&head);
         let mut children = self.attributes(vec![head])?;
         self.close("}", opening)?;
-        let kind = match children[0].kind {
+        let kind = match head_kind {
             Kind::Type => Kind::Defaults,
             Kind::Access => Kind::Override,
             // Puppet reads `name { a => 1 }` as a name followed by a hash.
             Kind::Name if children.iter().all(|child| child.kind != Kind::Append) => {
                 let pairs = children.drain(1..).map(attribute_to_pair).collect();
                 children.push(self.node(Kind::Hash, opening, pairs));
-                if is_statement_function(&children[0]) { Kind::Call } else { Kind::Block }
+                if is_call { Kind::Call } else { Kind::Block }
             }
             _ => {
                 return Err(Error::new(opening..opening + 1, "unexpected `{`")
                     .hint("a resource looks like `type { 'title': name => value }`"));
             }
         };
-        Ok(self.node(kind, children[0].range.start, children))
+        Ok(self.node_of(kind, children))
     }
 
     pub(super) fn collector(&mut self, head: Expr<'a>, closing: &str) -> Parsed<'a> {

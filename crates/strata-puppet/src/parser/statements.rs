@@ -81,7 +81,7 @@ impl<'a> Parser<'a> {
             }
             self.expect(":")?;
             arm.push(self.block()?);
-            children.push(self.node(Kind::Arm, arm[0].range.start, arm));
+            children.push(self.node_of(Kind::Arm, arm));
         }
         Ok(self.node(Kind::Case, start, children))
     }
@@ -94,7 +94,7 @@ impl<'a> Parser<'a> {
             _ => vec![self.selector_arm()?],
         };
         children.insert(0, subject);
-        Ok(self.node(Kind::Selector, children[0].range.start, children))
+        Ok(self.node_of(Kind::Selector, children))
     }
 
     fn selector_arm(&mut self) -> Parsed<'a> {

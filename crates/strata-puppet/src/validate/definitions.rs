@@ -4,7 +4,7 @@ use hashbrown::HashSet;
 
 use super::{Validator, is_class_name, is_digits, is_idle, is_local_name};
 use crate::lexer::is_word;
-use crate::tree::{Expr, Kind};
+use crate::tree::{Expr, Kind, nodes};
 
 const RESERVED_NAMES: &str = "any array boolean collection enum float hash init integer numeric \
     object optional pattern regexp runtime scalar semver semverrange sensitive string struct \
@@ -16,7 +16,7 @@ impl Validator<'_> {
             self.refuse(expr, issue);
         }
         match expr.kind {
-            Kind::Alias => self.alias(&expr.children[0], &expr.children[1]),
+            Kind::Alias => self.alias(nodes::Alias(expr).name(), nodes::Alias(expr).ty()),
             Kind::TypeWithBody => self.refuse(expr, "UNSUPPORTED_EXPRESSION"),
             Kind::Node => self.node(expr),
             _ => {
@@ -28,7 +28,7 @@ impl Validator<'_> {
             }
         }
         if matches!(expr.kind, Kind::Class | Kind::Define | Kind::Node)
-            && let Some(last) = expr.children[1].children.last()
+            && let Some(last) = nodes::Definition(expr).body().children.last()
         {
             self.refuse_if(is_idle(last) && !self.lacks_title(last), last, "IDEM_NOT_ALLOWED_LAST");
         }
@@ -37,7 +37,7 @@ impl Validator<'_> {
     fn placement_issue(&self, expr: &Expr<'_>) -> Option<&'static str> {
         let [.., outer, parent] = self.ancestors[..] else { return None };
         let may_nest = match expr.kind {
-            Kind::Alias => expr.children[0].kind == Kind::Access,
+            Kind::Alias => nodes::Alias(expr).name().kind == Kind::Access,
             kind => matches!(kind, Kind::Class | Kind::Define | Kind::Node),
         };
         // Puppet makes no block of a branch with one statement.
@@ -60,7 +60,7 @@ impl Validator<'_> {
             self.refuse_if(ty.kind == Kind::List, ty, "ILLEGAL_EXPRESSION");
         } else if name.type_name() != Some("Runtime") {
             self.refuse(name, "UNSUPPORTED_EXPRESSION");
-        } else if matches!(&name.children[..], [_, _, pattern] if is_substitution(pattern)) {
+        } else if matches!(nodes::Access(name).keys(), [_, pattern] if is_substitution(pattern)) {
             self.refuse_if(!is_substitution(ty), ty, "ILLEGAL_REGEXP_TYPE_MAPPING");
         } else {
             self.refuse_if(ty.type_name().is_none(), ty, "ILLEGAL_SINGLE_TYPE_MAPPING");
@@ -68,8 +68,12 @@ impl Validator<'_> {
     }
 
     fn node(&mut self, node: &Expr<'_>) {
-        self.refuse_if(node.children.len() > 2, node, "ILLEGAL_NODE_INHERITANCE");
-        for name in &node.children[0].children {
+        self.refuse_if(
+            nodes::Definition(node).parent().is_some(),
+            node,
+            "ILLEGAL_NODE_INHERITANCE",
+        );
+        for name in nodes::Node(node).names() {
             let mut bytes = name.string().unwrap_or_default().bytes();
             let valid = bytes.all(|byte| is_word(byte) || matches!(byte, b'-' | b'.'));
             self.refuse_if(!valid, name, "ILLEGAL_HOSTNAME_CHARS");
@@ -78,7 +82,7 @@ impl Validator<'_> {
     }
 
     pub(super) fn parameters(&mut self, owner: &Expr<'_>) {
-        let parameters = &owner.children[0].children;
+        let parameters = nodes::Definition(owner).parameters();
         let mut seen = HashSet::with_capacity(parameters.len());
         for (index, parameter) in parameters.iter().enumerate() {
             let (name, is_rest) = (&*parameter.text, parameter.kind == Kind::Rest);

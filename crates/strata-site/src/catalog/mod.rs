@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_hiera::{Dialect, MapScope, Tree};
-use strata_puppet::{Environment, Found, Layout, Question, Variables};
+use strata_puppet::{Environment, Found, Layout, ParsedFiles, Question, Variables};
 use strata_value::{Key, Map, Value};
 
 use crate::secrets::content;
@@ -45,6 +45,10 @@ pub struct HostCatalog {
 }
 
 impl HostCatalog {
+    pub(crate) fn found_keys(&self) -> &[Key] {
+        &self.found_keys
+    }
+
     /// Lists the root keys that the code has asked for. A key may come more than once.
     pub(crate) fn root_keys(&self) -> impl Iterator<Item = &'static str> {
         let asked = self.catalog.lookups.iter().filter_map(|it| it.key.as_str()).map(data::root_of);
@@ -65,7 +69,10 @@ impl Fleet {
     ///
     /// This needs a stack of 8 MiB, as [`map_deep`](crate::parallel::map_deep) gives.
     pub fn catalog(&self, host: HostId) -> Result<HostCatalog, Diagnostics> {
-        self.evaluate(host, Environment::compile)
+        match self.place(host).0.site.take_compiled() {
+            Some(compiled) => Ok(compiled),
+            None => self.evaluate(host, Environment::compile),
+        }
     }
 
     /// Like [`Self::catalog`], and keeps all that [`HostCatalog::reasons`] needs.
@@ -82,7 +89,7 @@ impl Fleet {
     /// Reads what all catalogs need, on all cores. A first use in parallel work would have only one.
     pub fn prepare_catalogs(&self) {
         for part in &self.parts {
-            part.site.code.sensitive_part();
+            part.site.code.prepare_secrets();
         }
     }
 
@@ -146,7 +153,7 @@ pub fn reason_of(value: &Value) -> String {
 }
 
 /// Finds the code of a tree.
-pub(crate) fn environment(tree: &Tree) -> Environment {
+pub(crate) fn environment(tree: &Tree, parsed: Arc<ParsedFiles>) -> Environment {
     let mut layout = Layout::default();
     layout.directory = tree.layout().environment_directory(tree.files());
     layout.manifest = code::main_manifest_path(tree, &layout.directory);
@@ -158,7 +165,7 @@ pub(crate) fn environment(tree: &Tree) -> Environment {
     // A module does not list what its dependencies need.
     layout.may_lack_modules = layout.own_module.is_some() || code::puppetfile::is_computed(tree);
     layout.is_strict = tree.dialect() == Dialect::Puppet8;
-    Environment::new(layout, tree.shared_files(), Arc::clone(tree.sources()))
+    Environment::with_parsed_files(layout, tree.shared_files(), parsed)
 }
 
 impl<'t> Target<'t> {

@@ -10,8 +10,9 @@ use strata_hiera::{Assignment, DECRYPTED, MainManifest, MapScope, Scope as _, Tr
 use strata_puppet::{Environment, GlobalVariable, opaque};
 use strata_value::{Key, Origin, Value};
 
+use super::Target;
 use super::data::{Data, HostData};
-use super::{Target, environment};
+use crate::code::LazyCode;
 use crate::secrets::marks::replace_leaves;
 use crate::secrets::suggests_secret;
 use crate::{AnyFleet, Fleet, HostId, Location, Site};
@@ -45,13 +46,13 @@ pub enum Source {
 /// Reads nothing until a host lacks a variable.
 struct LazyManifest {
     tree: Tree,
-    environment: OnceLock<Environment>,
+    code: LazyCode,
     data: OnceLock<Data>,
 }
 
 /// Evaluates the main manifest of a tree on demand. Pass it to [`Tree::with_main_manifest`].
 pub fn main_manifest(tree: Tree) -> Arc<dyn MainManifest> {
-    let manifest = LazyManifest { tree, environment: OnceLock::new(), data: OnceLock::new() };
+    let manifest = LazyManifest { code: LazyCode::of(&tree), tree, data: OnceLock::new() };
     Arc::new(Shared(AssertUnwindSafe(manifest)))
 }
 
@@ -60,7 +61,7 @@ struct Shared(AssertUnwindSafe<LazyManifest>);
 
 impl Shared {
     fn environment(&self) -> &Environment {
-        self.0.environment.get_or_init(|| environment(&self.0.tree))
+        self.0.code.environment()
     }
 }
 

@@ -108,6 +108,11 @@ impl Wildcard {
         true
     }
 
+    /// The text before the first computed part.
+    pub(super) fn prefix(&self) -> &str {
+        &self.0[0]
+    }
+
     /// The first segment, if it is literal.
     fn module(&self) -> Option<&str> {
         self.0[0].split_once("::").map(|(module, _)| module)

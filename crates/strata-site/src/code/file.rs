@@ -1,11 +1,12 @@
-//! One file of code.
+//! One file of code, at its place in an environment.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
-use strata_hiera::Tree;
-use strata_puppet::{Language, Signatures};
+use strata_puppet::{Language, ParsedFile, Signatures};
 
+use super::LazyCode;
 use super::clues::Unparsed;
 use super::layout::Place;
 use crate::data_file::{io_error, located};
@@ -13,7 +14,7 @@ use crate::data_file::{io_error, located};
 pub(crate) struct CodeFile {
     pub place: Place,
     /// With the names that the file determines filled in. Empty if the file was not parsed.
-    pub found: Signatures,
+    pub found: Arc<Signatures>,
     pub errors: Vec<Diagnostic>,
     /// `None` if the file was not parsed.
     pub(super) source: Option<Arc<SourceFile>>,
@@ -24,10 +25,10 @@ pub(crate) struct CodeFile {
 
 impl CodeFile {
     /// Stands for a file whose content does not matter.
-    pub(super) fn empty(place: &Place) -> Self {
+    fn empty(place: &Place) -> Self {
         Self {
             place: place.clone(),
-            found: Signatures::default(),
+            found: Arc::default(),
             errors: Vec::new(),
             source: None,
             unparsed: None,
@@ -35,41 +36,58 @@ impl CodeFile {
         }
     }
 
-    pub(super) fn read(tree: &Tree, place: &Place) -> Self {
+    pub(super) fn read(code: &LazyCode, place: &Place) -> Self {
+        Self::read_if(code, place, |_| true)
+    }
+
+    /// Parses a file only if its text `is_wanted`. A file that cannot be read always gets its error.
+    pub(super) fn read_if(
+        code: &LazyCode,
+        place: &Place,
+        is_wanted: impl Fn(&str) -> bool,
+    ) -> Self {
         let mut file = Self::empty(place);
-        match tree.files().read(&place.path, u64::MAX) {
-            Ok(bytes) => file.parse(tree, bytes.as_deref().unwrap_or_default()),
-            Err(failure) => file.fail(&register(tree, &place.path, ""), io_error(failure)),
+        match code.file(&place.path, u64::MAX) {
+            Ok(Some(parsed)) if is_wanted(&legible(&parsed)) => file.parse(code, &parsed),
+            Ok(_) => {}
+            Err(failure) => file.fail(&register(code, &place.path, ""), io_error(failure)),
         }
         file
     }
 
-    fn parse(&mut self, tree: &Tree, bytes: &[u8]) {
+    fn parse(&mut self, code: &LazyCode, parsed: &ParsedFile) {
         let path = &self.place.path;
+        let legible_source = || match legible(parsed) {
+            Cow::Borrowed(_) => Arc::clone(parsed.source()),
+            Cow::Owned(text) => register(code, path, &text),
+        };
         let Some(language) = self.place.language else {
             // Such a file cannot be parsed, but its words tell which keys it may read.
-            let text = lossy(bytes);
+            let text = legible(parsed);
             let is_code = self.place.directory == "plans" || text.contains("<%");
             if is_code && strata_puppet::clues::may_look_up(&text) {
-                self.unparsed = Some(Unparsed::new(&register(tree, path, &text)));
+                self.unparsed = Some(Unparsed::new(&legible_source()));
             }
             return;
         };
-        let source = match strata_codec::as_text(path, bytes) {
-            Ok(text) => register(tree, path, text),
+        let encoding = strata_codec::as_text(path, parsed.bytes());
+        let source = if encoding.is_ok() { Arc::clone(parsed.source()) } else { legible_source() };
+        let found = match encoding {
+            Ok(_) if self.place.directory == "manifests" => {
+                parsed.manifest_signatures(self.place.module())
+            }
+            Ok(_) => parsed.signatures(language),
             // Ruby accepts other encodings.
             Err(_) if matches!(language, Language::Erb | Language::Ruby) => {
-                register(tree, path, &lossy(bytes))
+                strata_puppet::read(&source, language).map(Arc::new)
             }
-            Err(error) => return self.fail(&register(tree, path, &lossy(bytes)), error.into()),
+            Err(error) => Err(error.into()),
         };
-        match strata_puppet::read(&source, language) {
+        match found {
             Ok(found) => self.found = found,
             Err(errors) => return self.fail(&source, errors),
         }
-        if self.place.directory == "manifests" {
-            self.found.compute_names(&source, self.place.module());
-        } else if language == Language::Ruby {
+        if language == Language::Ruby {
             self.variables = strata_puppet::variables_set_by_ruby(source.text());
         }
         self.source = Some(source);
@@ -82,6 +100,7 @@ impl CodeFile {
         unparsed.words.extend(self.place.name.clone());
         // A file that cannot be read has no text, and could do anything.
         if source.text().is_empty() {
+            unparsed.is_unreadable = true;
             unparsed.reads_any = Some(source.span(0..0));
         }
         if self.place.is_main_manifest() {
@@ -96,6 +115,15 @@ pub(super) fn lossy(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).replace(['\0', '\u{feff}', char::REPLACEMENT_CHARACTER], "")
 }
 
-fn register(tree: &Tree, path: &str, text: &str) -> Arc<SourceFile> {
-    strata_puppet::add_source(tree.sources(), path, text)
+/// Returns the text to search for words. In UTF-16, a zero is next to each letter.
+fn legible(file: &ParsedFile) -> Cow<'_, str> {
+    if memchr::memchr(0, file.bytes()).is_some() {
+        lossy(file.bytes()).into()
+    } else {
+        file.text().into()
+    }
+}
+
+fn register(code: &LazyCode, path: &str, text: &str) -> Arc<SourceFile> {
+    strata_puppet::add_source(code.tree().sources(), path, text)
 }

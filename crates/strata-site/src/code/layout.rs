@@ -2,17 +2,19 @@
 
 use std::collections::BTreeMap;
 use std::path::{Component, Path, PathBuf};
+use std::sync::OnceLock;
 
 use hashbrown::HashSet;
 use strata_diagnostics::Diagnostic;
 use strata_files::path::{PathExt as _, clean};
 use strata_files::{Entries, FileError, Files};
 use strata_hiera::Tree;
-use strata_puppet::Language;
 use strata_puppet::dependencies::{Dependencies, PUPPETFILE, Source};
+use strata_puppet::{Language, loading};
 
 use super::file::lossy;
 use super::modules::{Modules, is_module_name};
+use super::sensitive::Declarations;
 use super::settings;
 use crate::data_file::io_error;
 use crate::parallel;
@@ -29,12 +31,29 @@ const DIRECTORIES: [&str; 8] = [
     "lib/puppet_x",
 ];
 
+/// The modules that hold a site's own code, wherever they come from.
+const ROLES_AND_PROFILES: [&str; 4] = ["profile", "profiles", "role", "roles"];
+
+pub(crate) struct Layout {
+    /// The files outside modules, and the errors in finding the modules.
+    pub(super) environment: Listing,
+    pub(super) roots: Vec<Module>,
+    pub(super) modules: Modules,
+}
+
 #[derive(Default)]
-pub(super) struct Layout {
-    /// The environment's own files come first.
+pub(super) struct Listing {
     pub places: Vec<Place>,
-    pub modules: Modules,
     pub errors: Vec<Diagnostic>,
+}
+
+/// The directory of a module. Its files are listed on first use.
+pub(super) struct Module {
+    root: Place,
+    /// Where the Puppetfile takes it from.
+    source: Option<Source>,
+    listing: OnceLock<Listing>,
+    pub declarations: OnceLock<Declarations>,
 }
 
 /// A file or a directory of code.
@@ -52,7 +71,8 @@ pub(crate) struct Place {
 
 struct Finder<'a> {
     files: &'a dyn Files,
-    layout: Layout,
+    listing: Listing,
+    modules: Modules,
     /// Symbolic links can form loops.
     visited: HashSet<String>,
 }
@@ -61,28 +81,90 @@ impl Layout {
     pub(super) fn find(tree: &Tree) -> Self {
         let root = tree.layout().environment_directory(tree.files());
         let mut finder = Finder::new(tree.files());
-        let mut modules = finder.modules(&root, &tree.layout().module_path);
+        let puppetfile = Dependencies::of_puppetfile(&finder.text(&join(&root, PUPPETFILE)));
+        let mut modules = finder.modules(&root, &puppetfile, &tree.layout().module_path);
         match finder.own_module(&root) {
             Some(own) => {
                 modules.retain(|other| other.name != own.name);
-                finder.layout.modules.own.clone_from(&own.name);
+                finder.modules.own.clone_from(&own.name);
                 modules.push(own);
             }
             None => finder.environment(&root),
         }
         let overlooked = finder.overlooked(&root, &modules);
-        let mut layout = finder.layout;
-        let of_modules = parallel::map(&[&modules[..], &overlooked].concat(), |module| {
-            let mut finder = Finder::new(tree.files());
-            finder.walk_all(module, &DIRECTORIES);
-            finder.layout
-        });
-        for part in of_modules {
-            layout.places.extend(part.places);
-            layout.errors.extend(part.errors);
+        let mut roots = Vec::new();
+        for root in modules.iter().cloned().chain(overlooked) {
+            let listed = root.module().and_then(|name| puppetfile.module(name));
+            let source = listed.map(|module| module.source.clone());
+            roots.push(Module {
+                root,
+                source,
+                listing: OnceLock::new(),
+                declarations: OnceLock::new(),
+            });
         }
-        layout.modules.install(modules);
-        layout
+        finder.modules.install(modules);
+        Self { environment: finder.listing, roots, modules: finder.modules }
+    }
+
+    pub(super) fn module(&self, name: &str) -> Option<&Module> {
+        self.roots.iter().find(|module| module.name() == name)
+    }
+
+    /// Lists the environment's own files, and then those of some modules.
+    pub(super) fn listings(
+        &self,
+        files: &dyn Files,
+        is_wanted: impl Fn(&Module) -> bool,
+    ) -> Vec<&Listing> {
+        let wanted: Vec<_> = self.roots.iter().filter(|module| is_wanted(module)).collect();
+        let mut all = vec![&self.environment];
+        all.extend(parallel::map(&wanted, |&module| module.listing(files)));
+        all
+    }
+}
+
+impl Module {
+    pub(super) fn name(&self) -> &str {
+        self.root.name.as_deref().unwrap_or_default()
+    }
+
+    pub(super) fn contains(&self, path: &str) -> bool {
+        path.strip_prefix(&self.root.path).is_some_and(|rest| rest.starts_with('/'))
+    }
+
+    /// Whether it is a release for any site. A module from git may be the site's own.
+    pub(super) fn is_library(&self, files: &dyn Files) -> bool {
+        let has = |name| files.exists(&format!("{}/{name}", self.root.path));
+        match &self.source {
+            _ if ROLES_AND_PROFILES.contains(&self.name()) => false,
+            Some(source) => matches!(source, Source::Forge { .. }),
+            None if self.root.is_external => has("metadata.json"),
+            // Only the archives of the Forge have this file.
+            None => has("checksums.json"),
+        }
+    }
+
+    pub(super) fn listing(&self, files: &dyn Files) -> &Listing {
+        self.listing.get_or_init(|| {
+            let mut finder = Finder::new(files);
+            finder.walk_all(&self.root, &DIRECTORIES);
+            finder.listing
+        })
+    }
+
+    /// Returns the file that is named for a definition, if it exists.
+    pub(super) fn file_of(
+        &self,
+        files: &dyn Files,
+        directory: &'static str,
+        name: &str,
+    ) -> Option<Place> {
+        let path = join(&self.root.path, loading::file_of(directory, name));
+        let name = Some(name.to_owned());
+        let place =
+            Place { path, directory, name, language: Some(Language::Manifest), ..self.root };
+        files.exists(&place.path).then_some(place)
     }
 }
 
@@ -92,7 +174,7 @@ impl Place {
     }
 
     pub(super) fn module(&self) -> Option<&str> {
-        self.name.as_deref()?.split("::").next()
+        self.name.as_deref().map(loading::module_of)
     }
 
     /// Returns the directory and the name of the definition that Puppet loads from this file.
@@ -100,13 +182,22 @@ impl Place {
         Some((self.directory, self.name.as_deref()?))
     }
 
-    /// A module can only define names in its own namespace.
-    pub(super) fn may_define(&self, name: &str) -> bool {
-        self.name.is_none() || self.module() == name.split("::").next()
+    /// Returns how early Puppet searches this file for a definition, or `None` if it never loads it from here.
+    ///
+    /// A definition that lacks a file of its own counts last from anywhere in its module, so that its keys are checked.
+    pub(super) fn rank(&self, directory: &str, name: &str, has_own_file: bool) -> Option<usize> {
+        let Some(own) = &self.name else { return Some(0) };
+        match loading::namespaces(name).position(|namespace| namespace == own) {
+            Some(position) if self.directory == directory => Some(position + 1),
+            _ if !has_own_file && self.module() == Some(loading::module_of(name)) => {
+                Some(usize::MAX)
+            }
+            _ => None,
+        }
     }
 
     fn child(&self, entry: &str) -> Self {
-        let (stem, extension) = entry.rsplit_once('.').unwrap_or((entry, ""));
+        let (_, extension) = entry.rsplit_once('.').unwrap_or((entry, ""));
         let language = match (self.directory, extension) {
             ("manifests" | "types" | "functions", "pp") => Some(Language::Manifest),
             ("plans", "pp") => Some(Language::Plan),
@@ -115,23 +206,29 @@ impl Place {
             (directory, "rb") if directory.starts_with("lib") => Some(Language::Ruby),
             _ => None,
         };
-        let name = self.name.as_ref().map(|parent| match entry {
-            "init.pp" if !parent.contains("::") => parent.clone(),
-            _ => format!("{parent}::{stem}"),
-        });
+        let name = self.name.as_ref().map(|parent| loading::name_of(parent, entry));
         Self { path: format!("{}/{entry}", self.path), name, language, ..*self }
     }
 }
 
 impl<'a> Finder<'a> {
     fn new(files: &'a dyn Files) -> Self {
-        Self { files, layout: Layout::default(), visited: HashSet::new() }
+        Self {
+            files,
+            listing: Listing::default(),
+            modules: Modules::default(),
+            visited: HashSet::new(),
+        }
     }
 
     /// Lists the installed modules, and notes those that should be.
-    fn modules(&mut self, root: &str, module_path: &[String]) -> Vec<Place> {
-        let puppetfile = Dependencies::of_puppetfile(&self.text(&join(root, PUPPETFILE)));
-        self.layout.modules.are_computed = puppetfile.may_list_more();
+    fn modules(
+        &mut self,
+        root: &str,
+        puppetfile: &Dependencies,
+        module_path: &[String],
+    ) -> Vec<Place> {
+        self.modules.are_computed = puppetfile.may_list_more();
         let listed: Vec<_> = puppetfile.names().map(str::to_owned).collect();
         let is_local =
             |name: &str| puppetfile.module(name).is_some_and(|it| it.source == Source::Local);
@@ -145,20 +242,26 @@ impl<'a> Finder<'a> {
         let real_root = tidy(self.files.identity(root));
         let mut found = BTreeMap::new();
         for base in module_path {
+            let prefix = prefix_of(base);
             for name in self.list(base).into_iter().flatten().filter(|name| is_module_name(name)) {
-                let path = join(base, &name);
-                let Some(entries) = self.list(&path) else { continue };
+                let path = format!("{prefix}{name}");
+                let is_empty = if has_manifests(self.files, &path) {
+                    false
+                } else {
+                    let Some(entries) = self.list(&path) else { continue };
+                    entries.is_empty()
+                };
                 let is_external = fetched.contains(&name)
                     || !is_inside(&tidy(self.files.identity(&path)), &real_root);
                 let place =
                     Place { path, name: Some(name.clone()), is_external, ..Place::default() };
                 // A Git submodule is an empty directory until it is checked out.
-                let installed = if entries.is_empty() { None } else { Some(place) };
+                let installed = if is_empty { None } else { Some(place) };
                 // The first directory of the module path wins.
                 found.entry(name).or_insert(installed);
             }
         }
-        self.layout.modules.expect(listed.iter().chain(found.keys()));
+        self.modules.expect(listed.iter().chain(found.keys()));
         found.into_values().flatten().collect()
     }
 
@@ -181,8 +284,8 @@ impl<'a> Finder<'a> {
         let Some(base) = bases.into_iter().find(has_roles) else { return Vec::new() };
         let found: Vec<_> =
             self.list(&base).iter().flatten().filter_map(|it| find(&base, it)).collect();
-        self.layout.modules.expect(found.iter().filter_map(|it| it.name.as_ref()));
-        self.layout.modules.overlooked = Some(base);
+        self.modules.expect(found.iter().filter_map(|it| it.name.as_ref()));
+        self.modules.overlooked = Some(base);
         found
     }
 
@@ -201,12 +304,12 @@ impl<'a> Finder<'a> {
             if let Some(path) = manifest {
                 let error =
                     Diagnostic::error("io", format!("cannot find the main manifest `{path}`"));
-                self.layout.errors.push(error.hint("check `manifest` in environment.conf"));
+                self.listing.errors.push(error.hint("check `manifest` in environment.conf"));
             }
         } else if self.list(&main.path).is_some() {
             self.walk(main);
         } else {
-            self.layout.places.push(Place { language: Some(Language::Manifest), ..main });
+            self.listing.places.push(Place { language: Some(Language::Manifest), ..main });
         }
         self.walk_all(&Place { path: root.to_owned(), ..Place::default() }, &DIRECTORIES[1..]);
     }
@@ -224,13 +327,13 @@ impl<'a> Finder<'a> {
         let mut pending = vec![directory];
         while let Some(place) = pending.pop() {
             if place.language.is_some() {
-                self.layout.places.push(place);
+                self.listing.places.push(place);
             } else if let Some(entries) = self.list_code(&place) {
                 if self.visited.insert(self.files.identity(&place.path)) {
                     pending.extend(entries.iter().rev().map(|entry| place.child(entry)));
                 }
             } else if matches!(place.directory, "templates" | "plans") {
-                self.layout.places.push(place);
+                self.listing.places.push(place);
             }
         }
     }
@@ -270,7 +373,7 @@ impl<'a> Finder<'a> {
         match result {
             Ok(found) => found,
             Err(failure) => {
-                self.layout.errors.extend(io_error(failure));
+                self.listing.errors.extend(io_error(failure));
                 None
             }
         }
@@ -294,9 +397,10 @@ pub(crate) fn own_module(files: &dyn Files, root: &str) -> Option<String> {
 pub fn module_directories(tree: &Tree) -> BTreeMap<String, String> {
     let mut all = BTreeMap::new();
     for base in &tree.layout().module_path {
+        let prefix = prefix_of(base);
         let names = tree.files().list(base, Entries::All).ok().flatten().unwrap_or_default();
         for name in names.into_iter().filter(|name| is_module_name(name)) {
-            all.entry(name).or_insert_with_key(|name| join(base, name));
+            all.entry(name).or_insert_with_key(|name| format!("{prefix}{name}"));
         }
     }
     all
@@ -308,7 +412,7 @@ pub(crate) fn empty_modules(tree: &Tree) -> impl Iterator<Item = String> {
         |path: &str| tree.files().list(path, Entries::All).is_ok_and(|it| it == Some(Vec::new()));
     module_directories(tree)
         .into_iter()
-        .filter(move |(_, path)| is_empty(path))
+        .filter(move |(_, path)| !has_manifests(tree.files(), path) && is_empty(path))
         .map(|(name, _)| name)
 }
 
@@ -318,9 +422,22 @@ pub(crate) fn main_manifest_path(tree: &Tree, root: &str) -> String {
     join(root, settings::manifest(&text).unwrap_or("manifests"))
 }
 
+/// Shows that most modules are installed, at a fraction of the cost of a listing.
+pub(super) fn has_manifests(files: &dyn Files, module: &str) -> bool {
+    files.exists(&format!("{module}/manifests"))
+}
+
+/// Returns what [`join`] puts before each name in a directory.
+fn prefix_of(directory: &str) -> String {
+    match join(directory, ".").as_str() {
+        "." => String::new(),
+        path => format!("{}/", path.trim_end_matches('/')),
+    }
+}
+
 /// Resolves `.` and `..` lexically. The working directory is empty, so that it is a prefix.
 pub(super) fn tidy(path: impl AsRef<Path>) -> PathBuf {
-    let path = join(".", path);
+    let path = clean(&path.as_ref().slashed());
     if path == "." { PathBuf::new() } else { path.into() }
 }
 

@@ -4,23 +4,23 @@ mod calls;
 mod clues;
 mod file;
 mod layout;
+mod lazy;
 mod modules;
+mod needs;
 pub(crate) mod parameter_text;
-mod part;
 pub(crate) mod puppetfile;
 mod sensitive;
+mod sensitive_types;
 pub(crate) mod settings;
 mod unseen;
 
 use std::collections::BTreeMap;
-use std::ops::Deref;
-use std::sync::{Arc, OnceLock};
+use std::sync::OnceLock;
 
-use hashbrown::HashSet;
+use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::{Diagnostic, Span};
 use strata_hiera::types::Aliases;
-use strata_hiera::{Store, Tree};
-use strata_puppet::{Definition, Environment, Lookup, Merge, Owner, Parameter};
+use strata_puppet::{Definition, Lookup, Merge, Owner, Parameter};
 use strata_value::{Key, Value};
 
 use crate::parallel;
@@ -28,12 +28,11 @@ use calls::Calls;
 pub(crate) use calls::{Precision, Wildcard};
 use clues::Unparsed;
 pub(crate) use file::CodeFile;
-use layout::Layout;
 pub use layout::module_directories;
 pub(crate) use layout::{empty_modules, main_manifest_path, own_module};
+pub(crate) use lazy::LazyCode;
 pub(crate) use modules::{CLASSES, class_names, is_module_name};
 use modules::{Declared, Modules};
-use sensitive::Wrapped;
 pub(crate) use unseen::Unseen;
 
 /// A file, and a position in one of its lists.
@@ -49,12 +48,11 @@ pub(crate) struct Code {
     pub errors: Vec<Diagnostic>,
     /// The positions in `files` of those that were not parsed.
     unparsed: Vec<usize>,
-    // These five are searched for on first use, and then serve all versions of the data.
+    // These four are searched for on first use, and then serve all versions of the data.
     declared: OnceLock<Declared>,
     strings: OnceLock<HashSet<String>>,
     loaded_files: OnceLock<HashSet<String>>,
     unseen: OnceLock<Unseen>,
-    wrapped: OnceLock<Wrapped>,
     classes: BTreeMap<String, Position>,
     defined_types: BTreeMap<String, Position>,
     /// The variables that code sets in the top scope.
@@ -65,77 +63,15 @@ pub(crate) struct Code {
     node_variables: HashSet<String>,
 }
 
-/// Code that is read on first use. Clones share it.
-#[derive(Clone)]
-pub(crate) struct LazyCode {
-    tree: Arc<Tree>,
-    code: Arc<OnceLock<Code>>,
-    /// Serves [`Self::for_secrets`] until all of the code is needed.
-    sensitive_part: Arc<OnceLock<Code>>,
-    environment: Arc<OnceLock<Environment>>,
-    /// Whether all of the code will probably be needed. Then the part would only be read twice.
-    pub expects_all: bool,
-}
-
-impl LazyCode {
-    pub(crate) fn new(tree: &Tree) -> Self {
-        // The code outlives the versions of the data, and must not keep them.
-        let empty_store = Arc::new(Store::new(Arc::clone(tree.sources())));
-        let tree = Arc::new(tree.reopened(tree.shared_files(), empty_store));
-        Self {
-            tree,
-            code: Arc::default(),
-            sensitive_part: Arc::default(),
-            environment: Arc::default(),
-            expects_all: true,
-        }
-    }
-
-    /// Whether a tree has the same code.
-    pub(crate) fn is_of(&self, tree: &Tree) -> bool {
-        self.tree.layout() == tree.layout()
-            && self.tree.dialect() == tree.dialect()
-            && Arc::ptr_eq(self.tree.sources(), tree.sources())
-    }
-
-    /// The same code for the evaluator, which reads only the files that it needs.
-    pub(crate) fn environment(&self) -> &Environment {
-        self.environment.get_or_init(|| crate::catalog::environment(&self.tree))
-    }
-
-    /// Reads the code now, on all cores. A first use in parallel work would have only one.
-    pub(crate) fn read(&self) -> &Code {
-        self.code.get_or_init(|| Code::read(&self.tree))
-    }
-
-    /// Returns at least the code that [`Code::is_sensitive`] needs.
-    pub(crate) fn for_secrets(&self) -> &Code {
-        let known = self.code.get().or_else(|| self.sensitive_part.get());
-        known.unwrap_or_else(|| if self.expects_all { self.read() } else { self.sensitive_part() })
-    }
-
-    pub(crate) fn sensitive_part(&self) -> &Code {
-        let read = || Code::read_part(&self.tree, "Sensitive", true);
-        self.code.get().unwrap_or_else(|| self.sensitive_part.get_or_init(read))
-    }
-}
-
-impl Deref for LazyCode {
-    type Target = Code;
-
-    fn deref(&self) -> &Code {
-        self.read()
-    }
-}
-
 impl Code {
-    pub(crate) fn read(tree: &Tree) -> Self {
-        let layout = Layout::find(tree);
-        let files = parallel::map_cheap(&layout.places, |place| CodeFile::read(tree, place));
-        Self::of_files(layout, files)
-    }
-
-    fn of_files(Layout { mut modules, errors, .. }: Layout, files: Vec<CodeFile>) -> Self {
+    /// Indexes the files whose text `is_wanted`. The others count as empty, and are not parsed.
+    pub(crate) fn read(lazy: &LazyCode, is_wanted: impl Fn(&str) -> bool + Sync) -> Self {
+        let listings = lazy.layout().listings(lazy.tree().files(), |_| true);
+        let places: Vec<_> = listings.iter().flat_map(|listing| &listing.places).collect();
+        let errors = listings.iter().flat_map(|listing| listing.errors.clone()).collect();
+        let files =
+            parallel::map_cheap(&places, |place| CodeFile::read_if(lazy, place, &is_wanted));
+        let mut modules = lazy.layout().modules.clone();
         modules.add_code(&files);
         let mut code = Self {
             calls: Calls::new(&files),
@@ -281,14 +217,18 @@ impl Code {
 
     fn add_definitions(&mut self, files: &[CodeFile]) {
         let homes: HashSet<_> = files.iter().filter_map(|file| file.place.home()).collect();
-        // In reverse, so that the main manifest wins.
+        let mut best_ranks = HashMap::new();
+        // In reverse, so that the first of two files with the same rank wins.
         for (id, CodeFile { place, found, .. }) in files.iter().enumerate().rev() {
-            let is_in_module_path = !place.module().is_some_and(|it| self.modules.lacks(it));
-            // Puppet loads a definition from the file that is named for it, never from a copy.
-            let is_loaded = |directory, name: &str| {
-                let home = (directory, name);
-                let is_copy = place.home().is_some_and(|own| own != home) && homes.contains(&home);
-                is_in_module_path && place.may_define(name) && !is_copy
+            if place.module().is_some_and(|it| self.modules.lacks(it)) {
+                continue;
+            }
+            let mut is_loaded = |directory: &'static str, name: &str| {
+                let has_own_file = homes.contains(&(directory, name));
+                let Some(rank) = place.rank(directory, name, has_own_file) else { return false };
+                let best = best_ranks.entry((directory, name.to_owned())).or_insert(rank);
+                *best = rank.min(*best);
+                *best == rank
             };
             for (index, definitions) in [
                 (&mut self.classes, &found.classes),

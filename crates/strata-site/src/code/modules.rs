@@ -15,7 +15,7 @@ use crate::data_file::DataFile;
 /// By convention, the key that lists a host's classes. A node classifier may read it instead of code.
 pub(crate) const CLASSES: &str = "classes";
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Modules {
     pub installed: BTreeSet<String>,
     /// The modules that the Puppetfile lists, or that have a directory.
@@ -84,7 +84,7 @@ impl Modules {
     pub(super) fn install(&mut self, modules: Vec<Place>) {
         for module in modules {
             if module.is_external {
-                self.external.insert(tidy(module.path));
+                self.external.insert(module.path.into());
             }
             self.installed.extend(module.name);
         }
@@ -183,5 +183,5 @@ pub(crate) fn is_module_name(name: &str) -> bool {
 }
 
 fn module_of(class: &str) -> String {
-    class.split("::").next().unwrap_or(class).to_owned()
+    strata_puppet::loading::module_of(class).to_owned()
 }

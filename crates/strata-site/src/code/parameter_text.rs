@@ -8,10 +8,9 @@
 //! class web (Integer $port, String $user) { }
 //! ```
 
-/// `before` is the file up to the parameter's declaration. The lines of the text are joined.
+/// `before` is the file up to the keyword `class`. The lines of the text are joined.
 pub(crate) fn parameter_text(before: &str, name: &str) -> Option<String> {
-    let mut above = before.lines().rev().map(str::trim);
-    above.find(|line| line.starts_with("class ") || line.starts_with("class\t"))?;
+    let above = before.lines().rev().map(str::trim);
     let comment = above.skip_while(|line| line.is_empty()).map_while(|it| it.strip_prefix('#'));
     let mut lines: Vec<_> = comment.collect();
     lines.reverse();
@@ -78,8 +77,7 @@ mod tests {
 # @example
 #   include web
 
-class web (
-  Integer ";
+";
 
     #[test]
     fn each_style_of_comment_is_read() {

@@ -8,7 +8,7 @@ use strata_hiera::Tree;
 use strata_puppet::dependencies::{Dependencies, PUPPETFILE};
 
 use super::file::lossy;
-use super::layout::{join, own_module};
+use super::layout::{has_manifests, join, own_module};
 use crate::diff::listed;
 
 /// How to get the modules that a tree lacks.
@@ -100,7 +100,11 @@ pub fn missing_modules(tree: &Tree) -> BTreeSet<String> {
     // A git submodule is an empty directory until it is checked out.
     let is_installed = |name: &String| {
         tree.layout().module_path.iter().any(|base| {
-            let entries = tree.files().list(&join(base, name), Entries::All);
+            let directory = join(base, name);
+            if has_manifests(tree.files(), &directory) {
+                return true;
+            }
+            let entries = tree.files().list(&directory, Entries::All);
             entries.is_ok_and(|entries| entries.is_some_and(|names| !names.is_empty()))
         })
     };

@@ -1,154 +1,196 @@
 //! Finds the keys that code treats as `Sensitive`.
+//!
+//! The signatures of a file say what flows into that type. A variable from another file leads on to
+//! that file, so here `db::login` and `vault::db` are both secret:
+//!
+//! ```puppet
+//! class db (Hash $login = lookup('vault::db')) { }
+//! class db::config { notice(Sensitive($db::login['password'])) }
+//! ```
+//!
+//! Ruby and a file with a syntax error have no tree to follow. If one names the type, each key that
+//! it may read is a secret.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::OnceLock;
 
 use hashbrown::HashSet;
-use strata_diagnostics::Span;
-use strata_hiera::types::Aliases;
-use strata_puppet::{Lookup, Parameter};
+use strata_puppet::loading::{module_of, namespaces};
+use strata_puppet::{Inputs, Language, Pattern};
 
-use super::{Code, CodeFile, Precision, Wildcard};
+use super::clues::Unparsed;
+use super::layout::{Listing, Module, Place};
+use super::{CodeFile, LazyCode, Precision, Wildcard};
+use crate::parallel;
 
-/// The keys whose values code wraps in `Sensitive(…)`.
-///
-/// These all count, as do `Sensitive.new(…)` and `Sensitive[String](…)`:
-///
-/// ```puppet
-/// Sensitive(lookup('db::password'))
-/// $token = lookup('api::token')
-/// Sensitive($token)
-/// class db (Hash $login = lookup('vault::db')) { notice(Sensitive($login['password'])) }
-/// class api (Sensitive[String] $key = lookup('vault::api')) { }
-/// lookup('ldap::bind', Sensitive[String])
-/// ```
 #[derive(Default)]
-pub(super) struct Wrapped {
-    keys: HashSet<String>,
-    computed: Vec<Wildcard>,
+pub(super) struct SensitiveKeys {
+    /// The modules that can make any key a secret, or `None` for all.
+    modules: Option<BTreeSet<String>>,
+    /// What those and the environment declare. A list leaves out the modules that were searched alone before.
+    declared: OnceLock<Declarations>,
 }
 
-impl Code {
-    /// Whether code treats a root key as `Sensitive`, or may do so in a file that has a syntax error.
+/// The keys that some files make secret.
+#[derive(Default)]
+pub(super) struct Declarations {
+    keys: HashSet<String>,
+    computed: BTreeSet<Wildcard>,
+    /// The clues in the files that were not parsed, by path.
+    broken: BTreeMap<String, Unparsed>,
+    /// The classes whose files cannot be read at all.
+    unreadable: HashSet<String>,
+}
+
+impl SensitiveKeys {
+    pub(super) fn among(modules: BTreeSet<String>) -> Self {
+        Self { modules: Some(modules), declared: OnceLock::new() }
+    }
+
+    fn includes(&self, module: &Module) -> bool {
+        self.modules.as_ref().is_none_or(|names| names.contains(module.name()))
+    }
+}
+
+impl LazyCode {
+    /// Whether code treats a root key as `Sensitive`, or may do so in a file that was not parsed.
     pub(crate) fn is_sensitive(&self, key: &str) -> bool {
-        let wrapped = self.wrapped.get_or_init(|| Wrapped::new(&self.files, &self.aliases));
-        if wrapped.keys.contains(key) || wrapped.computed.iter().any(|it| it.matches(key)) {
+        if self.declarations().has(key) {
             return true;
         }
-        let mut broken = self.unparsed().filter(|file| file.words.contains("Sensitive"));
-        let Some((class, name)) = key.rsplit_once("::") else {
-            return broken.any(|file| file.words.contains(key));
-        };
-        let class = class.to_lowercase();
-        if let Some(parameter) = self.parameter(&format!("{class}::{name}"))
-            && let Some(ty) = &parameter.ty
-            && self.aliases.is_sensitive(&ty.text)
+        if self.sensitive_keys.modules.is_none() {
+            return false;
+        }
+        for module in &self.layout().roots {
+            if let Some(declarations) = module.declarations.get()
+                && self.sensitive_keys.includes(module)
+                && declarations.has(key)
+            {
+                return true;
+            }
+        }
+        // A module that is left out still decides about its own keys.
+        match self.layout().module(&module_of(key).to_lowercase()) {
+            Some(module) if !self.sensitive_keys.includes(module) => {
+                let find = || Declarations::find(self, &[module.listing(self.tree().files())]);
+                module.declarations.get_or_init(find).has(key)
+            }
+            _ => false,
+        }
+    }
+
+    /// Searches a whole site now, on all cores. A first use in parallel work would have only one.
+    pub(crate) fn prepare_secrets(&self) {
+        if self.sensitive_keys.modules.is_none() {
+            self.declarations();
+        }
+    }
+
+    fn declarations(&self) -> &Declarations {
+        self.sensitive_keys.declared.get_or_init(|| {
+            let keys = &self.sensitive_keys;
+            let is_wanted = |module: &Module| {
+                keys.modules.is_none()
+                    || keys.includes(module) && module.declarations.get().is_none()
+            };
+            Declarations::find(self, &self.layout().listings(self.tree().files(), is_wanted))
+        })
+    }
+
+    /// Lists the files that may set a variable: the main manifest, and those of its class.
+    fn places_of_variable(&self, variable: &str) -> Vec<Place> {
+        let mut places = self.layout().environment.places.clone();
+        places.retain(Place::is_main_manifest);
+        if let Some((class, _)) = variable.rsplit_once("::")
+            && let Some(module) = self.layout().module(module_of(class))
+        {
+            for namespace in namespaces(class) {
+                places.extend(module.file_of(self.tree().files(), "manifests", namespace));
+            }
+        }
+        places
+    }
+}
+
+impl Declarations {
+    fn find(code: &LazyCode, listings: &[&Listing]) -> Self {
+        let places: Vec<_> = listings.iter().flat_map(|listing| &listing.places).collect();
+        let files = parallel::map_cheap(&places, |place| {
+            CodeFile::read_if(code, place, |text| match place.language {
+                // Ruby's classes look like aliases, and it names the type `PSensitiveType::Sensitive`.
+                Some(Language::Erb | Language::Ruby) => text.contains("Sensitive"),
+                _ => code.names_sensitive_type(text),
+            })
+        });
+        let mut found = Self::default();
+        let mut variables = Vec::new();
+        for file in files {
+            if matches!(file.place.language, Some(Language::Erb | Language::Ruby)) {
+                for lookup in &file.found.lookups {
+                    found.add_key(&lookup.key);
+                }
+            }
+            let inputs = file.found.sensitive_inputs(|name| code.is_sensitive_type(name));
+            variables.extend(found.add(file, inputs));
+        }
+
+        let mut followed = HashSet::new();
+        while let Some(variable) = variables.pop() {
+            if !followed.insert(variable.clone()) {
+                continue;
+            }
+            let name = variable.rsplit("::").next().unwrap_or(&variable);
+            for place in code.places_of_variable(&variable) {
+                if found.broken.contains_key(&place.path) {
+                    continue;
+                }
+                let file = CodeFile::read(code, &place);
+                if file.unparsed.as_ref().is_none_or(|clues| clues.words.contains(name)) {
+                    let inputs = file.found.inputs_of(&variable);
+                    variables.extend(found.add(file, inputs));
+                }
+            }
+        }
+        found
+    }
+
+    /// Returns the variables to follow.
+    fn add(&mut self, file: CodeFile, mut inputs: Inputs) -> Vec<String> {
+        for key in &inputs.keys {
+            self.add_key(key);
+        }
+        if let Some(clues) = file.unparsed {
+            if clues.is_unreadable && file.place.directory == "manifests" {
+                self.unreadable.extend(file.place.name);
+            }
+            inputs.variables.extend(clues.variables.iter().cloned());
+            self.broken.insert(file.place.path, clues);
+        }
+        inputs.variables
+    }
+
+    fn add_key(&mut self, pattern: &Pattern) {
+        let key = Wildcard::new(pattern).root();
+        match key.precision() {
+            Precision::Exact => self.keys.extend([key.prefix().to_owned()]),
+            Precision::Partial => self.computed.extend([key]),
+            // A call that could read any key would hide the whole site.
+            Precision::Nothing => {}
+        }
+    }
+
+    fn has(&self, key: &str) -> bool {
+        if self.keys.contains(key)
+            || self.computed.iter().any(|pattern| pattern.matches(key))
+            || self.broken.values().any(|file| file.may_name(key))
         {
             return true;
         }
-        // A broken file may look up the key, or define its class and parameter.
-        broken.any(|file| {
-            let has = |word: &str| file.words.contains(word);
-            has(key) || (has(&class) && has(name))
-        })
+        // It may be a class parameter, also with capitals in the name of the class.
+        let Some((class, name)) = key.rsplit_once("::") else { return false };
+        let class = class.to_lowercase();
+        self.keys.contains(&format!("{class}::{name}"))
+            || self.unreadable.contains(&class)
+            || self.broken.values().any(|it| it.words.contains(&class) && it.words.contains(name))
     }
-}
-
-impl Wrapped {
-    fn new(files: &[CodeFile], aliases: &Aliases) -> Self {
-        let mut wrapped = Self::default();
-        for file in files {
-            let Some(source) = &file.source else { continue };
-            let text = source.text();
-            let address_of = |rest: &str| source.base() as usize + text.len() - rest.len();
-            // The addresses at which a wrapped value starts.
-            let mut starts = Vec::new();
-            let mut variables = HashSet::new();
-            for (at, name) in text.match_indices("Sensitive") {
-                let Some(argument) = argument(&text[at + name.len()..]) else { continue };
-                starts.push(address_of(argument));
-                variables.extend(variable(argument));
-            }
-            for assignment in &file.found.assignments {
-                if variables.contains(assignment.name.as_str()) {
-                    let rest = text.get((assignment.span.end - source.base()) as usize..);
-                    let value = rest.and_then(|rest| rest.trim_start().strip_prefix('='));
-                    starts.extend(value.map(|value| address_of(value.trim_start())));
-                }
-            }
-            let is_secret = |parameter: &Parameter| {
-                variables.contains(parameter.name.as_str())
-                    || parameter.ty.as_ref().is_some_and(|ty| aliases.is_sensitive(&ty.text))
-            };
-            for call in &file.found.lookups {
-                let after_name = text.get((call.span.end - source.base()) as usize..);
-                if starts.contains(&(call.span.start as usize))
-                    || after_name.is_some_and(|rest| arguments(rest).contains("Sensitive"))
-                    || parameter_around(file, call.span).is_some_and(is_secret)
-                {
-                    wrapped.add_call(call);
-                }
-            }
-            for class in &file.found.classes {
-                let parameters = class.parameters.iter().map(|parameter| &parameter.name);
-                for name in parameters.filter(|name| variables.contains(name.as_str())) {
-                    wrapped.keys.insert(format!("{}::{name}", class.name.to_lowercase()));
-                }
-            }
-            // Such as `$db::login`, the parameter of another class.
-            let qualified = variables.iter().map(|name| name.trim_start_matches("::"));
-            wrapped.keys.extend(qualified.filter(|name| name.contains("::")).map(str::to_owned));
-        }
-        wrapped
-    }
-
-    fn add_call(&mut self, call: &Lookup) {
-        let key = Wildcard::new(&call.key).root();
-        // A call that could read any key would hide the whole site.
-        if key.precision() != Precision::Nothing {
-            self.computed.push(key);
-        }
-    }
-}
-
-/// Returns the parameter whose default contains a place.
-fn parameter_around(file: &CodeFile, place: Span) -> Option<&Parameter> {
-    let definitions = file.found.classes.iter().chain(&file.found.defined_types);
-    definitions.flat_map(|definition| &definition.parameters).find(|parameter| {
-        let default = parameter.default.as_ref();
-        default.is_some_and(|it| (it.span.start..it.span.end).contains(&place.start))
-    })
-}
-
-/// Takes the text after the name of a function. Returns that of its arguments.
-fn arguments(after: &str) -> &str {
-    if !after.starts_with('(') {
-        return "";
-    }
-    &after[..closing(after, b'(', b')').unwrap_or(0)]
-}
-
-/// Finds the bracket that closes the one at the start.
-fn closing(text: &str, open: u8, close: u8) -> Option<usize> {
-    let mut depth = 0;
-    text.bytes().position(|byte| {
-        depth += i32::from(byte == open) - i32::from(byte == close);
-        depth == 0
-    })
-}
-
-/// Takes the text after the word `Sensitive`. Returns the text from its argument on, if it is a call.
-fn argument(after: &str) -> Option<&str> {
-    let mut rest = after;
-    // Skip the type's parameters, as in `Sensitive[Array[String]](…)`.
-    if rest.starts_with('[') {
-        rest = &rest[closing(rest, b'[', b']')? + 1..];
-    }
-    let argument = rest.trim_start_matches(".new").strip_prefix('(')?.trim_start();
-    Some(argument.strip_prefix("\"${").unwrap_or(argument))
-}
-
-/// Returns the name of the variable that is a whole argument, or that the argument is a part of.
-fn variable(argument: &str) -> Option<&str> {
-    let name = argument.strip_prefix('$').unwrap_or(argument);
-    let end = name.find(|c: char| !c.is_ascii_alphanumeric() && !matches!(c, '_' | ':'))?;
-    let is_whole = name[end..].trim_start().starts_with([')', '}', '[', '.']);
-    (is_whole && end > 0).then(|| &name[..end])
 }

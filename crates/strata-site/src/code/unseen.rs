@@ -16,7 +16,7 @@ use strata_hiera::index::{Level, Reader};
 
 use super::file::lossy;
 use super::layout::join;
-use super::{Code, module_directories};
+use super::{Code, LazyCode, module_directories};
 use crate::data_file::{DataFile, words};
 use crate::hierarchy::Hierarchy;
 use crate::secrets::content::ENCRYPTED;
@@ -40,13 +40,13 @@ pub(crate) struct Unseen {
 }
 
 impl Unseen {
-    fn in_checkout(tree: &Tree, code: &Code) -> Self {
+    fn in_checkout(tree: &Tree, code: &LazyCode) -> Self {
         let root = tree.layout().environment_directory(tree.files());
         let mut homes: Vec<String> = module_directories(tree).into_values().collect();
         homes.push(root.clone());
         let read: BTreeSet<&str> = code.files.iter().map(|file| &*file.place.path).collect();
         let mut unseen = Self { reason: reason(tree, code, &root), ..Self::default() };
-        for found in parallel::map(&homes, |home| Self::search(tree, home, &read)) {
+        for found in parallel::map(&homes, |home| Self::search(tree, code, home, &read)) {
             unseen.reason = unseen.reason.or(found.reason);
             unseen.files.extend(found.files);
         }
@@ -92,10 +92,11 @@ impl Unseen {
     }
 
     /// `inline_epp(file(…))` makes a template of any file, and Ruby can load any library.
-    fn search(tree: &Tree, home: &str, read: &BTreeSet<&str>) -> Self {
+    fn search(tree: &Tree, code: &LazyCode, home: &str, read: &BTreeSet<&str>) -> Self {
         let mut found = Self::default();
         let mut visited = BTreeSet::new();
-        let mut pending = vec![join(home, "files"), join(home, "lib")];
+        let library = join(home, "lib");
+        let mut pending = vec![join(home, "files"), library.clone()];
         while let Some(path) = pending.pop() {
             if let Ok(Some(names)) = tree.files().list(&path, Entries::All) {
                 // Symbolic links can form loops.
@@ -103,8 +104,14 @@ impl Unseen {
                     pending.extend(names.iter().map(|name| join(&path, name)));
                 }
             } else if !read.contains(&*path) {
-                match tree.files().read(&path, MAX_BYTES) {
-                    Ok(Some(bytes)) => found.add(path, &lossy(&bytes)),
+                // Catalogs read the Ruby too. The downloads in `files` are too many to keep.
+                let text = if path.starts_with(&library) {
+                    code.file(&path, MAX_BYTES).map(|file| Some(lossy(file?.bytes())))
+                } else {
+                    tree.files().read(&path, MAX_BYTES).map(|bytes| Some(lossy(&bytes?)))
+                };
+                match text {
+                    Ok(Some(text)) => found.add(path, &text),
                     Err(error) if !error.too_large => {
                         found.reason = Some(format!("`{path}` cannot be read"));
                     }

@@ -7,7 +7,7 @@ use strata_value::Value;
 
 use super::{Fleet, Location};
 use crate::HostId;
-use crate::code::{Code, Precision};
+use crate::code::{Code, LazyCode, Precision};
 
 /// A call such as `lookup('users', Hash, 'deep')`.
 #[derive(Clone, Debug)]
@@ -42,7 +42,8 @@ impl Fleet {
 /// Like [`Fleet::merging_call`], but parses only the files that have the last segment of the key.
 pub fn merging_call(tree: &Tree, key: &LookupKey) -> Option<Call> {
     let root = key.root().to_string();
-    let code = Code::read_part(tree, root.rsplit("::").next()?, false);
+    let word = root.rsplit("::").next()?.to_ascii_lowercase();
+    let code = Code::read(&LazyCode::of(tree), |text| text.to_ascii_lowercase().contains(&word));
     Call::merging(&code, key, tree.sources())
 }
 

@@ -205,14 +205,14 @@ impl Fleet {
                 || suggests_secret(key)
                 || suggests_secret(text)
                 || content::is_secret(text)
-                || text.contains("Sensitive")
+                || part.site.code.names_sensitive_type(text)
         };
         let default = parameter
             .default
             .as_ref()
             .map(|it| if is_secret(&it.text) { SENSITIVE } else { &it.text });
-        let (file, range) = part.site.sources().resolve(parameter.span)?;
-        let name = key.rsplit("::").next().unwrap_or(key);
+        let (class, name) = key.rsplit_once("::")?;
+        let (file, range) = part.site.sources().resolve(part.site.code.class(class)?.span)?;
         let description = parameter_text(&file.text()[..range.start], name);
         Some(Parameter {
             description: description.filter(|text| !content::is_secret(text)),

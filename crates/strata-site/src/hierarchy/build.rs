@@ -33,8 +33,13 @@ struct Distinct<'a> {
 }
 
 impl Hierarchy {
-    pub(crate) fn new(tree: &Tree, hosts: &Hosts, reach: Reach) -> Self {
-        let Layers { levels, warnings, failures: of_layers } = Layers::read(tree, hosts);
+    pub(crate) fn new(
+        tree: &Tree,
+        hosts: &Hosts,
+        reach: Reach,
+        modules: Option<&BTreeSet<String>>,
+    ) -> Self {
+        let Layers { levels, warnings, failures: of_layers } = Layers::read(tree, hosts, modules);
         let used = levels.iter().flat_map(|level| &level.tokens().variables);
         let variables: BTreeSet<_> = used.map(|it| it.name.as_str()).collect();
         hosts.prefetch(&Vec::from_iter(variables));
@@ -162,7 +167,7 @@ fn sources(
 }
 
 impl Layers {
-    fn read(tree: &Tree, hosts: &Hosts) -> Self {
+    fn read(tree: &Tree, hosts: &Hosts, modules: Option<&BTreeSet<String>>) -> Self {
         let mut all = Self::default();
         let failure = |layer, errors| Failure {
             layer,
@@ -170,7 +175,14 @@ impl Layers {
             hosts: Arc::clone(&hosts.all),
             errors,
         };
-        let layers = tree.layers().unwrap_or_else(|errors| {
+        let layers = match modules {
+            Some(names) => {
+                let of_modules = names.iter().cloned().map(Layer::Module);
+                Ok([Layer::Global, Layer::Environment].into_iter().chain(of_modules).collect())
+            }
+            None => tree.layers(),
+        };
+        let layers = layers.unwrap_or_else(|errors| {
             all.failures.push(failure(Layer::Environment, errors));
             Vec::new()
         });

@@ -57,13 +57,14 @@ pub fn of_trees(trees: &[Tree]) -> Vec<Sample> {
     let mut all = BTreeMap::new();
     for tree in trees {
         let tree = tree.twin().in_checkout();
-        let code = crate::catalog::environment(&tree);
-        let mut samples = of_nodes(&code);
-        samples.extend(paths::matches(&tree).iter().map(|it| Sample::of_variables(it, &code)));
+        let lazy_code = crate::code::LazyCode::of(&tree);
+        let code = lazy_code.environment();
+        let mut samples = of_nodes(code);
+        samples.extend(paths::matches(&tree).iter().map(|it| Sample::of_variables(it, code)));
         samples.extend(of_fact_sets(&tree, &code.layout().directory));
         let systems = systems::supported(&tree, &code.layout().directory);
-        samples.extend(systems.iter().map(|it| Sample::of_variables(it, &code)));
-        let classes = main_class(&tree, &code);
+        samples.extend(systems.iter().map(|it| Sample::of_variables(it, code)));
+        let classes = main_class(&tree, code);
         for mut sample in samples {
             sample.classes = classes.clone();
             // A file tells more than a node definition of the same name, and comes later.

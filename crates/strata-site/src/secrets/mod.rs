@@ -115,6 +115,13 @@ impl<'s> Secrets<'s> {
         keys.iter().any(|key| self.has_leaf(key, |leaf| self.is_secret_leaf(leaf)))
     }
 
+    /// Whether another judge of the same files marks the values of some keys as this one does.
+    pub(crate) fn agrees_with(self, other: Self, keys: &[Key]) -> bool {
+        keys.is_empty()
+            || self.copies().leaves == other.copies().leaves
+                && keys.iter().all(|key| self.of_key(*key) == other.of_key(*key))
+    }
+
     /// Whether `lookup_options` convert a key for any host, or might if their files were not broken.
     pub(crate) fn is_converted(self, key: &IndexedKey) -> bool {
         let is_searched = |layer: &Layer| match layer {
@@ -135,7 +142,7 @@ impl<'s> Secrets<'s> {
 
     /// Whether something that Hiera does not see makes the key a secret.
     fn is_declared_outside(self, key: &IndexedKey) -> bool {
-        self.site.code.for_secrets().is_sensitive(key.name.as_str())
+        self.site.code.is_sensitive(key.name.as_str())
             || self.site.definitions(key).any(|written| written.file.is_secret)
     }
 

@@ -14,6 +14,7 @@ mod levels;
 mod missing_value;
 mod one_file;
 mod secrets_in_findings;
+mod sensitive;
 mod shared_work;
 mod strings;
 mod surprise;

@@ -38,8 +38,16 @@ const DATA: [&str; 8] = [
     "",
 ];
 
-const CODE: [&str; 3] =
-    ["class m (Integer $a) {}", "class m (Sensitive $a) { lookup('b') }", "class m ("];
+const CODE: [&str; 4] = [
+    "class m (M::A $a, M::A $d = 1) {}",
+    "class m (Integer $a) {}",
+    "class m (Sensitive $a) { lookup('b') }",
+    "class m (",
+];
+
+const ALIAS_FILE: &str = "modules/m/types/a.pp";
+const ALIASES: [&str; 3] =
+    ["type M::A = Integer", "type M::A = String", "type M::A = Variant[Scalar, Sensitive]"];
 
 const FACTS: [&str; 3] = [
     r#"{"role": "web", "zone": "db"}"#,
@@ -68,6 +76,7 @@ fn edit() -> impl Strategy<Value = Edit> {
     prop_oneof![
         8 => of(&DATA_FILES, &DATA, true),
         2 => of(&["modules/m/manifests/init.pp"], &CODE, true),
+        2 => of(&[ALIAS_FILE], &ALIASES, true),
         2 => of(&["facts/h2.json", "facts/h3.json"], &FACTS, false),
         1 => select(&CONFIGS[..]).prop_map(|text| Edit { path: "hiera.yaml", text: Some(text), is_in_memory: false }),
         1 => of(&["strata.toml"], &["[lint]\nignore = ['unused-key']", "[site]\ndialect = 'puppet'"], false),
@@ -94,11 +103,13 @@ fn site() -> TempDir {
         write(site.path(), &format!("facts/{host}.json"), Some(facts));
     }
     write(site.path(), "modules/m/manifests/init.pp", Some(CODE[0]));
+    write(site.path(), ALIAS_FILE, Some(ALIASES[0]));
+    write(site.path(), "manifests/site.pp", Some("include m"));
     std::os::unix::fs::symlink("web.yaml", site.path().join("data/roles/cache.yaml")).unwrap();
     site
 }
 
-/// Describes every row of every key, and the findings in every data file.
+/// Describes every row of every key, the errors of a catalog, and the findings in every data file.
 fn describe(workspace: &Workspace, root: &Path) -> String {
     let fleet = workspace.fleet().unwrap();
     let mut text = format!("{:?}\n", fleet.names());
@@ -106,6 +117,9 @@ fn describe(workspace: &Workspace, root: &Path) -> String {
         for row in fleet.rows(&LookupKey::root_only(key), None, None).unwrap() {
             writeln!(text, "{key}: {row:?}").unwrap();
         }
+    }
+    if let Err(errors) = fleet.catalog(0) {
+        errors.render(workspace.sources(), Format::Concise, false, &mut text);
     }
     for path in DATA_FILES {
         for finding in workspace.findings_in(&root.join(path)).unwrap() {
@@ -149,6 +163,24 @@ proptest! {
             let fresh = Workspace::open(copy.path(), Options::default()).unwrap();
             prop_assert_eq!(describe(&workspace, site.path()), describe(&fresh, copy.path()));
         }
+    }
+}
+
+#[test]
+fn an_edit_of_code_parses_one_file() {
+    let site = site();
+    let mut workspace = Workspace::open(site.path(), Options::default()).unwrap();
+    describe(&workspace, site.path());
+    // The class is kept, but its default for `d` must be checked against each new alias.
+    for (alias, compiles) in
+        [("type M::A = Scalar", true), ("type M::A = String", false), ("type M::A = Any", true)]
+    {
+        let before = workspace.sources().size();
+        workspace.apply([Change::Text(site.path().join(ALIAS_FILE), alias.to_owned())]).unwrap();
+        describe(&workspace, site.path());
+        assert_eq!(workspace.fleet().unwrap().catalog(0).is_ok(), compiles, "{alias}");
+        // Each parsed text takes its length in addresses, and one more.
+        assert_eq!(workspace.sources().size() - before, alias.len() + 1);
     }
 }
 

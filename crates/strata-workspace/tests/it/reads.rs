@@ -1,15 +1,38 @@
-//! The explorer's pages and its findings share one reading of each file.
+//! Each file is read once, and a catalog reads only the modules that it needs.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use strata_files::{Contents, Entries, FileError, Files, Memory};
 use strata_hiera::{Facts, LookupKey, Query, Tree};
+use strata_site::catalog::forms::Secrets;
+use strata_site::catalog::main_manifest;
+use strata_site::records::{json, record};
+use strata_site::{Builder, Fleet, type_aliases};
 use strata_workspace::Checkout;
 
 struct Counting {
     files: Memory,
     reads: Mutex<BTreeMap<String, usize>>,
+}
+
+impl Counting {
+    fn new(files: &[(&str, &str)]) -> Arc<Self> {
+        Arc::new(Self { files: files.iter().copied().collect(), reads: Mutex::default() })
+    }
+
+    /// Counts the reads of all paths with a prefix.
+    fn reads_of(&self, prefix: &str) -> usize {
+        let reads = self.reads.lock().unwrap();
+        let matching =
+            reads.iter().filter(|(path, _)| path.trim_start_matches("./").starts_with(prefix));
+        matching.map(|(_, count)| count).sum()
+    }
+
+    fn tree(self: &Arc<Self>) -> Tree {
+        let tree = Tree::open_in(".", self.clone()).unwrap();
+        tree.with_main_manifest(main_manifest).with_aliases(type_aliases)
+    }
 }
 
 impl Files for Counting {
@@ -38,7 +61,7 @@ fn each_file_is_parsed_once() {
         ("data/common.yaml", "m::port: 80\nlookup_options: {'^%{role}': {merge: deep}}"),
         ("modules/m/manifests/init.pp", "class m (Integer $port) {}"),
     ];
-    let counting = Arc::new(Counting { files: Memory::from_iter(files), reads: Mutex::default() });
+    let counting = Counting::new(&files);
     let hosts = ["web", "db"].map(|role| Facts::from([("role", role)])).into();
     let checkout = Checkout::new(hosts, counting.clone(), |_, files| Tree::open_in(".", files));
 
@@ -48,9 +71,113 @@ fn each_file_is_parsed_once() {
     assert!(fleet.explain(0, &key, &Query::default()).result.is_ok());
     assert!(!checkout.sites().unwrap()[0].lint(&checkout.lint).findings.is_empty());
 
-    let reads = counting.reads.lock().unwrap();
     for (path, _) in files {
-        let of_file = reads.iter().filter(|(read, _)| read.trim_start_matches("./") == path);
-        assert_eq!(of_file.map(|(_, count)| count).sum::<usize>(), 1, "{path} in {reads:?}");
+        assert_eq!(counting.reads_of(path), 1, "{path}");
+    }
+}
+
+const CLASS: &str = "class m (M::Pin $pin) {
+  notify { 'a': message => [$pin, epp('m/a.epp'), template('m/b.erb', 'm/c'), m::f(), m::g()] }
+}";
+
+const SITE: [(&str, &str); 12] = [
+    ("hiera.yaml", "{version: 5, hierarchy: [{name: A, path: '%{tier}.yaml'}]}"),
+    ("data/live.yaml", "m::pin: orchid\nunused: 1"),
+    ("manifests/site.pp", "$tier = 'live'\ninclude m"),
+    ("modules/m/manifests/init.pp", CLASS),
+    ("modules/m/types/pin.pp", "type M::Pin = Variant[String, Sensitive]"),
+    ("modules/m/functions/f.pp", "function m::f() { 1 }"),
+    ("modules/m/templates/a.epp", "<%= $m::pin %>"),
+    ("modules/m/templates/b.erb", "<%= @pin %>"),
+    ("modules/m/templates/c", "<%= @pin %>"),
+    ("modules/m/lib/puppet/functions/m/g.rb", "PuppetX::M.help"),
+    ("modules/m/lib/puppet_x/m.rb", "def help; end"),
+    ("modules/m/lib/facter/h.rb", "Facter.add(:h)"),
+];
+
+fn host() -> Facts {
+    Facts::from([("kernel", "Linux")]).with_name("a")
+}
+
+fn catalog(fleet: &Fleet) -> String {
+    let compiled = fleet.catalog(0).unwrap();
+    let resources = Vec::from_iter(&compiled.catalog.resources);
+    json(&record(compiled.fields(&resources, Secrets::Hidden, false)))
+}
+
+/// Asks all that needs code: a catalog with its secrets, the aliases, and `lint --catalogs`.
+fn ask_everything(builder: &Builder, tree: &Tree) {
+    assert!(!catalog(&builder.fleet_for_catalog(tree.twin(), host())).contains("orchid"));
+    assert!(type_aliases(&builder.share_code_with(tree.twin())).is_sensitive("M::Pin"));
+    let fleet = builder.fleet(tree.twin(), &[host()].into());
+    let site = builder.site(tree.twin(), &[host()]);
+    let settings = strata_site::lint::Settings::default();
+    assert!(!site.lint_with_catalogs(&fleet, &settings).findings.is_empty());
+}
+
+#[test]
+fn code_is_read_once_and_then_only_where_it_changes() {
+    let counting = Counting::new(&SITE);
+    let tree = counting.tree();
+    let builder = Builder::default();
+    ask_everything(&builder, &tree);
+    for (path, _) in SITE {
+        assert_eq!(counting.reads_of(path), 1, "{path}");
+    }
+
+    let edited = "modules/m/types/pin.pp";
+    ask_everything(&builder.without(|path| path == edited), &tree);
+    for (path, _) in SITE {
+        assert_eq!(counting.reads_of(path), if path == edited { 2 } else { 1 }, "{path}");
+    }
+}
+
+/// Returns the catalog of a main manifest beside a library and an own module, and the reads of each.
+fn beside_modules(code: &str, data: &str) -> (String, [usize; 2]) {
+    let library = "class lib (Variant[String, Sensitive] $typed = '') {
+      lookup(['of_library', 'db_password'], Variant[String, Sensitive])
+    }";
+    let counting = Counting::new(&[
+        ("hiera.yaml", "version: 5"),
+        ("Puppetfile", "mod 'acme/lib', '1.0.0'\nmod 'own', git: 'https://example.com/own'"),
+        ("manifests/site.pp", code),
+        ("data/common.yaml", data),
+        ("modules/lib/manifests/init.pp", library),
+        ("modules/lib/hiera.yaml", "version: 5"),
+        (
+            "modules/lib/data/common.yaml",
+            "lookup_options: {lib::converted: {convert_to: Sensitive}}",
+        ),
+        ("modules/own/manifests/init.pp", "class own { Sensitive(lookup('of_own')) }"),
+    ]);
+    let shown = catalog(&Builder::default().fleet_for_catalog(counting.tree(), host()));
+    let reads = ["modules/lib/", "modules/own/"].map(|module| counting.reads_of(module));
+    assert_eq!(shown, catalog(&Builder::default().fleet_of_one(counting.tree(), host())));
+    (shown, reads)
+}
+
+#[test]
+fn a_catalog_reads_no_unused_library() {
+    let data = "motd: hello\nlib::typed: orchid";
+    assert_eq!(beside_modules("notify { 'a': }", data).1, [0, 0]);
+    let (shown, [of_library, _]) = beside_modules("notify { lookup('motd'): }", data);
+    assert!(shown.contains("hello"));
+    assert_eq!(of_library, 0);
+}
+
+#[test]
+fn a_catalog_hides_what_code_elsewhere_declares() {
+    for (key, data, further_code) in [
+        ("of_own", "of_own: orchid", ""),
+        ("lib::typed", "lib::typed: orchid", ""),
+        ("db_password", "db_password: orchid", ""),
+        ("of_library", "of_library: orchid", "include lib"),
+        ("copy", "copy: &a orchid\nlib::typed: *a", ""),
+        ("copy", "copy: &a orchid\nlib::converted: *a", ""),
+        ("copy", "copy: orchid\nlib::converted: \"%{alias('copy')}\"", ""),
+        ("copy", "copy: \"a%{lookup('lib::typed')}\"\nlib::typed: orchid", ""),
+    ] {
+        let code = format!("notify {{ 'a': message => lookup('{key}') }} {further_code}");
+        assert!(!beside_modules(&code, data).0.contains("orchid"), "{data}");
     }
 }

@@ -131,7 +131,7 @@ fn open(workspace: &Workspace) -> Result<(Arc<dyn AnyFleet>, Diagnostics), Diagn
         warnings.push(warning.hint("pass the output of `puppet facts` with `--facts`"));
     }
     let name = host.name.clone().unwrap_or_else(|| strata_site::host_name(&host).to_owned());
-    Ok((Arc::new(workspace.fleet_of_one(&host.with_name(name))?), warnings))
+    Ok((Arc::new(workspace.fleet_for_catalog(&host.with_name(name))?), warnings))
 }
 
 struct Command<'a> {

@@ -46,6 +46,11 @@ proptest! {
     }
 
     #[test]
+    fn spelling_keeps_secrets(choices in prop::collection::vec(any::<u8>(), 200)) {
+        sites::spelling::spelling_keeps_secrets(&choices);
+    }
+
+    #[test]
     fn tests_equal_lookups(choices in prop::collection::vec(any::<u8>(), 300)) {
         sites::fleet::tests_equal_lookups(&choices);
     }

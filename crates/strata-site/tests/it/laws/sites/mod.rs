@@ -3,6 +3,7 @@
 mod case;
 pub(crate) mod fleet;
 pub(crate) mod samples;
+pub(crate) mod spelling;
 
 use std::sync::Arc;
 

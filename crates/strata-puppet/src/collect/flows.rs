@@ -1,0 +1,330 @@
+//! Builds the [graph of flows](crate::flows) in one walk of the tree.
+//!
+//! The walk carries the vertex that takes the value of the current expression. Conditions, keys in
+//! brackets and the arguments of templates have none.
+//!
+//! All that is written inside a conversion flows into it. A variable only takes the variables that it
+//! copies, selects from or passes to a function. Otherwise one wrapped configuration file would make
+//! each of its settings a secret:
+//!
+//! ```puppet
+//! $copy = pick($login['pin'], $fallback)     # takes `$login` and `$fallback`
+//! $line = "${host}:${lookup('pin')}"         # takes only the lookup
+//! Sensitive("${user}:${copy}")               # takes `$user` and `$copy`
+//! ```
+
+use std::ops::Range;
+
+use hashbrown::HashMap;
+use strata_value::Key;
+
+use crate::flows::{Binding, Flows, Vertex, VertexId};
+use crate::functions::Effect;
+use crate::lower::is_data_type;
+use crate::tree::{Expr, Kind, nodes};
+
+/// Each use of a variable that holds a type copies its names. With more, the type counts as `Sensitive`.
+const MAX_NAMES_IN_VARIABLE: usize = 64;
+
+/// The entries of `Signatures::lookups` for each call, by the call's range.
+type Calls = HashMap<Range<usize>, Range<usize>>;
+
+pub(super) fn flows(root: &Expr<'_>, calls: &Calls) -> Flows {
+    let mut walk =
+        Walk { calls, flows: Flows::default(), scopes: Vec::new(), types: HashMap::new() };
+    walk.definition(root, None, None);
+    walk.flows
+}
+
+/// Lists the names in a type that are `Sensitive` or may be aliases.
+pub(super) fn names_in(ty: &Expr<'_>) -> Vec<String> {
+    let names = ty.descendants().filter(|it| may_be_sensitive(it));
+    names.map(|it| it.name().to_owned()).collect()
+}
+
+struct Walk<'a> {
+    calls: &'a Calls,
+    flows: Flows,
+    scopes: Vec<Scope<'a>>,
+    /// The names of the types in variables, as in `$type = Optional[Db::Login]`.
+    types: HashMap<VertexId, Vec<Key>>,
+}
+
+struct Scope<'a> {
+    owner: &'a Expr<'a>,
+    variables: HashMap<&'a str, VertexId>,
+}
+
+/// The vertex that takes a value.
+#[derive(Clone, Copy)]
+struct Target {
+    vertex: VertexId,
+    takes: Takes,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Takes {
+    All,
+    /// Lookups, and the variables that are not just one part of a string, a list or a hash.
+    Copies,
+    Lookups,
+}
+
+impl Target {
+    fn of_part(self) -> Self {
+        if self.takes == Takes::Copies { Self { takes: Takes::Lookups, ..self } } else { self }
+    }
+}
+
+impl<'a> Walk<'a> {
+    fn visit(&mut self, expr: &'a Expr<'a>, target: Option<Target>) {
+        match expr.kind {
+            Kind::Variable => self.read(&expr.text, target),
+            Kind::Call => self.call(expr, target),
+            Kind::Assignment => self.assignment(nodes::Assignment(expr), target),
+            Kind::Class | Kind::Define | Kind::Function | Kind::Node => {
+                self.definition(expr, None, None);
+            }
+            Kind::Parentheses => self.visit_all(&expr.children, target),
+            Kind::Unary | Kind::Binary if matches!(&*expr.text, "+" | "-" | "*" | "<<") => {
+                self.visit_all(&expr.children, target);
+            }
+            Kind::Interpolated if has_one_value(expr) => self.visit_all(&expr.children, target),
+            Kind::Interpolated | Kind::List | Kind::Hash => {
+                self.visit_all(&expr.children, target.map(Target::of_part));
+            }
+            Kind::Access => {
+                self.visit(nodes::Access(expr).target(), target);
+                self.visit_all(nodes::Access(expr).keys(), None);
+            }
+            Kind::If | Kind::Case | Kind::Selector => {
+                for child in &expr.children {
+                    let is_branch = matches!(child.kind, Kind::Block | Kind::Arm);
+                    self.visit(child, if is_branch { target } else { None });
+                }
+            }
+            // The value of each of these is its last child.
+            Kind::Block | Kind::Arm | Kind::Pair => {
+                if let Some((last, others)) = expr.children.split_last() {
+                    self.visit_all(others, None);
+                    self.visit(last, target);
+                }
+            }
+            _ => self.visit_all(&expr.children, None),
+        }
+    }
+
+    fn visit_all(&mut self, exprs: &'a [Expr<'a>], target: Option<Target>) {
+        for expr in exprs {
+            self.visit(expr, target);
+        }
+    }
+
+    fn call(&mut self, expr: &'a Expr<'a>, target: Option<Target>) {
+        let call = nodes::Call(expr);
+        if let Some(lookups) = self.calls.get(&expr.range) {
+            return self.lookup(call, lookups.clone(), target);
+        }
+        let (function, arguments) = call.resolved();
+        let effect = Effect::of(function);
+        let target = match (function, arguments) {
+            ("new" | "assert_type", [ty, ..]) | ("convert_to", [_, ty, ..]) => {
+                self.conversion(ty, target)
+            }
+            (_, [path, ..]) if effect == Some(Effect::ReadsVariable) => {
+                if let Some(name) = path.string().and_then(|path| path.split('.').next()) {
+                    self.read(name, target);
+                }
+                target
+            }
+            // Most of what goes into a template is no secret.
+            _ if matches!(effect, Some(Effect::ReadsFile(_) | Effect::RendersText(_))) => None,
+            _ => target,
+        };
+        let Some(lambda) = call.lambda() else { return self.visit_all(call.arguments(), target) };
+        // The parameters of a lambda get the arguments, or their elements.
+        let vertex = self.vertex(target);
+        self.visit_all(call.arguments(), Some(Target { vertex, takes: Takes::All }));
+        self.definition(lambda, Some(vertex), target);
+    }
+
+    fn lookup(&mut self, call: nodes::Call<'a, 'a>, lookups: Range<usize>, target: Option<Target>) {
+        let vertex = self.vertex(target);
+        self.flows.vertices[vertex].lookups = lookups;
+        let fallback = Some(Target { vertex, takes: Takes::Copies });
+        for (position, argument) in call.arguments().iter().enumerate() {
+            // A wrapped default says as much about the key as a type does.
+            self.require(argument, vertex);
+            let argument = argument.without_parentheses();
+            if argument.kind == Kind::Hash {
+                for (name, value) in argument.pairs() {
+                    let is_option = matches!(name.string(), Some("name" | "merge"));
+                    self.visit(value, if is_option { None } else { fallback });
+                }
+            } else {
+                // The default is the second argument of `hiera`, and the fourth of `lookup`.
+                self.visit(argument, if matches!(position, 1 | 3) { fallback } else { None });
+            }
+        }
+        if let Some(lambda) = call.lambda() {
+            self.definition(lambda, None, fallback);
+        }
+    }
+
+    /// Returns the target for a value that gets a type on its way to `target`.
+    fn conversion(&mut self, ty: &Expr<'_>, target: Option<Target>) -> Option<Target> {
+        if self.type_names(ty).is_empty() {
+            return target;
+        }
+        let vertex = self.vertex(target);
+        self.require(ty, vertex);
+        Some(Target { vertex, takes: Takes::All })
+    }
+
+    fn assignment(&mut self, assignment: nodes::Assignment<'a, 'a>, target: Option<Target>) {
+        let (left, value) = (assignment.target(), assignment.value());
+        let vertex = self.vertex(target);
+        let takes = if left.kind == Kind::List { Takes::All } else { Takes::Copies };
+        self.visit(value, Some(Target { vertex, takes }));
+
+        // The options of a lookup may be in a variable too.
+        let ty = value.get("value_type").unwrap_or(value).without_parentheses();
+        let may_be_type = ty.type_name().is_some() || ty.kind == Kind::Variable;
+        let mut names = if may_be_type { self.type_names(ty) } else { Vec::new() };
+        for variable in left.descendants().filter(|it| it.kind == Kind::Variable) {
+            let bound = self.bind(&variable.text, Binding::Assignment);
+            self.flows.vertices[bound].inputs.push(vertex);
+            if !names.is_empty() {
+                let known = self.types.entry(bound).or_default();
+                known.append(&mut names);
+                if known.len() > MAX_NAMES_IN_VARIABLE {
+                    *known = vec![Key::new("Sensitive")];
+                }
+            }
+        }
+    }
+
+    /// Walks anything that has a scope. `arguments` flow into its parameters, and its result into `target`.
+    fn definition(
+        &mut self,
+        owner: &'a Expr<'a>,
+        arguments: Option<VertexId>,
+        mut target: Option<Target>,
+    ) {
+        self.scopes.push(Scope { owner, variables: HashMap::new() });
+        if matches!(owner.kind, Kind::Block | Kind::Node) {
+            self.visit_all(&owner.children, None);
+        } else {
+            let definition = nodes::Definition(owner);
+            for parameter in definition.parameters() {
+                let vertex = self.bind(&parameter.text, Binding::Parameter);
+                self.flows.vertices[vertex].inputs.extend(arguments);
+                let parameter = nodes::Parameter(parameter);
+                self.require(parameter.ty(), vertex);
+                self.visit(parameter.default(), Some(Target { vertex, takes: Takes::Copies }));
+            }
+            if let Some(ty) = definition.return_type() {
+                target = self.conversion(ty, target);
+            }
+            self.visit(definition.body(), target);
+        }
+        self.scopes.pop();
+    }
+
+    fn require(&mut self, ty: &Expr<'_>, vertex: VertexId) {
+        for name in self.type_names(ty) {
+            self.flows.typed.push((name, vertex));
+        }
+    }
+
+    fn type_names(&self, ty: &Expr<'_>) -> Vec<Key> {
+        let mut names = Vec::new();
+        for part in ty.descendants() {
+            if may_be_sensitive(part) {
+                names.push(Key::new(part.name()));
+            } else if part.kind == Kind::Variable
+                && let Some(variable) = self.local(&part.text)
+                && let Some(of_variable) = self.types.get(&variable)
+            {
+                names.extend(of_variable);
+            }
+        }
+        names
+    }
+
+    fn read(&mut self, written: &str, target: Option<Target>) {
+        let Some(target) = target.filter(|it| it.takes != Takes::Lookups) else { return };
+        if let Some(variable) = self.local(written) {
+            return self.flows.vertices[target.vertex].inputs.push(variable);
+        }
+        // It belongs to another class, to the top scope, or to the parent class.
+        let outer = self.named(written.trim_start_matches("::"));
+        self.flows.vertices[target.vertex].inputs.push(outer);
+        if !written.contains("::")
+            && let Some(scope) = self.scopes.iter().rfind(|it| it.owner.kind != Kind::Lambda)
+            && let Some(parent) = nodes::Definition(scope.owner).parent()
+        {
+            let inherited = self.named(&qualified(parent, written));
+            self.flows.vertices[target.vertex].inputs.push(inherited);
+        }
+    }
+
+    fn local(&self, name: &str) -> Option<VertexId> {
+        for scope in self.scopes.iter().rev() {
+            let found = scope.variables.get(name);
+            if found.is_some() || scope.owner.kind != Kind::Lambda {
+                return found.copied();
+            }
+        }
+        None
+    }
+
+    fn bind(&mut self, name: &'a str, binding: Binding) -> VertexId {
+        let mut scope = self.scopes.pop().expect("the walk starts with the scope of the file");
+        // Several branches may assign to one variable.
+        let vertex = *scope.variables.entry(name).or_insert_with(|| {
+            let vertex = match scope.owner.kind {
+                Kind::Class => self.named(&qualified(scope.owner, name)),
+                Kind::Block | Kind::Node => self.named(name),
+                _ => self.vertex(None),
+            };
+            self.flows.vertices[vertex].binding = binding;
+            vertex
+        });
+        self.scopes.push(scope);
+        vertex
+    }
+
+    fn named(&mut self, name: &str) -> VertexId {
+        let name = Key::new(name);
+        let Flows { by_name, vertices, .. } = &mut self.flows;
+        *by_name.entry(name).or_insert_with(|| {
+            vertices.push(Vertex { name: Some(name), ..Vertex::default() });
+            vertices.len() - 1
+        })
+    }
+
+    /// Adds a vertex that flows into `target`.
+    fn vertex(&mut self, target: Option<Target>) -> VertexId {
+        let vertex = self.flows.vertices.len();
+        self.flows.vertices.push(Vertex::default());
+        if let Some(target) = target {
+            self.flows.vertices[target.vertex].inputs.push(vertex);
+        }
+        vertex
+    }
+}
+
+fn may_be_sensitive(expr: &Expr<'_>) -> bool {
+    expr.kind == Kind::Type
+        && (expr.name().eq_ignore_ascii_case("Sensitive") || !is_data_type(expr.name()))
+}
+
+/// Recognizes `"${pin}"` and `"pin = ${pin}\n"`, where nothing else can be the secret.
+fn has_one_value(string: &Expr<'_>) -> bool {
+    string.children.len() == 3
+}
+
+fn qualified(class: &Expr<'_>, variable: &str) -> String {
+    format!("{}::{variable}", class.name().to_lowercase())
+}

@@ -1,0 +1,168 @@
+//! The store of code: one [`ParsedFile`] for each version of a file.
+//!
+//! Nothing in it depends on another file, so environments share it, and it outlives an edit of the others.
+//! The syntax tree is not kept. It is many times larger than the text, and few files need both forms.
+
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+
+use hashbrown::HashMap;
+use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
+use strata_files::{FileError, Files, path};
+use strata_value::Key;
+
+use crate::ast::{Callable, Manifest};
+use crate::environment::Loaded;
+use crate::quoting::add_shared_source;
+use crate::{Language, Signatures, lower};
+
+/// Reads each file of code once, for any number of indexes and threads.
+///
+/// It never replaces a file. After a change, [`Self::without`] gives a store that reads it again.
+pub struct ParsedFiles {
+    sources: Arc<SourceMap>,
+    slots: Mutex<HashMap<String, Slot>>,
+}
+
+/// Threads that want the same file wait for the first.
+type Slot = Arc<Mutex<Option<Arc<ParsedFile>>>>;
+
+/// One version of a file. Each of its forms is made on first use.
+pub struct ParsedFile {
+    name: String,
+    text: Arc<str>,
+    /// The content, if it differs from `text`.
+    undecoded: Option<Vec<u8>>,
+    sources: Arc<SourceMap>,
+    source: OnceLock<Arc<SourceFile>>,
+    signatures: Form<Reading, Result<Arc<Signatures>, Diagnostics>>,
+    /// For the name of the module.
+    manifest: Form<Option<Key>, Loaded<Arc<Manifest>>>,
+    template: OnceLock<Loaded<Arc<Callable>>>,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Reading {
+    AsWritten(Language),
+    /// With the name of the module.
+    WithComputedNames(Option<Key>),
+}
+
+/// A form that depends on the file's role. Only an odd layout gives a file two, so only the first is kept.
+struct Form<Role, T>(OnceLock<(Role, T)>);
+
+impl ParsedFiles {
+    /// Creates an empty store that registers its files in `sources`.
+    pub fn new(sources: Arc<SourceMap>) -> Self {
+        Self { sources, slots: Mutex::default() }
+    }
+
+    /// All versions of the files that were parsed.
+    pub fn sources(&self) -> &Arc<SourceMap> {
+        &self.sources
+    }
+
+    /// Like [`Files::read`], but returns the same file each time.
+    pub fn read(
+        &self,
+        files: &dyn Files,
+        path: &str,
+        limit: u64,
+    ) -> Result<Option<Arc<ParsedFile>>, FileError> {
+        let clean = path::clean(path);
+        let slot = Arc::clone(lock(&self.slots).entry_ref(clean.as_str()).or_default());
+        let mut known = lock(&slot);
+        // An earlier caller may have had a higher limit. Then `files` words the error.
+        if known.as_ref().is_none_or(|file| file.bytes().len() as u64 > limit) {
+            let Some(contents) = files.read(path, limit)? else { return Ok(None) };
+            let file = ParsedFile::new(files.display(&clean), &contents, &self.sources);
+            *known = Some(Arc::new(file));
+        }
+        Ok(known.clone())
+    }
+
+    /// Returns a store with the same sources and files, except those whose path has changed.
+    #[must_use]
+    pub fn without(&self, has_changed: impl Fn(&str) -> bool) -> Self {
+        let mut slots = lock(&self.slots).clone();
+        // A reader of the old version could still fill an empty slot.
+        slots.retain(|path, slot| lock(slot).is_some() && !has_changed(path));
+        Self { sources: Arc::clone(&self.sources), slots: Mutex::new(slots) }
+    }
+}
+
+impl ParsedFile {
+    fn new(name: String, bytes: &[u8], sources: &Arc<SourceMap>) -> Self {
+        let (text, undecoded) = match std::str::from_utf8(bytes) {
+            Ok(text) => (text.into(), None),
+            Err(_) => (String::from_utf8_lossy(bytes).into(), Some(bytes.to_vec())),
+        };
+        Self {
+            name,
+            text,
+            undecoded,
+            sources: Arc::clone(sources),
+            source: OnceLock::new(),
+            signatures: Form(OnceLock::new()),
+            manifest: Form(OnceLock::new()),
+            template: OnceLock::new(),
+        }
+    }
+
+    /// The content as it was read.
+    pub fn bytes(&self) -> &[u8] {
+        self.undecoded.as_deref().unwrap_or(self.text.as_bytes())
+    }
+
+    /// The content, with U+FFFD for the bytes that are not UTF-8.
+    pub fn text(&self) -> &str {
+        &self.text
+    }
+
+    /// The [text](Self::text) with its addresses. The first call adds it to the sources.
+    pub fn source(&self) -> &Arc<SourceFile> {
+        self.source
+            .get_or_init(|| add_shared_source(&self.sources, &self.name, Arc::clone(&self.text)))
+    }
+
+    /// Like [`read`](crate::read).
+    pub fn signatures(&self, language: Language) -> Result<Arc<Signatures>, Diagnostics> {
+        let read = || crate::read(self.source(), language).map(Arc::new);
+        self.signatures.get(Reading::AsWritten(language), read)
+    }
+
+    /// The signatures of a manifest of `module`, after [`Signatures::compute_names`].
+    pub fn manifest_signatures(
+        &self,
+        module: Option<&str>,
+    ) -> Result<Arc<Signatures>, Diagnostics> {
+        let module = module.map(Key::new);
+        self.signatures.get(Reading::WithComputedNames(module), || {
+            let mut found = crate::read(self.source(), Language::Manifest)?;
+            found.compute_names_in(|| self.manifest(module));
+            Ok(Arc::new(found))
+        })
+    }
+
+    pub(crate) const fn is_utf8(&self) -> bool {
+        self.undecoded.is_none()
+    }
+
+    pub(crate) fn manifest(&self, module: Option<Key>) -> Loaded<Arc<Manifest>> {
+        self.manifest.get(module, || lower::manifest(self.source(), module).map(Arc::new))
+    }
+
+    pub(crate) fn template(&self) -> Loaded<Arc<Callable>> {
+        self.template.get_or_init(|| lower::template(self.source()).map(Arc::new)).clone()
+    }
+}
+
+impl<Role: Copy + PartialEq, T: Clone> Form<Role, T> {
+    fn get(&self, role: Role, make: impl Fn() -> T) -> T {
+        let (first_role, form) = self.0.get_or_init(|| (role, make()));
+        if *first_role == role { form.clone() } else { make() }
+    }
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

@@ -1,0 +1,111 @@
+//! The indexes over the parsed code of one environment. Each is made on first use.
+
+use std::collections::BTreeSet;
+use std::ops::Deref;
+use std::sync::{Arc, OnceLock};
+
+use strata_files::FileError;
+use strata_hiera::{Store, Tree};
+use strata_puppet::{Environment, ParsedFile, ParsedFiles};
+
+use super::Code;
+use super::layout::Layout;
+use super::sensitive::SensitiveKeys;
+use super::sensitive_types::SensitiveTypes;
+
+/// Code that is read on first use. Clones share it.
+#[derive(Clone)]
+pub(crate) struct LazyCode {
+    shared: Arc<Shared>,
+    pub(super) sensitive_keys: Arc<SensitiveKeys>,
+}
+
+struct Shared {
+    tree: Tree,
+    parsed: Arc<ParsedFiles>,
+    layout: OnceLock<Layout>,
+    code: OnceLock<Code>,
+    environment: OnceLock<Environment>,
+    sensitive_types: SensitiveTypes,
+}
+
+impl LazyCode {
+    pub(crate) fn new(tree: &Tree, parsed: Arc<ParsedFiles>) -> Self {
+        // The code outlives the versions of the data, and must not keep them.
+        let empty_store = Arc::new(Store::new(Arc::clone(tree.sources())));
+        let shared = Shared {
+            tree: tree.reopened(tree.shared_files(), empty_store),
+            parsed,
+            layout: OnceLock::new(),
+            code: OnceLock::new(),
+            environment: OnceLock::new(),
+            sensitive_types: SensitiveTypes::default(),
+        };
+        Self { shared: Arc::new(shared), sensitive_keys: Arc::default() }
+    }
+
+    /// Returns the code that is [attached](Self::attach_to) to a tree, or else starts from nothing.
+    pub(crate) fn of(tree: &Tree) -> Self {
+        match tree.attachment::<Self>() {
+            Some(code) if code.is_of(tree) => code.clone(),
+            _ => Self::new(tree, Arc::new(ParsedFiles::new(Arc::clone(tree.sources())))),
+        }
+    }
+
+    /// Makes a tree take its main manifest and its aliases from this code.
+    pub(crate) fn attach_to(&self, tree: Tree) -> Tree {
+        tree.with_attachment(Arc::new(self.clone()))
+    }
+
+    /// Returns the same code, where only these modules, the environment and a key's own module make it a secret.
+    pub(crate) fn with_secrets_of(&self, modules: BTreeSet<String>) -> Self {
+        let sensitive_keys = Arc::new(SensitiveKeys::among(modules));
+        Self { shared: Arc::clone(&self.shared), sensitive_keys }
+    }
+
+    /// Whether a tree has the same code.
+    pub(crate) fn is_of(&self, tree: &Tree) -> bool {
+        self.tree().layout() == tree.layout()
+            && self.tree().dialect() == tree.dialect()
+            && Arc::ptr_eq(self.tree().sources(), tree.sources())
+    }
+
+    /// The same code for the evaluator, which reads only the files that it needs.
+    pub(crate) fn environment(&self) -> &Environment {
+        let Shared { tree, parsed, environment, .. } = &*self.shared;
+        environment.get_or_init(|| crate::catalog::environment(tree, Arc::clone(parsed)))
+    }
+
+    /// Reads the code now, on all cores. A first use in parallel work would have only one.
+    pub(crate) fn read(&self) -> &Code {
+        self.shared.code.get_or_init(|| Code::read(self, |_| true))
+    }
+
+    pub(crate) fn layout(&self) -> &Layout {
+        self.shared.layout.get_or_init(|| Layout::find(self.tree()))
+    }
+
+    pub(super) fn tree(&self) -> &Tree {
+        &self.shared.tree
+    }
+
+    pub(super) fn sensitive_types(&self) -> &SensitiveTypes {
+        &self.shared.sensitive_types
+    }
+
+    pub(super) fn file(
+        &self,
+        path: &str,
+        limit: u64,
+    ) -> Result<Option<Arc<ParsedFile>>, FileError> {
+        self.shared.parsed.read(self.tree().files(), path, limit)
+    }
+}
+
+impl Deref for LazyCode {
+    type Target = Code;
+
+    fn deref(&self) -> &Code {
+        self.read()
+    }
+}
