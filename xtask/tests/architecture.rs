@@ -1,6 +1,8 @@
 //! Holds ARCHITECTURE.md to what Cargo reports.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::Path;
 use std::process::Command;
 
 use serde_json::Value as Json;
@@ -12,8 +14,7 @@ const ROWS: [&str; 7] = ["ground", "language", "product", "I/O", "engine", "prog
 
 #[test]
 fn the_crate_map_matches_cargo_metadata() {
-    let metadata = cargo(&["metadata", "--no-deps", "--format-version", "1"]);
-    let metadata: Json = serde_json::from_str(&metadata).unwrap();
+    let metadata = metadata();
     let packages = metadata["packages"].as_array().unwrap().iter();
     let actual: BTreeMap<&str, BTreeSet<&str>> = packages
         .filter(|package| package["publish"].is_null())
@@ -59,6 +60,56 @@ fn dependency_counts_stay_within_budget() {
         let crates = dependency_tree(package);
         assert!(crates.len() <= budget, "{package} takes {} crates: {crates:?}", crates.len());
     }
+}
+
+#[test]
+fn the_tests_reuse_the_build_of_the_program() {
+    let with_features = |edges: &str| -> BTreeSet<String> {
+        let tree = cargo(&["tree", "--workspace", "--prefix=none", "--format={p} {f}", edges]);
+        tree.lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect()
+    };
+    let built_twice = &with_features("--edges=no-dev") - &with_features("--edges=normal,build,dev");
+    let program = dependency_tree("strata-cli");
+    for line in built_twice {
+        let is_in_program = program.iter().any(|name| line.starts_with(&format!("{name} ")));
+        assert!(
+            !is_in_program,
+            "tests turn on more features of {line}; add them to tools/features"
+        );
+    }
+    assert!(!include_str!("../../Cargo.toml").contains("[profile.test"));
+}
+
+#[test]
+fn the_vectors_need_neither_the_server_nor_the_program() {
+    for name in dependency_tree("xtask") {
+        let above = ["strata-cli ", "strata-server ", "strata-workspace "];
+        assert!(!above.iter().any(|it| name.starts_with(it)), "xtask builds {name}");
+    }
+}
+
+/// Cargo compiles a library a second time for its unit tests, unless it has `test = false`.
+#[test]
+fn exactly_the_libraries_with_unit_tests_are_built_for_them() {
+    fn has_tests(path: &Path) -> bool {
+        match fs::read_dir(path) {
+            Ok(mut entries) => entries.any(|entry| has_tests(&entry.unwrap().path())),
+            Err(_) => fs::read_to_string(path).is_ok_and(|text| text.contains("#[test]")),
+        }
+    }
+    let metadata = metadata();
+    for package in metadata["packages"].as_array().unwrap() {
+        for target in package["targets"].as_array().unwrap() {
+            if target["kind"][0] == "lib" {
+                let sources = Path::new(target["src_path"].as_str().unwrap()).parent().unwrap();
+                assert_eq!(target["test"], has_tests(sources), "`test` of {}", target["name"]);
+            }
+        }
+    }
+}
+
+fn metadata() -> Json {
+    serde_json::from_str(&cargo(&["metadata", "--no-deps", "--format-version", "1"])).unwrap()
 }
 
 struct Entry {
