@@ -1,4 +1,4 @@
 class store (Integer $size, String $licence = $facts['licence']) {
   file { '/etc/store.conf': content => "size ${size} of 100" }
-  file { '/etc/store.profile': content => file('store/../../../conf/.profile') }
+  file { '/etc/store.profile': content => file('base/../../../conf/.profile') }
 }
