@@ -10,6 +10,7 @@ mod characters;
 mod core;
 mod cty;
 mod documents;
+mod emitter;
 mod errors;
 mod events;
 mod flavor;
@@ -31,6 +32,7 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 
 pub(crate) use documents::{first_data, second_document};
+pub use emitter::{Emitter, ScalarStyle};
 pub(crate) use errors::key_value_hint;
 pub use flavor::{Flavor, Profile};
 pub use layout::{WrittenForm, WrittenNode, layout};

@@ -1,6 +1,5 @@
 //! YAML functions.
 
-mod emitter;
 mod encode;
 
 use strata_codec::Limits;

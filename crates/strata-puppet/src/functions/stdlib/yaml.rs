@@ -1,6 +1,7 @@
 //! `to_yaml`, as Ruby's Psych and libyaml write it. Rare forms are left opaque rather than guessed.
 
 use hashbrown::HashSet;
+use strata_codec::yaml::{Emitter, ScalarStyle};
 use strata_value::Value;
 
 use super::json::parse_yaml;
@@ -9,22 +10,19 @@ use crate::functions::Call;
 use crate::value::text::ruby;
 use crate::value::{View, key_value, view, without_secrecy};
 
-/// libyaml breaks a line at the first space after this column.
-const WIDTH: usize = 80;
-
 pub(super) fn to_yaml(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let has_options = matches!(call.view(1), View::Hash(options) if !options.is_empty());
     if has_options || !is_filled(call.get(0)) {
         return Err(Stop::Unsupported);
     }
     call.spend(call.get(0).content_len() as usize * 50)?;
-    let mut writer = Writer { text: "---\n".to_owned(), collections: HashSet::new() };
-    writer.block(&without_secrecy(call.get(0)), 0).ok_or(Stop::Unsupported)?;
-    Ok(Value::string(writer.text))
+    let mut writer = Writer { emitter: Emitter::default(), collections: HashSet::new() };
+    writer.write(&without_secrecy(call.get(0))).ok_or(Stop::Unsupported)?;
+    Ok(Value::string(format!("---\n{}", writer.emitter.finish())))
 }
 
 struct Writer {
-    text: String,
+    emitter: Emitter,
     /// Ruby writes an alias for an object that it has seen. Strata cannot tell whether two equal ones are one.
     collections: HashSet<Value>,
 }
@@ -34,119 +32,66 @@ fn is_filled(value: &Value) -> bool {
 }
 
 impl Writer {
-    /// Writes the lines of a collection. The first is already indented.
-    fn block(&mut self, value: &Value, indent: usize) -> Option<()> {
-        let members: Vec<_> = match view(value) {
-            View::Array(list) => list.iter().map(|element| (None, element)).collect(),
-            View::Hash(map) => {
-                map.iter().map(|entry| (Some(key_value(entry)), &entry.value)).collect()
-            }
-            _ => return None,
-        };
-        for (at, (key, member)) in members.into_iter().enumerate() {
-            self.indent(if at == 0 { 0 } else { indent });
-            if matches!(view(member), View::Array(_) | View::Hash(_))
-                && !self.collections.insert(member.clone())
-            {
+    /// Returns `None` for a form that is left opaque.
+    fn write(&mut self, value: &Value) -> Option<()> {
+        match view(value) {
+            View::Array(_) | View::Hash(_) if !self.collections.insert(value.clone()) => {
                 return None;
             }
-            let Some(key) = key else {
-                self.text.push('-');
-                self.member(member, indent + 2, None)?;
-                continue;
-            };
-            let key = scalar(&key).filter(|key| key.len() < WIDTH && !key.is_empty())?;
-            self.text.extend([&*key, ":"]);
-            // A list below a key is not indented.
-            self.member(
-                member,
-                indent + 2,
-                Some(if member.as_map().is_some() { indent + 2 } else { indent }),
-            )?;
-        }
-        Some(())
-    }
-
-    /// `below` is the indentation if a collection starts on the next line.
-    fn member(&mut self, value: &Value, indent: usize, below: Option<usize>) -> Option<()> {
-        if is_filled(value) {
-            self.text.push(if below.is_some() { '\n' } else { ' ' });
-            self.indent(below.unwrap_or(0));
-            return self.block(value, below.unwrap_or(indent));
-        }
-        if let Some(text) = value.as_str().filter(|text| text.trim_end_matches('\n').contains('\n'))
-        {
-            return self.literal(text, indent);
-        }
-        let text = scalar(value)?;
-        let is_plain = !text.starts_with(['"', '\'']) && !text.contains("  ");
-        for (at, word) in text.split(' ').enumerate().filter(|_| !text.is_empty()) {
-            let line = self.text.rsplit('\n').next().unwrap_or_default();
-            if at > 0 && line.chars().count() > WIDTH {
-                is_plain.then_some(())?;
-                self.text.push('\n');
-                self.indent(indent);
-            } else {
-                self.text.push(' ');
+            View::Array(list) => {
+                self.emitter.begin_list();
+                for element in list {
+                    self.write(element)?;
+                }
+                self.emitter.end();
             }
-            self.text.push_str(word);
-        }
-        self.text.push('\n');
-        Some(())
-    }
-
-    fn literal(&mut self, text: &str, indent: usize) -> Option<()> {
-        let is_odd = text.starts_with([' ', '\n'])
-            || text.ends_with("\n\n")
-            || text.ends_with(' ')
-            || text.contains(" \n");
-        if is_odd || text.contains(|char| char != '\n' && !is_printable(char)) {
-            return None;
-        }
-        self.text.push_str(if text.ends_with('\n') { " |\n" } else { " |-\n" });
-        for line in text.lines() {
-            self.indent(if line.is_empty() { 0 } else { indent });
-            self.text.extend([line, "\n"]);
+            View::Hash(map) => {
+                self.emitter.begin_map();
+                for entry in map {
+                    let key = key_value(entry);
+                    // Psych gives such a key a tag.
+                    if matches!(view(&key), View::Undef) {
+                        return None;
+                    }
+                    self.emitter.key(&ruby(&key), style_of(&key)?);
+                    self.write(&entry.value)?;
+                }
+                self.emitter.end();
+            }
+            _ => self.emitter.scalar(&ruby(value), style_of(value)?),
         }
         Some(())
     }
+}
 
-    fn indent(&mut self, width: usize) {
-        self.text.extend(std::iter::repeat_n(' ', width));
+fn style_of(scalar: &Value) -> Option<ScalarStyle> {
+    match view(scalar) {
+        View::Float(_) if ruby(scalar).contains(char::is_alphabetic) => None,
+        View::Undef | View::Bool(_) | View::Int(_) | View::Float(_) => Some(ScalarStyle::Plain),
+        View::String(text) => style_of_string(text),
+        _ => None,
     }
 }
 
-fn is_printable(char: char) -> bool {
-    matches!(char, ' '..='~' | '\u{a1}'..='\u{2027}')
-}
-
-/// Returns the text of a value that fits on a line. That of undef is empty.
-fn scalar(value: &Value) -> Option<String> {
-    let text = match view(value) {
-        View::Undef | View::Bool(_) | View::Int(_) => return Some(ruby(value)),
-        View::Float(_) => {
-            return Some(ruby(value)).filter(|text| !text.contains(char::is_alphabetic));
-        }
-        View::Array(list) if list.is_empty() => return Some("[]".to_owned()),
-        View::Hash(map) if map.is_empty() => return Some("{}".to_owned()),
-        View::String(text)
-            if text.chars().all(is_printable) && !matches!(&**text, "<<" | "Y" | "N") =>
-        {
-            text
-        }
-        _ => return None,
-    };
+/// Follows `visit_String` in Psych's `YAMLTree`.
+fn style_of_string(text: &str) -> Option<ScalarStyle> {
+    let is_usual = |char| matches!(char, '\n' | ' '..='~' | '\u{a1}'..='\u{2027}');
+    if !text.chars().all(is_usual) || matches!(text, "<<" | "Y" | "N") {
+        return None;
+    }
+    if text.contains('\n') {
+        let has_several_lines = text.trim_end_matches('\n').contains('\n');
+        // After empty lines at the end, some versions of libyaml close the document with `...`.
+        return (has_several_lines && !text.ends_with("\n\n")).then_some(ScalarStyle::Literal);
+    }
     let starts_oddly = text.starts_with(|char: char| !char.is_alphanumeric() && char != '_');
+    if matches!(text, "y" | "n") || starts_oddly && !text.chars().skip(1).any(|it| it == '"') {
+        return Some(ScalarStyle::DoubleQuoted);
+    }
     let is_bad_octal = text.starts_with('0')
         && text.trim_start_matches(|it| ('0'..='7').contains(&it)).starts_with(['8', '9']);
-    Some(
-        if matches!(&**text, "y" | "n") || starts_oddly && !text.chars().skip(1).any(|it| it == '"')
-        {
-            format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\""))
-        } else if is_bad_octal || parse_yaml(text).as_ref().and_then(Value::as_str) != Some(text) {
-            format!("'{}'", text.replace('\'', "''"))
-        } else {
-            text.to_string()
-        },
-    )
+    if is_bad_octal || parse_yaml(text).as_ref().and_then(Value::as_str) != Some(text) {
+        return Some(ScalarStyle::SingleQuoted);
+    }
+    Some(ScalarStyle::Plain)
 }

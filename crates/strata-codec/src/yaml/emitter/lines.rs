@@ -1,9 +1,10 @@
 //! Line breaking and quoting that match libyaml's output.
 
-/// Double-quoted scalars wrap at the first space after this column.
+/// Scalars wrap at the first space after this column.
 const WIDTH: usize = 80;
 
-pub(super) struct Emitter {
+#[derive(Debug)]
+pub(super) struct Lines {
     out: String,
     column: usize,
     /// Whether the line so far has only indentation and entry indicators.
@@ -11,10 +12,10 @@ pub(super) struct Emitter {
     /// Whether the line is empty or ends in a space.
     whitespace: bool,
     /// Whether the document needs an explicit end marker.
-    open_ended: bool,
+    pub(super) open_ended: bool,
 }
 
-impl Emitter {
+impl Lines {
     pub(super) const fn new() -> Self {
         Self { out: String::new(), column: 0, indention: true, whitespace: true, open_ended: false }
     }
@@ -71,18 +72,38 @@ impl Emitter {
         self.open_ended = false;
     }
 
-    pub(super) fn plain(&mut self, text: &str, root: bool) {
-        if !self.whitespace {
+    pub(super) fn plain(&mut self, text: &str, indent: usize, key: bool) {
+        if !self.whitespace && !text.is_empty() {
             self.put(' ');
         }
-        text.chars().for_each(|c| self.put(c));
+        self.words(text, indent, key);
+    }
+
+    pub(super) fn single_quoted(&mut self, text: &str, indent: usize, key: bool) {
+        self.sign('\'', true);
+        self.words(&text.replace('\'', "''"), indent, key);
+        self.sign('\'', false);
+    }
+
+    /// Writes text without escapes. It can wrap only at a single space between two words.
+    fn words(&mut self, text: &str, indent: usize, key: bool) {
+        for (at, c) in text.char_indices() {
+            let is_between_words = c == ' '
+                && text[..at].ends_with(|before| before != ' ')
+                && text[at + 1..].starts_with(|after| after != ' ');
+            if is_between_words && !key && self.column > WIDTH {
+                self.start_line(indent);
+            } else {
+                self.put(c);
+                self.indention = false;
+            }
+        }
         self.whitespace = false;
         self.indention = false;
-        self.open_ended = root;
     }
 
     /// Writes a double-quoted scalar. Keys never wrap.
-    pub(super) fn quoted(&mut self, text: &str, indent: usize, key: bool) {
+    pub(super) fn double_quoted(&mut self, text: &str, indent: usize, key: bool) {
         self.sign('"', true);
         let mut chars = text.char_indices().peekable();
         let mut after_space = false;
