@@ -183,7 +183,7 @@ impl Environment {
         self.texts.get(key, || match self.file(path) {
             Ok(Some(file)) if !file.is_utf8() => {
                 let message = format!("`{}` is not valid UTF-8", self.files.display(path));
-                Err(Diagnostic::error("io", message).hint("save it as UTF-8").into())
+                Err(Diagnostic::error("puppet-error", message).hint("save it as UTF-8").into())
             }
             Ok(file) => Ok(file),
             Err(error) => {

@@ -18,6 +18,8 @@ use crate::eval::scopes::{ScopeId, TOP};
 use crate::eval::stop::{Exit, Outcome};
 use crate::{Language, Question, opaque, value};
 
+const LEGACY_FUNCTIONS: &str = "lib/puppet/parser/functions/";
+
 pub(crate) struct RubyFunction {
     /// Its text is an opaque value with the reason, and the identity of the code.
     pub(super) mentions: Arc<Mentions>,
@@ -116,11 +118,18 @@ impl Environment {
         reads: &mut Reads,
     ) -> Loaded<Option<Arc<RubyFunction>>> {
         let file = format!("{}.rb", name.replace("::", "/"));
-        let mut places = ["lib/puppet/functions/", "lib/puppet/parser/functions/"].into_iter();
+        let mut places = ["lib/puppet/functions/", LEGACY_FUNCTIONS].into_iter();
         let found =
             places.find_map(|place| Some((place, self.plugin(&format!("{place}{file}"), reads)?)));
         let Some((place, path)) = found else { return Ok(None) };
-        let Some(source) = self.text(&path, reads)? else { return Ok(None) };
+        let source = match self.text(&path, reads) {
+            // Only the loader for Puppet 3 takes comments that are not UTF-8.
+            Err(error) if place == LEGACY_FUNCTIONS => {
+                self.file(&path).map_err(|_| error)?.map(|file| Arc::clone(file.source()))
+            }
+            other => other?,
+        };
+        let Some(source) = source else { return Ok(None) };
 
         let home = &path[..path.len() - place.len() - file.len()];
         let pattern = format!("{}lib/**/*.rb", escape_glob(home));

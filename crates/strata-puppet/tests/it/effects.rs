@@ -167,3 +167,16 @@ fn a_template_in_latin_1_reads_what_it_names() {
     });
     assert!(old != new);
 }
+
+#[test]
+fn a_comment_in_latin_1_fails_all_code_but_a_legacy_function() {
+    let files = [
+        ("modules/m/manifests/init.pp", &b"# \xe9\nclass m {}"[..]),
+        ("modules/m/lib/puppet/functions/f.rb", b"# \xe9\n"),
+        ("modules/m/lib/puppet/parser/functions/g.rb", b"# \xe9\n"),
+    ];
+    let Err(errors) = compile("include m", &files) else { panic!("it compiles") };
+    assert_eq!(errors.iter().next().unwrap().code, "puppet-error");
+    assert!(compile("f()", &files).is_err());
+    assert!(compile("g()", &files).is_ok());
+}
