@@ -262,6 +262,9 @@ fn the_files_of_the_server_and_the_classifier_are_not_compared() {
         let change = format!("mkdir -p bin external_nodes; echo 1 >{file}");
         check("package { 'p': }", "true", &change, 1, &format!("`{file}`"));
     }
+    let before =
+        "touch version.sh; echo 'config_version = version.sh $environment' >>environment.conf";
+    check("package { 'p': }", before, "echo false >version.sh", 1, "`version.sh`");
 }
 
 #[test]

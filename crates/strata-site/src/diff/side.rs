@@ -81,6 +81,13 @@ impl<'s> Side<'s> {
         path == self.site.tree.files().identity(&format!("{}/{name}", self.homes[0].name))
     }
 
+    /// Whether a command in `environment.conf` has the name of a file. If that command fails, so do all hosts.
+    pub(super) fn is_run_by_server(&self, path: &str) -> bool {
+        let settings = &self.site.code.environment().layout().untried_settings;
+        let mut words = settings.iter().flat_map(|(_, value)| value.split_whitespace());
+        words.any(|word| Path::new(word).file_name() == Path::new(path).file_name())
+    }
+
     /// Whether a directory has modules or the environment, and so more than data.
     pub(super) fn has_home_in(&self, directory: &str) -> bool {
         self.homes.iter().any(|home| home.identity.starts_with(directory))

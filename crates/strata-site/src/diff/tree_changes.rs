@@ -139,6 +139,9 @@ impl<'t> TreeChanges<'t> {
             ledger.leave_open(path, Gap::Loaded);
             self.has_other_code = true;
         }
+        if side.is_run_by_server(path) {
+            ledger.leave_open(path, Gap::OtherFile);
+        }
         let is_input = self.add_submodule(path, ledger)
             || self.add_data(side, path, ledger)
             || self.add_hierarchy(side, path, ledger)
