@@ -3,6 +3,8 @@
 //! A type's `read` function is its schema: the properties it asks for are the known ones, and the
 //! methods it calls give their types. So `read` must ask for every property on every path. A method
 //! that finds an invalid value records an error and returns `None`. Errors never quote a value.
+//!
+//! `lint` has no key for encrypted layers, so a value may be unknown. It reads as `None`, and is never invalid.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -17,6 +19,11 @@ use crate::secret::{Secrets, Text};
 
 const UNKNOWN: Code = "resource-property";
 const INVALID: Code = "resource-value";
+
+const EMPTY_SHA256: &str = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
+
+/// The properties whose values decide which others are required or valid.
+const DECIDING: [&str; 5] = ["components", "ensure", "provider", "separator", "suites"];
 
 /// The kind of file that declares a resource.
 #[derive(Clone, Copy)]
@@ -82,7 +89,8 @@ impl<'a> Properties<'a> {
     /// Returns a value without its marks. Ask [`Self::is_secret`] before showing it.
     pub(crate) fn value(&mut self, name: &'static str) -> Option<Value> {
         self.known.push(name);
-        Some(self.entry(name)?.value.unmark_deep().0).filter(|value| !value.is_null())
+        let value = self.entry(name)?.value.unmark_deep().0;
+        if value.is_null() || value.contains_unknown() { None } else { Some(value) }
     }
 
     /// Reads a value with `convert`, which returns `None` if it is not `expected`.
@@ -205,6 +213,16 @@ impl<'a> Properties<'a> {
         Some(Content { bytes, is_secret: self.is_secret(name) })
     }
 
+    /// Whether the property is an asset from a server, whose content a draft of a catalog lacks.
+    pub(crate) fn is_unfetched(&self, name: &str) -> bool {
+        let (Dialect::Bundle { catalog }, Some(entry)) = (self.dialect, self.entry(name)) else {
+            return false;
+        };
+        let value = entry.value.unmark_deep().0;
+        let digest = value.as_map().and_then(|map| map.get(Key::new("sha256"))?.as_str());
+        digest != Some(EMPTY_SHA256) && asset_bytes(catalog, &value).is_some_and(|it| it.is_empty())
+    }
+
     /// Reads a map from names to assets or strings, as `assets(…)` gives.
     pub(crate) fn tree(&mut self, name: &'static str) -> Option<Vec<(String, Content)>> {
         let Dialect::Bundle { catalog } = self.dialect else { return None };
@@ -253,7 +271,7 @@ impl<'a> Properties<'a> {
     }
 
     pub(crate) fn require(&mut self, name: &str) {
-        if !self.has(name) {
+        if !self.has(name) && self.can_judge(name) {
             let message = format!("`{}` needs the property `{name}`", self.ty);
             self.errors.push(self.error(INVALID, name, message));
         }
@@ -263,7 +281,8 @@ impl<'a> Properties<'a> {
     pub(crate) fn require_public(&mut self, name: &str) {
         if self.is_secret(name) {
             let message = format!("`{name}` cannot be sensitive, because other users can see it");
-            self.invalid(name, message, "wrap it in `nonsensitive(…)` if it is not a secret");
+            let help = "wrap it in `nonsensitive(…)` if it is not a secret";
+            self.errors.push(self.error(INVALID, name, message).hint(help));
         }
     }
 
@@ -273,7 +292,9 @@ impl<'a> Properties<'a> {
     }
 
     pub(crate) fn invalid(&mut self, name: &str, message: impl Into<String>, help: &str) {
-        self.errors.push(self.error(INVALID, name, message.into()).hint(help));
+        if self.can_judge(name) {
+            self.errors.push(self.error(INVALID, name, message.into()).hint(help));
+        }
     }
 
     /// Returns all errors, including one for each property that was not read.
@@ -300,6 +321,12 @@ impl<'a> Properties<'a> {
             self.errors.push(self.error(UNKNOWN, name, message).hint(help));
         }
         self.errors
+    }
+
+    /// Whether an error in this property holds whatever the unknown values are.
+    fn can_judge(&self, name: &str) -> bool {
+        let is_unknown = |name| self.entry(name).is_some_and(|it| it.value.contains_unknown());
+        !is_unknown(name) && !DECIDING.into_iter().any(is_unknown)
     }
 
     fn entry(&self, name: &str) -> Option<&'a Entry> {

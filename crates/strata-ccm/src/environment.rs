@@ -29,6 +29,9 @@ pub struct Environment<'w> {
 
 static KEYS: LazyLock<[Key; 3]> = LazyLock::new(|| ["facts", "data", "environ"].map(Key::new));
 
+/// The position of `environ` in [`KEYS`].
+pub(crate) const ENVIRON: usize = 2;
+
 /// In the same order as [`KEYS`].
 static VARIABLES: LazyLock<[Key; 3]> = LazyLock::new(|| ["Facts", "Data", "Environ"].map(Key::new));
 
@@ -85,10 +88,11 @@ impl<'w> Environment<'w> {
 
     /// Returns the map that expressions see as `Environ`.
     pub fn environ(&self) -> &Value {
-        self.part(2)
+        self.world.note_environ();
+        self.part(ENVIRON)
     }
 
-    fn part(&self, at: usize) -> &Value {
+    pub(crate) fn part(&self, at: usize) -> &Value {
         static EMPTY: LazyLock<Value> = LazyLock::new(|| Value::map(Map::default()));
         match &self.root.entries()[at].value {
             value if value.is_null() => &EMPTY,
@@ -100,7 +104,7 @@ impl<'w> Environment<'w> {
 impl ExprEnvironment for Environment<'_> {
     fn variable(&self, name: Key) -> Option<&Value> {
         let at = VARIABLES.iter().position(|variable| *variable == name)?;
-        Some(self.part(at))
+        Some(if at == ENVIRON { self.environ() } else { self.part(at) })
     }
 
     fn call(&self, function: &str, arguments: &[Value]) -> Option<Result<Value, String>> {
@@ -194,6 +198,9 @@ pub trait World {
         let expected = format!("`{cluster}`, `{protocol}`, `{service}`, `{ip}`");
         Err(format!("cannot read the registrations for {expected}: no registry is connected"))
     }
+
+    /// Is called when an expression reads the environment variables, for a caller that does not know them.
+    fn note_environ(&self) {}
 }
 
 /// Provides no files and no services.

@@ -6,7 +6,7 @@ use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_syntax::Tree;
 pub(crate) use strata_workspace::input::{
-    CHECK_PATH, MAX_BYTES, ReadError, at_most, bytes, file, files_in, name, open, read, source,
+    CHECK_PATH, MAX_BYTES, ReadError, at_most, bytes, file, files_in, name, read, source,
 };
 
 /// Returns the syntax errors of an HCL file, and says if they come from its version.

@@ -9,7 +9,7 @@ mod arguments;
 mod browser;
 mod changes;
 mod commands;
-mod configuration;
+mod compiling;
 mod diff;
 mod directories;
 mod evaluation;

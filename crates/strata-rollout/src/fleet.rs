@@ -5,9 +5,12 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
+#[doc(hidden)]
+#[expect(deprecated, reason = "the former name")]
+pub use crate::compat::Fleet;
 use crate::release::{Index, Signers};
 use crate::store::MAX_REPORT_BYTES;
-use crate::{Pause, Record, Release, Result, Store, to_json};
+use crate::{Pause, Record, Release, ReleaseStore, Result, to_json};
 
 const FORMAT: &str = "strata-report/1";
 
@@ -34,7 +37,7 @@ pub struct Report {
 /// The hosts of a store.
 #[derive(Debug)]
 #[non_exhaustive]
-pub struct Fleet {
+pub struct FleetStatus {
     /// The current release.
     pub release: Release,
     /// When it was published, as in RFC 3339.
@@ -43,7 +46,7 @@ pub struct Fleet {
     pub hosts: Vec<FleetHost>,
 }
 
-/// One host of a [`Fleet`].
+/// One host of a [`FleetStatus`].
 #[derive(Debug, Serialize)]
 #[non_exhaustive]
 pub struct FleetHost {
@@ -139,9 +142,9 @@ fn shorten(text: &mut String, bytes: usize) {
     }
 }
 
-impl Fleet {
+impl FleetStatus {
     /// Reads the current release and all reports. Without `signers`, it takes the index on trust.
-    pub fn read(store: &Store, signers: Option<&Signers>) -> Result<Self> {
+    pub fn read(store: &ReleaseStore, signers: Option<&Signers>) -> Result<Self> {
         let bytes = Index::bytes_in(store)?;
         let index = match signers {
             Some(signers) => Index::verified(&bytes, signers)?.0,

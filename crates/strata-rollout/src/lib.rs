@@ -3,7 +3,7 @@
 //! There are two ways. Both use the engine of [`strata_apply`], and leave the same [`Record`] of each run.
 //!
 //! * [`deploy`] pushes bundles over the user's `ssh`.
-//! * [`release`] publishes them to a [`Store`], where each host's [`agent`] finds its own. [`fleet`] reads
+//! * [`release`] publishes them to a [`ReleaseStore`], where each host's [`agent`] finds its own. [`fleet`] reads
 //!   what the agents report.
 //!
 //! All calls block. The crate needs Unix, and is empty on other systems.
@@ -11,6 +11,7 @@
 #![cfg(unix)]
 
 pub mod agent;
+mod compat;
 pub mod deploy;
 mod facts;
 pub mod fleet;
@@ -24,9 +25,12 @@ use sha2::{Digest as _, Sha256};
 use strata_diagnostics::{Diagnostics, Severity};
 use strata_sources::workers;
 
+#[doc(hidden)]
+#[expect(deprecated, reason = "the former name")]
+pub use compat::Store;
 pub use record::{Counts, Record, RecordedResource, Recorder, Release, Trigger};
 pub use state::{HostState, Pause};
-pub use store::Store;
+pub use store::ReleaseStore;
 pub use strata_diagnostics::messages::ROLLOUT as PAGES;
 
 /// Message codes; `docs/messages/rollout.md` explains each.

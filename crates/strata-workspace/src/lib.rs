@@ -2,6 +2,7 @@
 //!
 //! A [`Workspace`] takes the [`Options`] of a command, and adds the [`Settings`] of the site file. It reads
 //! the hosts and the files once, for any number of questions. It prints nothing and writes no file.
+//! [`compile`] makes the catalogs of a layered project, with its keys and its assets.
 //!
 //! ```
 //! use strata_workspace::{Change, Options, Workspace};
@@ -46,7 +47,7 @@ pub use changes::Change;
 pub use checkout::Checkout;
 pub use hosts::new_host::NewHost;
 pub use options::{Options, Select, TreeOptions};
-pub use project::only_for_hiera;
+pub use project::{compile, only_for_hiera};
 pub use repository::{Repository, real};
 pub use revisions::Comparison;
 pub use settings::{Settings, rule_named};

@@ -9,9 +9,9 @@ use strata_site::Selection;
 use strata_site::layered::Project;
 use strata_value::Map;
 
-use crate::Settings;
 use crate::project::only_for_hiera;
 use crate::search::{Extent, Found};
+use crate::{Settings, layout};
 
 /// Describes a site. The site file fills in whatever is not set.
 #[derive(Clone, Debug, Default)]
@@ -86,6 +86,14 @@ impl Options {
             self.classified = settings.existing("classified", settings.classified.as_deref())?;
         }
         Ok(self)
+    }
+
+    /// Where the facts are, or would be.
+    pub(crate) fn facts_path(&self) -> Result<PathBuf, Diagnostics> {
+        match &self.facts {
+            Some(path) => Ok(path.clone()),
+            None => layout::beside_tree(&self.tree, "facts"),
+        }
     }
 
     /// Refuses the options that would have no effect.

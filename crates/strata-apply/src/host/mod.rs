@@ -19,7 +19,7 @@ use crate::secret::Secrets;
 use crate::{Mode, Options};
 
 use accounts::Accounts;
-use caches::Caches;
+pub(crate) use caches::Caches;
 pub(crate) use command::Output;
 pub(crate) use files::{Attributes, Entry, FileKind, Files, Metadata};
 pub(crate) use lock::Lock;

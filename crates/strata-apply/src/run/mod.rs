@@ -246,12 +246,11 @@ fn prepare<'a>(
         host.pending.current = resource.id.clone();
         let desired = resource.desired().filter(|_| host.options.mode != Mode::Monitor);
         let prepared = (desired.map_or(Ok(()), |desired| desired.prepare(host)))
+            .and_then(|()| desired.map_or(Ok(()), |desired| desired.admit(&mut host.caches)))
             .and_then(|()| resource.health_checks.iter().try_for_each(|check| check.prepare(host)));
         // A gate may yet leave the resource out. Otherwise its check reports the problem.
         if let (Err(problem), true) = (prepared, resource.gates.is_empty()) {
-            errors.push(
-                problem.diagnostic("resource-provider").at(resource.span, "").path(&*resource.id),
-            );
+            errors.push(resource.refusal(problem));
         }
     }
     if errors.is_empty() { Ok(()) } else { Err(errors) }

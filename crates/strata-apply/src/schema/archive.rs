@@ -188,7 +188,8 @@ impl Source {
             }
         }
         let digest = diff::hex(&Sha256::digest(&content.bytes));
-        if checksum.is_some_and(|checksum| checksum.reveal() != digest) {
+        if checksum.is_some_and(|checksum| checksum.reveal() != digest) && !p.is_unfetched("source")
+        {
             p.invalid("checksum", "`checksum` does not match `source`", "update it or remove it");
         }
         Some(Self::Asset { checksum: Text::new(digest, content.is_secret), content })

@@ -160,7 +160,7 @@ fn read_key(p: &mut Properties<'_>) -> Option<Key> {
     let is_armored = bytes.split(|byte| *byte == b'\n').any(|line| line.starts_with(ARMOR));
     // The header of a Public Key packet, in the legacy or the current format (RFC 9580, section 4.2).
     let is_binary = matches!(bytes.first(), Some(0x98..=0x9a | 0xc6));
-    if !is_armored && !is_binary {
+    if !is_armored && !is_binary && !p.is_unfetched("key") {
         let help = "give the key itself, or `asset(\"PATH\")`, as `gpg --export` writes it";
         p.invalid("key", "`key` is not an OpenPGP public key", help);
     }

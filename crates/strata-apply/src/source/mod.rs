@@ -7,9 +7,9 @@ mod manifest;
 mod relations;
 mod resource;
 
-pub use bundle::Warnings;
 #[cfg(unix)]
 pub use bundle::is_same_host;
+pub use bundle::{CatalogCheck, Warnings};
 #[cfg(unix)]
 pub use manifest::{LoadedManifest, ManifestFiles, ManifestSource};
 #[cfg(unix)]

@@ -13,7 +13,10 @@ use crate::schema::command::HealthCheck;
 use crate::schema::{Desired, Reader};
 use crate::secret::Secrets;
 #[cfg(unix)]
-use crate::{host::Host, problem::Result};
+use crate::{
+    host::{Caches, Host},
+    problem::{Problem, Result},
+};
 
 /// Validated resources, in the order in which they run.
 #[derive(Default)]
@@ -143,11 +146,32 @@ impl<'a> Resource<'a> {
         }
     }
 
+    /// Returns the error for a problem that keeps a run from starting.
+    #[cfg(unix)]
+    pub(crate) fn refusal(&self, problem: Problem) -> Diagnostic {
+        problem.diagnostic("resource-provider").at(self.span, "").path(&*self.id)
+    }
+
     /// Returns the resources that must run before this one.
     pub(crate) fn dependencies(&self) -> impl Iterator<Item = usize> {
         let members = if let Body::Group(members) = &self.body { members.clone() } else { 0..0 };
         self.requires.iter().chain(&self.subscribes).copied().chain(members)
     }
+}
+
+/// Lists the errors with which a run would refuse to start on any host.
+#[cfg(unix)]
+pub(super) fn not_admitted(list: &[Resource<'_>]) -> Vec<Diagnostic> {
+    let mut caches = Caches::default();
+    let mut errors = Vec::new();
+    for resource in list {
+        if let Some(desired) = resource.desired()
+            && let Err(problem) = desired.admit(&mut caches)
+        {
+            errors.push(resource.refusal(problem));
+        }
+    }
+    errors
 }
 
 pub(crate) fn unknown_type(ty: &str, known: &[&str]) -> Diagnostic {

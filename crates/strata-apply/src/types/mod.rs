@@ -21,7 +21,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use crate::change::Change;
-use crate::host::Host;
+use crate::host::{Caches, Host};
 use crate::problem::Result;
 use crate::schema::claims::{Claims, Declared};
 
@@ -32,6 +32,11 @@ pub(crate) trait Desired: Declared {
 
     /// Runs for all resources before the first check. An error refuses the whole run.
     fn prepare(&self, _host: &mut Host) -> Result<()> {
+        Ok(())
+    }
+
+    /// Like [`Self::prepare`], for the refusals that hold on every host. `lint` and `publish` call it too.
+    fn admit(&self, _caches: &mut Caches) -> Result<()> {
         Ok(())
     }
 

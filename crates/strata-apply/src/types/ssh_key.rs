@@ -10,16 +10,16 @@ use super::{Desired, Refresh, path};
 use crate::Outcome;
 use crate::change::Change;
 use crate::host::accounts::Account;
-use crate::host::{Attributes, Host};
+use crate::host::{Attributes, Caches, Host};
 use crate::problem::{Problem, Result};
 use crate::schema::account::Database::Users;
 use crate::schema::path::Access;
 use crate::schema::ssh_key::{DEFAULT_FILE, Key, SshKeys};
 use crate::secret::HIDDEN;
 
-/// The resources that have been prepared so far.
+/// The resources that have been admitted so far.
 #[derive(Clone, Default)]
-struct Prepared(Vec<SshKeys>);
+struct Admitted(Vec<SshKeys>);
 
 impl Desired for SshKeys {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
@@ -56,8 +56,8 @@ impl Desired for SshKeys {
         Ok(Change { outcome, actions, ..change })
     }
 
-    fn prepare(&self, host: &mut Host) -> Result<()> {
-        let Prepared(others) = host.caches.get::<Prepared>();
+    fn admit(&self, caches: &mut Caches) -> Result<()> {
+        let Admitted(others) = caches.get::<Admitted>();
         let mut rivals = others.iter().filter(|it| it.user == self.user && it.path == self.path);
         if rivals.any(|other| self.undoes(other) || other.undoes(self)) {
             let message = "another `ssh_key` of this user contradicts this one";

@@ -22,6 +22,9 @@ pub(super) fn lookup(
         ));
     }
     let path = arguments.text(0, "the path")?;
+    if path.as_str().split(['.', '|']).next() == Some("environ") {
+        environment.world.note_environ();
+    }
     if let Some(found) = find(&environment.root, &path)? {
         return Ok(found.marked(path.marks));
     }

@@ -7,7 +7,7 @@ use strata_go::path::{base, clean};
 use strata_value::{Key, Map, Type, Value};
 
 use super::files::{render_go_with, render_jet_with};
-use crate::environment::Environment;
+use crate::environment::{ENVIRON, Environment};
 use crate::go_template;
 use crate::jet::Delimiters;
 use crate::message::Unmarked;
@@ -87,7 +87,7 @@ impl Functions<'_> {
     /// Returns the first `.` of a Go template, with the names that Jet has as variables.
     fn go_data(&self) -> Value {
         // With the type, `index .environ "UNSET"` is an empty string, as in Go.
-        let environ = self.environment.environ().as_map().cloned().unwrap_or_default();
+        let environ = self.environment.part(ENVIRON).as_map().cloned().unwrap_or_default();
         let environ = Value::map(environ.with_element_type(Type::String));
         let mut entries = Vec::new();
         for (names, value) in [

@@ -50,9 +50,31 @@ impl Manifest {
         inputs: &Inputs<'_>,
         warnings: &mut Diagnostics,
     ) -> Result<Rendered, Diagnostics> {
+        self.render_known(inputs, warnings, &|| false)
+    }
+
+    /// Returns the errors of [`Manifest::render`] that hold although the world lacks some answers.
+    ///
+    /// `has_guessed` says whether the world has lacked an answer since the last call. The resource or
+    /// the message that asked for it is not checked.
+    pub fn check(&self, inputs: &Inputs<'_>, has_guessed: &dyn Fn() -> bool) -> Diagnostics {
+        self.render_known(inputs, &mut Diagnostics::new(), has_guessed).err().unwrap_or_default()
+    }
+
+    fn render_known(
+        &self,
+        inputs: &Inputs<'_>,
+        warnings: &mut Diagnostics,
+        has_guessed: &dyn Fn() -> bool,
+    ) -> Result<Rendered, Diagnostics> {
         let data = self.data(inputs)?;
         let environment = self.environment(inputs, &data);
-        let (list, file) = self.list(inputs, &environment, warnings)?;
+        let listed = self.list(inputs, &environment, warnings);
+        if has_guessed() {
+            // The Jet file may give any resources, so there is neither a result nor an error.
+            return Err(Diagnostics::new());
+        }
+        let (list, file) = listed?;
         let locator = file.as_deref().map_or_else(|| self.locator.clone(), Locator::of);
         let mut errors = Diagnostics::new();
         if file.is_some() {
@@ -60,17 +82,21 @@ impl Manifest {
         }
         let messages = Renderer { environment: &environment, locator: &self.locator };
         let mut message = |text: &Value, name: &str| {
-            messages.text(text, &format!("ccm.{name}")).unwrap_or_else(|failures| {
-                errors.extend(failures);
-                Value::NULL
-            })
+            match messages.text(text, &format!("ccm.{name}")) {
+                _ if has_guessed() => {}
+                Ok(text) => return text,
+                Err(failures) => errors.extend(failures),
+            }
+            Value::NULL
         };
         let pre_message = message(&self.ccm.pre_message, "pre_message");
         let post_message = message(&self.ccm.post_message, "post_message");
         let written = list::read(&list)?;
+        let is_empty = written.is_empty();
         let mut resources = Vec::with_capacity(written.len());
         for written in written {
             match render(written, &environment, &locator, inputs.checks_schema) {
+                _ if has_guessed() => {}
                 Ok(resource) => resources.push(resource),
                 Err(failures) => errors.extend(failures),
             }
@@ -82,7 +108,7 @@ impl Manifest {
             errors.sort();
             return Err(errors);
         }
-        if resources.is_empty() {
+        if is_empty {
             return Err(no_resources(&list));
         }
         let fail_on_error = self.ccm.fail_on_error;

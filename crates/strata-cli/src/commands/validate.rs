@@ -9,9 +9,10 @@ use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_hiera::{PlaceRow, Standing};
 use strata_manifest::{self as manifest, Explanation};
 use strata_workspace::Settings;
+use strata_workspace::compile::ProjectCompiler;
 use strata_workspace::hosts::is_fleet;
 
-use crate::configuration::{Fleet, HostArgs, Project, ProjectArgs, show};
+use crate::compiling::{HostArgs, HostBatch, ProjectArgs, show};
 use crate::global::Global;
 use crate::interrupt;
 use crate::output::brief::painted;
@@ -80,12 +81,7 @@ impl Args {
         global: Global,
         report: &Report,
     ) -> Result<Status, Failure> {
-        let project = match Project::load(
-            &self.project,
-            strata_sources::Options::default(),
-            sources,
-            interrupt::flag(),
-        ) {
+        let project = match self.project.open(strata_sources::Options::default(), sources) {
             Ok(project) => project,
             Err(failure) => return Ok(show(failure, report, sources)),
         };
@@ -100,9 +96,9 @@ impl Args {
                     Ok(hosts) => hosts,
                     Err(failure) => return Ok(show(failure, report, sources)),
                 };
-                let fleet = Fleet { project: &project, hosts: &hosts, sources };
+                let batch = HostBatch { project: &project, hosts: &hosts, sources };
                 let outcome =
-                    fleet.run(global, |host, facts| project.validate(&host.name, facts).map(drop));
+                    batch.run(global, |host, facts| project.validate(&host.name, facts).map(drop));
                 Ok(outcome.report("validated", Vec::new(), report, sources))
             }
             (None, None) => unreachable!("one of them is required"),
@@ -113,7 +109,7 @@ impl Args {
     fn validate(
         &self,
         facts: &Path,
-        project: &Project<'_>,
+        project: &ProjectCompiler<'_>,
         sources: &SourceMap,
         global: Global,
     ) -> Result<Result<(), manifest::Failure>, Failure> {

@@ -13,6 +13,7 @@ mod hidden_changes;
 mod laws;
 mod layered;
 mod output;
+mod refusals;
 mod since;
 mod start;
 

@@ -10,6 +10,7 @@ use super::resource::{Place, in_order};
 use super::run::Run;
 use crate::declaration::Module;
 use crate::failure::failure;
+use crate::functions::Collected;
 use crate::layers::opaque;
 use crate::{Catalog, Configuration, Failure, Resource};
 
@@ -23,6 +24,7 @@ pub struct Inspection<'c> {
     /// In the order of evaluation, which `instances` refer to.
     pub(super) resources: Vec<Inspected>,
     catalog: Catalog,
+    has_remote_assets: bool,
     has_undecided_validation: bool,
 }
 
@@ -57,7 +59,8 @@ impl Configuration {
             });
         }
         let outputs = run.outputs();
-        let catalog = Catalog { outputs, resources: in_order(run.resources), ..Catalog::default() };
+        let Collected { assets, remote } = run.collected.take();
+        let catalog = Catalog { outputs, resources: in_order(run.resources), assets };
         Ok(Inspection {
             configuration: self,
             facts: facts.clone(),
@@ -65,15 +68,21 @@ impl Configuration {
             instances: run.instances,
             resources,
             catalog,
+            has_remote_assets: !remote.is_empty(),
             has_undecided_validation: run.has_undecided_validation,
         })
     }
 }
 
 impl<'c> Inspection<'c> {
-    /// The resources and the outputs, without the content of assets.
+    /// The catalog, in which each asset from a server is empty.
     pub const fn catalog(&self) -> &Catalog {
         &self.catalog
+    }
+
+    /// Whether the catalog has an asset from a server.
+    pub const fn has_remote_assets(&self) -> bool {
+        self.has_remote_assets
     }
 
     /// Whether a validation depends on an encrypted value, so that the host may fail after all.

@@ -27,7 +27,7 @@ pub(super) struct Run<'r> {
     pub(super) has_opaque_values: bool,
     /// Whether the condition of some validation is unknown.
     pub(super) has_undecided_validation: bool,
-    collected: Assets,
+    pub(super) collected: Assets,
     /// Each module's asset-collecting functions.
     pub(super) functions: Vec<Functions>,
     /// Module instances, starting with the root.

@@ -12,14 +12,14 @@ use strata_manifest::bundle::Bundle;
 
 use super::Config;
 use crate::release::{Entry, Index, Part, Signers, refusal, unseal};
-use crate::{HostState, Release, Result, Store, code, sha256, to_json};
+use crate::{HostState, Release, ReleaseStore, Result, code, sha256, to_json};
 
 const SEQUENCE: &str = "sequence";
 const RELEASE: &str = "release";
 const FORMAT: &str = "strata-accepted/1";
 
 pub(super) struct Follower {
-    pub store: Store,
+    pub store: ReleaseStore,
     state: HostState,
     signers: PathBuf,
     identities: Vec<PathBuf>,
@@ -48,7 +48,7 @@ struct Accepted {
 
 impl Follower {
     pub(super) fn new(
-        store: Store,
+        store: ReleaseStore,
         config: &Config,
         options: &Options,
         state: HostState,

@@ -48,7 +48,7 @@ use worker::{Source, Worker};
 
 use crate::fleet::Report;
 use crate::store::Wake;
-use crate::{HostState, Pause, Record, Result, Store, code, summary};
+use crate::{HostState, Pause, Record, ReleaseStore, Result, code, summary};
 
 /// How soon the agent notices a pause or its end.
 const TICK: Duration = Duration::from_secs(2);
@@ -110,7 +110,7 @@ impl<'a> Agent<'a> {
         let mut workers = Vec::new();
         if let Some(address) = &config.store {
             let follower = Follower::new(
-                Store::open(address, &options.fetch)?,
+                ReleaseStore::open(address, &options.fetch)?,
                 config,
                 &options,
                 state.clone(),

@@ -7,7 +7,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::{Signers, SigningKey, refusal};
 use crate::store::REQUESTS_AT_ONCE;
-use crate::{Release, Result, Store, sha256, to_json, workers};
+use crate::{Release, ReleaseStore, Result, sha256, to_json, workers};
 
 const FORMAT: &str = "strata-release/1";
 
@@ -44,7 +44,7 @@ pub(crate) struct Entry {
 
 impl Index {
     /// Reads the bytes of a store's index, which must exist.
-    pub(crate) fn bytes_in(store: &Store) -> Result<Vec<u8>> {
+    pub(crate) fn bytes_in(store: &ReleaseStore) -> Result<Vec<u8>> {
         let Some(stored) = store.index()? else {
             let message = format!("`{}` has no release", store.name());
             return Err(refusal(message, "check the address, or run `strata publish`"));
@@ -93,11 +93,11 @@ impl Index {
     }
 
     /// Reads the part that has a host, under its short name or its full one.
-    pub(crate) fn part_of(&self, host: &str, store: &Store) -> Result<Part> {
+    pub(crate) fn part_of(&self, host: &str, store: &ReleaseStore) -> Result<Part> {
         read_part(&self.parts[position_of(host, self.parts.len())], store)
     }
 
-    pub(crate) fn entries(&self, store: &Store) -> Result<Part> {
+    pub(crate) fn entries(&self, store: &ReleaseStore) -> Result<Part> {
         let parts = workers::try_map(&self.parts, REQUESTS_AT_ONCE, |part| read_part(part, store))?;
         Ok(parts.into_iter().flatten().collect())
     }
@@ -105,7 +105,7 @@ impl Index {
 
 impl Entry {
     /// Reads the stored bytes, and checks them.
-    pub(crate) fn read(&self, store: &Store) -> Result<Vec<u8>> {
+    pub(crate) fn read(&self, store: &ReleaseStore) -> Result<Vec<u8>> {
         read_object(&self.object, self.size, "the bundle", store)
     }
 }
@@ -125,13 +125,13 @@ fn position_of(host: &str, parts: usize) -> usize {
     u32::from_be_bytes([digest[0], digest[1], digest[2], digest[3]]) as usize % parts
 }
 
-fn read_part(digest: &str, store: &Store) -> Result<Part> {
+fn read_part(digest: &str, store: &ReleaseStore) -> Result<Part> {
     let bytes = read_object(digest, MAX_PART_BYTES, "a part of the index", store)?;
     serde_json::from_slice(&bytes)
         .map_err(|_| refusal("a part of the index is not valid", PUBLISH_AGAIN))
 }
 
-fn read_object(digest: &str, limit: u64, what: &str, store: &Store) -> Result<Vec<u8>> {
+fn read_object(digest: &str, limit: u64, what: &str, store: &ReleaseStore) -> Result<Vec<u8>> {
     // `strata status` may read an index without checking its signature.
     let is_digest = digest.len() == 64 && digest.bytes().all(|byte| byte.is_ascii_hexdigit());
     let bytes = if is_digest { store.get(&object_name(digest), limit)? } else { None };

@@ -11,19 +11,24 @@
 //! An agent reads the index, one part and one bundle. So the bytes that it needs grow only with the square root
 //! of the fleet. A publisher writes bottom up, and the index last, so readers see the old release or the new one.
 
+mod admission;
 mod index;
-mod publication;
+mod pending;
 mod seal;
 mod signature;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 
+pub use admission::{check_bundle, check_host};
 pub(crate) use index::{Entry, Index, Part};
-pub use publication::{Publication, PublishOptions, Published};
+pub use pending::{PendingRelease, PublishOptions, Published};
 pub(crate) use seal::unseal;
 pub use signature::{Signers, SigningKey};
 
 use crate::code;
+#[doc(hidden)]
+#[expect(deprecated, reason = "the former name")]
+pub use crate::compat::Publication;
 
 pub(crate) fn refusal(message: impl Into<String>, hint: &str) -> Diagnostics {
     Diagnostic::error(code::REFUSED, message).hint(hint).into()

@@ -40,7 +40,7 @@ pub(crate) const REQUESTS_AT_ONCE: usize = 16;
 pub(crate) type Wake = Arc<dyn Fn() + Send + Sync>;
 
 /// Where releases are published.
-pub struct Store {
+pub struct ReleaseStore {
     /// Without credentials.
     name: String,
     backend: Box<dyn Backend>,
@@ -99,7 +99,7 @@ trait Backend: Send + Sync {
     }
 }
 
-impl Store {
+impl ReleaseStore {
     /// Takes a directory, `http(s)://HOST/PATH`, `s3://BUCKET/PREFIX` or `nats://SERVERS/BUCKET`. It does not connect yet.
     #[cfg_attr(
         not(any(feature = "http", feature = "nats")),

@@ -20,7 +20,7 @@ const OUTPUT: &str = "output";
 pub struct Compiled<'f> {
     pub(super) fleet: &'f LayeredFleet,
     host: HostId,
-    inspection: Inspection<'f>,
+    pub(crate) inspection: Inspection<'f>,
     /// In the order of their dependencies, and then the outputs.
     pub resources: Vec<CompiledResource>,
 }

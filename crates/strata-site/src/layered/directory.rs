@@ -7,6 +7,7 @@ use strata_files::path::join;
 use strata_files::{Cause, Contents, Entries, FileError, Files};
 
 use super::Reading;
+use super::links::Listings;
 
 /// Paths are relative to the directory. As in `strata compile`, they must not lead through a symbolic link.
 pub(super) struct Directory {
@@ -14,20 +15,24 @@ pub(super) struct Directory {
     sources: Arc<SourceMap>,
     path: String,
     pub identity: String,
+    listings: Listings,
 }
 
 impl Directory {
     pub(super) fn new(path: &str, reading: &Reading) -> Self {
         let Reading { files, sources, .. } = reading.clone();
         let identity = files.identity(&join(path, "."));
-        Self { files, sources, path: path.to_owned(), identity }
+        Self { files, sources, path: path.to_owned(), identity, listings: Listings::default() }
     }
 }
 
 impl Files for Directory {
     fn read(&self, path: &str, limit: u64) -> Result<Option<Contents>, FileError> {
         let whole = self.display(path);
-        let Some(contents) = self.files.read(&whole, limit)? else { return Ok(None) };
+        let Some(contents) = self.files.read(&whole, limit)? else {
+            self.listings.require_directories(&*self.files, &self.path, path)?;
+            return Ok(None);
+        };
         if self.files.identity(&whole) != join(&self.identity, path) {
             let error = FileError::new(Cause::Configuration, "its path has a symbolic link");
             return Err(error.with_help("replace the link with a copy of its target"));
@@ -38,6 +43,7 @@ impl Files for Directory {
     }
 
     fn list(&self, directory: &str, entries: Entries) -> Result<Option<Vec<String>>, FileError> {
+        self.listings.require_directories(&*self.files, &self.path, directory)?;
         self.files.list(&self.display(directory), entries)
     }
 

@@ -19,7 +19,7 @@ pub(super) fn read(
     reading: &Reading,
     hosts: &[Facts],
 ) -> Result<Table, Diagnostics> {
-    let file = super::main_file(path, reading)?;
+    let file = reading.sources.add(path, super::main_text(path, reading)?);
     file.hide_values();
     let document = Document::read(&file, data_key)?;
     let takes_first = document.deep_merge().is_none();

@@ -9,12 +9,12 @@ use strata_diagnostics::{Diagnostics, Span};
 use strata_files::Files as _;
 use strata_hiera::Facts;
 use strata_manifest::layers::{Inspector, LayerRule};
-use strata_manifest::{Configuration, Inputs, Resolved};
+use strata_manifest::{Configuration, Resolved};
 use strata_value::{Key, Map, Origin, Value};
 
 use super::directory::Directory;
 use super::values::located;
-use super::{Choice, Form, Layer, LayerId, Level, Reading, RootKey, Table};
+use super::{Choice, Form, Layer, LayerId, Level, OpenProject, Reading, RootKey, Table};
 use crate::parallel;
 
 const DATA_FILES: &str = "*.{yaml,yml,json}";
@@ -42,14 +42,17 @@ pub(super) fn read(
     reading: &Reading,
     hosts: &[Facts],
 ) -> Result<Table, Diagnostics> {
-    let sources = &*reading.sources;
-    let root_module = Arc::new(Directory::new(root_module, reading));
-    let configuration = Configuration::new(sources, root_module.clone())?;
-    let file = super::main_file(manifest, reading)?;
+    let OpenProject { configuration, mut inputs, manifest: file } = OpenProject::read(
+        reading,
+        root_module.as_ref(),
+        Some(manifest.as_ref()),
+        None,
+        &reading.sources,
+    )?;
+    let file = file.expect("a manifest was given");
+    let root_module = Directory::new(root_module, reading);
     let (directory, own_name) = manifest.rsplit_once('/').unwrap_or((".", manifest));
-    let directory = Arc::new(Directory::new(directory, reading));
-    let mut inputs =
-        Inputs::new(sources, Some(&file), None, configuration.variables(), directory.clone())?;
+    let directory = Directory::new(directory, reading);
     if let Some(sops) = &reading.sops {
         inputs = inputs.with_sops(Arc::clone(sops));
     }

@@ -39,7 +39,9 @@ mod directory;
 mod document;
 mod explain;
 mod file;
+mod links;
 mod manifest;
+mod open;
 mod record;
 mod values;
 
@@ -57,6 +59,7 @@ use crate::HostId;
 use crate::hosts::Column;
 pub(crate) use catalog::root_of;
 pub use catalog::{Compiled, CompiledResource, Derived};
+pub use open::{OpenProject, ProjectFiles};
 pub(crate) use values::Link;
 
 /// Names the files of a site that is not a Hiera tree.
@@ -360,7 +363,7 @@ fn facts_along(host: &Facts, paths: &[Vec<Key>]) -> Result<Map, Diagnostics> {
 }
 
 /// Reads the manifest or the document.
-fn main_file(path: &str, reading: &Reading) -> Result<Arc<SourceFile>, Diagnostics> {
+fn main_text(path: &str, reading: &Reading) -> Result<Arc<str>, Diagnostics> {
     let cannot_read = |why: &str| Diagnostic::error("io", format!("cannot read `{path}`: {why}"));
     let contents = match reading.files.read(path, strata_manifest::limits::MAX_READ) {
         Ok(Some(contents)) => contents,
@@ -371,5 +374,5 @@ fn main_file(path: &str, reading: &Reading) -> Result<Arc<SourceFile>, Diagnosti
             return Err(Diagnostic { hint: error.hint, ..cannot_read(&error.message) }.into());
         }
     };
-    Ok(reading.sources.add(path, strata_codec::decode(path, contents.into_vec())?))
+    Ok(strata_codec::decode(path, contents.into_vec())?)
 }

@@ -36,6 +36,7 @@ use crate::{Fleet, Site, parallel};
 pub use fix::doubt::withhold;
 pub use fix::{Change, changes};
 use focus::Focus;
+pub use layered::RunCheck;
 pub use overlap::join_variables;
 pub use rule::Rule;
 

@@ -41,7 +41,7 @@ rules! {
     PlaintextSecret, "lint-plaintext-secret", Error, "A secret for hiera-eyaml is not encrypted";
     DamagedSecret, "lint-damaged-secret", Error, "An encrypted value is cut short, or is not Base64";
     UnknownClass, "lint-unknown-class", Error, "The data names a class that does not exist";
-    FailingHost, "lint-failing-host", Error, "With `--catalogs`: Puppet cannot compile a host";
+    FailingHost, "lint-failing-host", Error, "With `--catalogs`: a host does not compile, or a run would refuse it";
     WrongToken, "lint-wrong-token", Warning, "A value has `${lookup(…)}` instead of `%{lookup(…)}`";
     MissingKey, "lint-missing-key", Warning, "A call without a default looks up a key that no file has";
 }

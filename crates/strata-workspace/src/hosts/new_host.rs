@@ -117,7 +117,7 @@ pub(super) fn overridden(mut host: Facts, overrides: &Map) -> Result<Facts, Diag
     Ok(host)
 }
 
-fn merged(base: &Map, top: &Map) -> Result<Map, Diagnostics> {
+pub(crate) fn merged(base: &Map, top: &Map) -> Result<Map, Diagnostics> {
     let merged = strata_facts::merged(&Value::map(base.clone()), &Value::map(top.clone()))
         .map_err(|why| {
             Diagnostic::error("usage", format!("cannot apply `--fact`: {why}"))

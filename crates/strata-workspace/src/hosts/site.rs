@@ -46,10 +46,7 @@ pub(crate) struct SiteHosts {
 impl Workspace {
     /// Where the facts are, or would be.
     pub fn facts_path(&self) -> Result<PathBuf, Diagnostics> {
-        match &self.options.facts {
-            Some(path) => Ok(path.clone()),
-            None => layout::beside_tree(&self.options.tree, "facts"),
-        }
+        self.options.facts_path()
     }
 
     /// Lists the names of all hosts, selected or not.

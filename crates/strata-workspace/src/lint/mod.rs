@@ -1,9 +1,11 @@
 //! Lints a workspace, and keeps the findings that the options ask for.
 
+mod ccm;
 mod environments;
 mod filter;
 mod fix;
 mod project;
+mod refusals;
 mod since;
 
 use std::path::{Path, PathBuf};

@@ -9,6 +9,7 @@ use strata_site::lint::Report;
 use strata_sources::{Revision, Version as GitVersion};
 
 use super::filter::{Filter, confirm};
+use super::refusals::{Refusals, listing_errors};
 use super::since::Baseline;
 use super::{Fixes, LintOptions, Linted, LintedSite};
 use crate::Workspace;
@@ -25,11 +26,22 @@ pub(super) fn lint(
     let settings = filter.settings(workspace, options);
     let repository = workspace.repository()?;
     let (hosts, selected) = super::hosts(workspace, None, options.catalogs)?;
+    let mut of_listing = Diagnostics::new();
+    if options.catalogs && selected.is_none() && matches!(project, Project::Manifest { .. }) {
+        of_listing = listing_errors(&workspace.facts_path()?, &hosts);
+    }
 
     let lint = |files: Arc<dyn Files>| -> (Report, Arc<SourceMap>) {
         let reading = reading(&files, &Arc::default());
-        let report_for =
-            |hosts| LayeredFleet::new(project, &reading, hosts).lint(&settings, options.catalogs);
+        let refusals = Refusals { reading: &reading, of_listing: &of_listing };
+        let report_for = |hosts| {
+            let fleet = LayeredFleet::new(project, &reading, hosts);
+            if options.catalogs {
+                fleet.lint_for_run(&settings, &refusals)
+            } else {
+                fleet.lint(&settings, false)
+            }
+        };
         let mut report = report_for(&hosts);
         if let Some(selected) = &selected {
             let whole = std::mem::replace(&mut report, report_for(selected));

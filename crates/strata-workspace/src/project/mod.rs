@@ -1,5 +1,6 @@
 //! Chooses between the kinds of site. A layered manifest or a CCM document is a *project*.
 
+pub mod compile;
 mod revisions;
 
 use std::path::{Path, PathBuf};
@@ -12,7 +13,7 @@ use strata_hiera::Facts;
 use strata_site::AnyFleet;
 use strata_site::layered::{LayeredFleet, Project, Reading};
 
-use crate::{Settings, Workspace};
+use crate::{Options, Settings, Workspace};
 pub(crate) use revisions::Revisions;
 
 /// Both sides of a diff must have the same time.
@@ -81,6 +82,19 @@ impl Workspace {
             Some(errors) => Err(errors.clone()),
             None => Ok(fleet),
         }
+    }
+}
+
+impl Settings {
+    /// Returns the facts that the site file names, or else the directory `facts` beside the site file of a project.
+    ///
+    /// Without a site file, it looks for nothing.
+    pub fn find_facts(&self) -> Result<Option<PathBuf>, Diagnostics> {
+        if self.facts.is_some() || self.project.is_none() {
+            return self.existing_facts();
+        }
+        let path = Options::default().in_site(self)?.facts_path()?;
+        Ok(path.is_dir().then_some(path))
     }
 }
 

@@ -1,5 +1,6 @@
 //! Loads the resources of a bundle.
 
+mod check;
 #[cfg(unix)]
 mod host;
 mod order;
@@ -18,6 +19,7 @@ use super::resource::{Body, Resource, Resources, declared_paths, unknown_type};
 use crate::properties::{Dialect, Properties};
 use crate::schema::{self, TYPES};
 
+pub use check::CatalogCheck;
 #[cfg(unix)]
 pub use host::is_same_host;
 pub use warnings::Warnings;

@@ -7,7 +7,6 @@ use strata_ccm::environment::World as _;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_expr::value::string_bytes;
 
-use super::late::Unavailable;
 use super::load::{Inherited, Item, Loader};
 use super::scope::Scope;
 use crate::Mode;
@@ -58,6 +57,12 @@ pub(super) fn load<'a>(
     Ok(group)
 }
 
+/// Stands for a manifest that a check cannot read without the host.
+fn skip<'a>(loader: &mut Loader<'a>) -> Body<'a> {
+    loader.has_unknown_ids = true;
+    Body::LeftOut(String::new(), Vec::new())
+}
+
 fn expand<'a>(
     loader: &mut Loader<'a>,
     item: &Item<'a>,
@@ -75,10 +80,10 @@ fn expand<'a>(
             Diagnostic::error("manifest-structure", message).at(item.declaration.span(), "");
         return Err(error.hint("check for a manifest that applies itself, directly or not").into());
     }
-    let fail =
-        |why, help| Ok(Body::Single(Box::new(Unavailable(Problem::certain(why).help(help)))));
+    let fail = |why, help| item.unavailable(Problem::certain(why).help(help));
     let inputs = parent.source.inputs;
     let (content, marks) = match parent.now().read_file(item.name.reveal()) {
+        _ if parent.has_guessed() => return Ok(skip(loader)),
         Ok(content) => content.unmark(),
         Err(why) => {
             return fail(
@@ -98,7 +103,11 @@ fn expand<'a>(
     let scope =
         Scope { directory: path.parent().unwrap_or(Path::new("")).into(), ..parent.clone() };
     let inputs = inputs.for_child(&parent.data, item.get("data"));
-    let declared = Manifest::declare(&file, &inputs.in_world(&scope.now()), &mut loader.warnings)?;
+    let declared = Manifest::declare(&file, &inputs.in_world(&scope.now()), &mut loader.warnings);
+    if scope.has_guessed() {
+        return Ok(skip(loader));
+    }
+    let declared = declared?;
     if !allows_apply && declared.resources.iter().any(|resource| resource.kind() == "apply") {
         return fail(
             "the manifest applies other manifests".into(),

@@ -27,6 +27,11 @@ pub(super) fn read<'a>(item: &Rc<Item<'a>>) -> Result<Option<Vec<Gate<'a>>>, Dia
             is_managed &= holds != Some(!wanted);
             continue;
         }
+        if item.scope.only_checks() {
+            // Only the errors of a resource that is left out are certain.
+            is_managed = false;
+            continue;
+        }
         let item = item.clone();
         gates.push(Rc::new(move |host| {
             let holds = item

@@ -7,8 +7,10 @@ use strata_ccm::manifest::{Declaration, Declared, ResourceKind};
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_value::{Key, Map, Value};
 
+use super::late::Unavailable;
 use super::scope::Scope;
 use super::{child, gate, scaffold, single};
+use crate::problem::Problem;
 use crate::properties::{Dialect, Properties, scalar, suggestion};
 use crate::schema::command::HealthCheck;
 use crate::secret::{HIDDEN, Text};
@@ -22,6 +24,8 @@ pub(super) struct Loader<'a> {
     pub(super) warnings: Diagnostics,
     /// Set at the nesting limit. Manifests in a cycle would report it on every path.
     pub(super) is_too_deep: bool,
+    /// Set once a check has skipped a child manifest, which may declare any id.
+    pub(super) has_unknown_ids: bool,
     /// Indices by `KIND#NAME` and `KIND#ALIAS`, across all manifests.
     earlier: BTreeMap<String, Vec<usize>>,
 }
@@ -71,6 +75,7 @@ impl<'a> Loader<'a> {
 
     /// Lets the next resource stand for everything in a manifest that is left out.
     pub(super) fn stand_for(&mut self, left_out: Self) -> Body<'a> {
+        self.has_unknown_ids |= left_out.has_unknown_ids;
         for id in left_out.earlier.into_keys() {
             self.earlier.entry(id).or_default().push(self.resources.list.len());
         }
@@ -142,6 +147,9 @@ impl<'a> Loader<'a> {
                 found.extend(indices);
                 continue;
             }
+            if self.has_unknown_ids {
+                continue;
+            }
             let ids = self
                 .resources
                 .list
@@ -207,6 +215,22 @@ impl<'a> Item<'a> {
         let (health_checks, secrets) = (HealthCheck::read_all(&mut p), p.secrets.clone());
         self.finish(p)?;
         Ok(Resource { health_checks, secrets, ..Resource::new(&self.id, Body::Group(0..0)) })
+    }
+
+    /// Returns a group whose members cannot be read. A run fails it in its turn, and a check at once.
+    pub(super) fn unavailable(&self, problem: Problem) -> Result<Body<'a>, Diagnostics> {
+        if self.scope.only_checks() {
+            return Err(self.error(problem));
+        }
+        Ok(Body::Single(Box::new(Unavailable(problem))))
+    }
+
+    pub(super) fn error(&self, problem: Problem) -> Diagnostics {
+        problem
+            .diagnostic("manifest-resource")
+            .at(self.declaration.span(), "")
+            .path(&self.id)
+            .into()
     }
 
     pub(super) fn span_of(&self, value: &Value) -> Span {

@@ -22,10 +22,11 @@ use strata_value::Value;
 
 use crate::host::Files;
 use crate::secret::HIDDEN;
+use crate::source::resource::not_admitted;
 use crate::{Mode, Options, Resources};
 
 use load::{Inherited, Loader};
-use scope::Scope;
+use scope::{Machine, Scope};
 
 /// Provides services, and the files that come with a manifest.
 ///
@@ -72,8 +73,9 @@ impl<'a> ManifestSource<'a> {
         warnings: &mut Diagnostics,
     ) -> Result<LoadedManifest<'a>, Diagnostics> {
         let mut loader = Loader::default();
+        let files = Files::new(options.root.clone().unwrap_or_else(|| "/".into()));
         let messages = self
-            .load_into(&mut loader, file, options)
+            .load_into(&mut loader, file, options, Machine::Present(files))
             .map_err(|errors| loader.errors.extend(errors));
         warnings.extend(hide_credentials(loader.warnings, self.inputs.sources()));
         match messages {
@@ -84,23 +86,41 @@ impl<'a> ManifestSource<'a> {
         }
     }
 
+    /// Returns the errors that a run has on every host with these facts. It looks at no host.
+    ///
+    /// The files get the absolute paths too. `has_guessed` says whether they have lacked an answer since
+    /// its last call. The property, the condition or the manifest that asked for it is not checked.
+    pub fn check(self, file: &SourceFile, has_guessed: &'a dyn Fn() -> bool) -> Diagnostics {
+        let mut loader = Loader::default();
+        let machine = Machine::Absent { has_guessed };
+        if let Err(errors) = self.load_into(&mut loader, file, &Options::new(Mode::Plan), machine) {
+            loader.errors.extend(errors);
+        }
+        loader.errors.extend(not_admitted(&loader.resources.list));
+        hide_credentials(loader.errors, self.inputs.sources())
+    }
+
     fn load_into(
         self,
         loader: &mut Loader<'a>,
         file: &SourceFile,
         options: &Options,
+        machine: Machine<'a>,
     ) -> Result<[String; 2], Diagnostics> {
-        let host_files = Files::new(options.root.clone().unwrap_or_else(|| "/".into()));
         let scope = Scope {
             source: self,
-            host_files,
+            machine,
             directory: PathBuf::new(),
             data: Value::NULL,
             is_image: options.root.is_some(),
             is_left_out: false,
         };
         let declared =
-            Manifest::declare(file, &self.inputs.in_world(&scope.now()), &mut loader.warnings)?;
+            Manifest::declare(file, &self.inputs.in_world(&scope.now()), &mut loader.warnings);
+        if scope.has_guessed() {
+            return Ok(Default::default());
+        }
+        let declared = declared?;
         let messages = [&declared.pre_message, &declared.post_message]
             .map(|text| text.as_str().unwrap_or(HIDDEN).to_owned());
         let mode = if options.mode == Mode::Monitor { Mode::Monitor } else { Mode::Apply };

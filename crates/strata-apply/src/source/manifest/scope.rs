@@ -18,8 +18,7 @@ use crate::problem::{Problem, ProblemKind, Result};
 #[derive(Clone)]
 pub(super) struct Scope<'a> {
     pub(super) source: ManifestSource<'a>,
-    /// The host before the run.
-    pub(super) host_files: Files,
+    pub(super) machine: Machine<'a>,
     /// Absolute, or relative to the main manifest's directory.
     pub(super) directory: PathBuf,
     pub(super) data: Value,
@@ -28,21 +27,46 @@ pub(super) struct Scope<'a> {
     pub(super) is_left_out: bool,
 }
 
+/// The host for which a manifest is loaded.
+#[derive(Clone)]
+pub(super) enum Machine<'a> {
+    /// Its files before the run.
+    Present(Files),
+    /// The manifest is only [checked](ManifestSource::check).
+    Absent { has_guessed: &'a dyn Fn() -> bool },
+}
+
 impl Scope<'_> {
+    pub(super) const fn only_checks(&self) -> bool {
+        matches!(self.machine, Machine::Absent { .. })
+    }
+
+    /// Whether a check has lacked an answer since the last call. The results since then mean nothing.
+    pub(super) fn has_guessed(&self) -> bool {
+        match self.machine {
+            Machine::Present(_) => false,
+            Machine::Absent { has_guessed } => has_guessed(),
+        }
+    }
+
     /// Reads the host as it is before the run.
     pub(super) fn now(&self) -> impl World {
-        View { scope: self, read_host: |path: &Path| read(&self.host_files, path) }
+        let read_host = |path: &Path| match &self.machine {
+            Machine::Present(files) => read(files, path),
+            Machine::Absent { .. } => Err(Problem::unknown("there is no host")),
+        };
+        View { scope: self, read_host }
     }
 
     /// Lists a directory before the run, sorted by name. See [`super::ManifestFiles::list`].
     pub(super) fn list(&self, directory: &Path) -> Result<Vec<(PathBuf, bool)>> {
         let directory = self.directory.join(directory);
-        if directory.is_relative() {
+        let (Machine::Present(files), true) = (&self.machine, directory.is_absolute()) else {
             let mut entries = self.source.files.list(&directory).map_err(Problem::certain)?;
             entries.sort();
             return Ok(entries);
-        }
-        let entries = self.host_files.list(&self.host_files.target(&directory)?.path)?;
+        };
+        let entries = files.list(&files.target(&directory)?.path)?;
         Ok(entries
             .iter()
             .filter_map(|entry| Some((entry.path.file_name()?.into(), entry.is_directory())))
@@ -120,7 +144,7 @@ impl Scope<'_> {
         });
         let view = View { scope: self, read_host: |path: &Path| read_host.borrow_mut()(path) };
         let result = evaluate(&self.source.inputs.in_world(&view).environment(&self.data));
-        (result, is_unknown)
+        (result, self.has_guessed() || is_unknown)
     }
 }
 
@@ -142,10 +166,14 @@ struct View<'v, F> {
 impl<F: Fn(&Path) -> Result<Value>> World for View<'_, F> {
     fn read_file(&self, path: &str) -> Result<Value, String> {
         let path = self.scope.directory.join(path);
-        if path.is_absolute() {
+        if path.is_absolute() && !self.scope.only_checks() {
             return (self.read_host)(&path).map_err(|problem| problem.message);
         }
         self.scope.source.files.read_file(&path.to_string_lossy())
+    }
+
+    fn note_environ(&self) {
+        self.scope.source.files.note_environ();
     }
 
     fn kv_get(&self, bucket: &str, key: &str) -> Result<Value, String> {

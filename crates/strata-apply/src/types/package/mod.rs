@@ -19,7 +19,7 @@ mod version;
 use super::{Desired, Refresh};
 use crate::Outcome;
 use crate::change::Change;
-use crate::host::Host;
+use crate::host::{Caches, Host};
 use crate::problem::{Problem, ProblemKind, Result};
 use crate::schema::package::{Ensure, PROVIDERS, Package, Provider};
 
@@ -79,6 +79,10 @@ impl Desired for Package {
         self.register(host, self.binds_earlier).map(drop)
     }
 
+    fn admit(&self, _: &mut Caches) -> Result<()> {
+        self.provider.map_or(Ok(()), |provider| self.check_hold(provider))
+    }
+
     fn assume_unknown(&self, host: &mut Host) {
         match self.ensure {
             Ensure::Absent | Ensure::Purged => host.pending.may_change_anything(),
@@ -102,16 +106,24 @@ impl Package {
     fn register(&self, host: &mut Host, binds: bool) -> Result<&'static dyn Manager> {
         let provider = find_provider(host, self.provider)?;
         let manager = manager(provider);
-        if self.hold == Some(true) && provider != Provider::Apt {
-            return Err(Problem::certain(format!("`hold` needs apt, not `{}`", manager.program()))
-                .help("remove `hold`, and write a version in `ensure`"));
-        }
+        self.check_hold(provider)?;
         let state = host.caches.get::<Packages>().of(manager);
         state.register(self);
         if binds {
             state.declare(host.pending.current.clone(), self);
         }
         Ok(manager)
+    }
+
+    fn check_hold(&self, provider: Provider) -> Result<()> {
+        if self.hold == Some(true) && provider != Provider::Apt {
+            return Err(Problem::certain(format!(
+                "`hold` needs apt, not `{}`",
+                manager(provider).program()
+            ))
+            .help("remove `hold`, and write a version in `ensure`"));
+        }
+        Ok(())
     }
 
     /// Returns the difference, and whether it takes a transaction.

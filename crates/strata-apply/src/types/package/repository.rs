@@ -6,7 +6,7 @@ use super::index::{self, Owe, Update};
 use super::{find_provider, manager};
 use crate::Outcome;
 use crate::change::{Change, Step as _};
-use crate::host::Host;
+use crate::host::{Caches, Host};
 use crate::problem::{Problem, Result};
 use crate::schema::package::Provider;
 use crate::schema::path::{Absent, Access, Content, File};
@@ -52,6 +52,13 @@ impl Desired for Repository {
         match self.ensure {
             Ensure::IndexOnly => Ok(()),
             Ensure::Present(_) | Ensure::Absent => self.format(provider).map(drop),
+        }
+    }
+
+    fn admit(&self, _: &mut Caches) -> Result<()> {
+        match (&self.ensure, self.provider) {
+            (Ensure::IndexOnly, _) | (_, None) => Ok(()),
+            (_, Some(provider)) => self.format(provider).map(drop),
         }
     }
 

@@ -33,7 +33,17 @@ impl Renderer<'_> {
     }
 
     fn root(&self, root: Root) -> Term {
-        Term::Value(self.roots[root as usize].clone())
+        Term::Value(self.root_value(root))
+    }
+
+    /// Asks the environment only on use, so that it can tell whether a template reads `Environ`.
+    pub(super) fn root_value(&self, root: Root) -> Value {
+        match &self.roots[root as usize] {
+            Some(assigned) => assigned.clone(),
+            None => {
+                self.environment.variable(Key::new(root.name())).cloned().unwrap_or(Value::NULL)
+            }
+        }
     }
 
     /// Returns [`Term::Missing`] for a missing map key.

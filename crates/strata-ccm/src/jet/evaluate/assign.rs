@@ -67,7 +67,7 @@ impl<'t> Renderer<'t> {
         }
         let (holder, path) = self.holder(base, &path, location)?;
         let old = match &holder {
-            Holder::Root(root) => self.roots[*root as usize].clone(),
+            Holder::Root(root) => self.root_value(*root),
             Holder::Variable(_, value) => value.clone(),
         };
         let new = match path {
@@ -75,7 +75,7 @@ impl<'t> Renderer<'t> {
             path => self.changed(&old, path, value, location)?,
         };
         match holder {
-            Holder::Root(root) => self.roots[root as usize] = new,
+            Holder::Root(root) => self.roots[root as usize] = Some(new),
             Holder::Variable(name, _) => {
                 if let Some(variable) = self.scopes.get_mut(name) {
                     *variable = Term::Value(new);

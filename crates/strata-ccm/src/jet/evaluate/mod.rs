@@ -19,7 +19,7 @@ use super::builtins::{Function, Supplied};
 use super::error::{Error, ErrorKind, Location, Result};
 use super::limits::{Budget, Limits};
 use super::parser::Parsed;
-use super::term::{Root, Term};
+use super::term::Term;
 use super::text::{self, Unprintable};
 use block::Content;
 use scope::Scopes;
@@ -33,8 +33,6 @@ pub(super) fn render(
     functions: &'static [Supplied],
     context: Option<&Value>,
 ) -> Result<Value> {
-    let value_of =
-        |root: Root| environment.variable(Key::new(root.name())).cloned().unwrap_or(Value::NULL);
     let mut renderer = Renderer {
         template,
         text,
@@ -42,7 +40,7 @@ pub(super) fn render(
         budget: Budget::new(limits),
         out: String::new(),
         marks: Marks::NONE,
-        roots: Root::ALL.map(value_of),
+        roots: [None, None, None],
         scopes: Scopes::new(),
         context: context.cloned().map_or(Term::Environment, Term::of_result),
         contents: Vec::new(),
@@ -66,7 +64,8 @@ struct Renderer<'t> {
     /// The marks of every value printed or branched on.
     marks: Marks,
     /// Indexed by [`Root`]. Assignments modify these copies.
-    roots: [Value; 3],
+    /// Each is `None` until the template assigns to it.
+    roots: [Option<Value>; 3],
     scopes: Scopes,
     /// The value of `.`.
     context: Term,
@@ -97,7 +96,7 @@ impl<'t> Renderer<'t> {
         let value = match term {
             Term::Missing | Term::Hidden => return Ok(()),
             Term::Value(value) | Term::Error(value) => value,
-            Term::Root(root) => &self.roots[*root as usize],
+            Term::Root(root) => &self.root_value(*root),
             Term::Function(_) | Term::Environment | Term::Integers(..) => {
                 return Err(unprintable(&term.phrase(), location));
             }

@@ -12,13 +12,14 @@ use strata_manifest::bundle::{self, Encoded};
 use strata_manifest::{self as manifest, Cause};
 use strata_value::Value;
 use strata_workspace::Settings;
+use strata_workspace::compile::{ProjectCompiler, ProjectHost};
 
-use crate::configuration::{Fleet, Host, HostArgs, Project, ProjectArgs, show};
+use crate::compiling::{HostArgs, HostBatch, ProjectArgs, show};
 use crate::global::Global;
 use crate::report::{Failure, Report, Status};
 use crate::{interrupt, remote};
 
-use store::Store;
+use store::BundleDirectory;
 
 /// Compile a configuration and its layers into bundles
 ///
@@ -98,8 +99,7 @@ impl Args {
         sources: &Arc<SourceMap>,
         report: &Report,
     ) -> Result<Status, manifest::Failure> {
-        let project =
-            Project::load(&self.project, self.servers.options(), sources, interrupt::flag())?;
+        let project = self.project.open(self.servers.options(), sources)?;
         let host = self.host.one(facts, sources)?;
         let bundle = compile(&project, &host, &host.facts(sources)?)?;
         report.show(&project.warnings(), sources);
@@ -114,13 +114,12 @@ impl Args {
         global: Global,
         report: &Report,
     ) -> Result<Status, manifest::Failure> {
-        let project =
-            Project::load(&self.project, self.servers.options(), sources, interrupt::flag())?;
+        let project = self.project.open(self.servers.options(), sources)?;
         let hosts = self.host.all(directory, sources)?;
         let is_new = !out.exists();
-        let store = Store::create(out, self.replace)?;
-        let fleet = Fleet { project: &project, hosts: &hosts, sources };
-        let outcome = fleet.run(global, |host, facts| {
+        let store = BundleDirectory::create(out, self.replace)?;
+        let batch = HostBatch { project: &project, hosts: &hosts, sources };
+        let outcome = batch.run(global, |host, facts| {
             store.put(format!("{}.bundle", host.name).as_ref(), &compile(&project, host, facts)?)
         });
         let status = outcome.report("compiled", store.notes(), report, sources);
@@ -134,8 +133,8 @@ impl Args {
 }
 
 fn compile(
-    project: &Project<'_>,
-    host: &Host,
+    project: &ProjectCompiler<'_>,
+    host: &ProjectHost,
     facts: &Value,
 ) -> Result<Encoded, manifest::Failure> {
     let catalog = project.compile(&host.name, facts)?;

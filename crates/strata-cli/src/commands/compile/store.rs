@@ -15,7 +15,7 @@ use strata_sources::publish::{self, PublishError, Publisher};
 use crate::input;
 
 /// A directory of bundles.
-pub(super) struct Store<'a> {
+pub(super) struct BundleDirectory<'a> {
     directory: &'a Path,
     publisher: Publisher,
     may_replace: bool,
@@ -24,7 +24,7 @@ pub(super) struct Store<'a> {
     replaced: AtomicUsize,
 }
 
-impl<'a> Store<'a> {
+impl<'a> BundleDirectory<'a> {
     /// Opens a directory, creating its last component if needed.
     pub(super) fn create(directory: &'a Path, may_replace: bool) -> Result<Self, Failure> {
         if let Err(error) = fs::create_dir(directory)
@@ -101,7 +101,7 @@ pub(super) fn write_one(path: &Path, bundle: &Encoded, may_replace: bool) -> Res
     else {
         return publish::create_new(path, &bundle.bytes).map_err(write_error);
     };
-    let store = Store::open(directory, may_replace)?;
+    let store = BundleDirectory::open(directory, may_replace)?;
     store.put(name, bundle)?;
     store.sync()
 }

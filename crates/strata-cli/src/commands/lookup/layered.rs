@@ -8,11 +8,11 @@ use strata_hiera::{Answer, Dialect, Explanation, Facts, FoundIn, LookupKey, Quer
 use strata_site::AnyFleet;
 use strata_site::layered::LayeredFleet;
 use strata_value::Value;
-use strata_workspace::{Workspace, only_for_hiera};
+use strata_workspace::{Workspace, compile, only_for_hiera};
 
 use super::Args;
 use super::subject::Subject;
-use crate::{configuration, interrupt};
+use crate::interrupt;
 
 pub(super) struct LayeredHost(LayeredFleet);
 
@@ -24,7 +24,7 @@ impl LayeredHost {
     ) -> Result<Self, Diagnostics> {
         // An explanation never shows a secret, so it needs no key.
         let sops = (args.reveal && args.explain.is_none())
-            .then(|| Arc::new(configuration::sops(interrupt::flag())) as Arc<dyn DecryptSops>);
+            .then(|| Arc::new(compile::sops(interrupt::flag())) as Arc<dyn DecryptSops>);
         workspace.project_of_one(host, sops).map(Self)
     }
 }

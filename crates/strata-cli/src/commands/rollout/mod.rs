@@ -16,7 +16,7 @@ use std::path::PathBuf;
 use clap::ValueEnum;
 
 use super::apply::Diff;
-use crate::configuration::{HostArgs, ProjectArgs};
+use crate::compiling::{HostArgs, ProjectArgs};
 use crate::remote;
 
 /// Bring hosts to their state over SSH

@@ -4,15 +4,14 @@ use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, count};
 use strata_manifest as manifest;
-use strata_rollout::Store;
-use strata_rollout::release::{Publication, PublishOptions, Published, Signers, SigningKey};
+use strata_rollout::ReleaseStore;
+use strata_rollout::release::{PendingRelease, PublishOptions, Published, Signers, SigningKey};
 use strata_workspace::Settings;
 
 use super::{PublishArgs, groups, status_of};
 use crate::commands::apply::lines::shown;
-use crate::configuration::{Fleet, HostSource, Project, show};
+use crate::compiling::{HostBatch, show};
 use crate::global::Global;
-use crate::interrupt;
 use crate::output::print_result;
 use crate::report::{Failure, Report, Status};
 
@@ -68,10 +67,10 @@ impl PublishArgs {
         options.keeps_other_hosts =
             self.host.is_selected() || self.rollback.is_none() && self.host.from.facts.is_some();
         let key = SigningKey::read(&self.key)?;
-        let store = Store::open(&self.to, &self.servers.options())?;
-        let mut publication = Publication::begin(&store, key, options)?;
+        let store = ReleaseStore::open(&self.to, &self.servers.options())?;
+        let mut release = PendingRelease::begin(&store, key, options)?;
         if let Some(sequence) = self.rollback {
-            publication.restore(sequence, |names| {
+            release.restore(sequence, |names| {
                 let selected = self.host.among(names, site, sources)?;
                 let Some(at) = selected.undecided else { return Ok(selected.positions) };
                 let message = format!("`--where` cannot read the facts of `{}`", names[at]);
@@ -80,42 +79,40 @@ impl PublishArgs {
                     .into())
             })?;
         } else {
-            let compiled = self.compile(&publication, sources, global, report);
+            let compiled = self.compile(&release, sources, global, report);
             match compiled.unwrap_or_else(|failure| show(failure, report, sources)) {
                 Status::Success => {}
                 status => return Ok(Err(status)),
             }
         }
-        publication.finish().map(Ok)
+        release.finish().map(Ok)
     }
 
     /// A signal may end the program at any time, because the index is written last.
     fn compile(
         &self,
-        publication: &Publication<'_>,
+        release: &PendingRelease<'_>,
         sources: &Arc<SourceMap>,
         global: Global,
         report: &Report,
     ) -> Result<Status, manifest::Failure> {
-        let project =
-            Project::load(&self.project, self.servers.options(), sources, interrupt::flag())?;
-        let HostSource { facts, hosts } = &self.host.from;
-        let hosts = match (hosts, facts) {
+        let project = self.project.open(self.servers.options(), sources)?;
+        let hosts = match (&self.host.from.hosts, &self.host.from.facts) {
             (Some(all), _) => self.host.all(all, sources)?,
             (None, Some(one)) => vec![self.host.one(one, sources)?],
             (None, None) => unreachable!("`in_site` has found facts"),
         };
         // After the store has failed once, the other hosts get that error. Otherwise each would wait in turn.
         let store_error = OnceLock::<Diagnostics>::new();
-        let fleet = Fleet { project: &project, hosts: &hosts, sources };
-        let outcome = fleet.run(global, |host, facts| {
+        let batch = HostBatch { project: &project, hosts: &hosts, sources };
+        let outcome = batch.run(global, |host, facts| {
             let catalog = project.compile_to_apply(&host.name, facts)?;
             if let Some(errors) = store_error.get() {
                 return Err(manifest::Failure::of_operation(errors.clone()));
             }
             let name = host.recorded_name(facts).unwrap_or_default();
             let facts = facts.as_map().expect("`check_facts` has found a map");
-            let Err(errors) = publication.add(name, facts, &catalog) else { return Ok(()) };
+            let Err(errors) = release.add(name, facts, &catalog) else { return Ok(()) };
             if status_of(&errors) != Status::Operational {
                 return Err(manifest::Failure::of_configuration(errors));
             }

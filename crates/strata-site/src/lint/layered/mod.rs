@@ -1,33 +1,35 @@
 //! The rules for a layered manifest or a document.
 
 mod dead;
+mod hosts;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, Severity, SourceFile, Span, did_you_mean};
+use strata_diagnostics::{Diagnostic, SourceFile, Span, did_you_mean};
 use strata_hiera::index::Reader;
 use strata_value::Key;
 
 use super::allow::{self, Subject};
 use super::overlap::Joined;
 use super::{Report, Rule, Settings, location};
-use crate::hosts::{affected, by_columns};
 use crate::layered::{Choice, Form, Layer, LayeredFleet};
-use crate::{HostId, parallel};
-
-#[derive(Default)]
-struct HostMessages {
-    errors: Vec<Diagnostic>,
-    /// They name what an encrypted value keeps from being checked.
-    notices: Vec<Diagnostic>,
-}
+use hosts::Depth;
+pub use hosts::RunCheck;
 
 impl LayeredFleet {
     /// Checks the layers against the variables and the hosts. With `has_catalogs`, it also evaluates each host.
     pub fn lint(&self, settings: &Settings, has_catalogs: bool) -> Report {
+        self.lint_to(settings, if has_catalogs { Depth::Catalogs } else { Depth::Values })
+    }
+
+    /// Like [`Self::lint`] with catalogs, and also reports the hosts that a run would refuse.
+    pub fn lint_for_run(&self, settings: &Settings, check: &dyn RunCheck) -> Report {
+        self.lint_to(settings, Depth::Run(check))
+    }
+
+    fn lint_to(&self, settings: &Settings, depth: Depth<'_>) -> Report {
         let mut report = Report::default();
-        let mut findings = self.errors_of_hosts(has_catalogs, &mut report);
+        let mut findings = self.errors_of_hosts(depth, &mut report);
         findings.extend(self.warnings().into_iter().map(|it| Rule::IgnoredData.adopt(it)));
         findings.extend(self.unused_variables());
         findings.extend(self.strays());
@@ -59,67 +61,6 @@ impl LayeredFleet {
             report.typed_values = report.values;
         }
         report
-    }
-
-    /// Reports each error once, with the hosts that it affects.
-    fn errors_of_hosts(&self, has_catalogs: bool, report: &mut Report) -> Vec<Diagnostic> {
-        if let Some(errors) = self.errors() {
-            return errors.iter().cloned().map(adopt).collect();
-        }
-        let evaluates = has_catalogs && self.has_catalogs();
-        let column = if evaluates { self.catalog_column() } else { self.table.result_of.clone() };
-        let groups = by_columns(&self.all_hosts(), [column]);
-        let messages = parallel::map_deep(&groups, |hosts| self.messages_of(hosts[0], evaluates));
-        let mut all: BTreeMap<(Span, String), (Diagnostic, Vec<HostId>)> = BTreeMap::new();
-        for (hosts, HostMessages { errors, notices }) in groups.iter().zip(messages) {
-            for notice in notices {
-                report.notices.push_once(notice);
-            }
-            for error in errors {
-                let identity = (location(&error), error.message.clone());
-                all.entry(identity).or_insert((error, Vec::new())).1.extend(hosts);
-            }
-        }
-        report.catalogs = evaluates.then_some(self.hosts.len());
-
-        let mut findings = Vec::new();
-        for (mut error, mut hosts) in all.into_values() {
-            hosts.sort_unstable();
-            hosts.dedup();
-            error.notes.extend(affected(&hosts, self.hosts.len(), |it| {
-                self.hosts[it as usize].name.as_deref()
-            }));
-            findings.push(error);
-        }
-        findings
-    }
-
-    fn messages_of(&self, host: HostId, evaluates: bool) -> HostMessages {
-        let mut messages = HostMessages::default();
-        if let Err(errors) = self.result(host) {
-            messages.errors.extend(errors.iter().cloned().map(adopt));
-            return messages;
-        }
-        if !evaluates {
-            return messages;
-        }
-        match self.compile(host) {
-            Ok(compiled) if compiled.may_fail() => {
-                let message = "did not run the validations that depend on an encrypted value";
-                let hint = "run `strata validate` with the key";
-                messages.notices.push(Diagnostic::info("config-opaque", message).hint(hint));
-            }
-            Ok(_) => {}
-            Err(failure) if failure.is_opaque() => {
-                let note = |error| Diagnostic { severity: Severity::Note, ..error };
-                messages.notices.extend(failure.diagnostics.into_iter().map(note));
-            }
-            Err(failure) => {
-                let finding = |error| Rule::FailingHost.adopt(error);
-                messages.errors.extend(failure.diagnostics.into_iter().map(finding));
-            }
-        }
-        messages
     }
 
     fn unused_variables(&self) -> Vec<Diagnostic> {

@@ -13,7 +13,7 @@ use strata_ccm::{Environment, manifest};
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_value::Value;
 
-use super::late::{Late, Unavailable};
+use super::late::Late;
 use super::load::{Inherited, Item, Loader};
 use super::scope::Scope;
 use crate::problem::{Problem, Result};
@@ -55,9 +55,12 @@ pub(super) fn load<'a>(
     let scaffold = Rc::new(Scaffold::read(&mut p, item));
     let mut group = item.group(p)?;
     group.body = match (scaffold.tree(), members) {
-        (Err(problem), _) => {
+        _ if item.scope.has_guessed() => Body::LeftOut(String::new(), Vec::new()),
+        // The templates are meant for other hosts, so they need not exist.
+        (Err(_), None) => Body::LeftOut(String::new(), Vec::new()),
+        (Err(problem), Some(_)) => {
             let help = "`source` names a directory of templates, relative to the manifest";
-            Body::Single(Box::new(Unavailable(Problem::certain(problem.message).help(help))))
+            item.unavailable(Problem::certain(problem.message).help(help))?
         }
         (Ok(tree), None) => Body::LeftOut(
             String::new(),

@@ -13,17 +13,18 @@ use strata_manifest::Catalog;
 use strata_rollout::deploy::{self, Batch, DeployOptions, Deployment, Stage, Target};
 use strata_value::Map;
 use strata_workspace::Settings;
+use strata_workspace::compile::{ProjectCompiler, ProjectHost};
 
 use super::DeployArgs;
-use crate::configuration::{Failures, Host, Project, show};
+use crate::compiling::{Failures, show};
 use crate::global::Global;
 use crate::report::{Failure, Report, Status};
 use crate::{directories, interrupt, remote};
 
 /// Compiles each host as its facts arrive.
 struct Compiler<'a> {
-    project: &'a Project<'a>,
-    hosts: HashMap<&'a str, &'a Host>,
+    project: &'a ProjectCompiler<'a>,
+    hosts: HashMap<&'a str, &'a ProjectHost>,
     /// The directory for `--save-facts`.
     saved_in: Option<&'a Path>,
     sources: &'a SourceMap,
@@ -51,16 +52,15 @@ pub(crate) fn run(
         return Err(Failure::Usage(error.into()));
     }
     let sources = Arc::new(SourceMap::default());
-    let project =
-        match Project::load(&args.project, args.servers.options(), &sources, interrupt::flag()) {
-            Ok(project) => project,
-            Err(failure) => return Ok(show(failure, report, &sources)),
-        };
+    let project = match args.project.open(args.servers.options(), &sources) {
+        Ok(project) => project,
+        Err(failure) => return Ok(show(failure, report, &sources)),
+    };
     let facts = args.host.path(site)?;
     if args.save_facts {
         make_directory(facts.as_deref())?;
     }
-    let hosts = match args.host.to_deploy(facts.as_deref(), &sources) {
+    let hosts = match args.host.finder().and_then(|it| it.to_deploy(facts.as_deref(), &sources)) {
         Ok(hosts) => hosts,
         Err(failure) => return Ok(show(failure, report, &sources)),
     };

@@ -7,8 +7,8 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value as Json, json};
 use strata_diagnostics::{Diagnostics, SourceMap, count};
-use strata_rollout::Store;
-use strata_rollout::fleet::{Fleet, FleetHost, Standing};
+use strata_rollout::ReleaseStore;
+use strata_rollout::fleet::{FleetHost, FleetStatus, Standing};
 use strata_rollout::release::Signers;
 use strata_workspace::Settings;
 
@@ -40,9 +40,9 @@ pub(super) fn read(
     site: &Settings,
     sources: &SourceMap,
     report: &Report,
-) -> Result<Fleet, Diagnostics> {
+) -> Result<FleetStatus, Diagnostics> {
     let signers = args.signers.as_deref().map(Signers::read).transpose()?;
-    let store = Store::open(address, &args.servers.options())?;
+    let store = ReleaseStore::open(address, &args.servers.options())?;
     let end = Instant::now() + Duration::from_secs(args.wait.unwrap_or(0).into());
     let awaited = AtomicUsize::new(0);
     let status = || match awaited.load(Ordering::Relaxed) {
@@ -52,7 +52,7 @@ pub(super) fn read(
     report.during(status, || {
         loop {
             let start = Instant::now();
-            let mut fleet = Fleet::read(&store, signers.as_ref())?;
+            let mut fleet = FleetStatus::read(&store, signers.as_ref())?;
             select(&mut fleet, args, site, sources)?;
             let hosts = fleet.hosts.iter().filter(|host| host.is_awaited).count();
             awaited.store(hosts, Ordering::Relaxed);
@@ -68,7 +68,7 @@ pub(super) fn read(
 
 /// A host without facts stays, because it may meet the condition.
 fn select(
-    fleet: &mut Fleet,
+    fleet: &mut FleetStatus,
     args: &StatusArgs,
     site: &Settings,
     sources: &SourceMap,
@@ -83,7 +83,7 @@ fn select(
     Ok(())
 }
 
-impl State for Fleet {
+impl State for FleetStatus {
     fn needs_attention(&self) -> bool {
         // `--node` may have found only hosts that the release lacks.
         let is_unlisted = hosts_with(self, Standing::Unlisted) == self.hosts.len();
@@ -119,7 +119,7 @@ impl State for Fleet {
     }
 }
 
-fn hosts_with(fleet: &Fleet, standing: Standing) -> usize {
+fn hosts_with(fleet: &FleetStatus, standing: Standing) -> usize {
     fleet.hosts.iter().filter(|host| host.standing == standing).count()
 }
 

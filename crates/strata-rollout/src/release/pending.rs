@@ -4,19 +4,16 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_manifest::{Catalog, bundle};
+use strata_manifest::Catalog;
 use strata_value::Map;
 
 use super::index::object_name;
-use super::seal::{HostKey, has_secrets};
-use super::{Entry, Index, Part, Signers, SigningKey, refusal};
+use super::seal::HostKey;
+use super::{Entry, Index, Part, Signers, SigningKey, admission, refusal};
 use crate::store::{MAX_INDEX_BYTES, REQUESTS_AT_ONCE, Versioned};
-use crate::{Release, Result, Store, code, sha256, workers};
+use crate::{Release, ReleaseStore, Result, sha256, workers};
 
-/// A host reads no larger file from its own disk.
-const MAX_BUNDLE_BYTES: usize = 1000 << 20;
-
-/// The settings of a [`Publication`].
+/// The settings of a [`PendingRelease`].
 #[derive(Clone, Default)]
 #[non_exhaustive]
 pub struct PublishOptions {
@@ -33,8 +30,8 @@ pub struct PublishOptions {
 }
 
 /// A release in the making. No agent sees any of it before [`Self::finish`].
-pub struct Publication<'s> {
-    store: &'s Store,
+pub struct PendingRelease<'s> {
+    store: &'s ReleaseStore,
     key: SigningKey,
     options: PublishOptions,
     stored: Option<Versioned>,
@@ -44,7 +41,7 @@ pub struct Publication<'s> {
     restored: Option<Release>,
 }
 
-/// The result of a [`Publication`].
+/// The result of a [`PendingRelease`].
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Published {
@@ -70,9 +67,13 @@ pub struct Published {
     pub in_plain_text: usize,
 }
 
-impl<'s> Publication<'s> {
+impl<'s> PendingRelease<'s> {
     /// Reads and checks the current release. The new one copies from it, so it must have a known signer.
-    pub fn begin(store: &'s Store, key: SigningKey, mut options: PublishOptions) -> Result<Self> {
+    pub fn begin(
+        store: &'s ReleaseStore,
+        key: SigningKey,
+        mut options: PublishOptions,
+    ) -> Result<Self> {
         options.signers = options.signers.with(&key);
         store.prepare()?;
         let stored = store.index()?;
@@ -102,27 +103,12 @@ impl<'s> Publication<'s> {
     ///
     /// The bundle is encrypted if the facts have an SSH key, whether or not a secret is known to be in it.
     pub fn add(&self, host: &str, facts: &Map, catalog: &Catalog) -> Result<()> {
-        if host.is_empty() {
-            return Err(Diagnostic::error("usage", "the host has no name")
-                .hint("pass `--node NAME`")
-                .into());
-        }
+        admission::require_name(host)?;
         let key = HostKey::of(facts)?;
-        if key.is_none() && !self.options.allows_plaintext && has_secrets(catalog) {
-            let message =
-                "the bundle has secrets, but the host's facts have no SSH key to encrypt it to";
-            let hint = "get `ssh.ed25519.key` with `strata deploy --plan --save-facts`, or pass `--plaintext`";
-            return Err(Diagnostic::error(code::PLAINTEXT, message).hint(hint).into());
+        if key.is_none() && !self.options.allows_plaintext {
+            admission::require_no_secrets(catalog)?;
         }
-        let encoded = bundle::encode_for(catalog, Some(host))
-            .map_err(|error| Diagnostic::error("bundle-value", error.to_string()))?;
-        if encoded.bytes.len() > MAX_BUNDLE_BYTES {
-            let error = Diagnostic::error(
-                "limit-bytes",
-                format!("the bundle is larger than {MAX_BUNDLE_BYTES} bytes"),
-            );
-            return Err(error.hint("let the host download the large files").into());
-        }
+        let encoded = admission::encode(catalog, Some(host), 0)?;
         let digest = encoded.digest.to_string();
         let fingerprint = key.as_ref().map(|key| key.fingerprint.clone());
         let known = self.current.as_ref().and_then(|(_, entries)| entries.get(host));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use strata_apply::is_same_host;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
@@ -11,42 +11,32 @@ use strata_files::path::PathExt as _;
 use strata_manifest::Failure;
 use strata_merge::{Lists, NoLog, Strategy};
 use strata_site::Selection;
+use strata_sources::publish;
 use strata_value::{Map, Value, json};
-use strata_workspace::Settings;
-use strata_workspace::hosts::is_one_host;
 
-use super::HostArgs;
-use super::hosts::{Facts, Host, failure, is_file_name, reader, selected};
-use crate::output::{self, Format, Style};
+use super::hosts::{HostFacts, HostFinder, ProjectHost, failure, is_file_name, reader, selected};
+use crate::hosts::is_one_host;
 
-/// The result of [`HostArgs::among`].
-pub(crate) struct Selected {
-    pub(crate) positions: Vec<usize>,
+/// The result of [`HostFinder::among`].
+#[non_exhaustive]
+pub struct SelectedNames {
+    /// The positions of the selected names, in ascending order.
+    pub positions: Vec<usize>,
     /// The first of them that is selected only because the condition lacks its facts.
-    pub(crate) undecided: Option<usize>,
+    pub undecided: Option<usize>,
 }
 
-impl HostArgs {
-    /// Returns `--hosts`, `--facts` or the site's facts.
-    pub(crate) fn path(&self, site: &Settings) -> Result<Option<PathBuf>, Diagnostics> {
-        let given = self.from.hosts.clone().or_else(|| self.from.facts.clone());
-        if given.is_some() { Ok(given) } else { site.existing_facts() }
-    }
-
-    pub(crate) fn has_condition(&self) -> bool {
-        self.select().condition.is_some()
-    }
-
+impl HostFinder {
     /// Returns the selected hosts of `from`, and one without facts for each other name.
-    pub(crate) fn to_deploy(
+    pub fn to_deploy(
         &self,
         from: Option<&Path>,
         sources: &SourceMap,
-    ) -> Result<Vec<Host>, Failure> {
-        let mut select = self.select();
+    ) -> Result<Vec<ProjectHost>, Failure> {
+        let mut select = self.select.clone();
         let known = match from {
             Some(file) if is_one_host(file) && select.name().is_some() => {
-                vec![self.one(file, sources)?]
+                vec![self.one(file, "--facts", sources)?]
             }
             Some(from) if !is_empty(from) => self.listed(from, sources)?,
             _ => Vec::new(),
@@ -78,49 +68,47 @@ impl HostArgs {
             }
             if hosts.iter().all(|host| host.name != name) {
                 let facts =
-                    Facts::Read { source: name.clone(), host: strata_facts::Host::default() };
-                hosts.push(Host { name, facts, given: self.given.clone() });
+                    HostFacts::Read { source: name.clone(), host: strata_facts::Host::default() };
+                hosts.push(ProjectHost { name, facts, overrides: self.overrides.clone() });
             }
         }
         Ok(hosts)
     }
 
-    /// Selects among names. Only a condition reads facts.
-    pub(crate) fn among(
+    /// Selects among names. Only a condition reads the facts in `from`.
+    pub fn among(
         &self,
         names: &[&str],
-        site: &Settings,
+        from: Option<&Path>,
         sources: &SourceMap,
-    ) -> Result<Selected, Diagnostics> {
+    ) -> Result<SelectedNames, Diagnostics> {
         let mut hosts = Vec::new();
-        if self.has_condition() {
-            let from = self.path(site)?.ok_or_else(|| {
+        if self.select.condition.is_some() {
+            let from = from.ok_or_else(|| {
                 let hint = "add `--facts DIR`, or set `facts` in strata.toml";
                 Diagnostic::error("usage", "`--where` needs facts").hint(hint)
             })?;
-            hosts = self.listed(&from, sources).map_err(|failure| {
-                let mut errors = Diagnostics::new();
-                errors.extend(failure.diagnostics);
-                errors
-            })?;
+            hosts = self.listed(from, sources)?;
             hosts.sort_by(|a, b| a.name.cmp(&b.name));
         }
         let facts = |at: usize| {
             let found = hosts.binary_search_by_key(&names[at], |host| &host.name).ok()?;
             hosts[found].for_condition(sources)
         };
-        let positions = self.select().compile(sources)?.of_names(names, None, facts)?;
-        let undecided =
-            positions.iter().copied().find(|at| self.has_condition() && facts(*at).is_none());
-        Ok(Selected { positions, undecided })
+        let positions = self.select.compile(sources)?.of_names(names, None, facts)?;
+        let undecided = positions
+            .iter()
+            .copied()
+            .find(|at| self.select.condition.is_some() && facts(*at).is_none());
+        Ok(SelectedNames { positions, undecided })
     }
 }
 
-impl Host {
+impl ProjectHost {
     /// Returns the host with the facts that it has just reported.
     ///
     /// They are merged over those of the site, also in Facter's form if the site has that. So a role stays.
-    pub(crate) fn refreshed(&self, fresh: &Map, sources: &SourceMap) -> Result<Self, Failure> {
+    pub fn refreshed(&self, fresh: &Map, sources: &SourceMap) -> Result<Self, Failure> {
         let (source, mut host) = self.as_written(reader(sources)).map_err(failure)?;
         let mut reported = Vec::new();
         for entry in &with_facter_names(fresh) {
@@ -140,21 +128,21 @@ impl Host {
         host.facts = merged.as_ref().and_then(Value::as_map).cloned().unwrap_or_default();
         Ok(Self {
             name: self.name.clone(),
-            facts: Facts::Read { source, host },
-            given: self.given.clone(),
+            facts: HostFacts::Read { source, host },
+            overrides: self.overrides.clone(),
         })
     }
 
     /// Writes the facts of [`Self::refreshed`] into the host's file, or into a new one in `directory`.
-    pub(crate) fn save(
+    pub fn save(
         &self,
         refreshed: &Self,
         directory: &Path,
         sources: &SourceMap,
     ) -> Result<(), Failure> {
         let path = match &self.facts {
-            Facts::In(file) => file.path.clone(),
-            Facts::Read { .. } => directory.join(format!("{}.json", self.name)),
+            HostFacts::In(file) => file.path.clone(),
+            HostFacts::Read { .. } => directory.join(format!("{}.json", self.name)),
         };
         let cannot = |why: String, hint| {
             let message = format!("cannot save the facts in `{}`: {why}", path.slashed());
@@ -179,9 +167,17 @@ impl Host {
                 return Err(cannot(why, "keep only the host's facts, in `HOST.json`"));
             }
         }
-        let style = Style { pretty: true, color: false };
-        let new = output::value(&facts_of(refreshed)?, Format::Json, style).map_err(failure)?;
-        crate::files::write(&path, old.as_deref(), new.as_bytes())
+        let options = json::Options { pretty: true, ..json::Options::default() };
+        let mut new = json::write(&facts_of(refreshed)?, &options)
+            .map_err(|error| cannot(error.to_string(), "correct the fact"))?;
+        if !new.ends_with('\n') {
+            new.push('\n');
+        }
+        let written = match &old {
+            Some(old) => publish::replace(&path, old, new.as_bytes()),
+            None => publish::create(&path, new.as_bytes()),
+        };
+        written
             .map_err(|error| cannot(error.to_string(), "check the permissions and the free space"))
     }
 }

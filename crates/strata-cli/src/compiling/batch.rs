@@ -7,41 +7,41 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_manifest::{Cause, Failure};
 use strata_site::parallel;
 use strata_value::Value;
+use strata_workspace::compile::{ProjectCompiler, ProjectHost};
 
 use super::failures::Failures;
-use super::hosts::Host;
-use super::project::Project;
 use crate::global::Global;
+use crate::interrupt;
 use crate::progress::Progress;
 use crate::report::{Report, Status};
 
-pub(crate) struct Fleet<'a> {
-    pub(crate) project: &'a Project<'a>,
-    pub(crate) hosts: &'a [Host],
+pub(crate) struct HostBatch<'a> {
+    pub(crate) project: &'a ProjectCompiler<'a>,
+    pub(crate) hosts: &'a [ProjectHost],
     pub(crate) sources: &'a SourceMap,
 }
 
-pub(crate) struct Outcome<'h> {
+pub(crate) struct BatchOutcome<'h> {
     done: usize,
     all: usize,
     failures: Failures<'h>,
     warnings: Diagnostics,
 }
 
-impl<'a> Fleet<'a> {
+impl<'a> HostBatch<'a> {
     /// Runs `work` for each host on all cores. A host that fails does not stop the others. Ctrl-C
     /// lets the hosts in progress finish.
     pub(crate) fn run(
         &self,
         global: Global,
-        work: impl Fn(&Host, &Value) -> Result<(), Failure> + Sync,
-    ) -> Outcome<'a> {
+        work: impl Fn(&ProjectHost, &Value) -> Result<(), Failure> + Sync,
+    ) -> BatchOutcome<'a> {
         let finished = AtomicUsize::new(0);
         let done = AtomicUsize::new(0);
         // Failures are grouped as they come, because each holds its diagnostics.
         let failures = Mutex::new(Failures::default());
-        let of_host = |host: &'a Host| {
-            if self.project.is_interrupted() {
+        let of_host = |host: &'a ProjectHost| {
+            if interrupt::flag().load(Ordering::Relaxed) {
                 return;
             }
             match self.work_for(host, &work) {
@@ -57,7 +57,7 @@ impl<'a> Fleet<'a> {
         };
         let status = || format!("{}/{} hosts", finished.load(Ordering::Relaxed), self.hosts.len());
         Progress::new(global).during(status, || parallel::map(self.hosts, of_host));
-        Outcome {
+        BatchOutcome {
             done: done.into_inner(),
             all: self.hosts.len(),
             warnings: self.project.warnings(),
@@ -69,8 +69,8 @@ impl<'a> Fleet<'a> {
     /// with them, so that its errors are as precise as for a single host.
     fn work_for(
         &self,
-        host: &Host,
-        work: &impl Fn(&Host, &Value) -> Result<(), Failure>,
+        host: &ProjectHost,
+        work: &impl Fn(&ProjectHost, &Value) -> Result<(), Failure>,
     ) -> Result<(), Failure> {
         let first = host.facts_without_locations(self.sources).and_then(|facts| work(host, &facts));
         match first {
@@ -82,7 +82,7 @@ impl<'a> Fleet<'a> {
     }
 }
 
-impl Outcome<'_> {
+impl BatchOutcome<'_> {
     pub(crate) const fn is_complete(&self) -> bool {
         self.done == self.all
     }

@@ -9,8 +9,6 @@ use strata_diagnostics::Diagnostic;
 use strata_manifest::{Failure, RemoteAsset};
 use strata_sources::{Options, download_whole};
 
-use crate::directories;
-
 /// A bundle is held in memory, on both sides.
 const MAX_BYTES: u64 = 1 << 30;
 
@@ -19,12 +17,13 @@ type Fetched = Result<Arc<[u8]>, Vec<Diagnostic>>;
 /// Each asset is fetched once for all hosts, also if that fails.
 pub(super) struct Assets {
     options: Options,
+    cache: Option<PathBuf>,
     known: Mutex<HashMap<String, Fetched>>,
 }
 
 impl Assets {
-    pub(super) fn new(options: Options) -> Self {
-        Self { options, known: Mutex::default() }
+    pub(super) fn new(options: Options, cache: Option<PathBuf>) -> Self {
+        Self { options, cache, known: Mutex::default() }
     }
 
     pub(super) fn get(&self, asset: &RemoteAsset) -> Result<Arc<[u8]>, Failure> {
@@ -38,7 +37,7 @@ impl Assets {
     }
 
     fn cached_or_fetched(&self, asset: &RemoteAsset) -> Result<Vec<u8>, Failure> {
-        let path = cache().map(|cache| cache.join(asset.sha256()));
+        let path = self.cache.as_ref().map(|cache| cache.join(asset.sha256()));
         let cached = path.as_ref().and_then(|path| fs::read(path).ok());
         if let Some(content) = cached.filter(|content| asset.check(content).is_ok()) {
             return Ok(content);
@@ -56,10 +55,6 @@ impl Assets {
         }
         Ok(content)
     }
-}
-
-fn cache() -> Option<PathBuf> {
-    Some(directories::cache()?.join("assets"))
 }
 
 /// Without a copy, the next run fetches the file again, or says under `--offline` that it has none.

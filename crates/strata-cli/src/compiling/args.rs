@@ -1,0 +1,174 @@
+//! The options that name a project and its hosts.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_manifest::Failure;
+use strata_value::Map;
+#[cfg(unix)]
+use strata_workspace::compile::SelectedNames;
+use strata_workspace::compile::{CompileOptions, HostFinder, ProjectCompiler, ProjectHost};
+use strata_workspace::hosts::{is_fleet, is_one_host};
+use strata_workspace::{Select, Settings};
+
+use crate::hosts::{FactOptions, SelectOptions};
+use crate::{directories, interrupt};
+
+#[derive(clap::Args, Debug)]
+pub(crate) struct ProjectArgs {
+    /// The root module: a directory of `*.hcl` and `*.hcl.json` files
+    #[arg(value_name = "DIR")]
+    pub(crate) directory: PathBuf,
+    /// The manifest that lists the layers [default: that of the site file, if it is for DIR]
+    #[arg(long, value_name = "FILE", help_heading = "Data")]
+    data_hierarchy: Option<PathBuf>,
+    /// A YAML or JSON file of variables, which replace those from the layers
+    #[arg(long = "var-file", alias = "vars-file", value_name = "FILE", help_heading = "Data")]
+    vars_file: Option<PathBuf>,
+    /// Treat warnings about resources as errors
+    #[arg(long)]
+    strict: bool,
+}
+
+impl ProjectArgs {
+    /// Takes the layers from the site file, if that describes this configuration.
+    pub(crate) fn take_from(&mut self, site: &Settings) {
+        if self.data_hierarchy.is_none() {
+            self.data_hierarchy = site.manifest_of(&self.directory);
+        }
+    }
+
+    pub(crate) fn open<'s>(
+        &self,
+        servers: strata_sources::Options,
+        sources: &'s Arc<SourceMap>,
+    ) -> Result<ProjectCompiler<'s>, Failure> {
+        let mut options = CompileOptions::default();
+        options.directory.clone_from(&self.directory);
+        options.manifest.clone_from(&self.data_hierarchy);
+        options.vars_file.clone_from(&self.vars_file);
+        options.is_strict = self.strict;
+        options.servers = servers;
+        options.asset_cache = directories::cache().map(|cache| cache.join("assets"));
+        ProjectCompiler::open(options, sources, interrupt::flag())
+    }
+}
+
+#[derive(clap::Args, Debug)]
+pub(crate) struct HostArgs {
+    #[command(flatten)]
+    pub(crate) from: HostSource,
+    #[command(flatten)]
+    select: SelectOptions,
+    /// Whether a lone `--node` is a name even if it looks like a glob.
+    #[arg(skip)]
+    is_literal: bool,
+    #[command(flatten)]
+    given: FactOptions,
+    #[arg(skip)]
+    single_host_option: Option<&'static str>,
+}
+
+#[derive(clap::Args, Debug)]
+#[group(multiple = false)]
+pub(crate) struct HostSource {
+    /// The facts of one or more hosts: output of `strata facts`, `facter` or `puppet query`, `-` for standard
+    /// input, or a directory of `HOST.json`, `.yaml` or `.yml` files
+    #[arg(short, long, value_name = "PATH", help_heading = "Hosts")]
+    pub(crate) facts: Option<PathBuf>,
+    /// Like `--facts`, but always for many hosts
+    #[arg(long, value_name = "PATH", hide = true)]
+    pub(crate) hosts: Option<PathBuf>,
+}
+
+impl HostArgs {
+    /// Falls back on the site's facts, and decides between one host and a fleet.
+    ///
+    /// `wants_all` says whether facts are a fleet if the command line does not. `one` is the option
+    /// that needs a single host, if any.
+    pub(crate) fn in_site(
+        mut self,
+        site: &Settings,
+        one: Option<&'static str>,
+        wants_all: impl Fn(&Path) -> bool,
+    ) -> Result<Self, Diagnostics> {
+        if self.from.facts.is_none() && self.from.hosts.is_none() {
+            let facts = site.find_facts()?.ok_or_else(|| {
+                Diagnostic::error("usage", "no facts given")
+                    .note("`strata facts` prints the facts of the host that it runs on")
+                    .hint("add `--facts PATH`, or set `facts` in strata.toml")
+            })?;
+            if one.is_none() && wants_all(&facts) {
+                self.from.hosts = Some(facts);
+            } else {
+                self.from.facts = Some(facts);
+            }
+        } else if one.is_none() {
+            let fleet = self.from.facts.take_if(|facts| is_fleet(facts) && wants_all(facts));
+            self.from.hosts = self.from.hosts.take().or(fleet);
+        }
+        if self.select().is_broad() {
+            // With no hosts to select from, `--node` names the only one.
+            self.is_literal = self.from.facts.as_deref().is_some_and(is_one_host);
+            if one.is_none() && !self.is_literal {
+                self.from.hosts = self.from.hosts.take().or_else(|| self.from.facts.take());
+            }
+        }
+        self.single_host_option = one;
+        Ok(self)
+    }
+
+    fn select(&self) -> Select {
+        let mut select = self.select.plain();
+        select.is_literal = self.is_literal;
+        select
+    }
+
+    pub(crate) fn is_selected(&self) -> bool {
+        self.select().is_given()
+    }
+
+    pub(crate) fn finder(&self) -> Result<HostFinder, Failure> {
+        let mut finder = HostFinder::default();
+        finder.select = self.select();
+        finder.overrides = self.given.over(Map::default()).map_err(Failure::of_configuration)?;
+        Ok(finder)
+    }
+
+    pub(crate) fn one(&self, facts: &Path, sources: &SourceMap) -> Result<ProjectHost, Failure> {
+        self.finder()?.one(facts, self.single_host_option.unwrap_or("--facts"), sources)
+    }
+
+    pub(crate) fn all(
+        &self,
+        from: &Path,
+        sources: &SourceMap,
+    ) -> Result<Vec<ProjectHost>, Failure> {
+        self.finder()?.all(from, sources)
+    }
+}
+
+#[cfg(unix)]
+impl HostArgs {
+    /// Returns `--hosts`, `--facts` or the site's facts.
+    pub(crate) fn path(&self, site: &Settings) -> Result<Option<PathBuf>, Diagnostics> {
+        let given = self.from.hosts.clone().or_else(|| self.from.facts.clone());
+        if given.is_some() { Ok(given) } else { site.find_facts() }
+    }
+
+    pub(crate) fn has_condition(&self) -> bool {
+        self.select().condition.is_some()
+    }
+
+    /// Selects among names. Only a condition needs the site's facts.
+    pub(crate) fn among(
+        &self,
+        names: &[&str],
+        site: &Settings,
+        sources: &SourceMap,
+    ) -> Result<SelectedNames, Diagnostics> {
+        let from = if self.has_condition() { self.path(site)? } else { None };
+        self.finder()?.among(names, from.as_deref(), sources)
+    }
+}

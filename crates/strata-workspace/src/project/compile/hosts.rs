@@ -1,0 +1,195 @@
+//! Selects the hosts to compile, and reads the facts of each in its turn.
+
+use std::path::Path;
+
+use strata_codec::yaml::Flavor;
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_facts::with_facter_names;
+use strata_files::path::PathExt as _;
+use strata_manifest::{Failure, check_facts, limits};
+use strata_value::{Key, Map, Value};
+
+use crate::hosts::new_host::merged;
+use crate::hosts::{self, HostFile, Reader, hiera_facts};
+use crate::{Select, input};
+
+/// Facter's names for a host, best first. `strata facts` is read with the same names.
+const NAME_FACTS: [&str; 4] = ["networking.fqdn", "fqdn", "networking.hostname", "hostname"];
+
+/// Finds hosts in a facts file or a directory. The default selects all of them.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct HostFinder {
+    /// The hosts to find.
+    pub select: Select,
+    /// Facts that replace those of each host.
+    pub overrides: Map,
+}
+
+/// A host to compile.
+#[non_exhaustive]
+pub struct ProjectHost {
+    /// Empty for a plain facts file without `--node`.
+    pub name: String,
+    pub(super) facts: HostFacts,
+    pub(super) overrides: Map,
+}
+
+/// Facts in a directory are read on demand, to save memory.
+pub(super) enum HostFacts {
+    Read { source: String, host: strata_facts::Host },
+    In(HostFile),
+}
+
+impl HostFinder {
+    /// Returns the only selected host. `option` is what needs a single one, for the error.
+    pub fn one(
+        &self,
+        facts: &Path,
+        option: &str,
+        sources: &SourceMap,
+    ) -> Result<ProjectHost, Failure> {
+        let only = || {
+            let host = reader(sources).one(facts, self.select.name(), &mut Diagnostics::new());
+            Ok(self.host(host.map_err(failure)?, facts))
+        };
+        if !self.select.is_broad() {
+            return only();
+        }
+        let hosts =
+            if self.select.is_literal { vec![only()?] } else { self.listed(facts, sources)? };
+        Select::the_one(selected(&self.select, hosts, sources)?, option).map_err(failure)
+    }
+
+    /// Returns the selected hosts of a directory or an inventory file.
+    pub fn all(&self, from: &Path, sources: &SourceMap) -> Result<Vec<ProjectHost>, Failure> {
+        selected(&self.select, self.listed(from, sources)?, sources)
+    }
+
+    pub(super) fn listed(
+        &self,
+        from: &Path,
+        sources: &SourceMap,
+    ) -> Result<Vec<ProjectHost>, Failure> {
+        if from.is_dir() {
+            let host = |file: HostFile| ProjectHost {
+                name: file.name.clone(),
+                facts: HostFacts::In(file),
+                overrides: self.overrides.clone(),
+            };
+            return Ok(hosts::files(from).map_err(failure)?.into_iter().map(host).collect());
+        }
+        let all = reader(sources).at_most(input::MAX_BYTES).all(from).map_err(failure)?;
+        let host = |host: &strata_facts::Host| match &host.name {
+            Some(name) if is_file_name(name) => Ok(self.host(host.clone(), from)),
+            _ => Err(failure(nameless(&input::name(from)).into())),
+        };
+        all.all().iter().map(host).collect()
+    }
+
+    fn host(&self, host: strata_facts::Host, from: &Path) -> ProjectHost {
+        let name = host.name.clone().unwrap_or_default();
+        ProjectHost {
+            name,
+            facts: HostFacts::Read { source: input::name(from), host },
+            overrides: self.overrides.clone(),
+        }
+    }
+}
+
+impl ProjectHost {
+    /// The name for the host's bundle. The name of a single facts file says nothing about the host.
+    pub fn recorded_name<'a>(&'a self, facts: &'a Value) -> Option<&'a str> {
+        recorded_name(&self.name, facts)
+    }
+
+    /// Returns the facts with their locations. Messages never quote their lines.
+    pub fn facts(&self, sources: &SourceMap) -> Result<Value, Failure> {
+        self.facts_by(reader(sources))
+    }
+
+    /// Returns the facts without keeping their source text.
+    pub fn facts_without_locations(&self, sources: &SourceMap) -> Result<Value, Failure> {
+        self.facts_by(reader(sources).without_locations())
+    }
+
+    /// Returns the facts as `--where` sees them, or `None` if they cannot be read.
+    pub(super) fn for_condition(&self, sources: &SourceMap) -> Option<strata_hiera::Facts> {
+        Some(hiera_facts(self.read(reader(sources).without_locations()).ok()?.1))
+    }
+
+    fn facts_by(&self, reader: Reader<'_>) -> Result<Value, Failure> {
+        let (source, host) = self.read(reader).map_err(failure)?;
+        check_facts(&source, &host.facts)
+    }
+
+    /// Returns the name of the facts file, and the host with `--fact` applied.
+    fn read(&self, reader: Reader<'_>) -> Result<(String, strata_facts::Host), Diagnostics> {
+        let (source, host) = self.as_written(reader)?;
+        let mut facts = with_facter_names(&host.facts);
+        if !self.overrides.is_empty() {
+            facts = merged(&facts, &self.overrides)?;
+        }
+        Ok((source, strata_facts::Host { facts, ..host }))
+    }
+
+    pub(super) fn as_written(
+        &self,
+        reader: Reader<'_>,
+    ) -> Result<(String, strata_facts::Host), Diagnostics> {
+        Ok(match &self.facts {
+            HostFacts::Read { source, host } => (source.clone(), host.clone()),
+            HostFacts::In(file) => {
+                (file.path.slashed().into_owned(), reader.file(file, &mut Diagnostics::new())?)
+            }
+        })
+    }
+}
+
+/// See [`ProjectHost::recorded_name`].
+pub(crate) fn recorded_name<'a>(name: &'a str, facts: &'a Value) -> Option<&'a str> {
+    let fact = |path: &str| {
+        path.split('.').try_fold(facts, |value, name| value.as_map()?.get(Key::new(name)))?.as_str()
+    };
+    let mut names = [name].into_iter().chain(NAME_FACTS.into_iter().filter_map(fact));
+    names.find(|name| !name.is_empty())
+}
+
+pub(super) fn selected(
+    select: &Select,
+    hosts: Vec<ProjectHost>,
+    sources: &SourceMap,
+) -> Result<Vec<ProjectHost>, Failure> {
+    let selection = select.compile(sources).map_err(failure)?;
+    let names: Vec<_> = hosts.iter().map(|host| host.name.as_str()).collect();
+    let facts = |at: usize| hosts[at].for_condition(sources);
+    let selected = selection.of_names(&names, None, facts).map_err(failure)?;
+    let is_selected = |(at, _): &(usize, ProjectHost)| selected.binary_search(at).is_ok();
+    Ok(hosts.into_iter().enumerate().filter(is_selected).map(|(_, host)| host).collect())
+}
+
+/// The strict flavor turns every warning into an error.
+pub(super) fn reader(sources: &SourceMap) -> Reader<'_> {
+    Reader::new(Flavor::Strict, sources).at_most(limits::MAX_FACTS)
+}
+
+/// Bundles are named after their hosts. On Windows, `:` would start a data stream of another file.
+pub(super) fn is_file_name(name: &str) -> bool {
+    Path::new(name).file_name().is_some_and(|file| file == name)
+        && !(cfg!(windows) && name.contains(':'))
+}
+
+#[cold]
+fn nameless(source: &str) -> Diagnostic {
+    let message = format!("a host in `{source}` has no name, or one that is not a valid file name");
+    Diagnostic::error("manifest-hosts", message)
+        .hint("give each host its `certname`, or pass a directory with one `HOST.json` each")
+}
+
+pub(super) fn failure(diagnostics: Diagnostics) -> Failure {
+    if diagnostics.iter().all(|error| error.code == "io") {
+        Failure::of_operation(diagnostics)
+    } else {
+        Failure::of_configuration(diagnostics)
+    }
+}

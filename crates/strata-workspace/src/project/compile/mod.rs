@@ -1,0 +1,161 @@
+//! Compiles the hosts of a layered project, for `validate`, `compile`, `deploy` and `publish`.
+//!
+//! It opens the project and checks its resources with the same code as a [`Workspace`](crate::Workspace).
+//! But it decrypts the layers, fetches the assets, and keeps no host's values after its turn.
+
+mod assets;
+mod disk;
+pub(crate) mod hosts;
+#[cfg(unix)]
+mod targets;
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+
+use strata_apply::{CatalogCheck, Warnings};
+use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_manifest::{Catalog, Configuration, Draft, Explanation, Failure, Inputs};
+use strata_secrets::sops::Sops;
+use strata_site::layered::{OpenProject, Project};
+use strata_sources::DecryptSops;
+use strata_value::{Map, Value};
+
+use crate::{Settings, real};
+use assets::Assets;
+use disk::OnDisk;
+pub use hosts::{HostFinder, ProjectHost};
+#[cfg(unix)]
+pub use targets::SelectedNames;
+
+/// The settings of a [`ProjectCompiler`].
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct CompileOptions {
+    /// The directory of the root module.
+    pub directory: PathBuf,
+    /// The file that lists the layers. Without it there are none; see [`Settings::manifest_of`].
+    pub manifest: Option<PathBuf>,
+    /// A file of variables, which replace those from the layers.
+    pub vars_file: Option<PathBuf>,
+    /// Whether warnings about resources are errors.
+    pub is_strict: bool,
+    /// How to fetch assets.
+    pub servers: strata_sources::Options,
+    /// The directory that keeps fetched assets.
+    pub asset_cache: Option<PathBuf>,
+}
+
+impl Settings {
+    /// Returns the manifest that the site file names, if it is for the root module in `directory`.
+    pub fn manifest_of(&self, directory: &Path) -> Option<PathBuf> {
+        let Project::Manifest { configuration, manifest } = self.project()? else { return None };
+        (real(configuration) == real(directory)).then(|| manifest.into())
+    }
+}
+
+/// A project, read once for all hosts.
+#[non_exhaustive]
+pub struct ProjectCompiler<'s> {
+    configuration: Configuration,
+    inputs: Inputs<'s>,
+    interrupt: &'static AtomicBool,
+    warnings: Warnings,
+    is_strict: bool,
+    assets: Assets,
+}
+
+impl<'s> ProjectCompiler<'s> {
+    /// Layers are read later, when a host needs them.
+    pub fn open(
+        options: CompileOptions,
+        sources: &'s Arc<SourceMap>,
+        interrupt: &'static AtomicBool,
+    ) -> Result<Self, Failure> {
+        let OpenProject { configuration, inputs, .. } = OpenProject::read(
+            &OnDisk { sources, interrupt },
+            &options.directory,
+            options.manifest.as_deref(),
+            options.vars_file.as_deref(),
+            sources,
+        )?;
+        Ok(Self {
+            configuration,
+            inputs: inputs.with_sops(Arc::new(sops(interrupt))),
+            interrupt,
+            warnings: Warnings::default(),
+            is_strict: options.is_strict,
+            assets: Assets::new(options.servers, options.asset_cache),
+        })
+    }
+
+    /// Evaluates a host and checks its resources. `host` tells the hosts apart in [`Self::warnings`].
+    pub fn validate(&self, host: &str, facts: &Value) -> Result<Draft, Failure> {
+        self.evaluate(host, facts, &self.inputs.resolve(facts)?.values)
+    }
+
+    /// Validates a host, and only then fetches its assets.
+    pub fn compile(&self, host: &str, facts: &Value) -> Result<Catalog, Failure> {
+        self.validate(host, facts)?.finish(|asset| self.assets.get(asset))
+    }
+
+    /// Like [`Self::compile`], but a catalog that its host would refuse is an error.
+    pub fn compile_to_apply(&self, host: &str, facts: &Value) -> Result<Catalog, Failure> {
+        let resolved = self.inputs.resolve(facts)?;
+        let draft = self.configuration.draft(facts, &resolved.values, self.interrupt)?;
+        self.require_accepted(draft.catalog())?;
+        let mut has_fetched = false;
+        let catalog = self.checked(host, draft)?.finish(|asset| {
+            has_fetched = true;
+            self.assets.get(asset)
+        })?;
+        if has_fetched {
+            // Some checks need the content of an asset.
+            self.require_accepted(&catalog)?;
+        }
+        Ok(catalog)
+    }
+
+    /// Like [`Self::validate`], with an explanation if the inputs resolve.
+    pub fn explain(
+        &self,
+        facts: &Value,
+        skipped: bool,
+    ) -> (Option<Explanation>, Result<Draft, Failure>) {
+        match self.inputs.explain(facts, skipped) {
+            Ok((resolved, explanation)) => {
+                (Some(explanation), self.evaluate("", facts, &resolved.values))
+            }
+            Err(failure) => (None, Err(failure)),
+        }
+    }
+
+    /// Returns the warnings of the hosts compiled so far.
+    pub fn warnings(&self) -> Diagnostics {
+        self.warnings.list()
+    }
+
+    fn require_accepted(&self, catalog: &Catalog) -> Result<(), Failure> {
+        let refusals = CatalogCheck::new(catalog, &self.configuration).refusals();
+        if refusals.is_empty() { Ok(()) } else { Err(Failure::of_configuration(refusals)) }
+    }
+
+    fn evaluate(&self, host: &str, facts: &Value, values: &Map) -> Result<Draft, Failure> {
+        self.checked(host, self.configuration.draft(facts, values, self.interrupt)?)
+    }
+
+    fn checked(&self, host: &str, draft: Draft) -> Result<Draft, Failure> {
+        if !self.is_strict {
+            self.warnings.check(host, draft.catalog(), &self.configuration);
+            return Ok(draft);
+        }
+        let errors = Warnings::as_errors(draft.catalog(), &self.configuration);
+        if errors.is_empty() { Ok(draft) } else { Err(Failure::of_configuration(errors)) }
+    }
+}
+
+/// Decrypts layers with `sops`, and stops it on an interrupt.
+pub fn sops(interrupt: &'static AtomicBool) -> DecryptSops {
+    let sops = Sops::default();
+    Box::new(move |cipher, json, limit| Ok(sops.decrypt(cipher, json, limit, interrupt)?))
+}
