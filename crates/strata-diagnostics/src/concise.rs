@@ -31,7 +31,7 @@ fn format_line(
     let help = help.map(|help| format!("help: {help}"));
     let details = path.into_iter().chain(help).collect::<Vec<_>>().join("; ");
     let details = if details.is_empty() { details } else { format!(" ({details})") };
-    format!("{location}{tag}{}{details}", diagnostic.message).replace(char::is_control, " ")
+    crate::one_line(&format!("{location}{tag}{}{details}", diagnostic.message))
 }
 
 #[cfg(test)]

@@ -114,7 +114,7 @@ pub(crate) fn first_of<'n>(names: impl IntoIterator<Item = &'n String>) -> Strin
 }
 
 fn text(value: &Value) -> String {
-    if value.marks().is_empty() { json(value) } else { SENSITIVE.to_owned() }
+    if value.marks().is_empty() { one_line(&json(value)) } else { SENSITIVE.to_owned() }
 }
 
 /// Pads each cell but the last to the width of its column. A long cell does not widen the others.

@@ -154,9 +154,8 @@ impl Headers {
 fn visible(text: &str) -> Cow<'_, str> {
     let is_control = |c: char| match c {
         '\n' => false,
-        // Bidirectional controls would reorder the text.
-        PLACEHOLDER | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => true,
-        c => c.is_control(),
+        PLACEHOLDER => true,
+        c => c.is_control() || crate::is_invisible(c),
     };
     if !text.contains(is_control) {
         return Cow::Borrowed(text);

@@ -51,8 +51,8 @@ impl PlaceRow {
             let outcome = format!("{outcome:outcomes$}");
             // The name of a level must not control the terminal.
             let rest = format!("{place:places$}  {name:names$}  {value}");
-            let rest = rest.replace(char::is_control, " ");
-            let outcome = outcome.replace(char::is_control, " ");
+            let rest = strata_diagnostics::one_line(&rest);
+            let outcome = strata_diagnostics::one_line(&outcome);
             let (first, second) = match standing {
                 Standing::Counts => (GREEN, PLAIN),
                 Standing::Lost => (YELLOW, PLAIN),

@@ -90,7 +90,7 @@ impl Explanation {
         if let Some(difference) = &self.difference {
             let _ = writeln!(out, "  dialect    {difference}");
         }
-        out
+        strata_diagnostics::escape_invisible(&out)
     }
 
     fn headline(&self, options: &TextOptions<'_>, sources: &SourceMap, out: &mut String) {

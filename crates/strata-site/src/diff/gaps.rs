@@ -182,7 +182,7 @@ impl Gap {
 /// For example "`a`, `b` and 3 more".
 pub(crate) fn listed(items: &BTreeSet<String>) -> String {
     let more = items.len().saturating_sub(MAX_NAMED);
-    let quoted = |item: &String| format!("`{}`", item.replace(char::is_control, " "));
+    let quoted = |item: &String| format!("`{}`", strata_diagnostics::one_line(item));
     let named = items.iter().take(MAX_NAMED).map(quoted).collect::<Vec<_>>().join(", ");
     if more == 0 { named } else { format!("{named} and {more} more") }
 }

@@ -1,5 +1,7 @@
 //! Messages for tokens, escapes and limits.
 
+use strata_diagnostics::is_invisible;
+
 use super::{Context, Replacement, Wording};
 use crate::error::ErrorKind as E;
 
@@ -70,10 +72,6 @@ fn invalid_character(cx: &Context<'_>) -> Wording {
         _ => Wording::new(format!("invalid character `{character}`"))
             .hint("if it is part of a string, put the string in quotes"),
     }
-}
-
-fn is_invisible(c: char) -> bool {
-    matches!(c, '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{2060}'..='\u{2064}' | '\u{feff}')
 }
 
 fn single_quote(cx: &Context<'_>) -> Wording {

@@ -75,8 +75,7 @@ fn detail(event: &Event, mode: Mode) -> String {
 pub(in crate::commands) fn shown(style: &str, text: &str, color: bool) -> String {
     let mut line = String::with_capacity(text.len());
     for c in text.chars() {
-        let reorders = matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-        if c.is_control() && c != '\t' || reorders {
+        if c.is_control() && c != '\t' || strata_diagnostics::is_invisible(c) {
             line.extend(c.escape_default());
         } else {
             line.push(c);

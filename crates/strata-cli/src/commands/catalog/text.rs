@@ -113,7 +113,7 @@ impl<'c> Page<'c> {
         let named = resource.parameters.iter().map(|it| (one_line(&it.key.to_string()), &it.value));
         let others = resource.other_parameters.iter().map(|value| ("*".to_owned(), value));
         let rows = named.chain(others).map(|(name, value)| {
-            [name, self.brief.cut(&forms::line(value)), self.faint(&self.origin(value))]
+            [name, self.brief.cut(&one_line(&forms::line(value))), self.faint(&self.origin(value))]
         });
         for [name, value, origin] in aligned(rows.collect()) {
             let _ = writeln!(self.text, "{}", format!("  {name}  {value}  {origin}").trim_end());
