@@ -14,7 +14,7 @@ use strata_hiera::index::Reader;
 use strata_hiera::{LookupKey, Segment};
 use strata_value::{Key, Origin, Value};
 
-use super::{Secrets, is_declared_by};
+use super::{Secrets, content, is_declared_by};
 use crate::data_file::DataFile;
 
 /// A shorter secret would be found inside strings by chance.
@@ -48,6 +48,9 @@ impl Copies {
         let substituting: Vec<_> = files.iter().filter(substituting).collect();
 
         let mut search = Search { secrets, copies: Self::default(), is_declared: HashMap::new() };
+        for file in files.iter().filter(|file| file.text.text().contains("-----BEGIN ")) {
+            search.copies.add_lines_of_keys(file);
+        }
         loop {
             let before = search.copies.len();
             for file in &referring {
@@ -67,6 +70,18 @@ impl Copies {
                 return search.copies;
             }
         }
+    }
+
+    /// Only the first line of a private key shows what it is, and a lookup or a loop can take the others alone.
+    fn add_lines_of_keys(&mut self, file: &DataFile) {
+        for (_, _, entry) in file.entries() {
+            entry.value.visit(&mut |_, part| {
+                if content::is_key_in_lines(part) {
+                    self.leaves.extend(part.leaves().map(|(_, line)| line.origin()));
+                }
+            });
+        }
+        self.leaves.remove(&Origin::NONE);
     }
 
     fn len(&self) -> usize {

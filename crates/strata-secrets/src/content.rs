@@ -1,0 +1,213 @@
+//! Recognizes secrets by their content: a block of eyaml, a private key, or a URL with a password or a token.
+
+use strata_value::{Entry, Value};
+
+/// The start of a block that hiera-eyaml or `sops` has encrypted.
+pub const ENCRYPTED: &str = "ENC[";
+
+/// A longer user in a URL is a token whatever the scheme is. Logins on Linux end at this length.
+const MAX_USER_BYTES: usize = 32;
+
+/// Whether any string or key in a value has a secret. Marked parts are not searched.
+pub fn is_in(value: &Value) -> bool {
+    if let Some(map) = value.as_map() {
+        return map.iter().any(|entry| is_secret_key(entry) || is_in(&entry.value));
+    }
+    if let Some(list) = value.as_seq() {
+        return list.iter().any(is_in);
+    }
+    value.as_str().is_some_and(is_secret)
+}
+
+/// Whether the key of an entry has a secret.
+pub fn is_secret_key(entry: &Entry) -> bool {
+    entry.key.as_str().is_some_and(is_secret)
+}
+
+/// Whether a value is a list in which one member starts a private key, and others go on with it.
+pub fn is_key_in_lines(value: &Value) -> bool {
+    let leaves_key_open = |text: &str| {
+        text.contains("-----")
+            && private_keys(text).last().is_some_and(|at| !text[*at..].contains("-----END "))
+    };
+    let Some([lines @ .., _]) = value.as_seq().map(|list| &list[..]) else { return false };
+    lines.iter().filter_map(Value::as_str).any(leaves_key_open)
+}
+
+/// Whether a text has a secret.
+pub fn is_secret(text: &str) -> bool {
+    may_have_secret(text) && !secrets_in(text).is_empty()
+}
+
+/// A quick test before [`is_secret`]. Each kind of secret has `[`, `@`, `=` or `-----`, and most strings have none.
+pub fn may_have_secret(text: &str) -> bool {
+    let bytes = text.as_bytes();
+    // Most strings are short words and paths, for which `memchr` takes longer to start than to search.
+    if bytes.len() < "-----BEGIN OpenVPN".len() {
+        return bytes.iter().any(|byte| matches!(byte, b'[' | b'@' | b'='));
+    }
+    memchr::memchr3(b'[', b'@', b'=', bytes).is_some() || text.contains("-----")
+}
+
+/// Returns the offsets at which secrets start.
+pub fn secrets_in(text: &str) -> Vec<usize> {
+    let mut starts = Vec::new();
+    let has = |byte| memchr::memchr(byte, text.as_bytes()).is_some();
+    if has(b'[') {
+        starts.extend(text.match_indices(ENCRYPTED).map(|(at, _)| at));
+        starts.extend(plaintext_blocks(text));
+    }
+    if text.contains("-----") {
+        starts.extend(private_keys(text));
+    }
+    if has(b'@') || has(b'=') {
+        for (at, _) in text.match_indices("://") {
+            let (scheme, url) = url_at(text, at);
+            if password_in(url).is_some() || has_token_as_user(scheme, url) {
+                starts.push(at);
+            }
+        }
+    }
+    starts
+}
+
+fn private_keys(text: &str) -> Vec<usize> {
+    let mut starts = Vec::new();
+    for (at, begin) in text.match_indices("-----BEGIN ") {
+        // RFC 7468, section 2. OpenSSH, OpenPGP and OpenVPN use the same form.
+        let label = text[at + begin.len()..].split(['-', '\n']).next().unwrap_or_default();
+        if label.contains("PRIVATE KEY") || label.starts_with("OpenVPN") {
+            starts.push(at);
+        }
+    }
+
+    starts
+}
+
+/// Returns the offsets of hiera-eyaml's marks for plaintext: `DEC::PKCS7[…]!` and `DEC(1)::GPG[…]!`.
+pub fn plaintext_blocks(text: &str) -> impl Iterator<Item = usize> {
+    let is_block = |rest: &str| {
+        let rest = rest.trim_start_matches(|c: char| c.is_ascii_digit() || matches!(c, '(' | ')'));
+        let method = rest.strip_prefix("::");
+        method.is_some_and(|it| {
+            it.trim_start_matches(|c: char| c.is_ascii_alphanumeric()).starts_with('[')
+        })
+    };
+    text.match_indices("DEC")
+        .filter(move |(at, mark)| is_block(&text[at + mark.len()..]))
+        .map(|(at, _)| at)
+}
+
+/// Returns the passwords and tokens of the URLs in a text. A user of only letters is too likely a name to be listed.
+pub fn url_passwords(text: &str) -> impl Iterator<Item = &str> {
+    text.match_indices("://").filter_map(|(at, _)| {
+        let (scheme, url) = url_at(text, at);
+        if let Some(password) = password_in(url) {
+            return Some(password);
+        }
+        let user = user_of(url)?;
+        let is_name = user.bytes().all(|byte| byte.is_ascii_lowercase());
+        (has_token_as_user(scheme, url) && !is_name).then_some(user)
+    })
+}
+
+/// Returns the parts of a URL before and after the `://` at an offset. The scheme of `git+https` is `https`.
+fn url_at(text: &str, at: usize) -> (&str, &str) {
+    let scheme = text[..at].rsplit(|c: char| !c.is_ascii_alphanumeric()).next();
+    let rest = text[at + "://".len()..].split(|c: char| c == '"' || c.is_whitespace()).next();
+    (scheme.unwrap_or_default(), rest.unwrap_or_default())
+}
+
+fn password_in(url: &str) -> Option<&str> {
+    password_of_user(url).or_else(|| password_in_parameters(url))
+}
+
+/// SSH and databases take a user and find the password elsewhere. For HTTP and NATS, a user alone is the credential.
+fn has_token_as_user(scheme: &str, url: &str) -> bool {
+    const SCHEMES: [&str; 6] = ["http", "https", "ws", "wss", "nats", "tls"];
+    let Some(user) = user_of(url) else { return false };
+    let takes_tokens = SCHEMES.iter().any(|known| known.eq_ignore_ascii_case(scheme));
+    takes_tokens && user != "git" || user.len() > MAX_USER_BYTES
+}
+
+/// Returns the user of a URL without a password.
+fn user_of(url: &str) -> Option<&str> {
+    // After one of the last four, the `@` belongs to the next item of a list.
+    let authority = url.split(['/', '?', '#', ',', ';', '<', '>']).next()?;
+    let user = authority.rsplit_once('@')?.0.trim_end_matches(':');
+    (!user.is_empty()).then_some(user)
+}
+
+/// JDBC drivers and many APIs take it as `?password=…`, and that of SQL Server as `;password=…`.
+fn password_in_parameters(url: &str) -> Option<&str> {
+    const ENDINGS: [&str; 7] =
+        ["password", "passwd", "pwd", "secret", "token", "apikey", "api_key"];
+    url.split(['?', '&', ';']).skip(1).find_map(|parameter| {
+        let (name, value) = parameter.split_once('=')?;
+        let name = name.to_ascii_lowercase();
+        let is_password = ENDINGS.iter().any(|ending| name.ends_with(ending));
+        (is_password && !value.is_empty()).then_some(value)
+    })
+}
+
+/// See RFC 3986, section 3.2.1.
+fn password_of_user(url: &str) -> Option<&str> {
+    let authority = url.split(['/', '?', '#']).next()?;
+    let (user_info, _) = match authority.rsplit_once('@') {
+        Some(parts) => parts,
+        // People leave a `/` in a password unescaped. What stands before it is then no port.
+        None if !may_be_host_and_port(authority) => url.split_once('@')?,
+        None => return None,
+    };
+    let (_, password) = user_info.split_once(':')?;
+    if password.is_empty() { None } else { Some(password) }
+}
+
+fn may_be_host_and_port(authority: &str) -> bool {
+    let Some((_, port)) = authority.split_once(':') else { return true };
+    let is_number = !port.is_empty() && port.bytes().all(|byte| byte.is_ascii_digit());
+    // These are an IPv6 address, and a token or a variable.
+    is_number || authority.contains(['[', '{'])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::is_secret;
+
+    #[test]
+    fn only_real_secrets_count() {
+        for text in [
+            "x DEC(12)::PKCS7[a]!",
+            "-----BEGIN OPENSSH PRIVATE KEY-----\nb3Bl",
+            "-----BEGIN PGP PRIVATE KEY BLOCK-----",
+            "redis://:p@ss@db:6379/0",
+            "--url=https://ann:a@example.com",
+            "mysql://app:s3cr/et#Pw@db/x",
+            "-----BEGIN OpenVPN Static key V1-----",
+            "jdbc:postgresql://db/x?user=app&password=a",
+            "jdbc:sqlserver://db;user=app;Password=a",
+            "a://b?pwd=c",
+            "https://orchid@example.com/a.git",
+            "git+HTTPS://orchid:@example.com",
+            "nats://orchid@example.com:4222",
+            "redis://0123456789abcdef0123456789abcdef01234567@db",
+        ] {
+            assert!(is_secret(text), "{text}");
+        }
+        for text in [
+            "DECIMAL [1]",
+            "https://git@example.com/a.git",
+            "postgres://app@db/x",
+            "https://example.com,ann@example.com",
+            "https://example.com/password=a?user=b&token=",
+            "-----BEGIN CERTIFICATE-----\nPRIVATE KEY",
+            "ssh://git@example.com:22/a",
+            "https://example.com:8443/@ann",
+            "https://%{::fqdn}:%{port}/@ann",
+            "https://example.com/a:b@c",
+            "https://example.com:443 ann@example.com",
+        ] {
+            assert!(!is_secret(text), "{text}");
+        }
+    }
+}
