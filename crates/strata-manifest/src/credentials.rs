@@ -4,6 +4,8 @@
 
 use strata_value::{Entry, Key, Map, Marks, Value};
 
+use crate::Resource;
+
 /// The properties that authenticate a download.
 pub const OF_REQUEST: [&str; 3] = ["username", "password", "headers"];
 
@@ -19,17 +21,36 @@ pub fn is_repository_option(name: &str) -> bool {
 
 /// Returns the attributes of a resource, with its credentials marked.
 pub(crate) fn marked(resource_type: &str, attributes: &Map) -> Map {
-    let has_url = attributes.get(Key::new("url")).is_some();
-    attributes.map_values(|_, attribute| marked_attribute(resource_type, has_url, attribute))
+    attributes.map_values(|_, attribute| {
+        let value = &attribute.value;
+        if is_credential(resource_type, attributes, attribute) {
+            marked_value(value)
+        } else {
+            value.clone()
+        }
+    })
 }
 
-fn marked_attribute(resource_type: &str, has_url: bool, attribute: &Entry) -> Value {
+/// Lists the credentials of a resource, without marking them.
+pub(crate) fn of(resource: &Resource) -> impl Iterator<Item = &Value> {
+    let resource_type = resource.ty.as_str().unwrap_or_default();
+    let attributes = &resource.attributes;
+    attributes
+        .iter()
+        .filter(move |it| is_credential(resource_type, attributes, it))
+        .map(|it| &it.value)
+}
+
+fn is_credential(resource_type: &str, attributes: &Map, attribute: &Entry) -> bool {
     let name = attribute.key.as_str().unwrap_or_default();
     let value = &attribute.value;
-    let is_credential = match (resource_type, name) {
+    match (resource_type, name) {
+        _ if value.is_null() => false,
         ("user", "password") => true,
         ("file" | "archive", "url") => value.as_str().is_some_and(is_in_download_url),
-        ("file" | "archive", _) => has_url && OF_REQUEST.contains(&name),
+        ("file" | "archive", _) => {
+            OF_REQUEST.contains(&name) && attributes.get(Key::new("url")).is_some()
+        }
         ("repository", "url") => value.as_str().is_some_and(is_in_repository_url),
         // The user's name is one of the other options.
         ("repository", "options") => {
@@ -37,10 +58,10 @@ fn marked_attribute(resource_type: &str, has_url: bool, attribute: &Entry) -> Va
             options.filter_map(|option| option.key.as_str()).any(is_repository_option)
         }
         _ => false,
-    };
-    if !is_credential || value.is_null() {
-        return value.clone();
     }
+}
+
+fn marked_value(value: &Value) -> Value {
     match value.as_map() {
         // The names of headers and options are no secrets.
         Some(map) => {

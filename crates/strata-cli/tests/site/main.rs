@@ -16,6 +16,7 @@ mod output;
 mod refusals;
 mod since;
 mod start;
+mod undeclared_secrets;
 
 use std::env;
 use std::path::Path;

@@ -25,6 +25,7 @@ pub struct Inspection<'c> {
     pub(super) resources: Vec<Inspected>,
     catalog: Catalog,
     has_remote_assets: bool,
+    concealed: Vec<Value>,
     has_undecided_validation: bool,
 }
 
@@ -42,6 +43,10 @@ impl Configuration {
     pub fn inspect(&self, facts: &Value, values: &Map) -> Result<Inspection<'_>, Failure> {
         let interrupt = AtomicBool::new(false);
         let mut run = Run::new(self, facts, &interrupt);
+        let sensitive = run.concealed.function();
+        for functions in &mut run.functions {
+            functions.insert("sensitive", sensitive.clone());
+        }
         run.has_opaque_values = values.iter().any(|entry| entry.value.contains_capsule());
         let run = if run.has_opaque_values {
             run.all_tasks(&values.map_values(|_, entry| opaque::as_unknown(&entry.value)))
@@ -69,6 +74,7 @@ impl Configuration {
             resources,
             catalog,
             has_remote_assets: !remote.is_empty(),
+            concealed: run.concealed.take(),
             has_undecided_validation: run.has_undecided_validation,
         })
     }
@@ -83,6 +89,21 @@ impl<'c> Inspection<'c> {
     /// Whether the catalog has an asset from a server.
     pub const fn has_remote_assets(&self) -> bool {
         self.has_remote_assets
+    }
+
+    /// Lists the values that went into `sensitive(…)`, a sensitive output, a module's sensitive variable or a
+    /// [credential](crate::credentials). Each is as it was before, so it may have no mark. Do not show them.
+    pub fn concealed(&self) -> Vec<Value> {
+        let mut all = self.concealed.clone();
+        for resource in &self.catalog.resources {
+            all.extend(crate::credentials::of(resource).cloned());
+        }
+        all
+    }
+
+    /// The values of the root module's variables, with their ciphertext.
+    pub const fn values(&self) -> &Map {
+        &self.values
     }
 
     /// Whether a validation depends on an encrypted value, so that the host may fail after all.

@@ -2,6 +2,7 @@
 
 mod block;
 mod call;
+mod concealed;
 mod dependencies;
 mod derivation;
 mod expand;

@@ -8,6 +8,7 @@ use strata_diagnostics::{Diagnostic, Span};
 use strata_eval::Functions;
 use strata_value::{Key, Map, Value};
 
+use super::concealed::Concealed;
 use super::instance::Instance;
 use super::keys::KEYS;
 use super::notify::LateEdges;
@@ -28,6 +29,7 @@ pub(super) struct Run<'r> {
     /// Whether the condition of some validation is unknown.
     pub(super) has_undecided_validation: bool,
     pub(super) collected: Assets,
+    pub(super) concealed: Concealed,
     /// Each module's asset-collecting functions.
     pub(super) functions: Vec<Functions>,
     /// Module instances, starting with the root.
@@ -77,6 +79,7 @@ impl<'r> Run<'r> {
             has_opaque_values: false,
             has_undecided_validation: false,
             functions: functions.map(per_host).collect(),
+            concealed: Concealed::default(),
             collected,
             instances: Vec::new(),
             by_path: vec![Vec::new(); configuration.tree.paths.len()],

@@ -45,6 +45,9 @@ impl<'r> Run<'r> {
         let each = self.instances[instance].each.clone();
         let (each, from) = each.map_or((None, Dependencies::NONE), |(e, c)| (Some(e), c));
         let value = self.value(parent, &argument.uses, each.as_ref(), &argument.expression)?;
+        if variable.sensitive {
+            self.concealed.add(&value);
+        }
         let span = argument.expression.span;
         let dependencies = self.dependencies(parent, &argument.uses, &from)?;
         let handles = ReferencedHandles { run: self, dependencies: &dependencies };
@@ -150,6 +153,7 @@ impl<'r> Run<'r> {
             })?;
         }
         if output.sensitive {
+            self.concealed.add(&value);
             value = value.marked(Marks::SENSITIVE);
         }
         Ok(Slot::Known(value, dependencies))

@@ -42,6 +42,8 @@ pub struct Catalog {
     pub has_unseen_reader: bool,
     /// Strings that may have the names of such files: paths on the server, URLs, and lines of Ruby.
     pub unseen_paths: Vec<Value>,
+    /// The arguments of `Sensitive(…)`, as they were before the call. Do not show them.
+    pub concealed: Vec<Value>,
     pub(crate) assumed_types: Vec<AssumedType>,
     /// The errors in branches that an opaque value chooses.
     pub possible_errors: Diagnostics,

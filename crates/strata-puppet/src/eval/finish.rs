@@ -149,6 +149,7 @@ impl Evaluator<'_> {
                 || !log.unseen_paths.is_empty()
                 || !log.missing_modules.is_empty(),
             unseen_paths: log.unseen_paths,
+            concealed: log.concealed,
             assumed_types: log.assumed_types,
             possible_errors: log.possible_errors,
             failure_conditions,

@@ -112,6 +112,7 @@ pub(crate) struct Log {
     gaps: Vec<(Gap, ResourceId, ConditionId)>,
     pub has_unseen_reader: bool,
     pub unseen_paths: Vec<Value>,
+    pub concealed: Vec<Value>,
     assumed_types: Vec<AssumedType>,
     /// The opaque results of operations that may fail.
     pub checks: Vec<Value>,

@@ -29,7 +29,10 @@ fn new(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let View::Type(text) = call.view(0) else { return Err(call.wrong(0, "a type")) };
     let ty = call.evaluator.type_named(text, call.span)?;
     let made = match (&ty.ty, &call.arguments[1..]) {
-        (Type::Sensitive(_), [value]) => value.clone().marked(Marks::SENSITIVE),
+        (Type::Sensitive(_), [value]) => {
+            call.evaluator.log.concealed.push(value.clone());
+            value.clone().marked(Marks::SENSITIVE)
+        }
         (Type::Foreign(name), [function, rest @ ..])
             if name == "Deferred" && !matches!(view(function), View::Hash(_)) =>
         {

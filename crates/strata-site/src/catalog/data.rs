@@ -26,8 +26,8 @@ use super::facts::HostFacts;
 use super::sample::{Doubts, Indexed, OTHER_DATA};
 use crate::Ciphertext;
 use crate::hierarchy::{absent, loose};
-use crate::secrets::content;
 use crate::secrets::marks::{has_leaf, replace_leaves};
+use crate::secrets::{SecretInputs, content};
 
 /// A tree as Puppet's compiler reads it. All hosts share it.
 pub(crate) struct Data {
@@ -51,6 +51,10 @@ pub(super) struct HostData<'d> {
     other_session: Session,
     /// The root keys that were found.
     pub found_keys: Vec<Key>,
+    /// Each result, with the key that was asked for, and again with each key that its tokens looked up.
+    pub found_values: Vec<(Key, Value)>,
+    /// The leaves that an earlier evaluation has shown to be secrets.
+    pub secret_inputs: SecretInputs,
     /// Whether a file that a sample only may read could have changed a result.
     pub is_in_doubt: bool,
 }
@@ -115,7 +119,16 @@ impl Data {
 impl<'d> HostData<'d> {
     pub(super) fn new(data: &'d Data, indexed: Option<Indexed<'d>>) -> Self {
         let (session, other_session) = Default::default();
-        Self { data, indexed, session, other_session, found_keys: Vec::new(), is_in_doubt: false }
+        Self {
+            data,
+            indexed,
+            session,
+            other_session,
+            found_keys: Vec::new(),
+            found_values: Vec::new(),
+            secret_inputs: SecretInputs::default(),
+            is_in_doubt: false,
+        }
     }
 
     pub(super) const fn has_version_3(&self) -> bool {
@@ -167,6 +180,9 @@ impl<'d> HostData<'d> {
         let value = value
             .map(|value| self.marked(asked.sibling.unwrap_or_else(|| root_of(asked.key)), &value));
         let keys = [asked.key].into_iter().chain(nested.iter().map(|(key, _)| key.as_str()));
+        if let Some(value) = &value {
+            self.found_values.extend(keys.clone().map(|key| (Key::new(key), value.clone())));
+        }
         let doubt = self.doubt(keys, value.as_ref());
         let doubt =
             self.doubt_of_sample(asked, &scope, doubt.as_ref().or(value.as_ref())).or(doubt);
@@ -222,12 +238,12 @@ impl<'d> HostData<'d> {
         if secrets.of_key(key) || content::has_secret_key(&value) {
             return value.marked(SECRET);
         }
-        if !has_leaf(&value, &|leaf| secrets.is_secret_leaf(leaf)) {
+        let is_secret =
+            |leaf: &Value| secrets.is_secret_leaf(leaf) || self.secret_inputs.has_leaf(leaf);
+        if !has_leaf(&value, &is_secret) {
             return value;
         }
-        replace_leaves(&value, |leaf| {
-            secrets.is_secret_leaf(leaf).then(|| leaf.clone().marked(SECRET))
-        })
+        replace_leaves(&value, |leaf| is_secret(leaf).then(|| leaf.clone().marked(SECRET)))
     }
 
     /// Returns an opaque value if files that the search has not read may have one of the keys.

@@ -8,6 +8,7 @@ mod facts;
 pub(crate) mod record;
 mod sample;
 mod secrets;
+mod unlogged;
 mod variables;
 
 use std::sync::Arc;
@@ -17,7 +18,7 @@ use strata_hiera::{Dialect, MapScope, Tree};
 use strata_puppet::{Environment, Found, Layout, ParsedFiles, Question, Variables};
 use strata_value::{Key, Map, Value};
 
-use crate::secrets::content;
+use crate::secrets::{SecretInputs, content};
 use crate::{Fleet, HostId, State, code, parallel};
 pub(crate) use data::Data;
 use data::HostData;
@@ -26,9 +27,9 @@ use facts::HostFacts;
 pub(crate) use facts::dotted;
 pub(crate) use sample::hides_classes;
 use sample::{Doubts, Indexed};
-pub(crate) use secrets::hides_content;
 use secrets::mark_secrets;
 pub use strata_puppet::catalog::{Catalog, Resource, forms};
+pub(crate) use unlogged::Unlogged;
 pub use variables::{Source, Variable, main_manifest};
 
 /// The catalog of one host, with what is needed to show it.
@@ -42,6 +43,7 @@ pub struct HostCatalog {
     pub sources: Arc<SourceMap>,
     /// The root keys that lookups have found, also those in Ruby.
     found_keys: Vec<Key>,
+    pub(crate) secret_inputs: SecretInputs,
 }
 
 impl HostCatalog {
@@ -114,6 +116,22 @@ impl Fleet {
         run: Run,
         doubts: Doubts,
     ) -> Result<(HostCatalog, bool), Diagnostics> {
+        let (first, is_in_doubt) =
+            self.evaluate_once(host, run, doubts, SecretInputs::default())?;
+        if !secrets::may_show(&first.catalog, &first.secret_inputs) {
+            return Ok((first, is_in_doubt));
+        }
+        // With the inputs marked from the start, the marks tell a copy from a coincidence.
+        self.evaluate_once(host, run, doubts, first.secret_inputs)
+    }
+
+    fn evaluate_once(
+        &self,
+        host: HostId,
+        run: Run,
+        doubts: Doubts,
+        secret_inputs: SecretInputs,
+    ) -> Result<(HostCatalog, bool), Diagnostics> {
         let (part, local) = self.place(host);
         let site = &part.site;
         let facts = &self.facts[host as usize];
@@ -123,6 +141,7 @@ impl Fleet {
             classes: facts.classes().clone(),
             ..Target::new(data.scope(facts), HostData::new(data, Some(indexed)))
         };
+        target.data.secret_inputs = secret_inputs;
         let environment = site.code.environment();
         let result = if parallel::is_worker() {
             run(environment, &mut target)
@@ -134,12 +153,13 @@ impl Fleet {
             })
         };
         let mut catalog = result.map_err(|errors| self.with_tokens_hidden(errors))?;
-        mark_secrets(&mut catalog);
+        mark_secrets(&mut catalog, &target.data.found_values, &mut target.data.secret_inputs);
         let catalog = HostCatalog {
             catalog,
             facts: target.facts.into_names(),
             sources: Arc::clone(site.sources()),
             found_keys: target.data.found_keys,
+            secret_inputs: target.data.secret_inputs,
         };
         Ok((catalog, target.data.is_in_doubt))
     }

@@ -1,38 +1,133 @@
 //! Marks the secrets that only a whole catalog shows. Lookups have marked the others.
 
-use std::sync::LazyLock;
+use std::cell::{LazyCell, RefCell};
 
-use hashbrown::HashMap;
+use hashbrown::HashSet;
+use strata_puppet::catalog::Cause;
 use strata_puppet::{SECRET, opaque};
-use strata_value::{Key, Kind, Marks, Value};
+use strata_value::{Key, Kind, Marks, Origin, Value};
 
-use super::{Catalog, Resource, forms};
-use crate::secrets::content;
+use super::unlogged::Unlogged;
+use super::{Catalog, forms};
 use crate::secrets::marks::{has_leaf, replace_leaves};
+use crate::secrets::{Concealed, SecretInputs, content};
 
-/// Marks the strings that are secrets by their content, and those that code also uses as `Sensitive` or hides from logs.
-pub(super) fn mark_secrets(catalog: &mut Catalog) {
-    let mut wrapped = HashMap::new();
-    for entry in catalog.resources.iter().flat_map(|it| &it.parameters).chain(&catalog.variables) {
-        if entry.value.contains_marks() && entry.value.all_marks().contains(Marks::SENSITIVE) {
-            let leaves = entry.value.leaves().map(|(_, leaf)| leaf);
-            let sensitive = leaves.filter(|leaf| leaf.marks().contains(Marks::SENSITIVE));
-            wrapped.extend(sensitive.map(|leaf| (leaf.origin(), leaf.unmark().0)));
+/// Marks the secrets by content, the values that code makes `Sensitive` or keeps out of logs, and their inputs.
+///
+/// `found` has the results of all lookups. The secret ones are added to `inputs`.
+pub(super) fn mark_secrets(
+    catalog: &mut Catalog,
+    found: &[(Key, Value)],
+    inputs: &mut SecretInputs,
+) {
+    let mut hidden = std::mem::take(&mut catalog.concealed);
+    let unlogged = Unlogged::new(catalog);
+    for resource in &catalog.resources {
+        hidden.extend(unlogged.values(resource).into_iter().cloned());
+    }
+    let mut concealed = Concealed::default();
+    let mut copies = Copies::of_sensitive(catalog);
+    for value in &hidden {
+        concealed.add(value, forms::has_secret);
+        copies.add(value);
+    }
+    // A literal in code is an input of the class or the defined type that gets it.
+    let mut arguments = Vec::new();
+    for (resource, is_container) in catalog.resources.iter().zip(containers(catalog)) {
+        if is_container {
+            arguments.push(resource.parameters.clone());
         }
     }
-    for resource in catalog.resources.iter().filter(|it| hides_content(it)) {
-        wrapped.extend(resource.parameter("content").map(|it| (it.origin(), it.unmark().0)));
-    }
-    let is_copy = |leaf: &Value| {
-        !wrapped.is_empty()
-            && wrapped.get(&leaf.origin()).is_some_and(|it| *it == leaf.reveal(opaque::UNKNOWN))
+
+    let concealed = RefCell::new(concealed);
+    mark(catalog, |leaf| {
+        let is_secret = has_secret_text(leaf);
+        if is_secret {
+            concealed.borrow_mut().add_url_passwords(leaf);
+        }
+        is_secret || copies.has(leaf)
+    });
+
+    let of_data = found.iter().map(|(key, value)| (key.as_str(), value));
+    let of_code = arguments.iter().flatten().map(|entry| (None, &entry.value));
+    let sources = {
+        let shown = LazyCell::new(|| shown_text(managed_values(catalog)));
+        let locate = |origin| written_at(catalog, origin);
+        concealed.into_inner().sources(of_data.chain(of_code), locate, |text| shown.contains(text))
     };
-    let is_secret = |leaf: &Value| is_copy(leaf) || has_secret_text(leaf);
+    inputs.extend(&sources);
+    if !inputs.is_empty() {
+        let copies = Copies::of_inputs(catalog, inputs);
+        mark(catalog, |leaf| copies.has(leaf));
+    }
+}
+
+/// Whether a value that is not marked has the text of an input, by chance or because it is computed from it.
+pub(super) fn may_show(catalog: &Catalog, inputs: &SecretInputs) -> bool {
+    if inputs.is_empty() {
+        return false;
+    }
+    let shown = shown_text(values(catalog));
+    inputs.texts().any(|text| shown.contains(text))
+}
+
+/// Leaves by their origin and content. Both stay the same while code passes a value on.
+#[derive(Default)]
+struct Copies {
+    /// Spares most leaves the hashing of their content.
+    origins: HashSet<Origin>,
+    leaves: HashSet<(Origin, Value)>,
+}
+
+impl Copies {
+    fn of_sensitive(catalog: &Catalog) -> Self {
+        let mut copies = Self::default();
+        for value in values(catalog).filter(|it| it.contains_marks()) {
+            for (_, leaf) in value.leaves().filter(|(_, it)| it.marks().contains(Marks::SENSITIVE))
+            {
+                copies.add(leaf);
+            }
+        }
+        copies
+    }
+
+    fn of_inputs(catalog: &Catalog, inputs: &SecretInputs) -> Self {
+        let mut copies = Self::default();
+        for (_, leaf) in values(catalog).flat_map(Value::leaves) {
+            if let Some(origins) = inputs.origins_of(leaf)
+                && origins.contains(&written_at(catalog, leaf.origin()))
+            {
+                copies.add(leaf);
+            }
+        }
+        copies
+    }
+
+    fn add(&mut self, value: &Value) {
+        for (_, leaf) in value.unmark_deep().0.leaves() {
+            if !leaf.is_null() && leaf.as_bool().is_none() {
+                self.origins.insert(leaf.origin());
+                self.leaves.insert((leaf.origin(), leaf.clone()));
+            }
+        }
+    }
+
+    fn has(&self, leaf: &Value) -> bool {
+        // A `Deferred` call is a leaf that has others in it.
+        if leaf.depth() > 0 && !leaf.marks().is_empty() && !forms::has_secret(leaf) {
+            return has_leaf(&leaf.unmark().0, &|inner| self.has(inner));
+        }
+        self.origins.contains(&leaf.origin())
+            && self.leaves.contains(&(leaf.origin(), leaf.reveal(opaque::UNKNOWN)))
+    }
+}
+
+fn mark(catalog: &mut Catalog, is_secret: impl Fn(&Value) -> bool) {
     catalog.change_values(|value| {
         if value.depth() == 0 {
             return is_secret(value).then(|| value.clone().marked(SECRET));
         }
-        if content::has_secret_key(value) {
+        if content::has_secret_collection(value) {
             return Some(value.clone().marked(SECRET));
         }
         let mark = |leaf: &Value| is_secret(leaf).then(|| leaf.clone().marked(SECRET));
@@ -52,14 +147,53 @@ fn has_secret_text(leaf: &Value) -> bool {
     }
 }
 
-/// With `show_diff => false`, Puppet keeps the content of a file out of its logs. An opaque value may be that too.
-pub(crate) fn hides_content(resource: &Resource) -> bool {
-    static SHOW_DIFF: LazyLock<Key> = LazyLock::new(|| Key::new("show_diff"));
-    let Some(value) = resource.parameters.get(*SHOW_DIFF) else {
-        return resource.other_parameters.is_some() && resource.ty == "File";
-    };
-    let plain = value.unmark().0;
-    forms::is_opaque(value)
-        || plain.as_bool() == Some(false)
-        || matches!(plain.as_str(), Some("false" | "no"))
+/// Lists all values that a catalog shows.
+fn values(catalog: &Catalog) -> impl Iterator<Item = &Value> {
+    let entries = catalog.resources.iter().flat_map(|it| &it.parameters).chain(&catalog.variables);
+    let titles = catalog.resources.iter().map(|it| &it.title);
+    entries.map(|entry| &entry.value).chain(titles).chain(&catalog.notices)
+}
+
+/// For each resource, whether it is a class or declares others, and so only passes its parameters on.
+fn containers(catalog: &Catalog) -> Vec<bool> {
+    let mut flags: Vec<_> = catalog.resources.iter().map(|it| it.ty == "Class").collect();
+    for position in catalog.resources.iter().filter_map(|it| it.declared_by) {
+        flags[position] = true;
+    }
+    flags
+}
+
+/// Lists the titles, and the parameters that the agent acts on.
+fn managed_values(catalog: &Catalog) -> Vec<&Value> {
+    let mut values = Vec::new();
+    for (resource, is_container) in catalog.resources.iter().zip(containers(catalog)) {
+        values.push(&resource.title);
+        if !is_container {
+            values.extend(resource.parameters.iter().map(|entry| &entry.value));
+        }
+    }
+    values
+}
+
+/// Joins the strings that are no secrets.
+fn shown_text<'v>(values: impl IntoIterator<Item = &'v Value>) -> String {
+    let mut all = String::new();
+    for value in values {
+        value.visit(&mut |_, part| {
+            if let Some(text) = part.reveal(opaque::UNKNOWN).as_str() {
+                all.extend([text, "\0"]);
+            }
+        });
+    }
+    all
+}
+
+/// In an explained catalog, an origin stands for a step of the evaluation. This returns the location behind it.
+fn written_at(catalog: &Catalog, origin: Origin) -> Origin {
+    for cause in catalog.causes(origin) {
+        if let Cause::Data(_, location) | Cause::Code(location) = cause {
+            return location;
+        }
+    }
+    origin
 }

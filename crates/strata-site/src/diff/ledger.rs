@@ -29,6 +29,7 @@ use strata_files::path::PathExt as _;
 
 use super::{Change, Diff, Gap, Gaps, Group, Groups, Kind};
 use crate::HostId;
+use crate::secrets::SecretInputs;
 
 /// The changed paths and the hosts of one comparison, and how far it has accounted for them.
 pub struct Ledger<'l> {
@@ -64,6 +65,10 @@ pub struct Differences {
     pub(super) unknown: BTreeSet<String>,
     /// What the lookups of the changed keys have left out.
     pub(super) gaps: Gaps,
+    /// The values that the code of either side makes secret. The changes may still show them.
+    pub(super) secret_inputs: SecretInputs,
+    /// Likewise, the plain side of the values that [move while they are encrypted](super::hiding).
+    pub(super) moved_secrets: SecretInputs,
 }
 
 struct PathEntry {
@@ -189,7 +194,11 @@ impl<'l> Ledger<'l> {
             unknown: found.unknown,
             gaps: found.gaps,
             unread: BTreeSet::new(),
+            secret_inputs: SecretInputs::default(),
         };
+        found.moved_secrets.hide_in(&mut diff);
+        found.secret_inputs.hide_in(&mut diff);
+        diff.secret_inputs = found.secret_inputs;
         self.count_hosts(&mut diff);
         self.add_open_entries(&mut diff);
         diff

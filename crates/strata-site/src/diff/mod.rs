@@ -18,6 +18,7 @@ mod catalogs;
 mod compare;
 mod fold;
 mod gaps;
+mod hiding;
 mod inputs;
 mod layered;
 mod ledger;
@@ -38,8 +39,8 @@ use strata_value::{Map, Value};
 
 #[cfg(doc)]
 use crate::Fleet;
-use crate::secrets::content;
 use crate::secrets::marks::{hidden_if, redacted};
+use crate::secrets::{SecretInputs, content, with_copies_marked};
 use crate::{HostId, Location, State, parallel};
 use compare::compare;
 pub(crate) use gaps::listed;
@@ -49,7 +50,7 @@ pub use ledger::{Differences, Evidence, Ledger, is_document};
 use tally::{Tallied, Tally};
 pub(crate) use unchanged::is_same_order;
 
-/// The differences between two states. It contains no secret: each is replaced with a marked null.
+/// The differences between two states. It shows no secret: each is replaced with a marked null.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Diff {
@@ -79,6 +80,8 @@ pub struct Diff {
     pub gaps: Gaps,
     /// The files that differ between two revisions, but that no host reads.
     pub unread: BTreeSet<String>,
+    /// For a publication, which searches for their texts more strictly.
+    pub(crate) secret_inputs: SecretInputs,
 }
 
 /// The answer of a [`Diff`] to the question whether anything changes.
@@ -491,8 +494,9 @@ fn count_hosts<'g>(hosts: usize, groups: impl Iterator<Item = &'g Group>) -> usi
 
 fn edits_of_maps(maps: [Option<Map>; 2]) -> Vec<Edit> {
     let of_host = |kind| vec![Edit::whole(WHOLE_HOST, kind, State::Missing, State::Missing)];
-    let (old, new) = match maps {
-        [Some(old), Some(new)] => (old, new),
+    let [old, new] = match maps {
+        [Some(old), Some(new)] if old == new => return Vec::new(),
+        [Some(old), Some(new)] => with_copies_marked([old, new]),
         [None, Some(_)] => return of_host(Kind::Added),
         [Some(_), None] => return of_host(Kind::Removed),
         [None, None] => return Vec::new(),

@@ -12,7 +12,7 @@ use super::inputs::HostInputs;
 use super::tally::Tally;
 use super::tree_changes::TreeChanges;
 use super::unchanged::{SitePair, is_same_order};
-use super::{Diff, Differences, Edit, Gap, Gaps, Groups, Ledger, WHOLE_HOST, fold};
+use super::{Diff, Differences, Edit, Gap, Gaps, Groups, Ledger, WHOLE_HOST, fold, hiding};
 use crate::fleet::Part;
 use crate::hierarchy::Failure;
 use crate::question::Question;
@@ -139,6 +139,7 @@ impl Fleet {
         for (key, omissions) in touched.into_iter().zip(omissions) {
             omissions.add_to(&mut found, key);
         }
+        found.moved_secrets = hiding::moved_in_trees([self, new]);
         found.has_samples = new.has_samples();
         found
     }

@@ -1,5 +1,7 @@
 //! The resources that a configuration makes of a host's values.
 
+use std::sync::OnceLock;
+
 use strata_diagnostics::{Diagnostic, Span};
 use strata_hiera::LevelReport;
 use strata_manifest::{Configuration, Failure, Inspection, Resource, Step, check_facts};
@@ -8,8 +10,8 @@ use strata_value::{Entry, Key, Map, Origin, Value};
 use super::values::of_hcl;
 use super::{Form, LayeredFleet, facts_along};
 use crate::hosts::{Column, numbered};
-use crate::secrets::content;
 use crate::secrets::marks::hidden_if;
+use crate::secrets::{SecretInputs, content};
 use crate::{HostId, Location, host_name, parallel};
 
 /// An output counts as a resource with this one attribute.
@@ -21,6 +23,7 @@ pub struct Compiled<'f> {
     pub(super) fleet: &'f LayeredFleet,
     host: HostId,
     pub(crate) inspection: Inspection<'f>,
+    pub(super) secret_inputs: OnceLock<SecretInputs>,
     /// In the order of their dependencies, and then the outputs.
     pub resources: Vec<CompiledResource>,
 }
@@ -96,7 +99,7 @@ impl LayeredFleet {
                 span,
             });
         }
-        Ok(Compiled { fleet: self, host, inspection, resources })
+        Ok(Compiled { fleet: self, host, inspection, secret_inputs: OnceLock::new(), resources })
     }
 
     pub(crate) fn configuration(&self) -> Option<&Configuration> {
@@ -130,9 +133,13 @@ impl Compiled<'_> {
     pub fn attributes(&self, resource: &CompiledResource) -> Map {
         let is_hidden =
             |name: Key| self.has_unmarked_secrets() && self.reads_secret(resource, name);
-        resource
-            .attributes
-            .map_values(|_, it| hidden_if(is_hidden(it.key), &resource_value(&it.value)))
+        resource.attributes.map_values(|_, entry| {
+            let value = hidden_if(is_hidden(entry.key), &resource_value(&entry.value));
+            if self.secret_inputs().is_empty() {
+                return value;
+            }
+            self.with_inputs_marked(&value, &self.steps(resource, Some(entry.key)))
+        })
     }
 
     /// Follows an attribute back to the layers and the facts. Without a name, it explains why the resource is there.
@@ -140,7 +147,8 @@ impl Compiled<'_> {
         let mut all: Vec<Derived> = Vec::new();
         // The depth of the secret that the next steps are parts of.
         let mut secret_depth = None;
-        for Step { depth, name, value, spans, input, .. } in self.steps(resource, attribute) {
+        let steps = self.steps(resource, attribute);
+        for Step { depth, name, value, spans, input, .. } in steps.iter().cloned() {
             secret_depth.take_if(|secret| depth <= *secret);
             let key = input.as_ref().and_then(root_of);
             let is_hidden = secret_depth.is_some()
@@ -151,6 +159,7 @@ impl Compiled<'_> {
             // `depends_on` has no step with a value.
             let own = attribute.filter(|_| depth == 0).and_then(|it| resource.attributes.get(it));
             let value = value.as_ref().or(own).map(|it| hidden_if(is_hidden, &resource_value(it)));
+            let value = value.map(|it| self.with_inputs_marked(&it, &steps));
             if value.as_ref().is_some_and(Value::contains_marks) {
                 secret_depth.get_or_insert(depth);
             }

@@ -137,10 +137,14 @@ fn choice(report: &LevelReport, sections: &HashMap<Origin, LayerId>) -> Choice {
 
 fn keys(document: &Document, layers: &[Layer]) -> Vec<RootKey> {
     let names: BTreeSet<_> = layers.iter().flat_map(|layer| &layer.values).map(name_of).collect();
+    let section = document.root().get("ccm".into());
+    let credentials = section.map(super::credentials::paths).unwrap_or_default();
     let mut keys = Vec::new();
     for name in names {
         let is_in_key = |path: &str| path.trim_start_matches('\'').starts_with(name);
+        let own = credentials.iter().filter_map(|path| path.strip_prefix(&[Key::new(name)]));
         keys.push(RootKey {
+            credentials: own.map(<[Key]>::to_vec).collect(),
             deep_merge: document.deep_merge(),
             has_rule: document.rules().iter().any(|rule| is_in_key(rule.key())),
             ..RootKey::new(Key::new(name))

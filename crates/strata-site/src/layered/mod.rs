@@ -35,10 +35,12 @@
 
 mod any;
 mod catalog;
+mod credentials;
 mod directory;
 mod document;
 mod explain;
 mod file;
+mod inputs;
 mod links;
 mod manifest;
 mod open;
@@ -218,6 +220,8 @@ pub(crate) struct RootKey {
     pub deep_merge: Option<Origin>,
     /// Whether it is a secret for any host.
     pub is_secret: bool,
+    /// The paths into its value that a CCM manifest uses as credentials.
+    pub credentials: Vec<Vec<Key>>,
     /// Whether a comment has a rule for it, which needs the key to stay in `data`.
     pub has_rule: bool,
     /// Where its variable is, whose defaults have no locations of their own.
@@ -343,6 +347,7 @@ impl RootKey {
             name: LookupKey::root_only(&name.to_string()),
             deep_merge: None,
             is_secret: false,
+            credentials: Vec::new(),
             has_rule: false,
             declaration: Origin::NONE,
             default: None,

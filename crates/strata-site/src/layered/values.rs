@@ -2,11 +2,11 @@
 
 use strata_ccm::document::{plain_data, whole_numbers};
 use strata_diagnostics::Diagnostics;
-use strata_hiera::{DECRYPTED, Dialect, LookupKey};
+use strata_hiera::{DECRYPTED, Dialect, LookupKey, Segment};
 use strata_merge::{Lists, Log, Strategy};
 use strata_value::{Capsule, CapsuleData, Entry, Key, Kind, Marks, Origin, Value};
 
-use super::{Form, LayerId, LayeredFleet, RootKey};
+use super::{Form, LayerId, LayeredFleet, RootKey, credentials};
 use crate::hosts::{by_columns, numbered};
 use crate::secrets::content;
 use crate::secrets::marks::hidden_if;
@@ -36,7 +36,19 @@ impl LayeredFleet {
 
     /// Marks all secrets in a value of a key.
     pub fn with_secrets_marked(&self, key: &LookupKey, value: &Value) -> Value {
-        hidden_if(self.is_secret_key(key.root()), &content::mark(value))
+        self.mark(key.root(), key.segments(), value)
+    }
+
+    /// `segments` lead from the root key to the value.
+    fn mark(&self, root: Key, segments: &[Segment], value: &Value) -> Value {
+        let mut value = content::mark(value);
+        for path in self.key(root).into_iter().flat_map(|key| &key.credentials) {
+            let mut steps = segments.iter().zip(path);
+            if steps.all(|(segment, name)| !matches!(segment, Segment::Name(own) if own != name)) {
+                value = credentials::mark(&value, path.get(segments.len()..).unwrap_or_default());
+            }
+        }
+        hidden_if(self.is_secret_key(root), &value)
     }
 
     pub(crate) fn is_secret_key(&self, key: Key) -> bool {
@@ -53,10 +65,10 @@ impl LayeredFleet {
 
     /// Returns an entry's value as it is written, with its secrets marked.
     pub(super) fn as_written(&self, entry: &Entry) -> Value {
-        hidden_if(self.is_secret_key(entry.key), &content::mark(&self.as_data(&entry.value)))
+        self.mark(entry.key, &[], &self.as_data(&entry.value))
     }
 
-    pub(super) fn as_data(&self, value: &Value) -> Value {
+    pub(crate) fn as_data(&self, value: &Value) -> Value {
         match self.table.form {
             Form::Document { .. } => whole_numbers(&plain_data(value)),
             _ => of_hcl(value),

@@ -15,19 +15,25 @@
 //!    and a token takes the value into `db::url`. See `copies`.
 //! 3. Whatever its key, a string can be a secret by its [`content`], as a URL with a password is.
 //!
+//! An output that evaluates code also hides the `inputs` that the code makes secret.
+//!
 //! Names such as `password` are only a *guess*. It counts where hiding too much costs little, and
 //! in a [`Publication`], where showing too much costs most.
 
+mod bundles;
 pub(crate) mod comments;
 pub mod content;
 mod copies;
 mod excerpts;
+mod filter;
 mod guess;
+mod inputs;
 pub(crate) mod marks;
 mod mask;
 mod names;
 mod ordinary;
 mod published;
+mod texts;
 mod tokens;
 
 use std::borrow::Cow;
@@ -39,8 +45,11 @@ use strata_value::{Key, Value};
 use crate::Site;
 use crate::data_file::DataFile;
 use crate::keys::{IndexedKey, Keys, Link};
+pub use bundles::shown_bundle;
+pub(crate) use bundles::with_copies_marked;
 use copies::Copies;
 pub(crate) use guess::{is_suspect_file, suggests_secret};
+pub(crate) use inputs::{Concealed, SecretInputs, place_of, scalar_text};
 use marks::{hidden_if, replace_leaves};
 pub use mask::masked;
 pub use names::Names;

@@ -24,6 +24,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use hashbrown::HashSet;
 use strata_files::Changes;
 
+use super::hiding::SharedInputs;
 use super::ledger::HostEvidence;
 use super::names::Names;
 use super::sites::Merges;
@@ -51,6 +52,7 @@ struct Sides<'f> {
     /// Whether the patterns of node definitions are in another order, so that a host may run another one.
     has_reordered_nodes: bool,
     reads: Mutex<Reads>,
+    secret_inputs: SharedInputs,
 }
 
 /// Says for which of the evaluated hosts the catalogs speak.
@@ -93,6 +95,7 @@ impl Fleet {
             missing: MissingModules::of(fleets),
             has_reordered_nodes: new.has_samples() && reach::has_reordered_nodes(fleets),
             reads: Mutex::default(),
+            secret_inputs: SharedInputs::default(),
         };
 
         let reach = Reach::of(fleets, &found, files);
@@ -132,6 +135,7 @@ impl Fleet {
             missing: MissingModules::of(fleets),
             has_reordered_nodes: false,
             reads: Mutex::default(),
+            secret_inputs: SharedInputs::default(),
         };
         let names = [self.names()[hosts[1] as usize]];
         let mut ledger = Ledger::of_hosts(&names);
@@ -166,6 +170,7 @@ impl Sides<'_> {
         }
         let changed_keys = ChangedKeys::new(&found.groups, &found.possible, names.len());
         let (outcomes, mut tally) = self.compare_all(pairs, &changed_keys);
+        found.secret_inputs = self.secret_inputs.take();
         let extent = close_hosts(&outcomes, ledger);
 
         // If no host has a catalog, Strata probably lacks a part of the site. The data is then all that it knows.

@@ -11,6 +11,7 @@ use std::collections::BTreeSet;
 use strata_value::{Key, Map, Origin};
 
 use super::compare::keys_of_both;
+use super::hiding::{self, SharedInputs};
 use super::tally::Tally;
 use super::{Diff, Edit, Gap, Groups, Ledger, WHOLE_HOST, fold};
 use crate::hosts::{Column, by_columns};
@@ -39,6 +40,7 @@ struct Sides<'f> {
     pair: Option<[HostId; 2]>,
     names: Vec<&'f str>,
     files: ChangedFiles,
+    secret_inputs: SharedInputs,
 }
 
 impl LayeredFleet {
@@ -89,7 +91,9 @@ impl LayeredFleet {
             }
         }
         let names = (new as &dyn AnyFleet).names();
-        Sides { fleets: [self, new], pair: None, names, files }.diff(ledger, is_wanted)
+        let secret_inputs = SharedInputs::default();
+        Sides { fleets: [self, new], pair: None, names, files, secret_inputs }
+            .diff(ledger, is_wanted)
     }
 
     /// Like [`Self::diff`], for two hosts. The result has one host, whose id is 0.
@@ -98,7 +102,9 @@ impl LayeredFleet {
         // The facts differ too, so a changed key is not the only possible cause.
         let files = ChangedFiles { has_other_than_layers: true, ..ChangedFiles::default() };
         let ledger = Ledger::of_hosts(&names);
-        Sides { fleets: [self, self], pair: Some(hosts), names, files }.diff(ledger, is_wanted)
+        let secret_inputs = SharedInputs::default();
+        Sides { fleets: [self, self], pair: Some(hosts), names, files, secret_inputs }
+            .diff(ledger, is_wanted)
     }
 }
 
@@ -138,6 +144,8 @@ impl Sides<'_> {
         if let Some(changes) = ledger.changes() {
             files::add_untracked(self.fleets[1], changes, &mut ledger);
         }
+        found.secret_inputs = self.secret_inputs.take();
+        found.moved_secrets = hiding::moved_in_layers(self.fleets);
         ledger.settle(found)
     }
 

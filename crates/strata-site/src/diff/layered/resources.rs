@@ -119,6 +119,9 @@ impl Sides<'_> {
             fleet.compile_with(old_host, &shared).or_else(|_| fleet.compile(old_host))
         };
         let results = [old, self.fleets[NEW].compile(new_host)];
+        for compiled in results.iter().flatten() {
+            self.secret_inputs.add(compiled.secret_inputs());
+        }
         if results.iter().any(|it| it.as_ref().is_err_and(strata_manifest::Failure::is_opaque)) {
             return (HostOutcome::NoCatalog(Gap::Encrypted), Vec::new());
         }

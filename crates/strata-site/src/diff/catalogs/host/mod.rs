@@ -13,7 +13,7 @@ use strata_value::{Key, Value};
 use super::causes::Causes;
 use super::missing::MissingModules;
 use super::{Sides, attributes, order, reach, served};
-use crate::catalog::{HostCatalog, Resource, hides_content, reason_of};
+use crate::catalog::{HostCatalog, Resource, Unlogged, reason_of};
 use crate::diff::compare::keys_of_both;
 use crate::diff::{Change, Edit, Kind, WHOLE_HOST};
 use crate::{Fleet, HostId, Location, State};
@@ -91,7 +91,11 @@ impl<'p> HostPair<'p> {
         let is_all = !sides.has_other_code && hosts[OLD] == hosts[NEW];
         let explains = Causes::new(changed_keys, is_all).need_explanation();
         let evaluate = if explains { Fleet::explained_catalog } else { Fleet::catalog };
-        let catalogs = match [OLD, NEW].map(|side| evaluate(sides.fleets[side], hosts[side])) {
+        let results = [OLD, NEW].map(|side| evaluate(sides.fleets[side], hosts[side]));
+        for catalog in results.iter().flatten() {
+            sides.secret_inputs.add(&catalog.secret_inputs);
+        }
+        let catalogs = match results {
             [Ok(old), Ok(new)] => [old, new],
             [Err(_), Err(_)] => {
                 sides.reads().is_partial = true;
@@ -300,11 +304,14 @@ impl<'p> HostPair<'p> {
             let edit = Edit::whole(&new.reference(), Kind::Changed, State::Missing, State::Missing);
             return self.push(new, Edit { doubt, ..edit }, None, self.place(NEW, new.span));
         }
+        let catalogs = self.catalogs;
+        let is_hidden =
+            |side: usize| Unlogged::new(&catalogs[side].catalog).hides_content(resources[side]);
         for file in self.sides.served.compare(self.hosts, resources).iter() {
             let edit = attributes::of_file(
                 &new.reference(),
                 &file.contents,
-                resources.into_iter().any(hides_content),
+                is_hidden(OLD) || is_hidden(NEW),
             );
             let doubt = doubt.clone().or_else(|| served::doubt(new, file).map(str::to_owned));
             self.served.push(file.path.clone());

@@ -1,0 +1,262 @@
+//! Secrets that nothing declares. Each has `orchid` or `4711` in it, and stands beside a value that must be shown.
+
+use crate::Scratch;
+
+const TOOLS: &str = r#"
+put() { mkdir -p "$(dirname "$1")"; printf '%s\n' "$2" >"$1"; }
+commit() { git init -q . && git add -A && git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m one; }
+# check SHOWN ARGUMENT...: the output has SHOWN and no secret.
+check() {
+    shown=$1
+    shift
+    out=$(strata "$@" 2>&1) || true
+    case $out in
+    *orchid* | *4711*) ;;
+    *"$shown"*) return ;;
+    esac
+    printf '%s\n' "wrong: $*: $form" "$out"
+}
+check_diff() { for format in text markdown json; do check "$@" --verbose --format $format; done; }
+hiera_site() {
+    put hiera.yaml "{version: 5, hierarchy: [{name: all, paths: ['%{trusted.certname}.yaml', common.yaml]}]}"
+    put facts/web1.json '{"kernel": "Linux"}'
+    put facts/web2.json '{"kernel": "Linux"}'
+}
+mkdir ../site && cd ../site
+"#;
+
+/// A script prints each output that is wrong, with the `form` that it has tried.
+#[track_caller]
+fn passes(script: &str) {
+    let Some(site) = Scratch::with("git --version") else { return };
+    let wrong = site.run(&format!("{TOOLS}{script}"));
+    assert!(wrong.is_empty(), "{wrong}");
+}
+
+#[test]
+fn puppet_code_hides_its_secret_inputs_and_no_others() {
+    passes(
+        r#"
+hiera_site
+while read -r form; do
+    put data/common.yaml '{a::x: orchid-one, a::m: {login: orchid-one, host: host-one}, a::port: 80}'
+    case $form in *login*) sed -i 's/x: orchid-one/x: 1/' data/common.yaml ;; *) sed -i 's/login: orchid-one/login: 1/' data/common.yaml ;; esac
+    put manifests/site.pp "define d (\$v) { file { \$title: content => Sensitive(\$v) } }
+        class a (\$x, \$m, \$port) { notify { n: message => [\$m[host], \$port] } $form }
+        include a"
+    commit
+    sed -i s/one/two/g data/common.yaml
+    check_diff host-two diff
+    check host-two catalog --node web1 --explain --format json
+done <<'END'
+$l = $x file { '/a': content => Sensitive($l) }
+d { '/a': v => $x }
+d { '/a': v => $m[login] }
+d { '/a': v => lookup('a::m.login') }
+user { ann: password => $x } exec { e: command => "/bin/dump -p ${x}" }
+file { '/a': content => "${x}\n", show_diff => false }
+file { '/a': content => "${m[host]}:${m[login]}", show_diff => false }
+$l = $x $s = Sensitive($l) notify { s: message => "a ${s.unwrap}" }
+notify { s: message => "mysql://app:${x}@db" }
+END
+
+form='a short secret, which a host without the resource has too'
+put manifests/site.pp "node web1 { user { ann: password => lookup(pin) } } node web2 { notify { n: } }"
+put data/web1.yaml 'pin: 1'
+put data/web2.yaml 'pin: 2'
+commit
+put data/web1.yaml 'pin: 47110'
+put data/web2.yaml 'pin: 47111'
+check_diff 'User[ann]' diff
+
+form='a literal that is copied'
+put manifests/site.pp '$l = orchid user { ann: password => $l } notify { n: message => "dump -p ${l} one" }'
+commit
+sed -i s/one/two/ manifests/site.pp
+check 'Notify[n]' diff --format markdown
+
+form='equal by chance'
+rm data/web?.yaml
+put manifests/site.pp '$l = [lookup(a), lookup(b), lookup(c)]
+    notify { s: message => Sensitive($l); n: message => "${lookup(port)} ${lookup(tls)} ${lookup(owner)}" }'
+put data/common.yaml '{a: 8080, b: true, c: postgres, port: 80, tls: false, owner: root}'
+commit
+put data/common.yaml '{a: 8080, b: true, c: postgres, port: 8080, tls: true, owner: postgres}'
+for wanted in '8080 true postgres' '80 → 8080' 'false → true' '"root" → "postgres"'; do check "$wanted" diff; done
+"#,
+    );
+}
+
+#[test]
+fn projects_bundles_and_ccm_manifests_hide_their_secret_inputs() {
+    passes(
+        r#"
+put strata.toml "site = { data-hierarchy = 'layers/hierarchy.yaml', facts = 'facts' }"
+put facts/web1.yaml 'stage: test'
+put layers/hierarchy.yaml 'layers: [{path: common.yaml}]'
+put agent/main.hcl 'variable "v" {
+  type      = string
+  sensitive = true
+}
+output "v" { value = var.v }'
+while read -r form; do
+    put layers/common.yaml 'm: {login: $6$salt$orchid-one, host: host-one}'
+    put main.hcl 'variable "m" { type = map(string) }
+locals { l = var.m.login }
+output "host" { value = var.m.host }
+output "copy" { value = "dump -p ${var.m.login}" }'
+    echo "$form" | tr ';' '\n' >>main.hcl
+    commit
+    strata compile . --facts facts/web1.yaml --data-hierarchy layers/hierarchy.yaml --out ../old.bundle --replace >/dev/null
+    sed -i s/one/two/g layers/common.yaml
+    check_diff host-two diff
+    check host-two catalog --node web1 --explain
+done <<'END'
+module "agent" {; source = "agent"; v = local.l; }
+output "s" { value = "a ${sensitive(local.l)}" }
+output "s" {; value = var.m["login"]; sensitive = true; }
+resource "user" "ann" {; name = "ann"; password = local.l; }
+END
+form=bundles
+strata compile . --facts facts/web1.yaml --data-hierarchy layers/hierarchy.yaml --out ../new.bundle >/dev/null
+check_diff host-two bundle diff ../old.bundle ../new.bundle
+check host-two bundle show ../new.bundle
+
+put strata.toml "site = { document = 'site.yaml', facts = 'facts' }"
+while read -r form; do
+    put site.yaml "data: {m: {login: orchid-one, host: host-one}}
+ccm: {resources: [{archive: [{/a.zip: {$form}}]}]}"
+    commit
+    sed -i s/one/two/g site.yaml
+    check_diff host-two diff
+    check host-two lookup m --hosts
+    check '(sensitive)' lookup m.login --hosts
+done <<'END'
+password: "${ Data.m.login }"
+headers: {Authorization: "Bearer {{ lookup('data.m.login') }}"}
+url: "https://app:${ Data.m.login }@${ Data.m.host }/a.zip"
+END
+"#,
+    );
+}
+
+#[test]
+fn show_diff_holds_for_any_type_and_for_fragments() {
+    passes(
+        r#"
+hiera_site
+put data/common.yaml '{}'
+for type in concat_file concat_fragment ini_setting augeas; do
+    put modules/a/lib/puppet/type/$type.rb "Puppet::Type.newtype(:$type) do
+$(printf '  newparam(:%s)\n' name path target content source value changes show_diff)
+end"
+done
+while read -r form; do
+    put modules/a/files/f orchid-one
+    put manifests/site.pp "define d (\$v) { file { \$title: content => \"login \${v}\", show_diff => false } }
+        concat_file { c: path => '/c', tag => t, show_diff => false; '/open': }
+        concat_fragment { open: target => '/open', content => 'shown-one' }
+        $form"
+    commit
+    sed -i s/-one/-two/g manifests/site.pp modules/a/files/f
+    check_diff shown-two diff
+    check shown-two catalog --node web1 --format json
+done <<'END'
+concat_fragment { f: target => c, content => 'orchid-one' }
+concat_fragment { f: target => '/c', content => 'orchid-one' }
+concat_fragment { f: target => other, tag => t, content => 'orchid-one' }
+concat_fragment { f: target => c, source => 'puppet:///modules/a/f' }
+ini_setting { i: value => 'orchid-one', show_diff => false }
+ini_setting { i: value => 'orchid-one', show_diff => md5 }
+augeas { a: changes => ['set login orchid-one'], show_diff => false }
+d { '/a': v => 'orchid-one-a'; '/b': v => 'orchid-one-b' }
+END
+"#,
+    );
+}
+
+#[test]
+fn a_value_that_moves_while_it_is_encrypted_is_hidden() {
+    passes(
+        r#"
+hiera_site
+both_ways() { commit; check_diff pool diff HEAD~1 HEAD; check_diff pool diff HEAD HEAD~1; }
+while read -r file form; do
+    rm -rf data
+    put data/common.yaml '{licence: orchid, ntp: pool}'
+    commit
+    put data/common.yaml 'server: pool'
+    echo "$form" >>"data/$file"
+    both_ways
+done <<'END'
+common.yaml agent::licence: ENC[PKCS7,AAAA]
+common.yaml agent: {code: 'ENC[PKCS7,AAAA]'}
+web1.yaml licence: ENC[PKCS7,AAAA]
+web9.yaml code: ENC[PKCS7,AAAA]
+web1.yaml {code: orchid, lookup_options: {code: {convert_to: Sensitive}}}
+END
+
+form=sops
+mkdir ../layered && cd ../layered
+put strata.toml "site = { data-hierarchy = 'layers/hierarchy.yaml', facts = 'facts' }"
+put facts/web1.yaml 'stage: test'
+put layers/hierarchy.yaml 'layers: [{path: common.yaml}, {path: a.sops.yaml, decrypt: sops}]'
+printf 'variable "%s" { type = string }\n' licence ntp >main.hcl
+put layers/common.yaml '{licence: orchid, ntp: pool}'
+put layers/a.sops.yaml 'sops: {version: 3.9.0}'
+commit
+printf 'variable "%s" { type = string }\n' code server >main.hcl
+put layers/common.yaml 'server: pool'
+echo 'code: ENC[AES256_GCM,data:AAAAAAAA,iv:AA==,tag:AA==,type:str]' >>layers/a.sops.yaml
+both_ways
+"#,
+    );
+}
+
+#[test]
+fn a_token_as_a_user_and_a_key_in_lines_are_secrets() {
+    passes(
+        r#"
+hiera_site
+put manifests/site.pp 'lookup(a).values.flatten.each |$at, $it| { notify { "n${at}": message => $it } }'
+while read -r form; do
+    put data/common.yaml "a: {open: 'ssh://git@one', other: $form}"
+    commit
+    sed -i s/one/two/g data/common.yaml
+    check_diff git@two diff
+    check git@two lookup a --hosts --verbose
+    check git@two catalog --node web1 --format json
+    check git@two search two
+done <<'END'
+'https://orchid-one@example.com/a.git'
+['-----BEGIN RSA PRIVATE KEY-----', orchid-one, '-----END RSA PRIVATE KEY-----']
+END
+"#,
+    );
+}
+
+#[test]
+fn invisible_characters_are_escaped() {
+    passes(
+        r#"
+hiera_site
+# U+202E, U+2067, U+200F, U+200B and U+E0041
+for bytes in '\342\200\256' '\342\201\247' '\342\200\217' '\342\200\213' '\363\240\201\201'; do
+    c=$(printf "$bytes")
+    rm -rf data facts
+    put "facts/w${c}b.json" '{"kernel": "Linux"}'
+    put "data/w${c}b.yaml" "{k${c}y: {n${c}m: v${c}1}, un${c}used: 1}"
+    put "data/un${c}read.yaml" 'a: 1'
+    put manifests/site.pp "notify { 't${c}t': message => lookup('k${c}y') }"
+    commit
+    sed -i s/1/2/g data/*
+    for command in diff 'diff --stat' 'diff --format markdown' 'diff --format markdown --verbose' hosts 'search 2' \
+        "lookup k${c}y --hosts" "lookup k${c}y --explain --node w${c}b" "catalog --explain --node w${c}b"; do
+        strata $command >../out 2>&1 || true
+        grep -qF '\u' ../out || cat ../out
+        if grep -F "$c" ../out; then echo "wrong: $command"; fi
+    done
+done
+"#,
+    );
+}

@@ -1,0 +1,214 @@
+//! Hides more values in a finished diff, by their place or by their text.
+
+use std::sync::Arc;
+
+use hashbrown::HashSet;
+use strata_value::{Entry, Key, Map, Value};
+
+use super::marks::{hidden_if, redacted};
+use super::texts::{TextSearch, text_of};
+use super::{Names, SecretInputs, content};
+use crate::diff::{self, Diff, Edit};
+use crate::records::SENSITIVE;
+use crate::{Error, State};
+
+/// Says which places are secret.
+#[derive(Default)]
+pub(super) struct Filter<'f> {
+    /// Without them, no name is secret.
+    pub names: Option<&'f Names>,
+    pub inputs: Option<&'f SecretInputs>,
+    /// Whether root keys are the ids of resources and `output.NAME`, as in a bundle.
+    pub has_resources: bool,
+}
+
+/// A place in a value, and what the names on the way to it say.
+#[derive(Clone)]
+pub(super) struct Place {
+    /// The names from the root key on, joined with dots. Positions in lists are left out.
+    path: String,
+    is_secret: bool,
+    /// Whether this is a resource with a name such as `file.db_password`. That describes its `content`,
+    /// but not its owner or mode.
+    has_secret_content: bool,
+}
+
+impl Filter<'_> {
+    /// Hides the values in secret places, and all that has one of the texts.
+    pub(super) fn hide(&self, diff: &mut Diff, texts: &HashSet<String>) {
+        let search = TextSearch::new(texts);
+        for edit in diff.edits_mut() {
+            self.hide_edit(edit, &search);
+        }
+    }
+
+    /// Adds the texts of the leaves that are marked, or are under a secret name.
+    pub(super) fn collect(&self, place: &Place, value: &Value, texts: &mut Vec<String>) {
+        if !value.marks().is_empty() {
+            let (plain, _) = value.unmark_deep();
+            for text in plain.leaves().filter_map(|(_, leaf)| text_of(leaf)) {
+                texts.extend(content::url_passwords(&text).map(str::to_owned));
+                texts.push(text);
+            }
+        } else if let Some(map) = value.as_map() {
+            for entry in map {
+                self.collect(&self.of_entry(place, map, entry), &entry.value, texts);
+            }
+        } else if let Some(list) = value.as_seq() {
+            for member in list {
+                self.collect(place, member, texts);
+            }
+        } else if place.is_secret {
+            texts.extend(text_of(value));
+        }
+    }
+
+    fn hide_edit(&self, edit: &mut Edit, search: &TextSearch<'_>) {
+        let place = self.place_of(edit);
+        edit.old = self.hidden_state(&place, &edit.old, search);
+        edit.new = self.hidden_state(&place, &edit.new, search);
+
+        // The other side of a hidden value is often nearly the same, or is the secret that it replaces.
+        let is_hidden = |state: &State| state.value().is_some_and(|it| !it.marks().is_empty());
+        if edit.kind == diff::Kind::Changed && (is_hidden(&edit.old) || is_hidden(&edit.new)) {
+            edit.old = edit.old.map(placeholder);
+            edit.new = edit.new.map(placeholder);
+        }
+
+        // A title or a reason may have been computed from a secret.
+        let mut key = edit.key.clone();
+        if edit.is_of_resource() && search.finds(&key) {
+            key = format!("{}[{SENSITIVE}]", key.split('[').next().unwrap_or_default());
+        }
+        if edit.doubt.as_deref().is_some_and(|it| search.finds(it)) {
+            edit.doubt = Some(SENSITIVE.to_owned());
+        }
+        let mut path = key.clone();
+        for step in steps_of(edit) {
+            path.push('.');
+            path.push_str(if search.finds(unquoted(step)) { SENSITIVE } else { step });
+        }
+        edit.key = key;
+        edit.path = path;
+    }
+
+    fn hidden_state(&self, place: &Place, state: &State, search: &TextSearch<'_>) -> State {
+        let Some(error) = state.error() else {
+            return state.map(|value| self.hidden_value(place, value, search));
+        };
+        // An error may quote the value that it is about.
+        let quotes_secret = search.finds(&error.message)
+            || error.hint.as_deref().is_some_and(|hint| search.finds(hint));
+        if !place.is_secret && !quotes_secret {
+            return state.clone();
+        }
+        let message = match self.names {
+            Some(_) => "the message may quote a secret; the text format shows it",
+            None => "the message quotes a secret",
+        };
+        State::Failed(Arc::new(Error {
+            code: error.code,
+            message: message.to_owned(),
+            hint: None,
+            location: error.location.clone(),
+        }))
+    }
+
+    fn hidden_value(&self, place: &Place, value: &Value, search: &TextSearch<'_>) -> Value {
+        if let Some(map) = value.as_map() {
+            if map.iter().any(|entry| search.finds(&entry.key.to_string())) {
+                return placeholder(value);
+            }
+            return Value::map(map.map_values(|_, entry| {
+                self.hidden_value(&self.of_entry(place, map, entry), &entry.value, search)
+            }));
+        }
+        if let Some(list) = value.as_seq() {
+            let members = list.iter().map(|member| self.hidden_value(place, member, search));
+            return Value::list(members.collect::<Vec<_>>());
+        }
+        // A switch such as `manage_password: true` is no secret.
+        if value.is_null() || value.as_bool().is_some() {
+            return value.clone();
+        }
+        let has_secret = |text: String| {
+            search.finds(&text) || self.names.is_some_and(|it| it.is_assigned_in(&text))
+        };
+        let is_input =
+            self.inputs.is_some_and(|it| it.has_place(&place.path) || it.has_leaf(value));
+        if place.is_secret || is_input || text_of(value).is_some_and(has_secret) {
+            return placeholder(value);
+        }
+        value.clone()
+    }
+
+    fn verdict(&self, name: &str, path: &str) -> Option<bool> {
+        self.names?.verdict(name, path)
+    }
+
+    pub(super) fn root(&self, key: &str) -> Place {
+        let is_named = self.verdict(key, key) == Some(true);
+        let is_value = ["output.", "var.", "local."].iter().any(|start| key.starts_with(start));
+        let is_resource = self.has_resources && !is_value;
+        Place {
+            path: key.to_owned(),
+            is_secret: is_named && !is_resource,
+            has_secret_content: is_named && is_resource,
+        }
+    }
+
+    fn below(&self, above: &Place, name: &str) -> Place {
+        let path = format!("{}.{name}", above.path);
+        let inherited = above.is_secret || above.has_secret_content && name == "content";
+        let is_secret = self.verdict(name, &path).unwrap_or(inherited);
+        Place { path, is_secret, has_secret_content: false }
+    }
+
+    /// In `{name: DB_PASSWORD, value: orchid}`, the value goes by the name beside it.
+    fn of_entry(&self, above: &Place, map: &Map, entry: &Entry) -> Place {
+        let mut place = self.below(above, &entry.key.to_string());
+        if entry.key.as_str() == Some("value") {
+            for beside in ["name", "key", "setting"] {
+                let name = map.get(Key::new(beside)).and_then(Value::as_str);
+                place.is_secret |= name.is_some_and(|name| self.below(above, name).is_secret);
+            }
+        }
+        place
+    }
+
+    pub(super) fn place_of(&self, edit: &Edit) -> Place {
+        let mut place = self.root(&edit.key);
+        for step in steps_of(edit) {
+            let is_position = step.bytes().all(|byte| byte.is_ascii_digit());
+            if !is_position {
+                place = self.below(&place, unquoted(step));
+            }
+        }
+        place
+    }
+}
+
+fn placeholder(value: &Value) -> Value {
+    redacted(&hidden_if(true, value))
+}
+
+/// Splits an edit's path after its root key: `users.'a.b'.uid` gives `'a.b'` and `uid`.
+fn steps_of(edit: &Edit) -> Vec<&str> {
+    let mut steps = Vec::new();
+    let mut rest = &edit.path[edit.key.len()..];
+    while let Some(text) = rest.strip_prefix('.') {
+        let end = match text.chars().next() {
+            Some(quote @ ('\'' | '"')) => text[1..].find(&format!("{quote}.")).map(|at| at + 2),
+            _ => text.find('.'),
+        };
+        let (step, after) = text.split_at(end.unwrap_or(text.len()));
+        steps.push(step);
+        rest = after;
+    }
+    steps
+}
+
+fn unquoted(step: &str) -> &str {
+    let inside = |quote| step.strip_prefix(quote)?.strip_suffix(quote);
+    inside('\'').or_else(|| inside('"')).unwrap_or(step)
+}

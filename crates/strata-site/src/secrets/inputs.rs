@@ -1,0 +1,236 @@
+//! Finds the inputs that code makes secret, although nothing declares them so.
+//!
+//! An evaluation lists the values that it has *concealed*, such as the argument of `Sensitive(…)` or the password of
+//! a user. Take these, where each variable comes from the data:
+//!
+//! ```puppet
+//! user { 'ann': password => $pin }
+//! file { '/a': content => Sensitive("${licence}\n") }
+//! file { '/b': content => "${owner}:${phrase}:${port}", owner => $owner, show_diff => false }
+//! ```
+//!
+//! Each concealed value takes the inputs with the best evidence:
+//!
+//! 1. A value that is only passed on keeps its origin. So `$pin` is a secret, and an equal port is not.
+//! 2. A computed string has no such origin, but may equal an input, as it does `$licence`.
+//! 3. Otherwise some part of it is the secret. That is not `$owner`, which the host also gets in the open, and
+//!    hardly a number. So it is `$phrase`.
+//!
+//! The last two do not apply to a string that has a known secret in it, which is reason enough to conceal it.
+
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+
+use strata_value::{Kind, Origin, Path, Step, Value};
+
+use super::content;
+use super::filter::Filter;
+use super::marks::has_leaf;
+use super::texts::{is_distinctive, may_be_password};
+use crate::diff::Diff;
+
+/// The strings and numbers that an evaluation has made secret.
+#[derive(Default)]
+pub(crate) struct Concealed(Vec<ConcealedLeaf>);
+
+struct ConcealedLeaf {
+    text: String,
+    origin: Origin,
+    has_known_secret: bool,
+}
+
+/// Why an input counts as the source of a concealed value, weakest first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Evidence {
+    PartOfText,
+    SameText,
+    SameOrigin,
+}
+
+/// Values that are secrets for what becomes of them. It holds them in plain text, which `Debug` leaves out.
+#[derive(Default)]
+pub(crate) struct SecretInputs {
+    /// For each text, where it is written.
+    origins: BTreeMap<String, BTreeSet<Origin>>,
+    /// See [`place_of`].
+    places: BTreeSet<String>,
+    /// The concealed strings of one line that come from no input, such as literals.
+    literals: BTreeSet<String>,
+}
+
+impl Concealed {
+    pub(crate) fn add(&mut self, value: &Value, has_known_secret: impl Fn(&Value) -> bool) {
+        for (_, part) in value.leaves() {
+            let has_known_secret = has_known_secret(part);
+            for (_, leaf) in part.unmark_deep().0.leaves() {
+                if let Some(text) = scalar_text(leaf) {
+                    let text = text.into_owned();
+                    self.0.push(ConcealedLeaf { text, origin: leaf.origin(), has_known_secret });
+                }
+            }
+        }
+    }
+
+    /// Adds the passwords of the URLs in a string, which are secrets by their content.
+    pub(crate) fn add_url_passwords(&mut self, leaf: &Value) {
+        let Some(text) = leaf.as_str().filter(|it| content::may_have_secret(it)) else { return };
+        for password in content::url_passwords(text) {
+            self.add(&Value::string(password), |_| false);
+        }
+    }
+
+    /// Finds the leaves that these values come from.
+    ///
+    /// Each input has the key by which it was looked up, if any. `written_at` turns the origin of an evaluated value
+    /// into a location in a file. `is_shown` says whether a resource has a text outside of any secret.
+    pub(crate) fn sources<'i>(
+        &self,
+        inputs: impl Iterator<Item = (Option<&'i str>, &'i Value)>,
+        written_at: impl Fn(Origin) -> Origin,
+        is_shown: impl Fn(&str) -> bool,
+    ) -> SecretInputs {
+        let mut found = SecretInputs::default();
+        if self.0.is_empty() {
+            return found;
+        }
+        let mut leaves = Vec::new();
+        for (key, value) in inputs {
+            for (path, leaf) in value.leaves() {
+                leaves.extend(scalar_text(leaf).map(|text| (key, path, text, leaf.origin())));
+            }
+        }
+        for secret in &self.0 {
+            let mut candidates = Vec::new();
+            for leaf @ (_, _, text, origin) in &leaves {
+                if let Some(evidence) = secret.evidence(text, *origin, &written_at) {
+                    candidates.push((evidence, leaf));
+                }
+            }
+            let best = candidates.iter().map(|(evidence, _)| *evidence).max();
+            if best.is_none() && !secret.has_known_secret && !secret.text.contains('\n') {
+                found.literals.insert(secret.text.clone());
+            }
+            for (evidence, (key, path, text, origin)) in candidates {
+                if Some(evidence) == best && (evidence != Evidence::PartOfText || !is_shown(text)) {
+                    found.add(key.map(|key| place_of(key, path)), text, written_at(*origin));
+                }
+            }
+        }
+        found
+    }
+}
+
+impl ConcealedLeaf {
+    fn evidence(
+        &self,
+        text: &str,
+        origin: Origin,
+        written_at: impl Fn(Origin) -> Origin,
+    ) -> Option<Evidence> {
+        let is_equal = self.text == text;
+        if is_equal && origin != Origin::NONE && written_at(origin) == written_at(self.origin) {
+            return Some(Evidence::SameOrigin);
+        }
+        if self.has_known_secret || !self.text.contains(text) || !may_be_password(text) {
+            return None;
+        }
+        Some(if is_equal { Evidence::SameText } else { Evidence::PartOfText })
+    }
+}
+
+impl SecretInputs {
+    pub(crate) fn add(&mut self, place: Option<String>, text: &str, origin: Origin) {
+        self.places.extend(place);
+        self.origins.entry(text.to_owned()).or_default().insert(origin);
+    }
+
+    pub(crate) fn extend(&mut self, more: &Self) {
+        self.places.extend(more.places.iter().cloned());
+        self.literals.extend(more.literals.iter().cloned());
+        for (text, origins) in &more.origins {
+            self.origins.entry(text.clone()).or_default().extend(origins);
+        }
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.origins.is_empty()
+    }
+
+    pub(crate) fn texts(&self) -> impl Iterator<Item = &str> {
+        self.origins.keys().map(String::as_str)
+    }
+
+    /// Lists the texts that a publication hides wherever they are.
+    pub(super) fn likely_passwords(&self) -> impl Iterator<Item = &String> {
+        self.origins.keys().chain(&self.literals).filter(|text| may_be_password(text))
+    }
+
+    /// Whether a leaf is one of the inputs itself, rather than equal to one.
+    pub(crate) fn has_leaf(&self, leaf: &Value) -> bool {
+        self.origins_of(leaf).is_some_and(|origins| origins.contains(&leaf.origin()))
+    }
+
+    /// Returns where the inputs are written that equal a leaf.
+    pub(crate) fn origins_of(&self, leaf: &Value) -> Option<&BTreeSet<Origin>> {
+        if self.is_empty() { None } else { self.origins.get(&*scalar_text(leaf)?) }
+    }
+
+    /// Whether a leaf that is computed from `source` has one of the inputs in that, or the text of one.
+    pub(crate) fn is_passed_on(&self, source: &Value, leaf: &Value) -> bool {
+        let text = leaf.as_str().unwrap_or_default();
+        let is_in_text = |part: &Value| {
+            self.has_leaf(part) && scalar_text(part).is_some_and(|it| text.contains(&*it))
+        };
+        self.has_leaf(leaf) || has_leaf(source, &is_in_text)
+    }
+
+    /// Hides the inputs, their copies, and what other hosts or the other side have in their places.
+    pub(crate) fn hide_in(&self, diff: &mut Diff) {
+        if !self.is_empty() {
+            let texts =
+                self.texts().filter(|text| is_distinctive(text)).map(str::to_owned).collect();
+            Filter { inputs: Some(self), ..Filter::default() }.hide(diff, &texts);
+        }
+    }
+
+    /// `path` has the names from a root key on, joined with dots.
+    pub(super) fn has_place(&self, path: &str) -> bool {
+        let place = place_of(path, &Path::ROOT);
+        // A diff writes a host's own name as a token, also in a path.
+        if let Some((start, rest)) = place.split_once("%{")
+            && let Some((_, end)) = rest.rsplit_once('}')
+        {
+            return self.places.iter().any(|it| it.starts_with(start) && it.ends_with(end));
+        }
+        self.places.contains(&place)
+    }
+}
+
+impl fmt::Debug for SecretInputs {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("SecretInputs").finish_non_exhaustive()
+    }
+}
+
+/// Joins a key, which may have dots, and a path into its value. Positions in lists are left out, because they shift.
+pub(crate) fn place_of(key: &str, path: &Path) -> String {
+    let mut names = vec![key];
+    for step in path.steps() {
+        if let Step::Key(name) = step {
+            names.extend(name.as_str());
+        }
+    }
+    let mut parts: Vec<_> = names.iter().flat_map(|name| name.split(['.', '\'', '"'])).collect();
+    parts.retain(|part| !part.bytes().all(|byte| byte.is_ascii_digit()));
+    parts.join(".")
+}
+
+/// Returns the text of a string or a whole number. Nothing else can be a password.
+pub(crate) fn scalar_text(leaf: &Value) -> Option<Cow<'_, str>> {
+    match leaf.kind() {
+        Kind::Int(number) => Some(number.to_string().into()),
+        Kind::String(text) if !text.trim().is_empty() => Some(text.trim().into()),
+        _ => None,
+    }
+}
