@@ -51,6 +51,7 @@ while read -r form; do
 done <<'END'
 $l = $x file { '/a': content => Sensitive($l) }
 d { '/a': v => $x }
+d { '/a': v => "ann ${x}" }
 d { '/a': v => $m[login] }
 d { '/a': v => lookup('a::m.login') }
 user { ann: password => $x } exec { e: command => "/bin/dump -p ${x}" }

@@ -107,12 +107,21 @@ impl Concealed {
                     candidates.push((evidence, leaf));
                 }
             }
-            let best = candidates.iter().map(|(evidence, _)| *evidence).max();
-            if best.is_none() && !secret.has_known_secret && !secret.text.contains('\n') {
+            // An argument in code may itself be computed from the data, so it does not end the search.
+            let of_data = candidates.iter().filter(|(_, (key, ..))| key.is_some());
+            let best = of_data.map(|(evidence, _)| *evidence).max();
+            let is_one_line = !secret.text.contains('\n');
+            if best.is_none() && is_one_line && !secret.has_known_secret {
                 found.literals.insert(secret.text.clone());
             }
             for (evidence, (key, path, text, origin)) in candidates {
-                if Some(evidence) == best && (evidence != Evidence::PartOfText || !is_shown(text)) {
+                let is_source = match evidence {
+                    _ if Some(evidence) < best => false,
+                    Evidence::PartOfText => !is_shown(text),
+                    // A rendered template that is passed on is marked already, and too long to search for.
+                    _ => key.is_some() || is_one_line,
+                };
+                if is_source {
                     found.add(key.map(|key| place_of(key, path)), text, written_at(*origin));
                 }
             }
