@@ -301,3 +301,12 @@ fn a_failing_host_may_collect_what_changes() {
         "both sides: `db01.example.com`",
     );
 }
+
+#[test]
+fn a_template_in_a_variable_of_a_class_reads_only_what_it_names() {
+    let main = r#"class b { $text = '<%= scope.call_function("lookup", ["k"]) %>' }
+        define d { notify { inline_template($b::text): } }
+        include b; D <<| |>>"#;
+    check(main, "true", "echo 'k: 1' >>data/common.yaml", 4, "other hosts may export a `D`");
+    check(main, "true", "echo 'other: 1' >>data/common.yaml", 4, "no effect: `other`");
+}

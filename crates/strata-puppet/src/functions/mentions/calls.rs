@@ -3,7 +3,7 @@
 use strata_value::{Key, Value};
 
 use super::Mentions;
-use crate::ast::{Expr, Form, Variable};
+use crate::ast::{Expr, Form, Place, Variable};
 use crate::functions::{Effect, FileUse, LookupForm, template_arguments};
 use crate::value::{View, view};
 
@@ -18,7 +18,7 @@ pub(super) enum Argument<'a> {
 }
 
 impl<'a> Argument<'a> {
-    pub(super) fn of(expr: &'a Expr) -> Self {
+    fn of(expr: &'a Expr) -> Self {
         match &expr.kind {
             Form::Literal(value) => Self::of_constant(value),
             Form::Array(elements) => Self::List(elements.iter().map(Self::of).collect()),
@@ -61,6 +61,20 @@ fn names<'a>(arguments: &[Argument<'a>]) -> Vec<Option<&'a str>> {
 }
 
 impl Mentions {
+    pub(super) fn add_puppet_call(&mut self, function: &str, arguments: &[Expr]) {
+        // The variable of a class has one value wherever the call runs, so its template can be read.
+        if let Some(Effect::RendersText(language)) = Effect::of(function)
+            && let [template] = template_arguments(language, arguments)
+            && let Form::Variable(variable) = &template.kind
+            && matches!(variable.place, Place::Class(_))
+        {
+            self.rendered_variables.push((language, variable.clone()));
+            return;
+        }
+        let arguments: Vec<_> = arguments.iter().map(Argument::of).collect();
+        self.add_call(function, &arguments);
+    }
+
     pub(super) fn add_call(&mut self, function: &str, arguments: &[Argument<'_>]) {
         // A module may have code for the name even if it has an entry.
         let function = function.trim_start_matches("::");

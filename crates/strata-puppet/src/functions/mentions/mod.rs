@@ -22,7 +22,6 @@ use crate::eval::stop::Outcome;
 use crate::eval::tags::Tag;
 use crate::value::{self, View, text_of, view};
 use crate::{Language, lexer, opaque};
-use calls::Argument;
 
 /// What the text of one template or function names.
 #[derive(Default)]
@@ -36,6 +35,8 @@ pub(crate) struct Mentions {
     pub functions: Vec<Key>,
     pub files: Vec<(FileUse, Value)>,
     pub inline_templates: Vec<(Language, String)>,
+    /// The variables of classes that it renders as templates.
+    pub rendered_variables: Vec<(Language, Variable)>,
     pub keys: Vec<String>,
     /// The classes that it includes, or whose existence it tests.
     pub classes: Vec<Key>,
@@ -89,6 +90,12 @@ impl Mentions {
         }
     }
 
+    fn of_unknown_text() -> Arc<Self> {
+        let mut mentions = Self::default();
+        mentions.add_unknown_reads();
+        Arc::new(mentions)
+    }
+
     /// Notes code that may read any variable, resource, key or file.
     const fn add_unknown_reads(&mut self) {
         self.reads_all_classes = true;
@@ -133,8 +140,7 @@ impl Mentions {
             Form::Variable(variable) => self.add_variable(variable.clone()),
             Form::Type(written) => self.data_types.push(written.text.clone()),
             Form::Call(call) => {
-                let arguments: Vec<_> = call.arguments.iter().map(Argument::of).collect();
-                self.add_call(call.name.as_str().unwrap_or_default(), &arguments);
+                self.add_puppet_call(call.name.as_str().unwrap_or_default(), &call.arguments);
                 call.block.iter().for_each(|block| self.add_signature(block));
             }
             Form::Resource(declaration) => self.add_declaration(declaration),
@@ -219,6 +225,15 @@ impl Evaluator<'_> {
             }
             for (language, text) in &mentions.inline_templates {
                 reach.add(self.mentions_of_text(*language, text, mentions.is_global));
+            }
+            for (language, variable) in &mentions.rendered_variables {
+                let value = self.mentioned(variable);
+                reach.add(match value.as_str() {
+                    Some(text) if !opaque::is_in(&value) => {
+                        self.mentions_of_text(*language, text, mentions.is_global)
+                    }
+                    _ => Mentions::of_unknown_text(),
+                });
             }
         }
         Ok(reach)
@@ -399,9 +414,7 @@ impl Evaluator<'_> {
                 return Arc::new(Mentions::of_puppet(&code, "", is_global));
             }
             // The reader of Ruby does not decode all escapes, so the real text may be valid.
-            let mut mentions = Mentions::default();
-            mentions.add_unknown_reads();
-            Arc::new(mentions)
+            Mentions::of_unknown_text()
         })
     }
 
