@@ -145,6 +145,15 @@ impl Module {
         }
     }
 
+    /// Whether it looks like a library that comes from git or was copied in. A site keeps its own modules apart.
+    pub(super) fn is_like_library(&self, files: &dyn Files) -> bool {
+        let parent = self.root.path.rsplit('/').nth(1).unwrap_or_default();
+        let is_own = ["dist", "site", "site-modules"].contains(&parent)
+            || ROLES_AND_PROFILES.contains(&self.name())
+            || self.source == Some(Source::Local);
+        !is_own && files.exists(&format!("{}/metadata.json", self.root.path))
+    }
+
     pub(super) fn listing(&self, files: &dyn Files) -> &Listing {
         self.listing.get_or_init(|| {
             let mut finder = Finder::new(files);

@@ -10,6 +10,7 @@
 //! | --- | --- |
 //! | asks for no key | none |
 //! | asks for a key that no module owns, with a name such as `db_password` | all |
+//! | asks for a module's key with such a name | as below, and those that only look like libraries |
 //! | asks for other keys | the site's own modules, those that it uses, and the module of each key |
 
 use std::collections::BTreeSet;
@@ -42,9 +43,13 @@ impl Site {
                 return None;
             }
         }
+        let files = self.tree.files();
+        let is_cautious = compiled.root_keys().any(suggests_secret);
         for module in &layout.roots {
             let is_used = compiled.catalog.files.iter().any(|path| module.contains(path));
-            if is_used || !module.is_library(self.tree.files()) {
+            let is_library =
+                || !is_cautious && module.is_like_library(files) || module.is_library(files);
+            if is_used || !is_library() {
                 names.insert(module.name().to_owned());
             }
         }

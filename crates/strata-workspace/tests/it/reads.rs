@@ -133,7 +133,7 @@ fn code_is_read_once_and_then_only_where_it_changes() {
 }
 
 /// Returns the catalog of a main manifest beside a library and an own module, and the reads of each.
-fn beside_modules(code: &str, data: &str) -> (String, [usize; 2]) {
+fn beside_modules(code: &str, data: &str) -> (String, [usize; 3]) {
     let library = "class lib (Variant[String, Sensitive] $typed = '') {
       lookup(['of_library', 'db_password'], Variant[String, Sensitive])
     }";
@@ -149,9 +149,12 @@ fn beside_modules(code: &str, data: &str) -> (String, [usize; 2]) {
             "lookup_options: {lib::converted: {convert_to: Sensitive}}",
         ),
         ("modules/own/manifests/init.pp", "class own { Sensitive(lookup('of_own')) }"),
+        ("modules/copied/metadata.json", "{}"),
+        ("modules/copied/manifests/init.pp", "class copied { Sensitive(lookup('own::password')) }"),
     ]);
     let shown = catalog(&Builder::default().fleet_for_catalog(counting.tree(), host()));
-    let reads = ["modules/lib/", "modules/own/"].map(|module| counting.reads_of(module));
+    let reads = ["modules/lib/", "modules/own/", "modules/copied/manifests/"]
+        .map(|module| counting.reads_of(module));
     assert_eq!(shown, catalog(&Builder::default().fleet_of_one(counting.tree(), host())));
     (shown, reads)
 }
@@ -159,16 +162,17 @@ fn beside_modules(code: &str, data: &str) -> (String, [usize; 2]) {
 #[test]
 fn a_catalog_reads_no_unused_library() {
     let data = "motd: hello\nlib::typed: orchid";
-    assert_eq!(beside_modules("notify { 'a': }", data).1, [0, 0]);
-    let (shown, [of_library, _]) = beside_modules("notify { lookup('motd'): }", data);
+    assert_eq!(beside_modules("notify { 'a': }", data).1, [0, 0, 0]);
+    let (shown, [of_library, _, of_copy]) = beside_modules("notify { lookup('motd'): }", data);
     assert!(shown.contains("hello"));
-    assert_eq!(of_library, 0);
+    assert_eq!([of_library, of_copy], [0, 0]);
 }
 
 #[test]
 fn a_catalog_hides_what_code_elsewhere_declares() {
     for (key, data, further_code) in [
         ("of_own", "of_own: orchid", ""),
+        ("own::password", "own::password: orchid", ""),
         ("lib::typed", "lib::typed: orchid", ""),
         ("db_password", "db_password: orchid", ""),
         ("of_library", "of_library: orchid", "include lib"),
