@@ -75,7 +75,7 @@ impl<'a> Collector<'a> {
             Kind::Class | Kind::Define | Kind::Function | Kind::Node => self.owner(expr),
             Kind::If | Kind::Case | Kind::Selector => self.branches(nodes::Choice(expr)),
             Kind::Binary if matches!(&*expr.text, "and" | "or") => {
-                self.branches(nodes::Choice(expr))
+                self.branches(nodes::Choice(expr));
             }
             Kind::Parameter | Kind::Rest => {
                 self.conditionally(children);

@@ -44,7 +44,7 @@ fn wraps_literal(mut rest: &str, mut is_in_call: bool) -> bool {
         match next {
             '#' => length = rest.find('\n').unwrap_or(rest.len()),
             '/' if rest.starts_with("/*") => {
-                length = rest.find("*/").map_or(rest.len(), |at| at + 2)
+                length = rest.find("*/").map_or(rest.len(), |at| at + 2);
             }
             '\'' | '"' | '@' | '0'..='9' if is_in_call && brackets == 0 => return true,
             '[' => brackets += 1,

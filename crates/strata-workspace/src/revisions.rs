@@ -6,7 +6,7 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap};
 use strata_hiera::Facts;
 use strata_site::diff::{Diff, Gap, Ledger};
-use strata_site::secrets::Publication;
+use strata_site::secrets::PublishingFilter;
 use strata_site::{AnyFleet, DEFAULT_ENVIRONMENT, Fleet, Selection, host_name, samples};
 use strata_sources::{Revision, Version as GitVersion};
 
@@ -50,11 +50,11 @@ pub(crate) fn publish(diff: &mut Diff, fleets: [&dyn AnyFleet; 2], settings: &Se
     if diff.is_empty() {
         return;
     }
-    let mut publication = Publication::new(settings.secret_names());
+    let mut filter = PublishingFilter::new(settings.secret_names());
     for fleet in fleets {
-        publication.add_any_fleet(fleet);
+        filter.add_any_fleet(fleet);
     }
-    publication.hide(diff);
+    filter.hide(diff);
 }
 
 impl Workspace {

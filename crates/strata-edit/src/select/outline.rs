@@ -94,6 +94,7 @@ impl Outline {
     }
 
     /// Reads a YAML file as it is written: aliases and `<<` are not followed.
+    #[expect(clippy::needless_pass_by_value, reason = "the signature is released")]
     pub fn yaml(file: Arc<SourceFile>) -> Result<Self, Diagnostics> {
         let Some(outline) = Self::valid_yaml(&file) else {
             let read = yaml::read(&file, Flavor::Core, &Limits::default());

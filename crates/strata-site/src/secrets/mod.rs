@@ -18,7 +18,7 @@
 //! An output that evaluates code also hides the `inputs` that the code makes secret.
 //!
 //! Names such as `password` are only a *guess*. It counts where hiding too much costs little, and
-//! in a [`Publication`], where showing too much costs most.
+//! in a [`PublishingFilter`], where showing too much costs most.
 
 mod bundles;
 pub(crate) mod comments;
@@ -53,7 +53,11 @@ pub(crate) use inputs::{Concealed, SecretInputs, place_of, scalar_text};
 use marks::{hidden_if, replace_leaves};
 pub use mask::masked;
 pub use names::Names;
-pub use published::Publication;
+pub use published::PublishingFilter;
+
+#[doc(hidden)]
+#[deprecated(note = "use `PublishingFilter`")]
+pub type Publication<'n> = PublishingFilter<'n>;
 
 /// The judge of one site.
 #[derive(Clone, Copy)]

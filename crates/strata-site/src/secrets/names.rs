@@ -34,7 +34,7 @@ const DESCRIPTIONS: &str = "age algorithm auth authentication backend class cmd 
 /// Namespaces whose keys are all secrets, as in `profile::secrets::db`.
 const SECRET_NAMESPACES: [&str; 3] = ["secrets", "passwords", "credentials"];
 
-/// The site file's changes to the names that [published](super::Publication) output hides.
+/// The site file's changes to the names that [published](super::PublishingFilter) output hides.
 ///
 /// A glob matches one name, or the names from the root key down to it, joined with dots.
 #[derive(Clone, Debug, Default)]

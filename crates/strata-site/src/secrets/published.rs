@@ -10,7 +10,7 @@
 //! ```
 //!
 //! A [`Diff`] has neither the keys that stay the same nor the values that it already hides. So a
-//! [`Publication`] first collects the hidden texts from both sides, here `orchid-one` and `tulip`. Then
+//! [`PublishingFilter`] first collects the hidden texts from both sides, here `orchid-one` and `tulip`. Then
 //! it hides the command, which contains the first, and Ann's token. Her shell stays visible.
 
 use hashbrown::HashSet;
@@ -31,13 +31,13 @@ use crate::{AnyFleet, Fleet, Site, parallel};
 /// Prepares a diff for publishing. Add both of its sides, and then call [`Self::hide`].
 ///
 /// It holds secrets in plain text, so it has no `Debug`.
-pub struct Publication<'n> {
+pub struct PublishingFilter<'n> {
     filter: Filter<'n>,
     hidden_texts: HashSet<String>,
 }
 
-impl<'n> Publication<'n> {
-    /// Starts a publication that knows no hidden value yet.
+impl<'n> PublishingFilter<'n> {
+    /// Starts a filter that knows no hidden value yet.
     pub fn new(names: &'n Names) -> Self {
         let filter = Filter { names: Some(names), ..Filter::default() };
         Self { filter, hidden_texts: HashSet::new() }

@@ -82,7 +82,7 @@ impl Comparer<'_> {
                     }
                 }
                 ConcernKind::Code if !shown.covers(&path) => {
-                    found.changes.push(doubt("its code differs, and a value is unknown"))
+                    found.changes.push(doubt("its code differs, and a value is unknown"));
                 }
                 _ if is_named => remaining.push(doubt("its code, its inputs or its type differ")),
                 _ => {}

@@ -7,7 +7,7 @@ use std::convert::Infallible;
 
 use strata_site::State;
 use strata_site::diff::{Diff, Edit};
-use strata_site::secrets::Publication;
+use strata_site::secrets::PublishingFilter;
 use strata_value::{Key, Map, Marks, Path, Value};
 
 use super::plan::Side;
@@ -17,10 +17,9 @@ pub(super) fn hide(diff: &mut Diff, sides: &[Side; 2], settings: &Settings) {
     if diff.is_empty() {
         return;
     }
-    let mut publication = Publication::new(settings.secret_names());
-    let mut add = |key: &str, value: Value| {
-        publication.add_resources(&Map::from_iter([(Key::new(key), value)]))
-    };
+    let mut filter = PublishingFilter::new(settings.secret_names());
+    let mut add =
+        |key: &str, value: Value| filter.add_resources(&Map::from_iter([(Key::new(key), value)]));
     for plan in sides.iter().flat_map(Side::plans) {
         for item in &plan.items {
             if let Ok(value) = &item.value {
@@ -33,9 +32,9 @@ pub(super) fn hide(diff: &mut Diff, sides: &[Side; 2], settings: &Settings) {
         add("sensitive", Value::tuple(plan.review.secrets.clone()));
     }
     let before: Vec<_> = edits(diff).map(|edit| numbers_in(edit)).collect();
-    publication.hide(diff);
+    filter.hide(diff);
 
-    // A publication does not search for small numbers, which equal too many counts. One that changes with a secret is that secret.
+    // A filter does not search for small numbers, which equal too many counts. One that changes with a secret is that secret.
     let [old, new] =
         sides.each_ref().map(|side| numbers(side.plans().flat_map(|it| &it.review.secrets)));
     let mut secret = &old ^ &new;

@@ -10,7 +10,7 @@ use strata_manifest::bundle::Digest;
 use strata_manifest::{Catalog, Resource};
 use strata_site::diff::Diff;
 use strata_site::records::list;
-use strata_site::secrets::Publication;
+use strata_site::secrets::PublishingFilter;
 use strata_value::{Key, Map, Value};
 use strata_workspace::Settings;
 use strata_workspace::hosts::natural_order;
@@ -76,11 +76,11 @@ fn compare_for_publishing(hosts: &[(String, Paths)], sources: &SourceMap) -> Res
         let status = Status::of_errors(&errors, &["io"]);
         (errors, status)
     })?;
-    let publication = Mutex::new(Publication::new(settings.secret_names()));
+    let filter = Mutex::new(PublishingFilter::new(settings.secret_names()));
     let mut diff = compare(hosts, sources, |entries| {
-        publication.lock().unwrap_or_else(PoisonError::into_inner).add_resources(entries);
+        filter.lock().unwrap_or_else(PoisonError::into_inner).add_resources(entries);
     })?;
-    publication.into_inner().unwrap_or_else(PoisonError::into_inner).hide(&mut diff);
+    filter.into_inner().unwrap_or_else(PoisonError::into_inner).hide(&mut diff);
     Ok(diff)
 }
 

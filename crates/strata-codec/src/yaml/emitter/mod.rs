@@ -135,10 +135,10 @@ impl Emitter {
             ScalarStyle::Plain => self.lines.plain(text, indent, is_key),
             ScalarStyle::SingleQuoted => self.lines.single_quoted(text, indent, is_key),
             ScalarStyle::Literal if !is_key && can_be_literal(text) => {
-                self.lines.literal(text, indent)
+                self.lines.literal(text, indent);
             }
             ScalarStyle::Literal | ScalarStyle::DoubleQuoted => {
-                self.lines.double_quoted(text, indent, is_key)
+                self.lines.double_quoted(text, indent, is_key);
             }
         }
     }
