@@ -310,3 +310,18 @@ fn a_template_in_a_variable_of_a_class_reads_only_what_it_names() {
     check(main, "true", "echo 'k: 1' >>data/common.yaml", 4, "other hosts may export a `D`");
     check(main, "true", "echo 'other: 1' >>data/common.yaml", 4, "no effect: `other`");
 }
+
+#[test]
+fn a_document_or_a_task_counts_if_code_reads_it() {
+    let main = "file { '/x': source => 'puppet:///tasks/a/t.sh' }";
+    check(main, "put tasks/t.sh 1", "put tasks/t.sh 2", 4, "the changed file `t.sh`");
+    let main = "file { '/x': content => file('a/../README.md') }";
+    check(main, "put files/f 1; put README.md 1", "put README.md 2", 4, "~ File[/x]");
+    check(main, "put files/f 1; put README.md 1", "echo 2 >README.md", 0, "no host changes");
+}
+
+#[test]
+fn comments_in_the_settings_are_clear_beside_failing_hosts() {
+    let change = "echo '# Reviewed' | tee -a hiera.yaml environment.conf";
+    check("fail('no')", "true", change, 0, "no host changes");
+}

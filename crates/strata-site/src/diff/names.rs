@@ -42,6 +42,16 @@ impl Names {
     }
 }
 
+/// Lists the lines that are neither empty nor only a comment. In a template, such a line may have code.
+pub(super) fn uncommented_lines(text: &str) -> impl Iterator<Item = &str> {
+    text.lines().filter(|line| {
+        let is_comment = line.trim_start_matches(' ').starts_with('#')
+            && !line.contains("<%")
+            && !line.contains('\r');
+        !line.is_empty() && !is_comment
+    })
+}
+
 /// Whether a part of a path is left out, a pattern, or computed.
 fn is_any_name(part: &str) -> bool {
     part.is_empty() || part.contains(['*', '?', '{', '$', '%', '«'])

@@ -7,7 +7,7 @@
 //! | `data/common.yaml` | data that hosts read | the lookups |
 //! | `data/roles/wbe.yaml` | data that no host reads | the lookups, with a note |
 //! | `manifests/site.pp` | code | the catalogs, or that only its comments differ |
-//! | `README.md` | for people | its name |
+//! | `README.md` | for people | its name, unless a catalog reads it |
 //! | `conf/motd` | *foreign*: no tree knows it | that no path in the code or the data leads to it |
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,7 +18,7 @@ use strata_files::path::PathExt as _;
 use strata_puppet::dependencies::PUPPETFILE;
 use strata_value::Value;
 
-use super::names::Names;
+use super::names::{Names, uncommented_lines};
 use super::side::Side;
 use super::{Evidence, Gap, Ledger, is_document, is_same_order};
 use crate::code::puppetfile;
@@ -36,6 +36,8 @@ pub(super) struct TreeChanges<'t> {
     pub pending: BTreeMap<&'t str, PendingFile>,
     /// The files that no tree knows, by identity. Each has its path from its module or its environment.
     pub foreign: BTreeMap<&'t str, &'t Path>,
+    /// The files whose names say that they are for people or tools.
+    incidental: BTreeSet<&'t str>,
     /// The names of all changed files that may be inputs.
     pub names: Names,
     /// Whether anything has changed that code can read, besides the data.
@@ -62,6 +64,7 @@ impl<'t> TreeChanges<'t> {
             readers: Some(BTreeSet::new()),
             pending: BTreeMap::new(),
             foreign: BTreeMap::new(),
+            incidental: BTreeSet::new(),
             names: Names::default(),
             has_other_code: false,
             has_other_files: false,
@@ -73,6 +76,11 @@ impl<'t> TreeChanges<'t> {
         // A file is foreign only if it is so to every side.
         let open: BTreeSet<_> = ledger.open_paths().into_iter().collect();
         sorted.foreign.retain(|path, _| open.contains(path) && !sorted.pending.contains_key(path));
+        // Code can still read a README. If it names one, the catalogs must tell.
+        let incidental = sorted.incidental.iter().map(|path| (*path, file_name(path))).collect();
+        for path in sorted.named_in_text(&incidental) {
+            sorted.foreign.insert(path, file_name(path));
+        }
         for inside in sorted.foreign.values() {
             sorted.names.add(inside);
         }
@@ -89,21 +97,30 @@ impl<'t> TreeChanges<'t> {
 
     /// Closes the foreign files to which no path in the code or the data leads, whichever host runs it.
     pub(super) fn close_unnamed(&self, ledger: &mut Ledger<'_>) {
-        if self.foreign.is_empty() {
-            return;
+        let named = self.named_in_text(&self.foreign);
+        for path in self.foreign.keys().filter(|path| !named.contains(*path)) {
+            ledger.close(path, Evidence::NoInput);
         }
-        let mut named = BTreeSet::new();
+    }
+
+    /// Lists those of some files to which a path in the code or the data may lead.
+    fn named_in_text(&self, files: &BTreeMap<&'t str, &Path>) -> BTreeSet<&'t str> {
+        if files.is_empty() {
+            return BTreeSet::new();
+        }
+        let mut names = Names::default();
+        for inside in files.values() {
+            names.add(inside);
+        }
+        let mut found = BTreeSet::new();
         for part in self.fleets.iter().flat_map(|fleet| &fleet.parts) {
             let data = part.site.hierarchy.files_in_use().map(|file| &**file.text.text());
-            for text in part.site.code.texts().chain(data) {
-                self.names.find_in(text, &mut named);
+            for line in part.site.code.texts().chain(data).flat_map(uncommented_lines) {
+                names.find_in(line, &mut found);
             }
         }
-        for (path, inside) in &self.foreign {
-            if !named.iter().any(|name| inside.ends_with(name)) {
-                ledger.close(path, Evidence::NoInput);
-            }
-        }
+        let is_named = |path: &&str| found.iter().any(|name| Path::new(path).ends_with(name));
+        files.keys().copied().filter(is_named).collect()
     }
 
     /// Adds the old and the new state of one tree.
@@ -153,6 +170,7 @@ impl<'t> TreeChanges<'t> {
             self.names.add(file_name(path));
         } else if side.is_incidental(path, self.changes) {
             ledger.close(path, Evidence::NoInput);
+            self.incidental.insert(path);
         } else if is_for_server(side.inside_home(path, self.changes)) {
             ledger.leave_open(path, Gap::OtherFile);
         } else {
@@ -197,6 +215,11 @@ impl<'t> TreeChanges<'t> {
 
     fn add_hierarchy(&mut self, side: &Side<'_>, path: &'t str, ledger: &mut Ledger<'_>) -> bool {
         let Some(layer) = side.configs.get(path) else { return false };
+        if self.differs_only_in_comments(path) {
+            ledger.close(path, Evidence::NoInput);
+            return true;
+        }
+        self.readers = None;
         for level in side.site.hierarchy.levels.iter().filter(|level| level.layer() == layer) {
             if let Some(gap) = side.gap_of(level) {
                 self.add_gap_of_level(side, path, gap, ledger);
@@ -316,8 +339,12 @@ impl<'t> TreeChanges<'t> {
     }
 
     fn differs_only_in_comments(&self, path: &str) -> bool {
-        Path::new(path).extension().is_some_and(|it| it == "pp")
-            && matches!(self.texts(path), [Some(old), Some(new)] if strata_puppet::is_same_code(&old, &new))
+        let [Some(old), Some(new)] = self.texts(path) else { return false };
+        let path = Path::new(path);
+        if path.ends_with("environment.conf") || path.ends_with("hiera.yaml") {
+            return uncommented_lines(&old).eq(uncommented_lines(&new));
+        }
+        path.extension().is_some_and(|it| it == "pp") && strata_puppet::is_same_code(&old, &new)
     }
 
     /// Reads a file on both sides. A side has `None` if the file is missing, unreadable or not UTF-8.
@@ -329,9 +356,6 @@ impl<'t> TreeChanges<'t> {
     }
 
     fn add_readers(&mut self, parts: [&Part; 2], sides: &[Side<'_>; 2], path: &str) {
-        if sides.iter().any(|side| side.configs.contains_key(path)) {
-            self.readers = None;
-        }
         let Some(readers) = &mut self.readers else { return };
         let ids = sides.each_ref().map(|side| side.files.get(path).copied());
         let content = |at: usize| {

@@ -12,7 +12,7 @@ fn listed(checkout: Checkout) -> Vec<String> {
         let result = match item.with_placeholders() {
             Ok(value) if value.contains_marks() => "secret".to_owned(),
             Ok(value) => json::write(&value, &json::Options::default()).expect("JSON"),
-            Err(errors) => errors.iter().next().expect("an error").code.to_string(),
+            Err(errors) => errors.iter().next().expect("an error").code.to_owned(),
         };
         lines.push(format!("{} {result}", item.address).replace('"', ""));
     }

@@ -24,6 +24,9 @@ pub(super) fn hide(diff: &mut Diff, sides: &[Side; 2], settings: &Settings) {
         for item in &plan.items {
             if let Ok(value) = &item.value {
                 add(&item.address, value.clone());
+                for secret in secrets_of_providers(&item.address, value) {
+                    add("sensitive", secret.clone().marked(Marks::SENSITIVE));
+                }
             }
         }
         for (name, value) in &plan.review.arguments {
@@ -45,6 +48,23 @@ pub(super) fn hide(diff: &mut Diff, sides: &[Side; 2], settings: &Settings) {
         hide_numbers(&mut edit.old, &secret);
         hide_numbers(&mut edit.new, &secret);
     }
+}
+
+/// Lists the arguments that common providers take as secrets, although they have names such as `value`.
+fn secrets_of_providers<'v>(address: &str, arguments: &'v Value) -> Vec<&'v Value> {
+    let get = |block: &'v Value, name: &str| block.as_map()?.get(Key::new(name));
+    let mut secrets = Vec::new();
+    if get(arguments, "type").and_then(Value::as_str) == Some("SecureString") {
+        secrets.extend(get(arguments, "value"));
+    }
+    if address.split('.').any(|part| matches!(part, "kubernetes_secret" | "kubernetes_secret_v1")) {
+        secrets.extend(get(arguments, "data"));
+        secrets.extend(get(arguments, "binary_data"));
+    }
+    if let Some(blocks) = get(arguments, "set_sensitive").and_then(Value::as_seq) {
+        secrets.extend(blocks.iter().filter_map(|block| get(block, "value")));
+    }
+    secrets
 }
 
 fn edits(diff: &mut Diff) -> impl Iterator<Item = &mut Edit> {

@@ -97,6 +97,9 @@ fn the_input_of_a_secret_is_hidden() {
         ("module m {\nsource = \"../child\"\na = 1\npassword = var.stage\n}", strings),
         ("locals { a = sha256(sensitive(var.stage)) }", strings),
         ("output a {\nvalue = { b = var.stage }\nsensitive = true\n}", strings),
+        ("resource aws_ssm_parameter a {\ntype = \"SecureString\"\nvalue = var.stage\n}", strings),
+        ("resource kubernetes_secret a { data = { b = var.stage } }", strings),
+        ("resource helm_release a {\nset_sensitive { value = var.stage }\n}", strings),
         ("resource a_b c { password = var.stage }", numbers),
         ("resource a_b c {\nconnection { password = var.stage }\n}", strings),
     ] {

@@ -110,7 +110,8 @@ impl Coverage {
     fn includes(&self, file: &PendingFile) -> bool {
         let path = &file.name;
         match file.gap {
-            Gap::Code => is_compiled(path),
+            // Strata does not read the output of `puppet generate types`.
+            Gap::Code => is_compiled(path) && !has_directory(path, ".resource_types"),
             // The server may serve the environment's own files through a mount that Strata does not know.
             Gap::File => {
                 let is_own = self.own_files.iter().any(|it| Path::new(path).starts_with(it));

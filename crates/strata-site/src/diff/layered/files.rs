@@ -12,6 +12,7 @@ use strata_manifest::Footprint;
 
 use super::ChangedFiles;
 use crate::diff::ledger::from_root;
+use crate::diff::names::uncommented_lines;
 use crate::diff::{Evidence, Gap, Ledger, is_document};
 use crate::layered::{Form, LayeredFleet};
 
@@ -49,12 +50,20 @@ pub(super) fn account(
     };
     // The site file may name another manifest.
     let has_code = !is_same_code || sides[0].main_file != sides[1].main_file;
+    // The comments of a document can have rules, but those of a manifest cannot.
+    let is_same_manifest = match fleets.map(|fleet| &fleet.table.form) {
+        [Form::Manifest { file: old, .. }, Form::Manifest { file: new, .. }] => {
+            old.name() == new.name()
+                && uncommented_lines(old.text()).eq(uncommented_lines(new.text()))
+        }
+        _ => false,
+    };
     let mut files = ChangedFiles { has_code, ..ChangedFiles::default() };
     for side in &sides {
         for path in &paths {
             let is_code = !is_same_code && side.in_code(path, Footprint::has_code_in);
             let is_read = side.in_code(path, Footprint::may_read);
-            let is_main = side.main_file.as_deref() == Some(path);
+            let is_main = !is_same_manifest && side.main_file.as_deref() == Some(path);
             files.has_other_than_code |= is_read;
             files.has_code |= is_main;
 
@@ -140,6 +149,13 @@ impl<'f> Side<'f> {
     /// Whether a file belongs to git or its host, or is a document at the top or beside the main file.
     fn is_incidental(&self, path: &str, changes: &Changes) -> bool {
         let inside = from_root(path, changes);
+        let name = inside.file_name().unwrap_or_default().to_string_lossy();
+        if let Form::Document { file, .. } = &self.fleet.table.form
+            && uncommented_lines(file.text()).any(|line| line.contains(&*name))
+        {
+            // A resource may have it as its source.
+            return false;
+        }
         let is_beside = |file: &String| Path::new(file).parent() == Path::new(path).parent();
         let is_at_top = inside.iter().count() == 1 || self.main_file.as_ref().is_none_or(is_beside);
         inside.slashed().starts_with(".git") || is_at_top && is_document(inside)
