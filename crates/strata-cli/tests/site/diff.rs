@@ -352,3 +352,19 @@ fn a_partial_clone_says_why_it_cannot_fetch() {
         "{text}"
     );
 }
+
+#[test]
+fn a_comment_hides_the_input_of_a_password_but_not_its_neighbours() {
+    let Some(site) = Scratch::with(GIT) else { return };
+    site.run(
+        r#"cat >manifests/site.pp <<'END'
+        lookup('people').each |$n, $p| { user { $n: shell => $p['shell'], comment => Sensitive($p['word']) } }
+        exec { '/bin/dump': environment => ["PGPASSWORD=${lookup('login')}"] }
+END
+        printf '%s\n' 'people: {ann: {shell: sh-one, word: orchid-one}}' 'login: tulip-one' >>data/common.yaml
+        commit; sed -i 's/-one/-two/g' data/common.yaml"#,
+    );
+    let text = site.expect(4, "strata diff --format markdown");
+    assert!(text.contains("User[ann]") && text.contains("sh-two"), "{text}");
+    assert!(!text.contains("orchid") && !text.contains("tulip"), "{text}");
+}

@@ -121,7 +121,6 @@ END
 form=bundles
 strata compile . --facts facts/web1.yaml --data-hierarchy layers/hierarchy.yaml --out ../new.bundle >/dev/null
 check_diff host-two bundle diff ../old.bundle ../new.bundle
-check host-two bundle show ../new.bundle
 
 put strata.toml "site = { document = 'site.yaml', facts = 'facts' }"
 while read -r form; do

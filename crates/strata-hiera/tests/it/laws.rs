@@ -89,9 +89,10 @@ pub(crate) fn ask(host: &Host<'_>, key: &str, tree: &Tree) -> Result<Option<Answ
     if let Ok(key) = LookupKey::parse(key, host.dialect()) {
         let explanation = host.explain(&key, &query);
         assert_eq!(explanation.result.is_ok(), result.is_ok(), "the explanation disagrees");
-        // A key with control characters is quoted and escaped.
+        // A key with control characters is quoted and escaped, and an invisible character is escaped.
         let key = key.as_str();
         let shown = if key.chars().all(is_printable) { key.to_owned() } else { format!("{key:?}") };
+        let shown = strata_diagnostics::escape_invisible(&shown);
         assert!(explanation.text(Detail::Leaves, tree.sources()).starts_with(&shown));
         drop(explanation.to_value(tree.sources()));
     }

@@ -94,7 +94,10 @@ impl<'a> Walk<'a> {
                 self.visit_all(&expr.children, target.map(Target::of_part));
             }
             Kind::Access => {
-                self.visit(nodes::Access(expr).target(), target);
+                // One wrapped member of each user must not hide who the users are. An evaluation finds that member.
+                let whole = nodes::Access(expr).target();
+                let target = if self.is_parameter_of_lambda(whole) { None } else { target };
+                self.visit(whole, target);
                 self.visit_all(nodes::Access(expr).keys(), None);
             }
             Kind::If | Kind::Case | Kind::Selector => {
@@ -267,6 +270,13 @@ impl<'a> Walk<'a> {
             let inherited = self.named(&qualified(parent, written));
             self.flows.vertices[target.vertex].inputs.push(inherited);
         }
+    }
+
+    fn is_parameter_of_lambda(&self, expr: &Expr<'_>) -> bool {
+        let mut lambdas = self.scopes.iter().rev().take_while(|it| it.owner.kind == Kind::Lambda);
+        let vertex = lambdas.find_map(|scope| scope.variables.get(&*expr.text));
+        expr.kind == Kind::Variable
+            && vertex.is_some_and(|it| self.flows.vertices[*it].binding == Binding::Parameter)
     }
 
     fn local(&self, name: &str) -> Option<VertexId> {

@@ -66,8 +66,16 @@ impl Evaluator<'_> {
             let url = value::text_of(&source).filter(|_| !source.contains_marks());
             let name = url.and_then(|url| catalog::served_name(url));
             // The server may have other mounts, and decodes escapes.
-            let is_served = url.is_some_and(|url| url.starts_with("puppet:"));
-            if is_served && name.is_none_or(|it| it.contains('%')) {
+            let is_unseen = match url {
+                Some(url) => url.starts_with("puppet:") && name.is_none_or(|it| it.contains('%')),
+                // Parts of it are opaque or secret.
+                None => source
+                    .unmark()
+                    .0
+                    .as_str()
+                    .is_some_and(|it| it.starts_with("puppet:") && !it.contains("/modules/")),
+            };
+            if is_unseen {
                 self.log.unseen_paths.push(source.clone());
             }
             let Some(name) = name else { continue };

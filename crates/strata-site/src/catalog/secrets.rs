@@ -51,7 +51,12 @@ pub(super) fn mark_secrets(
     let of_data = found.iter().map(|(key, value)| (key.as_str(), value));
     let of_code = arguments.iter().flatten().map(|entry| (None, &entry.value));
     let sources = {
-        let shown = LazyCell::new(|| shown_text(managed_values(catalog)));
+        let shown = LazyCell::new(|| {
+            let mut text = shown_text(managed_values(catalog));
+            // The data names a class in lower case, unlike its title.
+            text.extend(catalog.classes.iter().flat_map(|class| [&class.name, "\0"]));
+            text
+        });
         let locate = |origin| written_at(catalog, origin);
         concealed.into_inner().sources(of_data.chain(of_code), locate, |text| shown.contains(text))
     };

@@ -4,24 +4,10 @@
 //! a credential, unless it could have that text by chance.
 
 use hashbrown::HashSet;
-use strata_manifest::bundle::Bundle;
 use strata_value::{Map, Value};
 
-use super::content;
 use super::marks::{hidden_if, replace_leaves};
 use super::texts::is_distinctive;
-
-/// Returns the catalog of a bundle as data, without its secrets and their copies.
-pub fn shown_bundle(bundle: &Bundle) -> Value {
-    let mut texts = MarkedTexts::default();
-    for resource in &bundle.catalog().resources {
-        texts.add(&Value::map(resource.attributes_to_show()));
-    }
-    for output in &bundle.catalog().outputs {
-        texts.add(&output.value);
-    }
-    bundle.catalog_value_hiding(|value| texts.mark(&content::mark(value)))
-}
 
 /// Marks in both maps the copies of what is marked in either.
 pub(crate) fn with_copies_marked(maps: [Map; 2]) -> [Map; 2] {

@@ -45,7 +45,6 @@ use strata_value::{Key, Value};
 use crate::Site;
 use crate::data_file::DataFile;
 use crate::keys::{IndexedKey, Keys, Link};
-pub use bundles::shown_bundle;
 pub(crate) use bundles::with_copies_marked;
 use copies::Copies;
 pub(crate) use guess::{is_suspect_file, suggests_secret};

@@ -15,14 +15,15 @@
 
 use hashbrown::HashSet;
 use strata_hiera::index::Outcome;
-use strata_value::Map;
+use strata_value::{Map, Value};
 
 use super::Names;
 use super::filter::Filter;
 use super::marks::hidden_if;
+use super::texts::{is_distinctive, may_be_password};
 use crate::any_fleet::FleetKind;
 use crate::data_file::DataFile;
-use crate::diff::Diff;
+use crate::diff::{Change, Diff, Edit};
 use crate::keys::IndexedKey;
 use crate::layered::LayeredFleet;
 use crate::question::Question;
@@ -96,10 +97,47 @@ impl<'n> PublishingFilter<'n> {
             for value in edit.old.value().into_iter().chain(edit.new.value()) {
                 self.filter.collect(&self.filter.place_of(edit), value, &mut texts);
             }
+            texts.extend(self.assigned_passwords(edit));
         }
         self.hidden_texts.extend(texts);
         self.hidden_texts.extend(diff.secret_inputs.likely_passwords().cloned());
         self.filter.hide(diff, &self.hidden_texts);
+        if self.filter.has_resources {
+            let parts = self.parts_of_secrets(diff);
+            self.filter.hide(diff, &parts);
+        }
+    }
+
+    /// Finds `orchid-one` in `PGPASSWORD=orchid-one`, because the key that it comes from may have any name.
+    fn assigned_passwords(&self, edit: &Edit) -> Vec<String> {
+        let mut passwords = Vec::new();
+        for word in strings_of(edit).flat_map(str::split_whitespace) {
+            let Some((_, value)) = word.split_once('=') else { continue };
+            let value = value.trim_matches(['"', '\'']);
+            if is_distinctive(value) && self.filter.names.is_some_and(|it| it.is_assigned_in(word))
+            {
+                passwords.push(value.to_owned());
+            }
+        }
+        passwords
+    }
+
+    /// Lists the changed variables and locals that are part of a hidden string, and that nothing else shows.
+    fn parts_of_secrets(&self, diff: &Diff) -> HashSet<String> {
+        let mut inputs = HashSet::new();
+        let mut shown = Vec::new();
+        for Change { edit, .. } in diff.groups.iter().flat_map(|group| &group.changes) {
+            if edit.key.starts_with("var.") || edit.key.starts_with("local.") {
+                inputs.extend(strings_of(edit).filter(|it| may_be_password(it)).map(str::to_owned));
+            } else {
+                shown.extend(strings_of(edit).chain([edit.path.as_str()]));
+            }
+        }
+        inputs.retain(|input| {
+            self.hidden_texts.iter().any(|text| text.contains(input))
+                && !shown.iter().any(|text| text.contains(input))
+        });
+        inputs
     }
 
     /// Lists the hidden texts in a file, as they are written.
@@ -137,4 +175,10 @@ impl<'n> PublishingFilter<'n> {
         }
         texts
     }
+}
+
+/// Lists the strings that an edit shows.
+fn strings_of(edit: &Edit) -> impl Iterator<Item = &str> {
+    let values = edit.old.value().into_iter().chain(edit.new.value());
+    values.flat_map(Value::leaves).filter_map(|(_, leaf)| leaf.as_str())
 }

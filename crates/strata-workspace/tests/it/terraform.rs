@@ -89,6 +89,13 @@ fn a_change_that_nothing_can_notice_is_clear() {
 }
 
 #[test]
+fn a_working_directory_does_not_ship_its_documents() {
+    let main = "data external a { working_dir = path.module }";
+    assert_eq!(diff(main, "app/README.md", ["1", "2"]).verdict(), Verdict::Clear);
+    assert_eq!(diff(main, "app/build.sh", ["1", "2"]).verdict(), Verdict::Incomplete);
+}
+
+#[test]
 fn the_input_of_a_secret_is_hidden() {
     let strings = [r#"stage = "orchid-one""#, r#"stage = "orchid-two""#];
     let numbers = ["stage = 731", "stage = 842"];
@@ -100,6 +107,8 @@ fn the_input_of_a_secret_is_hidden() {
         ("resource aws_ssm_parameter a {\ntype = \"SecureString\"\nvalue = var.stage\n}", strings),
         ("resource kubernetes_secret a { data = { b = var.stage } }", strings),
         ("resource helm_release a {\nset_sensitive { value = var.stage }\n}", strings),
+        ("resource a_b c { secret_string = jsonencode({ a = var.stage }) }", strings),
+        ("resource a_b c { header = sensitive(\"Bearer ${var.stage}\") }", strings),
         ("resource a_b c { password = var.stage }", numbers),
         ("resource a_b c {\nconnection { password = var.stage }\n}", strings),
     ] {

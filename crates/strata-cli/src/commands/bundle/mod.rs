@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use clap::{Subcommand, ValueEnum};
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_manifest::bundle::Bundle;
-use strata_site::secrets::shown_bundle;
+use strata_site::secrets::content;
 
 use crate::changes::FormatOptions;
 use crate::global::Global;
@@ -119,7 +119,11 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
                 Form::Json => Format::Json,
                 Form::Yaml => Format::Yaml,
             };
-            let catalog = if reveal { bundle.catalog_value(true) } else { shown_bundle(&bundle) };
+            let catalog = if reveal {
+                bundle.catalog_value(true)
+            } else {
+                bundle.catalog_value_hiding(content::mark)
+            };
             output::print(&catalog, form, global)?;
         }
         Command::Output { ref name, format, reveal, .. } => {

@@ -114,7 +114,12 @@ impl<'c> Walk<'c, '_> {
             }
         }
         texts.extend(spellings::of_value(value));
-        for path in texts.iter().flat_map(|text| paths_in(name, text)) {
+        for mut path in texts.iter().flat_map(|text| paths_in(name, text)) {
+            // A program that only learns of a directory may read any file there, but hardly takes them all.
+            let is_in_passing = name != "command" && !texts.contains(&path);
+            if (is_in_passing || name == "working_dir") && !path.contains(ANY) {
+                path = format!("{path}/{ANY}");
+            }
             self.mention(MentionKind::Argument, &path);
         }
     }
