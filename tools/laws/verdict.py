@@ -97,17 +97,12 @@ def diff_bundles(old: Path, new: Path) -> subprocess.CompletedProcess[str]:
 
 
 def hosts_without_effect(output: str) -> set[str]:
-    """Lists the hosts that a diff names under "no effect" and nowhere else.
-
-    Beside a file that was not compared, that file may be what changes them.
-    """
+    """Lists the hosts that a diff names under "no effect" and nowhere else."""
     diff = json.loads(output or "{}")
     idle, keys, resources = (
         {host for group in diff.get(part, []) for host in group["hosts"]}
         for part in ("no_effect", "groups", "resources")
     )
-    if any(gap["reason"] != "failing-host" for gap in diff.get("not_compared", [])):
-        return set()
     return idle - keys - resources
 
 

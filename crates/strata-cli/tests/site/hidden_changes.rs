@@ -325,3 +325,9 @@ fn comments_in_the_settings_are_clear_beside_failing_hosts() {
     let change = "echo '# Reviewed' | tee -a hiera.yaml environment.conf";
     check("fail('no')", "true", change, 0, "no host changes");
 }
+
+#[test]
+fn no_key_is_without_effect_beside_changed_facts() {
+    let change = "echo 'k: 1' >>data/common.yaml; echo 'role: web' >facts/db01.example.com.yaml";
+    check("package { 'p': }", "true", change, 4, "web01.example.com\n  + k  1");
+}

@@ -170,6 +170,9 @@ impl<'l> Ledger<'l> {
         if self.has_same_inputs() {
             self.excuse_failures(&mut found);
         }
+        if self.paths.values().any(|entry| entry.gaps.contains(&Gap::Facts)) {
+            self.forget_idle_keys();
+        }
         let has_catalogs = found.resources.is_some();
         let (groups, no_effect) = if has_catalogs {
             self.split_by_effect(found.groups)
@@ -249,6 +252,15 @@ impl<'l> Ledger<'l> {
         found.unknown.clear();
     }
 
+    /// Both sides have the same facts. If those differ, a catalog may not be the one that its host gets.
+    fn forget_idle_keys(&mut self) {
+        for host in &mut self.hosts {
+            if let Some(HostEvidence::Catalogs { idle_keys }) = &mut host.evidence {
+                *idle_keys = Arc::default();
+            }
+        }
+    }
+
     fn is_idle(&self, host: HostId, key: &str) -> bool {
         match &self.hosts[host as usize] {
             HostEntry {
@@ -297,7 +309,7 @@ impl<'l> Ledger<'l> {
             };
             for host in &group.hosts {
                 match self.hosts[*host as usize].evidence {
-                    // Its resources have told.
+                    // Only its resources count.
                     Some(HostEvidence::Catalogs { .. }) => {}
                     Some(HostEvidence::Values | HostEvidence::Unreached) => add(*host, is_certain),
                     // A key changes, and nothing shows what the host makes of it.

@@ -36,9 +36,8 @@ impl MissingModules {
             }
             all.own.extend(installed.into_keys());
             let home = tree.layout().environment_directory(tree.files());
-            all.may_include_repository |= !listed.unread.is_empty()
-                || !listed.modules.is_empty()
-                    && tree.files().exists(&format!("{home}/metadata.json"));
+            all.may_include_repository |=
+                !listed.unread.is_empty() || tree.files().exists(&format!("{home}/metadata.json"));
         }
         all
     }
