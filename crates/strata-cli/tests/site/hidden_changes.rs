@@ -331,3 +331,11 @@ fn no_key_is_without_effect_beside_changed_facts() {
     let change = "echo 'k: 1' >>data/common.yaml; echo 'role: web' >facts/db01.example.com.yaml";
     check("package { 'p': }", "true", change, 4, "web01.example.com\n  + k  1");
 }
+
+#[test]
+fn a_byte_order_mark_changes_what_puppet_reads() {
+    for file in ["data/common.yaml", "hiera.yaml"] {
+        let change = format!(r"sed -i '1s/^/\xef\xbb\xbf/' {file}");
+        check("package { 'p': }", "true", &change, 1, "byte order mark");
+    }
+}

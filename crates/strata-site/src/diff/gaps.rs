@@ -55,6 +55,8 @@ pub enum Gap {
     Encrypted,
     /// The resources of a CCM manifest, or the files that they may read.
     CcmResources,
+    /// Changed files of Hiera that Puppet misreads on some side, because of a byte order mark.
+    ByteOrderMark,
     /// Any other changed file that may be an input.
     OtherFile,
     /// Hosts that may differ in something that the diff does not show.
@@ -89,6 +91,7 @@ impl Gap {
             Self::VariableFile => "variable-file",
             Self::Encrypted => "encrypted",
             Self::CcmResources => "ccm-resources",
+            Self::ByteOrderMark => "byte-order-mark",
             Self::OtherFile => "other-file",
             Self::OtherHost => "other-host",
         }
@@ -168,6 +171,10 @@ impl Gap {
             Self::OtherHost => (
                 "hosts that may differ in more than is shown",
                 "compare their two results yourself",
+            ),
+            Self::ByteOrderMark => (
+                "files with a byte order mark, which makes Puppet fail or lose their keys",
+                "save them as UTF-8 without one; hosts then get the keys that were lost",
             ),
             Self::Failing => (
                 "the catalogs of hosts that fail on both sides",

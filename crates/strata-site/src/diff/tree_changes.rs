@@ -134,6 +134,12 @@ impl<'t> TreeChanges<'t> {
         }
         for path in paths {
             self.add_readers(parts, &sides, path);
+            let is_of_hiera = |side: &Side<'_>| {
+                side.files.contains_key(*path) || side.configs.contains_key(*path)
+            };
+            if sides.iter().any(is_of_hiera) && self.is_misread_differently(path) {
+                ledger.leave_open(path, Gap::ByteOrderMark);
+            }
         }
         let mut compared = self.changes.modules.clone();
         compared.retain(|module| sides.iter().all(|side| side.uses_as_listed(module)));
@@ -345,6 +351,15 @@ impl<'t> TreeChanges<'t> {
             return uncommented_lines(&old).eq(uncommented_lines(&new));
         }
         path.extension().is_some_and(|it| it == "pp") && strata_puppet::is_same_code(&old, &new)
+    }
+
+    /// Strata ignores a byte order mark. Psych takes it for indentation, unless a comment follows it.
+    fn is_misread_differently(&self, path: &str) -> bool {
+        let [old, new] = self.texts(path).map(|text| {
+            let first_line = text?.strip_prefix('\u{feff}')?.lines().next()?.to_owned();
+            if first_line.starts_with('#') { None } else { Some(first_line) }
+        });
+        old != new
     }
 
     /// Reads a file on both sides. A side has `None` if the file is missing, unreadable or not UTF-8.
