@@ -54,5 +54,5 @@ pub(super) fn uncommented_lines(text: &str) -> impl Iterator<Item = &str> {
 
 /// Whether a part of a path is left out, a pattern, or computed.
 fn is_any_name(part: &str) -> bool {
-    part.is_empty() || part.contains(['*', '?', '{', '$', '%', '«'])
+    part.is_empty() || part.contains(['*', '?', '{', '$', '%'])
 }

@@ -16,7 +16,7 @@ fn secrets(files: &Files<'_>) -> Vec<&'static str> {
 
 #[test]
 fn only_what_flows_into_the_type_is_secret() {
-    let rows: [(&str, &[&str]); 14] = [
+    let rows: [(&str, &[&str]); 15] = [
         ("Sensitive($a[$b])", &["m::a"]),
         ("Sensitive(\"${a}:${b}\")", &["m::a", "m::b"]),
         ("Sensitive(base64('encode', $b))", &["m::b"]),

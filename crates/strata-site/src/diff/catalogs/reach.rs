@@ -88,7 +88,7 @@ pub(super) fn read_unseen<'n>(catalog: &HostCatalog, names: &'n Names) -> BTreeS
     for path in &catalog.catalog.unseen_paths {
         let plain = path.unmark().0;
         names.find_in(plain.as_str().unwrap_or_default(), &mut found);
-        if forms::is_opaque(&plain) {
+        if forms::is_opaque(path) {
             names.find_in(&format!("{}*", forms::known_start(&plain)), &mut found);
         }
     }
