@@ -312,7 +312,15 @@ fn a_template_in_a_variable_of_a_class_reads_only_what_it_names() {
 }
 
 #[test]
-fn a_document_or_a_task_counts_if_code_reads_it() {
+fn a_file_that_hiera_does_not_read_counts_if_code_does() {
+    let main = "file { '/x': source => 'puppet:///data/racks.json' }";
+    check(
+        main,
+        "echo 1 >data/racks.json",
+        "echo 2 >data/racks.json",
+        4,
+        "the changed file `racks.json`",
+    );
     let main = "file { '/x': source => 'puppet:///tasks/a/t.sh' }";
     check(main, "put tasks/t.sh 1", "put tasks/t.sh 2", 4, "the changed file `t.sh`");
     let main = "file { '/x': content => file('a/../README.md') }";

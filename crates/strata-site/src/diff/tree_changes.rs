@@ -36,8 +36,8 @@ pub(super) struct TreeChanges<'t> {
     pub pending: BTreeMap<&'t str, PendingFile>,
     /// The files that no tree knows, by identity. Each has its path from its module or its environment.
     pub foreign: BTreeMap<&'t str, &'t Path>,
-    /// The files whose names say that they are for people or tools.
-    incidental: BTreeSet<&'t str>,
+    /// The data that no host reads, and the files whose names say that they are for people or tools.
+    unread: BTreeSet<&'t str>,
     /// The names of all changed files that may be inputs.
     pub names: Names,
     /// Whether anything has changed that code can read, besides the data.
@@ -64,7 +64,7 @@ impl<'t> TreeChanges<'t> {
             readers: Some(BTreeSet::new()),
             pending: BTreeMap::new(),
             foreign: BTreeMap::new(),
-            incidental: BTreeSet::new(),
+            unread: BTreeSet::new(),
             names: Names::default(),
             has_other_code: false,
             has_other_files: false,
@@ -76,9 +76,9 @@ impl<'t> TreeChanges<'t> {
         // A file is foreign only if it is so to every side.
         let open: BTreeSet<_> = ledger.open_paths().into_iter().collect();
         sorted.foreign.retain(|path, _| open.contains(path) && !sorted.pending.contains_key(path));
-        // Code can still read a README. If it names one, the catalogs must tell.
-        let incidental = sorted.incidental.iter().map(|path| (*path, file_name(path))).collect();
-        for path in sorted.named_in_text(&incidental) {
+        // Code can still read a README, or data without Hiera. If it names such a file, the catalogs must tell.
+        let unread = sorted.unread.iter().map(|path| (*path, file_name(path))).collect();
+        for path in sorted.named_in_text(&unread) {
             sorted.foreign.insert(path, file_name(path));
         }
         for inside in sorted.foreign.values() {
@@ -175,8 +175,7 @@ impl<'t> TreeChanges<'t> {
         if is_input {
             self.names.add(file_name(path));
         } else if side.is_incidental(path, self.changes) {
-            ledger.close(path, Evidence::NoInput);
-            self.incidental.insert(path);
+            self.close_unread(path, Evidence::NoInput, ledger);
         } else if is_for_server(side.inside_home(path, self.changes)) {
             ledger.leave_open(path, Gap::OtherFile);
         } else {
@@ -208,7 +207,7 @@ impl<'t> TreeChanges<'t> {
         ledger.rename(path, file.text.name());
         match side.gap_of(&hierarchy.levels[hierarchy.named_by[id]]) {
             Some(gap) => self.add_gap_of_level(side, path, gap, ledger),
-            None if !file.is_read => ledger.close(path, Evidence::Unread),
+            None if !file.is_read => self.close_unread(path, Evidence::Unread, ledger),
             None if file.has_no_keys() => ledger.leave_open(path, Gap::NoKeys),
             None => ledger.close(path, Evidence::Compared),
         }
@@ -297,7 +296,12 @@ impl<'t> TreeChanges<'t> {
     }
 
     /// Adds a file that looks like data, but that no level can name.
-    fn add_unnamed_data(&self, side: &Side<'_>, path: &str, ledger: &mut Ledger<'_>) -> bool {
+    fn add_unnamed_data(
+        &mut self,
+        side: &Side<'_>,
+        path: &'t str,
+        ledger: &mut Ledger<'_>,
+    ) -> bool {
         if !is_data(path) {
             return false;
         }
@@ -309,7 +313,7 @@ impl<'t> TreeChanges<'t> {
         }
         let is_in_tree = side.is_in_some_tree(path);
         if is_in_tree {
-            ledger.close(path, Evidence::Unread);
+            self.close_unread(path, Evidence::Unread, ledger);
         }
         is_in_tree
     }
@@ -328,6 +332,11 @@ impl<'t> TreeChanges<'t> {
         } else {
             ledger.leave_open(path, gap);
         }
+    }
+
+    fn close_unread(&mut self, path: &'t str, evidence: Evidence, ledger: &mut Ledger<'_>) {
+        ledger.close(path, evidence);
+        self.unread.insert(path);
     }
 
     fn add_pending(&mut self, side: &Side<'_>, path: &'t str, gap: Gap) {
