@@ -297,6 +297,7 @@ inBrowser("lists that differ a lot take one row", {}, async (page, site, open) =
   site.write("data/nodes/web02.example.com.yaml", list("east"));
   site.write("data/nodes/web04.example.com.yaml", list("west"));
   await open("/compare/hosts?a=web02.example.com&b=web04.example.com");
+  await shows(page, "tr", /east39.*west39/s);
   const rows = page.getByRole("row").filter({ hasText: "mirrors" });
   assert.equal(await rows.count(), 1);
   assert.match(await rows.textContent(), /east39.*west39/s);
