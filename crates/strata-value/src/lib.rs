@@ -22,6 +22,7 @@ mod ops;
 mod order;
 mod origin;
 mod path;
+pub mod secret_content;
 mod seq;
 mod summary;
 mod types;

@@ -11,7 +11,7 @@ use age::ssh::{Identity, Recipient};
 use ssh_key::PublicKey;
 use strata_facts::SshKeys;
 use strata_manifest::Catalog;
-use strata_secrets::content;
+use strata_value::secret_content;
 use strata_value::{Map, Value};
 use zeroize::Zeroizing;
 
@@ -70,10 +70,10 @@ pub(crate) fn unseal(
 
 /// Whether a catalog has a marked value, or a string or an asset that is a secret by its content.
 pub(super) fn has_secrets(catalog: &Catalog) -> bool {
-    let is_secret = |value: &Value| value.contains_marks() || content::is_in(value);
+    let is_secret = |value: &Value| value.contains_marks() || secret_content::is_in(value);
     let assets = catalog.assets.values().filter(|asset| asset.content.len() <= MAX_SEARCHED_BYTES);
     let mut texts = assets.map(|asset| String::from_utf8_lossy(&asset.content));
     catalog.outputs.iter().any(|output| is_secret(&output.value))
         || catalog.resources.iter().any(|it| is_secret(&Value::map(it.attributes_to_show())))
-        || texts.any(|text| content::is_secret(&text))
+        || texts.any(|text| secret_content::is_secret(&text))
 }

@@ -1,8 +1,8 @@
-//! Marks the values that are [secrets by their content](strata_secrets::content), in any kind of file.
+//! Marks the values that are [secrets by their content](strata_value::secret_content), in any kind of file.
 
 use strata_hiera::DECRYPTED;
-use strata_secrets::content::is_secret_key;
-pub(crate) use strata_secrets::content::{
+use strata_value::secret_content::is_secret_key;
+pub(crate) use strata_value::secret_content::{
     ENCRYPTED, is_key_in_lines, is_secret, may_have_secret, plaintext_blocks, secrets_in,
     url_passwords,
 };

@@ -1,6 +1,6 @@
 //! Recognizes secrets by their content: a block of eyaml, a private key, or a URL with a password or a token.
 
-use strata_value::{Entry, Value};
+use crate::{Entry, Value};
 
 /// The start of a block that hiera-eyaml or `sops` has encrypted.
 pub const ENCRYPTED: &str = "ENC[";
