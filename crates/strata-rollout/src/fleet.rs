@@ -32,6 +32,10 @@ pub struct Report {
     pub problems: Vec<String>,
     /// The last run of each of its sources, with at most a few of the resources.
     pub runs: Vec<Record>,
+    /// The fingerprints of the keys that it trusts after those runs. Earlier agents do not say.
+    pub signers: Option<Vec<String>>,
+    /// The highest sequence number that it has seen. Earlier agents do not say.
+    pub sequence: Option<u64>,
 }
 
 /// The hosts of a store.
@@ -100,7 +104,25 @@ impl Report {
         problems: Vec<String>,
         runs: Vec<Record>,
     ) -> Self {
-        Self { format: FORMAT.to_owned(), time: crate::now(), interval, paused, problems, runs }
+        Self {
+            format: FORMAT.to_owned(),
+            time: crate::now(),
+            interval,
+            paused,
+            problems,
+            runs,
+            signers: None,
+            sequence: None,
+        }
+    }
+
+    /// Reads the reports of a store, by host. One that is not valid is `None`.
+    pub(crate) fn all_in(store: &ReleaseStore) -> Result<BTreeMap<String, Option<Self>>> {
+        Ok(store.reports()?.into_iter().map(|(host, json)| (host, Self::parse(&json))).collect())
+    }
+
+    fn parse(json: &[u8]) -> Option<Self> {
+        serde_json::from_slice::<Self>(json).ok().filter(|report| report.format == FORMAT)
     }
 
     /// Returns its JSON. If that is too long, each run keeps fewer resources, and the failed ones longest.
@@ -127,7 +149,7 @@ impl Report {
         }
     }
 
-    fn is_late(&self, now: Timestamp) -> bool {
+    pub(crate) fn is_late(&self, now: Timestamp) -> bool {
         let allowed = 2 * i64::from(self.interval) + GRACE_SECONDS;
         // A report from the future would never become late.
         self.time
@@ -180,8 +202,7 @@ impl FleetStatus {
 impl FleetHost {
     /// `digest` is that of the host's bundle in the current release.
     fn new(name: String, digest: Option<&str>, json: Option<&[u8]>, now: Timestamp) -> Self {
-        let report = json.and_then(|json| serde_json::from_slice::<Report>(json).ok());
-        let Some(report) = report.filter(|report| report.format == FORMAT) else {
+        let Some(report) = json.and_then(Report::parse) else {
             let (standing, causes) = match json {
                 Some(_) => (Standing::Failed, vec!["its report cannot be read".to_owned()]),
                 None => (Standing::NeverSeen, Vec::new()),

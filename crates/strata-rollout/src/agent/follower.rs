@@ -11,6 +11,7 @@ use strata_diagnostics::Diagnostic;
 use strata_manifest::bundle::Bundle;
 
 use super::Config;
+use crate::fleet::Report;
 use crate::release::{Entry, Index, Part, Signers, refusal, unseal};
 use crate::{HostState, Release, ReleaseStore, Result, code, sha256, to_json};
 
@@ -81,6 +82,13 @@ impl Follower {
     /// The name to report under.
     pub(super) fn host(&self) -> &str {
         self.accepted.as_ref().map_or(&self.name, |accepted| &accepted.host)
+    }
+
+    /// Adds what a publisher must know to a report.
+    pub(super) fn describe(&self, report: &mut Report) {
+        // A look at the store reports a file that cannot be read.
+        report.signers = Some(Signers::read(&self.signers).unwrap_or_default().fingerprints());
+        report.sequence = Some(self.sequence);
     }
 
     /// Looks for a new release. Returns whether the host has another bundle now.

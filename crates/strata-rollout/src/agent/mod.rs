@@ -251,8 +251,9 @@ impl<'a> Agent<'a> {
         let Source::Releases(follower) = &self.workers[0].source else { return };
         let problems = self.workers.iter().filter_map(|worker| worker.problem.clone()).collect();
         let runs = self.workers.iter().filter_map(|worker| worker.last_run.clone()).collect();
-        let report =
+        let mut report =
             Report::new(self.interval.as_secs() as u32, self.pause.clone(), problems, runs);
+        follower.describe(&mut report);
         let problem = follower
             .store
             .put_report(follower.host(), &report.into_json())

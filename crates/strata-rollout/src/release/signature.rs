@@ -107,8 +107,13 @@ impl Signers {
             let hint = "copy the `.pub` file of the key that signs releases there";
             return Err(bad_key(format!("cannot find the signers in `{}`", path.display()), hint));
         }
+        Self::parse(&read_key_file(path)?, path)
+    }
+
+    /// Takes the text of a file for [`Self::read`]. Only messages use the `path`.
+    pub(crate) fn parse(text: &str, path: &Path) -> Result<Self> {
         let mut keys = Vec::new();
-        let text = read_key_file(path)?;
+        let text = text.trim_start_matches('\u{feff}');
         for (number, line) in (1..).zip(text.lines().map(str::trim)) {
             if line.is_empty() || line.starts_with('#') {
                 continue;
@@ -152,6 +157,10 @@ impl Signers {
     pub(super) fn with(mut self, key: &SigningKey) -> Self {
         self.0.push(key.public.clone());
         self
+    }
+
+    pub(crate) fn fingerprints(&self) -> Vec<String> {
+        self.0.iter().map(fingerprint).collect()
     }
 
     pub(crate) fn has(&self, wanted: &str) -> bool {
