@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use rustix::fs::{AtFlags, Mode, OFlags};
+use rustix::io::Errno;
 use strata_files::{Disk, SourceError};
 
 use super::{
@@ -29,8 +30,7 @@ impl Directory {
     ///
     /// An agent runs as root, so it follows no link that another writer has put in the store.
     fn write(&self, name: &str, bytes: &[u8]) -> io::Result<()> {
-        let (inner, name) = name.split_once('/').unwrap_or((".", name));
-        let directory = self.open(inner, OFlags::DIRECTORY)?;
+        let (directory, name) = self.parent_of(name)?;
         let temporary = format!(".new-{:016x}", fastrand::u64(..));
         let flags = OFlags::WRONLY | OFlags::CREATE | OFlags::EXCL | OFlags::CLOEXEC;
         let mut file = File::from(rustix::fs::openat(&directory, &temporary, flags, ANYONE)?);
@@ -43,6 +43,12 @@ impl Directory {
             let _ = rustix::fs::unlinkat(&directory, &temporary, AtFlags::empty());
         }
         written.and_then(|()| directory.sync_all())
+    }
+
+    /// Opens the directory of a name. Returns it with the rest of the name.
+    fn parent_of<'n>(&self, name: &'n str) -> io::Result<(File, &'n str)> {
+        let (inner, name) = name.split_once('/').unwrap_or((".", name));
+        Ok((self.open(inner, OFlags::DIRECTORY)?, name))
     }
 
     fn open(&self, name: &str, flags: OFlags) -> io::Result<File> {
@@ -71,6 +77,26 @@ impl Backend for Directory {
         Ok(self.write(name, bytes)?)
     }
 
+    fn list(&self, directory: &str) -> Attempt<Vec<String>> {
+        let entries = match fs::read_dir(self.path.join(directory)) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
+            entries => entries?,
+        };
+        let mut names = Vec::new();
+        for entry in entries {
+            names.push(entry?.file_name().to_string_lossy().into_owned());
+        }
+        Ok(names)
+    }
+
+    fn delete(&self, name: &str) -> Attempt<()> {
+        let (directory, name) = self.parent_of(name)?;
+        match rustix::fs::unlinkat(&directory, name, AtFlags::empty()) {
+            Ok(()) | Err(Errno::NOENT) => Ok(()),
+            Err(error) => Err(io::Error::from(error).into()),
+        }
+    }
+
     fn index(&self) -> Attempt<Option<Versioned>> {
         let bytes = self.get(INDEX, MAX_INDEX_BYTES)?;
         Ok(bytes.map(|bytes| Versioned { version: crate::sha256(&bytes), bytes }))
@@ -87,13 +113,8 @@ impl Backend for Directory {
     }
 
     fn reports(&self) -> Attempt<Vec<(String, Vec<u8>)>> {
-        let entries = match fs::read_dir(self.path.join(REPORTS)) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
-            entries => entries?,
-        };
         let mut reports = Vec::new();
-        for entry in entries {
-            let name = entry?.file_name().to_string_lossy().into_owned();
+        for name in self.list(REPORTS)? {
             let Some(host) = name.strip_suffix(".json") else { continue };
             if reports.len() == MAX_REPORTS {
                 return Err(StoreFailure::too_many_reports());

@@ -66,6 +66,16 @@ trait Backend: Send + Sync {
 
     fn put(&self, name: &str, bytes: &[u8]) -> Attempt<()>;
 
+    /// Returns the names in `objects` or `releases`, without that directory.
+    fn list(&self, _directory: &str) -> Attempt<Vec<String>> {
+        Err(StoreFailure::read_only())
+    }
+
+    /// A name that is missing already is not an error.
+    fn delete(&self, _name: &str) -> Attempt<()> {
+        Err(StoreFailure::read_only())
+    }
+
     fn index(&self) -> Attempt<Option<Versioned>>;
 
     /// Returns false if the index no longer has this version.
@@ -221,6 +231,10 @@ impl StoreFailure {
             format!("`{name}` is not the one that was published: it has more than {limit} bytes"),
             "find out who else writes to the store",
         )
+    }
+
+    fn read_only() -> Self {
+        Self::new("a web server can only be read", "publish to the directory that it serves")
     }
 
     fn too_many_reports() -> Self {

@@ -47,7 +47,7 @@ impl Backend for Web {
     }
 
     fn put(&self, _: &str, _: &[u8]) -> Attempt<()> {
-        Err(read_only())
+        Err(StoreFailure::read_only())
     }
 
     fn index(&self) -> Attempt<Option<Versioned>> {
@@ -57,7 +57,7 @@ impl Backend for Web {
     }
 
     fn replace_index(&self, _: &[u8], _: Option<&str>) -> Attempt<bool> {
-        Err(read_only())
+        Err(StoreFailure::read_only())
     }
 
     fn reports(&self) -> Attempt<Vec<(String, Vec<u8>)>> {
@@ -66,16 +66,12 @@ impl Backend for Web {
     }
 
     fn prepare(&self) -> Attempt<()> {
-        Err(read_only())
+        Err(StoreFailure::read_only())
     }
 
     fn is_writable(&self) -> bool {
         false
     }
-}
-
-fn read_only() -> StoreFailure {
-    StoreFailure::new("a web server can only be read", "publish to the directory that it serves")
 }
 
 impl From<DownloadError> for StoreFailure {
