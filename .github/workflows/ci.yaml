@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stages: ["", systems, libraries, deny, fuzz, readme, packages, compare, live, cross, windows]
+        stages: ["", systems, libraries, deny, fuzz, readme, packages, compare, live, mixed, cross, windows]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container:
@@ -25,7 +25,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          # The stage `libraries` compiles the tests of a released commit.
+          # The stages `libraries` and `mixed` compile released commits.
           fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-go@v5

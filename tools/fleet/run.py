@@ -14,7 +14,10 @@ from concurrent.futures import ThreadPoolExecutor
 import test_agent
 import test_assets
 import test_deploy
+import test_mixed
+import test_publish
 import test_release
+import test_sequences
 import test_upgrade
 from lab import NAMESPACES, Lab
 
@@ -22,10 +25,11 @@ from lab import NAMESPACES, Lab
 AT_ONCE = 5
 TESTS: dict[str, Callable[[Lab], None]] = {
     f"{module.__name__}.{name}": function
-    for module in [test_release, test_agent, test_assets, test_deploy]
+    for module in [test_release, test_publish, test_agent, test_assets, test_deploy]
     for name, function in vars(module).items()
     if name.startswith("test_")
-} | test_upgrade.TESTS
+}
+TESTS = test_sequences.TESTS | TESTS | test_upgrade.TESTS | test_mixed.TESTS
 
 
 def inside(name: str) -> None:

@@ -1,14 +1,13 @@
 """Releases in each kind of store, and what a store, a publisher or a server can do wrong."""
 
 import itertools
-import json
 import shutil
 import time
 from pathlib import Path
-from typing import Any
 
 from lab import SECRET, Host, Lab, Word, soon
 from servers import S3, WEB, Nats, web
+from stores import bundle_of, killer
 
 
 def pair(lab: Lab) -> list[Host]:
@@ -22,18 +21,8 @@ def run_all(lab: Lab, store: Word) -> list[int | None]:
     return [host.version() for host in lab.hosts]
 
 
-def entries(lab: Lab) -> dict[str, Any]:
-    index = json.loads((lab.store / "index").read_text().splitlines()[0])
-    parts = [json.loads((lab.store / "objects" / part).read_text()) for part in index["parts"]]
-    return {host: entry for part in parts for host, entry in part.items()}
-
-
-def bundle_of(lab: Lab, host: str) -> Path:
-    return lab.store / "objects" / str(entries(lab)[host]["object"])
-
-
 def life_of_a_fleet(lab: Lab, store: Word) -> None:
-    """A release, a canary, a rollback and a pause."""
+    """A release, a canary, a rollback, a pause and a prune."""
     one, two = pair(lab)
     lab.publish(store, "--release", "v1").exits(0).says("published release 1 (v1) for 2 hosts")
     assert lab.standings(store) == {"web1": "never_seen", "web2": "never_seen"}
@@ -57,6 +46,13 @@ def life_of_a_fleet(lab: Lab, store: Word) -> None:
     one.once(store).exits(1)
     two.once(store).exits(1)
     lab.strata("status", "--from", store).exits(4).says("2 hosts  web1, web2\n  failed: exec.bad")
+
+    lab.publish(store, "--keep", "3").exits(0).says("no changes", "deleted 1 earlier release")
+    lab.publish(store, "--rollback", "1").exits(2).says("no earlier release 1")
+    lab.publish(store, "--rollback", "3", "--keep", "1").exits(0).says("deleted 3 earlier releases")
+    assert "deleted" not in lab.publish(store, "--keep", "2").exits(0).out
+    lab.publish(store, "--rollback").exits(0)
+    assert run_all(lab, store) == [1, 1]
 
 
 def killed_at_random(lab: Lab, store: str) -> None:
@@ -205,8 +201,7 @@ def test_a_publisher_is_killed_at_each_step(lab: Lab) -> None:
     for call in ["write", "fsync", "renameat"]:
         for step in itertools.count(1):
             lab.configure(version + 1)
-            killer = ["taskset", "1", "strace", "-fqqo/dev/null", f"--inject={call}:signal=KILL:when={step}"]
-            result = lab.run(*killer, lab.program, "publish", "--to", lab.store, "--key", lab.key)
+            result = lab.run(*killer(call, step), lab.program, "publish", "--to", lab.store, "--key", lab.key)
             versions = run_all(lab, lab.store)
             assert versions == [version + 1] * 2 or versions == [version] * 2 and result.status != 0
             version = versions[0] or 0

@@ -229,6 +229,7 @@ pub(super) const PAGES: &[Page] = &[
             (0, "The release is published, or nothing has changed"),
             (1, "The store, the key or a file cannot be used"),
             (2, "The project or the command line is wrong"),
+            (4, "The release is published, but a host will refuse it, or pruning has failed"),
         ],
     },
     Page {

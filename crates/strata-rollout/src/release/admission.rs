@@ -13,6 +13,7 @@ const MAX_BUNDLE_BYTES: usize = 1000 << 20;
 
 /// Fails if no release can take this host. Returns a note for each refusal that an option of `publish` lifts.
 pub fn check_host(name: &str, facts: &Map, catalog: &Catalog) -> Result<Diagnostics> {
+    super::lockout::signers_in(catalog)?;
     let mut refusals = require_name(name).err().unwrap_or_default();
     if HostKey::of(facts)?.is_none() {
         refusals.extend(require_no_secrets(catalog).err().unwrap_or_default());

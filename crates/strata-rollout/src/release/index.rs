@@ -1,20 +1,24 @@
 //! The index of a release, in the format `strata-release/1`: one line of JSON, and then its signature.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
+use super::prune::{Announcement, Doomed};
 use super::{Signers, SigningKey, refusal};
 use crate::store::REQUESTS_AT_ONCE;
-use crate::{Release, ReleaseStore, Result, sha256, to_json, workers};
+use crate::{Release, ReleaseStore, Result, code, sha256, to_json, workers};
 
 const FORMAT: &str = "strata-release/1";
 
 /// A part of 1,000,000 hosts has 300 KB, unless many of their names start alike.
 const MAX_PART_BYTES: u64 = 64 << 20;
 
-const PUBLISH_AGAIN: &str = "find out who else writes to the store, then publish with `--sequence`";
+pub(super) const OBJECTS: &str = "objects";
+const RELEASES: &str = "releases";
+
+const PUBLISH_AGAIN: &str = "find out who else changes the store, then publish again for all hosts";
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Index {
@@ -24,7 +28,12 @@ pub(crate) struct Index {
     /// As in RFC 3339.
     pub time: String,
     /// The SHA-256 of each.
-    parts: Vec<String>,
+    pub(super) parts: Vec<String>,
+    /// The number of the release that it replaced.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) previous: Option<u64>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) prunes: Vec<Announcement>,
 }
 
 /// The entries of some hosts, by their names.
@@ -40,6 +49,9 @@ pub(crate) struct Entry {
     pub size: u64,
     /// The fingerprint of the SSH key that it is encrypted to.
     pub key: Option<String>,
+    /// The fingerprints of the signers that it installs. A rollback needs them, and cannot decrypt the bundle.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub signers: Option<Vec<String>>,
 }
 
 impl Index {
@@ -53,16 +65,29 @@ impl Index {
     }
 
     /// Divides entries into parts. Returns the index, and the bytes of each part.
-    pub(crate) fn new(release: Release, entries: &Part) -> (Self, Vec<Vec<u8>>) {
+    pub(super) fn new(release: Release, entries: &Part, doomed: &Doomed) -> (Self, Vec<Vec<u8>>) {
         // With a power of two, the number of parts rarely changes, and so most parts stay as they are.
         let mut parts = vec![BTreeMap::new(); entries.len().isqrt().next_power_of_two()];
         for (host, entry) in entries {
             let at = position_of(host, parts.len());
             parts[at].insert(host, entry);
         }
-        let parts: Vec<_> = parts.iter().map(to_json).collect();
-        let digests = parts.iter().map(|part| sha256(part)).collect();
-        (Self { format: FORMAT.to_owned(), release, time: crate::now(), parts: digests }, parts)
+        let mut parts: Vec<_> = parts.iter().map(to_json).collect();
+        for part in &mut parts {
+            // An empty line gives the same JSON another name.
+            while doomed.has(&object_name(&sha256(part))) {
+                part.push(b'\n');
+            }
+        }
+        let index = Self {
+            format: FORMAT.to_owned(),
+            release,
+            time: crate::now(),
+            parts: parts.iter().map(|part| sha256(part)).collect(),
+            previous: None,
+            prunes: Vec::new(),
+        };
+        (index, parts)
     }
 
     pub(crate) fn signed(&self, key: &SigningKey) -> Result<Vec<u8>> {
@@ -101,6 +126,14 @@ impl Index {
         let parts = workers::try_map(&self.parts, REQUESTS_AT_ONCE, |part| read_part(part, store))?;
         Ok(parts.into_iter().flatten().collect())
     }
+
+    /// Like [`Self::entries`], but skips the parts that are missing or damaged. Also returns whether any are.
+    pub(super) fn surviving_entries(&self, store: &ReleaseStore) -> Result<(Part, bool)> {
+        let read = |part: &String| unless_lost(read_part(part, store));
+        let parts = workers::try_map(&self.parts, REQUESTS_AT_ONCE, read)?;
+        let has_lost_parts = parts.iter().any(Option::is_none);
+        Ok((parts.into_iter().flatten().flatten().collect(), has_lost_parts))
+    }
 }
 
 impl Entry {
@@ -108,10 +141,35 @@ impl Entry {
     pub(crate) fn read(&self, store: &ReleaseStore) -> Result<Vec<u8>> {
         read_object(&self.object, self.size, "the bundle", store)
     }
+
+    /// Whether the store has exactly the bytes that were published.
+    pub(super) fn is_intact(&self, store: &ReleaseStore) -> Result<bool> {
+        Ok(unless_lost(self.read(store))?.is_some())
+    }
+}
+
+/// Turns the refusal of an object into `None`. A store that cannot be read stays an error.
+fn unless_lost<T>(read: Result<T>) -> Result<Option<T>> {
+    match read {
+        Err(errors) if errors.iter().all(|error| error.code == code::REFUSED) => Ok(None),
+        read => read.map(Some),
+    }
 }
 
 pub(super) fn object_name(sha256: &str) -> String {
-    format!("objects/{sha256}")
+    format!("{OBJECTS}/{sha256}")
+}
+
+pub(super) fn is_digest(text: &str) -> bool {
+    text.len() == 64 && text.bytes().all(|byte| byte.is_ascii_hexdigit())
+}
+
+pub(super) fn archive_name(sequence: u64) -> String {
+    format!("{RELEASES}/{sequence}")
+}
+
+pub(super) fn archived_sequences(store: &ReleaseStore) -> Result<BTreeSet<u64>> {
+    Ok(store.list(RELEASES)?.iter().filter_map(|name| name.parse().ok()).collect())
 }
 
 fn split(bytes: &[u8]) -> (&[u8], &[u8]) {
@@ -133,8 +191,7 @@ fn read_part(digest: &str, store: &ReleaseStore) -> Result<Part> {
 
 fn read_object(digest: &str, limit: u64, what: &str, store: &ReleaseStore) -> Result<Vec<u8>> {
     // `strata status` may read an index without checking its signature.
-    let is_digest = digest.len() == 64 && digest.bytes().all(|byte| byte.is_ascii_hexdigit());
-    let bytes = if is_digest { store.get(&object_name(digest), limit)? } else { None };
+    let bytes = if is_digest(digest) { store.get(&object_name(digest), limit)? } else { None };
     match bytes {
         Some(bytes) if sha256(&bytes) == digest => Ok(bytes),
         Some(_) => Err(refusal(

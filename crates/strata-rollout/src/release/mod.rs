@@ -12,16 +12,20 @@
 //! of the fleet. A publisher writes bottom up, and the index last, so readers see the old release or the new one.
 
 mod admission;
+mod base;
 mod index;
+mod lockout;
 mod pending;
+mod prune;
 mod seal;
 mod signature;
 
-use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_diagnostics::{Diagnostic, Diagnostics, count};
 
 pub use admission::{check_bundle, check_host};
 pub(crate) use index::{Entry, Index, Part};
 pub use pending::{PendingRelease, PublishOptions, Published};
+pub use prune::Pruned;
 pub(crate) use seal::unseal;
 pub use signature::{Signers, SigningKey};
 
@@ -32,4 +36,14 @@ pub use crate::compat::Publication;
 
 pub(crate) fn refusal(message: impl Into<String>, hint: &str) -> Diagnostics {
     Diagnostic::error(code::REFUSED, message).hint(hint).into()
+}
+
+/// Names the first hosts of a list, and counts the others.
+fn some_of(hosts: &[&String]) -> String {
+    const NAMED: usize = 3;
+    let names: Vec<_> = hosts.iter().take(NAMED).map(|host| format!("`{host}`")).collect();
+    match hosts.len() - names.len() {
+        0 => names.join(", "),
+        others => format!("{} and {}", names.join(", "), count(others, "other host")),
+    }
 }

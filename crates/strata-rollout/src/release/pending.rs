@@ -1,17 +1,21 @@
 //! Makes the next release of a store.
 
-use std::collections::BTreeMap;
+use std::num::NonZeroUsize;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_manifest::Catalog;
 use strata_value::Map;
 
+use super::base::Base;
 use super::index::object_name;
+use super::prune::Prune;
 use super::seal::HostKey;
-use super::{Entry, Index, Part, Signers, SigningKey, admission, refusal};
-use crate::store::{MAX_INDEX_BYTES, REQUESTS_AT_ONCE, Versioned};
-use crate::{Release, ReleaseStore, Result, sha256, workers};
+use super::{
+    Entry, Index, Part, Pruned, Signers, SigningKey, admission, lockout, refusal, some_of,
+};
+use crate::store::REQUESTS_AT_ONCE;
+use crate::{Release, ReleaseStore, Result, code, sha256, workers};
 
 /// The settings of a [`PendingRelease`].
 #[derive(Clone, Default)]
@@ -23,10 +27,12 @@ pub struct PublishOptions {
     pub signers: Signers,
     /// Whether a bundle with secrets may be stored in plain text, if its host has no SSH key.
     pub allows_plaintext: bool,
-    /// Starts again at this number. Nothing in the store is then used or checked.
+    /// Starts again at this number. The current index then needs no known signer.
     pub sequence: Option<u64>,
     /// Whether the hosts that get no bundle keep their current one. Otherwise they leave the release.
     pub keeps_other_hosts: bool,
+    /// Deletes all but this many releases, which include the new one.
+    pub keep: Option<NonZeroUsize>,
 }
 
 /// A release in the making. No agent sees any of it before [`Self::finish`].
@@ -34,11 +40,13 @@ pub struct PendingRelease<'s> {
     store: &'s ReleaseStore,
     key: SigningKey,
     options: PublishOptions,
-    stored: Option<Versioned>,
-    /// The release that this one follows, with all its entries.
-    current: Option<(Index, Part)>,
+    base: Base,
+    /// The number that it gets if it is new.
+    sequence: u64,
     entries: Mutex<Part>,
+    repaired: Mutex<Vec<String>>,
     restored: Option<Release>,
+    problems: Diagnostics,
 }
 
 /// The result of a [`PendingRelease`].
@@ -65,6 +73,13 @@ pub struct Published {
     pub left: Vec<String>,
     /// The number of bundles that are not encrypted.
     pub in_plain_text: usize,
+    /// The hosts whose bundle the store had lost, and has again.
+    pub repaired: Vec<String>,
+    /// What [`PublishOptions::keep`] has deleted.
+    pub pruned: Option<Pruned>,
+    /// Warnings, and the errors that did not keep the release from going out: a host will refuse it, or
+    /// pruning has failed.
+    pub problems: Diagnostics,
 }
 
 impl<'s> PendingRelease<'s> {
@@ -76,30 +91,37 @@ impl<'s> PendingRelease<'s> {
     ) -> Result<Self> {
         options.signers = options.signers.with(&key);
         store.prepare()?;
-        let stored = store.index()?;
-        let mut current = None;
-        if let Some(stored) = &stored {
-            let verified = Index::verified(&stored.bytes, &options.signers);
-            match (options.sequence, verified) {
-                (None, verified) => {
-                    let hint = "pass the other keys with `--signers FILE`, or start again with `--sequence N`";
-                    let (index, _) = verified.map_err(|errors| with_hint(errors, hint))?;
-                    let entries = index.entries(store)?;
-                    current = Some((index, entries));
-                }
-                (Some(sequence), Ok((index, _))) if sequence <= index.release.sequence => {
-                    let message = format!("the store has {} already", index.release);
-                    return Err(Diagnostic::error("usage", message)
-                        .hint("pass a higher `--sequence`")
-                        .into());
-                }
-                (Some(_), _) => {}
+        let base = Base::read(store, &options)?;
+        let sequence = options.sequence.unwrap_or(base.sequence().saturating_add(1));
+        let mut release = Self {
+            store,
+            key,
+            options,
+            base,
+            sequence,
+            entries: Mutex::default(),
+            repaired: Mutex::default(),
+            restored: None,
+            problems: Diagnostics::new(),
+        };
+        match release.base.overtaken_by(sequence, &release.options.signers, store) {
+            Ok(None) => {}
+            Ok(Some(archived)) => {
+                let message = format!(
+                    "the store was past release {archived}, so agents would refuse release {sequence}"
+                );
+                let hint = format!(
+                    "its index was lost or restored; publish with `--sequence {}`",
+                    archived.saturating_add(2)
+                );
+                return Err(release.damage(message, &hint));
             }
+            Err(errors) => release.note_unchecked("the store had later releases", &errors),
         }
-        Ok(Self { store, key, options, stored, current, entries: Mutex::default(), restored: None })
+        Ok(release)
     }
 
-    /// Uploads the bundle of a host, unless the current release has it. Threads may call this at once.
+    /// Uploads the bundle of a host, unless the store has it intact. Threads may call this at once.
     ///
     /// The bundle is encrypted if the facts have an SSH key, whether or not a secret is known to be in it.
     pub fn add(&self, host: &str, facts: &Map, catalog: &Catalog) -> Result<()> {
@@ -111,20 +133,26 @@ impl<'s> PendingRelease<'s> {
         let encoded = admission::encode(catalog, Some(host), 0)?;
         let digest = encoded.digest.to_string();
         let fingerprint = key.as_ref().map(|key| key.fingerprint.clone());
-        let known = self.current.as_ref().and_then(|(_, entries)| entries.get(host));
-        let entry =
-            if let Some(known) = known.filter(|it| it.digest == digest && it.key == fingerprint) {
-                known.clone()
-            } else {
-                let bytes = match key {
-                    Some(key) => key.seal(&encoded.bytes)?,
-                    None => encoded.bytes,
-                };
-                let object = sha256(&bytes);
-                self.store.put(&object_name(&object), &bytes)?;
-                Entry { digest, object, size: bytes.len() as u64, key: fingerprint }
-            };
-        self.entries().insert(host.to_owned(), entry);
+        let signers = lockout::signers_in(catalog)?;
+        if let Some(known) = self.base.entries.get(host)
+            && known.digest == digest
+            && known.key == fingerprint
+        {
+            if known.is_intact(self.store)? {
+                locked(&self.entries).insert(host.to_owned(), Entry { signers, ..known.clone() });
+                return Ok(());
+            }
+            locked(&self.repaired).push(host.to_owned());
+        }
+        let bytes = match key {
+            Some(key) => key.seal(&encoded.bytes)?,
+            None => encoded.bytes,
+        };
+        let object = sha256(&bytes);
+        self.base.doomed.require_spared(&object_name(&object), self.store)?;
+        self.store.put(&object_name(&object), &bytes)?;
+        let entry = Entry { digest, object, size: bytes.len() as u64, key: fingerprint, signers };
+        locked(&self.entries).insert(host.to_owned(), entry);
         Ok(())
     }
 
@@ -136,15 +164,23 @@ impl<'s> PendingRelease<'s> {
         sequence: Option<u64>,
         select: impl FnOnce(&[&str]) -> Result<Vec<usize>>,
     ) -> Result<()> {
-        let (index, earlier) = self.earlier(sequence)?;
-        let current = self.current.iter().flat_map(|(_, entries)| entries);
-        let current: BTreeMap<_, _> = current.map(|(host, entry)| (host.as_str(), entry)).collect();
+        let hint = "publish the earlier configuration again";
+        let (index, signer) = self.base.earlier(sequence, &self.options.signers, self.store)?;
+        let (earlier, has_lost_parts) = index.surviving_entries(self.store)?;
+        if has_lost_parts {
+            return Err(
+                self.damage(format!("the store has lost a part of {}", index.release), hint)
+            );
+        }
+        let current = &self.base.entries;
         let mut names: Vec<_> = earlier.keys().map(String::as_str).collect();
         if self.options.keeps_other_hosts {
             // Otherwise a later host would be taken for a misspelled earlier one.
-            names.extend(current.keys().filter(|host| !earlier.contains_key(**host)));
+            names.extend(
+                current.keys().filter(|host| !earlier.contains_key(*host)).map(String::as_str),
+            );
         }
-        let mut selected = Vec::new();
+        let mut selected = Part::new();
         for host in select(&names)?.into_iter().map(|at| names[at]) {
             let problem = match (earlier.get(host), current.get(host)) {
                 (None, _) => "has no bundle",
@@ -152,7 +188,7 @@ impl<'s> PendingRelease<'s> {
                     "is encrypted to another key"
                 }
                 (Some(old), _) => {
-                    selected.push((host.to_owned(), old.clone()));
+                    selected.insert(host.to_owned(), old.clone());
                     continue;
                 }
             };
@@ -162,119 +198,158 @@ impl<'s> PendingRelease<'s> {
                 .hint("select the other hosts, or publish the earlier configuration again")
                 .into());
         }
-        // A rule of the store may have removed old objects.
-        workers::try_map(&selected, REQUESTS_AT_ONCE, |(_, entry)| {
-            entry.read(self.store).map(drop)
-        })?;
-        self.entries().extend(selected);
+        self.require_intact(&selected, hint)?;
+        self.problems.extend(lockout::revived_signers(&selected, current));
+        if signer != self.key.fingerprint() {
+            self.problems.extend(lockout::unknown_signers(&selected, current));
+        }
+        locked(&self.entries).extend(selected);
         self.restored = Some(index.release);
         Ok(())
     }
 
-    fn earlier(&self, sequence: Option<u64>) -> Result<(Index, Part)> {
-        let current = self.current.as_ref().map_or(0, |(index, _)| index.release.sequence);
-        let wanted = sequence.unwrap_or(current.saturating_sub(1));
-        let bytes = if wanted < current {
-            self.store.get(&archive_name(wanted), MAX_INDEX_BYTES)?
-        } else {
-            None
+    /// Signs the index, replaces that of the store, and prunes.
+    pub fn finish(mut self) -> Result<Published> {
+        let entries = self.all_entries()?;
+        let signer = self.key.fingerprint();
+        lockout::require_own_signer(&entries, &signer)?;
+
+        let unchanged = self.base.index.clone().filter(|_| self.is_current(&entries));
+        let is_new = unchanged.is_none();
+        let mut index = match unchanged {
+            Some(index) => index,
+            None => self.upload_index(&entries)?,
         };
-        let Some(bytes) = bytes else {
-            let number = sequence.map(|it| format!(" {it}")).unwrap_or_default();
-            let message = format!("`{}` has no earlier release{number}", self.store.name());
-            let hint = "`strata status --from` shows the current release";
-            return Err(Diagnostic::error("usage", message).hint(hint).into());
-        };
-        let (index, _) = Index::verified(&bytes, &self.options.signers).map_err(|errors| {
-            with_hint(
-                errors,
-                &format!("if that key has signed release {wanted}, pass it with `--signers FILE`"),
-            )
-        })?;
-        if index.release.sequence != wanted {
-            let message =
-                format!("the store has {} in the place of release {wanted}", index.release);
-            return Err(refusal(message, "find out who else writes to the store"));
+        match lockout::objections(self.store, &entries, index.release.sequence, &signer) {
+            Ok(objections) => self.problems.extend(objections),
+            Err(errors) => self.note_unchecked("the agents will accept the release", &errors),
         }
-        let entries = index.entries(self.store)?;
-        Ok((index, entries))
+
+        index.prunes = self.base.doomed.announcements();
+        let prune = match self.options.keep {
+            Some(keep) => Prune::prepare(self.store, &index, &entries, keep, &self.base.doomed)?,
+            None => None,
+        };
+        index.prunes.extend(prune.as_ref().map(|prune| prune.announcement.clone()));
+        let stored = self.base.stored.as_ref();
+        if is_new || prune.is_some() {
+            let version = stored.map(|it| it.version.as_str());
+            self.store.replace_index(&index.signed(&self.key)?, version)?;
+        } else {
+            self.store.require_index(stored)?;
+        }
+
+        let store = self.store;
+        let mut published = self.into_published(index.release, is_new, &entries);
+        match prune.map(|prune| prune.finish(store)).transpose() {
+            Ok(pruned) => published.pruned = pruned,
+            Err(errors) => published.problems.extend(errors),
+        }
+        Ok(published)
     }
 
-    /// Signs the index, and replaces that of the store.
-    pub fn finish(self) -> Result<Published> {
-        let none = Part::new();
-        let earlier = self.current.as_ref().map_or(&none, |(_, entries)| entries);
-        let mut entries =
-            if self.options.keeps_other_hosts { earlier.clone() } else { Part::new() };
-        entries.append(&mut self.entries());
-        let mut moved = Vec::new();
-        let mut joined = Vec::new();
-        for (host, entry) in &entries {
-            match earlier.get(host) {
-                Some(old) if old == entry => {}
-                Some(_) => moved.push(host.clone()),
-                None => joined.push(host.clone()),
+    /// Returns the added entries, and those of the hosts that keep their bundle.
+    fn all_entries(&self) -> Result<Part> {
+        let mut entries = std::mem::take(&mut *locked(&self.entries));
+        if self.options.keeps_other_hosts {
+            if self.base.has_lost_parts {
+                let message = "the store has lost a part of the current release".to_owned();
+                return Err(self.damage(message, "publish for all hosts, without a selection"));
+            }
+            let mut others = self.base.entries.clone();
+            others.retain(|host, _| !entries.contains_key(host));
+            self.require_intact(&others, "select these hosts too, or publish for all")?;
+            entries.append(&mut others);
+        }
+        Ok(entries)
+    }
+
+    /// Reads bundles that cannot be uploaded again. A rule of expiry or a partial restore may have removed them.
+    fn require_intact(&self, entries: &Part, hint: &str) -> Result<()> {
+        let entries: Vec<_> = entries.iter().collect();
+        let lost = workers::try_map(&entries, REQUESTS_AT_ONCE, |(host, entry)| -> Result<_> {
+            let is_doomed = self.base.doomed.has(&object_name(&entry.object));
+            Ok((is_doomed || !entry.is_intact(self.store)?).then_some(*host))
+        })?;
+        let lost: Vec<_> = lost.into_iter().flatten().collect();
+        if lost.is_empty() {
+            return Ok(());
+        }
+        Err(self.damage(format!("the store has lost the bundle of {}", some_of(&lost)), hint))
+    }
+
+    /// Returns the error for a damaged store, unless the work of another publisher explains what was found.
+    fn damage(&self, message: String, hint: &str) -> Diagnostics {
+        match self.store.require_index(self.base.stored.as_ref()) {
+            Ok(()) => refusal(message, hint),
+            Err(overtaken) => overtaken,
+        }
+    }
+
+    /// A publisher may lack the permissions for a check, and can still publish.
+    fn note_unchecked(&mut self, question: &str, errors: &Diagnostics) {
+        let message = format!("it is unknown whether {question}: {}", crate::summary(errors));
+        let hint = "check the hosts with `strata status --from`";
+        self.problems.push(Diagnostic::warning(code::STORE, message).hint(hint));
+    }
+
+    /// Whether the current release has these bundles and this key. The same bundles are worth a release under
+    /// another key, because the earlier one may be about to go.
+    fn is_current(&self, entries: &Part) -> bool {
+        let current = self.base.entries.iter().map(|(host, entry)| (host, &entry.object));
+        self.options.sequence.is_none()
+            && self.base.signer == Some(self.key.fingerprint())
+            && !self.base.has_lost_parts
+            && entries.iter().map(|(host, entry)| (host, &entry.object)).eq(current)
+    }
+
+    /// Makes the new index, and uploads all that it names.
+    fn upload_index(&self, entries: &Part) -> Result<Index> {
+        let release = Release { sequence: self.sequence, name: self.options.name.clone() };
+        let (mut index, mut parts) = Index::new(release, entries, &self.base.doomed);
+        if let Some(current) = &self.base.index {
+            index.previous = Some(current.release.sequence);
+            if self.base.signer.is_some() && !self.base.has_lost_parts {
+                parts.retain(|part| !current.has_part(part));
             }
         }
-        let left: Vec<_> =
-            earlier.keys().filter(|host| !entries.contains_key(*host)).cloned().collect();
-        let current = self.current.as_ref().map(|(index, _)| index);
-        let unchanged = current.filter(|_| entries == *earlier && self.has_signed_current());
-        Ok(Published {
-            release: match unchanged {
-                Some(index) => index.release.clone(),
-                None => self.write(&entries)?,
-            },
-            is_new: unchanged.is_none(),
-            hosts: entries.len(),
-            in_plain_text: entries.values().filter(|entry| entry.key.is_none()).count(),
-            moved,
-            joined,
-            is_first: self.stored.is_none(),
-            store: self.store.name().to_owned(),
-            restored: self.restored.clone(),
-            left,
-        })
-    }
-
-    /// Otherwise the same bundles are worth a release: the earlier key may be about to go.
-    fn has_signed_current(&self) -> bool {
-        let own = Signers::default().with(&self.key);
-        self.stored.as_ref().is_some_and(|stored| Index::verified(&stored.bytes, &own).is_ok())
-    }
-
-    fn write(&self, entries: &Part) -> Result<Release> {
-        let current = self.current.as_ref().map(|(index, _)| index);
-        let next = current.map_or(1, |index| index.release.sequence.saturating_add(1));
-        let release = Release {
-            sequence: self.options.sequence.unwrap_or(next),
-            name: self.options.name.clone(),
-        };
-        let (index, mut parts) = Index::new(release, entries);
-        let signed = index.signed(&self.key)?;
-        parts.retain(|part| current.is_none_or(|current| !current.has_part(part)));
         workers::try_map(&parts, REQUESTS_AT_ONCE, |part| {
             self.store.put(&object_name(&sha256(part)), part)
         })?;
-        // Only an index that was current is archived, so a killed publisher leaves no signed one behind.
-        if let (Some(current), Some(stored)) = (current, &self.stored) {
-            self.store.put(&archive_name(current.release.sequence), &stored.bytes)?;
+        self.base.archive(self.store)?;
+        Ok(index)
+    }
+
+    fn into_published(self, release: Release, is_new: bool, entries: &Part) -> Published {
+        let mut repaired = locked(&self.repaired).clone();
+        repaired.sort();
+        let mut moved = Vec::new();
+        let mut joined = Vec::new();
+        for (host, entry) in entries {
+            match self.base.entries.get(host) {
+                Some(old) if old.digest == entry.digest && old.key == entry.key => {}
+                None if !self.base.has_lost_parts => joined.push(host.clone()),
+                _ => moved.push(host.clone()),
+            }
         }
-        self.store.replace_index(&signed, self.stored.as_ref().map(|it| it.version.as_str()))?;
-        Ok(index.release)
-    }
-
-    fn entries(&self) -> MutexGuard<'_, Part> {
-        self.entries.lock().unwrap_or_else(PoisonError::into_inner)
+        Published {
+            store: self.store.name().to_owned(),
+            is_first: self.base.stored.is_none(),
+            restored: self.restored,
+            release,
+            is_new,
+            hosts: entries.len(),
+            moved,
+            joined,
+            left: self.base.entries.into_keys().filter(|it| !entries.contains_key(it)).collect(),
+            in_plain_text: entries.values().filter(|entry| entry.key.is_none()).count(),
+            repaired,
+            pruned: None,
+            problems: self.problems,
+        }
     }
 }
 
-fn archive_name(sequence: u64) -> String {
-    format!("releases/{sequence}")
-}
-
-fn with_hint(errors: Diagnostics, hint: &str) -> Diagnostics {
-    let mut all = Diagnostics::new();
-    all.extend(errors.into_iter().map(|error| error.hint(hint)));
-    all
+fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

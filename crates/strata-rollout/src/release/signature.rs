@@ -58,6 +58,10 @@ impl SigningKey {
         }
     }
 
+    pub(super) fn fingerprint(&self) -> String {
+        fingerprint(&self.public)
+    }
+
     /// Returns the signature in its armor.
     pub(super) fn sign(&self, message: &[u8]) -> Result<Vec<u8>> {
         let unsupported = || {

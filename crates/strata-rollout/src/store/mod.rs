@@ -3,8 +3,8 @@
 //! | name | content | changes |
 //! | --- | --- | --- |
 //! | `index` | the signed index of the current release | only if it is still the one that was read |
-//! | `releases/SEQUENCE` | an earlier index | no |
-//! | `objects/SHA256` | a bundle, or a part of an index | no |
+//! | `releases/SEQUENCE` | an earlier index | never, but a prune deletes it |
+//! | `objects/SHA256` | a bundle, or a part of an index | never, but a prune deletes it |
 //! | `reports/HOST.json` | what an agent has last said | by that agent |
 //!
 //! A store is not trusted, so each read has a limit.
@@ -20,7 +20,7 @@ mod web;
 use std::sync::Arc;
 use std::time::Duration;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, redact_url};
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, redact_url};
 use strata_sources::Options;
 
 use crate::{Result, code};
@@ -54,6 +54,7 @@ pub(crate) struct Versioned {
 
 /// What went wrong, and what to do.
 struct StoreFailure {
+    code: Code,
     message: String,
     help: String,
 }
@@ -140,7 +141,7 @@ impl ReleaseStore {
         };
         match backend {
             Ok(backend) => Ok(Self { name, backend }),
-            Err(StoreFailure { message, help }) => {
+            Err(StoreFailure { message, help, .. }) => {
                 let message = format!("`{name}` is not a valid store: {message}");
                 Err(Diagnostic::error("usage", message).hint(help).into())
             }
@@ -164,6 +165,14 @@ impl ReleaseStore {
         self.backend.put(name, bytes).map_err(|it| self.cannot("write to", it))
     }
 
+    pub(crate) fn list(&self, directory: &str) -> Result<Vec<String>> {
+        self.backend.list(directory).map_err(|it| self.cannot("list", it))
+    }
+
+    pub(crate) fn delete(&self, name: &str) -> Result<()> {
+        self.backend.delete(name).map_err(|it| self.cannot("delete from", it))
+    }
+
     pub(crate) fn index(&self) -> Result<Option<Versioned>> {
         let index = self.backend.index().map_err(|it| self.cannot("read", it))?;
         if index.as_ref().is_some_and(|index| index.bytes.len() as u64 > MAX_INDEX_BYTES) {
@@ -181,8 +190,18 @@ impl ReleaseStore {
         {
             return Ok(());
         }
+        Err(self.overtaken())
+    }
+
+    /// Fails if the index is no longer this one.
+    pub(crate) fn require_index(&self, known: Option<&Versioned>) -> Result<()> {
+        let is_same = self.index()?.as_ref().map(|it| &it.bytes) == known.map(|it| &it.bytes);
+        if is_same { Ok(()) } else { Err(self.overtaken()) }
+    }
+
+    fn overtaken(&self) -> Diagnostics {
         let failure = StoreFailure::new("another release was published meanwhile", "publish again");
-        Err(self.cannot("write to", failure))
+        self.cannot("write to", failure)
     }
 
     pub(crate) fn prepare(&self) -> Result<()> {
@@ -214,8 +233,12 @@ impl ReleaseStore {
         self.backend.poll_time()
     }
 
-    fn cannot(&self, verb: &str, StoreFailure { message, help }: StoreFailure) -> Diagnostics {
-        Diagnostic::error(code::STORE, format!("cannot {verb} `{}`: {message}", self.name))
+    fn cannot(
+        &self,
+        verb: &str,
+        StoreFailure { code, message, help }: StoreFailure,
+    ) -> Diagnostics {
+        Diagnostic::error(code, format!("cannot {verb} `{}`: {message}", self.name))
             .hint(help)
             .into()
     }
@@ -223,14 +246,13 @@ impl ReleaseStore {
 
 impl StoreFailure {
     fn new(message: impl Into<String>, help: impl Into<String>) -> Self {
-        Self { message: message.into(), help: help.into() }
+        Self { code: code::STORE, message: message.into(), help: help.into() }
     }
 
     fn too_large(name: &str, limit: u64) -> Self {
-        Self::new(
-            format!("`{name}` is not the one that was published: it has more than {limit} bytes"),
-            "find out who else writes to the store",
-        )
+        let message =
+            format!("`{name}` is not the one that was published: it has more than {limit} bytes");
+        Self { code: code::REFUSED, ..Self::new(message, "find out who else writes to the store") }
     }
 
     fn read_only() -> Self {

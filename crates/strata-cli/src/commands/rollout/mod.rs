@@ -11,6 +11,7 @@ pub(crate) mod publish;
 #[cfg(unix)]
 pub(crate) mod status;
 
+use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
 use clap::ValueEnum;
@@ -76,7 +77,7 @@ pub(crate) struct DeployHostArgs;
 
 /// Publish a signed release for the agents of a fleet
 ///
-/// Strata compiles each host, uploads the bundles that have changed, and then replaces the index. If a
+/// Strata compiles each host, uploads the bundles that the store lacks, and then replaces the index. If a
 /// host fails, nothing is released. Each bundle is encrypted to the SSH key in its host's facts.
 ///
 /// With `--node` or `--where`, only those hosts move, and the others keep their bundles. Otherwise the
@@ -105,10 +106,13 @@ pub(crate) struct PublishArgs {
     #[arg(long, value_name = "SEQUENCE", help_heading = "Release")]
     #[expect(clippy::option_option, reason = "the option and its value are both optional")]
     rollback: Option<Option<u64>>,
-    /// Start again with this number, and trust nothing in the store; for one that is new or damaged
+    /// Start again with this number, whoever signed the current release; for a new or restored store
     #[arg(long, value_name = "N", conflicts_with_all = ["rollback", "node", "condition"], help_heading = "Release")]
     #[arg(value_parser = clap::value_parser!(u64).range(1..1 << 53))]
     sequence: Option<u64>,
+    /// Then delete all but the last N releases, which include this one [default: delete nothing]
+    #[arg(long, value_name = "N", help_heading = "Release")]
+    keep: Option<NonZeroUsize>,
     #[command(flatten)]
     host: HostArgs,
     #[command(flatten)]

@@ -25,14 +25,20 @@ pub(crate) fn run(
     let published = args.publish(site, &sources, global, report);
     report.list_files(global.verbose, &sources);
     match published {
-        Ok(Ok(published)) => print_result(Status::Success, |out| {
-            if !global.quiet {
-                for line in summary(&published, global) {
-                    writeln!(out, "{}", shown("", &line, false))?;
+        Ok(Ok(published)) => {
+            let status =
+                if published.problems.has_errors() { Status::Found } else { Status::Success };
+            let printed = print_result(status, |out| {
+                if !global.quiet {
+                    for line in summary(&published, global) {
+                        writeln!(out, "{}", shown("", &line, false))?;
+                    }
                 }
-            }
-            Ok(())
-        }),
+                Ok(())
+            });
+            report.show(&published.problems, &sources);
+            printed
+        }
         Ok(Err(status)) => Ok(status),
         Err(errors) => {
             report.show(&errors, &sources);
@@ -64,6 +70,7 @@ impl PublishArgs {
             self.signers.as_deref().map(Signers::read).transpose()?.unwrap_or_default();
         options.allows_plaintext = self.plaintext;
         options.sequence = self.sequence;
+        options.keep = self.keep;
         options.keeps_other_hosts =
             self.host.is_selected() || self.rollback.is_none() && self.host.from.facts.is_some();
         let key = SigningKey::read(&self.key)?;
@@ -127,7 +134,7 @@ impl PublishArgs {
 }
 
 fn summary(published: &Published, global: Global) -> Vec<String> {
-    let Published { store, release, hosts, moved, joined, left, .. } = published;
+    let Published { store, release, hosts, moved, joined, left, repaired, .. } = published;
     let hosts = count(*hosts, "host");
     let mut lines = vec![if published.is_new {
         format!("published {release} for {hosts} to {store}")
@@ -140,9 +147,12 @@ fn summary(published: &Published, global: Global) -> Vec<String> {
     if let Some(restored) = &published.restored {
         lines.push(format!("  it restores {restored}"));
     }
-    for (names, what) in
-        [(moved, "with a new bundle"), (joined, "new in it"), (left, "removed from it")]
-    {
+    for (names, what) in [
+        (moved, "with a new bundle"),
+        (joined, "new in it"),
+        (left, "removed from it"),
+        (repaired, "uploaded again, because the store had lost the bundle"),
+    ] {
         if !names.is_empty() {
             lines.push(format!("  {} {what}: {}", names.len(), groups::names(names, global)));
         }
@@ -152,6 +162,10 @@ fn summary(published: &Published, global: Global) -> Vec<String> {
             "  {} not encrypted, for lack of an SSH key in the facts",
             published.in_plain_text
         ));
+    }
+    if let Some(pruned) = published.pruned {
+        let releases = count(pruned.releases, "earlier release");
+        lines.push(format!("  deleted {releases} and {}", count(pruned.objects, "object")));
     }
     lines
 }
