@@ -17,6 +17,7 @@ import test_deploy
 import test_mixed
 import test_publish
 import test_release
+import test_s3
 import test_sequences
 import test_upgrade
 from lab import NAMESPACES, Lab
@@ -25,7 +26,7 @@ from lab import NAMESPACES, Lab
 AT_ONCE = 5
 TESTS: dict[str, Callable[[Lab], None]] = {
     f"{module.__name__}.{name}": function
-    for module in [test_release, test_publish, test_agent, test_assets, test_deploy]
+    for module in [test_release, test_publish, test_agent, test_assets, test_deploy, test_s3]
     for name, function in vars(module).items()
     if name.startswith("test_")
 }

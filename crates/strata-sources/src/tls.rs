@@ -167,7 +167,7 @@ impl ServerCertVerifier for Verifier {
     }
 }
 
-const UNTRUSTED: &str = "the server's certificate is not signed by a trusted CA";
+pub(crate) const UNTRUSTED: &str = "the server's certificate is not signed by a trusted CA";
 const EXPIRED: &str = "the server's certificate has expired";
 const NOT_YET_VALID: &str = "the server's certificate is not valid yet";
 const WRONG_HOST: &str = "the server's certificate is for a different host";

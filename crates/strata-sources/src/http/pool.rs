@@ -21,6 +21,7 @@ pub(crate) struct Pool {
     client: reqwest::Client,
     /// The longest wait for a response, and then for more data.
     patience: Duration,
+    connect_limit: Duration,
 }
 
 impl Pool {
@@ -36,7 +37,7 @@ impl Pool {
             builder = builder.proxy(reqwest::Proxy::custom(choose));
         }
         let client = builder.build().map_err(|error| HttpFailure::of(&error))?;
-        Ok(Self { client, patience: options.whole_limit })
+        Ok(Self { client, patience: options.whole_limit, connect_limit: options.connect_limit })
     }
 
     /// Returns the response whatever its status. A body that is longer than `limit` is cut off after that.
@@ -49,10 +50,11 @@ impl Pool {
         let upload_time = Duration::from_secs(request.body().len() as u64 / 100_000);
         let request = reqwest::Request::try_from(request).map_err(|_| HttpFailure::BadUrl)?;
         let patience = if is_link_local(request.url()) { METADATA_TIME } else { self.patience };
-        let mut response = within(patience + upload_time, self.client.execute(request)).await?;
+        let mut response =
+            self.within(patience + upload_time, self.client.execute(request)).await?;
         let mut body = Vec::new();
         while body.len() as u64 <= limit
-            && let Some(chunk) = within(patience, response.chunk()).await?
+            && let Some(chunk) = self.within(patience, response.chunk()).await?
         {
             body.extend_from_slice(&chunk);
         }
@@ -61,15 +63,19 @@ impl Pool {
         *whole.headers_mut() = std::mem::take(response.headers_mut());
         Ok(whole)
     }
-}
 
-async fn within<T>(
-    limit: Duration,
-    step: impl Future<Output = reqwest::Result<T>>,
-) -> Result<T, HttpFailure> {
-    match tokio::time::timeout(limit, step).await {
-        Ok(result) => result.map_err(|error| HttpFailure::of(&error)),
-        Err(_elapsed) => Err(HttpFailure::TimedOut(limit)),
+    async fn within<T>(
+        &self,
+        limit: Duration,
+        step: impl Future<Output = reqwest::Result<T>>,
+    ) -> Result<T, HttpFailure> {
+        match tokio::time::timeout(limit, step).await {
+            Ok(Err(error)) if error.is_connect() && error.is_timeout() => {
+                Err(HttpFailure::ConnectTimedOut(self.connect_limit))
+            }
+            Ok(result) => result.map_err(|error| HttpFailure::of(&error)),
+            Err(_elapsed) => Err(HttpFailure::TimedOut(limit)),
+        }
     }
 }
 

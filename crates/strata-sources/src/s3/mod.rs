@@ -1,55 +1,51 @@
 //! Reads and writes objects in Amazon S3, and in servers with the same API.
 //!
-//! `reqsign` finds the credentials and signs the requests. The requests are those of the S3 API reference:
-//! `GetObject`, `PutObject` and `ListObjectsV2`.
+//! The requests are those of the S3 API reference: `GetObject`, `PutObject`, `DeleteObject` and
+//! `ListObjectsV2`. `reqsign` signs them, and gets credentials from single sign-on, programs, containers and
+//! instances. Settings, roles and retries follow botocore, the library of the AWS CLI.
+//!
+//! The crate `object_store` (0.14) does not fit. It cannot name the key `a//b`, and reads `a` for `/a` or
+//! `a/`. One key like `a//b` fails a whole listing, so a stray report would hide all others. It also has
+//! the code of an error only within a message, which quotes the server's answer with any token in it.
 
+mod conditional;
+mod credentials;
 mod failure;
+mod profiles;
+mod request;
+mod retry;
+mod session;
+mod settings;
+mod sts;
 mod system;
 
-use std::sync::{Mutex, PoisonError};
-use std::time::Duration;
+use std::sync::Mutex;
 
-use hyper::body::Bytes;
-use hyper::header::{ETAG, IF_MATCH, IF_NONE_MATCH};
-use hyper::http::{Method, Request, Response, StatusCode};
-use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
-use reqsign_aws_v4::{Credential, DefaultCredentialProvider, RequestSigner, SharedConfig};
-use reqsign_core::{Context, Signer};
+use hyper::header::ETAG;
 use serde::Deserialize;
 
 use crate::fetch::Options;
-use crate::http::{HttpFailure, Pool};
-use crate::runtime::Runtime;
+use crate::http::HttpFailure;
+use credentials::Credentials;
 pub use failure::S3Failure;
+use request::{BucketRequest, header};
+use session::Session;
+use settings::DEFAULT_REGION;
 
-/// What Signature Version 4 escapes in a query. In a path, `/` stays too.
-const IN_QUERY: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
-const IN_PATH: &AsciiSet = &IN_QUERY.remove(b'/');
-
-const DEFAULT_REGION: &str = "us-east-1";
 /// The limit for an answer that is not an object. A page of 1,000 long keys has less.
 const MAX_ANSWER_BYTES: u64 = 4 << 20;
-/// S3 answers some requests with status 500 or 503, and expects them again.
-const PAUSES: [Duration; 3] =
-    [Duration::from_millis(100), Duration::from_millis(500), Duration::from_secs(2)];
 
 /// One bucket. Calls block, and may come from many threads.
 ///
 /// The credentials, the region and the endpoint are those of the AWS tools: from `AWS_…` variables, from
-/// `~/.aws`, or from the role of the container or the instance.
+/// `~/.aws`, or from the role of the container or the instance. A request is sent up to five times, and
+/// the timeouts of [`Options`] apply to each attempt.
 pub struct S3 {
     bucket: String,
-    endpoint: Option<String>,
-    context: Context,
-    region: Mutex<Region>,
-    pool: Pool,
-    runtime: Runtime,
-}
-
-#[derive(Clone)]
-struct Region {
-    name: String,
-    signer: Signer<Credential>,
+    /// The server's answers correct it.
+    region: Mutex<String>,
+    credentials: Credentials,
+    session: Session,
 }
 
 /// An object, as it was read.
@@ -66,6 +62,8 @@ pub struct S3Object {
 struct Listing {
     #[serde(default)]
     contents: Vec<Listed>,
+    #[serde(default)]
+    is_truncated: String,
     next_continuation_token: Option<String>,
 }
 
@@ -81,38 +79,25 @@ impl S3 {
         let rest = address.strip_prefix("s3://")?;
         let (bucket, key) = rest.split_once('/').unwrap_or((rest, ""));
         let is_in_name = |byte: u8| byte.is_ascii_alphanumeric() || b"-._".contains(&byte);
-        // A URL cannot name a key with `.` or `..` as a step.
-        let is_valid = !bucket.is_empty()
-            && bucket.bytes().all(is_in_name)
-            && rest.split('/').all(|step| !matches!(step, "." | ".."));
+        let is_valid = !bucket.is_empty() && bucket.bytes().all(is_in_name) && !has_dot_step(rest);
         is_valid.then_some((bucket, key))
     }
 
     /// Reads the settings, without connecting.
     pub fn open(bucket: &str, options: &Options) -> Result<Self, S3Failure> {
-        let runtime = Runtime::start().map_err(HttpFailure::Connection)?;
-        let pool = Pool::new(options)?;
-        let context = system::context(pool.clone());
-        let profile = runtime.block_on(SharedConfig::new().load(&context));
-        let profile = profile.map_err(|_| S3Failure::Settings)?;
-        let own_endpoint = context.env_var("AWS_ENDPOINT_URL_S3");
-        let endpoint =
-            own_endpoint.as_deref().or(profile.endpoint_url()).filter(|it| !it.is_empty());
-        let region = profile.region().filter(|it| !it.is_empty()).unwrap_or(DEFAULT_REGION);
+        let session = Session::open(options)?;
+        let region = session.settings.region.as_deref().unwrap_or(DEFAULT_REGION);
         Ok(Self {
             bucket: bucket.to_owned(),
-            endpoint: endpoint.map(|it| it.trim_end_matches('/').to_owned()),
-            region: Mutex::new(Region::new(region, &context)),
-            context,
-            pool,
-            runtime,
+            region: Mutex::new(region.to_owned()),
+            credentials: Credentials::default(),
+            session,
         })
     }
 
     /// Reads an object, or returns `None` if there is none. Stops soon after `limit` bytes.
     pub fn get(&self, key: &str, limit: u64) -> Result<Option<S3Object>, S3Failure> {
-        let limit = limit.max(MAX_ANSWER_BYTES);
-        match self.send(&Method::GET, &path(key), None, &Bytes::new(), limit) {
+        match self.send(&BucketRequest::get(key, limit)) {
             Ok(response) => {
                 let version = header(&response, ETAG.as_str()).unwrap_or_default().to_owned();
                 Ok(Some(S3Object { content: response.into_body().into(), version }))
@@ -124,121 +109,46 @@ impl S3 {
 
     /// Creates or replaces an object. Readers see the old content or the new one.
     pub fn put(&self, key: &str, content: &[u8]) -> Result<(), S3Failure> {
-        let content = Bytes::copy_from_slice(content);
-        self.send(&Method::PUT, &path(key), None, &content, MAX_ANSWER_BYTES).map(drop)
+        self.send(&BucketRequest::put(key, content, None)).map(drop)
     }
 
-    /// Like [`Self::put`], if the object still has this version, or is still absent. Returns whether it was.
-    pub fn replace(
-        &self,
-        key: &str,
-        content: &[u8],
-        version: Option<&str>,
-    ) -> Result<bool, S3Failure> {
-        let condition =
-            version.map_or((IF_NONE_MATCH.as_str(), "*"), |version| (IF_MATCH.as_str(), version));
-        let content = Bytes::copy_from_slice(content);
-        match self.send(&Method::PUT, &path(key), Some(condition), &content, MAX_ANSWER_BYTES) {
-            Ok(_) => Ok(true),
-            Err(S3Failure::Refused { status: 409 | 412, .. }) => Ok(false),
-            Err(failure) => Err(failure),
+    /// Deletes an object. One that is missing already is not an error.
+    pub fn delete(&self, key: &str) -> Result<(), S3Failure> {
+        // The URL of such a key names another object, or the bucket itself.
+        if key.is_empty() || has_dot_step(key) {
+            return Err(HttpFailure::BadUrl.into());
+        }
+        match self.send(&BucketRequest::delete(key)) {
+            Err(S3Failure::Refused { status: 404, code }) if code != "NoSuchBucket" => Ok(()),
+            result => result.map(drop),
         }
     }
 
     /// Lists the keys that start with a prefix. Stops soon after `limit` of them.
     pub fn list(&self, prefix: &str, limit: usize) -> Result<Vec<String>, S3Failure> {
-        let first_page = format!("?list-type=2&prefix={}", utf8_percent_encode(prefix, IN_QUERY));
-        let mut query = first_page.clone();
+        let invalid = |reason: &str| S3Failure::Http(HttpFailure::Protocol(reason.to_owned()));
         let mut keys = Vec::new();
+        let mut token: Option<String> = None;
         // A page may be empty, so a server could go on forever.
         for _ in 0..=limit {
-            let response =
-                self.send(&Method::GET, &query, None, &Bytes::new(), MAX_ANSWER_BYTES)?;
+            let response = self.send(&BucketRequest::list(prefix, token.as_deref()))?;
             let page: Listing = quick_xml::de::from_reader(&response.body()[..])
-                .map_err(|_| HttpFailure::Protocol("the listing is not valid".to_owned()))?;
+                .map_err(|_| invalid("the listing is not valid"))?;
             keys.extend(page.contents.into_iter().map(|it| it.key));
-            let token = page.next_continuation_token.filter(|it| !it.is_empty());
-            let Some(token) = token.filter(|_| keys.len() <= limit) else { return Ok(keys) };
-            query = format!(
-                "{first_page}&continuation-token={}",
-                utf8_percent_encode(&token, IN_QUERY)
-            );
-        }
-        Err(HttpFailure::Protocol("the listing does not end".to_owned()).into())
-    }
-
-    /// `target` is what follows the bucket in the URL.
-    fn send(
-        &self,
-        method: &Method,
-        target: &str,
-        condition: Option<(&str, &str)>,
-        body: &Bytes,
-        limit: u64,
-    ) -> Result<Response<Bytes>, S3Failure> {
-        let digest = system::hex_sha256(body);
-        let mut pauses = PAUSES.into_iter();
-        loop {
-            let region = self.region.lock().unwrap_or_else(PoisonError::into_inner).clone();
-            let mut request = Request::builder()
-                .method(method)
-                .uri(format!("{}/{target}", self.base(&region.name)))
-                .header("x-amz-content-sha256", &digest);
-            if let Some((name, value)) = condition {
-                request = request.header(name, value);
+            let next = page.next_continuation_token.filter(|it| !it.is_empty());
+            if keys.len() > limit || next.is_none() && page.is_truncated != "true" {
+                return Ok(keys);
             }
-            let (mut head, ()) = request.body(()).map_err(|_| HttpFailure::BadUrl)?.into_parts();
-            let signed = self.runtime.block_on(region.signer.sign(&mut head, None));
-            signed.map_err(|_| S3Failure::NoCredentials)?;
-            let request = Request::from_parts(head, body.clone());
-            let response = self.runtime.block_on(self.pool.send(request, limit))?;
-            if response.status() == StatusCode::OK {
-                return Ok(response);
+            if next.is_none() || next == token {
+                return Err(invalid("the listing is incomplete, and names no further page"));
             }
-            let own_region = header(&response, "x-amz-bucket-region")
-                .filter(|it| *it != region.name && is_region(it));
-            match (pauses.next(), own_region) {
-                (Some(_), Some(name)) => {
-                    let mut region = self.region.lock().unwrap_or_else(PoisonError::into_inner);
-                    *region = Region::new(name, &self.context);
-                }
-                (Some(pause), None) if response.status().is_server_error() => {
-                    std::thread::sleep(pause);
-                }
-                _ => return Err(S3Failure::of_response(&response)),
-            }
+            token = next;
         }
-    }
-
-    fn base(&self, region: &str) -> String {
-        let bucket = &self.bucket;
-        let domain = if region.starts_with("cn-") { "amazonaws.com.cn" } else { "amazonaws.com" };
-        match &self.endpoint {
-            Some(endpoint) => format!("{endpoint}/{bucket}"),
-            // Amazon's certificates do not cover a name with more dots.
-            None if bucket.contains('.') => format!("https://s3.{region}.{domain}/{bucket}"),
-            None => format!("https://{bucket}.s3.{region}.{domain}"),
-        }
+        Err(invalid("the listing does not end"))
     }
 }
 
-impl Region {
-    fn new(name: &str, context: &Context) -> Self {
-        let provider = DefaultCredentialProvider::new();
-        let signer = Signer::new(context.clone(), provider, RequestSigner::new("s3", name));
-        Self { name: name.to_owned(), signer }
-    }
-}
-
-fn path(key: &str) -> String {
-    utf8_percent_encode(key, IN_PATH).to_string()
-}
-
-fn header<'r>(response: &'r Response<Bytes>, name: &str) -> Option<&'r str> {
-    response.headers().get(name)?.to_str().ok()
-}
-
-/// A region becomes part of a host name.
-fn is_region(name: &str) -> bool {
-    !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
+/// A URL cannot name a key with `.` or `..` as a step.
+fn has_dot_step(key: &str) -> bool {
+    key.split('/').any(|step| matches!(step, "." | ".."))
 }

@@ -19,13 +19,12 @@ use crate::http::Pool;
 #[derive(Debug)]
 struct System;
 
-pub(super) fn context(pool: Pool) -> Context {
+pub(super) fn context() -> Context {
     Context::new()
         .with_env(OsEnv)
         .with_file_read(System)
         .with_command_execute(System)
         .with_crypto(System)
-        .with_http_send(pool)
 }
 
 pub(super) fn hex_sha256(bytes: &[u8]) -> String {
