@@ -5,6 +5,7 @@ import json
 import os
 import socket
 import sys
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
@@ -12,10 +13,11 @@ from lab import ADDRESS, AWS, Job, Lab, Result, Word, is_open, soon
 
 
 class Nats:
-    """One server, or a cluster."""
+    """One server, or a cluster. `settings` are lines of each server's configuration file."""
 
-    def __init__(self, lab: Lab, size: int = 1) -> None:
+    def __init__(self, lab: Lab, size: int = 1, settings: str = "") -> None:
         self.lab = lab
+        self.settings = settings
         self.ports = [4222 + number for number in range(size)]
         self.url = "nats://" + ",".join(f"{ADDRESS}:{port}" for port in self.ports)
         self.store = f"{self.url}/prod"
@@ -32,18 +34,24 @@ class Nats:
 
     def start_one(self, port: int) -> None:
         words: list[Word] = ["-js", "-sd", self.lab.work / f"nats-data-{port}", "-a", ADDRESS, "-p", str(port)]
+        if self.settings:
+            file = self.lab.work / f"nats-{port}.conf"
+            file.write_text(self.settings)
+            words += ["-c", file]
         if len(self.ports) > 1:
             routes = ",".join(f"nats://{ADDRESS}:{other + 2000}" for other in self.ports)
             words += ["--cluster_name", "lab", "--cluster", f"nats://{ADDRESS}:{port + 2000}", "--routes", routes]
         self.jobs[port] = self.lab.start("nats", "nats-server", "-n", str(port), *words)
 
-    def request(self, subject: str, body: object = None) -> Any:
+    def request(self, subject: str, body: object = None, headers: Sequence[str] = ()) -> Any:
         """Asks the first server that is up, in the client protocol of NATS."""
         payload = b"" if body is None else body if isinstance(body, bytes) else json.dumps(body).encode()
+        block = "\r\n".join(["NATS/1.0", *headers, "", ""]) if headers else ""
+        verb = f"HPUB {subject} reply {len(block)}" if headers else f"PUB {subject} reply"
         port = next(port for port in self.ports if is_open(ADDRESS, port))
         with socket.create_connection((ADDRESS, port), timeout=30) as connection:
-            start = f'CONNECT {{"verbose":false}}\r\nSUB reply 1\r\nPUB {subject} reply {len(payload)}\r\n'
-            connection.sendall(start.encode() + payload + b"\r\n")
+            connection.sendall(b'CONNECT {"verbose":false,"headers":true}\r\nSUB reply 1\r\n')
+            connection.sendall(f"{verb} {len(block) + len(payload)}\r\n{block}".encode() + payload + b"\r\n")
             stream = connection.makefile("rb")
             head = next(line for line in stream if line.startswith(b"MSG "))
             answer = json.loads(stream.read(int(head.split()[-1])))

@@ -73,7 +73,7 @@ pub use fetch::{Archive, Document, FetchError, Fetcher, Freshness, Options};
 #[cfg(feature = "http")]
 pub use http::{HttpFailure, HttpResponse, Post};
 #[cfg(feature = "nats")]
-pub use nats::{Nats, NatsEntry, NatsFailure, NatsOptions};
+pub use nats::{Nats, NatsBucket, NatsEntry, NatsFailure, NatsOptions};
 pub use project::{ConfigurationFiles, DecryptSops, ManifestFiles};
 pub use revision::{Blame, Commit, History, Revision, RevisionError, Version};
 #[cfg(feature = "s3")]

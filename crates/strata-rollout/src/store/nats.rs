@@ -3,6 +3,10 @@
 //! An object store would need a consumer for each read, and a cluster takes long to agree on thousands of those.
 //! Any replica answers for a key. A message has at most 1 MB, so `objects/ab12` is the keys `objects.ab12.0`,
 //! `objects.ab12.1` and so on, up to the first that is not full.
+//!
+//! A server or a bucket may refuse chunks of that size. With a limit of 200,000 bytes, the chunks have 100,000 and
+//! are `objects.ab12.100000.0` and so on. `objects.ab12.0` is written last, and says `strata-chunks/1 100000`.
+//! So a reader need not know the limit, and chunks of different sizes never mix.
 
 use std::thread;
 use std::time::Duration;
@@ -12,6 +16,12 @@ use strata_sources::{Nats, NatsFailure, Options};
 use super::{Attempt, Backend, INDEX, StoreFailure, Versioned, Wake};
 
 const CHUNK_BYTES: usize = 512 << 10;
+const MIN_CHUNK_BYTES: usize = 512;
+
+/// No bundle, part or index starts like this.
+const SMALL_CHUNKS: &str = "strata-chunks/1 ";
+
+const MAX_KEYS: usize = 10_000_000;
 const MAX_BYTES_OF_REPORTS: u64 = 1 << 30;
 
 /// A cluster that has lost a leader elects another within this many seconds. Until then, nobody answers.
@@ -49,45 +59,124 @@ pub(super) fn open(scheme: &str, rest: &str, options: &Options) -> Attempt<Box<d
 }
 
 /// Repeats a request while the cluster has no leader for it.
-fn patiently<T>(request: impl Fn() -> Result<T, NatsFailure>) -> Attempt<T> {
+fn patiently<T>(request: impl Fn() -> Result<T, NatsFailure>) -> Result<T, NatsFailure> {
     for _ in 0..ELECTION_SECONDS {
         match request() {
             Err(NatsFailure::NoJetStream | NatsFailure::Unavailable) => {
                 thread::sleep(Duration::from_secs(1));
             }
-            result => return Ok(result?),
+            result => return result,
         }
     }
-    Ok(request()?)
+    request()
 }
 
-fn chunk_key(name: &str, number: usize) -> String {
-    format!("{}.{number}", name.replace('/', "."))
+/// Returns what the keys of a name's chunks start with.
+fn parent_key(name: &str) -> String {
+    name.replace('/', ".")
 }
 
-impl Backend for Buckets {
-    fn get(&self, name: &str, limit: u64) -> Attempt<Option<Vec<u8>>> {
+/// Returns the size of the chunks that a value refers to, unless it is the content itself.
+fn small_chunk_size(value: &[u8]) -> Option<usize> {
+    let digits = value.strip_prefix(SMALL_CHUNKS.as_bytes())?;
+    let size = str::from_utf8(digits).ok()?.parse().ok()?;
+    (size >= MIN_CHUNK_BYTES).then_some(size)
+}
+
+impl Buckets {
+    fn read_chunks(&self, parent: &str, size: usize, limit: u64) -> Attempt<Option<Vec<u8>>> {
         let mut bytes = Vec::new();
         for number in 0.. {
-            let key = chunk_key(name, number);
+            let key = format!("{parent}.{number}");
             let Some(chunk) = patiently(|| self.nats.constant(&self.releases, &key))? else {
                 return Ok(None);
             };
             bytes.extend_from_slice(&chunk);
-            if chunk.len() != CHUNK_BYTES || bytes.len() as u64 > limit {
+            if chunk.len() != size || bytes.len() as u64 > limit {
                 break;
             }
         }
         Ok(Some(bytes))
     }
 
-    fn put(&self, name: &str, bytes: &[u8]) -> Attempt<()> {
-        for number in 0..=bytes.len() / CHUNK_BYTES {
-            let rest = &bytes[number * CHUNK_BYTES..];
-            let chunk = &rest[..rest.len().min(CHUNK_BYTES)];
-            patiently(|| self.nats.put(&self.releases, &chunk_key(name, number), chunk))?;
+    fn write_chunks(&self, parent: &str, size: usize, bytes: &[u8]) -> Result<(), NatsFailure> {
+        for number in 0..=bytes.len() / size {
+            let rest = &bytes[number * size..];
+            let chunk = &rest[..rest.len().min(size)];
+            patiently(|| self.nats.put(&self.releases, &format!("{parent}.{number}"), chunk))?;
         }
         Ok(())
+    }
+
+    fn write_small_chunks(&self, parent: &str, bytes: &[u8]) -> Result<(), NatsFailure> {
+        let bucket = patiently(|| self.nats.bucket(&self.releases))?;
+        // The reply to a read is a message too, with headers or in Base64.
+        let size = (bucket.max_value_bytes / 2).max(MIN_CHUNK_BYTES);
+        self.write_chunks(&format!("{parent}.{size}"), size, bytes)?;
+        self.write_chunks(parent, CHUNK_BYTES, format!("{SMALL_CHUNKS}{size}").as_bytes())
+    }
+
+    /// Refuses a bucket that would drop bundles by itself. Reports may expire, because agents repeat them.
+    fn require_lasting(&self) -> Attempt<()> {
+        let name = &self.releases;
+        let bucket = patiently(|| self.nats.bucket(name))?;
+        if bucket.expires {
+            return Err(StoreFailure::new(
+                format!("bucket `{name}` has a TTL, so it would lose bundles that hosts need"),
+                format!(
+                    "remove the TTL with `nats kv edit {name} --ttl 0`, and free space with `--keep N` instead"
+                ),
+            ));
+        }
+        if bucket.discards {
+            return Err(StoreFailure::new(
+                format!(
+                    "bucket `{name}` discards values, so it would lose bundles that hosts need"
+                ),
+                format!("run `nats stream edit KV_{name} --discard new --retention limits`"),
+            ));
+        }
+        Ok(())
+    }
+}
+
+impl Backend for Buckets {
+    fn get(&self, name: &str, limit: u64) -> Attempt<Option<Vec<u8>>> {
+        let parent = parent_key(name);
+        let bytes = self.read_chunks(&parent, CHUNK_BYTES, limit)?;
+        match bytes.as_deref().and_then(small_chunk_size) {
+            Some(size) => self.read_chunks(&format!("{parent}.{size}"), size, limit),
+            None => Ok(bytes),
+        }
+    }
+
+    fn put(&self, name: &str, bytes: &[u8]) -> Attempt<()> {
+        let parent = parent_key(name);
+        // Earlier agents read only chunks of the full size, so those come first.
+        match self.write_chunks(&parent, CHUNK_BYTES, bytes) {
+            Err(NatsFailure::TooLarge) => Ok(self.write_small_chunks(&parent, bytes)?),
+            result => Ok(result?),
+        }
+    }
+
+    fn list(&self, directory: &str) -> Attempt<Vec<String>> {
+        let keys = patiently(|| self.nats.keys_below(&self.releases, directory, MAX_KEYS))?;
+        if keys.len() > MAX_KEYS {
+            let message = format!("`{directory}` has more than {MAX_KEYS} keys");
+            return Err(StoreFailure::new(message, "publish to a new store with `--sequence N`"));
+        }
+        let mut names = Vec::new();
+        for key in &keys {
+            if let Some((name, _chunk)) = key.split_once('.') {
+                names.push(name.to_owned());
+            }
+        }
+        names.dedup();
+        Ok(names)
+    }
+
+    fn delete(&self, name: &str) -> Attempt<()> {
+        Ok(patiently(|| self.nats.erase_below(&self.releases, &parent_key(name)))?)
     }
 
     fn index(&self) -> Attempt<Option<Versioned>> {
@@ -125,7 +214,8 @@ impl Backend for Buckets {
 
     fn prepare(&self) -> Attempt<()> {
         patiently(|| self.nats.create_bucket(&self.releases))?;
-        patiently(|| self.nats.create_bucket(&self.reports))
+        self.require_lasting()?;
+        Ok(patiently(|| self.nats.create_bucket(&self.reports))?)
     }
 
     fn listen(&self, wake: &Wake) -> Attempt<()> {

@@ -3,18 +3,13 @@
 use std::sync::Arc;
 
 use async_nats::HeaderMap;
-use serde::Deserialize;
-use serde_json::json;
+use async_nats::jetstream::stream::{DiscardPolicy, RetentionPolicy};
 
 use super::Client;
-use super::connection::Connection;
+use super::api_error::failure_of;
 use super::failure::NatsFailure;
-use super::jetstream::{ApiError, STREAM_NOT_FOUND, parse};
-use super::object::Delivery;
+use super::kv::{checked_key, is_removal, stream_of, subject_of};
 use crate::fetch::Options;
-
-const WRONG_LAST_SEQUENCE: u64 = 10071;
-const NOT_CLUSTERED: u64 = 10074;
 
 /// A connection to NATS that opens on first use. Calls block, and run one at a time.
 ///
@@ -30,9 +25,15 @@ pub struct NatsEntry {
     pub revision: u64,
 }
 
-#[derive(Deserialize)]
-struct Acknowledgement {
-    error: Option<ApiError>,
+/// The settings of a bucket that matter to a writer.
+#[non_exhaustive]
+pub struct NatsBucket {
+    /// The size of the largest value that both the bucket and the server accept.
+    pub max_value_bytes: usize,
+    /// Whether its values have a TTL.
+    pub expires: bool,
+    /// Whether it drops values when it is full, or when no consumer awaits them.
+    pub discards: bool,
 }
 
 impl Nats {
@@ -41,61 +42,100 @@ impl Nats {
         Self(Client::new(options))
     }
 
-    /// Creates a bucket that keeps one value per key, unless it exists. In a cluster it has three replicas.
+    /// Creates a bucket that keeps one value per key, unless it exists. In a cluster it has up to three replicas.
+    ///
+    /// If the account requires a size, the bucket reserves half of the free storage, and at most 900 MiB.
     pub fn create_bucket(&self, bucket: &str) -> Result<(), NatsFailure> {
-        self.0.run(async |connection| connection.create_bucket(bucket).await)
+        self.0.run(async |connection| match connection.settings(&stream_of(bucket)).await {
+            Err(NatsFailure::NoStream { .. }) => connection.create_bucket(bucket).await,
+            result => result.map(drop),
+        })
+    }
+
+    /// Reads the settings of a bucket.
+    pub fn bucket(&self, bucket: &str) -> Result<NatsBucket, NatsFailure> {
+        self.0.run(async |connection| {
+            let config = connection.settings(&stream_of(bucket)).await?;
+            let mut max_value_bytes = connection.max_payload();
+            if let Ok(limit @ 1..) = usize::try_from(config.max_message_size) {
+                max_value_bytes = max_value_bytes.min(limit);
+            }
+            let is_limited = config.max_bytes > 0 || config.max_messages > 0;
+            let discards = config.retention != RetentionPolicy::Limits
+                || is_limited && config.discard == DiscardPolicy::Old;
+            Ok(NatsBucket { max_value_bytes, expires: !config.max_age.is_zero(), discards })
+        })
     }
 
     /// Reads a key from the bucket's leader, which has the latest value. A missing bucket has no keys.
     pub fn latest(&self, bucket: &str, key: &str) -> Result<Option<NatsEntry>, NatsFailure> {
-        let stream = format!("KV_{bucket}");
+        let stream = stream_of(bucket);
         let subject = subject_of(bucket, key);
         match self.0.run(async |connection| connection.last_from_leader(&stream, &subject).await) {
-            Ok(message) => {
-                Ok(message.map(|it| NatsEntry { revision: it.sequence, value: it.payload }))
+            Ok(Some(message)) if !is_removal(&message.headers) => {
+                Ok(Some(NatsEntry { revision: message.sequence, value: message.payload.into() }))
             }
-            Err(NatsFailure::NoStream { .. }) => Ok(None),
+            Ok(_) | Err(NatsFailure::NoStream { .. }) => Ok(None),
             Err(failure) => Err(failure),
         }
     }
 
     /// Reads a key whose value never changes, from any replica that has it.
     pub fn constant(&self, bucket: &str, key: &str) -> Result<Option<Vec<u8>>, NatsFailure> {
-        let stream = format!("KV_{bucket}");
+        let stream = stream_of(bucket);
         let subject = subject_of(bucket, key);
-        match self.0.run(async |connection| connection.last_from_any(&stream, &subject).await) {
-            Ok(Some(message)) => Ok(Some(message.payload)),
-            // The replica may lag behind, or the bucket may not allow direct reads.
-            Ok(None) | Err(NatsFailure::NoJetStream) => {
-                Ok(self.latest(bucket, key)?.map(|entry| entry.value))
+        let direct = self.0.run(async |connection| {
+            match connection.last_from_any(&stream, &subject).await {
+                // The bucket or the permissions may not allow direct reads.
+                Err(NatsFailure::NoJetStream | NatsFailure::NoAnswer) => Ok(None),
+                result => result,
             }
-            Err(failure) => Err(failure),
+        });
+        match direct? {
+            Some(message) if !is_removal(&message.headers) => Ok(Some(message.payload.into())),
+            // The replica may lag behind.
+            _ => Ok(self.latest(bucket, key)?.map(|entry| entry.value)),
         }
     }
 
-    /// Returns each key of a bucket with its value. Stops soon after `limit` bytes.
+    /// Returns each key of a bucket with its latest value. Stops soon after `limit` bytes.
     pub fn entries(&self, bucket: &str, limit: u64) -> Result<Vec<(String, Vec<u8>)>, NatsFailure> {
-        let stream = format!("KV_{bucket}");
-        let prefix = subject_of(bucket, "");
-        self.0.run(async |connection| {
-            let mut entries = Vec::new();
-            let mut bytes = 0;
-            let take = |Delivery { subject, payload }: Delivery<'_>| {
-                let key = subject.strip_prefix(&prefix).unwrap_or(subject);
-                bytes += (key.len() + payload.len()) as u64;
-                entries.push((key.to_owned(), payload.to_vec()));
-                bytes <= limit
+        self.0.run(async |connection| connection.entries(bucket, limit).await)
+    }
+
+    /// Returns the rest of each key that starts with `parent` and a dot, in order. Stops soon after `limit` keys.
+    ///
+    /// This includes deleted keys, because their markers take space.
+    pub fn keys_below(
+        &self,
+        bucket: &str,
+        parent: &str,
+        limit: usize,
+    ) -> Result<Vec<String>, NatsFailure> {
+        let stream = stream_of(bucket);
+        let prefix = subject_of(bucket, checked_key(parent)?) + ".";
+        let filter = format!("{prefix}>");
+        let subjects =
+            match self.0.run(async |connection| connection.subjects(&stream, &filter, limit).await)
+            {
+                Err(NatsFailure::NoStream { .. }) => Vec::new(),
+                subjects => subjects?,
             };
-            match connection.consume(&stream, &format!("{prefix}>"), take).await {
-                Ok(()) | Err(NatsFailure::NoObject) => Ok(entries),
-                Err(failure) => Err(failure),
-            }
-        })
+        Ok(subjects.iter().filter_map(|it| it.strip_prefix(&prefix)).map(str::to_owned).collect())
+    }
+
+    /// Removes the keys that [`Self::keys_below`] lists, with their history. It leaves no markers.
+    pub fn erase_below(&self, bucket: &str, parent: &str) -> Result<(), NatsFailure> {
+        let filter = subject_of(bucket, checked_key(parent)?) + ".>";
+        match self.0.run(async |connection| connection.purge(&stream_of(bucket), &filter).await) {
+            Err(NatsFailure::NoStream { .. }) => Ok(()),
+            result => result,
+        }
     }
 
     /// Sets a key, and waits until the bucket has it.
     pub fn put(&self, bucket: &str, key: &str, value: &[u8]) -> Result<(), NatsFailure> {
-        self.store(&subject_of(bucket, key), &[], value)
+        self.0.run(async |connection| connection.set_key(bucket, key, value, None).await.map(drop))
     }
 
     /// Like [`Self::put`], if the key still has this revision, or is still absent. Returns whether it was.
@@ -106,13 +146,10 @@ impl Nats {
         value: &[u8],
         revision: Option<u64>,
     ) -> Result<bool, NatsFailure> {
-        let revision = revision.unwrap_or(0).to_string();
-        let headers = [("Nats-Expected-Last-Subject-Sequence", revision.as_str())];
-        match self.acknowledged(&subject_of(bucket, key), &headers, value)? {
-            None => Ok(true),
-            Some(error) if error.err_code == Some(WRONG_LAST_SEQUENCE) => Ok(false),
-            Some(error) => Err(NatsFailure::Server(error.description)),
-        }
+        self.0.run(async |connection| match revision {
+            Some(_) => connection.set_key(bucket, key, value, revision).await,
+            None => connection.create_key(bucket, key, value).await,
+        })
     }
 
     /// Publishes a message, and waits until a stream has it.
@@ -122,8 +159,14 @@ impl Nats {
         headers: &[(&str, &str)],
         payload: &[u8],
     ) -> Result<(), NatsFailure> {
-        let error = self.acknowledged(subject, headers, payload)?;
-        error.map_or(Ok(()), |error| Err(NatsFailure::Server(error.description)))
+        let mut map = HeaderMap::new();
+        for (name, value) in headers {
+            map.insert(*name, *value);
+        }
+        self.0.run(async |connection| {
+            let answer = connection.append(subject, map.clone(), payload).await?;
+            answer.map(drop).map_err(|error| failure_of(&error, ""))
+        })
     }
 
     /// Publishes a message to whoever listens now.
@@ -151,49 +194,4 @@ impl Nats {
     pub fn object(&self, bucket: &str, name: &str, limit: u64) -> Result<Vec<u8>, NatsFailure> {
         self.0.object(bucket, name, limit)
     }
-
-    fn acknowledged(
-        &self,
-        subject: &str,
-        headers: &[(&str, &str)],
-        payload: &[u8],
-    ) -> Result<Option<ApiError>, NatsFailure> {
-        let mut map = HeaderMap::new();
-        for (name, value) in headers {
-            map.insert(*name, *value);
-        }
-        self.0.run(async |connection| {
-            let reply = connection.exchange(subject, map.clone(), payload.to_vec()).await?;
-            Ok(parse::<Acknowledgement>(&reply.payload)?.error)
-        })
-    }
-}
-
-impl Connection {
-    async fn create_bucket(&mut self, bucket: &str) -> Result<(), NatsFailure> {
-        let stream = format!("KV_{bucket}");
-        if self.stream_info(&stream, json!({})).await?.is_some() {
-            return Ok(());
-        }
-        let mut config = json!({
-            "name": stream,
-            "subjects": [subject_of(bucket, ">")],
-            "max_msgs_per_subject": 1,
-            "discard": "new",
-            "deny_delete": true,
-            "allow_direct": true,
-            "allow_rollup_hdrs": true,
-            "num_replicas": 3,
-        });
-        let endpoint = format!("STREAM.CREATE.{stream}");
-        if self.call::<serde_json::Value>(&endpoint, &config, NOT_CLUSTERED).await?.is_none() {
-            config["num_replicas"] = 1.into();
-            self.call::<serde_json::Value>(&endpoint, &config, STREAM_NOT_FOUND).await?;
-        }
-        Ok(())
-    }
-}
-
-fn subject_of(bucket: &str, key: &str) -> String {
-    format!("$KV.{bucket}.{key}")
 }

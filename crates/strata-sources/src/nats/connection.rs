@@ -10,21 +10,25 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_nats::connection::State;
+use async_nats::jetstream::{Context, ContextBuilder};
 use async_nats::{
-    Client, ClientError, ConnectError, ConnectErrorKind, ConnectOptions, Event, HeaderMap, Message,
-    Request, RequestErrorKind, ServerAddr, ServerError, Subscriber,
+    Client, ClientError, ConnectError, ConnectErrorKind, ConnectOptions, Event, Message,
+    ServerAddr, ServerError, Subscriber,
 };
 use futures_util::StreamExt as _;
 use tokio::sync::broadcast;
 use tokio::sync::broadcast::error::RecvError;
 use tokio::time::timeout;
 
+use super::api_error::failure_of;
 use super::failure::NatsFailure;
 use super::options::NatsOptions;
 use crate::net;
 
 /// How often a read starts over after losing its connection.
 const MAX_RETRIES: u32 = 3;
+
+const DEFAULT_API_PREFIX: &str = "$JS.API";
 
 const KEPT_EVENTS: usize = 64;
 
@@ -36,6 +40,7 @@ const PING_BYTES: u64 = 1024;
 
 pub(super) struct Connection {
     client: Client,
+    jetstream: Context,
     events: broadcast::Receiver<Event>,
     api_prefix: String,
     /// The subjects of [`Self::listen`].
@@ -57,10 +62,15 @@ impl Connection {
         let api_prefix = match (&options.js_api_prefix, &options.js_domain) {
             (Some(prefix), _) => prefix.trim_end_matches('.').to_owned(),
             (None, Some(domain)) => format!("$JS.{domain}.API"),
-            (None, None) => "$JS.API".to_owned(),
+            (None, None) => DEFAULT_API_PREFIX.to_owned(),
         };
         let client = settings.connect(pool).await?;
-        Ok(Self { client, events, api_prefix, listening: HashSet::new() })
+        // `read_within` and `wait` decide when to give up.
+        let jetstream = ContextBuilder::new()
+            .api_prefix(&api_prefix)
+            .timeout(Duration::MAX)
+            .build(client.clone());
+        Ok(Self { client, jetstream, events, api_prefix, listening: HashSet::new() })
     }
 
     /// Runs `read`, and again if it is interrupted. The client reconnects by itself in between.
@@ -88,6 +98,20 @@ impl Connection {
         })
     }
 
+    /// Its requests have no timeout, so pass each to [`Self::ask`] or [`Self::wait`].
+    pub(super) fn jetstream(&self) -> Result<Context, NatsFailure> {
+        checked(&self.api_prefix)?;
+        Ok(self.jetstream.clone())
+    }
+
+    pub(super) fn custom_api_prefix(&self) -> Option<&str> {
+        (self.api_prefix != DEFAULT_API_PREFIX).then_some(&self.api_prefix)
+    }
+
+    pub(super) fn max_payload(&self) -> usize {
+        self.client.max_payload()
+    }
+
     /// Calls a `JetStream` API endpoint and waits for the reply.
     pub(super) async fn request(
         &mut self,
@@ -95,23 +119,31 @@ impl Connection {
         body: String,
     ) -> Result<Message, NatsFailure> {
         let subject = format!("{}.{endpoint}", self.api_prefix);
-        self.exchange(&subject, HeaderMap::new(), body.into()).await
+        let client = self.client.clone();
+        let reply = client.request(checked(&subject)?.to_owned(), body.into());
+        self.wait(&subject, reply).await?.map_err(|error| failure_of(&error, ""))
     }
 
-    /// Publishes a message and waits for the reply.
+    /// Like [`Self::wait`], for a request about a stream whose errors need no special treatment.
+    pub(super) async fn ask<T, E: std::error::Error + 'static>(
+        &mut self,
+        stream: &str,
+        reply: impl Future<Output = Result<T, E>>,
+    ) -> Result<T, NatsFailure> {
+        self.wait(stream, reply).await?.map_err(|error| failure_of(&error, stream))
+    }
+
+    /// Waits for the reply to a request. Its `subject`, or a part of that, identifies a denial.
     ///
     /// No event tells of a request that a cluster loses with its leader, so silence counts as an interruption.
-    pub(super) async fn exchange(
+    pub(super) async fn wait<T>(
         &mut self,
         subject: &str,
-        headers: HeaderMap,
-        body: Vec<u8>,
-    ) -> Result<Message, NatsFailure> {
-        let mut request = Request::new().payload(body.into());
-        if !headers.is_empty() {
-            request = request.headers(headers);
-        }
-        let mut reply = pin!(self.client.send_request(checked(subject)?.to_owned(), request));
+        reply: impl Future<Output = T>,
+    ) -> Result<T, NatsFailure> {
+        // A server removes the prefix of its own domain before it checks permissions.
+        let subject = subject.strip_prefix(&format!("{}.", self.api_prefix)).unwrap_or(subject);
+        let mut reply = pin!(reply);
         loop {
             let received = received_bytes(&self.client);
             let reply = tokio::select! {
@@ -120,11 +152,7 @@ impl Connection {
                 failure = obstacle(&mut self.events, Some(subject)) => return Err(failure),
             };
             match reply {
-                Ok(Ok(message)) => return Ok(message),
-                Ok(Err(error)) if error.kind() == RequestErrorKind::NoResponders => {
-                    return Err(NatsFailure::NoJetStream);
-                }
-                Ok(Err(error)) => return Err(broken(&error)),
+                Ok(reply) => return Ok(reply),
                 // While the client reconnects, the request has not left yet.
                 Err(_elapsed) if self.client.connection_state() != State::Connected => {}
                 Err(_elapsed) if received_bytes(&self.client) > received + PING_BYTES => {}
@@ -253,7 +281,7 @@ pub(super) fn interrupted() -> NatsFailure {
     NatsFailure::Connection("the download was interrupted".to_owned())
 }
 
-fn broken(error: &(dyn std::error::Error + 'static)) -> NatsFailure {
+pub(super) fn broken(error: &(dyn std::error::Error + 'static)) -> NatsFailure {
     NatsFailure::Connection(net::root_cause(error))
 }
 

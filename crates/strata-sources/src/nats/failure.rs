@@ -136,6 +136,20 @@ pub enum NatsFailure {
         /// The full subject.
         subject: String,
     },
+    /// A message is larger than the server, the bucket or the stream allows.
+    TooLarge,
+    /// The bucket has reached its limit of bytes or values.
+    BucketFull {
+        /// The bucket.
+        bucket: String,
+    },
+    /// The account or the server has reached its limit of storage.
+    StorageFull,
+    /// The account requires a size for a new bucket, and the user may not ask how much is free.
+    SizeRequired {
+        /// The bucket.
+        bucket: String,
+    },
 }
 
 impl NatsFailure {
@@ -213,7 +227,7 @@ impl NatsFailure {
             ),
             Self::NoAnswer => (
                 "the NATS server denied the request".to_owned(),
-                "check that this user has permission to read the bucket (the server's log names the subject)",
+                "check this user's permissions (the server's log names the subject)",
             ),
             Self::CredentialsRefused => (
                 "the NATS server did not accept the credentials, or none were given".to_owned(),
@@ -261,6 +275,22 @@ impl NatsFailure {
             Self::BadSubject { subject } => (
                 format!("`{}` is not a valid NATS subject", subject.escape_debug()),
                 "check the JetStream domain, API prefix and inbox prefix",
+            ),
+            Self::TooLarge => (
+                "a value is larger than NATS accepts".to_owned(),
+                "raise the server's `max_payload`, or the bucket's maximum value size",
+            ),
+            Self::BucketFull { bucket } => (
+                format!("bucket `{bucket}` is full"),
+                "raise its limit with `nats kv edit BUCKET --max-bucket-size SIZE`",
+            ),
+            Self::StorageFull => (
+                "the NATS account or server has no storage left".to_owned(),
+                "free some, or raise the limit (`nats account info` shows that of the account)",
+            ),
+            Self::SizeRequired { bucket } => (
+                format!("the NATS account requires a size for the new bucket `{bucket}`"),
+                "create it with `nats kv add BUCKET --max-bucket-size SIZE`, or let this user publish to `$JS.API.INFO`",
             ),
         };
         (message, help.to_owned())

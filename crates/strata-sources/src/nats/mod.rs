@@ -2,19 +2,22 @@
 //!
 //! `async-nats` connects, logs in, reconnects and carries the messages. Users' permissions and
 //! contexts are written for nats.go, which `ccm` and the `nats` CLI use, so nats.go decides where
-//! the two differ. That is why `jetstream` and `object` make their few API requests themselves:
+//! the two differ. That is why `object` makes its few API requests itself:
 //! the object store of `async-nats` needs other permissions, and leaves its consumers behind.
 //!
 //! ADR numbers refer to nats-io/nats-architecture-and-design, and "client protocol" to
 //! <https://docs.nats.io/reference/reference-protocols/nats-protocol>.
 
+mod api_error;
 mod buckets;
 mod connect;
 mod connection;
 mod context;
+mod create;
 mod credentials;
 mod failure;
 mod jetstream;
+mod kv;
 mod object;
 mod options;
 mod reference;
@@ -28,7 +31,7 @@ use jiff::SignedDuration;
 use crate::fetch::Options;
 use crate::runtime::Runtime;
 
-pub use buckets::{Nats, NatsEntry};
+pub use buckets::{Nats, NatsBucket, NatsEntry};
 use connect::Connector;
 use connection::Connection;
 pub use failure::NatsFailure;

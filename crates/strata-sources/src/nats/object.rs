@@ -2,15 +2,20 @@
 
 use std::time::Duration;
 
+use async_nats::jetstream::ErrorCode;
+use async_nats::jetstream::consumer::DeliverPolicy;
+use async_nats::jetstream::response::Response;
 use async_nats::{Message, StatusCode, Subscriber};
 use base64ct::{Base64Url, Base64UrlUnpadded, Encoding as _};
 use serde::Deserialize;
-use serde_json::json;
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
+use super::api_error::{failure_of, invalid_reply, unexpected};
 use super::connection::{Connection, MAX_SILENCE, interrupted};
 use super::failure::NatsFailure;
-use super::jetstream::{STREAM_NOT_FOUND, invalid_reply, is_bucket_name, parse};
+use super::kv::is_bucket_name;
 use crate::limits::MAX_REDIRECTS;
 
 /// After two missed heartbeats the consumer is gone, probably with the cluster member that ran it.
@@ -52,12 +57,6 @@ struct Consumer {
 #[derive(Deserialize)]
 struct Delivered {
     consumer_seq: u64,
-}
-
-/// One message of a stream.
-pub(super) struct Delivery<'m> {
-    pub subject: &'m str,
-    pub payload: &'m [u8],
 }
 
 impl Connection {
@@ -106,10 +105,22 @@ impl Connection {
             return Err(no_bucket());
         }
         let stream = format!("OBJ_{bucket}");
-        let info = self.stream_info(&stream, json!({})).await?.ok_or_else(no_bucket)?;
+        let info = self.call(&format!("STREAM.INFO.{stream}"), &json!({})).await?;
+        let info: Value = info.ok_or_else(no_bucket)?;
         let subject = format!("$O.{bucket}.M.{}", Base64Url::encode_string(name.as_bytes()));
-        let message = self.last_message(&stream, &info, &subject).await?;
-        let metadata: Metadata = parse(&message.ok_or(NatsFailure::NoObject)?.payload)?;
+        // nats.go uses a direct get if the stream allows it, so permissions are written for that.
+        let payload = if info["config"]["allow_direct"] == true {
+            let reply =
+                self.request(&format!("DIRECT.GET.{stream}.{subject}"), String::new()).await?;
+            match reply.status {
+                None => reply.payload,
+                Some(StatusCode::NOT_FOUND) => return Err(NatsFailure::NoObject),
+                Some(status) => return Err(unexpected(status)),
+            }
+        } else {
+            self.last_from_leader(&stream, &subject).await?.ok_or(NatsFailure::NoObject)?.payload
+        };
+        let metadata: Metadata = parse(&payload)?;
         if metadata.deleted { Err(NatsFailure::NoObject) } else { Ok(metadata) }
     }
 
@@ -140,11 +151,12 @@ impl Connection {
 
     async fn chunks(&mut self, bucket: &str, id: &str, limit: u64) -> Result<Vec<u8>, NatsFailure> {
         let mut content = Vec::new();
-        let take = |chunk: Delivery<'_>| {
-            content.extend_from_slice(chunk.payload);
+        let take = |chunk: &Message| {
+            content.extend_from_slice(&chunk.payload);
             content.len() as u64 <= limit
         };
-        self.consume(&format!("OBJ_{bucket}"), &format!("$O.{bucket}.C.{id}"), take).await?;
+        let subject = format!("$O.{bucket}.C.{id}");
+        self.consume(&format!("OBJ_{bucket}"), &subject, DeliverPolicy::All, take).await?;
         Ok(content)
     }
 
@@ -153,10 +165,11 @@ impl Connection {
         &mut self,
         stream: &str,
         filter: &str,
-        take: impl FnMut(Delivery<'_>) -> bool,
+        policy: DeliverPolicy,
+        take: impl FnMut(&Message) -> bool,
     ) -> Result<(), NatsFailure> {
         let (inbox, mut messages) = self.inbox().await?;
-        let consumer = self.create_consumer(stream, filter, &inbox).await?;
+        let consumer = self.create_consumer(stream, filter, policy, &inbox).await?;
         let sent = consumer.delivered.map(|it| it.consumer_seq);
         let is_empty = consumer.num_pending == Some(0) && sent == Some(0);
         let result = if is_empty { Ok(()) } else { self.receive(&mut messages, take).await };
@@ -173,6 +186,7 @@ impl Connection {
         &mut self,
         stream: &str,
         filter: &str,
+        policy: DeliverPolicy,
         inbox: &str,
     ) -> Result<Consumer, NatsFailure> {
         let mut query = json!({
@@ -180,7 +194,7 @@ impl Connection {
             "config": {
                 "filter_subject": filter,
                 "deliver_subject": inbox,
-                "deliver_policy": "all",
+                "deliver_policy": json!(policy)["deliver_policy"],
                 "ack_policy": "none",
                 "flow_control": true,
                 "idle_heartbeat": HEARTBEAT_NANOS,
@@ -193,19 +207,34 @@ impl Connection {
         let name = self.unique_name();
         let long = format!("{short}.{name}.{filter}");
         query["config"]["name"] = name.into();
-        let created = match self.call(&long, &query, STREAM_NOT_FOUND).await {
+        let created = match self.call(&long, &query).await {
             Err(NatsFailure::NoAnswer | NatsFailure::NoJetStream) => {
-                self.call(&short, &unnamed, STREAM_NOT_FOUND).await
+                self.call(&short, &unnamed).await
             }
             result => result,
         };
         created?.ok_or(NatsFailure::NoObject)
     }
 
+    /// Makes an API request (ADR-1). Returns `None` if the stream does not exist.
+    async fn call<T: DeserializeOwned>(
+        &mut self,
+        endpoint: &str,
+        query: &Value,
+    ) -> Result<Option<T>, NatsFailure> {
+        match parse(&self.request(endpoint, query.to_string()).await?.payload)? {
+            Response::Ok(reply) => Ok(Some(reply)),
+            Response::Err { error } if error.error_code() == ErrorCode::STREAM_NOT_FOUND => {
+                Ok(None)
+            }
+            Response::Err { error } => Err(failure_of(&error, "")),
+        }
+    }
+
     async fn receive(
         &mut self,
         messages: &mut Subscriber,
-        mut take: impl FnMut(Delivery<'_>) -> bool,
+        mut take: impl FnMut(&Message) -> bool,
     ) -> Result<(), NatsFailure> {
         let mut wants_more = true;
         let mut received = 0;
@@ -216,8 +245,7 @@ impl Connection {
             let message = self.next_message(messages, stalled_on.as_deref()).await?;
             let (sent, pending) = match message.status {
                 None => {
-                    wants_more =
-                        take(Delivery { subject: &message.subject, payload: &message.payload });
+                    wants_more = take(&message);
                     received += 1;
                     progress(&message).ok_or_else(invalid_reply)?
                 }
@@ -245,6 +273,10 @@ impl Connection {
         }
         Ok(())
     }
+}
+
+fn parse<T: DeserializeOwned>(json: &[u8]) -> Result<T, NatsFailure> {
+    serde_json::from_slice(json).map_err(|_| invalid_reply())
 }
 
 fn refusal(reason: &str) -> NatsFailure {

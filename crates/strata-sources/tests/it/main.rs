@@ -14,6 +14,8 @@ mod layers;
 #[cfg(feature = "nats")]
 mod nats;
 #[cfg(feature = "nats")]
+mod nats_buckets;
+#[cfg(feature = "nats")]
 mod nats_credentials;
 #[cfg(feature = "nats")]
 mod nats_objects;
