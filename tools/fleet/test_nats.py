@@ -61,6 +61,12 @@ def test_a_cluster_of_two_with_limits(lab: Lab) -> None:
     newcomer.once(nats.store, "--node", "web1").exits(0)
     assert newcomer.read("/srv/first") == "1 on web1\n"
 
+    # Pruning also frees the chunks of the upload that did not fit.
+    configure(lab, 3, 100)
+    lab.publish(nats.store, "--keep", "1").exits(0)
+    assert nats.request("$JS.API.STREAM.INFO.KV_prod")["state"]["bytes"] < 20_000
+    follows(host, nats.store)
+
 
 def test_an_administrator_makes_buckets_and_deletes_keys(lab: Lab) -> None:
     nats, host = Nats(lab).start(), lab.host("web1").with_facts()
@@ -89,6 +95,9 @@ def test_an_administrator_makes_buckets_and_deletes_keys(lab: Lab) -> None:
         for chunk in subjects(nats, "objects.*.*.2"):
             nats.request(chunk, headers=removal)
         host.once(nats.store).exits(1).says("is missing from the store")
+        lab.publish(nats.store, "--keep", "1").exits(0)
+        follows(host, nats.store)
+        assert len(subjects(nats, "objects.*.*.2")) == 1
         edit(nats, "prod", allow_direct=True)
 
 
@@ -98,6 +107,7 @@ def test_the_permissions_in_the_manual_are_enough(lab: Lab) -> None:
     publish = [*read, *create, "$KV.prod.>", "strata.prod.released"]
     reports = [f"$JS.API.CONSUMER.{verb}.KV_prod-reports.>" for verb in ["CREATE", "DELETE"]]
     allowed = {"agent": [*read, "$KV.prod-reports.web1"], "publisher": publish, "watcher": read + reports}
+    allowed["pruner"] = [*publish, *reports, "$JS.API.STREAM.PURGE.KV_prod"]
     listen = ["_INBOX.>", "strata.prod.released"]
     users = [
         {"user": user, "password": "x", "permissions": {"publish": allowed[user], "subscribe": listen}}
@@ -109,8 +119,10 @@ def test_the_permissions_in_the_manual_are_enough(lab: Lab) -> None:
     for version in [1, 2]:
         configure(lab, version, 100)
         lab.publish(store["publisher"]).exits(0)
+    lab.publish(store["pruner"], "--keep", "1").exits(0)
     follows(host, store["agent"])
     assert lab.standings(store["watcher"]) == {"web1": "changed"}
-    assert "user:agent" not in nats.jobs[4222].log(), "the agent made a request that it may not make"
+    denials = [line for line in nats.jobs[4222].log().splitlines() if "Violation" in line]
+    assert all("publisher" in line and "CONSUMER.CREATE.KV_prod-reports" in line for line in denials), denials
     lab.publish(store["agent"]).exits(1).says("denied the request")
     lab.strata("status", "--from", store["publisher"]).exits(1).says("denied the request")

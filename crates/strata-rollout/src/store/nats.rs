@@ -71,6 +71,14 @@ fn patiently<T>(request: impl Fn() -> Result<T, NatsFailure>) -> Result<T, NatsF
     request()
 }
 
+/// A publisher has seen the bucket. So if nobody takes a write, it has no leader.
+fn write_patiently<T>(request: impl Fn() -> Result<T, NatsFailure>) -> Result<T, NatsFailure> {
+    match patiently(request) {
+        Err(NatsFailure::NoJetStream) => Err(NatsFailure::Unavailable),
+        result => result,
+    }
+}
+
 /// Returns what the keys of a name's chunks start with.
 fn parent_key(name: &str) -> String {
     name.replace('/', ".")
@@ -103,7 +111,9 @@ impl Buckets {
         for number in 0..=bytes.len() / size {
             let rest = &bytes[number * size..];
             let chunk = &rest[..rest.len().min(size)];
-            patiently(|| self.nats.put(&self.releases, &format!("{parent}.{number}"), chunk))?;
+            write_patiently(|| {
+                self.nats.put(&self.releases, &format!("{parent}.{number}"), chunk)
+            })?;
         }
         Ok(())
     }
@@ -186,7 +196,8 @@ impl Backend for Buckets {
 
     fn replace_index(&self, bytes: &[u8], version: Option<&str>) -> Attempt<bool> {
         let revision = version.and_then(|it| it.parse().ok());
-        let is_replaced = patiently(|| self.nats.replace(&self.releases, INDEX, bytes, revision))?;
+        let is_replaced =
+            write_patiently(|| self.nats.replace(&self.releases, INDEX, bytes, revision))?;
         // The release is out. An agent that misses the news finds it when it next looks.
         let _ = self.nats.announce(&self.news, b"");
         Ok(is_replaced)
@@ -196,7 +207,7 @@ impl Backend for Buckets {
         self.nats.put(&self.reports, host, bytes).map_err(|failure| match failure {
             NatsFailure::NoJetStream => StoreFailure::new(
                 format!("the bucket `{}` does not answer", self.reports),
-                "the first release creates it",
+                "publish a first release, or check that more than half of the cluster's servers run",
             ),
             other => other.into(),
         })

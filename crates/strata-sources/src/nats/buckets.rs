@@ -115,12 +115,13 @@ impl Nats {
         let stream = stream_of(bucket);
         let prefix = subject_of(bucket, checked_key(parent)?) + ".";
         let filter = format!("{prefix}>");
-        let subjects =
-            match self.0.run(async |connection| connection.subjects(&stream, &filter, limit).await)
-            {
-                Err(NatsFailure::NoStream { .. }) => Vec::new(),
-                subjects => subjects?,
-            };
+        let subjects = match self
+            .0
+            .run(async |connection| connection.many_subjects(&stream, &filter, limit).await)
+        {
+            Err(NatsFailure::NoStream { .. }) => Vec::new(),
+            subjects => subjects?,
+        };
         Ok(subjects.iter().filter_map(|it| it.strip_prefix(&prefix)).map(str::to_owned).collect())
     }
 

@@ -13,6 +13,7 @@ use futures_util::TryStreamExt as _;
 use super::api_error::failure_of;
 use super::connection::{Connection, checked, is_subject};
 use super::failure::NatsFailure;
+use super::object::Delivery;
 use crate::limits::MAX_SUBJECTS;
 
 impl Connection {
@@ -44,7 +45,7 @@ impl Connection {
     }
 
     /// Returns the subjects that have messages, in order. Stops once it has more than `limit`.
-    pub(super) async fn subjects(
+    async fn subjects(
         &mut self,
         stream: &str,
         filter: &str,
@@ -60,6 +61,36 @@ impl Connection {
             subjects.insert(subject);
         }
         Ok(subjects.into_iter().collect())
+    }
+
+    /// Like [`Self::subjects`], for a list that may not fit a message.
+    ///
+    /// The leader sends up to 100,000 subjects at once, but a leaf node drops its link for a message above
+    /// `max_payload`. So in another domain, a long list comes from a consumer, whose replica may lag behind.
+    pub(super) async fn many_subjects(
+        &mut self,
+        stream: &str,
+        filter: &str,
+        limit: usize,
+    ) -> Result<Vec<String>, NatsFailure> {
+        if self.custom_api_prefix().is_some() {
+            let mut subjects = BTreeSet::new();
+            let mut bytes = 0;
+            let take = |message: &async_nats::Message| {
+                bytes += message.subject.len();
+                subjects.insert(message.subject.to_string());
+                subjects.len() <= limit
+            };
+            match self.consume(stream, filter, Delivery::Subjects, take).await {
+                Ok(()) if bytes > self.max_payload() / 2 => {
+                    return Ok(subjects.into_iter().collect());
+                }
+                Err(failure @ NatsFailure::Connection(_)) => return Err(failure),
+                // The list is short, or this user cannot have a consumer.
+                _ => {}
+            }
+        }
+        self.subjects(stream, filter, limit).await
     }
 
     /// Any replica may answer a direct get (ADR-31).

@@ -17,13 +17,13 @@ use std::collections::BTreeMap;
 use async_nats::HeaderMap;
 use async_nats::header::{NATS_EXPECTED_LAST_SUBJECT_SEQUENCE, NATS_MARKER_REASON};
 use async_nats::jetstream::ErrorCode;
-use async_nats::jetstream::consumer::DeliverPolicy;
 use async_nats::jetstream::context::KeyValueErrorKind;
 use async_nats::jetstream::kv::{Operation, Store};
 
 use super::api_error::{code_of, failure_of};
 use super::connection::Connection;
 use super::failure::NatsFailure;
+use super::object::Delivery;
 
 impl Connection {
     async fn bucket(&mut self, bucket: &str) -> Result<Store, NatsFailure> {
@@ -71,7 +71,7 @@ impl Connection {
             bytes as u64 <= limit
         };
         let all = subject_of(bucket, ">");
-        match self.consume(&stream_of(bucket), &all, DeliverPolicy::LastPerSubject, take).await {
+        match self.consume(&stream_of(bucket), &all, Delivery::Latest, take).await {
             Ok(()) | Err(NatsFailure::NoObject) => Ok(entries.into_iter().collect()),
             Err(failure) => Err(failure),
         }

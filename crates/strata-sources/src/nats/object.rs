@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use async_nats::jetstream::ErrorCode;
-use async_nats::jetstream::consumer::DeliverPolicy;
 use async_nats::jetstream::response::Response;
 use async_nats::{Message, StatusCode, Subscriber};
 use base64ct::{Base64Url, Base64UrlUnpadded, Encoding as _};
@@ -57,6 +56,16 @@ struct Consumer {
 #[derive(Deserialize)]
 struct Delivered {
     consumer_seq: u64,
+}
+
+/// What a consumer sends.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Delivery {
+    All,
+    /// The last message on each subject.
+    Latest,
+    /// The same, without payloads.
+    Subjects,
 }
 
 impl Connection {
@@ -156,7 +165,7 @@ impl Connection {
             content.len() as u64 <= limit
         };
         let subject = format!("$O.{bucket}.C.{id}");
-        self.consume(&format!("OBJ_{bucket}"), &subject, DeliverPolicy::All, take).await?;
+        self.consume(&format!("OBJ_{bucket}"), &subject, Delivery::All, take).await?;
         Ok(content)
     }
 
@@ -165,11 +174,11 @@ impl Connection {
         &mut self,
         stream: &str,
         filter: &str,
-        policy: DeliverPolicy,
+        delivery: Delivery,
         take: impl FnMut(&Message) -> bool,
     ) -> Result<(), NatsFailure> {
         let (inbox, mut messages) = self.inbox().await?;
-        let consumer = self.create_consumer(stream, filter, policy, &inbox).await?;
+        let consumer = self.create_consumer(stream, filter, delivery, &inbox).await?;
         let sent = consumer.delivered.map(|it| it.consumer_seq);
         let is_empty = consumer.num_pending == Some(0) && sent == Some(0);
         let result = if is_empty { Ok(()) } else { self.receive(&mut messages, take).await };
@@ -186,7 +195,7 @@ impl Connection {
         &mut self,
         stream: &str,
         filter: &str,
-        policy: DeliverPolicy,
+        delivery: Delivery,
         inbox: &str,
     ) -> Result<Consumer, NatsFailure> {
         let mut query = json!({
@@ -194,7 +203,8 @@ impl Connection {
             "config": {
                 "filter_subject": filter,
                 "deliver_subject": inbox,
-                "deliver_policy": json!(policy)["deliver_policy"],
+                "deliver_policy": if delivery == Delivery::All { "all" } else { "last_per_subject" },
+                "headers_only": delivery == Delivery::Subjects,
                 "ack_policy": "none",
                 "flow_control": true,
                 "idle_heartbeat": HEARTBEAT_NANOS,

@@ -60,7 +60,7 @@ fn writes_to_another_domain() {
     let link = free_address();
     let Some(hub) = start(&format!("leafnodes {{ listen: \"{link}\" }}")) else { return };
     let leaf = NatsServer::start(&format!(
-        "jetstream {{ store_dir: \"{{directory}}\", domain: leaf }}\n\
+        "jetstream {{ store_dir: \"{{directory}}\", domain: leaf }}\nmax_payload: 4096\n\
          leafnodes {{ remotes: [{{ url: \"nats://{link}\" }}] }}"
     ))
     .unwrap();
@@ -72,6 +72,13 @@ fn writes_to_another_domain() {
     assert_eq!(remote.entries("B", 9).unwrap(), [("a".to_owned(), b"1".to_vec())]);
     assert_eq!(connect(&hub, "", None).constant("B", "a").unwrap().unwrap(), b"1");
     assert_eq!(local.constant("B", "a").unwrap(), None);
+
+    // Together, these keys exceed the leaf's `max_payload`.
+    let names: Vec<_> = (0..40).map(|number| format!("{number:0200}")).collect();
+    for name in &names {
+        remote.put("B", &format!("o.{name}"), b"1").unwrap();
+    }
+    assert_eq!(remote.keys_below("B", "o", 99).unwrap(), names);
 }
 
 #[test]
