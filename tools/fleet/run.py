@@ -14,6 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 import test_agent
 import test_assets
 import test_deploy
+import test_lockout
 import test_mixed
 import test_nats
 import test_publish
@@ -27,7 +28,7 @@ from lab import NAMESPACES, Lab
 AT_ONCE = 5
 TESTS: dict[str, Callable[[Lab], None]] = {
     f"{module.__name__}.{name}": function
-    for module in [test_release, test_publish, test_agent, test_assets, test_deploy, test_nats, test_s3]
+    for module in [test_release, test_publish, test_agent, test_lockout, test_assets, test_deploy, test_nats, test_s3]
     for name, function in vars(module).items()
     if name.startswith("test_")
 }

@@ -233,3 +233,66 @@ def test_systemd_hears_of_readiness_and_progress(lab: Lab) -> None:
         line = "NOTIFY_SOCKET=/run/notify WATCHDOG_USEC=600000 WATCHDOG_PID=$$ exec strata agent"
         lab.start("agent", *host.command("sh", "-c", line))
         assert [systemd.recv(100).strip() for _ in range(3)] == [b"READY=1", b"WATCHDOG=1", b"WATCHDOG=1"]
+
+
+def test_only_what_has_worked_becomes_the_last_good_version(lab: Lab) -> None:
+    host = ccm_host(lab, "manifests: [/m.yaml]\nexternal_data_url: /data.yaml\n")
+    good = manifest(1).replace('"0644"', '"{{ Data.mode }}{{ Facts.digit }}"')
+    files = {"/m.yaml": good, "/data.yaml": "data: {mode: '064'}", "/etc/choria/ccm/facts.yaml": "{role: a, digit: 4}"}
+
+    def once(changes: dict[str, str], status: int) -> str | None:
+        for path, text in {**files, "/srv/page": "drift", **changes}.items():
+            host.write(path, text)
+        host.strata("agent", "--once").exits(status)
+        return host.read("/srv/page")
+
+    unreadable = dict.fromkeys(files, "a: [")
+    assert once({}, 0) == "1 hello a"
+    assert once({"/data.yaml": "data: {mode: x}"}, 1) == "1 hello a"
+    assert once({"/etc/choria/ccm/facts.yaml": "{role: b, digit: x}"}, 1) == "1 hello a"
+    assert once({"/m.yaml": manifest(2).replace("owner: root", "owner: unknown")}, 1) == "drift"
+    assert once(unreadable, 1) == "1 hello a"
+    # This one has changed the host, so there is no way back.
+    assert once({"/m.yaml": manifest(3, "health_checks: [{command: /missing}]")}, 1) == "3 hello a"
+    assert once(unreadable, 1) == "3 hello a"
+
+
+def test_an_earlier_success_does_not_speak_for_a_host(lab: Lab) -> None:
+    host = lab.host("web1").with_facts()
+    check = 'resource "directory" "srv" {\npath = "/srv"\nhealth_check { command = "/bin/ls /well" }\n}'
+    for version in [2, 1]:
+        lab.configure(version, check)
+        lab.strata("compile", ".", "--node", "web1", "--out", host.path(f"/root/{version}")).exits(0)
+    host.write("/well", "")
+    host.strata("apply", "/root/1", "--only", "file.secret").exits(0)
+    host.strata("status").exits(4).says("no whole run")
+    host.strata("apply", "/root/1").exits(0)
+    host.sh("rm /well; ! strata apply --monitor-only /root/1; touch /well")
+    host.strata("status").exits(4).says("health check failed")
+    host.sh("strata apply --monitor-only /root/1; strata status")
+
+    runs = host.path("/var/lib/strata/runs")
+    lab.sh(f"mount --bind -o ro {runs} {runs}")
+    host.strata("apply", "/root/2").exits(0).says("has no record")
+    lab.sh(f"umount {runs}")
+    host.strata("status").exits(4).says("could not write its record")
+
+    def both_say(text: str) -> None:
+        soon(text, lambda: text in lab.strata("status", "--from", lab.store).out)
+        host.strata("status").exits(4).says(text)
+
+    lab.publish(lab.store).exits(0)
+    host.write(CONFIG, "interval: 8000h\nhealth_check_interval: 1s\n")
+    host.agent("--from", lab.store)
+    lab.strata("status", "--from", lab.store, "--wait", "60").exits(0)
+    # A release with the same bundle needs a report, but no run.
+    lab.host("web2").with_facts()
+    lab.publish(lab.store).exits(0)
+    lab.strata("status", "--from", lab.store, "--node", "web1", "--wait", "60").exits(0).says("release 2")
+    host.strata("status").exits(0).says("release 1")
+    host.strata("apply", "/root/2").exits(0)
+    both_say("has applied something else")
+    host.sh("strata apply /root/1; strata status")
+    # A check that cannot run is not critical, and so causes no run.
+    host.sh("rm /bin/ls")
+    both_say("health check failed")

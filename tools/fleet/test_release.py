@@ -32,8 +32,9 @@ def life_of_a_fleet(lab: Lab, store: Word) -> None:
 
     lab.configure(2)
     lab.publish(store, "--node", "web2").exits(0).says("1 with a new bundle: web2")
-    assert lab.standings(store) == {"web1": "changed", "web2": "behind"}
-    assert lab.standings(store, "--where", "facts.networking.hostname == 'web1'") == {"web1": "changed"}
+    assert lab.standings(store) == {"web1": "behind", "web2": "behind"}
+    one.once(store).exits(0)
+    assert lab.standings(store, "--where", "facts.networking.hostname == 'web1'") == {"web1": "current"}
     assert run_all(lab, store) == [1, 2]
     lab.publish(store, "--rollback").exits(0).says("published release 3", "it restores release 1 (v1)")
     one.strata("agent", "--pause", "at work").exits(0)
@@ -181,7 +182,8 @@ def test_ordinary_mistakes_release_nothing(lab: Lab) -> None:
     lab.publish(lab.store, "--rollback", "--where", "name == 'web1'").exits(2).says("the facts of `web2`")
     lab.publish(lab.store, "--rollback").exits(0).says("1 removed from it: web2")
     two.once(lab.store).exits(1).says("has no bundle")
-    lab.strata("status", "--from", lab.store).exits(0).says("1 changed, 1 unlisted")
+    lab.hosts[0].once(lab.store).exits(0)
+    lab.strata("status", "--from", lab.store).exits(0).says("1 current, 1 unlisted")
     lab.strata("status", "--from", lab.store, "--node", "web2").exits(4)
 
 

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 #[expect(deprecated, reason = "the former name")]
 pub use crate::compat::Fleet;
 use crate::release::{Index, Signers};
+use crate::reread::with_index;
 use crate::store::MAX_REPORT_BYTES;
 use crate::{Pause, Record, Release, ReleaseStore, Result, to_json};
 
@@ -28,7 +29,7 @@ pub struct Report {
     pub interval: u32,
     /// Whether somebody has paused it.
     pub paused: Option<Pause>,
-    /// Why it cannot fetch, or refuses what it has fetched.
+    /// Why it cannot fetch or refuses a source, and what has gone wrong since its last runs.
     pub problems: Vec<String>,
     /// The last run of each of its sources, with at most a few of the resources.
     pub runs: Vec<Record>,
@@ -36,6 +37,9 @@ pub struct Report {
     pub signers: Option<Vec<String>>,
     /// The highest sequence number that it has seen. Earlier agents do not say.
     pub sequence: Option<u64>,
+    /// The sequence number of the last release that it has fetched and dealt with, which takes no run
+    /// if its bundle is the same. For earlier agents, that of their last run counts.
+    pub release: Option<u64>,
 }
 
 /// The hosts of a store.
@@ -82,12 +86,21 @@ pub enum Standing {
     Paused,
     /// It cannot get or apply its current bundle, or its last run is not [clean](Record::is_clean).
     Failed,
-    /// It has not applied its current bundle yet.
+    /// It has not accepted the current release, or not applied its bundle yet.
     Behind,
     /// It has, and the last run changed something.
     Changed,
     /// It has, and the last run changed nothing.
     Current,
+}
+
+/// What the current release asks of one host.
+struct Goal<'a> {
+    sequence: u64,
+    /// The fingerprint of its key.
+    signer: Option<&'a String>,
+    /// That of the host's bundle.
+    digest: Option<&'a str>,
 }
 
 impl Standing {
@@ -113,6 +126,7 @@ impl Report {
             runs,
             signers: None,
             sequence: None,
+            release: None,
         }
     }
 
@@ -150,12 +164,26 @@ impl Report {
     }
 
     pub(crate) fn is_late(&self, now: Timestamp) -> bool {
-        let allowed = 2 * i64::from(self.interval) + GRACE_SECONDS;
-        // A report from the future would never become late.
-        self.time
-            .parse::<Timestamp>()
-            .map_or(true, |time| (now.as_second() - time.as_second()).abs() > allowed)
+        is_late(&self.time, self.interval, now)
     }
+
+    fn has_answered(&self, goal: &Goal<'_>) -> bool {
+        let of_run = || self.runs.iter().find_map(|run| Some(run.release.as_ref()?.sequence));
+        self.release.or_else(of_run) == Some(goal.sequence)
+    }
+
+    /// An index can be signed again, so its sequence number does not tell.
+    fn trusts(&self, signer: Option<&String>) -> bool {
+        signer.is_some_and(|key| self.signers.as_ref().is_none_or(|all| all.contains(key)))
+    }
+}
+
+/// Whether an agent that was last heard of at `time` has missed two of its intervals.
+pub(crate) fn is_late(time: &str, interval: u32, now: Timestamp) -> bool {
+    let allowed = 2 * i64::from(interval) + GRACE_SECONDS;
+    // A time in the future would never become late.
+    time.parse::<Timestamp>()
+        .map_or(true, |time| (now.as_second() - time.as_second()).abs() > allowed)
 }
 
 fn shorten(text: &mut String, bytes: usize) {
@@ -167,13 +195,15 @@ fn shorten(text: &mut String, bytes: usize) {
 impl FleetStatus {
     /// Reads the current release and all reports. Without `signers`, it takes the index on trust.
     pub fn read(store: &ReleaseStore, signers: Option<&Signers>) -> Result<Self> {
-        let bytes = Index::bytes_in(store)?;
-        let index = match signers {
-            Some(signers) => Index::verified(&bytes, signers)?.0,
-            None => Index::unverified(&bytes)?,
-        };
+        let (entries, index, signer) = with_index(store, |bytes| {
+            let index = match signers {
+                Some(signers) => Index::verified(bytes, signers)?.0,
+                None => Index::unverified(bytes)?,
+            };
+            Ok((index.entries(store)?, index, Signers::claimed_by(bytes)))
+        })?;
         let mut known: BTreeMap<String, (Option<String>, Option<Vec<u8>>)> = BTreeMap::new();
-        for (name, entry) in index.entries(store)? {
+        for (name, entry) in entries {
             known.entry(name).or_default().0 = Some(entry.digest);
         }
         for (name, report) in store.reports()? {
@@ -182,7 +212,12 @@ impl FleetStatus {
         let now = Timestamp::now();
         let mut hosts = Vec::new();
         for (name, (digest, report)) in known {
-            let host = FleetHost::new(name, digest.as_deref(), report.as_deref(), now);
+            let goal = Goal {
+                sequence: index.release.sequence,
+                signer: signer.as_ref(),
+                digest: digest.as_deref(),
+            };
+            let host = FleetHost::new(name, &goal, report.as_deref(), now);
             // A host that has left the release and gone quiet is retired.
             if digest.is_some() {
                 hosts.push(host);
@@ -200,8 +235,7 @@ impl FleetStatus {
 }
 
 impl FleetHost {
-    /// `digest` is that of the host's bundle in the current release.
-    fn new(name: String, digest: Option<&str>, json: Option<&[u8]>, now: Timestamp) -> Self {
+    fn new(name: String, goal: &Goal<'_>, json: Option<&[u8]>, now: Timestamp) -> Self {
         let Some(report) = json.and_then(Report::parse) else {
             let (standing, causes) = match json {
                 Some(_) => (Standing::Failed, vec!["its report cannot be read".to_owned()]),
@@ -209,8 +243,10 @@ impl FleetHost {
             };
             return Self { name, standing, causes, report: None, is_awaited: true };
         };
-        let has_bundle = |run: &Record| run.release.is_some() && run.digest.as_deref() == digest;
-        let is_current = report.runs.iter().any(has_bundle);
+        let has_bundle =
+            |run: &Record| run.release.is_some() && run.digest.as_deref() == goal.digest;
+        let has_answered = report.has_answered(goal) && report.trusts(goal.signer);
+        let is_current = has_answered && report.runs.iter().any(has_bundle);
         // The failure of an earlier bundle is what the current one may be for.
         let runs = report.runs.iter().filter(|run| run.release.is_none() || has_bundle(run));
         let mut causes = report.problems.clone();
@@ -237,7 +273,9 @@ impl FleetHost {
         } else {
             Standing::Current
         };
-        let is_awaited = !is_current && !matches!(standing, Standing::Late | Standing::Paused);
+        let has_refused = has_answered && standing == Standing::Failed;
+        let is_awaited =
+            !is_current && !has_refused && !matches!(standing, Standing::Late | Standing::Paused);
         Self { name, standing, causes, report: Some(report), is_awaited }
     }
 }
@@ -253,14 +291,16 @@ mod tests {
     ) -> (Standing, Vec<String>) {
         let run = Record {
             digest: Some("a".into()),
-            release: Some(Release::default()),
+            release: Some(Release { sequence: 2, name: None }),
             finished: true,
             ..Record::default()
         };
         let mut report = Report::new(300, None, Vec::new(), vec![run]);
         change(&mut report);
         let now = Timestamp::from_second(Timestamp::now().as_second() + age).unwrap();
-        let host = FleetHost::new("web1".into(), Some(digest), Some(&report.into_json()), now);
+        let key = "key".to_owned();
+        let goal = Goal { sequence: 2, signer: Some(&key), digest: Some(digest) };
+        let host = FleetHost::new("web1".into(), &goal, Some(&report.into_json()), now);
         (host.standing, host.causes)
     }
 
@@ -276,6 +316,24 @@ mod tests {
         assert_eq!(standing("a", 0, |it| it.runs[0].notes.push("old".into())).0, Standing::Failed);
         assert_eq!(standing("a", 0, |it| it.problems.push("refused".into())).0, Standing::Failed);
         assert_eq!(standing("a", 0, |it| it.format = "strata-report/2".into()).0, Standing::Failed);
+    }
+
+    #[test]
+    fn an_equal_bundle_counts_once_the_agent_has_accepted_the_release() {
+        for (release, key, expected) in [
+            (None, "key", Standing::Behind),
+            (Some(1), "key", Standing::Behind),
+            (Some(2), "key", Standing::Current),
+            (Some(2), "other", Standing::Behind),
+            (Some(3), "key", Standing::Behind),
+        ] {
+            let (found, _) = standing("a", 0, |it| {
+                it.runs[0].release = Some(Release { sequence: 1, name: None });
+                it.release = release;
+                it.signers = Some(vec![key.to_owned()]);
+            });
+            assert_eq!(found, expected, "{release:?} {key}");
+        }
     }
 
     #[test]

@@ -13,11 +13,13 @@
 pub mod agent;
 mod compat;
 pub mod deploy;
+mod doubts;
 mod facts;
 pub mod fleet;
 pub mod groups;
 mod record;
 pub mod release;
+mod reread;
 mod state;
 mod store;
 

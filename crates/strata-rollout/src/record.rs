@@ -44,6 +44,9 @@ pub struct Record {
     pub error: Option<String>,
     /// What the run has made do with, such as earlier facts.
     pub notes: Vec<String>,
+    /// Whether it is missing from the disk. The last note then says why.
+    #[serde(skip)]
+    pub(crate) is_unwritten: bool,
 }
 
 /// One state of a store.
@@ -135,7 +138,7 @@ impl Record {
     /// Says why the host may not be as desired, once for each cause.
     pub fn failures(&self) -> Vec<String> {
         let failed = self.resources.iter().filter(|it| it.has_failed());
-        let mut causes: Vec<_> = failed.map(|it| format!("{}: {}", it.id, it.message)).collect();
+        let mut causes: Vec<_> = failed.map(RecordedResource::cause).collect();
         match &self.error {
             Some(error) => causes.push(error.clone()),
             None if !self.finished => causes.push("the run did not finish".to_owned()),
@@ -149,6 +152,15 @@ impl RecordedResource {
     /// Whether its outcome is `failed`.
     pub fn has_failed(&self) -> bool {
         self.outcome == "failed"
+    }
+
+    /// Says why a resource has failed, as [`Record::failures`] does.
+    pub fn failure_of(event: &Event) -> Option<String> {
+        Self::of(event).filter(Self::has_failed).as_ref().map(Self::cause)
+    }
+
+    fn cause(&self) -> String {
+        format!("{}: {}", self.id, self.message)
     }
 
     pub(crate) fn of(event: &Event) -> Option<Self> {
@@ -211,8 +223,9 @@ impl<'s> Recorder<'s> {
     /// Writes the record as unfinished. A full disk must not stop the run that would free it, so errors wait for the end.
     pub fn start(state: &'s HostState, record: Record) -> Self {
         let name = state.next_record_name();
-        if let Ok(name) = &name {
-            let _ = state.write_record(name, &record);
+        match &name {
+            Ok(name) => _ = state.write_record(name, &record),
+            Err(_) => state.mark_unrecorded(true),
         }
         Self { state, name, record, tally: Tally::default(), start: Instant::now() }
     }
@@ -239,6 +252,18 @@ impl<'s> Recorder<'s> {
         }
         (record, warnings)
     }
+
+    /// Like [`Self::finish`], with the warning among the notes.
+    pub(crate) fn finish_with_notes(self, is_interrupted: bool) -> Record {
+        let (mut record, warnings) = self.finish(is_interrupted);
+        record.is_unwritten = !warnings.is_empty();
+        record.notes.extend(warnings.into_iter().map(|warning| warning.message));
+        record
+    }
+
+    pub(crate) const fn notes(&mut self) -> &mut Vec<String> {
+        &mut self.record.notes
+    }
 }
 
 /// Runs resources to their end. Only a run that applies them gets its `record`, whose notes then have any warning.
@@ -259,7 +284,5 @@ pub(crate) fn run(
         recorder.add(&event);
         on_event(&event);
     }
-    let (mut record, warnings) = recorder.finish(options.is_interrupted());
-    record.notes.extend(warnings.into_iter().map(|warning| warning.message));
-    Ok(Some(record))
+    Ok(Some(recorder.finish_with_notes(options.is_interrupted())))
 }

@@ -1,10 +1,12 @@
 //! What a host keeps in its state directory: the records of its last runs, and whether it is paused.
 
 use std::path::Path;
+use std::time::SystemTime;
 
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use strata_apply::StateDirectory;
-use strata_diagnostics::Diagnostic;
+use strata_diagnostics::{Diagnostic, Diagnostics};
 
 use crate::record::FORMAT;
 use crate::{Record, Result, Trigger, code, to_json};
@@ -47,47 +49,64 @@ impl HostState {
         &self.directory
     }
 
-    /// Reads up to `count` records, newest first.
-    fn records(&self, count: usize) -> Result<Vec<Record>> {
-        let mut records = Vec::new();
-        let names = self.directory.list(RUNS)?;
-        for name in names.iter().rev().filter(|name| !name.starts_with('.')).take(count) {
-            let name = format!("{RUNS}/{name}");
-            // A run may just have removed the oldest.
-            let Some(bytes) = self.directory.read(&name)? else { continue };
-            match serde_json::from_slice::<Record>(&bytes) {
-                Ok(record) if record.format == FORMAT => records.push(record),
-                _ => {
-                    let path = self.directory.path(&name)?;
-                    let message = format!("`{}` is not in the format `{FORMAT}`", path.display());
-                    let error = Diagnostic::error(code::RECORD, message);
-                    return Err(error
-                        .hint("use the Strata that wrote it, or delete the file")
-                        .into());
-                }
+    /// Reads the records one by one, newest first.
+    pub(crate) fn records(&self) -> Result<impl Iterator<Item = Result<Record>>> {
+        let names = self.directory.list(RUNS)?.into_iter().rev();
+        // A run may just have removed the oldest.
+        Ok(names
+            .filter(|name| !name.starts_with('.'))
+            .filter_map(|name| self.record(&name).transpose()))
+    }
+
+    fn record(&self, name: &str) -> Result<Option<Record>> {
+        let name = format!("{RUNS}/{name}");
+        let Some(bytes) = self.directory.read(&name)? else { return Ok(None) };
+        match serde_json::from_slice::<Record>(&bytes) {
+            Ok(record) if record.format == FORMAT => Ok(Some(record)),
+            _ => {
+                Err(unreadable(&self.directory.path(&name)?, &format!("in the format `{FORMAT}`")))
             }
         }
-        Ok(records)
+    }
+
+    pub(crate) fn read_json<T: DeserializeOwned>(&self, name: &str) -> Result<Option<T>> {
+        let Some(bytes) = self.directory.read(name)? else { return Ok(None) };
+        match serde_json::from_slice(&bytes) {
+            Ok(value) => Ok(Some(value)),
+            Err(_) => Err(unreadable(&self.directory.path(name)?, "valid")),
+        }
+    }
+
+    pub(crate) fn records_changed_at(&self) -> Option<SystemTime> {
+        self.directory.path(RUNS).ok()?.metadata().ok()?.modified().ok()
     }
 
     /// Returns the last run, and the earlier ones that it does not make obsolete.
     ///
-    /// After `--only`, that is the last whole run. For an agent, it is the last run of each other source.
+    /// After `--only`, those are the last whole run, and the runs since then that have changed something or failed.
+    /// For an agent, they include the last run of each other source.
     pub fn last_runs(&self) -> Result<Vec<Record>> {
-        let mut runs = self.records(1)?;
-        if runs.iter().any(|run| run.partial) {
-            runs.extend(self.records(usize::MAX)?.into_iter().find(|run| !run.partial));
+        let mut runs = Vec::new();
+        let mut records = self.records()?;
+        for run in &mut records {
+            let run = run?;
+            if !run.partial {
+                runs.push(run);
+                break;
+            }
+            if runs.is_empty() || run.counts.changed > 0 || !run.is_clean() {
+                runs.push(run);
+            }
         }
         let Some(last) = runs.last().filter(|run| run.by == Trigger::Agent) else {
             return Ok(runs);
         };
-        let json = self.directory.read(SOURCES)?.unwrap_or_default();
-        let mut others: Vec<String> = serde_json::from_slice(&json).unwrap_or_default();
+        let mut others = self.agent_sources()?;
         others.retain(|source| *source != last.source);
         if !others.is_empty() {
-            let all = self.records(usize::MAX)?;
+            let earlier = records.collect::<Result<Vec<_>>>()?;
             for source in others {
-                runs.extend(all.iter().find(|run| run.source == source).cloned());
+                runs.extend(earlier.iter().find(|run| run.source == source).cloned());
             }
         }
         Ok(runs)
@@ -95,12 +114,17 @@ impl HostState {
 
     /// Whether the last run was that of an agent.
     pub fn has_agent(&self) -> bool {
-        self.records(1).is_ok_and(|runs| runs.iter().any(|run| run.by == Trigger::Agent))
+        self.records()
+            .is_ok_and(|mut runs| matches!(runs.next(), Some(Ok(run)) if run.by == Trigger::Agent))
     }
 
     /// Whether this is the state of a user other than root, which root's runs do not see.
     pub const fn is_personal(&self) -> bool {
         self.is_personal
+    }
+
+    pub(crate) fn agent_sources(&self) -> Result<Vec<String>> {
+        Ok(self.read_json(SOURCES)?.unwrap_or_default())
     }
 
     pub(crate) fn set_agent_sources<'s>(
@@ -147,8 +171,20 @@ impl HostState {
     }
 
     pub(crate) fn write_record(&self, name: &str, record: &Record) -> Result<()> {
-        self.directory.write(name, &to_json(record))
+        self.write_or_mark(name, &to_json(record))?;
+        // A whole run outdates what was known before it.
+        if record.finished && !record.partial {
+            self.mark_unrecorded(false);
+            self.set_health(&[])?;
+        }
+        Ok(())
     }
+}
+
+fn unreadable(path: &Path, expected: &str) -> Diagnostics {
+    Diagnostic::error(code::RECORD, format!("`{}` is not {expected}", path.display()))
+        .hint("use the Strata that wrote it, or delete the file")
+        .into()
 }
 
 impl std::fmt::Display for Pause {
@@ -178,7 +214,7 @@ mod tests {
         }
         drop(Recorder::start(&state, record(120)));
 
-        let records = state.records(usize::MAX).unwrap();
+        let records: Vec<_> = state.records().unwrap().map(Result::unwrap).collect();
         let sources: Vec<usize> = records.iter().map(|it| it.source.parse().unwrap()).collect();
         assert_eq!(sources, (21..=120).rev().collect::<Vec<_>>());
         assert_eq!(records[0].failures(), ["the run did not finish"]);

@@ -2,6 +2,7 @@
 
 mod conflicts;
 mod directory;
+mod effects;
 mod event;
 mod owed;
 mod recheck;

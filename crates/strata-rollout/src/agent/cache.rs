@@ -28,7 +28,7 @@ impl Cache {
     }
 
     /// An address may have credentials, so it is not the name of its file.
-    fn path(&self, name: &str) -> PathBuf {
+    pub(super) fn path(&self, name: &str) -> PathBuf {
         self.0.join(crate::sha256(name.as_bytes()))
     }
 }

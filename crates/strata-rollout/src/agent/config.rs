@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use strata_apply::Options;
 use strata_codec::Limits;
 use strata_codec::yaml::{self, Flavor};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span, did_you_mean};
@@ -58,6 +59,25 @@ pub struct Config {
     pub node: Option<String>,
     /// The private key that decrypts bundles. By default, those of the SSH server are tried.
     pub identity: Option<PathBuf>,
+    pub(super) invocation: Invocation,
+}
+
+/// The command line of an agent. It tells which settings the next start will have.
+#[derive(Clone, Default)]
+#[non_exhaustive]
+pub struct Invocation {
+    /// The first of these that exists has the settings.
+    pub files: Vec<PathBuf>,
+    /// Whether a missing file is an error.
+    pub needs_file: bool,
+    /// Replaces [`Config::store`].
+    pub store: Option<String>,
+    /// Replaces [`Config::signers`].
+    pub signers: Option<PathBuf>,
+    /// Replaces [`Config::node`].
+    pub node: Option<String>,
+    /// Replaces [`Config::identity`].
+    pub identity: Option<PathBuf>,
 }
 
 /// The weight of a line in the log.
@@ -100,6 +120,7 @@ impl Default for Config {
             signers: None,
             node: None,
             identity: None,
+            invocation: Invocation::default(),
         }
     }
 }
@@ -143,6 +164,28 @@ impl Config {
             }
         }
         if errors.is_empty() { Ok(config) } else { Err(errors) }
+    }
+
+    /// Lays a command line over the settings. The agent then keeps its runs from breaking their file.
+    #[must_use]
+    pub fn with(self, invocation: Invocation) -> Self {
+        Self {
+            store: invocation.store.clone().or(self.store),
+            signers: invocation.signers.clone().or(self.signers),
+            node: invocation.node.clone().or(self.node),
+            identity: invocation.identity.clone().or(self.identity),
+            invocation,
+            ..self
+        }
+    }
+
+    pub(super) const fn has_source(&self) -> bool {
+        self.store.is_some() || !self.manifests.is_empty()
+    }
+
+    pub(super) fn signers_path(&self, options: &Options) -> PathBuf {
+        let default = || Self::default_path("/etc/strata/signers", options.root.as_deref());
+        self.signers.clone().unwrap_or_else(default)
     }
 
     /// The error says what is expected.

@@ -4,23 +4,27 @@
 //! `release` has a line of JSON and the bundle as it was stored, and so is replaced at once.
 
 use std::path::PathBuf;
+use std::rc::Rc;
 
 use serde::{Deserialize, Serialize};
 use strata_apply::{Options, is_same_host};
-use strata_diagnostics::Diagnostic;
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_manifest::bundle::Bundle;
 
 use super::Config;
+use super::last_good::{LastGood, Place};
 use crate::fleet::Report;
-use crate::release::{Entry, Index, Part, Signers, refusal, unseal};
+use crate::release::{Entry, Index, Signers, refusal, unseal};
+use crate::reread::with_index;
 use crate::{HostState, Release, ReleaseStore, Result, code, sha256, to_json};
 
 const SEQUENCE: &str = "sequence";
 const RELEASE: &str = "release";
 const FORMAT: &str = "strata-accepted/1";
+const SET_NODE: &str = "give the host's name in the release as `node`";
 
 pub(super) struct Follower {
-    pub store: ReleaseStore,
+    pub store: Rc<ReleaseStore>,
     state: HostState,
     signers: PathBuf,
     identities: Vec<PathBuf>,
@@ -30,33 +34,33 @@ pub(super) struct Follower {
     /// The highest sequence number so far, which a full disk may lack.
     sequence: u64,
     /// The SHA-256 of the index that `accepted` is from.
-    index: Option<String>,
+    pub index: Option<String>,
     accepted: Option<Accepted>,
-    /// The stored bundle, while it cannot be written to the disk.
-    unsaved: Option<Vec<u8>>,
+    /// The file `release` for `accepted`, until its bundle has worked.
+    pub untried: Option<Vec<u8>>,
+    pub last_good: LastGood,
 }
 
 /// The host's part in a release.
 #[derive(Clone, Serialize, Deserialize)]
-struct Accepted {
+pub(super) struct Accepted {
     format: String,
-    release: Release,
+    pub release: Release,
     /// The fingerprint of the key that has signed it.
-    signer: String,
+    pub signer: String,
     host: String,
     entry: Entry,
 }
 
 impl Follower {
     pub(super) fn new(
-        store: ReleaseStore,
+        address: &str,
         config: &Config,
         options: &Options,
-        state: HostState,
+        state: &HostState,
     ) -> Result<Self> {
         let default = |path| Config::default_path(path, options.root.as_deref());
-        let signers = config.signers.clone().unwrap_or_else(|| default("/etc/strata/signers"));
-        Signers::read(&signers)?;
+        let store = Rc::new(ReleaseStore::open(address, &options.fetch)?);
         let Some(name) = config.node.clone().or_else(|| options.host_name()) else {
             let error = Diagnostic::error(code::AGENT_CONFIG, "the image has no name");
             return Err(error.hint("pass `--node NAME`").into());
@@ -65,17 +69,19 @@ impl Follower {
             || ["/etc/ssh/ssh_host_ed25519_key", "/etc/ssh/ssh_host_rsa_key"].map(default).into();
         let mut follower = Self {
             store,
-            state,
-            signers,
+            state: state.clone(),
+            signers: config.signers_path(options),
             identities: config.identity.clone().map_or_else(of_server, |path| vec![path]),
             name,
             is_exact: config.node.is_some(),
             sequence: 0,
             index: None,
             accepted: None,
-            unsaved: None,
+            untried: None,
+            last_good: LastGood::new(Place::State(state.clone(), RELEASE)),
         };
-        follower.accepted = follower.saved()?.map(|(accepted, _)| accepted);
+        let file = follower.last_good.read().unwrap_or_default();
+        follower.accepted = follower.parse(&file).map(|(accepted, _)| accepted);
         Ok(follower)
     }
 
@@ -88,51 +94,33 @@ impl Follower {
     pub(super) fn describe(&self, report: &mut Report) {
         // A look at the store reports a file that cannot be read.
         report.signers = Some(Signers::read(&self.signers).unwrap_or_default().fingerprints());
-        report.sequence = Some(self.sequence);
+        report.sequence = Some(self.highest_sequence().unwrap_or(self.sequence));
     }
 
-    /// Looks for a new release. Returns whether the host has another bundle now.
+    /// The sequence number of the last release that the host has fetched its bundle of.
+    pub(super) fn accepted(&self) -> Option<u64> {
+        self.accepted.as_ref().map(|it| it.release.sequence)
+    }
+
+    /// Looks for a new release. Returns whether it needs a run.
     pub(super) fn refresh(&mut self) -> Result<bool> {
         // The file is read each time, so that a release can bring the next key.
         let signers = Signers::read(&self.signers)?;
-        let bytes = Index::bytes_in(&self.store)?;
-        let (index, signer) = Index::verified(&bytes, &signers)?;
-        let digest = sha256(&bytes);
-        if self.index.as_ref() == Some(&digest) {
-            return Ok(false);
-        }
-        self.accept_sequence(&index.release)?;
-        let part = index.part_of(&self.name, &self.store)?;
-        let (host, entry) = self.own_entry(part, &index.release)?;
-        let new =
-            Accepted { format: FORMAT.to_owned(), release: index.release, signer, host, entry };
-        let is_same = |old: &Accepted| old.entry == new.entry && old.host == new.host;
-        let known = self.saved()?.filter(|(old, _)| is_same(old));
-        let has_moved = known.is_none();
-        let is_saved = known
-            .as_ref()
-            .is_some_and(|(old, _)| old.release == new.release && old.signer == new.signer);
-        let stored = match known {
-            Some((_, stored)) => stored,
-            None => new.entry.read(&self.store)?,
-        };
-        // A bundle that this host cannot open must not replace the last good one.
-        self.open(&new, &stored)?;
-        if !is_saved {
-            self.unsaved = if self.save(&new, &stored).is_ok() { None } else { Some(stored) };
-        }
-        self.accepted = Some(new);
-        self.index = Some(digest);
-        Ok(has_moved)
+        with_index(&Rc::clone(&self.store), |index| self.follow(index, &signers))
     }
 
-    /// Returns the last good bundle with its release, and what a record should note. `None` if there is none.
-    pub(super) fn bundle(&mut self, notes: &mut Vec<String>) -> Result<Option<(Bundle, Release)>> {
-        let Some((accepted, stored)) = self.saved()? else {
-            // The file may have been lost, and the next look at the store replaces it.
-            self.index = None;
-            return Ok(None);
-        };
+    /// Fails unless the store has a release that this host would take. It changes nothing.
+    pub(super) fn probe(&self, signers: &Signers) -> Result<()> {
+        with_index(&self.store, |bytes| {
+            let (index, _) = Index::verified(bytes, signers)?;
+            self.require_recent(&index.release)?;
+            self.own_entry(&index)?.map(drop).ok_or_else(|| self.not_listed(&index))
+        })
+    }
+
+    /// Opens one version of the file `release`. Returns `None` if it is damaged.
+    pub(super) fn bundle(&self, file: &[u8]) -> Result<Option<(Bundle, Accepted)>> {
+        let Some((accepted, stored)) = self.parse(file) else { return Ok(None) };
         if !Signers::read(&self.signers)?.has(&accepted.signer) {
             let message = format!(
                 "{} is signed by {}, which was removed from the signers",
@@ -140,17 +128,56 @@ impl Follower {
             );
             return Err(refusal(message, "publish with another key"));
         }
-        if self.unsaved.is_some() {
-            match self.save_sequence().and_then(|()| self.save(&accepted, &stored)) {
-                Ok(()) => self.unsaved = None,
-                Err(errors) => notes
-                    .push(format!("the release is only in memory: {}", crate::summary(&errors))),
-            }
-        }
-        Ok(Some((self.open(&accepted, &stored)?, accepted.release)))
+        Ok(Some((self.open(&accepted, stored)?, accepted)))
     }
 
-    fn accept_sequence(&mut self, release: &Release) -> Result<()> {
+    fn follow(&mut self, bytes: &[u8], signers: &Signers) -> Result<bool> {
+        let (index, signer) = Index::verified(bytes, signers)?;
+        let digest = sha256(bytes);
+        if self.index.as_ref() == Some(&digest) {
+            return Ok(false);
+        }
+        if self.require_recent(&index.release)? < index.release.sequence {
+            self.sequence = index.release.sequence;
+            // A full disk must not stop the release that would free it. The file `release` has the number too.
+            let _ = self.state.directory.write(SEQUENCE, format!("{}\n", self.sequence).as_bytes());
+        }
+        let Some((host, entry)) = self.own_entry(&index)? else {
+            // The agent must not keep applying the bundle of a removed host.
+            self.accepted = None;
+            self.index = None;
+            self.last_good = LastGood::new(Place::State(self.state.clone(), RELEASE));
+            self.state.directory.remove(RELEASE)?;
+            return Err(self.not_listed(&index));
+        };
+        let new =
+            Accepted { format: FORMAT.to_owned(), release: index.release, signer, host, entry };
+        let is_same = |old: &Accepted| old.entry.object == new.entry.object && old.host == new.host;
+        let good_file = self.last_good.read().unwrap_or_default();
+        let known = self.parse(&good_file).filter(|(old, _)| is_same(old));
+        let stored = match &known {
+            Some((_, stored)) => stored.to_vec(),
+            None => new.entry.read(&self.store)?,
+        };
+        self.open(&new, &stored)?;
+        let file = [to_json(&new), stored].concat();
+
+        // Under another key, the same bundle may remove its own signer.
+        let has_worked = known.is_some_and(|(old, _)| old.signer == new.signer);
+        let was_current =
+            self.untried.take().is_none() && self.accepted.as_ref().is_some_and(is_same);
+        if !has_worked {
+            self.untried = Some(file);
+        } else if file != good_file {
+            // The next run tries again, and notes a failure.
+            let _ = self.last_good.write(&file);
+        }
+        self.accepted = Some(new);
+        self.index = Some(digest);
+        Ok(!(has_worked && was_current))
+    }
+
+    fn highest_sequence(&self) -> Result<u64> {
         let on_disk = match self.state.directory.read(SEQUENCE)? {
             None => 0,
             Some(bytes) => String::from_utf8_lossy(&bytes).trim().parse().map_err(|_| {
@@ -161,27 +188,21 @@ impl Follower {
             })?,
         };
         let of_bundle = self.accepted.as_ref().map_or(0, |it| it.release.sequence);
-        self.sequence = self.sequence.max(on_disk).max(of_bundle);
-        if release.sequence < self.sequence {
-            let message = format!(
-                "the store has {release}, but this host has seen release {}",
-                self.sequence
-            );
+        Ok(self.sequence.max(on_disk).max(of_bundle))
+    }
+
+    /// Returns the highest sequence number so far, unless the release is older.
+    fn require_recent(&self, release: &Release) -> Result<u64> {
+        let highest = self.highest_sequence()?;
+        if release.sequence < highest {
+            let message =
+                format!("the store has {release}, but this host has seen release {highest}");
             return Err(refusal(
                 message,
                 "if the store was restored or is new, publish with a higher `--sequence`",
             ));
         }
-        self.sequence = release.sequence;
-        if on_disk < self.sequence {
-            // A full disk must not stop the release that would free it. `bundle` tries again, and notes a failure.
-            let _ = self.save_sequence();
-        }
-        Ok(())
-    }
-
-    fn save(&self, accepted: &Accepted, stored: &[u8]) -> Result<()> {
-        self.state.directory.write(RELEASE, &[&to_json(accepted), stored].concat())
+        Ok(highest)
     }
 
     /// Whether a name in a release may be this host's.
@@ -189,44 +210,32 @@ impl Follower {
         host == self.name || !self.is_exact && is_same_host(host, &self.name)
     }
 
-    fn save_sequence(&self) -> Result<()> {
-        self.state.directory.write(SEQUENCE, format!("{}\n", self.sequence).as_bytes())
-    }
-
-    fn own_entry(&mut self, mut part: Part, release: &Release) -> Result<(String, Entry)> {
+    fn own_entry(&self, index: &Index) -> Result<Option<(String, Entry)>> {
+        let mut part = index.part_of(&self.name, &self.store)?;
         if let Some(exact) = part.remove_entry(&self.name) {
-            return Ok(exact);
+            return Ok(Some(exact));
         }
         let mut alike = part.into_iter().filter(|(host, _)| self.answers_to(host));
-        let hint = "give the host's name in the release as `node`";
         match (alike.next(), alike.next()) {
-            (Some(only), None) => Ok(only),
             (Some((one, _)), Some((other, _))) => {
-                Err(refusal(format!("`{}` may be `{one}` or `{other}`", self.name), hint))
+                Err(refusal(format!("`{}` may be `{one}` or `{other}`", self.name), SET_NODE))
             }
-            (None, _) => {
-                // The agent must not keep applying the bundle of a removed host.
-                self.accepted = None;
-                self.unsaved = None;
-                self.state.directory.remove(RELEASE)?;
-                Err(refusal(format!("{release} has no bundle for `{}`", self.name), hint))
-            }
+            (only, _) => Ok(only),
         }
     }
 
-    /// Returns the last good bundle as it was stored. A damaged file is as good as none.
-    fn saved(&self) -> Result<Option<(Accepted, Vec<u8>)>> {
-        if let (Some(accepted), Some(stored)) = (&self.accepted, &self.unsaved) {
-            return Ok(Some((accepted.clone(), stored.clone())));
-        }
-        let mut bytes = self.state.directory.read(RELEASE)?.unwrap_or_default();
-        let stored =
-            bytes.split_off(bytes.iter().position(|byte| *byte == b'\n').map_or(0, |at| at + 1));
-        let Ok(accepted) = serde_json::from_slice::<Accepted>(&bytes) else { return Ok(None) };
+    fn not_listed(&self, index: &Index) -> Diagnostics {
+        refusal(format!("{} has no bundle for `{}`", index.release, self.name), SET_NODE)
+    }
+
+    /// Splits the file `release`. A damaged one is as good as none.
+    fn parse<'f>(&self, file: &'f [u8]) -> Option<(Accepted, &'f [u8])> {
+        let (json, stored) = file.split_at(file.iter().position(|byte| *byte == b'\n')? + 1);
+        let accepted = serde_json::from_slice::<Accepted>(json).ok()?;
         // A disk may have been cloned from another host.
         let is_own = self.answers_to(&accepted.host);
-        let is_whole = accepted.format == FORMAT && accepted.entry.object == sha256(&stored);
-        Ok((is_own && is_whole).then_some((accepted, stored)))
+        let is_whole = accepted.format == FORMAT && accepted.entry.object == sha256(stored);
+        (is_own && is_whole).then_some((accepted, stored))
     }
 
     fn open(&self, accepted: &Accepted, stored: &[u8]) -> Result<Bundle> {

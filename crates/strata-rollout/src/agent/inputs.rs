@@ -1,121 +1,92 @@
-//! The facts and the external data of manifests. Each falls back on its last good state.
+//! The facts and the external data of manifests, as they are now.
 
 use std::time::{Duration, Instant};
 
 use strata_apply::Options;
 use strata_ccm::Document;
 use strata_ccm::environment::Environment;
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, redact_url};
+use strata_diagnostics::{SourceMap, redact_url};
 use strata_sources::Fetcher;
 use strata_value::{Map, Value};
 
-use super::cache::Cache;
 use super::metrics::{self, Metrics};
 use crate::facts::{self, Gatherer};
-use crate::{Result, code};
 
 /// Facts are gathered at most this often.
 const FACTS_LIFE: Duration = Duration::from_secs(120);
-const FACTS: &str = "facts";
+
+/// The current version of something that a manifest needs, or why there is none.
+pub(super) type Fetched = Result<Vec<u8>, String>;
 
 pub(super) struct Inputs {
     gatherer: Gatherer,
-    cache: Cache,
     data_url: Option<String>,
     servers: strata_sources::Options,
-    /// The last attempt to gather, with its notes.
-    gathered: Option<(Instant, Vec<String>)>,
-    pub facts: Option<Map>,
-    /// The text of the last good document, and its data for this host.
-    document: Option<Vec<u8>>,
-    pub data: Option<Value>,
+    gathered_at: Option<Instant>,
+    /// As JSON, which is how they are kept.
+    pub facts: Fetched,
+    /// The same facts. JSON has no marks for secrets.
+    gathered: Map,
+    /// The warnings about the facts.
+    pub notes: Vec<String>,
+    /// The text of the external document. It is empty if the agent has none.
+    pub document: Fetched,
 }
 
 impl Inputs {
-    pub(super) fn new(options: &Options, data_url: Option<String>, cache: Cache) -> Self {
+    pub(super) fn new(options: &Options, data_url: Option<String>) -> Self {
         Self {
             gatherer: Gatherer::new(options),
-            cache,
             data_url,
             servers: options.fetch.clone(),
-            gathered: None,
-            facts: None,
-            document: None,
-            data: None,
+            gathered_at: None,
+            facts: Err("no run has gathered them yet".to_owned()),
+            gathered: Map::default(),
+            notes: Vec::new(),
+            document: Ok(Vec::new()),
         }
     }
 
-    /// Whether there is all that a manifest needs.
-    pub(super) const fn are_complete(&self) -> bool {
-        self.facts.is_some() && (self.data_url.is_none() || self.data.is_some())
-    }
-
-    /// Returns whether the data is fresh. It fails only if there is nothing to fall back on.
-    pub(super) fn refresh(&mut self, metrics: &Metrics, notes: &mut Vec<String>) -> Result<bool> {
-        if self.gathered.as_ref().is_none_or(|(time, _)| time.elapsed() >= FACTS_LIFE) {
-            self.gathered = Some((Instant::now(), self.gather(metrics)?));
-        }
-        notes.extend(self.gathered.iter().flat_map(|(_, notes)| notes).cloned());
-        let Some(url) = self.data_url.clone() else { return Ok(true) };
-        let start = Instant::now();
-        let result = self.fetch(&url, notes);
-        metrics.observe(&metrics::DATA_TIME, &[], start.elapsed());
-        let Err(why) = result else { return Ok(true) };
-        metrics.count(&metrics::DATA_ERRORS, &[&redact_url(&url)]);
-        let earlier = self.document.clone().or_else(|| self.cache.read(&url));
-        self.data = earlier.and_then(|text| self.resolve(&url, text).ok()).or(self.data.take());
-        if self.data.is_none() {
-            return Err(missing(format!("cannot get the external data: {why}")));
-        }
-        notes.push(format!("the external data is the last good one: {why}"));
-        Ok(false)
-    }
-
-    fn gather(&mut self, metrics: &Metrics) -> Result<Vec<String>> {
-        let start = Instant::now();
-        let result = self.gatherer.gather();
-        metrics.observe(&metrics::GATHER_TIME, &[], start.elapsed());
-        metrics.observe(&metrics::FACTS_TIME, &[], start.elapsed());
-        match result {
-            Ok((all, mut notes)) => {
-                let kept =
-                    facts::to_json(&all).and_then(|json| self.cache.write(FACTS, json.as_bytes()));
-                notes.extend(kept.err());
-                self.facts = Some(all);
-                Ok(notes)
-            }
-            Err(why) => {
+    pub(super) fn refresh(&mut self, metrics: &Metrics) {
+        // An agent that has never had facts may have nothing to fall back on, so it does not wait.
+        if self.gathered.is_empty() || self.gathered_at.is_none_or(|it| it.elapsed() >= FACTS_LIFE)
+        {
+            let start = Instant::now();
+            self.gathered_at = Some(start);
+            self.facts = self.gather();
+            metrics.observe(&metrics::GATHER_TIME, &[], start.elapsed());
+            metrics.observe(&metrics::FACTS_TIME, &[], start.elapsed());
+            if self.facts.is_err() {
                 metrics.count(&metrics::FACTS_ERRORS, &[]);
-                let cached = || facts::from_json(str::from_utf8(&self.cache.read(FACTS)?).ok()?);
-                self.facts = self.facts.take().or_else(cached);
-                match self.facts {
-                    Some(_) => Ok(vec![format!("the facts are the last good ones: {why}")]),
-                    None => Err(missing(format!("cannot gather the facts: {why}"))),
-                }
+            }
+        }
+        if let Some(url) = &self.data_url {
+            let start = Instant::now();
+            self.document = self.fetch(url);
+            metrics.observe(&metrics::DATA_TIME, &[], start.elapsed());
+            if self.document.is_err() {
+                metrics.count(&metrics::DATA_ERRORS, &[&redact_url(url)]);
             }
         }
     }
 
-    fn fetch(&mut self, url: &str, notes: &mut Vec<String>) -> Result<(), String> {
-        let text =
-            Fetcher::new(self.servers.clone()).bytes(url).map_err(|error| error.message())?;
-        self.data = Some(self.resolve(url, text.clone())?);
-        if self.document.as_ref() != Some(&text) {
-            match self.cache.write(url, &text) {
-                Ok(()) => self.document = Some(text),
-                Err(note) => notes.push(note),
-            }
+    /// Reads the current facts or earlier ones.
+    pub(super) fn facts_in(&self, json: &[u8]) -> Result<Map, String> {
+        if self.facts.as_deref() == Ok(json) {
+            return Ok(self.gathered.clone());
         }
-        Ok(())
+        let facts = str::from_utf8(json).ok().and_then(facts::from_json);
+        facts.ok_or_else(|| "the copy of the facts is damaged".to_owned())
     }
 
-    fn resolve(&self, url: &str, text: Vec<u8>) -> Result<Value, String> {
-        let name = redact_url(url);
+    /// Returns the data that an external document has for a host with these facts.
+    pub(super) fn data_in(&self, text: &[u8], facts: &Map) -> Result<Value, String> {
+        let name = redact_url(self.data_url.as_deref().unwrap_or_default());
         let sources = SourceMap::default();
         let resolve = || {
-            let file = sources.add_private(&*name, strata_codec::decode(&name, text)?);
+            let file = sources.add_private(&*name, strata_codec::decode(&name, text.to_vec())?);
             let document = Document::read(&file, Document::DATA_KEY)?;
-            let environment = Environment::of_facts(self.facts.clone().unwrap_or_default());
+            let environment = Environment::of_facts(facts.clone());
             let data =
                 document.resolve(&environment.at_time(jiff::Timestamp::now().as_nanosecond()))?;
             let broken = document.rules().check(&data);
@@ -128,8 +99,19 @@ impl Inputs {
         }
         Ok(data)
     }
-}
 
-fn missing(message: String) -> Diagnostics {
-    Diagnostic::error(code::AGENT_INPUT, message).hint("the agent tries again by itself").into()
+    fn gather(&mut self) -> Fetched {
+        self.notes.clear();
+        (self.gathered, self.notes) = self.gatherer.gather()?;
+        Ok(facts::to_json(&self.gathered)?.into_bytes())
+    }
+
+    fn fetch(&self, url: &str) -> Fetched {
+        let text =
+            Fetcher::new(self.servers.clone()).bytes(url).map_err(|error| error.message())?;
+        if self.facts.is_ok() {
+            self.data_in(&text, &self.gathered)?;
+        }
+        Ok(text)
+    }
 }

@@ -11,8 +11,9 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, redact_
 use strata_sources::Nats;
 use strata_sources::{Address, Archive, FetchError, Fetcher, Options, object_address};
 
-use super::Surroundings;
 use super::cache::Cache;
+use super::last_good::{self, LastGood};
+use super::{Config, Surroundings};
 use crate::store::Wake;
 use crate::{Record, Result, code};
 
@@ -22,11 +23,14 @@ pub(super) struct ManifestFile {
     pub name: String,
     place: Place,
     servers: Options,
-    cache: Cache,
-    /// That of the last good content.
-    digest: Option<String>,
-    /// That content, while the cache cannot take it, with the reason.
-    unsaved: Option<(Vec<u8>, String)>,
+    /// That of the content that was fetched last.
+    pub digest: Option<String>,
+    /// That content, until it has worked.
+    pub untried: Option<Vec<u8>>,
+    pub last_good: LastGood,
+    /// The facts and the data that have worked for this manifest. They may not for another.
+    pub last_facts: LastGood,
+    pub last_data: Option<LastGood>,
 }
 
 enum Place {
@@ -45,11 +49,15 @@ enum Place {
 pub(super) struct Opened {
     pub file: Arc<SourceFile>,
     pub files: Box<dyn ManifestFiles>,
-    pub digest: String,
 }
 
 impl ManifestFile {
-    pub(super) fn new(address: &str, servers: &Options, cache: Cache) -> Result<Self> {
+    pub(super) fn new(
+        address: &str,
+        config: &Config,
+        servers: &Options,
+        cache: &Cache,
+    ) -> Result<Self> {
         let name = redact_url(address);
         let place = match (object_address(address), Address::parse(address)) {
             #[cfg(feature = "nats")]
@@ -71,14 +79,19 @@ impl ManifestFile {
         let mut servers = servers.clone();
         // With its entity tags, a server sends an archive only if it has changed.
         servers.cache = Some(cache.0.join("documents"));
+        let kept = |names| LastGood::new(last_good::Place::Cache(cache.clone(), names));
+        // The shared copy serves a manifest that has had no run yet.
+        let input = |shared: &str| kept(vec![format!("{shared} for {address}"), shared.to_owned()]);
         Ok(Self {
             address: address.to_owned(),
             name,
             place,
             servers,
-            cache,
             digest: None,
-            unsaved: None,
+            untried: None,
+            last_good: kept(vec![address.to_owned()]),
+            last_facts: input("facts"),
+            last_data: config.external_data_url.as_deref().map(input),
         })
     }
 
@@ -123,34 +136,20 @@ impl ManifestFile {
         }
         if !self.is_local() {
             check(&self.name, &bytes, limit)?;
-            self.unsaved = self.cache.write(&self.address, &bytes).err().map(|why| (bytes, why));
         }
+        self.untried = Some(bytes);
         self.digest = digest;
         Ok(true)
     }
 
-    /// Opens the last good content. Returns `None` if there is none.
+    /// Opens one version of the content.
     pub(super) fn open(
-        &mut self,
+        &self,
+        bytes: Vec<u8>,
         sources: &SourceMap,
         surroundings: &dyn Surroundings,
-        notes: &mut Vec<String>,
-    ) -> Result<Option<Opened>> {
+    ) -> Result<Opened> {
         let fetcher = Fetcher::new(self.servers.clone());
-        let bytes = match &self.unsaved {
-            _ if self.is_local() => Some(fetcher.bytes(&self.address).map_err(failed)?),
-            Some((bytes, why)) => {
-                notes.push(why.clone());
-                Some(bytes.clone())
-            }
-            None => self.cache.read(&self.address),
-        };
-        let Some(bytes) = bytes else {
-            // The copy may have been lost, and the next look at the server replaces it.
-            self.digest = None;
-            return Ok(None);
-        };
-        let digest = Record::digest_of(&bytes);
         let file;
         let mut path = PathBuf::from(&self.address);
         let mut archive = None;
@@ -164,7 +163,7 @@ impl ManifestFile {
             archive = Some(unpacked);
         }
         let files = surroundings.files(path.parent().unwrap_or(Path::new("")), archive, fetcher);
-        Ok(Some(Opened { file, files, digest }))
+        Ok(Opened { file, files })
     }
 }
 
@@ -173,7 +172,7 @@ fn main_file(archive: &Archive, sources: &SourceMap) -> Result<Arc<SourceFile>> 
     Ok(sources.add_private(&*archive.main_name, strata_codec::decode(&archive.main_name, bytes)?))
 }
 
-/// An archive that cannot be unpacked, or whose manifest cannot be parsed, must not replace the last good one.
+/// An archive that cannot be unpacked, or whose manifest cannot be parsed, counts as a failed download.
 fn check(name: &str, bytes: &[u8], limit: u64) -> Result<()> {
     let archive = Archive::of_bytes(name, bytes.to_vec(), limit).map_err(failed)?;
     let sources = SourceMap::default();

@@ -11,8 +11,11 @@
 
 mod cache;
 mod config;
+mod fallback;
 mod follower;
 mod inputs;
+mod last_good;
+mod lifeline;
 mod log;
 mod manifest;
 mod metrics;
@@ -20,6 +23,7 @@ mod monitor;
 #[cfg(feature = "nats")]
 mod registration;
 mod runner;
+mod service;
 mod timing;
 mod watchdog;
 mod worker;
@@ -27,28 +31,29 @@ mod worker;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, sync_channel};
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, SystemTime};
 
 use strata_apply::{ManifestFiles, Options};
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_sources::{Archive, Fetcher};
 use strata_value::Map;
 
-use cache::Cache;
-pub use config::{Config, Level, Registration};
-use follower::Follower;
+pub use config::{Config, Invocation, Level, Registration};
 use inputs::Inputs;
+pub use lifeline::restore_settings;
 use log::Log;
-use manifest::ManifestFile;
 use metrics::Metrics;
-use runner::Runner;
+use runner::{RESOURCE_TIME, Runner};
+pub use service::Supervisor;
+use service::{Duty, Service};
 use timing::{Retry, Timer};
 use watchdog::Watchdog;
 use worker::{Source, Worker};
 
 use crate::fleet::Report;
+use crate::release::Signers;
 use crate::store::Wake;
-use crate::{HostState, Pause, Record, ReleaseStore, Result, code, summary};
+use crate::{HostState, Pause, Record, Result, summary};
 
 /// How soon the agent notices a pause or its end.
 const TICK: Duration = Duration::from_secs(2);
@@ -58,6 +63,8 @@ const SETTLING_TIME: Duration = Duration::from_millis(100);
 const SERVER_TIME: Duration = Duration::from_secs(3600);
 /// A person's own `strata apply` is usually over by then.
 const LOCK_WAIT: Duration = Duration::from_secs(30);
+
+const STANDING_IN: &str = "the agent's unit does not start, so the previous process stands in";
 
 /// What the program lends to an agent.
 pub trait Surroundings {
@@ -80,11 +87,14 @@ pub trait Surroundings {
 pub struct Agent<'a> {
     runner: Runner<'a>,
     workers: Vec<Worker>,
-    interval: Duration,
-    health_check_interval: Option<Duration>,
+    duty: Duty,
     pause: Option<Pause>,
     /// Whether the store has yet to hear of something.
     has_news: bool,
+    /// The problems and the release in the last report.
+    reported: (Vec<String>, Option<u64>),
+    /// How other commands have outdated the agent's runs, as of this change of the records.
+    interference: (Vec<String>, Option<SystemTime>),
     reporting: Retry,
     /// Why the last report has failed.
     report_problem: Option<String>,
@@ -103,45 +113,27 @@ impl<'a> Agent<'a> {
     ) -> Result<Self> {
         options.wait = LOCK_WAIT;
         let state = HostState::new(options.root.as_deref())?;
-        let default_cache =
-            || Config::default_path("/etc/choria/ccm/source", options.root.as_deref());
-        // The rest of that directory belongs to `ccm`.
-        let cache = Cache(config.cache_dir.clone().unwrap_or_else(default_cache).join("strata"));
-        let mut workers = Vec::new();
-        if let Some(address) = &config.store {
-            let follower = Follower::new(
-                ReleaseStore::open(address, &options.fetch)?,
-                config,
-                &options,
-                state.clone(),
-            )?;
-            workers.push(Worker::new(
-                follower.store.name().to_owned(),
-                Source::Releases(follower.into()),
-            ));
-        }
-        for address in &config.manifests {
-            let manifest = ManifestFile::new(address, &options.fetch, cache.clone())?;
-            workers.push(Worker::new(manifest.name.clone(), Source::Manifest(manifest.into())));
-        }
-        if workers.is_empty() {
-            let error = Diagnostic::error(code::AGENT_CONFIG, "the agent has nothing to apply");
-            return Err(error
-                .hint(format!(
-                    "pass `--from URL`, or set `store` or `manifests` in {}",
-                    Config::FILES[0]
-                ))
-                .into());
+        let workers = Worker::all(config, &options, &state)?;
+        if config.store.is_some() {
+            Signers::read(&config.signers_path(&options))?;
         }
         // With a full disk, `strata status` shows the last run alone.
         let _ = state.set_agent_sources(workers.iter().map(|worker| &*worker.name));
         let (sender, woken) = sync_channel(1);
+        // If the channel is full, the agent is about to wake anyway.
+        let wake: Wake = Arc::new(move || _ = sender.try_send(()));
+        let metrics = config.monitor_port.map(|_| Metrics::kept()).unwrap_or_default();
+        let monitor =
+            config.monitor_port.map(|port| monitor::serve(port, metrics.clone())).transpose()?;
+        let service = Service::start(&options, &state, monitor, Arc::clone(&wake));
         let runner = Runner {
             log: Log { surroundings, least: config.log_level },
             state,
-            metrics: config.monitor_port.map(serve_metrics).transpose()?.unwrap_or_default(),
-            watchdog: Watchdog::start(),
-            inputs: Inputs::new(&options, config.external_data_url.clone(), cache),
+            config: config.clone(),
+            metrics,
+            watchdog: Watchdog::start(Arc::clone(&service)),
+            service,
+            inputs: Inputs::new(&options, config.external_data_url.clone()),
             #[cfg(feature = "nats")]
             registrar: config
                 .registration
@@ -151,14 +143,14 @@ impl<'a> Agent<'a> {
         Ok(Self {
             runner,
             workers,
-            interval: config.interval,
-            health_check_interval: config.health_check_interval,
+            duty: Duty::Serve,
             pause: None,
             has_news: true,
+            reported: (Vec::new(), None),
+            interference: (Vec::new(), None),
             reporting: Retry::default(),
             report_problem: None,
-            // If the channel is full, the agent is about to wake anyway.
-            wake: Arc::new(move || _ = sender.try_send(())),
+            wake,
             woken,
         })
     }
@@ -171,9 +163,10 @@ impl<'a> Agent<'a> {
     /// Does one round. Returns whether each source is fresh and, unless the host is paused, has been applied without a failure.
     pub fn run_once(mut self) -> bool {
         self.round(true, false);
+        self.report();
         let is_well = |worker: &Worker| {
             let is_applied = worker.last_run.as_ref().is_some_and(Record::is_clean);
-            worker.problem.is_none()
+            worker.problems().next().is_none()
                 && worker.running.due.is_none()
                 && (is_applied || self.pause.is_some())
         };
@@ -182,10 +175,20 @@ impl<'a> Agent<'a> {
 
     /// Runs now, and then until [`Options::interrupt`] is set.
     pub fn run(mut self) {
-        let mut runs = Timer::with_offset(self.interval);
-        let mut checks = self.health_check_interval.map(Timer::with_offset);
+        self.take_over();
+        let mut runs = Timer::with_offset(self.runner.config.interval);
+        let mut checks = self.runner.config.health_check_interval.map(Timer::with_offset);
         while !self.runner.options.is_interrupted() {
             self.round(runs.take(), checks.as_mut().is_some_and(Timer::take));
+            match self.runner.service.end_round() {
+                Duty::End => break,
+                Duty::StandIn if self.duty == Duty::Serve => {
+                    self.runner.log.write(Level::Error, STANDING_IN);
+                    self.duty = Duty::StandIn;
+                }
+                _ => {}
+            }
+            self.report();
 
             let mut times = vec![runs.due];
             times.extend(checks.as_ref().map(|timer| timer.due));
@@ -202,6 +205,33 @@ impl<'a> Agent<'a> {
                 self.workers.iter_mut().for_each(|worker| worker.next_look = Instant::now());
             }
         }
+        // An agent that was stopped before its first run must not replace the last report.
+        if self.workers.iter().any(|worker| worker.last_run.is_some()) {
+            self.report();
+        }
+        let sources = self.workers.iter().filter_map(Worker::legacy).collect();
+        if let Err(errors) = self.runner.service.hand_over(sources) {
+            self.runner.log.write(Level::Warn, &summary(&errors));
+        }
+    }
+
+    fn take_over(&mut self) {
+        self.runner.watchdog.allow(RESOURCE_TIME);
+        match self.runner.service.take_over() {
+            Ok(sources) if sources.is_empty() => {}
+            Ok(sources) => {
+                self.runner
+                    .log
+                    .write(Level::Info, "restarted during a run, which counts as the first");
+                for worker in &mut self.workers {
+                    worker.look(&self.runner, &self.wake);
+                    for source in &sources {
+                        worker.inherit(source);
+                    }
+                }
+            }
+            Err(errors) => self.runner.log.write(Level::Warn, &summary(&errors)),
+        }
     }
 
     fn round(&mut self, is_time_to_run: bool, is_time_to_check: bool) {
@@ -210,26 +240,29 @@ impl<'a> Agent<'a> {
             worker.needs_run |= is_time_to_run;
             if is_time_to_run || worker.next_look <= Instant::now() {
                 self.runner.watchdog.allow(SERVER_TIME);
-                self.has_news |= worker.look(&self.runner, &self.wake);
+                worker.look(&self.runner, &self.wake);
             }
         }
         if is_time_to_check {
             self.workers.iter_mut().for_each(|worker| worker.check_health(&self.runner));
+            // The run that a critical check causes may take long.
+            self.report();
         }
         // For all manifests of one round, the facts and the data are the same.
-        let mut inputs = None;
+        let mut has_inputs = false;
         self.read_pause();
         for at in 0..self.workers.len() {
             let is_due = self.workers[at].needs_run || self.workers[at].running.is_due();
             if is_due && self.pause.is_none() && !self.runner.options.is_interrupted() {
-                self.has_news |= self.workers[at].apply(&mut self.runner, &mut inputs);
+                if !has_inputs && matches!(self.workers[at].source, Source::Manifest(_)) {
+                    self.runner.inputs.refresh(&self.runner.metrics);
+                    has_inputs = true;
+                }
+                self.has_news |= self.workers[at].apply(&self.runner);
                 self.read_pause();
             }
         }
         self.runner.watchdog.allow(SERVER_TIME);
-        if self.has_news || self.reporting.is_due() {
-            self.report();
-        }
     }
 
     fn read_pause(&mut self) {
@@ -246,13 +279,47 @@ impl<'a> Agent<'a> {
         }
     }
 
+    /// Looks whether `apply` or `deploy` has run. The agent restores its own state at the next interval.
+    fn find_interference(&mut self) {
+        let state = &self.runner.state;
+        let changed_at = state.records_changed_at();
+        if changed_at == self.interference.1 && !self.has_news && self.interference.0.is_empty() {
+            return;
+        }
+        let mut found = Vec::new();
+        for worker in &self.workers {
+            found.extend(state.interference(&worker.name).unwrap_or_else(|it| Some(summary(&it))));
+        }
+        found.dedup();
+        self.interference = (found, changed_at);
+    }
+
+    /// Tells `strata status`, on the host and through the store, if there is anything new to say.
     fn report(&mut self) {
-        self.has_news = false;
+        let mut own: Vec<_> = self.workers.iter().flat_map(Worker::problems).cloned().collect();
+        if self.duty == Duty::StandIn {
+            own.push(STANDING_IN.to_owned());
+        }
+        self.find_interference();
+        let accepted = match &self.workers[0].source {
+            Source::Releases(follower) if !self.workers[0].needs_run => follower.accepted(),
+            _ => self.reported.1,
+        };
+        let news = ([&own[..], &self.interference.0[..]].concat(), accepted);
+        if !std::mem::take(&mut self.has_news) && !self.reporting.is_due() && news == self.reported
+        {
+            return;
+        }
+        self.reported = news;
+        let interval = self.runner.config.interval.as_secs() as u32;
+        if let Err(errors) = self.runner.state.set_agent_problems(interval, own) {
+            self.runner.log.write(Level::Warn, &summary(&errors));
+        }
+
         let Source::Releases(follower) = &self.workers[0].source else { return };
-        let problems = self.workers.iter().filter_map(|worker| worker.problem.clone()).collect();
         let runs = self.workers.iter().filter_map(|worker| worker.last_run.clone()).collect();
-        let mut report =
-            Report::new(self.interval.as_secs() as u32, self.pause.clone(), problems, runs);
+        let mut report = Report::new(interval, self.pause.clone(), self.reported.0.clone(), runs);
+        report.release = accepted;
         follower.describe(&mut report);
         let problem = follower
             .store
@@ -265,15 +332,6 @@ impl<'a> Agent<'a> {
         }
         self.report_problem = problem;
     }
-}
-
-fn serve_metrics(port: u16) -> Result<Metrics> {
-    let metrics = Metrics::kept();
-    monitor::serve(port, metrics.clone()).map_err(|error| {
-        Diagnostic::error("io", format!("cannot listen on port {port}: {error}"))
-            .hint("stop the other agent, or change `monitor_port`")
-    })?;
-    Ok(metrics)
 }
 
 /// Returns the first error in one line, with its place in a file if it has one.

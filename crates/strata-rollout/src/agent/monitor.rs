@@ -15,24 +15,42 @@ use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper::{Response, StatusCode};
 use hyper_util::rt::TokioIo;
+use strata_diagnostics::Diagnostic;
 use tokio::sync::Semaphore;
+use tokio::task::AbortHandle;
 
 use super::metrics::Metrics;
+use crate::Result;
 
 /// Clients must not take the file descriptors that a run needs.
 const MAX_CONNECTIONS: usize = 32;
 const CONNECTION_TIME: Duration = Duration::from_secs(10);
 
 /// Listens on all addresses, as `ccm agent` does.
-pub(super) fn serve(port: u16, metrics: Metrics) -> io::Result<()> {
+pub(super) fn listen(port: u16) -> Result<TcpListener> {
     let addresses: [SocketAddr; 2] =
         [(Ipv6Addr::UNSPECIFIED, port).into(), (Ipv4Addr::UNSPECIFIED, port).into()];
-    let listener = TcpListener::bind(&addresses[..])?;
+    TcpListener::bind(&addresses[..]).map_err(|error| {
+        Diagnostic::error("io", format!("cannot listen on port {port}: {error}"))
+            .hint("stop the other agent, or change `monitor_port`")
+            .into()
+    })
+}
+
+/// Aborting the task frees the port.
+pub(super) fn serve(port: u16, metrics: Metrics) -> Result<AbortHandle> {
+    spawn(listen(port)?, metrics)
+        .map_err(|error| Diagnostic::error("io", format!("cannot serve metrics: {error}")).into())
+}
+
+fn spawn(listener: TcpListener, metrics: Metrics) -> io::Result<AbortHandle> {
     listener.set_nonblocking(true)?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let listener = runtime.block_on(async { tokio::net::TcpListener::from_std(listener) })?;
-    thread::Builder::new().spawn(move || runtime.block_on(accept(listener, metrics)))?;
-    Ok(())
+    let task = runtime.spawn(accept(listener, metrics));
+    let handle = task.abort_handle();
+    thread::Builder::new().spawn(move || runtime.block_on(task))?;
+    Ok(handle)
 }
 
 async fn accept(listener: tokio::net::TcpListener, metrics: Metrics) {

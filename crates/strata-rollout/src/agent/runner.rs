@@ -1,26 +1,33 @@
 //! Loads one source and runs it, with the log, the metrics and the registrations.
 
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use strata_apply::{Event, Health, ManifestSource, Mode, Options, Outcome, Resources};
+use strata_apply::{Event, Health, ManifestSource, Mode, Options, Outcome, Resources, Run};
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_value::Value;
 
+use super::fallback::{Ingredient, run_newest};
 use super::follower::Follower;
 use super::inputs::Inputs;
+use super::last_good::{Trial, Versions};
+use super::lifeline::Lifeline;
 use super::manifest::ManifestFile;
 use super::metrics::{self, Metrics};
 #[cfg(feature = "nats")]
 use super::registration::Registrar;
+use super::service::Service;
 use super::watchdog::Watchdog;
-use super::{Level, Log, Source, located};
-use crate::{HostState, Record, RecordedResource, Result, record};
+use super::{Config, Level, Log, Source, located};
+use crate::{HostState, Record, RecordedResource, Recorder, Result};
 
 /// The most that one resource may take before the agent counts as hung.
-const RESOURCE_TIME: Duration = Duration::from_secs(6 * 3600);
+pub(super) const RESOURCE_TIME: Duration = Duration::from_secs(6 * 3600);
 
 pub(super) struct Runner<'a> {
     pub log: Log<'a>,
+    pub config: Config,
+    pub service: Arc<Service>,
     pub state: HostState,
     pub options: Options,
     pub metrics: Metrics,
@@ -33,62 +40,141 @@ pub(super) struct Runner<'a> {
 /// What a run has found.
 #[derive(Default)]
 pub(super) struct Findings {
-    /// `None` for health checks alone, and if there was nothing to run.
+    /// `None` for health checks alone.
     pub record: Option<Record>,
     pub has_critical_check: bool,
+    /// Each failed resource, with the reason.
+    pub failures: Vec<String>,
+    /// Why the run could not use the newest versions.
+    pub refusal: Option<String>,
+}
+
+/// Why no resource had its turn.
+pub(super) enum Obstacle {
+    /// The source, its data or its facts are at fault.
+    Refused(String),
+    /// Another run has the lock, or the state directory is not usable.
+    State(String),
+    /// There is no last good version, or it is damaged.
+    NoCopy,
+    /// The agent is asked to stop.
+    Stopping,
+}
+
+/// One choice of versions, ready to run.
+struct Loaded<'a> {
+    resources: &'a Resources<'a>,
+    sources: &'a SourceMap,
+    versions: &'a Versions<'a>,
+    /// The fingerprint of the key that has signed it.
+    signer: Option<&'a str>,
+    is_untried: bool,
+}
+
+impl From<String> for Obstacle {
+    fn from(why: String) -> Self {
+        Self::Refused(why)
+    }
 }
 
 impl Runner<'_> {
-    /// `record` describes the run so far, and gets what the source adds. After an error, no resource had its turn.
+    /// `record` describes the run so far, and gets what the source adds. `problem` says why the source cannot be fetched.
     pub(super) fn run(
         &self,
-        source: &mut Source,
+        source: &Source,
+        problem: Option<&String>,
         mode: Mode,
         record: &mut Record,
-    ) -> Result<Findings, String> {
+    ) -> Result<Findings, Obstacle> {
         let mut options = self.options.clone();
         options.mode = mode;
-        let sources = SourceMap::default();
-        let findings = match source {
-            Source::Releases(follower) => self.run_bundle(follower, &options, record),
-            Source::Manifest(manifest) => self.run_manifest(manifest, &options, record, &sources),
-        };
-        findings.map_err(|errors| located(&errors, &sources))
+        let mut ingredients = vec![Ingredient {
+            note: "the source is the last good one",
+            lack: "",
+            current: problem.map(Err).or(source.untried().map(Ok)),
+            last_good: source.last_good(),
+        }];
+        if let Source::Manifest(manifest) = source {
+            // Somebody who deletes the file wants it no longer applied.
+            if let Some(problem) = problem
+                && manifest.is_local()
+            {
+                return Err(problem.clone().into());
+            }
+            ingredients.push(Ingredient {
+                note: "the facts are the last good ones",
+                lack: "cannot gather the facts: ",
+                current: Some(self.inputs.facts.as_deref()),
+                last_good: &manifest.last_facts,
+            });
+            ingredients.extend(manifest.last_data.as_ref().map(|last_good| Ingredient {
+                note: "the external data is the last good one",
+                lack: "cannot get the external data: ",
+                current: Some(self.inputs.document.as_deref()),
+                last_good,
+            }));
+            record.notes.clone_from(&self.inputs.notes);
+        }
+        if mode == Mode::Monitor {
+            // The checks are those of what the host has.
+            for ingredient in &mut ingredients {
+                ingredient.current = None;
+            }
+        }
+        run_newest(&ingredients, record, |versions, record| match source {
+            Source::Releases(follower) => self.run_bundle(follower, versions, &options, record),
+            Source::Manifest(manifest) => self.run_manifest(manifest, versions, &options, record),
+        })
     }
 
     fn run_bundle(
         &self,
-        follower: &mut Follower,
+        follower: &Follower,
+        versions: &Versions<'_>,
         options: &Options,
         record: &mut Record,
-    ) -> Result<Findings> {
-        let Some((bundle, release)) = follower.bundle(&mut record.notes)? else {
-            return Ok(Findings::default());
-        };
+    ) -> Result<Findings, Obstacle> {
+        let sources = &SourceMap::default();
+        let obstacle = |errors| self.obstacle(&errors, sources);
+        let file = versions[0].1;
+        let (bundle, accepted) =
+            follower.bundle(file).map_err(obstacle)?.ok_or(Obstacle::NoCopy)?;
         record.digest = Some(bundle.digest().to_string());
-        record.release = Some(release);
-        self.run_resources(&Resources::of_catalog(bundle.catalog(), false)?, options, record)
+        record.release = Some(accepted.release);
+        let resources = &Resources::of_catalog(bundle.catalog(), false).map_err(obstacle)?;
+        let is_untried = follower.untried.as_deref() == Some(file);
+        if is_untried {
+            self.lifeline().check_plan(resources, &accepted.signer).map_err(obstacle)?;
+        }
+        let signer = Some(&*accepted.signer);
+        self.run_loaded(
+            &Loaded { resources, sources, versions, signer, is_untried },
+            options,
+            record,
+        )
     }
 
+    /// The versions are those of the manifest, the facts and any external data.
     fn run_manifest(
         &self,
-        manifest: &mut ManifestFile,
+        manifest: &ManifestFile,
+        versions: &Versions<'_>,
         options: &Options,
         record: &mut Record,
-        sources: &SourceMap,
-    ) -> Result<Findings> {
-        let Some(facts) = self.inputs.facts.as_ref().filter(|_| self.inputs.are_complete()) else {
-            return Ok(Findings::default());
-        };
-        let Some(opened) = manifest.open(sources, self.log.surroundings, &mut record.notes)? else {
-            return Ok(Findings::default());
-        };
-        record.digest = Some(opened.digest);
+    ) -> Result<Findings, Obstacle> {
+        let sources = &SourceMap::default();
+        let obstacle = |errors| self.obstacle(&errors, sources);
+        let content = versions[0].1;
+        record.digest = Some(Record::digest_of(content));
+        let facts = &self.inputs.facts_in(versions[1].1)?;
+        let data = versions.get(2).map(|(_, text)| self.inputs.data_in(text, facts)).transpose()?;
+        let opened =
+            manifest.open(content.to_vec(), sources, self.log.surroundings).map_err(obstacle)?;
         let environ = self.log.surroundings.environ();
         let mut inputs = strata_ccm::manifest::Inputs::new(facts, sources, &*opened.files)
             .environ(&environ)
             .at_time(jiff::Timestamp::now().as_nanosecond());
-        if let Some(data) = &self.inputs.data {
+        if let Some(data) = &data {
             inputs = inputs.external(data);
         }
         let mut source = ManifestSource::new(inputs, &*opened.files);
@@ -97,42 +183,98 @@ impl Runner<'_> {
             source.registers = self.registrar.is_some();
         }
         let mut warnings = Diagnostics::new();
-        let loaded = source.load(&opened.file, options, &mut warnings)?;
+        let loaded = source.load(&opened.file, options, &mut warnings).map_err(obstacle)?;
         if options.mode == Mode::Apply {
             warnings.concise(sources).for_each(|warning| self.log.write(Level::Warn, &warning));
         }
-        self.run_resources(&loaded.resources, options, record)
+        let is_untried = manifest.untried.is_some();
+        let resources = &loaded.resources;
+        self.run_loaded(
+            &Loaded { resources, sources, versions, signer: None, is_untried },
+            options,
+            record,
+        )
     }
 
-    fn run_resources(
+    fn run_loaded(
         &self,
-        resources: &Resources<'_>,
+        loaded: &Loaded<'_>,
         options: &Options,
         record: &Record,
-    ) -> Result<Findings> {
-        let start = Instant::now();
-        let mut has_critical_check = false;
-        let mut registrations = Vec::new();
+    ) -> Result<Findings, Obstacle> {
         self.watchdog.allow(RESOURCE_TIME);
-        let finished =
-            record::run(resources, options, &self.state, record.clone(), &mut |event| {
-                self.watchdog.allow(RESOURCE_TIME);
-                self.metrics.add_event(event);
-                self.log_event(event);
-                has_critical_check |=
-                    event.health.iter().any(|check| check.health == Health::Critical);
-                // A later change can undo a resource, so its services wait for the end.
-                registrations.retain(|(id, _)| !event.is_recheck || *id != event.resource);
-                #[cfg(feature = "nats")]
-                registrations.extend(
-                    Registrar::due(event)
-                        .iter()
-                        .map(|entry| (event.resource.clone(), entry.clone())),
-                );
-            })?;
-        self.metrics.observe(&metrics::MANIFEST_TIME, &[&record.source], start.elapsed());
+        let mut run = Run::start(loaded.resources, options)
+            .map_err(|errors| self.obstacle(&errors, loaded.sources))?;
+        if options.mode == Mode::Monitor {
+            return Ok(self.take_turns(&mut run, &record.source, |_| {}));
+        }
+        self.service.begin_applying();
+        if options.is_interrupted() {
+            return Err(Obstacle::Stopping);
+        }
+        let lifeline = self.lifeline();
+        if loaded.is_untried {
+            lifeline.save();
+        }
+        let mut recorder = Recorder::start(&self.state, record.clone());
+        let trial = Trial::begin(loaded.versions, recorder.notes());
+        let findings = self.take_turns(&mut run, &record.source, |event| recorder.add(event));
+
+        // The run still has the lock.
+        recorder.notes().extend(lifeline.repair(&run, loaded.signer));
+        if run.has_acted() {
+            self.service.note_action();
+        } else if !findings.failures.is_empty() || options.is_interrupted() {
+            trial.undo(recorder.notes());
+        }
+        Ok(Findings {
+            record: Some(recorder.finish_with_notes(options.is_interrupted())),
+            ..findings
+        })
+    }
+
+    fn take_turns(
+        &self,
+        run: &mut Run<'_>,
+        source: &str,
+        mut on_event: impl FnMut(&Event),
+    ) -> Findings {
+        let start = Instant::now();
+        let mut findings = Findings::default();
+        let mut registrations = Vec::new();
+        for event in run {
+            let event = &event;
+            on_event(event);
+            findings.failures.extend(RecordedResource::failure_of(event));
+            self.watchdog.allow(RESOURCE_TIME);
+            self.metrics.add_event(event);
+            self.log_event(event);
+            findings.has_critical_check |=
+                event.health.iter().any(|check| check.health == Health::Critical);
+            // A later change can undo a resource, so its services wait for the end.
+            registrations.retain(|(id, _)| !event.is_recheck || *id != event.resource);
+            #[cfg(feature = "nats")]
+            registrations.extend(
+                Registrar::due(event).iter().map(|entry| (event.resource.clone(), entry.clone())),
+            );
+        }
+        self.metrics.observe(&metrics::MANIFEST_TIME, &[source], start.elapsed());
         self.register(&registrations);
-        Ok(Findings { record: finished, has_critical_check })
+        findings
+    }
+
+    fn lifeline(&self) -> Lifeline<'_> {
+        Lifeline::new(&self.config, &self.options, &self.state)
+    }
+
+    fn obstacle(&self, errors: &Diagnostics, sources: &SourceMap) -> Obstacle {
+        if self.options.is_interrupted() {
+            Obstacle::Stopping
+        } else if errors.iter().any(|error| Run::OPERATIONAL.contains(&error.code)) {
+            Obstacle::State(located(errors, sources))
+        } else {
+            Obstacle::Refused(located(errors, sources))
+        }
     }
 
     #[cfg_attr(

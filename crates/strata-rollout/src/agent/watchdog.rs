@@ -1,4 +1,4 @@
-//! Tells systemd that the agent is ready, and that it still makes progress (`sd_notify(3)`).
+//! Tells systemd that the agent still makes progress (`sd_notify(3)`).
 //!
 //! One resource can take an hour, which is too long for `WatchdogSec`. So before each step the agent says how
 //! long that may take, and a thread keeps the watchdog quiet until then.
@@ -7,23 +7,22 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use sd_notify::NotifyState;
+use super::service::Service;
 
 pub(super) struct Watchdog {
     deadline: Arc<Mutex<Instant>>,
 }
 
 impl Watchdog {
-    /// Without systemd, it does nothing. If a message does not arrive, systemd says so itself.
-    pub(super) fn start() -> Self {
+    /// Without systemd, it does nothing.
+    pub(super) fn start(service: Arc<Service>) -> Self {
         let deadline = Arc::new(Mutex::new(Instant::now()));
-        let _ = sd_notify::notify(&[NotifyState::Ready]);
-        if let Some(limit) = sd_notify::watchdog_enabled() {
+        if let Some(limit) = service.watchdog_limit() {
             let deadline = Arc::downgrade(&deadline);
             thread::spawn(move || {
                 while let Some(deadline) = deadline.upgrade() {
                     if Instant::now() <= *deadline.lock().unwrap_or_else(PoisonError::into_inner) {
-                        let _ = sd_notify::notify(&[NotifyState::Watchdog]);
+                        service.keep_alive();
                     }
                     thread::sleep(limit / 3);
                 }

@@ -171,6 +171,12 @@ impl Signers {
         self.0.iter().any(|key| fingerprint(key) == wanted)
     }
 
+    /// Returns the fingerprint of the key that an index names as its signer. It checks nothing.
+    pub(crate) fn claimed_by(index: &[u8]) -> Option<String> {
+        let signature = SshSig::from_pem(index.splitn(2, |byte| *byte == b'\n').nth(1)?).ok()?;
+        Some(signature.public_key().fingerprint(HashAlg::Sha256).to_string())
+    }
+
     /// Returns the fingerprint of the signer.
     pub(super) fn verify(&self, message: &[u8], signature: &[u8]) -> Result<String> {
         let hint = "find out who else writes to the store";

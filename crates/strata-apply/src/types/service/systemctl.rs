@@ -16,7 +16,7 @@ use crate::schema::command::Command;
 
 const PROPERTIES: &str = "--property=Id,Names,LoadState,ActiveState,SubState,Job,UnitFileState,\
     InactiveExitTimestampMonotonic,InvocationID,NeedDaemonReload,FragmentPath,DropInPaths,\
-    CanReload,Type,RemainAfterExit,Result,\
+    CanReload,Type,RemainAfterExit,Result,KillMode,\
     Wants,Requires,BindsTo,Conflicts,ConflictedBy,RequiredBy,BoundBy,ConsistsOf";
 
 /// The properties of one unit.
@@ -144,7 +144,8 @@ impl Report {
         let files = self.0.get("FragmentPath").into_iter().chain(&drop_ins);
         let files = files.filter(|path| !path.is_empty());
         let started_at = self.get("InactiveExitTimestampMonotonic").parse().ok();
-        let is_ours = |id: String| Some(&id) == self.0.get("InvocationID");
+        let is_ours =
+            env::var("INVOCATION_ID").is_ok_and(|id| Some(&id) == self.0.get("InvocationID"));
         Ok(Unit {
             name: self.0.get("Id").map_or_else(|| name.clone(), |id| Name::new(id)),
             names: self.names(&["Names"]),
@@ -154,8 +155,8 @@ impl Report {
                 _ => install(self.get("UnitFileState")),
             },
             started_at: started_at.map(Duration::from_micros),
-            waits_for_us: self.activity() == Activity::Starting
-                && env::var("INVOCATION_ID").is_ok_and(is_ours),
+            waits_for_us: is_ours && self.activity() == Activity::Starting,
+            kills_us: is_ours && matches!(self.get("KillMode"), "control-group" | "mixed"),
             definition: self.definition(),
             files: files.map(|path| Ok(disk.target(path.as_ref())?.path)).collect::<Result<_>>()?,
             is_outdated: self.get("NeedDaemonReload") == "yes",

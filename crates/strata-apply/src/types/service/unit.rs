@@ -19,6 +19,8 @@ pub(super) struct Unit {
     pub(super) started_at: Option<Duration>,
     /// Whether Strata is part of its start, so that waiting for it would never end.
     pub(super) waits_for_us: bool,
+    /// Whether Strata runs in it, and its stop ends all its processes.
+    pub(super) kills_us: bool,
     pub(super) definition: Definition,
     /// The resolved paths of the files that the definition comes from.
     pub(super) files: Vec<PathBuf>,
@@ -90,6 +92,10 @@ impl Unit {
             (Verb::Start | Verb::Restart | Verb::Stop, ..) if self.waits_for_us => {
                 ("it is running Strata", "manage its timer instead".into())
             }
+            (Verb::Restart | Verb::Stop, ..) if self.kills_us => (
+                "that would kill this run",
+                "set `KillMode=process` in the unit, and run `systemctl daemon-reload`".into(),
+            ),
             (Verb::Stop | Verb::Disable, ..) => return Ok(()),
             (_, Install::Missing, _) => {
                 ("the service does not exist", "check the name, or install it first".into())

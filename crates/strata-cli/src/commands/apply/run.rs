@@ -3,9 +3,9 @@
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use strata_apply::{Diffs, Mode, Options, Outcome, Resources, Run};
-use strata_diagnostics::SourceMap;
-use strata_rollout::{HostState, Record, Recorder, Trigger};
+use strata_apply::{Diffs, Mode, Options, Resources, Run};
+use strata_diagnostics::{Diagnostic, Severity, SourceMap};
+use strata_rollout::{HostState, Record, RecordedResource, Recorder, Trigger};
 
 use super::print::Printer;
 use super::{ApplyArgs, PlanArgs};
@@ -66,9 +66,10 @@ fn execute(
     };
     let state = HostState::new(options.root.as_deref())?;
     let mut recorder = (options.mode == Mode::Apply).then(|| Recorder::start(&state, record));
-    let (mut has_failed, mut has_work) = (false, false);
+    let mut failures = Vec::new();
+    let mut has_work = false;
     for event in &mut run {
-        has_failed |= event.outcome == Outcome::Failed;
+        failures.extend(RecordedResource::failure_of(&event));
         has_work |= event.may_change();
         if let Some(recorder) = &mut recorder {
             recorder.add(&event);
@@ -78,6 +79,17 @@ fn execute(
     let is_interrupted = interrupt::flag().load(Ordering::Relaxed);
     if let Some(recorder) = recorder {
         report.show(&recorder.finish(is_interrupted).1, sources);
+    }
+    let has_failed = !failures.is_empty();
+    let is_whole = options.only.is_empty() && !is_interrupted;
+    if options.mode == Mode::Monitor
+        && (has_failed || is_whole)
+        && let Err(errors) = state.set_health(&failures)
+    {
+        // The checks have their result all the same.
+        for error in errors {
+            report.show(&Diagnostic { severity: Severity::Warning, ..error }.into(), sources);
+        }
     }
     printer.finish(&run, is_interrupted)?;
     Ok(match options.mode {

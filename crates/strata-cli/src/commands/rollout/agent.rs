@@ -6,7 +6,9 @@ use std::path::Path;
 use strata_apply::{ManifestFiles, Mode, Options};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_rollout::HostState;
-use strata_rollout::agent::{Agent, Config, Level, Surroundings};
+use strata_rollout::agent::{
+    Agent, Config, Invocation, Level, Supervisor, Surroundings, restore_settings,
+};
 use strata_sources::{Archive, Fetcher};
 use strata_value::Map;
 
@@ -53,17 +55,38 @@ impl AgentArgs {
         if self.resume {
             return state.end_pause().map(|_| Status::Success);
         }
-        let config = self.config(sources, global, report)?;
-        let mut options = Options::new(Mode::Apply);
-        options.root.clone_from(&self.root);
-        options.fetch = self.servers.clone().or_context(config.nats_context.as_deref()).options();
-        options.interrupt = Some(interrupt::flag());
+        if !self.once
+            && let Some(status) = supervise().map_err(|error| {
+                Diagnostic::error("io", format!("cannot start the agent: {error}"))
+            })?
+        {
+            return Ok(status);
+        }
         let process = match global.message_format {
             MessageFormat::Json => Process::Json,
             _ if is_in_journal() => Process::Journal,
             _ => Process::Text,
         };
-        let agent = Agent::start(&config, options, &process)?;
+        let start = || {
+            let config = self.config(sources, global, report)?;
+            let mut options = Options::new(Mode::Apply);
+            options.root.clone_from(&self.root);
+            options.fetch =
+                self.servers.clone().or_context(config.nats_context.as_deref()).options();
+            options.interrupt = Some(interrupt::flag());
+            Agent::start(&config, options, &process)
+        };
+        let agent = match start() {
+            Err(errors) if restore_settings(&state, self.root.as_deref())? => {
+                report.show(&errors, sources);
+                process.log(
+                    Level::Warn,
+                    "the settings and signers are back as before the last run, which was killed",
+                );
+                start()?
+            }
+            result => result?,
+        };
         let wake = agent.waker();
         interrupt::catch_and_wake(move || wake())
             .map_err(|error| Diagnostic::error("io", format!("cannot handle signals: {error}")))?;
@@ -80,24 +103,19 @@ impl AgentArgs {
         global: Global,
         report: &Report,
     ) -> Result<Config, Diagnostics> {
-        let mut defaults =
-            Config::FILES.iter().map(|path| Config::default_path(path, self.root.as_deref()));
+        let invocation = self.invocation();
         // A file that cannot be seen must give an error, not the next file.
-        let default = || defaults.find(|path| !matches!(path.try_exists(), Ok(false)));
+        let found = invocation.files.iter().find(|path| !matches!(path.try_exists(), Ok(false)));
         let mut config = Config::default();
-        if let Some(path) = self.config.clone().or_else(default) {
-            let name = input::name(&path);
-            let text = strata_codec::decode(&name, input::bytes(&path).map_err(|error| *error)?)?;
+        if let Some(path) = self.config.as_ref().or(found) {
+            let name = input::name(path);
+            let text = strata_codec::decode(&name, input::bytes(path).map_err(|error| *error)?)?;
             let mut warnings = Diagnostics::new();
             // An address may have a password, so messages never quote the file.
             let read = Config::read(&sources.add_private(&*name, text), &mut warnings);
             report.show(&warnings, sources);
             config = read?;
         }
-        config.store = self.from.clone().or(config.store);
-        config.signers = self.signers.clone().or(config.signers);
-        config.node = self.node.clone().or(config.node);
-        config.identity = self.identity.clone().or(config.identity);
         if self.once {
             // A timer's run must not fail because the service has the port.
             config.monitor_port = None;
@@ -107,8 +125,33 @@ impl AgentArgs {
         } else if global.verbose {
             config.log_level = Level::Debug;
         }
-        Ok(config)
+        Ok(config.with(invocation))
     }
+
+    fn invocation(&self) -> Invocation {
+        let defaults =
+            Config::FILES.iter().map(|path| Config::default_path(path, self.root.as_deref()));
+        let mut invocation = Invocation::default();
+        invocation.files =
+            self.config.clone().map_or_else(|| defaults.collect(), |path| vec![path]);
+        invocation.needs_file = self.config.is_some();
+        invocation.store.clone_from(&self.from);
+        invocation.signers.clone_from(&self.signers);
+        invocation.node.clone_from(&self.node);
+        invocation.identity.clone_from(&self.identity);
+        invocation
+    }
+}
+
+/// Returns `None` if this process is to be the agent itself.
+fn supervise() -> io::Result<Option<Status>> {
+    let Some(supervisor) = Supervisor::start()? else { return Ok(None) };
+    interrupt::catch_and_wake(supervisor.stopper())?;
+    Ok(Some(match supervisor.wait()?.code() {
+        Some(0) => Status::Success,
+        Some(2) => Status::Invalid,
+        _ => Status::Operational,
+    }))
 }
 
 /// `JOURNAL_STREAM` has the device and the inode of the stream, because children inherit it (`systemd.exec(5)`).

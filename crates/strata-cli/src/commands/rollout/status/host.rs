@@ -13,6 +13,7 @@ use crate::global::Global;
 
 pub(super) struct Host {
     runs: Vec<Record>,
+    problems: Vec<String>,
     is_running: bool,
     is_personal: bool,
     /// Each subscriber, with the resource that has changed.
@@ -27,6 +28,7 @@ impl Host {
         let is_open = runs.first().is_some_and(|run| !run.finished && run.error.is_none());
         let is_running = is_open && state.directory().is_locked()?;
         Ok(Self {
+            problems: state.doubts(&runs)?,
             runs,
             is_running,
             is_personal: state.is_personal(),
@@ -40,6 +42,7 @@ impl State for Host {
     fn needs_attention(&self) -> bool {
         self.runs.is_empty()
             || !self.runs.iter().all(Record::is_clean)
+            || !self.problems.is_empty()
             || !self.owed.is_empty()
             || self.pause.is_some()
     }
@@ -50,7 +53,7 @@ impl State for Host {
             .iter()
             .map(|(id, cause)| json!({ "resource": id, "because": cause }))
             .collect();
-        json!({ "runs": self.runs, "running": self.is_running, "owed": owed, "paused": self.pause })
+        json!({ "runs": self.runs, "running": self.is_running, "owed": owed, "paused": self.pause, "problems": self.problems })
     }
 
     fn print(&self, global: Global, out: &mut dyn Write) -> io::Result<()> {
@@ -67,6 +70,7 @@ impl State for Host {
         for (at, run) in self.runs.iter().enumerate() {
             lines.extend(of_run(run, at == 0 && self.is_running));
         }
+        lines.extend(self.problems.iter().map(|problem| (RED, problem.clone())));
         for (id, cause) in &self.owed {
             lines.push((
                 YELLOW,

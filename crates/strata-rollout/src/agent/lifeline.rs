@@ -1,0 +1,252 @@
+//! Keeps a run from cutting the agent off: it guards the settings and the signers.
+//!
+//! One check serves twice. Before a new release runs, it reads the files as a plan leaves them, and
+//! refuses the release. A plan cannot see inside a command, so after a run it reads the disk, and the
+//! files are put back. For a run that is killed, a copy of them waits in the state directory.
+
+use std::fs::{self, Permissions};
+use std::io::{self, Write as _};
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, fchown};
+use std::path::{Path, PathBuf};
+
+use serde::{Deserialize, Serialize};
+use strata_apply::{Diffs, Mode, Options, Resources, Run};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+
+use super::follower::Follower;
+use super::worker::Worker;
+use super::{Config, monitor};
+use crate::release::{Signers, refusal};
+use crate::{HostState, Result, code, summary};
+
+const COPY: &str = "settings.json";
+
+/// Returns the content of a file, if it has any.
+type Reader<'a> = &'a dyn Fn(&Path) -> Option<Vec<u8>>;
+
+/// The guarded files as they were before a run.
+pub(super) struct Lifeline<'a> {
+    /// The settings that this process has started with.
+    running: &'a Config,
+    /// Those of the next start, unless they were broken already.
+    next: Option<Config>,
+    options: &'a Options,
+    state: &'a HostState,
+    files: Vec<GuardedFile>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct GuardedFile {
+    path: PathBuf,
+    content: Option<Vec<u8>>,
+    /// The owner, the group and the mode. `None` if there is no such file.
+    access: Option<[u32; 3]>,
+}
+
+/// For an agent that cannot start: puts back its settings and signers as they were before a killed run.
+///
+/// Returns whether there was such a run.
+pub fn restore_settings(state: &HostState, root: Option<&Path>) -> Result<bool> {
+    let Some(files) = state.read_json::<Vec<GuardedFile>>(COPY)? else { return Ok(false) };
+    if state.directory.is_locked()? || !state.has_agent() {
+        return Ok(false);
+    }
+    for file in files {
+        // The state of an image has no say about other files.
+        if path_on_host(&file.path, root).is_some() {
+            file.restore(root)?;
+        }
+    }
+    state.directory.remove(COPY)
+}
+
+impl<'a> Lifeline<'a> {
+    pub(super) fn new(running: &'a Config, options: &'a Options, state: &'a HostState) -> Self {
+        let mut lifeline = Self { running, next: None, options, state, files: Vec::new() };
+        lifeline.next = lifeline.settings(&on_disk).ok().filter(Config::has_source);
+        let mut paths = running.invocation.files.clone();
+        for config in lifeline.next.iter().chain([running]).filter(|it| it.store.is_some()) {
+            paths.push(config.signers_path(options));
+        }
+        paths.dedup();
+        lifeline.files = paths.into_iter().map(GuardedFile::read).collect();
+        lifeline
+    }
+
+    /// Fails if a plan shows that the release of this `signer` cuts the agent off.
+    pub(super) fn check_plan(&self, resources: &Resources<'_>, signer: &str) -> Result<()> {
+        let mut options = self.options.clone();
+        options.mode = Mode::Plan;
+        options.guards = false;
+        options.diffs = Diffs::None;
+        let mut plan = Run::start(resources, &options)?;
+        plan.by_ref().for_each(drop);
+        let planned = |path: &Path| match path_on_host(path, options.root.as_deref()) {
+            Some(path) => plan.planned_file(&path),
+            None => on_disk(path),
+        };
+        self.check(&planned, Some(signer)).and_then(|()| self.check_port(&planned)).map_err(
+            |errors| {
+                let message =
+                    format!("the new release would lock the agent out: {}", summary(&errors));
+                refusal(message, "publish a release without that change")
+            },
+        )
+    }
+
+    /// Keeps the files for [`restore_settings`].
+    pub(super) fn save(&self) {
+        if let Ok(json) = serde_json::to_vec(&self.files) {
+            // A full disk must not stop the run that would free it.
+            let _ = self.state.directory.write(COPY, &json);
+        }
+    }
+
+    /// Puts the files back if a run has cut the agent off. Returns notes for its record.
+    pub(super) fn repair(&self, run: &Run<'_>, signer: Option<&str>) -> Vec<String> {
+        let mut notes = Vec::new();
+        // Otherwise a person has made the change, perhaps to revoke a key.
+        if run.has_acted()
+            && let Err(errors) = self.check(&on_disk, signer)
+        {
+            notes.push(format!(
+                "the agent puts back its settings and signers, because the run has locked it out: {}",
+                summary(&errors)
+            ));
+            for file in &self.files {
+                notes
+                    .extend(file.restore(self.options.root.as_deref()).err().as_ref().map(summary));
+            }
+        }
+        notes.extend(self.state.directory.remove(COPY).err().as_ref().map(summary));
+        notes
+    }
+
+    /// Both this process and the next one must be able to get the next release.
+    fn check(&self, read: Reader<'_>, signer: Option<&str>) -> Result<()> {
+        if self.files.iter().all(|file| read(&file.path) == file.content) {
+            return Ok(());
+        }
+        if self.running.store.is_some() {
+            self.signers(self.running, read, signer)?;
+        }
+        let Some(old) = &self.next else { return Ok(()) };
+        let new = self.settings(read)?;
+        Worker::all(&new, self.options, self.state)?;
+        let Some(address) = &new.store else { return Ok(()) };
+        if let Some(path) = &new.identity
+            && new.identity != old.identity
+        {
+            required(path, read)?;
+        }
+        // Another store has its own key.
+        let signer = if new.store == self.running.store { signer } else { None };
+        let signers = self.signers(&new, read, signer)?;
+        if new.store != old.store || new.node != old.node {
+            Follower::new(address, &new, self.options, self.state)?.probe(&signers)?;
+        }
+        Ok(())
+    }
+
+    /// This only works before a run. Afterwards, the next agent may have the port.
+    fn check_port(&self, read: Reader<'_>) -> Result<()> {
+        if let Some(old) = &self.next
+            && let Some(port) = self.settings(read)?.monitor_port
+            && ![old.monitor_port, self.running.monitor_port].contains(&Some(port))
+        {
+            monitor::listen(port)?;
+        }
+        Ok(())
+    }
+
+    fn settings(&self, read: Reader<'_>) -> Result<Config> {
+        let invocation = &self.running.invocation;
+        let mut config = Config::default();
+        for path in &invocation.files {
+            let bytes = match read(path) {
+                None if !invocation.needs_file => continue,
+                _ => required(path, read)?,
+            };
+            let name = path.display().to_string();
+            let sources = SourceMap::default();
+            let file = sources.add_private(&*name, strata_codec::decode(&name, bytes)?);
+            config = Config::read(&file, &mut Diagnostics::new()).map_err(|errors| {
+                Diagnostic::error(code::AGENT_CONFIG, super::located(&errors, &sources))
+            })?;
+            break;
+        }
+        Ok(config.with(invocation.clone()))
+    }
+
+    fn signers(&self, config: &Config, read: Reader<'_>, signer: Option<&str>) -> Result<Signers> {
+        let path = config.signers_path(self.options);
+        // As at a start, anything but UTF-8 has no keys.
+        let text = String::from_utf8(required(&path, read)?).unwrap_or_default();
+        let signers = Signers::parse(&text, &path)?;
+        match signer {
+            Some(key) if !signers.has(key) => {
+                let message =
+                    format!("`{}` loses {key}, the signer of the release", path.display());
+                Err(Diagnostic::error(code::KEY, message).into())
+            }
+            _ => Ok(signers),
+        }
+    }
+}
+
+impl GuardedFile {
+    fn read(path: PathBuf) -> Self {
+        let path = std::path::absolute(&path).unwrap_or(path);
+        let access = path.metadata().ok().map(|it| [it.uid(), it.gid(), it.mode() & 0o777]);
+        Self { content: on_disk(&path), access, path }
+    }
+
+    fn restore(&self, root: Option<&Path>) -> Result<()> {
+        if on_disk(&self.path) == self.content {
+            return Ok(());
+        }
+        self.write(root).map_err(|error| {
+            let message = format!("cannot put back `{}`: {error}", self.path.display());
+            Diagnostic::error("io", message).into()
+        })
+    }
+
+    fn write(&self, root: Option<&Path>) -> io::Result<()> {
+        let directory = self.path.parent().unwrap_or(&self.path);
+        let real = directory.ancestors().find_map(|above| above.canonicalize().ok());
+        if real.and_then(|real| path_on_host(&real, root)).is_none() {
+            return Err(io::Error::other("it is outside the image"));
+        }
+        let (Some(content), Some([owner, group, mode])) = (&self.content, self.access) else {
+            return fs::remove_file(&self.path);
+        };
+        fs::create_dir_all(directory)?;
+        let mut file = tempfile::NamedTempFile::new_in(directory)?;
+        file.write_all(content)?;
+        fchown(&file, Some(owner), Some(group))?;
+        file.as_file().set_permissions(Permissions::from_mode(mode))?;
+        file.as_file().sync_all()?;
+        file.persist(&self.path)?;
+        Ok(())
+    }
+}
+
+/// The settings may have come from a pipe, which cannot be read twice.
+fn on_disk(path: &Path) -> Option<Vec<u8>> {
+    if path.is_file() { fs::read(path).ok() } else { None }
+}
+
+fn required(path: &Path, read: Reader<'_>) -> Result<Vec<u8>> {
+    read(path).ok_or_else(|| {
+        Diagnostic::error(code::AGENT_CONFIG, format!("`{}` is missing", path.display())).into()
+    })
+}
+
+/// Returns the name that resources have for a path of this process, unless it is outside their image.
+fn path_on_host(path: &Path, root: Option<&Path>) -> Option<PathBuf> {
+    let path = std::path::absolute(path).ok()?;
+    let Some(root) = root else { return Some(path) };
+    let root = root.canonicalize().ok()?;
+    let top = path.ancestors().find(|above| above.canonicalize().is_ok_and(|it| it == root))?;
+    Some(Path::new("/").join(path.strip_prefix(top).ok()?))
+}

@@ -1,0 +1,56 @@
+//! What an agent that is asked to stop needs to know about systemd.
+
+use std::collections::HashMap;
+use std::fs;
+use std::process::{self, Command};
+
+/// The programs that wait for a job of systemd. `service` and `deb-systemd-invoke` run the first.
+const CLIENTS: [&str; 2] = ["systemctl", "systemd-run"];
+
+pub(super) fn is_shutting_down() -> bool {
+    systemctl(&["is-system-running"]).trim() == "stopping"
+}
+
+/// Returns the unit of this process, if it has failed or is still trying to start.
+pub(super) fn ailing_unit() -> Option<String> {
+    let groups = fs::read_to_string("/proc/self/cgroup").ok()?;
+    let mut names = groups.lines().filter_map(|line| line.rsplit('/').next());
+    let unit = names.find(|name| name.ends_with(".service"))?;
+    let state = systemctl(&["is-active", unit]);
+    matches!(state.trim(), "failed" | "activating").then(|| unit.to_owned())
+}
+
+/// The unit's state shows whether this has worked.
+pub(super) fn start(unit: &str) {
+    systemctl(&["start", unit]);
+}
+
+/// Returns the ids of the descendants of this process that talk to systemd (`proc_pid_stat(5)`).
+pub(super) fn clients() -> Vec<String> {
+    let mut children: HashMap<String, Vec<(String, bool)>> = HashMap::new();
+    for entry in fs::read_dir("/proc").into_iter().flatten().flatten() {
+        // For example `12 (systemctl) S 7 …`, whose parent is 7.
+        let stat = fs::read_to_string(entry.path().join("stat")).unwrap_or_default();
+        if let Some((id, rest)) = stat.split_once(" (")
+            && let Some((name, fields)) = rest.rsplit_once(") ")
+            && let Some(parent) = fields.split(' ').nth(1)
+        {
+            children.entry(parent.into()).or_default().push((id.into(), CLIENTS.contains(&name)));
+        }
+    }
+    let mut clients = Vec::new();
+    let mut to_visit = vec![(process::id().to_string(), false)];
+    while let Some((id, is_client)) = to_visit.pop() {
+        to_visit.extend(children.remove(&id).unwrap_or_default());
+        if is_client {
+            clients.push(id);
+        }
+    }
+    clients
+}
+
+/// Returns the output. Without an answer, the agent stops as it was asked to.
+fn systemctl(arguments: &[&str]) -> String {
+    let output = Command::new("systemctl").arg("--no-ask-password").args(arguments).output();
+    output.map(|it| String::from_utf8_lossy(&it.stdout).into_owned()).unwrap_or_default()
+}
