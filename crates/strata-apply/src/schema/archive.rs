@@ -127,6 +127,7 @@ impl Declared for Archive {
         claims
             .needing(self.access.accounts())
             .needing(self.extract_access.accounts())
+            .needing(self.extract_parent.clone().map(Thing::Mount))
             .needing(self.extract_parent.clone().map(Thing::Path))
     }
 }

@@ -20,6 +20,8 @@ pub(crate) enum Thing {
     Tree(PathBuf),
     /// The `extract_parent` of an archive, with the files in it.
     Extraction(PathBuf),
+    /// The file system that is seen at a mount point, after a mount or an unmount.
+    Mount(PathBuf),
     /// By name, or by the digits of its id.
     Account(Database, String),
     Package(String),
@@ -40,6 +42,9 @@ pub(crate) struct Claims {
     /// It runs after the resources that provide these, and before those that remove them. For a path,
     /// the nearest declared one at or above it counts.
     pub(crate) needs: Vec<Thing>,
+    /// The files and directories whose content it must agree with. It runs after the resources that
+    /// change something there, unless those have such a list too.
+    pub(crate) agrees_with: Vec<PathBuf>,
     /// The paths that it does not provide, but whose removal would undo it.
     pub(crate) keeps: Vec<PathBuf>,
     /// A setting that only one value can have.

@@ -106,6 +106,8 @@ impl Declared for Directory {
         claims.sweeps = self.sweep.as_ref().and_then(Sweep::swept).filter(|_| self.sweeps_at_once);
         claims.makes_parents = true;
         claims.only_attributes = Some(self.access.clone());
+        // A mount would hide the owner and the mode.
+        claims.needs.push(Thing::Mount(self.path.clone()));
         // A user's home must not exist before `useradd` fills it.
         claims.needing(self.access.accounts()).needing([Thing::Home(self.path.clone())])
     }

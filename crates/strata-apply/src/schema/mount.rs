@@ -78,10 +78,15 @@ impl Mount {
 impl Declared for Mount {
     fn claims(&self) -> Claims {
         // Unmounting does not remove the path, so the other states claim nothing about it.
-        let claims = match self.state {
+        let mut claims = match self.state {
             MountState::Mounted => Claims::of_path(&self.path, true),
             _ => Claims::default(),
         };
+        // A directory that is bound to itself, or holds the image, must be there first.
+        let holds_device = self.device_path().is_some_and(|device| device.starts_with(&self.path));
+        if self.state != MountState::Present && !holds_device {
+            claims.provides.push(Thing::Mount(self.path.clone()));
+        }
         let paths = [self.path.as_path(), Path::new(FSTAB)].into_iter().chain(self.device_path());
         claims.needing(paths.map(|path| Thing::Path(path.to_owned())))
     }

@@ -211,6 +211,19 @@ impl Format {
         }
     }
 
+    /// Returns the files and directories that list repositories by default.
+    pub(crate) const fn sources(self) -> &'static [&'static str] {
+        match self {
+            Self::Apt => &["/etc/apt/sources.list", "/etc/apt/sources.list.d"],
+            Self::Dnf => &[
+                "/etc/dnf/dnf.conf",
+                "/etc/yum.repos.d",
+                "/etc/yum/repos.d",
+                "/etc/distro.repos.d",
+            ],
+        }
+    }
+
     /// apt tells the two encodings apart by the extension (`apt-key(8)`, SUPPORTED KEYRING FILES).
     ///
     /// The prefix spares the keys that administrators keep in the same directory.
@@ -236,7 +249,9 @@ impl Declared for Repository {
     fn claims(&self) -> Claims {
         let mut own = vec![Thing::Repository];
         let mut directories = Vec::new();
+        let mut agrees_with = Vec::new();
         for format in self.formats() {
+            agrees_with.extend(format.sources().iter().map(PathBuf::from));
             let mut paths = vec![format.list(&self.name)];
             match &self.ensure {
                 Ensure::Present(Definition { key: Some(key), .. }) => {
@@ -252,7 +267,7 @@ impl Declared for Repository {
         }
         let claims = match self.ensure {
             Ensure::Absent => Claims { removes: own, ..Claims::default() },
-            _ => Claims { provides: own, ..Claims::default() },
+            _ => Claims { provides: own, agrees_with, ..Claims::default() },
         };
         claims.needing(directories)
     }

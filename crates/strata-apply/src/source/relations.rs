@@ -47,8 +47,8 @@ impl Relations {
         self.removers.get(thing).map_or(&[], Vec::as_slice)
     }
 
-    /// Lists the waits. Those for paths come last, because a missing directory can be made on the way,
-    /// but a missing owner cannot.
+    /// Lists the waits. Those for paths come late, because a missing directory can be made on the way,
+    /// but a missing owner cannot. Those for agreement matter least.
     pub(super) fn waits(&self) -> Vec<Wait> {
         let (mut waits, mut for_paths) = (Vec::new(), Vec::new());
         for (at, claims) in self.claims.iter().enumerate() {
@@ -60,6 +60,9 @@ impl Relations {
             }
         }
         waits.extend(for_paths);
+        for at in 0..self.claims.len() {
+            self.add_waits_for_agreement(at, &mut waits);
+        }
         waits
     }
 
@@ -83,6 +86,20 @@ impl Relations {
         waits.extend(providers.filter(|it| **it != at).map(|it| Wait { later: at, earlier: *it }));
         let removers = self.removers(thing).iter();
         waits.extend(removers.filter(|it| **it != at).map(|it| Wait { later: *it, earlier: at }));
+    }
+
+    fn add_waits_for_agreement(&self, at: usize, waits: &mut Vec<Wait>) {
+        for place in &self.claims[at].agrees_with {
+            for (earlier, other) in self.claims.iter().enumerate() {
+                // An editor only needs its file.
+                let things = other.provides.iter().chain(&other.removes).chain(&other.needs);
+                let changes_it = things.filter_map(Thing::path).any(|path| path.starts_with(place))
+                    || other.sweeps.as_ref().is_some_and(|it| it.purges && it.reaches(place));
+                if changes_it && other.agrees_with.is_empty() {
+                    waits.push(Wait { later: at, earlier });
+                }
+            }
+        }
     }
 
     /// The nearest declared path is enough, because that waits for the next one itself.

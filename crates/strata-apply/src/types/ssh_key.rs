@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use base64ct::{Base64Unpadded, Encoding as _};
 use sha2::{Digest as _, Sha256};
 
-use super::line::{Lines, SaveOptions, TextFile, edited_paths};
+use super::line::{Lines, SaveOptions, TextFile, edited_paths, removes_others};
 use super::{Desired, Refresh, path};
 use crate::Outcome;
 use crate::change::Change;
@@ -134,9 +134,11 @@ impl SshKeys {
         for key in &self.keys {
             // A second line for the key could lift the restrictions in its options.
             let found = lines.find(|line| parse(line).is_some_and(|old| old.blob == key.blob));
+            let before = lines.len();
             if lines.replace(&found, |line| line.trim_ascii() == key.line.as_bytes(), &*key.line) {
                 let verb = if found.is_empty() { "adds" } else { "updates" };
                 actions.push(format!("{verb} {}", self.name(key)));
+                actions.extend(removes_others(before.saturating_sub(lines.len()), "with this key"));
             }
         }
         actions

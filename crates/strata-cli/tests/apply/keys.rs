@@ -28,7 +28,8 @@ fn keys_come_and_go() {
     // The key inside the options is not this line's key.
     let limited = format!(r#"command="echo \" {B} ",no-pty {A} backup"#);
     host.write(FILE, format!("# {A}\n{A} one\n\tno-pty {B} bob\njunk\n{A} two\n"));
-    converge(&host, &keys(&[&limited], "")).says("updates backup");
+    converge(&host, &keys(&[&limited], ""))
+        .says("updates backup, removes 1 other line with this key");
     assert_eq!(host.read(FILE), format!("# {A}\n{limited}\n\tno-pty {B} bob\njunk\n"));
     converge(&host, &keys(&[&limited], "exclusive = true")).says("removes bob, removes line 4");
     converge(&host.image(), &keys(&[A, B], r#"ensure = "absent""#)).says("removes backup");

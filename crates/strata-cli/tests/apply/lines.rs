@@ -21,6 +21,7 @@ fn a_line_is_added_replaced_and_removed() {
         ("a\r\nb", r#"line = "c"; match = "^b$""#, "a\r\nc"),
         ("\u{feff}a\r\nb\r\n", r#"line = "c"; before = "^a""#, "\u{feff}c\r\na\r\nb\r\n"),
         ("a\nb\na\nb\n", r#"line = "c"; after = "^a""#, "a\nb\na\nc\nb\n"),
+        ("match all scrub\nhost a\n", r#"line = "c""#, "match all scrub\nhost a\nc\n"),
         ("a\n", r#"line = "c"; before = "^z""#, "a\nc\n"),
         ("k=1\nx\nk=2\nk=3\n", r#"line = "k=2"; match = "^k=""#, "x\nk=2\n"),
         ("a\nb\nc\na", r#"ensure = "absent"; line = "a"; match = "c""#, "b\n"),
@@ -41,7 +42,8 @@ fn a_setting_lands_in_its_section() {
         ("[B]\nk=1\n[A]\n  k = 1\r\nkk=1\n", key, "[B]\nk=1\n[A]\n  k = 2\r\nkk=1\n"),
         ("[A]\n;k = 1\n; k is nice\nx=1\n", key, "[A]\n;k = 1\nk=2\n; k is nice\nx=1\n"),
         ("[A]\nk x = 1\n\n# About B\n[B]\n", key, "[A]\nk x = 1\nk=2\n\n# About B\n[B]\n"),
-        ("[A]\nx=a \\\n k=1\nk=b \\\n c\n[A]\nk=3\n", key, "[A]\nx=a \\\n k=1\nk=2\n[A]\n"),
+        ("[A]\nx=a \\\n k=1\nk=b \\\n c\nk=3\n", key, "[A]\nx=a \\\n k=1\nk=2\n"),
+        ("[A]\nk=\n", key, "[A]\nk=2\n"),
         ("k=1", key, "k=1\n\n[A]\nk=2\n"),
         ("[A]\nk=1\n[B]\nk=1\n", &format!("{key}; ensure = \"absent\""), "[A]\n[B]\nk=1\n"),
         ("X y\nMatch User a\n\tPort 1\n", port, "X y\nPort 2\nMatch User a\n\tPort 1\n"),
@@ -57,6 +59,32 @@ fn a_setting_lands_in_its_section() {
         ("Port 1\n", &format!("{port}; section = \"Match all\""), "Port 1\n\nMatch all\nPort 2\n"),
     ] {
         assert_eq!(edit(&host, "ini_setting", old, properties), new, "{old}");
+    }
+}
+
+#[test]
+fn repeated_sections_keep_their_lines() {
+    let host = Host::folder();
+    let key = r#"ini_setting f: path = "/srv/t/f"; section = "A"; setting = "k"; value = 2"#;
+    host.write("/srv/t/f", "[A]\nk=0\nk=1\n[A]\n[A]\nk = 1\n");
+    converge(&host, key)
+        .says("in 2 sections of this name, removes 1 other line of this setting")
+        .says("occurs 3 times, and the setting is only in 2");
+    assert_eq!(host.read("/srv/t/f"), "[A]\nk=2\n[A]\n[A]\nk = 2\n");
+    host.write("/srv/t/f", "[A]\nk=2\n[A]\nk=3\n");
+    fails(&host, key, "2 sections of this name give the setting different values");
+    converge(&host, &format!("{key}; ensure = \"absent\"")).says("removes 2 lines");
+}
+
+#[test]
+fn a_drop_in_keeps_the_line_that_clears_a_setting() {
+    let host = Host::folder();
+    let path = "/etc/systemd/system/a.service.d/override.conf";
+    let start = r#"section = "Service"; setting = "ExecStart"; value = "/new""#;
+    for old in ["", "ExecStart=/old\n", "ExecStart=/old\\\n# why\n--flag\n"] {
+        host.write(path, format!("[Service]\nExecStart=\n{old}User=a\n"));
+        converge(&host, &format!("ini_setting f: path = {path:?}; {start}"));
+        assert_eq!(host.read(path), "[Service]\nExecStart=\nExecStart=/new\nUser=a\n");
     }
 }
 

@@ -19,6 +19,7 @@ mod promises;
 mod relations;
 mod scaffolds;
 mod services;
+mod ssh_blocks;
 mod sysctl;
 mod trees;
 mod web_host;

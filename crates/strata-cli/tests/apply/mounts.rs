@@ -80,3 +80,39 @@ fn a_user_cannot_redirect_a_mount() {
     assert!(mounted(&host).contains(" /srv/t/moved "), "{run}");
     assert!(!host.sh("cat proc/self/mounts").contains("/srv/other"));
 }
+
+#[test]
+fn a_mount_comes_before_its_directory_unless_it_depends_on_it() {
+    let Some(host) = Host::system() else { return };
+    let tmpfs = "device = \"tmpfs\"\nfstype = \"tmpfs\"";
+    let explicit = format!("{tmpfs}\ndepends_on = [resource.directory.d]");
+    let bound = "device = \"/srv/t/c\"\nfstype = \"none\"\noptions = \"bind\"";
+    for (name, mode, mount, order) in [
+        ("a", "0750", tmpfs, ["mount.m", "directory.d", "file.f"]),
+        ("b", "1777", &explicit, ["directory.d", "mount.m", "file.f"]),
+        ("c", "0750", bound, ["directory.d", "mount.m", "file.f"]),
+    ] {
+        host.hcl(&format!(
+            r#"resource "directory" "d" {{
+              path = "/srv/t/{name}"
+              mode = "{mode}"
+            }}
+            resource "file" "f" {{ path = "/srv/t/{name}/f" }}
+            resource "mount" "m" {{
+              path = "/srv/t/{name}"
+              {mount}
+            }}"#
+        ));
+        assert_eq!(host.apply().exits(0).ids("changed"), order);
+        host.plan().exits(0);
+    }
+}
+
+#[test]
+fn an_entry_keeps_its_comment_and_counts_its_rivals() {
+    let host = Host::folder();
+    host.write("/etc/fstab", "/dev/a /data xfs ro\n/dev/b /data ext4 nodev 0 0 # the new disk\n");
+    converge(&host, r#"mount m: path = "/data"; device = "/dev/b"; fstype = "ext4"; pass = 2"#)
+        .says("removes 1 other line for this mount point");
+    assert_eq!(host.read("/etc/fstab"), "/dev/b /data ext4 nodev 0 2 # the new disk\n");
+}

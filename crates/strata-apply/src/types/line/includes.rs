@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use globset::Glob;
 
+use super::dialect::Dialect;
 use super::{Lines, TextFile};
 use crate::host::Host;
 use crate::schema::line::Setting;
@@ -15,11 +16,12 @@ pub(super) fn overriding_file(
     host: &Host,
     setting: &Setting,
     file: &mut TextFile,
+    dialect: Dialect,
 ) -> Option<PathBuf> {
     if !setting.is_spaced() || setting.section.is_some() {
         return None;
     }
-    for at in 0..setting.first_line(&mut file.lines)? {
+    for at in 0..setting.first_line(&mut file.lines, dialect)? {
         let line = String::from_utf8_lossy(file.lines.get(at));
         let mut words = line.split_ascii_whitespace();
         if !words.next().is_some_and(|word| word.eq_ignore_ascii_case("include")) {
@@ -29,7 +31,7 @@ pub(super) fn overriding_file(
             let pattern = file.target.parent().join(pattern.trim_matches('"'));
             for path in matching(host, &pattern).unwrap_or_default() {
                 let lines = Lines::parse(&host.files.read(&path).unwrap_or_default());
-                if let Some(value) = setting.first_value(lines) {
+                if let Some(value) = setting.first_value(lines, dialect) {
                     return (value != setting.value.as_bytes()).then_some(path);
                 }
             }

@@ -60,6 +60,11 @@ impl Lines {
         &self.lines[at].text
     }
 
+    /// Whether a line exists, and starts with white space.
+    pub(super) fn is_indented(&self, at: usize) -> bool {
+        self.lines.get(at).is_some_and(|line| indentation(&line.text) > 0)
+    }
+
     /// Returns the indices of the wanted lines, in order.
     pub(crate) fn find(&self, is_wanted: impl Fn(&[u8]) -> bool) -> Vec<usize> {
         (0..self.len()).filter(|at| is_wanted(self.get(*at))).collect()
@@ -110,4 +115,22 @@ impl Lines {
         }
         true
     }
+}
+
+pub(super) fn indentation(line: &[u8]) -> usize {
+    line.len() - line.trim_ascii_start().len()
+}
+
+/// `#` and `;` start a comment only at the start of a line.
+pub(super) fn is_comment(line: &[u8]) -> bool {
+    matches!(line.trim_ascii_start(), [b'#' | b';', ..])
+}
+
+pub(super) fn is_content(line: &[u8]) -> bool {
+    !line.trim_ascii().is_empty() && !is_comment(line)
+}
+
+/// Splits a line as OpenSSH does, which allows `=` in place of a space.
+pub(super) fn words(line: &[u8]) -> impl Iterator<Item = &[u8]> {
+    line.split(|byte| byte.is_ascii_whitespace() || *byte == b'=').filter(|word| !word.is_empty())
 }

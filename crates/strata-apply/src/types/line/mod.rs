@@ -1,13 +1,15 @@
 //! The `line` and `ini_setting` types, and what other types need to edit a file.
 
+mod blocks;
+mod dialect;
 mod includes;
 mod lines;
 mod setting;
 mod text_file;
+mod whole_line;
 
+use std::collections::HashMap;
 use std::path::{Path, PathBuf};
-
-use regex::Regex;
 
 use super::{Desired, Refresh};
 use crate::change::Change;
@@ -15,8 +17,23 @@ use crate::host::Host;
 use crate::problem::{Problem, Result};
 use crate::schema::line::{Editor, Line, Part};
 
+use blocks::Ssh;
+use dialect::Dialect;
+use whole_line::LineEdit;
+
 pub(super) use lines::Lines;
 pub(super) use text_file::{SaveOptions, TextFile, declare_secret, edited_paths};
+
+/// What the plan says about an edit. The diff may be hidden, so these tell its reach, but quote no line.
+#[derive(Default)]
+struct Remarks {
+    actions: Vec<String>,
+    warnings: Vec<String>,
+}
+
+/// The lines that the `line` resources of the run put into each file.
+#[derive(Clone, Default)]
+struct DeclaredLines(HashMap<PathBuf, Vec<String>>);
 
 impl Desired for Editor {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
@@ -31,40 +48,29 @@ impl Desired for Editor {
         if let Some(package) = &host.pending.package {
             return Err(Problem::unknown(format!("{package} may change the file")));
         }
-        let lines = &mut file.lines;
-        let mut others = 0;
-        match (&self.part, self.is_present) {
-            (Part::Line(line), true) => others = line.add_to(lines),
-            (Part::Line(line), false) => lines.remove(&line.find(lines)),
-            (Part::Setting(setting), true) => host.notes.extend(setting.add_to(lines)),
-            (Part::Setting(setting), false) => host.notes.extend(setting.remove_from(lines)),
-        }
-        if let Part::Setting(setting) = &self.part
-            && let Some(other) = includes::overriding_file(host, setting, &mut file)
-        {
-            host.note(format!(
-                "warning: `{}` is read first, and sets another value",
-                other.display()
-            ));
-        }
+        let remarks = self.edit(host, &mut file)?;
+        host.notes.extend(remarks.warnings.iter().map(|warning| format!("warning: {warning}")));
         let options = SaveOptions {
             is_secret: self.is_secret,
             validate: self.validate.clone(),
             in_place: self.in_place,
             ..SaveOptions::default()
         };
-        let change = file.save(host, options)?;
-        // The diff may be hidden, and a pattern may match more than its author thought.
-        Ok(match others {
-            0 => change,
-            1 => change.action("removes 1 other line that matches"),
-            _ => change.action(format!("removes {others} other lines that match")),
-        })
+        let mut change = file.save(host, options)?;
+        if !change.steps.is_empty() {
+            change.actions.extend(remarks.actions);
+        }
+        Ok(change)
     }
 
     fn prepare(&self, host: &mut Host) -> Result<()> {
         if self.is_secret {
             declare_secret(host, &self.path);
+        }
+        if let Part::Line(Line { text: Some(text), .. }) = &self.part
+            && self.is_present
+        {
+            self.declared_lines(host).push(text.clone());
         }
         Ok(())
     }
@@ -82,37 +88,55 @@ impl Desired for Editor {
     }
 }
 
-impl Line {
-    /// Finds the line itself, and those that it replaces.
-    fn find(&self, lines: &Lines) -> Vec<usize> {
-        lines.find(|line| {
-            self.text.as_ref().is_some_and(|text| text.as_bytes() == line)
-                || self.pattern.as_ref().is_some_and(|pattern| is_match(pattern, line))
-        })
-    }
-
-    /// Returns the number of lines that it removes, besides one that it replaces.
-    fn add_to(&self, lines: &mut Lines) -> usize {
-        let text = self.text.as_deref().unwrap_or_default().as_bytes();
-        let found = self.find(lines);
-        if found.is_empty() {
-            lines.insert(self.position(lines).unwrap_or(lines.len()), text);
-            return 0;
+impl Editor {
+    fn edit(&self, host: &mut Host, file: &mut TextFile) -> Result<Remarks> {
+        match &self.part {
+            Part::Line(line) => {
+                let ssh = Ssh::of(&self.path, &file.lines);
+                let edit = LineEdit::new(line, &mut file.lines, ssh);
+                if self.is_present {
+                    edit.add(self.declared_lines(host))
+                } else {
+                    Ok(edit.remove())
+                }
+            }
+            Part::Setting(setting) => {
+                let dialect = Dialect::of(&self.path, &file.lines, setting.section.as_deref());
+                let mut remarks = if self.is_present {
+                    setting.add_to(&mut file.lines, dialect)?
+                } else {
+                    setting.remove_from(&mut file.lines, dialect)
+                };
+                if let Some(other) = includes::overriding_file(host, setting, file, dialect) {
+                    let other = other.display();
+                    remarks
+                        .warnings
+                        .push(format!("`{other}` is read first, and sets another value"));
+                }
+                Ok(remarks)
+            }
         }
-        let before = lines.len();
-        lines.replace(&found, |line| line == text, text);
-        before - lines.len()
     }
 
-    /// Returns the index for a new line, if `after` or `before` matches.
-    fn position(&self, lines: &Lines) -> Option<usize> {
-        let anchor = self.after.as_ref().or(self.before.as_ref())?;
-        let found = lines.find(|line| is_match(anchor, line));
-        if self.after.is_some() { found.last().map(|at| at + 1) } else { found.first().copied() }
+    fn declared_lines<'h>(&self, host: &'h mut Host) -> &'h mut Vec<String> {
+        host.caches.get::<DeclaredLines>().0.entry(self.path.clone()).or_default()
     }
 }
 
-/// Decodes the line first, so that `.` also matches a byte of another encoding.
-fn is_match(pattern: &Regex, line: &[u8]) -> bool {
-    pattern.is_match(&String::from_utf8_lossy(line))
+impl Remarks {
+    /// For a resource that is to be absent, whose author may have thought of only one line.
+    fn count_removed(&mut self, lines: usize) {
+        if lines > 1 {
+            self.actions.push(format!("removes {lines} lines"));
+        }
+    }
+}
+
+/// Returns the action for lines that go besides the resource's own, if there are any.
+pub(super) fn removes_others(lines: usize, which: &str) -> Option<String> {
+    match lines {
+        0 => None,
+        1 => Some(format!("removes 1 other line {which}")),
+        _ => Some(format!("removes {lines} other lines {which}")),
+    }
 }

@@ -1,10 +1,13 @@
 //! Finds and edits a setting in an INI file, or in one with lines of `Name value`.
 //!
-//! There is no standard, so the rules are those that `php.ini`, `systemd.syntax(7)` and
-//! `sshd_config(5)` can share. `#` and `;` start a comment only at the start of a line. A backslash
-//! at the end may continue a line. A section starts at `[name]`, or at a line such as `Match User ann`.
+//! A section may occur several times. `wg0.conf` has a `[Peer]` for each peer, while `my.cnf` joins all its
+//! `[mysqld]`. The file does not say which is meant, so each occurrence keeps a line of its own.
 
-use super::Lines;
+use super::blocks::{Ssh, is_unconditional};
+use super::dialect::{Dialect, is_unit_section};
+use super::lines::{indentation, is_content};
+use super::{Lines, Remarks, removes_others};
+use crate::problem::{Problem, Result};
 use crate::schema::line::Setting;
 
 /// The lines of a file, by their relation to one setting. Lists hold ascending indices.
@@ -12,88 +15,162 @@ use crate::schema::line::Setting;
 struct Survey {
     /// The lines of the setting's section, with its headers.
     section: Vec<usize>,
-    /// The lines in that section that assign the setting.
-    found: Vec<usize>,
-    warning: Option<String>,
+    /// For each occurrence of that section, the lines that assign the setting.
+    found: Vec<Vec<usize>>,
+    remarks: Remarks,
 }
 
 impl Setting {
-    /// Gives the setting its value. May return a warning.
-    pub(super) fn add_to(&self, lines: &mut Lines) -> Option<String> {
-        let Survey { section, found, warning } = self.survey(lines);
-        if let Some(first) = found.first() {
-            let text = self.rewrite(lines.get(*first));
-            lines.replace(&found, |line| self.is_current(line), text);
-        } else if let Some(at) = self.position(lines, &section) {
-            lines.insert(at, self.line());
-        } else if let Some(name) = &self.section {
-            if lines.len() > 0 && !lines.get(lines.len() - 1).is_empty() {
-                lines.push("");
-            }
-            let is_block = is_match_line(name.as_bytes());
-            lines.push(if is_block { name.clone() } else { format!("[{name}]") });
-            lines.push(self.line());
+    /// Gives the setting its value.
+    pub(super) fn add_to(&self, lines: &mut Lines, dialect: Dialect) -> Result<Remarks> {
+        if matches!(dialect, Dialect::Ssh(ssh) if ssh.is_header(self.name.as_bytes())) {
+            let message = "`setting` starts a block in this file, and is not a setting";
+            return Err(Problem::certain(message).help("name the block in `section`"));
         }
-        warning
-    }
-
-    /// Removes the setting, but not its section. May return a warning.
-    pub(super) fn remove_from(&self, lines: &mut Lines) -> Option<String> {
-        let survey = self.survey(lines);
-        lines.remove(&survey.found);
-        survey.warning
-    }
-
-    fn survey(&self, lines: &mut Lines) -> Survey {
-        lines.join(continues);
-        let wanted = self.section.as_ref().map(String::as_bytes);
-        let mut survey = Survey::default();
-        let mut current = None;
-        for at in 0..lines.len() {
-            let line = lines.get(at);
-            let header = header(line);
-            current = header.or(current);
-            let is_assignment = header.is_none() && self.value_in(line).is_some();
-            if is_same_section(current, wanted) {
-                survey.section.push(at);
-                if is_assignment {
-                    survey.found.push(at);
-                } else if survey.found.last().is_some_and(|found| found + 1 == at)
-                    && self.may_extend(lines.get(at - 1), line)
-                {
-                    let line = at + 1;
-                    survey.warning = Some(format!(
-                        "warning: line {line} is indented, and may be a part of this setting's value"
-                    ));
-                }
-            } else if is_assignment && wanted.is_none() && !current.is_some_and(is_match_line) {
-                // PHP ignores sections, so that line would win.
-                let line = at + 1;
-                survey.warning = Some(format!(
-                    "warning: line {line} has this setting in a section; set `section`"
+        let Survey { section, mut found, mut remarks } = self.survey(lines, dialect);
+        let occurrences = found.len();
+        found.retain(|own| !own.is_empty());
+        // The blocks of OpenSSH with one condition all describe the same connections.
+        if !matches!(dialect, Dialect::Ssh(_)) {
+            self.require_alike(lines, &found)?;
+            let having = found.len().max(1);
+            if having < occurrences {
+                remarks.warnings.push(format!(
+                    "the section occurs {occurrences} times, and the setting is only in {having} of them"
                 ));
             }
         }
+        if found.is_empty() {
+            self.insert(lines, &section, dialect);
+        } else if found.len() > 1 {
+            remarks.actions.push(format!("in {} sections of this name", found.len()));
+        }
+        let mut removed = 0;
+        // From the end, so that the other indices stay valid.
+        for own in found.iter().rev() {
+            removed += self.assign(lines, own, dialect);
+        }
+        remarks.actions.extend(removes_others(removed, "of this setting"));
+        Ok(remarks)
+    }
+
+    /// Removes the setting, but not its section.
+    pub(super) fn remove_from(&self, lines: &mut Lines, dialect: Dialect) -> Remarks {
+        let Survey { found, mut remarks, .. } = self.survey(lines, dialect);
+        let found = found.concat();
+        remarks.count_removed(found.len());
+        lines.remove(&found);
+        remarks
+    }
+
+    /// Refuses to give one value to sections that differ in it, such as the `Endpoint` of each peer.
+    fn require_alike(&self, lines: &Lines, found: &[Vec<usize>]) -> Result<()> {
+        let value = |own: &[usize]| Some(self.value_in(lines.get(*own.last()?))?.trim_ascii_end());
+        if found.iter().all(|own| value(own) == value(&found[0])) {
+            return Ok(());
+        }
+        let message =
+            format!("{} sections of this name give the setting different values", found.len());
+        Err(Problem::new(message)
+            .help("edit one of them with a `line`, or manage the whole `file`"))
+    }
+
+    /// Leaves one value in one occurrence of the section. Returns the number of lines that it removes.
+    fn assign(&self, lines: &mut Lines, mut found: &[usize], dialect: Dialect) -> usize {
+        // In systemd, an empty value such as `ExecStart=` clears those of earlier lines and files.
+        let is_reset = |at: &usize| self.value_in(lines.get(*at)).is_some_and(<[u8]>::is_empty);
+        if dialect == Dialect::Systemd
+            && !self.value.is_empty()
+            && let Some(reset) = found.iter().rposition(is_reset)
+        {
+            if reset + 1 == found.len() {
+                lines.insert(found[reset] + 1, self.line());
+                return 0;
+            }
+            found = &found[reset + 1..];
+        }
+        let before = lines.len();
+        let text = self.rewrite(lines.get(found[0]));
+        lines.replace(found, |line| self.is_current(line), text);
+        before - lines.len()
+    }
+
+    fn insert(&self, lines: &mut Lines, section: &[usize], dialect: Dialect) {
+        if dialect == Dialect::Ssh(Ssh::Client) && self.section.is_none() {
+            Ssh::Client.add_global(lines, self.line().as_bytes());
+        } else if let Some(at) = self.position(lines, section) {
+            lines.insert(at, self.line());
+        } else if let Some(name) = &self.section {
+            if let Dialect::Ssh(ssh) = dialect
+                && let Some(at) = ssh.defaults(lines)
+            {
+                lines.insert(at, name.clone());
+                return lines.insert(at + 1, self.line());
+            }
+            if lines.len() > 0 && !lines.get(lines.len() - 1).is_empty() {
+                lines.push("");
+            }
+            let is_block = dialect.is_block(name.as_bytes());
+            lines.push(if is_block { name.clone() } else { format!("[{name}]") });
+            lines.push(self.line());
+        }
+    }
+
+    fn survey(&self, lines: &mut Lines, dialect: Dialect) -> Survey {
+        lines.join(|line, next| dialect.continues(line, next));
+        let wanted = self.section.as_ref().map(String::as_bytes);
+        let may_repeat = dialect != Dialect::Systemd || !is_unit_section(self.section.as_deref());
+        let mut survey = Survey::default();
+        let mut warning = None;
+        let mut current = None;
+        for at in 0..lines.len() {
+            let line = lines.get(at);
+            let number = at + 1;
+            let header = dialect.header(line);
+            current = header.or(current);
+            let is_assignment = header.is_none() && self.value_in(line).is_some();
+            if dialect.is_wanted(current, wanted) {
+                survey.section.push(at);
+                if survey.found.is_empty() || header.is_some() && may_repeat {
+                    survey.found.push(Vec::new());
+                }
+                let own = survey.found.last_mut().expect("one was just added if there was none");
+                if is_assignment {
+                    own.push(at);
+                } else if own.last().is_some_and(|found| found + 1 == at)
+                    && self.may_extend(lines.get(at - 1), line)
+                {
+                    warning = Some(format!(
+                        "line {number} is indented, and may be a part of this setting's value"
+                    ));
+                }
+            } else if is_assignment
+                && wanted.is_none()
+                && current.is_some_and(|it| !dialect.is_block(it) || is_unconditional(it))
+            {
+                // That line would win: PHP ignores sections, and `Match all` overrides global settings.
+                warning =
+                    Some(format!("line {number} has this setting in a section; set `section`"));
+            }
+        }
+        survey.remarks.warnings.extend(warning);
         survey
     }
 
     /// Whether Python's `configparser` would add a line to the value before it.
     fn may_extend(&self, setting: &[u8], line: &[u8]) -> bool {
-        !self.is_spaced()
-            && indentation(line) > indentation(setting)
-            && !line.trim_ascii().is_empty()
-            && !is_comment(line)
+        !self.is_spaced() && indentation(line) > indentation(setting) && is_content(line)
     }
 
     /// Returns the value that a file gives to the setting. As in `sshd_config`, the first one wins.
-    pub(super) fn first_value(&self, mut lines: Lines) -> Option<Vec<u8>> {
-        let first = *self.survey(&mut lines).found.first()?;
+    pub(super) fn first_value(&self, mut lines: Lines, dialect: Dialect) -> Option<Vec<u8>> {
+        let first = self.first_line(&mut lines, dialect)?;
         Some(self.value_in(lines.get(first))?.trim_ascii_end().to_vec())
     }
 
     /// Returns the index of the setting's first line.
-    pub(super) fn first_line(&self, lines: &mut Lines) -> Option<usize> {
-        self.survey(lines).found.first().copied()
+    pub(super) fn first_line(&self, lines: &mut Lines, dialect: Dialect) -> Option<usize> {
+        self.survey(lines, dialect).found.into_iter().flatten().next()
     }
 
     /// Returns the index for a new line, or `None` if its section is missing.
@@ -108,7 +185,6 @@ impl Setting {
             }
             _ => false,
         };
-        let is_content = |line: &[u8]| !line.trim_ascii().is_empty() && !is_comment(line);
         let position = last(&is_default).or_else(|| last(&is_content));
         // The lines before the first section always exist, even if there are none.
         if self.section.is_none() { position.or(Some(section.len())) } else { position }
@@ -146,66 +222,4 @@ impl Setting {
     fn line(&self) -> String {
         format!("{}{}{}", self.name, self.separator, self.value).trim_ascii_end().to_owned()
     }
-}
-
-/// Whether a backslash joins two lines. In `php.ini` it does not, and a path such as `C:\php\` may end
-/// with one. So it counts only after a space, or before an indented line.
-fn continues(line: &[u8], next: &[u8]) -> bool {
-    let Some(before) = line.strip_suffix(b"\\") else { return false };
-    !is_comment(line)
-        && (before.last().is_none_or(u8::is_ascii_whitespace) || indentation(next) > 0)
-}
-
-fn indentation(line: &[u8]) -> usize {
-    line.len() - line.trim_ascii_start().len()
-}
-
-/// In a `Match` line, only the patterns count as they are written (`sshd_config(5)`).
-fn is_same_section(one: Option<&[u8]>, other: Option<&[u8]>) -> bool {
-    const KEYWORDS: [&str; 9] = [
-        "match",
-        "all",
-        "user",
-        "group",
-        "host",
-        "localaddress",
-        "localport",
-        "rdomain",
-        "address",
-    ];
-    let words = |line: &[u8]| -> Vec<Vec<u8>> {
-        let mut words = Vec::new();
-        for word in line.split(u8::is_ascii_whitespace).filter(|word| !word.is_empty()) {
-            let is_keyword = KEYWORDS.iter().any(|it| word.eq_ignore_ascii_case(it.as_bytes()));
-            words.push(if is_keyword { word.to_ascii_lowercase() } else { word.to_vec() });
-        }
-        words
-    };
-    match (one, other) {
-        (Some(one), Some(other)) if is_match_line(one) => words(one) == words(other),
-        _ => one == other,
-    }
-}
-
-/// Returns the name of the section that a line starts.
-fn header(line: &[u8]) -> Option<&[u8]> {
-    let line = line.trim_ascii();
-    if is_match_line(line) {
-        return Some(line);
-    }
-    let inner = line.strip_prefix(b"[")?;
-    Some(inner[..inner.iter().position(|byte| *byte == b']')?].trim_ascii())
-}
-
-/// Whether a trimmed line starts a block of `sshd_config`. `match = x` is a setting of another format.
-fn is_match_line(line: &[u8]) -> bool {
-    let Some((word, rest)) = line.split_at_checked("match".len()) else { return false };
-    word.eq_ignore_ascii_case(b"match")
-        && rest.first().is_some_and(u8::is_ascii_whitespace)
-        && !rest.contains(&b'=')
-        && !rest.trim_ascii_start().starts_with(b":")
-}
-
-fn is_comment(line: &[u8]) -> bool {
-    matches!(line.trim_ascii_start(), [b'#' | b';', ..])
 }

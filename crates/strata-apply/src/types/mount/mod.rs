@@ -8,7 +8,7 @@ mod table;
 
 use std::path::{Path, PathBuf};
 
-use super::line::{SaveOptions, TextFile};
+use super::line::{SaveOptions, TextFile, removes_others};
 use super::path::{self, PathStep};
 use super::{Desired, Refresh};
 use crate::Outcome;
@@ -25,10 +25,18 @@ impl Desired for Mount {
         let mut fstab = TextFile::open(host, Path::new(FSTAB))?;
         let is_here = |line: &[u8]| MountEntry::parse(line).is_some_and(|it| it.path == self.path);
         let found = fstab.lines.find(is_here);
-        let old = found.first().and_then(|at| MountEntry::parse(fstab.lines.get(*at)));
+        // Of several entries, the one for the same device has the options to keep.
+        let has_device =
+            |line: &&[u8]| MountEntry::parse(line).is_some_and(|it| it.device == self.device);
+        let mut entries = found.iter().map(|at| fstab.lines.get(*at));
+        let old_line =
+            entries.clone().find(has_device).or_else(|| entries.next()).unwrap_or_default();
+        let old = MountEntry::parse(old_line);
+        let comment = table::comment(old_line).to_vec();
         let new = self.entry(old.as_ref());
 
         let mut change = self.check_system(host, old.as_ref(), &new)?;
+        let mut others = found.len().saturating_sub(1);
         let (outcome, action) = if self.state == MountState::Absent {
             fstab.lines.remove(&found);
             (Outcome::Removed, "removes it from fstab")
@@ -41,13 +49,20 @@ impl Desired for Mount {
                 fstab.lines.insert(*inner.first().unwrap_or(&fstab.lines.len()), new.to_string());
                 (Outcome::Created, "adds it to fstab")
             } else {
-                fstab.lines.replace(&found, is_current, new.to_string());
+                let before = fstab.lines.len();
+                fstab.lines.replace(
+                    &found,
+                    is_current,
+                    [new.to_string().into_bytes(), comment].concat(),
+                );
+                others = before - fstab.lines.len();
                 (Outcome::Changed, "updates fstab")
             }
         };
         let saved = fstab.save(host, SaveOptions::default())?;
         if !saved.steps.is_empty() {
             change = change.action(action);
+            change.actions.extend(removes_others(others, "for this mount point"));
             change.diff = saved.diff;
             change.steps.extend(saved.steps);
         }

@@ -20,7 +20,7 @@ const ESCAPES: [(&str, &str); 4] =
 impl MountEntry {
     /// Returns `None` for a comment or an incomplete line.
     pub(super) fn parse(line: &[u8]) -> Option<Self> {
-        let line = String::from_utf8_lossy(line);
+        let line = String::from_utf8_lossy(&line[..line.len() - comment(line).len()]);
         let mut fields = line.split_ascii_whitespace().map(unescape);
         Some(Self {
             device: fields.next().filter(|first| !first.starts_with('#'))?,
@@ -45,6 +45,12 @@ impl fmt::Display for MountEntry {
         }
         write!(f, "{} {}", self.dump, self.pass)
     }
+}
+
+/// Returns the comment after the fields of a line, with the space before it.
+pub(super) fn comment(line: &[u8]) -> &[u8] {
+    let start = line.windows(2).position(|pair| pair[0].is_ascii_whitespace() && pair[1] == b'#');
+    &line[start.unwrap_or(line.len())..]
 }
 
 fn escape(field: &str) -> String {

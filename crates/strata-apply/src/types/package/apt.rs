@@ -1,5 +1,7 @@
 //! apt.
 
+use std::path::Path;
+
 use super::manager::{
     self, ByName, Effect, Installed, Manager, Mark, Names, Request, UPDATE_HELP, Verb,
 };
@@ -133,6 +135,17 @@ impl Manager for Apt {
     fn has_index(&self, host: &Host) -> bool {
         manager::has_entry(host, LISTS, "_Packages")
     }
+}
+
+/// Has apt parse its sources, and nothing else. `parts` stands in for `sources.list.d`.
+pub(super) fn read_sources(host: &Host, parts: Option<&Path>) -> Result<()> {
+    let command = Command::system("apt-get")
+        .args(parts.map(|parts| format!("-oDir::Etc::sourceparts={}", parts.display())))
+        // No target passes this filter, so apt prints only errors.
+        .args(["indextargets", "--no-release-info", "Identifier: none"]);
+    let Err(problem) = host.query(&command)?.success() else { return Ok(()) };
+    Err(Problem { message: "apt rejects the list of sources".to_owned(), ..problem }
+        .help("correct the entry that apt names; if it is listed twice, remove the other one with a `file` or a `line`"))
 }
 
 /// Unpacks half-installed packages again, and installs what other packages lack.

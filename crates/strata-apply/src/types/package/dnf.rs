@@ -1,5 +1,7 @@
 //! dnf 4, dnf 5 and rpm. The commands and options are those of `dnf(8)` and `dnf5(8)`.
 
+use std::path::Path;
+
 use super::manager::{
     self, ByName, Effect, Goal, Installed, Manager, Mark, Names, Request, UPDATE_HELP, Verb,
 };
@@ -128,19 +130,28 @@ impl Manager for Dnf {
         mark("install").or_else(|problem| mark("user").map_err(|_| problem))
     }
 
-    /// `-y` accepts the key of a repository with `repo_gpgcheck`.
     fn update(&self, host: &Host, only: Option<&str>) -> Result<()> {
-        let command = Command::system("dnf")
-            .args(["-y", "--refresh", "--setopt=skip_if_unavailable=false"])
-            .args(only.map(|name| format!("--repo={name}")))
-            .args(["makecache"]);
-        host.run(&command)?.success().map(drop)
+        make_cache(host, only.map(|name| format!("--repo={name}")))
     }
 
     fn has_index(&self, host: &Host) -> bool {
         manager::has_entry(host, "/var/cache/dnf", ".solv")
             || manager::has_entry(host, "/var/cache/libdnf5", "-")
     }
+}
+
+/// Fetches the index of a repository whose file is in `parts` instead of `yum.repos.d`.
+pub(super) fn fetch_sources(host: &Host, parts: &Path, name: &str) -> Result<()> {
+    make_cache(host, [format!("--setopt=reposdir={}", parts.display()), format!("--repo={name}")])
+}
+
+/// `-y` accepts the key of a repository with `repo_gpgcheck`.
+fn make_cache(host: &Host, options: impl IntoIterator<Item = String>) -> Result<()> {
+    let command = Command::system("dnf")
+        .args(["-y", "--refresh", "--setopt=skip_if_unavailable=false"])
+        .args(options)
+        .args(["makecache"]);
+    host.run(&command)?.success().map(drop)
 }
 
 /// Lists the packages that `dnf autoremove` may remove, in both spellings.

@@ -12,6 +12,7 @@ mod negotiate;
 mod policy;
 pub(crate) mod rehearsal;
 mod repository;
+mod sources;
 mod state;
 mod transaction;
 mod version;

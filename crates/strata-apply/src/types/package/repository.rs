@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::index::{self, Owe, Update};
+use super::sources::{self, Trial};
 use super::{find_provider, manager};
 use crate::Outcome;
 use crate::change::{Change, Step as _};
@@ -19,9 +20,9 @@ const HEADER: &str = "# Managed by Strata. Changes will be overwritten.\n";
 impl Desired for Repository {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
         let provider = find_provider(host, self.provider)?;
-        let mut change = match &self.ensure {
+        let change = match &self.ensure {
             Ensure::IndexOnly => Change::new(Outcome::Changed),
-            Ensure::Present(definition) => self.write(host, self.format(provider)?, definition)?,
+            Ensure::Present(definition) => self.define(host, self.format(provider)?, definition)?,
             // Both package managers ignore the index of a repository that is not listed.
             Ensure::Absent => return self.remove(host, self.format(provider)?),
         };
@@ -34,7 +35,6 @@ impl Desired for Repository {
             None => false,
         };
         let action = if has_changed {
-            change.steps.insert(0, Box::new(Owe(self.name.clone())));
             "update the index"
         } else if is_owed {
             "update the index, which an earlier run left undone"
@@ -85,6 +85,20 @@ impl Repository {
         }
     }
 
+    /// Returns the steps that write the files, unless they would break the host's other sources.
+    fn define(&self, host: &mut Host, format: Format, definition: &Definition) -> Result<Change> {
+        let change = self.write(host, format, definition)?;
+        if format == Format::Dnf {
+            sources::require_unique_id(host, &self.name)?;
+        } else if !change.steps.is_empty() {
+            sources::warn_of_repeats(host, &self.name, definition)?;
+        } else if let Err(problem) = sources::require_readable(host) {
+            sources::warn_of_repeats(host, &self.name, definition)?;
+            return Err(problem);
+        }
+        Ok(change)
+    }
+
     /// Writes the key before the list that names it, and removes an old key last.
     fn write(&self, host: &mut Host, format: Format, definition: &Definition) -> Result<Change> {
         let list = format.list(&self.name);
@@ -102,24 +116,54 @@ impl Repository {
             key_path = Some(path);
         }
         let text = match format {
-            Format::Apt => sources(definition, key_path.as_deref()),
+            Format::Apt => stanza(definition, key_path.as_deref()),
             Format::Dnf => repo(&self.name, definition, key_path.as_deref()),
         };
         let content = Content { bytes: text.into_bytes().into(), is_secret: definition.is_secret };
+        let trial = Trial { format, name: self.name.clone(), content: content.bytes.clone() };
+        let key_steps = change.steps.len();
         change = absorb(change, check_file(host, &list, content)?, "write", &list);
+        change.actions.extend(self.removes_entries(host, format));
         let mut old_keys = Vec::from(format.keys(&self.name));
         old_keys.retain(|path| Some(path) != key_path.as_ref());
-        remove_files(host, change, old_keys)
+        change = remove_files(host, change, old_keys)?;
+        if change.steps.is_empty() {
+            return Ok(change);
+        }
+
+        change.steps.insert(0, Box::new(Owe(self.name.clone())));
+        match format {
+            Format::Apt => change.steps.insert(0, Box::new(trial)),
+            Format::Dnf if is_disabled(definition) => {}
+            // With `repo_gpgcheck`, the trial needs the key.
+            Format::Dnf => change.steps.insert(1 + key_steps, Box::new(trial)),
+        }
+        Ok(change)
+    }
+
+    fn removes_entries(&self, host: &Host, format: Format) -> Option<String> {
+        match sources::other_entries(host, format, &self.name) {
+            0 => None,
+            1 => Some("removes 1 other entry of the file".to_owned()),
+            others => Some(format!("removes {others} other entries of the file")),
+        }
     }
 
     fn remove(&self, host: &mut Host, format: Format) -> Result<Change> {
-        let change = remove_files(host, Change::new(Outcome::Removed), format.files(&self.name))?;
+        let mut change =
+            remove_files(host, Change::new(Outcome::Removed), format.files(&self.name))?;
         if change.steps.is_empty() {
             host.pending.require_known(&format.list(&self.name))?;
             return Ok(Change::none());
         }
+        change.actions.extend(self.removes_entries(host, format));
         Ok(change)
     }
+}
+
+fn is_disabled(definition: &Definition) -> bool {
+    let is_false = |value: &str| matches!(&*value.to_lowercase(), "0" | "no" | "false" | "off");
+    definition.options.iter().any(|(name, value)| name == "enabled" && is_false(value))
 }
 
 /// Checks a file with this content, and creates its directory if needed.
@@ -168,7 +212,7 @@ fn absorb(mut change: Change, file: Change, verb: &str, path: &Path) -> Change {
 }
 
 /// See "DEB822-STYLE FORMAT" in `sources.list(5)`.
-fn sources(definition: &Definition, key: Option<&Path>) -> String {
+fn stanza(definition: &Definition, key: Option<&Path>) -> String {
     let fields = vec![
         ("Types", "deb".to_owned()),
         ("URIs", definition.url.clone()),

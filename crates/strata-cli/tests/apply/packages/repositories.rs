@@ -100,6 +100,50 @@ fn a_broken_repository_shows_no_credentials_and_stops_no_other() {
 }
 
 #[test]
+fn apt_can_always_read_its_sources() {
+    let Some(host) = Host::system() else { return };
+    let source = repository(&format!("{FLAT}\ntrusted = true"));
+    let rival = "deb [trusted=no] file:///repo/ ./\n";
+    host.sh("rm etc/apt/sources.list");
+    host.hcl(&source);
+    for (path, text) in [
+        ("/etc/apt/sources.list", rival),
+        (
+            "/etc/apt/sources.list.d/z.sources",
+            "Types: deb-src\nURIs: file:/a\n file:/repo\nSuites: ./\nTrusted: no\n",
+        ),
+    ] {
+        host.write(path, text);
+        let before = host.snapshot("/etc/apt");
+        host.plan().exits(4).says(&format!("`{path}` lists this repository too"));
+        host.apply().exits(1).says("Conflicting values");
+        assert_eq!(host.snapshot("/etc/apt"), before);
+        host.sh(&format!("rm {path}"));
+    }
+
+    // The resources that remove the rivals run first, although their ids sort later.
+    host.write("/etc/apt/sources.list.d/vendor.list", rival);
+    host.write(
+        "/etc/apt/sources.list.d/r.sources",
+        "Types: deb\nURIs: file:/a\nSuites: ./\n\n".repeat(2),
+    );
+    let removals = r#"resource "repository" "z" { ensure = "absent" }
+    resource "directory" "lists" {
+      path  = "/etc/apt/sources.list.d"
+      purge = true
+    }"#;
+    host.write(
+        "/etc/apt/sources.list.d/z.sources",
+        "Types: deb\nURIs: file:/repo\nSuites: ./\nTrusted: no\n",
+    );
+    converge(&host, &(source.clone() + removals)).says("removes 1 other entry of the file");
+
+    host.write("/etc/apt/sources.list", rival);
+    host.hcl(&source);
+    host.apply().exits(1).says("apt rejects the list of sources");
+}
+
+#[test]
 fn dnf_checks_the_signature() {
     let Some(host) = dnf::system() else { return };
     host.sh(KEY);
@@ -108,6 +152,15 @@ fn dnf_checks_the_signature() {
     let source = with_package("url = \"file:///rpms\"\nkey = asset(\"key.gpg\")\nmax_age = \"1d\"");
     assert_eq!(converge(&host, &source).ids("changed"), ["repository.r", "package.demo"]);
     assert!(host.read("/etc/yum.repos.d/r.repo").contains("\ngpgcheck=1\n"));
+
+    // Neither a repeated id nor a wrong address gets into the sources.
+    host.write("/etc/yum.repos.d/vendor.repo", "[other]\nenabled=0\n");
+    let before = host.snapshot("/etc/yum.repos.d");
+    host.hcl(&repository("name = \"other\"\nurl = \"file:///rpms\""));
+    host.apply().exits(1).says("vendor.repo` already has the section `[other]`");
+    host.hcl(&repository("url = \"file:///none\""));
+    host.apply().exits(1).says("r.repo` was not written");
+    assert_eq!(host.snapshot("/etc/yum.repos.d"), before);
 }
 
 #[test]
