@@ -167,16 +167,16 @@ impl User {
         }
         let Some(group) = private_group(host, user)? else { return Ok(change.step(edit.of(name))) };
         edit.removes(Groups, name);
-        change = change.step(edit.of(name));
         if !membership::is_declared_group(host, name) {
             change.also.push(group::key(name));
-            return Ok(change.action(format!("also removes group {name}")));
+            return Ok(change.action(format!("also removes group {name}")).step(edit.of(name)));
         }
-        // `userdel` has no option to keep the group, whose id may still be on files.
-        let mut edit = Edit::new(host, "groupadd")?;
-        edit.args(["--gid", &group.id.to_string()]);
-        edit.writes(Groups, Account { members: Vec::new(), ..group });
-        Ok(change.step(edit.of(name)))
+        // `userdel` has no option to keep the group, whose id may still be on files. A later run would
+        // not know that id.
+        let mut restore = Edit::new(host, "groupadd")?;
+        restore.args(["--gid", &group.id.to_string()]);
+        restore.writes(Groups, Account { members: Vec::new(), ..group });
+        Ok(change.step(edit.of(name).then(restore.of(name))))
     }
 
     /// Returns the managed strings, each with its property and its field in `user`.

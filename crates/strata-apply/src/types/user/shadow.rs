@@ -56,6 +56,17 @@ impl Edit {
         self
     }
 
+    /// Joins two calls in one process, which makes the second even if Strata is killed in between.
+    pub(super) fn then(mut self, next: Self) -> Self {
+        let first = self.command.words.len();
+        let parameters: Vec<_> = (1..=first).map(|number| format!(r#""${{{number}}}""#)).collect();
+        let script = format!(r#"{} && shift {first} && exec "$@""#, parameters.join(" "));
+        let shell = Command::system("sh").args(["-c", &script, "sh"]);
+        self.command = shell.args(self.command.words).args(next.command.words);
+        self.effects.extend(next.effects);
+        self
+    }
+
     pub(crate) fn writes(&mut self, database: Database, account: Account) {
         self.effects.push((database, account.name.clone(), Some(account)));
     }

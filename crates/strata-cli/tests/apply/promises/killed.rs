@@ -13,7 +13,7 @@ use super::resource;
 use crate::harness::{Host, has_program, wait_until};
 
 const KILLS: usize = 500;
-const APPLY: &[&str] = &["apply", "source", "--format", "json"];
+pub(super) const APPLY: &[&str] = &["apply", "source", "--format", "json"];
 
 /// The number of these calls depends on timing or addresses. None of them changes the host.
 const IRREGULAR: [&str; 4] = ["mmap", "poll", "ppoll", "read"];
@@ -55,8 +55,10 @@ const SYSTEMCTL: &str = concat!(
 type Snapshot = BTreeMap<String, String>;
 
 #[derive(Clone, Debug)]
-struct Moment {
-    call: String,
+pub(super) struct Moment {
+    pub(super) call: String,
+    /// The call with its arguments.
+    pub(super) line: String,
     /// Counts the calls of that name, from 1.
     number: usize,
     is_passive: bool,
@@ -144,17 +146,9 @@ impl Scenario {
     }
 
     /// Starts from the old state. Returns the number of resources that the run finished.
-    fn kill_at(&self, Moment { call, number, .. }: &Moment) -> usize {
+    fn kill_at(&self, moment: &Moment) -> usize {
         reset(&self.host);
-        let inject = format!("--inject={call}:signal=KILL:when={number}");
-        let (run, _) = self.host.traced(&["--trace", call, &inject], APPLY);
-        // A program outlives the Strata that started it, and would disturb the next round.
-        let root = self.host.path("/");
-        wait_until(|| {
-            let processes = fs::read_dir("/proc").unwrap().flatten();
-            processes.flat_map(|entry| entry.path().join("root").read_link()).all(|r| r != root)
-        });
-        run.exits(128 + 9).events().len()
+        kill(&self.host, moment)
     }
 
     fn assert_old_or_new(&self, moment: &Moment) {
@@ -172,6 +166,19 @@ impl Scenario {
     }
 }
 
+/// Returns the number of resources that the run finished.
+pub(super) fn kill(host: &Host, Moment { call, number, .. }: &Moment) -> usize {
+    let inject = format!("--inject={call}:signal=KILL:when={number}");
+    let (run, _) = host.traced(&["--trace", call, &inject], APPLY);
+    // A program outlives the Strata that started it, and would disturb the next round.
+    let root = host.path("/");
+    wait_until(|| {
+        let processes = fs::read_dir("/proc").unwrap().flatten();
+        processes.flat_map(|entry| entry.path().join("root").read_link()).all(|r| r != root)
+    });
+    run.exits(128 + 9).events().len()
+}
+
 fn reset(host: &Host) {
     host.sh("rm -rf srv/* var/lib/strata; cp -a old srv/t; mkdir srv/seen");
 }
@@ -186,14 +193,14 @@ fn choose(moments: &[Moment]) -> Vec<Moment> {
     chosen
 }
 
-fn moments(trace: &str) -> Vec<Moment> {
+pub(super) fn moments(trace: &str) -> Vec<Moment> {
     let mut counts = BTreeMap::new();
     // Under `strace`, the end of a child may interrupt a call, which then appears twice.
     let moments = trace.lines().filter(|line| !line.contains("ERESTART")).filter_map(|line| {
         let (call, _) = line.split_once('(').filter(|(call, _)| !IRREGULAR.contains(call))?;
         let number = *counts.entry(call).and_modify(|n| *n += 1).or_insert(1);
         let is_passive = PASSIVE.iter().any(|part| line.contains(part));
-        Some(Moment { call: call.to_owned(), number, is_passive })
+        Some(Moment { call: call.to_owned(), line: line.to_owned(), number, is_passive })
     });
     moments.skip_while(|moment| moment.call != "flock").collect()
 }

@@ -3,6 +3,7 @@
 mod converged;
 mod idle;
 mod killed;
+mod killed_types;
 mod random;
 mod secrets;
 mod true_plan;
