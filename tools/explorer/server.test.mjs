@@ -132,6 +132,16 @@ describe("strata serve", { concurrency: 3 }, () => {
     assert.equal((await api(site, "/compare/revisions?from=--output=x")).error.code, "site-revision");
   });
 
+  onSite("a resource that leaves the code is no longer managed", async (site) => {
+    site.write("manifests/extra.pp", "package { 'leaving': }\n");
+    site.commit("Add a package");
+    site.write("manifests/extra.pp", "");
+    await site.serve();
+    const { resources } = await api(site, "/compare/revisions");
+    assert.equal(resources[0].changes[0].change, "removed");
+    assert.match(await (await fetch(`${site.url}/compare/revisions`)).text(), /no longer managed/);
+  });
+
   onSite("every way of changing the site is followed", async (site) => {
     const [data, outside] = [`${site.root}/data`, `${site.home}/outside/role.yaml`];
     await site.serve();

@@ -6,7 +6,7 @@ use strata_site::HostId;
 use strata_site::diff::{Change, Diff, Edit, Kind};
 
 use super::lines::{self, Line};
-use super::{Heading, Section};
+use super::{Heading, Section, Sides};
 use crate::output::brief::{Brief, count};
 use crate::report::one_line;
 
@@ -58,7 +58,7 @@ impl<'d> ShortChanges<'d> {
 }
 
 /// Hosts that start or stop failing come first, and those that only may change last.
-pub(super) fn sections(diff: &Diff, brief: Brief<'_>) -> Vec<Section> {
+pub(super) fn sections(diff: &Diff, sides: Sides, brief: Brief<'_>) -> Vec<Section> {
     let mut by_hosts: BTreeMap<&[HostId], Reached<'_>> = BTreeMap::new();
     for group in &diff.groups {
         by_hosts.entry(&group.hosts).or_default().keys = &group.changes;
@@ -81,8 +81,10 @@ pub(super) fn sections(diff: &Diff, brief: Brief<'_>) -> Vec<Section> {
     for (hosts, reached) in all {
         let heading =
             Heading::new(hosts, if reached.is_doubtful() { " may change" } else { "" }, brief);
-        sections
-            .push(Section { heading: Some(heading), changes: reached.lines(hosts, &short, brief) });
+        sections.push(Section {
+            heading: Some(heading),
+            changes: reached.lines(hosts, &short, sides, brief),
+        });
     }
     // The keys of a section may be shown in another one, for more hosts.
     sections.retain(|section| !section.changes.is_empty());
@@ -91,7 +93,7 @@ pub(super) fn sections(diff: &Diff, brief: Brief<'_>) -> Vec<Section> {
             let heading = Heading::new(&group.hosts, " without effect", brief);
             sections.push(Section {
                 heading: Some(heading),
-                changes: lines::of_changes(&group.changes, brief),
+                changes: lines::of_changes(&group.changes, sides, brief),
             });
         }
     }
@@ -141,6 +143,7 @@ impl Reached<'_> {
         &self,
         hosts: &[HostId],
         short: &ShortChanges<'_>,
+        sides: Sides,
         brief: Brief<'_>,
     ) -> Vec<Vec<Line>> {
         let mut by_cause: BTreeMap<Option<&str>, Vec<&Change>> = BTreeMap::new();
@@ -150,7 +153,7 @@ impl Reached<'_> {
         let of_resources = |changes: Vec<&Change>| {
             let shown =
                 changes.into_iter().filter(|it| brief.is_verbose || !repeats_its_cause(&it.edit));
-            lines::of_resources(&shown.collect::<Vec<_>>(), brief)
+            lines::of_resources(&shown.collect::<Vec<_>>(), sides, brief)
         };
         let without_cause = of_resources(by_cause.remove(&None).unwrap_or_default());
         let (failures, others) = if self.has_failure {
@@ -164,7 +167,7 @@ impl Reached<'_> {
             let key = of_key[0].edit.key.as_str();
             let caused = of_resources(by_cause.remove(&Some(key)).unwrap_or_default());
             if !caused.is_empty() || !short.is_shown(key, hosts) {
-                all.extend(lines::of_changes(of_key, brief));
+                all.extend(lines::of_changes(of_key, sides, brief));
                 all.extend(caused.into_iter().map(lines::indented));
             }
         }
@@ -174,7 +177,7 @@ impl Reached<'_> {
                 let key = cause.unwrap_or_default();
                 match short.all.get(key).filter(|_| !short.is_only_possible(key, hosts)) {
                     Some(change) => {
-                        all.extend(lines::of_changes(std::slice::from_ref(change), brief));
+                        all.extend(lines::of_changes(std::slice::from_ref(change), sides, brief));
                     }
                     None => all.push(vec![Line::of_cause(key)]),
                 }

@@ -1,15 +1,21 @@
 //! The lines that show changes to people.
 
+use std::collections::BTreeSet;
+
 use similar::{ChangeTag, DiffOp};
 use strata_site::diff::{Change, Diff, Edit, Kind, WHOLE_HOST};
 use strata_site::records::SENSITIVE;
 use strata_value::Value;
 
+use super::Sides;
 use crate::output::brief::{Brief, aligned, count, painted};
 use crate::report::one_line;
 
 /// The most changed lines to show of one string, unless `--verbose` is given.
 const MAX_LINES: usize = 10;
+
+/// For a resource that leaves the configuration. Its sign is `~`, because `-` reads as a removal.
+const UNMANAGED: &str = "no longer managed";
 
 pub(super) struct Line {
     sign: char,
@@ -56,7 +62,7 @@ impl Line {
 }
 
 /// Returns the lines of each change. Members of a list that are written together share a line.
-pub(super) fn of_changes(changes: &[Change], brief: Brief<'_>) -> Vec<Vec<Line>> {
+pub(super) fn of_changes(changes: &[Change], sides: Sides, brief: Brief<'_>) -> Vec<Vec<Line>> {
     let is_together = |a: &Change, b: &Change| {
         matches!(a.edit.kind, Kind::MemberAdded | Kind::MemberRemoved)
             && (a.edit.kind, &a.edit.path) == (b.edit.kind, &b.edit.path)
@@ -67,6 +73,7 @@ pub(super) fn of_changes(changes: &[Change], brief: Brief<'_>) -> Vec<Vec<Line>>
         let values: Vec<_> = run.iter().map(|change| values(&change.edit, brief)).collect();
         let edit = &run[0].edit;
         let values = match (values.join(", "), &edit.doubt) {
+            _ if sides.unmanages(edit) => UNMANAGED.to_owned(),
             (values, Some(doubt)) if values.is_empty() => {
                 format!("may differ: {}", one_line(doubt))
             }
@@ -79,21 +86,22 @@ pub(super) fn of_changes(changes: &[Change], brief: Brief<'_>) -> Vec<Vec<Line>>
         [subject(edit), values, locations(&run[0], brief)]
     };
     let lines = |(run, [subject, values, locations]): (&&[Change], [String; 3])| {
-        let line = Line::new(sign(run[0].edit.kind), format!("{subject}  {values}"), locations);
+        let sign = if sides.unmanages(&run[0].edit) { '~' } else { sign(run[0].edit.kind) };
+        let line = Line::new(sign, format!("{subject}  {values}"), locations);
         [line].into_iter().chain(details(&run[0].edit, brief)).collect()
     };
     runs.iter().zip(aligned(runs.iter().map(row).collect())).map(lines).collect()
 }
 
 /// Returns the lines of each change of a resource.
-pub(super) fn of_resources(changes: &[&Change], brief: Brief<'_>) -> Vec<Vec<Line>> {
+pub(super) fn of_resources(changes: &[&Change], sides: Sides, brief: Brief<'_>) -> Vec<Vec<Line>> {
     let mut all = Vec::new();
     for (at, change) in changes.iter().enumerate() {
         let edit = &change.edit;
         let attribute = attribute(edit);
         let sign = match edit.kind {
             _ if edit.doubt.is_some() => '?',
-            _ if attribute.is_some() => '~',
+            _ if attribute.is_some() || sides.unmanages(edit) => '~',
             kind => sign(kind),
         };
         let mut parts = Vec::new();
@@ -106,7 +114,9 @@ pub(super) fn of_resources(changes: &[&Change], brief: Brief<'_>) -> Vec<Vec<Lin
             (Some(attribute), Some(doubt)) if values.is_empty() || is_secret(edit) => {
                 parts.push(format!("{attribute}: {doubt}"));
             }
-            (_, doubt) => parts.extend(description(change, &values).into_iter().chain(doubt)),
+            (_, doubt) => {
+                parts.extend(description(change, sides, &values).into_iter().chain(doubt));
+            }
         }
         let line = Line::new(sign, parts.join("  "), locations(change, brief));
         let mut details = details(edit, brief);
@@ -127,7 +137,11 @@ fn attribute(edit: &Edit) -> Option<String> {
 }
 
 /// Says what happens to a resource, if its sign does not.
-fn description(Change { edit, is_per_host, .. }: &Change, values: &str) -> Option<String> {
+fn description(
+    Change { edit, is_per_host, .. }: &Change,
+    sides: Sides,
+    values: &str,
+) -> Option<String> {
     let Some(attribute) = attribute(edit) else {
         return match edit.kind {
             Kind::Fails => {
@@ -135,6 +149,7 @@ fn description(Change { edit, is_per_host, .. }: &Change, values: &str) -> Optio
             }
             Kind::Recovers => Some("stops failing".to_owned()),
             Kind::Added if edit.doubt.is_some() => Some("new".to_owned()),
+            Kind::Removed if sides.unmanages(edit) => Some(UNMANAGED.to_owned()),
             Kind::Removed if edit.doubt.is_some() => Some("gone".to_owned()),
             _ => None,
         };
@@ -151,15 +166,27 @@ fn description(Change { edit, is_per_host, .. }: &Change, values: &str) -> Optio
 }
 
 /// Returns a line for each root key and each resource, for `--stat`.
-pub(super) fn of_keys(diff: &Diff, has_hosts: bool) -> Vec<Vec<Line>> {
-    let keys = [diff.by_key(), diff.by_resource()].concat();
-    let row = |(key, kind, hosts): &(&str, Kind, usize)| {
-        [name(key, *kind), if has_hosts { count(*hosts, "host") } else { String::new() }]
-    };
-    let line = |((_, kind, _), row): (&(_, Kind, _), [String; 2])| {
-        vec![Line::new(sign(*kind), row.join("  "), String::new())]
-    };
-    keys.iter().zip(aligned(keys.iter().map(row).collect())).map(line).collect()
+pub(super) fn of_keys(diff: &Diff, sides: Sides, has_hosts: bool) -> Vec<Vec<Line>> {
+    let changes = diff.groups.iter().chain(&diff.resources).flat_map(|group| &group.changes);
+    let unmanaged: BTreeSet<_> =
+        changes.filter(|it| sides.unmanages(&it.edit)).map(|it| it.edit.key.as_str()).collect();
+    let mut signs = Vec::new();
+    let mut rows = Vec::new();
+    for (key, kind, hosts) in [diff.by_key(), diff.by_resource()].concat() {
+        let mut remarks = Vec::new();
+        if has_hosts {
+            remarks.push(count(hosts, "host"));
+        }
+        if kind == Kind::Removed && unmanaged.contains(key) {
+            signs.push('~');
+            remarks.push(UNMANAGED.to_owned());
+        } else {
+            signs.push(sign(kind));
+        }
+        rows.push([name(key, kind), remarks.join(", ")]);
+    }
+    let rows = signs.into_iter().zip(aligned(rows));
+    rows.map(|(sign, row)| vec![Line::new(sign, row.join("  "), String::new())]).collect()
 }
 
 const fn sign(kind: Kind) -> char {

@@ -12,7 +12,7 @@ use std::io::{self, Write};
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_site::HostId;
-use strata_site::diff::{Diff, Kind, Verdict};
+use strata_site::diff::{Diff, Edit, Kind, Verdict};
 
 use crate::global::Global;
 use crate::output::brief::{Brief, count, first_of, host_noun, painted};
@@ -52,8 +52,31 @@ pub(crate) struct Changes<'a> {
     pub(crate) names: &'a [&'a str],
     /// The names of the two sides, if they are one pair rather than many hosts.
     pub(crate) pair: Option<[&'a str; 2]>,
+    pub(crate) sides: Sides,
     /// Things that were not compared.
     pub(crate) notes: Vec<Diagnostic>,
+}
+
+/// What a diff compares. That decides what it means if only the old side has a resource.
+#[derive(Clone, Copy)]
+pub(crate) enum Sides {
+    /// Two revisions or environments, for the same hosts.
+    Sites,
+    Bundles,
+    Hosts,
+    /// Terraform destroys a resource that leaves its configuration.
+    Stacks,
+}
+
+impl Sides {
+    /// Whether the edit says that a resource is no longer managed.
+    fn unmanages(self, edit: &Edit) -> bool {
+        match self {
+            Self::Sites => edit.is_of_resource() && edit.drops_resource(),
+            Self::Bundles => edit.drops_resource(),
+            Self::Hosts | Self::Stacks => false,
+        }
+    }
 }
 
 /// A heading and its lines.
@@ -164,11 +187,11 @@ impl Changes<'_> {
         brief: Brief<'s>,
     ) -> Box<dyn Iterator<Item = Section> + 's> {
         if is_stat && !(self.diff.groups.is_empty() && self.diff.resources.is_empty()) {
-            let changes = lines::of_keys(self.diff, self.pair.is_none());
+            let changes = lines::of_keys(self.diff, self.sides, self.pair.is_none());
             return Box::new([Section { heading: None, changes }].into_iter());
         }
         if self.diff.has_catalogs {
-            let sections = catalogs::sections(self.diff, brief).into_iter();
+            let sections = catalogs::sections(self.diff, self.sides, brief).into_iter();
             let is_pair = self.pair.is_some();
             return Box::new(
                 sections.map(move |it| if is_pair { Section { heading: None, ..it } } else { it }),
@@ -179,7 +202,7 @@ impl Changes<'_> {
                 let is_doubtful = group.changes.iter().all(|it| it.edit.doubt.is_some());
                 Heading::new(&group.hosts, if is_doubtful { " may change" } else { "" }, brief)
             }),
-            changes: lines::of_changes(&group.changes, brief),
+            changes: lines::of_changes(&group.changes, self.sides, brief),
         }))
     }
 

@@ -4,12 +4,12 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use maud::{Markup, html};
-use strata_site::diff::{Change, Diff, Group, WHOLE_HOST};
+use strata_site::diff::{Change, Diff, Edit, Group, WHOLE_HOST};
 use strata_site::records::{self, list, number, record};
 use strata_site::{HostId, State};
 use strata_value::Value;
 
-use super::compare_cells::{self, is_of_member};
+use super::compare_cells::{self, UNMANAGED, is_of_member};
 use super::compare_form::form;
 use super::facts::{fact, fact_name};
 use super::paging::{ITEMS, Paging};
@@ -162,6 +162,11 @@ impl<'c> Comparison<'c> {
         }
     }
 
+    /// Whether the edit says that a resource is no longer managed. Two hosts only differ.
+    fn unmanages(&self, edit: &Edit) -> bool {
+        self.hosts.is_none() && edit.is_of_resource() && edit.drops_resource()
+    }
+
     /// Shows the changes of one row. `example` is a host that has them.
     fn row(&self, changes: &[&Change], example: HostId) -> Markup {
         let site = self.context.site();
@@ -187,7 +192,7 @@ impl<'c> Comparison<'c> {
                     @if let Some(key) = &edit.cause { div.soft { "because of " code { (html::wrapping(key)) } } }
                     @if let Some(doubt) = &edit.doubt { div.soft { "may change: " (html::prose(doubt)) } }
                 }
-                (compare_cells::cells(site, changes, self.names(), is_current))
+                (compare_cells::cells(site, changes, self.names(), is_current, self.unmanages(edit)))
             }
         }
     }
@@ -280,6 +285,7 @@ impl View for Comparison<'_> {
                 let remark = match (&edit.doubt, part) {
                     (Some(doubt), _) => format!("may change: {doubt}"),
                     (None, Part::NoEffect) => "no effect".to_owned(),
+                    (None, _) if self.unmanages(edit) => UNMANAGED.to_owned(),
                     (None, _) => String::new(),
                 };
                 let kind = Cell::fact(Some(&records::kind(edit.kind)));

@@ -15,6 +15,8 @@ const LINES: usize = 12;
 /// The most lines after a click.
 const FOLDED_LINES: usize = 1000;
 
+pub(super) const UNMANAGED: &str = "no longer managed";
+
 /// The old or the new half of a row.
 struct Side<'s> {
     /// The host or the revision.
@@ -40,9 +42,13 @@ pub(super) fn cells(
     changes: &[&Change],
     names: [&str; 2],
     is_current: [bool; 2],
+    is_unmanaged: bool,
 ) -> Markup {
     let old = Side::new(changes, names[0], false);
-    let new = Side::new(changes, names[1], true);
+    let mut new = Side::new(changes, names[1], true);
+    if is_unmanaged {
+        new.placeholder = UNMANAGED;
+    }
     // A long value starts one line before the first difference.
     let same = old.lines.iter().zip(&new.lines).take_while(|(a, b)| a == b).count();
     let skipped = if same + 2 > LINES { same - 1 } else { 0 };

@@ -403,6 +403,15 @@ impl Edit {
         self.is_of_resource
     }
 
+    /// Whether a whole resource is gone from a catalog or a bundle, as opposed to an attribute, an
+    /// output or a host. That by itself removes nothing from a host. The key must not be one of data.
+    pub fn drops_resource(&self) -> bool {
+        self.kind == Kind::Removed
+            && self.path == self.key
+            && self.key != WHOLE_HOST
+            && !self.key.starts_with("output.")
+    }
+
     fn hide_values(&mut self) {
         let secret = redacted(&hidden_if(true, &Value::NULL));
         self.old = self.old.map(|_| secret.clone());

@@ -16,7 +16,7 @@ use strata_workspace::Settings;
 use strata_workspace::hosts::natural_order;
 
 use super::{Failed, bytes, decode, unreadable};
-use crate::changes::{Changes, FormatOptions};
+use crate::changes::{Changes, FormatOptions, Sides};
 use crate::global::Global;
 use crate::input;
 use crate::report::{Failure, Report, Status};
@@ -51,7 +51,8 @@ pub(super) fn run(
     let names: Vec<_> = hosts.iter().map(|(name, _)| name.as_str()).collect();
     let [old_name, new_name] = sides.map(input::name);
     let pair = if sides[0].is_dir() { None } else { Some([old_name.as_str(), new_name.as_str()]) };
-    Changes { diff: &diff, names: &names, pair, notes: Vec::new() }.print(format, global, report)
+    Changes { diff: &diff, names: &names, pair, sides: Sides::Bundles, notes: Vec::new() }
+        .print(format, global, report)
 }
 
 /// `visit` sees the entries of each bundle.

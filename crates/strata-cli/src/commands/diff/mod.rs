@@ -11,7 +11,7 @@ use strata_site::AnyFleet;
 use strata_site::search::similar_key;
 use strata_workspace::{Comparison, Settings};
 
-use crate::changes::{Changes, FormatOptions};
+use crate::changes::{Changes, FormatOptions, Sides};
 use crate::commands::completions::candidates;
 use crate::evaluation::ModuleOptions;
 use crate::fleet::{self, FleetOptions};
@@ -94,7 +94,8 @@ pub(crate) fn run(
     let pair = pair.as_ref().map(|names| names.each_ref().map(String::as_str));
     let names = pair.map_or_else(|| fleets[1].names(), |[_, new]| vec![new]);
     let notes = args.notes(&comparison);
-    Changes { diff, names: &names, pair, notes }.print(args.format, global, report)
+    let sides = if pair.is_some() { Sides::Hosts } else { Sides::Sites };
+    Changes { diff, names: &names, pair, sides, notes }.print(args.format, global, report)
 }
 
 impl Args {

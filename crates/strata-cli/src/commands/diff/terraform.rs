@@ -13,7 +13,7 @@ use strata_workspace::terraform::{Stack, StackComparison};
 use strata_workspace::{Settings, Workspace};
 
 use super::Args;
-use crate::changes::Changes;
+use crate::changes::{Changes, Sides};
 use crate::global::Global;
 use crate::output::brief::first_of;
 use crate::report::{Failure, Report, Status};
@@ -44,7 +44,13 @@ pub(super) fn run(
     if diff.verdict() == Verdict::Clear && !changed_code.is_empty() {
         notes.push(no_effect(&changed_code));
     }
-    let changes = Changes { diff: &diff, names: &[&new], pair: Some([&old, &new]), notes };
+    let changes = Changes {
+        diff: &diff,
+        names: &[&new],
+        pair: Some([&old, &new]),
+        sides: Sides::Stacks,
+        notes,
+    };
     let status = changes.print(args.format, global, report)?;
     report.show(&messages, &sources);
     Ok(status)
