@@ -1,11 +1,13 @@
 """`strata deploy` through real `ssh`, `sshd` and `sudo`."""
 
+import gzip
 import json
 import re
 import shutil
 import subprocess
+from collections.abc import Callable
 
-from lab import REPOSITORY, Host, Lab, soon
+from lab import REPOSITORY, SECRET, Host, Lab, Result, soon
 
 SLOW = """
     resource "exec" "slow" {
@@ -14,10 +16,37 @@ SLOW = """
       creates  = "/srv/ended"
     }
 """
+CHECKED = """
+    resource "file" "app" {
+      path    = "/srv/app"
+      content = facts.app
+      health_check { command = "sh -c 'grep -q good /srv/app && test ! -e /srv/down || exit 2'" }
+    }
+"""
 
 
 def fleet(lab: Lab, size: int) -> list[Host]:
     return [lab.host(f"web{number}").with_sshd().with_facts() for number in range(1, size + 1)]
+
+
+def agree_after(lab: Lab, *steps: Callable[[], object]) -> Result:
+    """Deploys. At each question it takes one step and says yes, and then ends the input."""
+    pipe = subprocess.PIPE
+    deploy = subprocess.Popen(
+        [lab.program, "deploy"], cwd=lab.site, env=lab.env, stdin=pipe, stdout=pipe, stderr=subprocess.STDOUT, bufsize=0
+    )
+    assert deploy.stdin and deploy.stdout
+    output = b""
+    for asked, step in enumerate(steps):
+        while output.count(b"[y/N]") == asked:
+            more = deploy.stdout.read(4096)
+            assert more, f"expected another question: {output.decode()}"
+            output += more
+        step()
+        deploy.stdin.write(b"y\n")
+    output += deploy.communicate()[0]
+    lab.outputs.append(output.decode())
+    return Result(deploy.returncode, output.decode(), "")
 
 
 def test_the_manual_configures_three_fresh_hosts(lab: Lab) -> None:
@@ -55,13 +84,147 @@ def test_it_applies_what_it_has_planned(lab: Lab) -> None:
     (host,) = fleet(lab, 1)
     host.write("/etc/choria/ccm/facts.yaml", "role: planned\n")
     lab.configure(1, 'resource "file" "role" {\npath = "/srv/role"\ncontent = facts.role\n}')
-    pipe = subprocess.PIPE
-    deploy = subprocess.Popen([lab.program, "deploy"], cwd=lab.site, env=lab.env, stdin=pipe, stdout=pipe, stderr=pipe)
-    assert deploy.stderr and deploy.stderr.read(10) == b"Apply this"
+
+    def change_the_inputs() -> None:
+        lab.configure(2)
+        host.write("/etc/choria/ccm/facts.yaml", "role: later\n")
+
+    agree_after(lab, change_the_inputs).exits(0)
+    assert (host.version(), host.read("/srv/role")) == (1, "planned")
+
+    lab.strata("deploy", "--plan").exits(4).says("file.role  /srv/role  no longer managed")
+    lab.strata("deploy", "--yes").exits(0).says("no longer managed")
+    main = lab.site / "main.hcl"
+    main.write_text(main.read_text().replace('"file" "secret"', '"file" "renamed"'))
+    assert lab.strata("deploy").exits(0).out == "1 host: 1 as desired\n"
+    assert host.read("/srv/role") == "planned"
+
+
+def test_a_host_that_changes_after_the_plan_gets_a_new_question(lab: Lab) -> None:
+    host, idle = fleet(lab, 2)
+    lab.configure(1)
+    lab.publish(lab.store).exits(0)
+    lab.strata("deploy", "--yes").exits(0)
+
+    # Both plans read the same, because they hide the content.
+    host.sh("printf one >/srv/secret")
+    agree_after(lab, lambda: host.sh("printf two >/srv/secret")).exits(4).says("has changed since", "nothing was")
+    assert host.read("/srv/secret") == "two"
+    agree_after(lab, lambda: idle.sh("echo edited >/srv/last"), lambda: None).exits(0).says("-edited", "2 changed")
+
     lab.configure(2)
-    host.write("/etc/choria/ccm/facts.yaml", "role: later\n")
-    deploy.communicate(b"y\n")
-    assert (deploy.returncode, host.version(), host.read("/srv/role")) == (0, 1, "planned")
+    agree_after(lab, lambda: host.once(lab.store).exits(0)).exits(0)
+    assert (host.version(), idle.version()) == (2, 2)
+
+
+def test_a_broken_host_stops_each_try_until_it_is_fixed(lab: Lab) -> None:
+    first, last = fleet(lab, 2)
+
+    def deploy(app: str, *words: str) -> Result:
+        return lab.strata("deploy", "--batch", "1", "--fact", f"app={app}", *words, stdin="y\n")
+
+    lab.configure(1, CHECKED)
+    deploy("bad", "--node", "web2").exits(1)
+    for words in [["bad"], ["bad", "--yes"], ["bad", "--plan"], ["worse"]]:
+        deploy(*words).exits(1).says("health check failed")
+        assert first.version() is None, words
+    deploy("good").exits(0).says("2 changed")
+
+    last.write("/srv/down", "")
+    deploy("good", "--plan").exits(1)
+    deploy("good too").exits(1)
+    assert first.read("/srv/app") == "good"
+    last.path("/srv/down").unlink()
+    deploy("good too", "--node", "web2").exits(0).says("1 to run again")
+    last.strata("status").exits(0)
+
+    lab.configure(1, CHECKED + 'resource "file" "z" {\npath = "/srv/down"\ncontent = resource.file.app.path\n}')
+    deploy("good", "--yes", "--node", "web2").exits(1).says("health check failed")
+
+    lab.configure(2)
+    runs = first.path("/var/lib/strata/runs")
+    lab.sh(f"mount --bind -o ro {runs} {runs}")
+    for _ in range(2):
+        deploy("good", "--node", "web1").exits(1).says("could not record")
+
+
+def test_a_lockout_stops_at_the_first_host(lab: Lab) -> None:
+    first, last = fleet(lab, 2)
+    deploy = ["deploy", "--yes", "--batch", "1"]
+    master = ["--ssh", f"ssh -o ControlMaster=auto -o ControlPersist=600 -S {lab.work}/master-%h"]
+    keys = 'resource "file" "keys" {\npath = "/etc/ssh/keys"\ncontent = %s\n}'
+    good = json.dumps(first.read("/etc/ssh/keys"))
+    lab.configure(1, keys % '""')
+    lab.strata(*deploy, *master).exits(1).says("locked out", "1 not started")
+    lab.strata(*deploy, *master).exits(1).says("locked out", "1 not started")
+    lab.strata(*deploy).exits(1).says("unreachable since", "1 not started")
+    assert last.version() is None
+
+    lab.configure(1, keys % good)
+    lab.strata(*deploy, *master).exits(0)
+    last.write("/etc/ssh/keys", "")
+    lab.configure(2)
+    lab.strata(*deploy, *master).exits(0).says("a new login was not checked")
+
+    lab.configure(3, 'resource "file" "sudo" {\npath = "/etc/sudoers.d/admin"\nensure = "absent"\n}')
+    lab.strata(*deploy, *master).exits(1).says("locked out", "password is required")
+    assert last.version() == 2
+
+
+def test_a_bundle_reaches_only_its_machine(lab: Lab) -> None:
+    one, two = fleet(lab, 2)
+    lab.configure(1)
+    astray = ["--ssh", f"ssh -o HostName={one.address}", "--save-facts"]
+    saved = lab.sh("cat facts/*")
+    for words in [["web2", "--plan"], ["www", "--yes"], ["web2", "--yes", "--accept-machine", "web2"]]:
+        lab.strata("deploy", *astray, "--node", *words).exits(1).says("the machine of `web1`")
+    lab.strata("deploy", "--yes", *astray).exits(1).says("`web1` and `web2` lead to the same machine", "2 failed")
+
+    def reinstall() -> None:
+        two.write("/etc/ssh/ssh_host_ed25519_key.pub", (lab.work / "release.pub").read_text())
+
+    one.strata("agent", "--pause", "not now").exits(0)
+    agree_after(lab, reinstall).exits(1).says("is not the one that reported the facts")
+    deploy = ["deploy", "--node", "web2", "--yes", "--save-facts"]
+    lab.strata(*deploy).exits(1).says("another SSH key", "--accept-machine web2")
+    assert (one.version(), two.version(), lab.sh("cat facts/*")) == (None, None, saved)
+    lab.strata(*deploy, "--accept-machine", "web2").exits(0)
+    lab.strata("deploy", "--node", "web2").exits(0)
+
+
+def test_the_logs_of_sudo_have_no_secret(lab: Lab) -> None:
+    (host,) = fleet(lab, 1)
+    host.write("/etc/sudoers.d/log", "Defaults log_input, log_output\n")
+    host.write("/etc/choria/ccm/facts.yaml", "token: private-fact\n")
+    lab.configure(1, 'resource "file" "key" {\npath = "/srv/key"\nmode = "0600"\ncontent = "private-diff"\n}')
+    lab.strata("deploy", "--show-diff", "all", stdin="y\n").exits(0).says("+private-diff")
+    logs = host.path("/var/log/sudo-io")
+    # `sudo` makes this file read-only when the log is complete.
+    soon("the end of sudo", lambda: not any(file.stat().st_mode & 0o200 for file in logs.rglob("timing")))
+    for stream in ["stdin", "stdout"]:
+        logged = b"".join(gzip.decompress(file.read_bytes()) for file in logs.rglob(stream))
+        assert b"age-encryption" in logged and SECRET.encode() not in logged and b"private-" not in logged
+
+
+def test_the_users_timeout_wins_and_an_earlier_build_is_passed_over(lab: Lab) -> None:
+    host = lab.host("web1").with_sshd().with_facts()
+    lab.configure(1)
+    spy = 'sh -c \'ssh -G "$@" | grep connecttimeout >../timeout; exec ssh "$@"\' ssh'
+
+    def timeout(options: str = "") -> str:
+        lab.strata("deploy", "--plan", "--ssh", f"{spy} {options}").exits(4)
+        return (lab.work / "timeout").read_text().split()[1]
+
+    assert (timeout(), timeout("-o ConnectTimeout=70")) == ("20", "70")
+    lab.sh("echo ConnectTimeout 80 >>../ssh.conf")
+    assert timeout() == "80"
+
+    hello = 'strata-deploy: {"host":"web1","paused":null,"has_agent":false}'
+    script = f"[ $1 = --version ] && exec /usr/bin/strata $1; echo '{hello}'; cat >>/srv/received"
+    host.write("/usr/local/bin/strata", f"#!/bin/sh\n{script}\n")
+    host.sh("cd /usr/local; chmod 755 bin/strata; mkdir -p lib/strata; ln -s /usr/bin/strata lib/strata")
+    lab.strata("deploy", "--yes").exits(0)
+    assert (host.version(), host.read("/srv/received")) == (1, "")
 
 
 def test_fresh_facts_replace_those_of_the_site(lab: Lab) -> None:
@@ -77,12 +240,20 @@ def test_fresh_facts_replace_those_of_the_site(lab: Lab) -> None:
     saved = json.loads(facts.read_text())
     assert saved["network"]["zone"] == "dmz" and saved["network"]["interfaces"]
     assert saved["role"] == "db" and saved["ssh"]["ed25519"]["key"] in old.sh("cat /etc/ssh/*.pub")
-    lab.strata("deploy", "--save-facts").exits(0).says("2 as desired")
 
-    (lab.site / "facts/new.json").rename(lab.site / "facts/new.yaml")
-    (lab.site / "facts/new.yaml").write_text("# Ask Ann first.\nrole: web\n")
+    (lab.site / "facts/new.json").unlink()
+    yaml, by_hand = lab.site / "facts/new.yaml", "# Ask Ann first.\nrole: web # for now\nssh: {port: 22}\n"
+    yaml.write_text(by_hand)
+    new.write("/etc/choria/ccm/facts.yaml", "role: none\nrack: 1\n")
+    lab.strata("deploy", "--save-facts").exits(0).says("2 as desired", "keeps its `role`")
+    assert yaml.read_text().startswith(by_hand.removesuffix("}\n")) and "ed25519" in yaml.read_text()
+    before = yaml.read_text(), facts.stat().st_mtime_ns
+    new.write("/etc/choria/ccm/facts.yaml", "role: none\nrack: 2\n")
+    lab.strata("deploy", "--save-facts").exits(0)
+    assert (yaml.read_text(), facts.stat().st_mtime_ns) == (before[0].replace("rack: 1", "rack: 2"), before[1])
+
+    yaml.write_text("name: new\nvalues: {role: web}\n")
     lab.strata("deploy", "--plan", "--save-facts").exits(1).says("would be lost")
-    assert (lab.site / "facts/new.yaml").read_text().startswith("# Ask Ann")
 
 
 def test_an_unreachable_paused_or_broken_host_fails_alone(lab: Lab) -> None:

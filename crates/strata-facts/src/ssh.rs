@@ -16,6 +16,9 @@ pub struct SshKeys {
 }
 
 impl SshKeys {
+    /// The names below `ssh`.
+    pub const KINDS: [&str; 3] = ["ecdsa", "ed25519", "rsa"];
+
     /// Reads `etc/ssh` below a root, which is usually `/`.
     pub fn below(root: &Path) -> Self {
         Self { directory: root.join("etc/ssh") }
@@ -25,17 +28,20 @@ impl SshKeys {
     ///
     /// It is one that age can encrypt to: Ed25519, or else RSA.
     pub fn of_host(facts: &Map) -> Option<String> {
+        let line = |kind| Some(format!("ssh-{kind} {}", Self::of_kind(facts, kind)?));
+        line("ed25519").or_else(|| line("rsa"))
+    }
+
+    /// Returns the Base64 of a host's key, for one of [`Self::KINDS`].
+    pub fn of_kind<'f>(facts: &'f Map, kind: &str) -> Option<&'f str> {
         let at = |path: &[&str]| {
             let first = facts.get(Key::new(path[0]))?;
             path[1..].iter().try_fold(first, |it, name| it.as_map()?.get(Key::new(name)))?.as_str()
         };
-        ["ed25519", "rsa"].into_iter().find_map(|kind| {
-            let key = at(&["ssh", kind, "key"])
-                .or_else(|| at(&[&format!("ssh{kind}key")]))
-                .or_else(|| at(&[&format!("ssh_host_key_{kind}_public")]))
-                .or_else(|| at(&[&format!("ansible_ssh_host_key_{kind}_public")]))?;
-            Some(format!("ssh-{kind} {key}"))
-        })
+        at(&["ssh", kind, "key"])
+            .or_else(|| at(&[&format!("ssh{kind}key")]))
+            .or_else(|| at(&[&format!("ssh_host_key_{kind}_public")]))
+            .or_else(|| at(&[&format!("ansible_ssh_host_key_{kind}_public")]))
     }
 }
 
@@ -46,7 +52,7 @@ impl Provider for SshKeys {
 
     fn facts(&self) -> Result<Value, String> {
         let mut keys = Vec::new();
-        for kind in ["ecdsa", "ed25519", "rsa"] {
+        for kind in Self::KINDS {
             let path = self.directory.join(format!("ssh_host_{kind}_key.pub"));
             let line = match fs::read_to_string(&path) {
                 Ok(line) => line,

@@ -27,12 +27,7 @@ struct AgentNotice {
 impl HostState {
     /// Says what needs attention besides the failures and notes of the [last runs](Self::last_runs).
     pub fn doubts(&self, last_runs: &[Record]) -> Result<Vec<String>> {
-        let mut doubts = Vec::new();
-        let lock = self.directory.path(LOCK)?.symlink_metadata();
-        if lock.is_ok_and(|lock| lock.mode() & UNRECORDED != 0) {
-            doubts.push("a later run could not write its record".to_owned());
-        }
-        doubts.extend(self.read_json::<Vec<String>>(HEALTH)?.unwrap_or_default());
+        let mut doubts = self.doubts_since_record()?;
         let whole = last_runs.iter().find(|run| !run.partial);
         if last_runs.iter().any(|run| run.partial && whole.is_none_or(|it| run.departs_from(it))) {
             doubts.push(
@@ -50,6 +45,17 @@ impl HostState {
         }
         doubts.sort();
         doubts.dedup();
+        Ok(doubts)
+    }
+
+    /// Says what has gone wrong since the last record. Any whole run settles these.
+    pub(crate) fn doubts_since_record(&self) -> Result<Vec<String>> {
+        let mut doubts = Vec::new();
+        let lock = self.directory.path(LOCK)?.symlink_metadata();
+        if lock.is_ok_and(|lock| lock.mode() & UNRECORDED != 0) {
+            doubts.push("a later run could not write its record".to_owned());
+        }
+        doubts.extend(self.read_json::<Vec<String>>(HEALTH)?.unwrap_or_default());
         Ok(doubts)
     }
 

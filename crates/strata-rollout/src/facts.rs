@@ -1,10 +1,13 @@
 //! Gathers the facts of the host that a run works on.
 
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use strata_apply::Options;
 use strata_facts::{Gathered, Manager, SshKeys};
 use strata_value::{Key, Map, Value, json};
+
+use crate::deploy::MachineIdentity;
 
 /// The code of the warning for a facts file that was not read whole.
 const BROKEN_FILE: &str = "facts-syntax";
@@ -18,7 +21,10 @@ pub(crate) struct Gatherer {
 impl Gatherer {
     /// An image has its own name, facts files and SSH keys. Its other facts are those of the running system.
     pub(crate) fn new(options: &Options) -> Self {
-        let mut wanted = strata_facts::Options::default();
+        Self::of_families(strata_facts::Options::default(), options)
+    }
+
+    fn of_families(mut wanted: strata_facts::Options, options: &Options) -> Self {
         let root = options.root.as_deref().and_then(|root| root.canonicalize().ok());
         if let Some(root) = &root {
             wanted.system_config_directory = root.join("etc/choria/ccm");
@@ -35,19 +41,37 @@ impl Gatherer {
     ///
     /// A broken facts file is an error: without its `role`, the host would get another configuration.
     pub(crate) fn gather(&self) -> Result<(Map, Vec<String>), String> {
-        let Gathered { mut facts, warnings } = self.manager.fresh();
+        let Gathered { facts, warnings } = self.manager.fresh();
         if let Some(warning) = warnings.iter().find(|it| it.code == BROKEN_FILE) {
             return Err(warning.message.clone());
         }
+        Ok((self.named(facts)?, warnings.into_iter().map(|warning| warning.message).collect()))
+    }
+
+    fn named(&self, mut facts: Value) -> Result<Map, String> {
         if let Some(name) = &self.image_name {
             let nest = |value, key| Value::map(Map::from_iter([(Key::new(key), value)]));
             let own =
                 ["hostname", "info", "host"].into_iter().fold(Value::string(name.as_str()), nest);
             facts = strata_facts::merged(&facts, &own).map_err(|error| error.to_string())?;
         }
-        let facts = facts.as_map().cloned().unwrap_or_default();
-        Ok((facts, warnings.into_iter().map(|warning| warning.message).collect()))
+        Ok(facts.as_map().cloned().unwrap_or_default())
     }
+}
+
+/// Gathers only the facts that identify the machine. One that is missing contradicts a saved one.
+pub(crate) fn identity(options: &Options) -> MachineIdentity {
+    let wanted = strata_facts::Options {
+        no_network_facts: true,
+        no_partition_facts: true,
+        no_cpu_facts: true,
+        no_memory_facts: true,
+        // A busy machine must not look like another one.
+        deadline: Duration::from_secs(30),
+        ..strata_facts::Options::default()
+    };
+    let gatherer = Gatherer::of_families(wanted, options);
+    MachineIdentity::of(&gatherer.named(gatherer.manager.fresh().facts).unwrap_or_default())
 }
 
 pub(crate) fn to_json(facts: &Map) -> Result<String, String> {

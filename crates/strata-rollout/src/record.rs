@@ -6,7 +6,7 @@
 use std::time::Instant;
 
 use serde::{Deserialize, Serialize};
-use strata_apply::{Event, Mode, Options, Outcome, Resources, Run, Tally};
+use strata_apply::{Event, Options, Outcome, Tally};
 use strata_diagnostics::{Diagnostic, Diagnostics};
 
 use crate::{HostState, Result, code};
@@ -264,25 +264,4 @@ impl<'s> Recorder<'s> {
     pub(crate) const fn notes(&mut self) -> &mut Vec<String> {
         &mut self.record.notes
     }
-}
-
-/// Runs resources to their end. Only a run that applies them gets its `record`, whose notes then have any warning.
-pub(crate) fn run(
-    resources: &Resources<'_>,
-    options: &Options,
-    state: &HostState,
-    record: Record,
-    on_event: &mut dyn FnMut(&Event),
-) -> Result<Option<Record>> {
-    let mut run = Run::start(resources, options)?;
-    if options.mode != Mode::Apply {
-        run.for_each(|event| on_event(&event));
-        return Ok(None);
-    }
-    let mut recorder = Recorder::start(state, record);
-    for event in &mut run {
-        recorder.add(&event);
-        on_event(&event);
-    }
-    Ok(Some(recorder.finish_with_notes(options.is_interrupted())))
 }

@@ -351,7 +351,7 @@ impl Files {
         })
     }
 
-    fn is_on_disk(&self, path: &Path) -> bool {
+    pub(crate) fn is_on_disk(&self, path: &Path) -> bool {
         let is_replaced = |path| matches!(self.planned.get(path), Some(Planned::Replaced(..)));
         self.planned.is_empty() || !path.ancestors().any(is_replaced)
     }

@@ -5,6 +5,8 @@ use std::time::Duration;
 use strata_value::Value;
 
 use crate::secret::Secrets;
+use crate::source::Resource;
+use crate::types::Desired;
 
 /// The result for one resource. It contains no secrets, but may contain control characters.
 #[derive(Clone, Debug, Default)]
@@ -96,6 +98,16 @@ impl Event {
     /// Whether the resource has changed the host, will change it or may change it.
     pub fn may_change(&self) -> bool {
         !self.noop && (self.changed || self.outcome == Outcome::Unknown)
+    }
+
+    /// Starts the event of a check after the resource's turn.
+    pub(super) fn second(resource: &Resource<'_>) -> Self {
+        Self {
+            resource: resource.id.to_string(),
+            subject: resource.desired().and_then(Desired::subject),
+            is_recheck: true,
+            ..Self::default()
+        }
     }
 
     pub(super) fn end(&mut self, outcome: Outcome, reason: impl Into<String>) {

@@ -4,6 +4,8 @@ mod conflicts;
 mod directory;
 mod effects;
 mod event;
+mod fingerprint;
+mod health;
 mod owed;
 mod recheck;
 mod select;
@@ -27,6 +29,7 @@ use crate::{Mode, Options};
 pub use directory::StateDirectory;
 pub use event::{Event, Health, HealthResult, Outcome};
 use owed::Owed;
+pub use state::RunLock;
 use subscriptions::Subscriptions;
 pub use tally::Tally;
 use turn::{Record, Turn};
@@ -65,6 +68,23 @@ impl<'a> Run<'a> {
     ///
     /// Sets the umask of the process to 022, so that commands do the same for every caller.
     pub fn start(resources: &'a Resources<'a>, options: &Options) -> Result<Self, Diagnostics> {
+        Self::begin(resources, options, None)
+    }
+
+    /// Like [`Self::start`] for [`Mode::Apply`], with a lock that was taken for the same root.
+    pub fn start_locked(
+        resources: &'a Resources<'a>,
+        options: &Options,
+        lock: RunLock,
+    ) -> Result<Self, Diagnostics> {
+        Self::begin(resources, options, Some(lock))
+    }
+
+    fn begin(
+        resources: &'a Resources<'a>,
+        options: &Options,
+        lock: Option<RunLock>,
+    ) -> Result<Self, Diagnostics> {
         let list = &resources.list;
         let selected = select::select(list, &options.only)?;
         let root = options.root.as_deref().map(resolve_root).transpose()?;
@@ -74,10 +94,10 @@ impl<'a> Run<'a> {
             &mut host,
             list.iter().zip(&selected).filter_map(|(resource, is)| is.then_some(resource)),
         )?;
-        rustix::process::umask(rustix::fs::Mode::WGRP | rustix::fs::Mode::WOTH);
+        set_umask();
         let mut owed = match options.mode {
             Mode::Monitor => Owed::default(),
-            Mode::Plan | Mode::Apply => open_state(&mut host, list)?,
+            Mode::Plan | Mode::Apply => open_state(&mut host, list, lock)?,
         };
         if options.mode != Mode::Monitor && resources.is_whole_host {
             conflicts::require_compatible_claims(&mut host, list)?;
@@ -230,6 +250,10 @@ impl Drop for Run<'_> {
     }
 }
 
+fn set_umask() {
+    rustix::process::umask(rustix::fs::Mode::WGRP | rustix::fs::Mode::WOTH);
+}
+
 fn resolve_root(root: &Path) -> Result<PathBuf, Diagnostics> {
     root.canonicalize().ok().filter(|root| root.is_dir()).ok_or_else(|| {
         Diagnostic::error("usage", format!("the root `{}` is not a directory", root.display()))
@@ -257,7 +281,11 @@ fn prepare<'a>(
     if errors.is_empty() { Ok(()) } else { Err(errors) }
 }
 
-fn open_state(host: &mut Host, list: &[Resource<'_>]) -> Result<Owed, Diagnostics> {
+fn open_state(
+    host: &mut Host,
+    list: &[Resource<'_>],
+    lock: Option<RunLock>,
+) -> Result<Owed, Diagnostics> {
     let failed = |problem: Problem| problem.diagnostic(STATE);
     let directory = state::directory(host).map_err(failed)?;
     if host.is_plan() {
@@ -265,8 +293,10 @@ fn open_state(host: &mut Host, list: &[Resource<'_>]) -> Result<Owed, Diagnostic
     } else {
         // The run that held the lock may have changed anything.
         host.generation += 1;
-        let lock = state::lock(host, &directory)?;
-        state::remove_leftovers(host, &lock.unfinished).map_err(failed)?;
+        let RunLock(lock) = match lock {
+            Some(lock) => lock,
+            None => state::lock(host, &directory)?,
+        };
         if let Some(pid) = &lock.orphan {
             host.note(format!(
                 "warning: a program of a killed run (process {pid}) is still running"

@@ -39,13 +39,7 @@ impl Run<'_> {
             "help: make it depend on the resource that changes it, or make the two agree"
                 .to_owned(),
         );
-        let mut event = Event {
-            resource: resource.id.to_string(),
-            subject: desired.subject(),
-            messages,
-            is_recheck: true,
-            ..Event::default()
-        };
+        let mut event = Event { messages, ..Event::second(resource) };
         event.end(Outcome::Failed, "a later change of this run undoes it");
         event.hide(&resource.secrets);
         Some(event)

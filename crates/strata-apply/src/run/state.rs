@@ -8,17 +8,33 @@ use std::path::{Path, PathBuf};
 use rustix::fs::OFlags;
 use strata_diagnostics::Diagnostics;
 
-use super::{LOCKED, STATE};
+use super::{LOCKED, STATE, resolve_root, set_umask};
 use crate::change::Step as _;
 use crate::host::disk::{self, Temporary};
 use crate::host::{Host, Lock};
 use crate::problem::{Context as _, Problem, Result};
 use crate::types::path::{PathStep, missing_directories};
+use crate::{Mode, Options};
 
 const SYSTEM: &str = "/var/lib/strata";
 
 pub(super) const LOCK: &str = "lock";
 pub(super) const OWED: &str = "owed.json";
+
+/// The host's lock, for a caller that plans and then [applies](super::Run::start_locked) with no other run in between.
+#[non_exhaustive]
+pub struct RunLock(pub(super) Lock);
+
+impl RunLock {
+    /// Waits for up to [`Options::wait`]. Like a run, it sets the umask.
+    pub fn take(options: &Options) -> Result<Self, Diagnostics> {
+        let root = options.root.as_deref().map(resolve_root).transpose()?;
+        let mut host = Host::new(Options { root, mode: Mode::Apply, ..options.clone() });
+        set_umask();
+        let directory = directory(&host).map_err(|problem| problem.diagnostic(STATE))?;
+        lock(&mut host, &directory)
+    }
+}
 
 /// Returns the resolved state directory.
 ///
@@ -47,11 +63,14 @@ pub(super) fn assume_directory(host: &mut Host, directory: &Path) {
     }
 }
 
-pub(super) fn lock(host: &Host, directory: &Path) -> Result<Lock, Diagnostics> {
+/// Also cleans up after a killed holder.
+pub(super) fn lock(host: &mut Host, directory: &Path) -> Result<RunLock, Diagnostics> {
     let path = directory.join(LOCK);
     let file = open_lock(host, directory, &path).map_err(|problem| problem.diagnostic(STATE))?;
-    Lock::take(file, &host.files.on_disk(&path), &host.options)
-        .map_err(|problem| problem.diagnostic(LOCKED).into())
+    let lock = Lock::take(file, &host.files.on_disk(&path), &host.options)
+        .map_err(|problem| problem.diagnostic(LOCKED))?;
+    remove_leftovers(host, &lock.unfinished).map_err(|problem| problem.diagnostic(STATE))?;
+    Ok(RunLock(lock))
 }
 
 fn open_lock(host: &Host, directory: &Path, path: &Path) -> Result<File> {

@@ -1,21 +1,21 @@
 //! The host's side of a deployment.
 
 use std::io::{self, BufRead, Read as _, Write};
-use std::sync::mpsc::{Sender, channel};
-use std::thread;
-use std::time::Duration;
+use std::sync::mpsc::channel;
+use std::{fs, thread};
 
-use strata_apply::{Mode, Options, Outcome, Resources};
+use strata_apply::Options;
 use strata_diagnostics::SourceMap;
-use strata_manifest::bundle::Bundle;
 use zeroize::Zeroizing;
 
-use super::protocol::{self, Answer, Hello, Request, RunRequest};
+use super::cipher::ConnectionKey;
+use super::host_run;
+use super::protocol::{self, Answer, Hello, Request};
 use crate::facts::{self, Gatherer};
-use crate::{HostState, Record, Result, Trigger, record, summary};
+use crate::{HostState, summary};
 
-/// An agent's run is usually over by then.
-const LOCK_WAIT: Duration = Duration::from_secs(60);
+/// Answers that are ready together are encrypted together. Each may have a diff of two megabytes.
+const ANSWERS_AT_ONCE: usize = 16;
 
 /// Answers a [`Deployment`](super::Deployment) until its input ends, or until a run has.
 ///
@@ -28,29 +28,53 @@ pub fn serve(
     let state =
         HostState::new(options.root.as_deref()).map_err(|it| io::Error::other(summary(&it)))?;
     let paused = state.pause().map_err(|it| io::Error::other(summary(&it)))?;
-    protocol::write(
-        &mut output,
-        &Hello { host: options.host_name(), paused, has_agent: state.has_agent() },
-    )?;
+    let key = ConnectionKey::new();
+    let hello = Hello {
+        host: options.host_name(),
+        paused,
+        has_agent: state.has_agent(),
+        key: Some(key.public()),
+        machine: facts::identity(&options),
+        boot: fs::read_to_string("/proc/sys/kernel/random/boot_id").ok(),
+        trouble: host_run::trouble(&state),
+    };
+    protocol::write(&mut output, &hello)?;
+    let mut peer_key = None;
     let request = loop {
         let Some(line) = protocol::read(&mut input)? else { return Ok(()) };
         match serde_json::from_slice(&line)? {
-            Request::Facts => protocol::write(&mut output, &facts(&options))?,
+            Request::Encrypt(public_key) => peer_key = Some(public_key),
+            Request::Facts => {
+                protocol::write_answers(&mut output, &[facts(&options)], peer_key.as_deref())?;
+            }
             Request::Run(request) => break request,
         }
     };
     let mut bundle = Zeroizing::new(Vec::new());
     input.take(request.bytes).read_to_end(&mut bundle)?;
+    if peer_key.is_some() {
+        let Ok(decrypted) = key.decrypt(&bundle) else {
+            let refusal = Answer::Refused("the bundle has not arrived whole".to_owned());
+            return protocol::write_answers(&mut output, &[refusal], peer_key.as_deref());
+        };
+        bundle = decrypted;
+    }
 
     // A connection that is dead or stalls must not hold up the run, so another thread does the writing.
     let (answers, queue) = channel();
     let writer = thread::spawn(move || {
-        queue.iter().try_for_each(|answer| protocol::write(&mut output, &answer))
+        for first in &queue {
+            let ready: Vec<_> =
+                [first].into_iter().chain(queue.try_iter()).take(ANSWERS_AT_ONCE).collect();
+            protocol::write_answers(&mut output, &ready, peer_key.as_deref())?;
+        }
+        Ok(())
     });
-    let last = run(&request, &bundle, options, &state, &answers).unwrap_or_else(|errors| {
-        let all: Vec<_> = errors.concise(&SourceMap::default()).collect();
-        Answer::Refused(all.join("\n"))
-    });
+    let last =
+        host_run::run(&request, &bundle, options, &state, &answers).unwrap_or_else(|errors| {
+            let all: Vec<_> = errors.concise(&SourceMap::default()).collect();
+            Answer::Refused(all.join("\n"))
+        });
     // Only a failed writer has stopped receiving, and it has the error.
     let _ = answers.send(last);
     drop(answers);
@@ -62,32 +86,4 @@ fn facts(options: &Options) -> Answer {
     let answer = gathered
         .and_then(|(all, warnings)| Ok(Answer::Facts { json: facts::to_json(&all)?, warnings }));
     answer.unwrap_or_else(Answer::Refused)
-}
-
-fn run(
-    request: &RunRequest,
-    bytes: &[u8],
-    mut options: Options,
-    state: &HostState,
-    answers: &Sender<Answer>,
-) -> Result<Answer> {
-    options.mode = if request.is_plan { Mode::Plan } else { Mode::Apply };
-    options.diffs = request.diffs;
-    options.wait = LOCK_WAIT;
-    // This also refuses a bundle that was cut off.
-    let bundle = Bundle::read(bytes).map_err(|damage| damage.diagnostic("<stdin>"))?;
-    options.check_host(&bundle)?;
-    let resources = Resources::of_catalog(bundle.catalog(), false)?;
-    let record = Record {
-        digest: Some(bundle.digest().to_string()),
-        ..Record::new(Trigger::Deploy, "<stdin>", &options)
-    };
-    let record = record::run(&resources, &options, state, record, &mut |event| {
-        if event.outcome != Outcome::AsDesired || !event.messages.is_empty() {
-            // See above.
-            let _ = answers.send(Answer::Event(event.clone().into()));
-        }
-    })?;
-    let notes = record.map(|record| record.notes).unwrap_or_default();
-    Ok(Answer::Done { is_finished: !options.is_interrupted(), notes })
 }

@@ -10,25 +10,38 @@
 //!
 //! A bundle is only ever in memory and on the connection. The host reads all of it before it starts, and
 //! from then on does not depend on the connection.
+//!
+//! A host that changes gets three connections. The first is part of the *survey*, which looks at all hosts
+//! before any changes. The second applies, and the third shows that the user can still log in.
 
 mod batches;
+mod cipher;
 mod host;
+mod host_run;
+mod lockout;
+mod machine;
+mod managed;
 mod program;
 mod protocol;
 mod ssh;
+mod target;
+mod visit;
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::{Mutex, PoisonError};
 
-use strata_apply::{Diffs, Event, Outcome};
-use strata_manifest::{Catalog, bundle};
+use strata_apply::Diffs;
+use strata_manifest::Catalog;
 use strata_value::Map;
 
 pub use batches::Batch;
 pub use host::serve;
+pub use machine::MachineIdentity;
 use program::Programs;
-use protocol::{Answer, Request, RunRequest};
-use ssh::Session;
+use target::Risk;
+pub use target::{Failure, Stage, Target};
 
 use crate::{Result, workers};
 
@@ -55,6 +68,14 @@ pub struct DeployOptions {
     pub diffs: Diffs,
     /// Once this is set, no further host starts.
     pub interrupt: Option<&'static AtomicBool>,
+    /// What the saved facts say about the machine of each known host, selected or not.
+    pub identities: BTreeMap<String, MachineIdentity>,
+    /// The hosts whose machines may contradict their saved facts.
+    pub accepted: Vec<String>,
+    /// The directory in which a lock-out is remembered for the next deployment.
+    pub state: Option<PathBuf>,
+    /// Tells these hosts from those of the same names that another site keeps in [`Self::state`].
+    pub site: String,
 }
 
 /// Makes the catalog of a host from its name and the facts that it reports. It reports its errors itself.
@@ -66,54 +87,12 @@ pub struct Deployment<'c> {
     programs: Programs,
     compile: &'c Compile<'c>,
     visited: AtomicUsize,
+    /// The names that have led to each machine.
+    machines: Mutex<BTreeMap<RunningMachine, BTreeSet<String>>>,
 }
 
-/// One host, with the result of the latest visit.
-#[non_exhaustive]
-pub struct Target {
-    /// As `ssh` gets it.
-    pub name: String,
-    /// How far it has come.
-    pub stage: Stage,
-    /// The resources that are not simply as desired.
-    pub events: Vec<Event>,
-    /// Why the visit has ended early.
-    pub failure: Option<Failure>,
-    /// Warnings that concern no resource.
-    pub notes: Vec<String>,
-    /// The catalog, and the host's own name for its bundle. A bundle is the same each time that it is encoded.
-    compiled: Option<(Catalog, Option<String>)>,
-}
-
-/// How far a [`Target`] has come.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum Stage {
-    /// Nothing has been tried.
-    Waiting,
-    /// The events are those of a plan.
-    Planned,
-    /// The events are those of a run.
-    Applied,
-    /// It was due to be applied, but the deployment has stopped before.
-    Spared,
-}
-
-/// Why a visit has ended early.
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub enum Failure {
-    /// Strata did not get to run there.
-    Unreachable(String),
-    /// Somebody is at work on it.
-    Paused(String),
-    /// Its catalog has errors.
-    NotCompiled,
-    /// Its facts are broken, or the run could not start.
-    Refused(String),
-    /// The connection has ended during a run, or a signal has ended that.
-    Unfinished(String),
-}
+/// A machine, and the id of its boot.
+type RunningMachine = (MachineIdentity, Option<String>);
 
 impl DeployOptions {
     /// Returns the defaults: plain `ssh`, 20 hosts at once, and no limit on failures.
@@ -127,42 +106,11 @@ impl DeployOptions {
             max_failures: None,
             diffs: Diffs::Public,
             interrupt: None,
+            identities: BTreeMap::new(),
+            accepted: Vec::new(),
+            state: None,
+            site: String::new(),
         }
-    }
-}
-
-impl Target {
-    /// A host that nothing is known of yet.
-    pub const fn new(name: String) -> Self {
-        Self {
-            name,
-            stage: Stage::Waiting,
-            events: Vec::new(),
-            failure: None,
-            notes: Vec::new(),
-            compiled: None,
-        }
-    }
-
-    /// Whether the visit has ended early, or a resource has failed or will fail.
-    pub fn has_failed(&self) -> bool {
-        self.failure.is_some() || self.events.iter().any(|event| event.outcome == Outcome::Failed)
-    }
-
-    /// Whether a resource has changed, will change or may change.
-    pub fn has_changes(&self) -> bool {
-        self.events.iter().any(Event::may_change)
-    }
-
-    /// Whether [`Deployment::apply`] has work here.
-    pub fn is_due(&self) -> bool {
-        self.stage == Stage::Waiting
-            || self.stage == Stage::Planned && self.failure.is_none() && self.has_changes()
-    }
-
-    fn counts_against_the_change(&self) -> bool {
-        self.has_failed()
-            && !matches!(self.failure, Some(Failure::Unreachable(_) | Failure::Paused(_)))
     }
 }
 
@@ -174,6 +122,7 @@ impl<'c> Deployment<'c> {
             options,
             compile,
             visited: AtomicUsize::new(0),
+            machines: Mutex::default(),
         })
     }
 
@@ -182,108 +131,121 @@ impl<'c> Deployment<'c> {
         self.visited.load(Ordering::Relaxed)
     }
 
-    /// Gathers the facts of each host, compiles it and plans.
+    /// Checks the machine of each host, gathers its facts, compiles it and plans.
     pub fn plan(&self, targets: &mut [Target]) {
+        for target in &mut *targets {
+            target.is_reviewed = true;
+        }
+        self.survey_where(targets, |_| true);
+    }
+
+    /// Like [`Self::plan`], for a deployment that nobody reviews. [`Self::apply`] calls it if need be.
+    pub fn survey(&self, targets: &mut [Target]) {
+        self.survey_where(targets, |target| target.stage == Stage::Waiting);
+    }
+
+    /// Whether so many hosts have failed already that [`Self::apply`] would start none.
+    pub fn is_stopped(&self, targets: &[Target]) -> bool {
+        self.is_too_many(failures(targets))
+    }
+
+    /// Applies to the hosts that [are due](Target::is_due). One with a plan gets exactly the changes of that.
+    ///
+    /// If a plan [is outdated](Target::is_outdated), this returns at the end of the batch, and leaves the
+    /// rest due. Show the new plan, and call it again.
+    pub fn apply(&self, targets: &mut [Target]) {
+        self.survey(targets);
+        for target in &mut *targets {
+            target.is_outdated = false;
+        }
+        if !self.is_stopped(targets) {
+            self.replan_idle_hosts(targets);
+        }
         self.visited.store(0, Ordering::Relaxed);
+        let failures = AtomicUsize::new(failures(targets));
+        let mut is_outdated = targets.iter().any(|target| target.is_outdated);
+        let due = targets.iter().filter(|target| target.is_due()).count();
+        let size = self.options.batch.map_or(usize::MAX, |batch| batch.of(due));
+        let mut groups = self.by_risk(targets);
+        for batch in groups.values_mut().flat_map(|group| group.chunks_mut(size)) {
+            workers::for_each(batch, self.options.jobs, |target| {
+                if self.is_interrupted() || self.is_too_many(failures.load(Ordering::Relaxed)) {
+                    target.spare();
+                } else if !is_outdated {
+                    self.visit(target, Stage::Applied);
+                    self.visited.fetch_add(1, Ordering::Relaxed);
+                    failures
+                        .fetch_add(target.counts_against_the_change().into(), Ordering::Relaxed);
+                }
+                if !target.is_due() {
+                    target.compiled = None;
+                }
+            });
+            is_outdated |= batch.iter().any(|target| target.is_outdated);
+        }
+    }
+
+    /// Groups the hosts that are due. Broken ones go first, so that they either recover or stop the rest.
+    fn by_risk<'t>(&self, targets: &'t mut [Target]) -> BTreeMap<Risk, Vec<&'t mut Target>> {
+        let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for target in targets.iter_mut().filter(|target| target.is_due()) {
+            let risk =
+                if self.options.max_failures.is_some() { target.risk() } else { Risk::Healthy };
+            groups.entry(risk).or_default().push(target);
+        }
+        groups
+    }
+
+    /// A host that was as desired may have changed or broken while the user read the plan.
+    fn replan_idle_hosts(&self, targets: &mut [Target]) {
         workers::for_each(targets, self.options.jobs, |target| {
-            if !self.is_interrupted() {
+            let is_idle =
+                target.stage == Stage::Planned && !target.is_due() && !target.has_failed();
+            if is_idle && !self.is_interrupted() {
                 self.visit(target, Stage::Planned);
+                target.is_outdated = target.is_due();
             }
         });
     }
 
-    /// Applies to the hosts that [are due](Target::is_due). One with a plan gets exactly the bundle of that.
-    pub fn apply(&self, targets: &mut [Target]) {
+    fn survey_where(&self, targets: &mut [Target], is_wanted: fn(&Target) -> bool) {
         self.visited.store(0, Ordering::Relaxed);
-        let mut due: Vec<_> = targets.iter_mut().filter(|target| target.is_due()).collect();
-        let size = self.options.batch.map_or(usize::MAX, |batch| batch.of(due.len()));
-        let failures = AtomicUsize::new(0);
-        let max_failures = self.options.max_failures.unwrap_or(usize::MAX);
-        for batch in due.chunks_mut(size) {
-            workers::for_each(batch, self.options.jobs, |target| {
-                if self.is_interrupted() || failures.load(Ordering::Relaxed) > max_failures {
-                    target.stage = Stage::Spared;
-                    target.events.clear();
-                    return;
-                }
-                self.visit(target, Stage::Applied);
-                failures.fetch_add(target.counts_against_the_change().into(), Ordering::Relaxed);
-                target.compiled = None;
-            });
+        workers::for_each(targets, self.options.jobs, |target| {
+            if is_wanted(target) && !self.is_interrupted() {
+                self.visit(target, Stage::Planned);
+                self.visited.fetch_add(1, Ordering::Relaxed);
+            }
+        });
+        // The first name of a machine was visited before the second one was known.
+        let machines = self.machines.lock().unwrap_or_else(PoisonError::into_inner);
+        for names in machines.values().filter(|names| names.len() > 1) {
+            for target in targets.iter_mut().filter(|target| names.contains(&target.name)) {
+                target.forget_events();
+                target.failure = Some(Failure::of_shared_machine(names));
+            }
         }
+    }
+
+    fn visit(&self, target: &mut Target, stage: Stage) {
+        target.stage = stage;
+        target.forget_events();
+        let result = if stage == Stage::Planned {
+            self.survey_host(target)
+        } else {
+            self.apply_to_host(target)
+        };
+        target.failure = result.err();
+    }
+
+    fn is_too_many(&self, failures: usize) -> bool {
+        self.options.max_failures.is_some_and(|most| failures > most)
     }
 
     fn is_interrupted(&self) -> bool {
         self.options.interrupt.is_some_and(|flag| flag.load(Ordering::Relaxed))
     }
-
-    fn visit(&self, target: &mut Target, stage: Stage) {
-        target.stage = stage;
-        target.events.clear();
-        target.failure = self.converse(target).err();
-        self.visited.fetch_add(1, Ordering::Relaxed);
-    }
-
-    fn converse(&self, target: &mut Target) -> Result<(), Failure> {
-        let (mut session, hello) = Session::open(&target.name, &self.options, &self.programs)?;
-        if target.compiled.is_none() {
-            let facts = gather(&mut session, &mut target.notes)?;
-            let catalog = (self.compile)(&target.name, facts).ok_or(Failure::NotCompiled)?;
-            if hello.has_agent {
-                target.notes.push(
-                    "an agent runs here, and will restore what its own sources say".to_owned(),
-                );
-            }
-            target.compiled = Some((catalog, hello.host));
-        }
-        if let Some(pause) = hello.paused {
-            return Err(Failure::Paused(pause.to_string()));
-        }
-        let (catalog, host) = target.compiled.as_ref().expect("it was just compiled");
-        let bundle = bundle::encode_for(catalog, host.as_deref())
-            .map_err(|it| Failure::Refused(it.to_string()))?;
-        let is_plan = target.stage == Stage::Planned;
-        let request = RunRequest::new(is_plan, self.options.diffs, bundle.bytes.len());
-        if !is_plan && self.is_interrupted() {
-            target.stage = Stage::Spared;
-            return Ok(());
-        }
-        session.send(&Request::Run(request), &bundle.bytes).map_err(Failure::Unreachable)?;
-        drop(bundle);
-        loop {
-            match session.receive() {
-                Ok(Answer::Event(event)) => target.events.push(event.into()),
-                Ok(Answer::Refused(why)) => return Err(Failure::Refused(why)),
-                Ok(Answer::Done { is_finished, notes }) => {
-                    target.notes.extend(notes);
-                    let signal = || Failure::Unfinished("a signal has ended the run".to_owned());
-                    return if is_finished { Ok(()) } else { Err(signal()) };
-                }
-                Ok(Answer::Facts { .. }) => return Err(out_of_turn()),
-                Err(why) if is_plan => return Err(Failure::Unreachable(why)),
-                Err(why) => {
-                    let message =
-                        format!("the result is unknown: {why}; see `strata status` on the host");
-                    return Err(Failure::Unfinished(message));
-                }
-            }
-        }
-    }
 }
 
-fn gather(session: &mut Session, notes: &mut Vec<String>) -> Result<Map, Failure> {
-    session.send(&Request::Facts, &[]).map_err(Failure::Unreachable)?;
-    match session.receive().map_err(Failure::Unreachable)? {
-        Answer::Facts { json, warnings } => {
-            notes.extend(warnings);
-            crate::facts::from_json(&json)
-                .ok_or_else(|| Failure::Refused("its facts are not valid".to_owned()))
-        }
-        Answer::Refused(why) => Err(Failure::Refused(why)),
-        _ => Err(out_of_turn()),
-    }
-}
-
-fn out_of_turn() -> Failure {
-    Failure::Refused("the host's program answers out of turn".to_owned())
+fn failures(targets: &[Target]) -> usize {
+    targets.iter().filter(|target| target.counts_against_the_change()).count()
 }

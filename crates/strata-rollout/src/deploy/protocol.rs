@@ -1,13 +1,19 @@
-//! What the two sides of a deployment say to each other. Both are the same version of the program.
+//! What the two sides of a deployment say to each other.
 //!
 //! Each message is a line of JSON, and a bundle follows its request. The host starts its lines with a mark,
-//! because a shell's startup files may print to the same stream.
+//! because a shell's startup files may print to the same stream. After [`Request::Encrypt`], the bundle is
+//! encrypted, and each line of the host is the length of an encrypted list of answers that follows it.
+//!
+//! Both sides have the same version, but builds without a commit share theirs. So a host still answers an
+//! earlier build, which does not ask for encryption, and the fields that such a build lacks have defaults.
 
 use std::io::{self, BufRead, Read as _, Write};
 
 use serde::{Deserialize, Serialize};
 use strata_apply::{Diffs, Event, Outcome};
 
+use super::MachineIdentity;
+use super::cipher::{self, ConnectionKey};
 use crate::Pause;
 
 pub(super) const MARK: &str = "strata-deploy: ";
@@ -17,6 +23,8 @@ const MAX_LINE_BYTES: u64 = 64 << 20;
 
 #[derive(Serialize, Deserialize)]
 pub(super) enum Request {
+    /// With the public key for the answers.
+    Encrypt(String),
     Facts,
     Run(RunRequest),
 }
@@ -28,14 +36,37 @@ pub(super) struct RunRequest {
     pub diffs: Diffs,
     /// The length of the bundle.
     pub bytes: u64,
+    /// The [plan](Ending::plan) that the user has agreed to. A host with another one answers with that.
+    pub approved: Option<String>,
+    /// Whether a plan runs health checks even if it has changes.
+    #[serde(default)]
+    pub always_checks_health: bool,
 }
 
 #[derive(Serialize, Deserialize)]
 pub(super) enum Answer {
     Facts { json: String, warnings: Vec<String> },
     Event(EventForm),
-    Done { is_finished: bool, notes: Vec<String> },
+    Done(Ending),
+    Paused(Pause),
     Refused(String),
+}
+
+/// The last answer of a plan or a run.
+#[derive(Default, Serialize, Deserialize)]
+pub(super) struct Ending {
+    pub is_finished: bool,
+    pub notes: Vec<String>,
+    /// If the events were those of a plan, its fingerprint.
+    pub plan: Option<String>,
+    /// What is wrong with the host, apart from the events.
+    pub trouble: Option<String>,
+    /// Whether a health check fails before the planned changes, which may be the cure.
+    pub seems_unhealthy: bool,
+    /// The resources that have left the configuration.
+    pub unmanaged: Vec<String>,
+    /// The machine after a run, which may have changed its name or its keys.
+    pub machine: Option<MachineIdentity>,
 }
 
 /// The first message of a host.
@@ -45,6 +76,14 @@ pub(super) struct Hello {
     pub host: Option<String>,
     pub paused: Option<Pause>,
     pub has_agent: bool,
+    /// The public key for the bundle. A build that lacks it also lacks the checks of a deployment.
+    pub key: Option<String>,
+    #[serde(default)]
+    pub machine: MachineIdentity,
+    /// The id of this boot, in which even exact clones differ.
+    pub boot: Option<String>,
+    /// What the records of its last runs say is wrong.
+    pub trouble: Option<String>,
 }
 
 /// The parts of an [`Event`] that are shown.
@@ -86,12 +125,6 @@ enum DiffsForm {
     None,
     Public,
     All,
-}
-
-impl RunRequest {
-    pub(super) const fn new(is_plan: bool, diffs: Diffs, bytes: usize) -> Self {
-        Self { is_plan, diffs: if is_plan { diffs } else { Diffs::None }, bytes: bytes as u64 }
-    }
 }
 
 impl From<Event> for EventForm {
@@ -153,6 +186,38 @@ impl From<EventForm> for Event {
 pub(super) fn write(out: &mut impl Write, message: &impl Serialize) -> io::Result<()> {
     out.write_all(&[MARK.as_bytes(), &crate::to_json(message)].concat())?;
     out.flush()
+}
+
+pub(super) fn write_answers(
+    out: &mut impl Write,
+    answers: &[Answer],
+    public_key: Option<&str>,
+) -> io::Result<()> {
+    let Some(public_key) = public_key else {
+        return answers.iter().try_for_each(|answer| write(out, answer));
+    };
+    let encrypted = cipher::encrypt(public_key, &crate::to_json(&answers))?;
+    write(out, &encrypted.len())?;
+    out.write_all(&encrypted)?;
+    out.flush()
+}
+
+/// Returns `None` at the end of the stream.
+pub(super) fn read_answers(
+    input: &mut impl BufRead,
+    key: &ConnectionKey,
+) -> io::Result<Option<Vec<Answer>>> {
+    let invalid = |_| io::Error::other("the answer is not valid");
+    let Some(line) = read(input)? else { return Ok(None) };
+    let length: u64 = serde_json::from_slice(&line).map_err(invalid)?;
+    if length > MAX_LINE_BYTES {
+        return Err(io::Error::other("the answer is too long"));
+    }
+    let mut encrypted = Vec::new();
+    if input.take(length).read_to_end(&mut encrypted)? as u64 != length {
+        return Ok(None);
+    }
+    serde_json::from_slice(&key.decrypt(&encrypted)?).map(Some).map_err(invalid)
 }
 
 /// Reads what follows the next mark on its line. Returns `None` at the end of the stream.

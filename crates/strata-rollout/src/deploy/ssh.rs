@@ -3,42 +3,66 @@
 //! `ssh` hands a command to the user's login shell, which may be fish or csh. So each script is one line
 //! for `sh -c`, without a single quote, a backslash or an exclamation mark.
 
+use std::collections::VecDeque;
 use std::fs::File;
 use std::io::{self, BufReader, Read as _, Seek as _, Write as _};
 use std::path::Path;
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 
+use super::cipher::{self, ConnectionKey};
 use super::program::Programs;
 use super::protocol::{self, Answer, Hello, MARK, Request};
-use super::{DeployOptions, Failure, HOST_COMMAND};
+use super::{DeployOptions, HOST_COMMAND};
 
 /// Only root can write there, which matters for a program that root runs.
 const DIRECTORY: &str = "/usr/local/lib/strata";
 
 /// Many connections cannot share one terminal for questions, nor one port for forwarding. A dead connection ends after a minute.
-const SETTINGS: [&str; 6] = [
+const SETTINGS: [&str; 5] = [
     "BatchMode=yes",
     "ClearAllForwardings=yes",
     "RemoteCommand=none",
-    "ConnectTimeout=20",
     "ServerAliveInterval=15",
     "ServerAliveCountMax=4",
 ];
 
+const DEFAULT_TIMEOUT: &str = "ConnectTimeout=20";
+
 const CHOOSE_SUDO: &str = r#"sudo=; [ "$(id -u)" = 0 ] || sudo="sudo -n""#;
+
+/// How to reach a host.
+pub(super) struct Route<'r> {
+    pub host: &'r str,
+    pub options: &'r DeployOptions,
+    pub sharing: Sharing,
+    /// Whether the user has set `ConnectTimeout` for the host.
+    pub has_timeout: bool,
+}
+
+/// Whether a session may use a master connection (`ControlMaster` in `ssh_config(5)`), which skips the login.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Sharing {
+    AsConfigured,
+    Never,
+}
 
 /// The program at the other end of an `ssh`.
 pub(super) struct Session {
     ssh: Ssh,
     input: ChildStdin,
     output: BufReader<ChildStdout>,
+    key: ConnectionKey,
+    host_key: String,
+    unread: VecDeque<Answer>,
 }
 
-/// The first line of a host.
+/// The result of starting the program.
 enum Greeting {
-    Hello(Hello),
+    Hello(Box<(Session, Hello)>),
     /// The shell has not found the program. This is what `uname -sm` says.
     Missing(String),
+    /// An earlier build with the same version has answered.
+    EarlierBuild,
 }
 
 /// Dropping it ends the process.
@@ -48,46 +72,81 @@ struct Ssh {
     errors: File,
 }
 
-impl Session {
-    /// Starts the program on a host, after copying it there if need be.
-    pub(super) fn open(
-        host: &str,
-        options: &DeployOptions,
-        programs: &Programs,
-    ) -> Result<(Self, Hello), Failure> {
-        let open = || {
-            let system = match Self::start(host, options)? {
-                (session, Greeting::Hello(hello)) => return Ok((session, hello)),
-                (_, Greeting::Missing(system)) => system,
-            };
-            copy(programs.for_system(&system)?, host, options)?;
-            match Self::start(host, options)? {
-                (session, Greeting::Hello(hello)) => Ok((session, hello)),
-                (_, Greeting::Missing(_)) => {
-                    Err(format!("this user cannot run `{DIRECTORY}/strata`"))
-                }
-            }
-        };
-        open().map_err(Failure::Unreachable)
+impl Route<'_> {
+    /// Asks `ssh` whether the user has set a timeout, which one on the command line would replace.
+    ///
+    /// `-G` connects nowhere. If it fails, the connection reports why.
+    pub(super) fn finds_timeout(&self) -> bool {
+        let Ok(mut command) = self.command() else { return false };
+        // A wrapper may expect a host and a command, as in every other call.
+        command.args(["-G", "-o", "RemoteCommand=none", "--", self.host, "true"]);
+        let Ok(output) = command.stderr(Stdio::null()).output() else { return false };
+        let settings = String::from_utf8_lossy(&output.stdout);
+        let timeout = settings.lines().find_map(|line| line.strip_prefix("connecttimeout "));
+        timeout.is_some_and(|value| value != "none")
     }
 
-    fn start(host: &str, options: &DeployOptions) -> Result<(Self, Greeting), String> {
-        let version = &options.version;
+    fn command(&self) -> Result<Command, String> {
+        let (program, own_options) =
+            self.options.ssh.split_first().ok_or("the command for `ssh` is empty")?;
+        let mut command = Command::new(program);
+        command.args(own_options);
+        Ok(command)
+    }
+}
+
+impl Session {
+    /// Starts the program on a host, after copying it there if need be.
+    pub(super) fn open(route: &Route<'_>, programs: &Programs) -> Result<(Self, Hello), String> {
+        let own_copy = format!("{DIRECTORY}/strata");
+        let mut greeting = Self::start(route, &format!("$(command -v strata) {own_copy}"))?;
+        // Pass over an earlier build on the `PATH`, and then over an earlier copy.
+        for candidates in [&own_copy, ""] {
+            if matches!(greeting, Greeting::EarlierBuild) {
+                greeting = Self::start(route, candidates)?;
+            }
+        }
+        if let Greeting::Missing(system) = &greeting {
+            copy(programs.for_system(system)?, route)?;
+            greeting = Self::start(route, &own_copy)?;
+        }
+        match greeting {
+            Greeting::Hello(opened) => Ok(*opened),
+            Greeting::Missing(_) => Err(format!("this user cannot run `{own_copy}`")),
+            Greeting::EarlierBuild => {
+                Err("the host runs an earlier build; pass this one with `--program`".to_owned())
+            }
+        }
+    }
+
+    fn start(route: &Route<'_>, candidates: &str) -> Result<Greeting, String> {
+        let version = &route.options.version;
         let script = [
             CHOOSE_SUDO,
-            &format!("for program in $(command -v strata) {DIRECTORY}/strata"),
+            &format!("for program in {candidates}"),
             &format!(r#"do [ "$($program --version 2>/dev/null)" = "{version}" ] && exec $sudo $program {HOST_COMMAND}"#),
             "done",
             &format!(r#"echo "{MARK}$(uname -sm)""#),
         ]
         .join("; ");
-        let mut ssh = Ssh::start(host, options, &script, Stdio::piped(), Stdio::piped())?;
+        let mut ssh = Ssh::start(route, &script, Stdio::piped(), Stdio::piped())?;
         let input = ssh.child.stdin.take().expect("it is piped");
-        let output = BufReader::new(ssh.child.stdout.take().expect("it is piped"));
-        let mut session = Self { ssh, input, output };
-        let line = session.next_line()?;
-        let missing = |_| Greeting::Missing(String::from_utf8_lossy(&line).trim().to_owned());
-        Ok((session, serde_json::from_slice(&line).map_or_else(missing, Greeting::Hello)))
+        let mut output = BufReader::new(ssh.child.stdout.take().expect("it is piped"));
+        let line = ssh.received(protocol::read(&mut output))?;
+        let Ok(mut hello) = serde_json::from_slice::<Hello>(&line) else {
+            return Ok(Greeting::Missing(String::from_utf8_lossy(&line).trim().to_owned()));
+        };
+        let Some(host_key) = hello.key.take() else { return Ok(Greeting::EarlierBuild) };
+        let key = ConnectionKey::new();
+        let request = Request::Encrypt(key.public());
+        let mut session = Self { ssh, input, output, key, host_key, unread: VecDeque::new() };
+        session.send(&request, &[])?;
+        Ok(Greeting::Hello(Box::new((session, hello))))
+    }
+
+    pub(super) fn encrypt(&self, bundle: &[u8]) -> Result<Vec<u8>, String> {
+        cipher::encrypt(&self.host_key, bundle)
+            .map_err(|error| format!("cannot encrypt the bundle: {error}"))
     }
 
     pub(super) fn send(&mut self, request: &Request, bundle: &[u8]) -> Result<(), String> {
@@ -97,24 +156,22 @@ impl Session {
     }
 
     pub(super) fn receive(&mut self) -> Result<Answer, String> {
-        serde_json::from_slice(&self.next_line()?).map_err(|_| "the answer is not valid".to_owned())
-    }
-
-    fn next_line(&mut self) -> Result<Vec<u8>, String> {
-        match protocol::read(&mut self.output) {
-            Ok(Some(line)) => Ok(line),
-            Ok(None) => Err(self.ssh.last_words()),
-            Err(error) => Err(error.to_string()),
+        loop {
+            if let Some(answer) = self.unread.pop_front() {
+                return Ok(answer);
+            }
+            let answers = protocol::read_answers(&mut self.output, &self.key);
+            self.unread = self.ssh.received(answers)?.into();
         }
     }
 }
 
 /// The program gets its name only if it has arrived whole, and runs.
-fn copy(program: &Path, host: &str, options: &DeployOptions) -> Result<(), String> {
+fn copy(program: &Path, route: &Route<'_>) -> Result<(), String> {
     let cannot_read = |error| format!("cannot read `{}`: {error}", program.display());
     let file = File::open(program).map_err(cannot_read)?;
     let size = file.metadata().map_err(cannot_read)?.len();
-    let version = &options.version;
+    let version = &route.options.version;
     let complaint =
         format!("it does not run there as {version}, so pass the static program with --program");
     let steps = [
@@ -132,7 +189,7 @@ fn copy(program: &Path, host: &str, options: &DeployOptions) -> Result<(), Strin
         "{CHOOSE_SUDO}; umask 022; new={DIRECTORY}/.new-$$; {}; $sudo rm -f $new 2>/dev/null; exit 1",
         steps.join(" && ")
     );
-    let mut ssh = Ssh::start(host, options, &script, file.into(), Stdio::null())?;
+    let mut ssh = Ssh::start(route, &script, file.into(), Stdio::null())?;
     if ssh.child.wait().is_ok_and(|status| status.success()) {
         return Ok(());
     }
@@ -140,30 +197,31 @@ fn copy(program: &Path, host: &str, options: &DeployOptions) -> Result<(), Strin
 }
 
 impl Ssh {
-    fn start(
-        host: &str,
-        options: &DeployOptions,
-        script: &str,
-        input: Stdio,
-        output: Stdio,
-    ) -> Result<Self, String> {
-        let (program, own_options) =
-            options.ssh.split_first().ok_or("the command for `ssh` is empty")?;
+    fn start(route: &Route<'_>, script: &str, input: Stdio, output: Stdio) -> Result<Self, String> {
+        let mut command = route.command()?;
+        // For each setting, the first value wins.
+        command.arg("-T").args(SETTINGS.iter().flat_map(|setting| ["-o", setting]));
+        if !route.has_timeout {
+            command.args(["-o", DEFAULT_TIMEOUT]);
+        }
+        if route.sharing == Sharing::Never {
+            // Unlike `-o ControlPath`, this also replaces a path in the user's options.
+            command.args(["-S", "none"]);
+        }
+        command.args(["--", route.host, &format!("exec sh -c '{script}'")]);
         let start = || {
             let errors = tempfile::tempfile()?;
-            let mut command = Command::new(program);
-            // For each setting, the first value wins.
-            command
-                .args(own_options)
-                .arg("-T")
-                .args(SETTINGS.iter().flat_map(|setting| ["-o", setting]));
-            command.args(["--", host, &format!("exec sh -c '{script}'")]);
             io::Result::Ok(Self {
                 child: command.stdin(input).stdout(output).stderr(errors.try_clone()?).spawn()?,
                 errors,
             })
         };
-        start().map_err(|error| format!("cannot run `{program}`: {error}"))
+        start().map_err(|error| format!("cannot run `{}`: {error}", route.options.ssh[0]))
+    }
+
+    /// Turns the end of the stream into an error.
+    fn received<T>(&mut self, read: io::Result<Option<T>>) -> Result<T, String> {
+        read.map_err(|error| error.to_string())?.ok_or_else(|| self.last_words())
     }
 
     /// Waits for the end, and says what `ssh`, `sudo` or the shell has complained of.

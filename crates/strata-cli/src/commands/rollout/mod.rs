@@ -55,6 +55,9 @@ pub(crate) struct DeployArgs {
     /// Write each host's facts into the directory of facts, for `publish` and other commands
     #[arg(long)]
     save_facts: bool,
+    /// Trust this host's machine although it differs from the saved facts, as after a reinstall; repeatable
+    #[arg(long, value_name = "HOST")]
+    accept_machine: Vec<String>,
     #[command(flatten)]
     host: HostArgs,
     /// The command to connect with, such as `'ssh -F ssh.conf -l admin'`

@@ -5,7 +5,11 @@
 
 mod assets;
 mod disk;
+#[cfg(unix)]
+mod fact_update;
 pub(crate) mod hosts;
+#[cfg(unix)]
+mod save;
 #[cfg(unix)]
 mod targets;
 

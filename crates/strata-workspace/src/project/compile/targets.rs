@@ -1,18 +1,17 @@
 //! Hosts that the site's facts need not know: those of a deployment, and those of a release.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
 use strata_apply::is_same_host;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_facts::with_facter_names;
-use strata_files::path::PathExt as _;
 use strata_manifest::Failure;
 use strata_merge::{Lists, NoLog, Strategy};
-use strata_site::Selection;
-use strata_sources::publish;
-use strata_value::{Map, Value, json};
+use strata_rollout::deploy::MachineIdentity;
+use strata_site::{Selection, parallel};
+use strata_value::{Map, Value};
 
 use super::hosts::{HostFacts, HostFinder, ProjectHost, failure, is_file_name, reader, selected};
 use crate::hosts::is_one_host;
@@ -34,13 +33,7 @@ impl HostFinder {
         sources: &SourceMap,
     ) -> Result<Vec<ProjectHost>, Failure> {
         let mut select = self.select.clone();
-        let known = match from {
-            Some(file) if is_one_host(file) && select.name().is_some() => {
-                vec![self.one(file, "--facts", sources)?]
-            }
-            Some(from) if !is_empty(from) => self.listed(from, sources)?,
-            _ => Vec::new(),
-        };
+        let known = self.known(from, sources)?;
         // `web1` stands for `web1.example.com`, and must not lose that host its facts.
         let is_new = |name: &String| {
             !Selection::is_glob(name) && !known.iter().any(|host| is_same_host(&host.name, name))
@@ -73,6 +66,32 @@ impl HostFinder {
             }
         }
         Ok(hosts)
+    }
+
+    /// Returns what the facts in `from` say about the machine of each host, selected or not.
+    pub fn identities(
+        &self,
+        from: Option<&Path>,
+        sources: &SourceMap,
+    ) -> Result<BTreeMap<String, MachineIdentity>, Failure> {
+        let known = self.known(from, sources)?;
+        let identities = parallel::map(&known, |host| {
+            // A host with broken facts fails alone, when it is compiled.
+            let written = host.as_written(reader(sources).without_locations());
+            let identity = written.map(|(_, host)| MachineIdentity::of(&host.facts));
+            (host.name.clone(), identity.unwrap_or_default())
+        });
+        Ok(identities.into_iter().collect())
+    }
+
+    fn known(&self, from: Option<&Path>, sources: &SourceMap) -> Result<Vec<ProjectHost>, Failure> {
+        match from {
+            Some(file) if is_one_host(file) && self.select.name().is_some() => {
+                Ok(vec![self.one(file, "--facts", sources)?])
+            }
+            Some(from) if !is_empty(from) => self.listed(from, sources),
+            _ => Ok(Vec::new()),
+        }
     }
 
     /// Selects among names. Only a condition reads the facts in `from`.
@@ -131,54 +150,6 @@ impl ProjectHost {
             facts: HostFacts::Read { source, host },
             overrides: self.overrides.clone(),
         })
-    }
-
-    /// Writes the facts of [`Self::refreshed`] into the host's file, or into a new one in `directory`.
-    pub fn save(
-        &self,
-        refreshed: &Self,
-        directory: &Path,
-        sources: &SourceMap,
-    ) -> Result<(), Failure> {
-        let path = match &self.facts {
-            HostFacts::In(file) => file.path.clone(),
-            HostFacts::Read { .. } => directory.join(format!("{}.json", self.name)),
-        };
-        let cannot = |why: String, hint| {
-            let message = format!("cannot save the facts in `{}`: {why}", path.slashed());
-            Failure::of_operation(Diagnostic::error("io", message).hint(hint))
-        };
-        let facts_of = |host: &Self| {
-            let (_, host) =
-                host.as_written(reader(sources).without_locations()).map_err(failure)?;
-            Ok::<_, Failure>(Value::map(host.facts))
-        };
-        let old = fs::read(&path).ok();
-        if let Some(old) = &old {
-            let content = str::from_utf8(old)
-                .ok()
-                .and_then(|it| json::parse(it.trim_start_matches('\u{feff}')).ok());
-            // A wrapper has other names than the facts in it.
-            let names = |facts: &Value| {
-                Some(facts.as_map()?.iter().map(|it| it.key.to_string()).collect::<BTreeSet<_>>())
-            };
-            if content.as_ref().and_then(names) != names(&facts_of(self)?) {
-                let why = "it has more than facts in JSON, which would be lost".to_owned();
-                return Err(cannot(why, "keep only the host's facts, in `HOST.json`"));
-            }
-        }
-        let options = json::Options { pretty: true, ..json::Options::default() };
-        let mut new = json::write(&facts_of(refreshed)?, &options)
-            .map_err(|error| cannot(error.to_string(), "correct the fact"))?;
-        if !new.ends_with('\n') {
-            new.push('\n');
-        }
-        let written = match &old {
-            Some(old) => publish::replace(&path, old, new.as_bytes()),
-            None => publish::create(&path, new.as_bytes()),
-        };
-        written
-            .map_err(|error| cannot(error.to_string(), "check the permissions and the free space"))
     }
 }
 

@@ -1,35 +1,28 @@
 //! `strata deploy`, and its other side.
 
+mod compiler;
 mod print;
 
-use std::collections::HashMap;
 use std::io::{self, Write as _};
 use std::path::Path;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, Mutex, mpsc};
+use std::thread;
+use std::time::Duration;
 
-use strata_apply::{Mode, Options};
+use strata_apply::{Mode, Options, is_same_host};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, count};
-use strata_manifest::Catalog;
 use strata_rollout::deploy::{self, Batch, DeployOptions, Deployment, Stage, Target};
-use strata_value::Map;
+use strata_sources::workers;
 use strata_workspace::Settings;
-use strata_workspace::compile::{ProjectCompiler, ProjectHost};
+use strata_workspace::compile::ProjectHost;
 
 use super::DeployArgs;
-use crate::compiling::{Failures, show};
+use crate::compiling::show;
 use crate::global::Global;
 use crate::report::{Failure, Report, Status};
 use crate::{directories, interrupt, remote};
-
-/// Compiles each host as its facts arrive.
-struct Compiler<'a> {
-    project: &'a ProjectCompiler<'a>,
-    hosts: HashMap<&'a str, &'a ProjectHost>,
-    /// The directory for `--save-facts`.
-    saved_in: Option<&'a Path>,
-    sources: &'a SourceMap,
-    failures: Mutex<Failures<'a>>,
-}
+use compiler::Compiler;
 
 impl DeployArgs {
     pub(crate) fn in_site(mut self, site: &Settings) -> Self {
@@ -44,7 +37,7 @@ pub(crate) fn run(
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
-    let options = args.options()?;
+    let mut options = args.options()?;
     if !args.host.is_selected() && !args.project.directory.exists() {
         let message = format!("cannot find the directory `{}`", args.project.directory.display());
         let error = Diagnostic::error("usage", message)
@@ -60,40 +53,48 @@ pub(crate) fn run(
     if args.save_facts {
         make_directory(facts.as_deref())?;
     }
-    let hosts = match args.host.finder().and_then(|it| it.to_deploy(facts.as_deref(), &sources)) {
+    let found = args.host.finder().and_then(|finder| {
+        options.identities = finder.identities(facts.as_deref(), &sources)?;
+        finder.to_deploy(facts.as_deref(), &sources)
+    });
+    let hosts = match found {
         Ok(hosts) => hosts,
         Err(failure) => return Ok(show(failure, report, &sources)),
     };
+    for name in &args.accept_machine {
+        options.accepted.push(accepted_host(name, &hosts)?);
+    }
+    let home = facts.as_ref().unwrap_or(&args.project.directory);
+    options.site = home.canonicalize().as_ref().unwrap_or(home).display().to_string();
     let compiler = Compiler {
         project: &project,
         hosts: hosts.iter().map(|host| (&*host.name, host)).collect(),
         saved_in: facts.as_deref().filter(|_| args.save_facts),
+        unsaved: Mutex::default(),
         sources: &sources,
         failures: Mutex::default(),
     };
-    let compile = |name: &str, facts| compiler.compile(name, &facts);
+    let compile = |name: &str, facts| compiler.compile(name, facts);
     let deployment = Deployment::new(options, &compile)?;
     let mut targets: Vec<_> = hosts.iter().map(|host| Target::new(host.name.clone())).collect();
-    let progress = |verb: &'static str, all: usize| {
-        let deployment = &deployment;
-        move || format!("{verb}: {}/{all} hosts", deployment.progress())
-    };
 
-    let mut of_compiling = Status::Success;
-    if !args.yes {
-        // Nothing has changed yet, so a signal may end the program.
-        report.during(progress("planning", targets.len()), || deployment.plan(&mut targets));
-        of_compiling = compiler.report(report);
-        print::results(&targets, Mode::Plan, global)?;
+    // Nothing has changed yet, so a signal may end the program.
+    let all = targets.len();
+    if args.yes {
+        report.during(progress("checking", all, &deployment), || deployment.survey(&mut targets));
+    } else {
+        report.during(progress("planning", all, &deployment), || deployment.plan(&mut targets));
     }
-    let due = targets.iter().filter(|target| target.is_due()).count();
-    if due > 0 && (args.yes || !args.plan && is_confirmed(due)?) {
-        interrupt::catch()?;
-        report.during(progress("applying", due), || deployment.apply(&mut targets));
-        if args.yes {
-            of_compiling = compiler.report(report);
+    workers::for_each(&mut targets, args.jobs.into(), |target| compiler.save_facts(target));
+    let of_compiling = compiler.report(report);
+    if args.yes {
+        apply(&deployment, &mut targets, report)?;
+        print::results(targets.iter(), Mode::Apply, global)?;
+    } else {
+        print::results(targets.iter(), Mode::Plan, global)?;
+        if !args.plan {
+            ask_and_apply(&deployment, &mut targets, global, report)?;
         }
-        print::results(&targets, Mode::Apply, global)?;
     }
     Ok(match of_compiling {
         Status::Success
@@ -104,6 +105,51 @@ pub(crate) fn run(
         Status::Success if targets.iter().any(Target::is_due) => Status::Found,
         status => status,
     })
+}
+
+/// Asks again whenever a host has changed since its plan.
+fn ask_and_apply(
+    deployment: &Deployment<'_>,
+    targets: &mut [Target],
+    global: Global,
+    report: &Report,
+) -> Result<(), Failure> {
+    let has_applied = |targets: &[Target]| targets.iter().any(|it| it.stage == Stage::Applied);
+    while due(targets) > 0 {
+        if deployment.is_stopped(targets) {
+            say(
+                "stopped by the failing hosts: fix them, leave them out, or raise `--max-failures`\n",
+            );
+            break;
+        }
+        if !is_confirmed(due(targets), has_applied(targets))? {
+            break;
+        }
+        apply(deployment, targets, report)?;
+        if due(targets) == 0 {
+            return print::results(targets.iter(), Mode::Apply, global);
+        }
+        let open = targets.iter().filter(|target| target.is_due() || target.has_failed());
+        print::results(open, Mode::Plan, global)?;
+    }
+    if has_applied(targets) {
+        print::results(targets.iter(), Mode::Apply, global)?;
+    }
+    Ok(())
+}
+
+fn apply(deployment: &Deployment<'_>, targets: &mut [Target], report: &Report) -> io::Result<()> {
+    interrupt::catch()?;
+    report.during(progress("applying", due(targets), deployment), || deployment.apply(targets));
+    Ok(())
+}
+
+fn due(targets: &[Target]) -> usize {
+    targets.iter().filter(|target| target.is_due()).count()
+}
+
+fn progress(verb: &str, all: usize, deployment: &Deployment<'_>) -> impl Fn() -> String + Send {
+    move || format!("{verb}: {}/{all} hosts", deployment.progress())
 }
 
 pub(crate) fn serve() -> Result<Status, Failure> {
@@ -137,36 +183,22 @@ impl DeployArgs {
         options.jobs = self.jobs.into();
         options.diffs = self.diff.into();
         options.interrupt = Some(interrupt::flag());
+        options.state = directories::state().map(|state| state.join("lockouts"));
         Ok(options)
     }
 }
 
-impl Compiler<'_> {
-    fn compile(&self, name: &str, fresh: &Map) -> Option<Catalog> {
-        let host = self.hosts[name];
-        let catalog = host.refreshed(fresh, self.sources).and_then(|refreshed| {
-            if let Some(directory) = self.saved_in {
-                host.save(&refreshed, directory, self.sources)?;
-            }
-            self.project.compile_to_apply(name, &refreshed.facts(self.sources)?)
-        });
-        let note = |failure| {
-            let mut failures = self.failures.lock().unwrap_or_else(PoisonError::into_inner);
-            failures.add(&host.name, failure, self.sources);
-        };
-        catalog.map_err(note).ok()
+/// Returns the full name of the selected host that `--accept-machine` means.
+fn accepted_host(name: &str, hosts: &[ProjectHost]) -> Result<String, Diagnostics> {
+    let alike: Vec<_> = hosts.iter().filter(|host| is_same_host(&host.name, name)).collect();
+    if let [only] = alike[..] {
+        return Ok(only.name.clone());
     }
-
-    /// Shows the warnings and the errors so far.
-    fn report(&self, report: &Report) -> Status {
-        let mut failures = self.failures.lock().unwrap_or_else(PoisonError::into_inner);
-        report.show(&self.project.warnings(), self.sources);
-        failures.show(report, self.sources);
-        if let Some(rest) = failures.rest() {
-            report.show(&Diagnostic::info("manifest-hosts-done", rest).into(), self.sources);
-        }
-        failures.status()
+    if alike.iter().any(|host| host.name == name) {
+        return Ok(name.to_owned());
     }
+    let error = Diagnostic::error("usage", format!("`{name}` is not one of the selected hosts"));
+    Err(error.hint("give `--accept-machine` the full name of one host").into())
 }
 
 fn make_directory(facts: Option<&Path>) -> Result<(), Diagnostics> {
@@ -177,17 +209,37 @@ fn make_directory(facts: Option<&Path>) -> Result<(), Diagnostics> {
 }
 
 /// The end of the input is a no.
-fn is_confirmed(hosts: usize) -> Result<bool, Failure> {
-    // A closed pipe would count as success, so these writes ignore their errors.
-    let _ = write!(io::stderr(), "Apply this to {}? [y/N] ", count(hosts, "host"));
-    let mut answer = String::new();
-    io::stdin().read_line(&mut answer).map_err(Failure::Input)?;
+fn is_confirmed(hosts: usize, has_applied: bool) -> Result<bool, Failure> {
+    say(&format!("Apply this to {}? [y/N] ", count(hosts, "host")));
+    let answer = read_answer().map_err(Failure::Input)?;
     let is_yes = matches!(&*answer.trim().to_ascii_lowercase(), "y" | "yes");
-    let rest = match (is_yes, answer.is_empty()) {
-        (true, _) => "",
-        (false, false) => "nothing was applied",
-        (false, true) => "\nnothing was applied; without a terminal, pass `--yes`",
-    };
-    let _ = writeln!(io::stderr(), "{rest}");
+    let nothing = if has_applied { "nothing more" } else { "nothing" };
+    match (is_yes, answer.is_empty()) {
+        (true, _) => say("\n"),
+        (false, false) => say(&format!("{nothing} was applied\n")),
+        (false, true) => {
+            say(&format!("\n{nothing} was applied; without a terminal, pass `--yes`\n"));
+        }
+    }
     Ok(is_yes)
+}
+
+/// After the first question, a signal only sets a flag and does not end a read. It then counts as a no.
+fn read_answer() -> io::Result<String> {
+    let (sender, receiver) = mpsc::channel();
+    thread::spawn(move || {
+        let mut answer = String::new();
+        sender.send(io::stdin().read_line(&mut answer).map(|_| answer))
+    });
+    while !interrupt::flag().load(Ordering::Relaxed) {
+        if let Ok(answer) = receiver.recv_timeout(Duration::from_millis(100)) {
+            return answer;
+        }
+    }
+    Ok("no".to_owned())
+}
+
+fn say(text: &str) {
+    // A closed pipe would count as success, so this ignores its error.
+    let _ = io::stderr().write_all(text.as_bytes());
 }

@@ -10,14 +10,15 @@ use crate::output::print_result;
 use crate::report::{self, Status};
 
 /// With `--quiet`, it prints only failures.
-pub(super) fn results(
-    targets: &[Target],
+pub(super) fn results<'t>(
+    targets: impl Iterator<Item = &'t Target>,
     mode: Mode,
     global: Global,
 ) -> Result<(), report::Failure> {
+    let targets: Vec<_> = targets.collect();
     let items: Items<'_> =
         targets.iter().map(|target| (&*target.name, items(target, mode, global))).collect();
-    let summary = summary(targets, mode);
+    let summary = summary(&targets, mode);
     let written = print_result(Status::Success, |out| {
         groups::print(&items, global, out)?;
         if global.quiet { Ok(()) } else { writeln!(out, "{summary}") }
@@ -26,11 +27,21 @@ pub(super) fn results(
 }
 
 fn items(target: &Target, mode: Mode, global: Global) -> Vec<Vec<Line>> {
+    if mode == Mode::Apply && target.is_due() {
+        return vec![vec![(YELLOW, "  not started: its changes remain".to_owned())]];
+    }
     let events =
         target.events.iter().filter(|event| !global.quiet || event.outcome == Outcome::Failed);
     let mut items: Vec<_> = events.map(|event| lines::of_event(event, mode)).collect();
     if !global.quiet {
-        for note in &target.notes {
+        for resource in &target.unmanaged {
+            items.push(vec![("", format!("  {resource}  no longer managed"))]);
+        }
+        if target.is_outdated {
+            items
+                .push(vec![(YELLOW, "  warning: the host has changed since the last plan".into())]);
+        }
+        for note in target.notes.iter().chain(&target.trouble) {
             items.push(vec![(YELLOW, format!("  warning: {note}"))]);
         }
     }
@@ -40,9 +51,13 @@ fn items(target: &Target, mode: Mode, global: Global) -> Vec<Vec<Line>> {
         }
         None => return items,
         Some(Failure::Unreachable(why)) => format!("unreachable: {why}"),
-        Some(Failure::Paused(why) | Failure::Refused(why) | Failure::Unfinished(why)) => {
-            why.clone()
-        }
+        Some(
+            Failure::Paused(why)
+            | Failure::Refused(why)
+            | Failure::Unfinished(why)
+            | Failure::WrongMachine(why)
+            | Failure::LockedOut(why),
+        ) => why.clone(),
         Some(_) => "not compiled".to_owned(),
     };
     let mut lines = Vec::new();
@@ -54,18 +69,21 @@ fn items(target: &Target, mode: Mode, global: Global) -> Vec<Vec<Line>> {
     items
 }
 
-fn summary(targets: &[Target], mode: Mode) -> String {
+fn summary(targets: &[&Target], mode: Mode) -> String {
     let [changed, failed] =
         if mode == Mode::Plan { ["to change", "failing"] } else { ["changed", "failed"] };
     let word_for = |target: &Target| match &target.failure {
         Some(Failure::Unreachable(_)) => "unreachable",
         Some(Failure::Paused(_)) => "paused",
+        _ if mode == Mode::Apply && target.is_due() => "not started",
         _ if target.has_failed() => failed,
         _ if target.stage == Stage::Spared => "not started",
         _ if target.has_changes() => changed,
+        _ if target.is_due() => "to run again",
         _ => "as desired",
     };
-    let words = [changed, failed, "unreachable", "paused", "not started", "as desired"];
+    let words =
+        [changed, "to run again", failed, "unreachable", "paused", "not started", "as desired"];
     groups::summary(
         &words.map(|word| (targets.iter().filter(|it| word_for(it) == word).count(), word)),
     )

@@ -1,0 +1,170 @@
+//! Plans or applies a bundle on the host.
+
+use std::sync::mpsc::Sender;
+use std::thread;
+use std::time::{Duration, Instant};
+
+use strata_apply::{Diffs, Event, Mode, Options, Outcome, Resources, Run, RunLock};
+use strata_manifest::bundle::Bundle;
+
+use super::managed::ManagedResources;
+use super::protocol::{Answer, Ending, RunRequest};
+use crate::{HostState, Record, Recorder, Result, Trigger, facts, summary};
+
+/// An agent's run is usually over by then.
+const LOCK_WAIT: Duration = Duration::from_secs(60);
+const LOCK_POLL: Duration = Duration::from_millis(100);
+
+struct HostRun<'r> {
+    request: &'r RunRequest,
+    bundle: &'r Bundle,
+    resources: &'r Resources<'r>,
+    options: Options,
+    state: &'r HostState,
+    answers: &'r Sender<Answer>,
+}
+
+/// Sends the events, and returns the last answer.
+pub(super) fn run(
+    request: &RunRequest,
+    bytes: &[u8],
+    mut options: Options,
+    state: &HostState,
+    answers: &Sender<Answer>,
+) -> Result<Answer> {
+    options.wait = LOCK_WAIT;
+    let bundle = &Bundle::read(bytes).map_err(|damage| damage.diagnostic("<stdin>"))?;
+    options.check_host(bundle)?;
+    let resources = &Resources::of_catalog(bundle.catalog(), false)?;
+    let host = HostRun { request, bundle, resources, options, state, answers };
+    if request.is_plan {
+        return host.report_plan().map(Answer::Done);
+    }
+    let lock = RunLock::take(&host.options)?;
+    // It may have begun during the wait for the lock.
+    if let Some(pause) = state.pause()? {
+        return Ok(Answer::Paused(pause));
+    }
+    if request.approved.is_some() {
+        let (_, events, ending) = host.plan()?;
+        // If another run has made all the changes, there is nothing to ask about.
+        if ending.plan != request.approved && events.iter().any(Event::may_change) {
+            host.send(&events);
+            return Ok(Answer::Done(Ending { trouble: trouble(state), ..ending }));
+        }
+    }
+    host.apply(lock).map(Answer::Done)
+}
+
+/// Says why the host needs a run, whatever a plan finds.
+pub(super) fn trouble(state: &HostState) -> Option<String> {
+    let read = || -> Result<_> {
+        if let Some(cause) = state.last_runs()?.iter().flat_map(Record::failures).next() {
+            return Ok(Some(format!("the last run failed: {cause}")));
+        }
+        if let Some((id, _)) = state.directory().owed()?.first() {
+            return Ok(Some(format!("{id} is owed a refresh")));
+        }
+        Ok(state.doubts_since_record()?.into_iter().next())
+    };
+    read().unwrap_or_else(|errors| Some(format!("the last run is unknown: {}", summary(&errors))))
+}
+
+impl<'r> HostRun<'r> {
+    fn report_plan(&self) -> Result<Ending> {
+        let trouble = self.trouble_once_idle()?;
+        let (mut run, mut events, mut ending) = self.plan()?;
+        if !events.iter().any(Event::may_change) {
+            events.extend(run.check_health());
+        } else if self.request.always_checks_health && trouble.is_none() {
+            ending.seems_unhealthy = !run.seems_healthy();
+        }
+        self.send(&events);
+        Ok(Ending { trouble, is_finished: !self.options.is_interrupted(), ..ending })
+    }
+
+    /// A run in progress has the same record as a killed one, so this waits for its end.
+    fn trouble_once_idle(&self) -> Result<Option<String>> {
+        let start = Instant::now();
+        while trouble(self.state).is_some() {
+            let gives_up = start.elapsed() > LOCK_WAIT || self.options.is_interrupted();
+            if gives_up || !self.state.directory().is_locked()? {
+                return Ok(trouble(self.state));
+            }
+            thread::sleep(LOCK_POLL);
+        }
+        Ok(None)
+    }
+
+    fn plan(&self) -> Result<(Run<'r>, Vec<Event>, Ending)> {
+        let mut run = Run::start(self.resources, &self.options(Mode::Plan, self.request.diffs))?;
+        let events: Vec<_> = run.by_ref().collect();
+        let ending = self.ending(&ManagedResources::of(self.bundle.catalog(), &events));
+        let shown = format!("{} {:?}", run.fingerprint(&events), ending.unmanaged);
+        Ok((run, events, Ending { plan: Some(crate::sha256(shown.as_bytes())), ..ending }))
+    }
+
+    fn apply(&self, lock: RunLock) -> Result<Ending> {
+        let options = self.options(Mode::Apply, Diffs::None);
+        let mut run = Run::start_locked(self.resources, &options, lock)?;
+        let mut record = Record::new(Trigger::Deploy, "<stdin>", &options);
+        record.digest = Some(self.bundle.digest().to_string());
+        let mut recorder = Recorder::start(self.state, record);
+        let mut events = Vec::new();
+        let mut report = |event: Event| {
+            recorder.add(&event);
+            self.send(std::slice::from_ref(&event));
+            events.push(event);
+        };
+        run.by_ref().for_each(&mut report);
+        run.check_health().into_iter().for_each(report);
+        let record = recorder.finish_with_notes(options.is_interrupted());
+
+        let managed = ManagedResources::of(self.bundle.catalog(), &events);
+        let mut ending = self.ending(&managed);
+        ending.machine = Some(facts::identity(&options));
+        if record.is_unwritten {
+            ending.trouble = Some("the host could not record the run".to_owned());
+        } else if record.failures().is_empty() {
+            ending.trouble = trouble(self.state);
+        }
+        ending.notes.extend(record.notes);
+        if ending.is_finished
+            && let Err(errors) = managed.write(self.state)
+        {
+            ending.notes.push(summary(&errors));
+        }
+        Ok(ending)
+    }
+
+    fn ending(&self, managed: &ManagedResources) -> Ending {
+        let mut ending =
+            Ending { is_finished: !self.options.is_interrupted(), ..Ending::default() };
+        if ending.is_finished {
+            match ManagedResources::read(self.state) {
+                Ok(earlier) => ending.unmanaged = earlier.missing_in(managed),
+                Err(errors) => {
+                    let why = summary(&errors);
+                    ending.notes.push(format!("the host's earlier resources are unknown: {why}"));
+                }
+            }
+        }
+        ending
+    }
+
+    fn options(&self, mode: Mode, diffs: Diffs) -> Options {
+        let mut options = self.options.clone();
+        options.mode = mode;
+        options.diffs = diffs;
+        options
+    }
+
+    fn send(&self, events: &[Event]) {
+        for event in events {
+            if event.outcome != Outcome::AsDesired || !event.messages.is_empty() {
+                // Only a failed writer has stopped receiving, and it has the error.
+                let _ = self.answers.send(Answer::Event(event.clone().into()));
+            }
+        }
+    }
+}

@@ -1,0 +1,187 @@
+//! What a deployment knows about one host.
+
+use std::collections::BTreeSet;
+
+use strata_apply::{Event, Outcome};
+use strata_manifest::Catalog;
+
+use super::MachineIdentity;
+
+/// One host, with the result of the latest visit.
+#[non_exhaustive]
+pub struct Target {
+    /// As `ssh` gets it.
+    pub name: String,
+    /// How far it has come.
+    pub stage: Stage,
+    /// The resources that are not simply as desired.
+    pub events: Vec<Event>,
+    /// Why the visit has ended early.
+    pub failure: Option<Failure>,
+    /// Warnings that concern no resource.
+    pub notes: Vec<String>,
+    /// The resources that have left the configuration since the host's last deployment.
+    pub unmanaged: Vec<String>,
+    /// Why the host needs a run even without changes, such as a failed last run.
+    pub trouble: Option<String>,
+    /// Whether the host has changed since its plan. The events are then those of a new plan.
+    pub is_outdated: bool,
+    pub(super) outdated_plans: usize,
+    pub(super) seems_unhealthy: bool,
+    /// Whether the user sees its plan, and so nothing else may be applied.
+    pub(super) is_reviewed: bool,
+    /// The fingerprint of its latest plan.
+    pub(super) plan: Option<String>,
+    pub(super) compiled: Option<Compiled>,
+    /// Whether the user has set `ConnectTimeout` for it, once that is known.
+    pub(super) has_timeout: Option<bool>,
+}
+
+/// A bundle is the same each time that it is encoded from this.
+pub(super) struct Compiled {
+    pub catalog: Catalog,
+    /// The name that the host has for itself.
+    pub host: Option<String>,
+    pub machine: MachineIdentity,
+}
+
+/// How likely a host is to fail, most likely first.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Risk {
+    BrokenWithoutChanges,
+    Broken,
+    /// Its last run went well, but its plan or a health check fails.
+    Doubtful,
+    Healthy,
+}
+
+/// How far a [`Target`] has come.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Stage {
+    /// Nothing has been tried.
+    Waiting,
+    /// The events are those of a plan.
+    Planned,
+    /// The events are those of a run.
+    Applied,
+    /// It was due to be applied, but the deployment has stopped before.
+    Spared,
+}
+
+/// Why a visit has ended early.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub enum Failure {
+    /// Strata did not get to run there.
+    Unreachable(String),
+    /// Somebody is at work on it.
+    Paused(String),
+    /// Its catalog has errors.
+    NotCompiled,
+    /// Its facts are broken, or the run could not start.
+    Refused(String),
+    /// The connection has ended during a run, a signal has ended that, or it has left no clean record.
+    Unfinished(String),
+    /// Its name leads to another machine, or to the same one as another name.
+    WrongMachine(String),
+    /// No new connection has worked since a deployment changed it.
+    LockedOut(String),
+}
+
+impl Failure {
+    pub(super) fn of_shared_machine(names: &BTreeSet<String>) -> Self {
+        let names: Vec<_> = names.iter().map(|name| format!("`{name}`")).collect();
+        Self::WrongMachine(format!(
+            "{} lead to the same machine\nhelp: check their addresses, or keep only one name",
+            names.join(" and ")
+        ))
+    }
+}
+
+impl Target {
+    /// A host that nothing is known of yet.
+    pub const fn new(name: String) -> Self {
+        Self {
+            name,
+            stage: Stage::Waiting,
+            events: Vec::new(),
+            failure: None,
+            notes: Vec::new(),
+            unmanaged: Vec::new(),
+            trouble: None,
+            is_outdated: false,
+            outdated_plans: 0,
+            seems_unhealthy: false,
+            is_reviewed: false,
+            plan: None,
+            compiled: None,
+            has_timeout: None,
+        }
+    }
+
+    /// Whether the visit has ended early, or a resource has failed or will fail.
+    pub fn has_failed(&self) -> bool {
+        self.failure.is_some() || self.events.iter().any(|event| event.outcome == Outcome::Failed)
+    }
+
+    /// Whether a resource has changed, will change or may change.
+    pub fn has_changes(&self) -> bool {
+        self.events.iter().any(Event::may_change)
+    }
+
+    /// Whether [`Deployment::apply`](super::Deployment::apply) has work here.
+    pub fn is_due(&self) -> bool {
+        match self.stage {
+            Stage::Waiting => true,
+            Stage::Planned if self.failure.is_none() => {
+                // A run replaces the record of a host that has recovered.
+                let has_recovered = self.trouble.is_some() && !self.has_failed();
+                !self.is_reviewed || self.has_changes() || has_recovered
+            }
+            _ => false,
+        }
+    }
+
+    pub(super) fn counts_against_the_change(&self) -> bool {
+        match self.failure {
+            Some(Failure::Paused(_)) => false,
+            Some(Failure::Unreachable(_)) => self.trouble.is_some(),
+            // The user has seen this in the plan, and agreed to go on without the host.
+            Some(Failure::NotCompiled | Failure::WrongMachine(_))
+                if self.is_reviewed && self.stage == Stage::Planned =>
+            {
+                self.trouble.is_some()
+            }
+            _ => self.has_failed() && !self.is_due(),
+        }
+    }
+
+    pub(super) fn risk(&self) -> Risk {
+        if self.has_failed() && !self.has_changes() {
+            Risk::BrokenWithoutChanges
+        } else if self.trouble.is_some() {
+            Risk::Broken
+        } else if self.has_failed() || self.seems_unhealthy {
+            Risk::Doubtful
+        } else {
+            Risk::Healthy
+        }
+    }
+
+    pub(super) fn note(&mut self, note: &str) {
+        if !self.notes.iter().any(|known| known == note) {
+            self.notes.push(note.to_owned());
+        }
+    }
+
+    pub(super) fn forget_events(&mut self) {
+        self.events.clear();
+        self.unmanaged.clear();
+    }
+
+    pub(super) fn spare(&mut self) {
+        self.stage = Stage::Spared;
+        self.forget_events();
+    }
+}

@@ -1,0 +1,247 @@
+//! The conversations with one host.
+
+use std::sync::PoisonError;
+use std::thread;
+use std::time::Duration;
+
+use strata_apply::Diffs;
+use strata_manifest::bundle;
+use strata_value::Map;
+
+use super::lockout::LockoutMark;
+use super::protocol::{Answer, Ending, Hello, Request, RunRequest};
+use super::ssh::{Route, Session, Sharing};
+use super::target::Compiled;
+use super::{Deployment, Failure, MachineIdentity, Stage, Target};
+
+/// A server that the run has restarted may need a moment.
+const RECONNECT_PAUSES: [Duration; 2] = [Duration::from_millis(500), Duration::from_secs(2)];
+
+/// A host whose plan is outdated this often would keep `yes | strata deploy` going forever.
+const MAX_OUTDATED_PLANS: usize = 5;
+
+impl Deployment<'_> {
+    /// Checks the machine, gathers its facts and compiles. It plans too, if anything depends on that.
+    pub(super) fn survey_host(&self, target: &mut Target) -> Result<(), Failure> {
+        let mark = LockoutMark::of(&target.name, &self.options);
+        let may_be_locked_out = mark.is_set();
+        let first = if may_be_locked_out { Sharing::Never } else { Sharing::AsConfigured };
+        let (mut session, hello, sharing) = self.connect(target, first, &mark)?;
+        self.check_machine(target, &hello)?;
+        if sharing == Sharing::Never {
+            mark.clear(&mut target.notes);
+        }
+        target.trouble.clone_from(&hello.trouble);
+        if target.compiled.is_none() {
+            let facts = gather(&mut session, target)?;
+            let catalog = (self.compile)(&target.name, facts).ok_or(Failure::NotCompiled)?;
+            if hello.has_agent {
+                target.note("an agent runs here, and will restore what its own sources say");
+            }
+            target.compiled = Some(Compiled { catalog, host: hello.host, machine: hello.machine });
+        }
+        if let Some(pause) = hello.paused {
+            return Err(Failure::Paused(pause.to_string()));
+        }
+        if target.is_reviewed || self.options.max_failures.is_some() {
+            let ending = self.run(&mut session, target, true)?;
+            target.trouble = ending.trouble;
+            target.seems_unhealthy = ending.seems_unhealthy;
+            target.plan = ending.plan;
+        }
+        if sharing != first {
+            target.trouble = Some("new connections fail since the last deployment".to_owned());
+        }
+        Ok(())
+    }
+
+    /// Applies the bundle, and checks that the user can still get in.
+    pub(super) fn apply_to_host(&self, target: &mut Target) -> Result<(), Failure> {
+        let mark = LockoutMark::of(&target.name, &self.options);
+        let was_marked = mark.is_set();
+        let (mut session, hello, sharing) = self.connect(target, Sharing::Never, &mark)?;
+        self.check_machine(target, &hello)?;
+        if let Some(pause) = hello.paused {
+            return Err(Failure::Paused(pause.to_string()));
+        }
+        if self.is_interrupted() {
+            target.spare();
+            return Ok(());
+        }
+        // A login that needs a password works only through a master connection. That is no lock-out.
+        let needs_master = sharing == Sharing::AsConfigured && !was_marked;
+        let marked = if needs_master { Ok(()) } else { mark.set() };
+        let result = self.run(&mut session, target, false);
+        drop(session);
+
+        let may_have_changed = match &result {
+            Ok(ending) => ending.plan.is_none() && (target.has_changes() || target.has_failed()),
+            Err(failure) => matches!(failure, Failure::Unfinished(_)),
+        };
+        if !may_have_changed && !was_marked {
+            mark.clear(&mut target.notes);
+        }
+        let ending = result?;
+        if ending.plan.is_some() {
+            return take_new_plan(target, ending);
+        }
+        target.trouble = None;
+        if may_have_changed || was_marked {
+            let sharing = if needs_master { Sharing::AsConfigured } else { Sharing::Never };
+            if let Err(why) = self.reconnect(target, sharing, &ending.machine.unwrap_or_default()) {
+                if let Err(error) = marked {
+                    target.note(&format!("the next deployment will not know of this: {error}"));
+                }
+                let message = format!("locked out: a new connection fails after the run: {why}");
+                return Err(Failure::LockedOut(message));
+            }
+            mark.clear(&mut target.notes);
+            if needs_master {
+                target.note("a new login was not checked, because it failed before the run too");
+            }
+        }
+        ending.trouble.map_or(Ok(()), |why| Err(Failure::Unfinished(why)))
+    }
+
+    /// Falls back on a master connection, through which the user can repair a lock-out.
+    fn connect(
+        &self,
+        target: &mut Target,
+        sharing: Sharing,
+        mark: &LockoutMark,
+    ) -> Result<(Session, Hello, Sharing), Failure> {
+        match self.open(target, sharing) {
+            Ok((session, hello)) => Ok((session, hello, sharing)),
+            Err(_) if sharing == Sharing::Never && !self.is_interrupted() => {
+                self.connect(target, Sharing::AsConfigured, mark)
+            }
+            Err(why) if mark.is_set() => {
+                Err(Failure::LockedOut(format!("unreachable since its last deployment: {why}")))
+            }
+            Err(why) => Err(Failure::Unreachable(why)),
+        }
+    }
+
+    fn reconnect(
+        &self,
+        target: &mut Target,
+        sharing: Sharing,
+        machine: &MachineIdentity,
+    ) -> Result<(), String> {
+        let mut opened = self.open(target, sharing);
+        for pause in RECONNECT_PAUSES {
+            if opened.is_err() {
+                thread::sleep(pause);
+                opened = self.open(target, sharing);
+            }
+        }
+        let (_, hello) = opened?;
+        match hello.machine.contradiction(machine) {
+            Some(what) => Err(format!("{} has another {what}", hello.machine.description())),
+            None => Ok(()),
+        }
+    }
+
+    fn open(&self, target: &mut Target, sharing: Sharing) -> Result<(Session, Hello), String> {
+        let mut route =
+            Route { host: &target.name, options: &self.options, sharing, has_timeout: false };
+        route.has_timeout = *target.has_timeout.get_or_insert_with(|| route.finds_timeout());
+        Session::open(&route, &self.programs)
+    }
+
+    fn check_machine(&self, target: &Target, hello: &Hello) -> Result<(), Failure> {
+        if let Some(compiled) = &target.compiled {
+            if compiled.machine == hello.machine {
+                return Ok(());
+            }
+            let machine = hello.machine.description();
+            let message = format!("{machine} is not the one that reported the facts");
+            return Err(Failure::WrongMachine(message));
+        }
+        let checked = hello.machine.check(&target.name, &self.options);
+        let mut machines = self.machines.lock().unwrap_or_else(PoisonError::into_inner);
+        let names = machines.entry((hello.machine.clone(), hello.boot.clone())).or_default();
+        names.insert(target.name.clone());
+        if names.len() > 1 {
+            return Err(Failure::of_shared_machine(names));
+        }
+        checked.map_err(Failure::WrongMachine)
+    }
+
+    /// Sends the bundle, and collects the events.
+    fn run(
+        &self,
+        session: &mut Session,
+        target: &mut Target,
+        is_plan: bool,
+    ) -> Result<Ending, Failure> {
+        let compiled = target.compiled.as_ref().ok_or(Failure::NotCompiled)?;
+        let bundle = bundle::encode_for(&compiled.catalog, compiled.host.as_deref())
+            .map_err(|it| Failure::Refused(it.to_string()))?;
+        let encrypted = session.encrypt(&bundle.bytes).map_err(Failure::Refused)?;
+        drop(bundle);
+        let request = RunRequest {
+            is_plan,
+            diffs: if target.is_reviewed { self.options.diffs } else { Diffs::None },
+            bytes: encrypted.len() as u64,
+            approved: if target.is_reviewed { target.plan.clone() } else { None },
+            always_checks_health: self.options.max_failures.is_some(),
+        };
+        session.send(&Request::Run(request), &encrypted).map_err(Failure::Unreachable)?;
+        drop(encrypted);
+        loop {
+            match session.receive() {
+                Ok(Answer::Event(event)) => target.events.push(event.into()),
+                Ok(Answer::Refused(why)) => return Err(Failure::Refused(why)),
+                Ok(Answer::Paused(pause)) => return Err(Failure::Paused(pause.to_string())),
+                Ok(Answer::Done(ending)) => {
+                    for note in &ending.notes {
+                        target.note(note);
+                    }
+                    target.unmanaged.clone_from(&ending.unmanaged);
+                    let signal = || Failure::Unfinished("a signal has ended the run".to_owned());
+                    return if ending.is_finished { Ok(ending) } else { Err(signal()) };
+                }
+                Ok(Answer::Facts { .. }) => return Err(out_of_turn()),
+                Err(why) if is_plan => return Err(Failure::Unreachable(why)),
+                Err(why) => {
+                    let message =
+                        format!("the result is unknown: {why}; see `strata status` on the host");
+                    return Err(Failure::Unfinished(message));
+                }
+            }
+        }
+    }
+}
+
+fn take_new_plan(target: &mut Target, ending: Ending) -> Result<(), Failure> {
+    target.outdated_plans += 1;
+    if target.outdated_plans == MAX_OUTDATED_PLANS {
+        target.forget_events();
+        let message =
+            "the host changes after each plan\nhelp: stop what changes it, or pass `--yes`";
+        return Err(Failure::Refused(message.to_owned()));
+    }
+    target.stage = Stage::Planned;
+    target.is_outdated = true;
+    target.plan = ending.plan;
+    target.trouble = ending.trouble;
+    Ok(())
+}
+
+fn gather(session: &mut Session, target: &mut Target) -> Result<Map, Failure> {
+    session.send(&Request::Facts, &[]).map_err(Failure::Unreachable)?;
+    match session.receive().map_err(Failure::Unreachable)? {
+        Answer::Facts { json, warnings } => {
+            target.notes.extend(warnings);
+            crate::facts::from_json(&json)
+                .ok_or_else(|| Failure::Refused("its facts are not valid".to_owned()))
+        }
+        Answer::Refused(why) => Err(Failure::Refused(why)),
+        _ => Err(out_of_turn()),
+    }
+}
+
+fn out_of_turn() -> Failure {
+    Failure::Refused("the host's program answers out of turn".to_owned())
+}
