@@ -3,7 +3,7 @@
 import os
 from collections.abc import Callable
 
-from lab import Lab, Word
+from lab import Host, Lab, Word
 from servers import S3, Nats
 from test_release import pair, run_all
 
@@ -20,10 +20,16 @@ MORE = """
 """
 
 
-def share(lab: Lab, store: Word, first: Word, second: Word) -> None:
-    """The `first` program creates the store. web1 has the released agent."""
+def mixed_pair(lab: Lab) -> list[Host]:
+    """The first host has the released agent."""
     one, two = pair(lab)
     lab.sh(f"mount --bind -o ro {RELEASED} {one.root}/usr/bin/strata; cp {lab.key}.pub signers; seq 99999 >large")
+    return [one, two]
+
+
+def share(lab: Lab, store: Word, first: Word, second: Word) -> None:
+    """The `first` program creates the store."""
+    one, two = mixed_pair(lab)
 
     def publish(program: Word, version: int, *words: Word) -> None:
         lab.configure(version, MORE)
@@ -44,11 +50,23 @@ def share(lab: Lab, store: Word, first: Word, second: Word) -> None:
     publish(lab.program, 4, "--sequence", "20")
 
 
+def small_messages(lab: Lab) -> None:
+    store = Nats(lab, 1, "max_payload: 256KB").start().store
+    one, two = mixed_pair(lab)
+    lab.publish(store).exits(0)
+    assert run_all(lab, store) == [1, 1]
+    lab.configure(2, MORE)
+    lab.publish(store).exits(4).says("the agent of `web1` cannot read")
+    one.once(store).exits(1)
+    two.once(store).exits(0)
+
+
 TESTS: dict[str, Callable[[Lab], None]] = {}
 if RELEASED:
     TESTS = {
         "test_mixed.directory": lambda lab: share(lab, lab.store, lab.program, RELEASED),
         "test_mixed.s3": lambda lab: share(lab, S3(lab).store, lab.program, RELEASED),
+        "test_mixed.small_messages": small_messages,
         "test_mixed.new_buckets": lambda lab: share(lab, Nats(lab).start().store, lab.program, RELEASED),
         "test_mixed.old_buckets": lambda lab: share(lab, Nats(lab).start().store, RELEASED, lab.program),
     }

@@ -9,7 +9,7 @@ use strata_manifest::Catalog;
 use strata_value::{Key, Value};
 
 use super::signature::bad_key;
-use super::{Entry, Part, Signers, some_of};
+use super::{Entry, Part, Signers, refusal, some_of};
 use crate::fleet::Report;
 use crate::{ReleaseStore, Result, code};
 
@@ -102,13 +102,19 @@ pub(super) fn objections(
     let mut ahead = Vec::new();
     let mut highest = 0;
     let mut distrusting = Vec::new();
+    let mut outdated = Vec::new();
+    let limit = store.limit_of_earlier_agents()?;
     for (host, report) in Report::all_in(store)? {
-        let Some((host, _)) = entries.get_key_value(&host) else { continue };
+        let Some((host, entry)) = entries.get_key_value(&host) else { continue };
         let Some(report) = report else { continue };
         let applied = report.runs.iter().filter_map(|run| Some(run.release.as_ref()?.sequence));
         if let Some(seen) = applied.chain(report.sequence).max().filter(|seen| *seen > sequence) {
             ahead.push(host);
             highest = highest.max(seen);
+        }
+        // Only earlier agents report no sequence.
+        if report.sequence.is_none() && entry.size > limit {
+            outdated.push(host);
         }
         if report.signers.is_some_and(|signers| !signers.contains(signer)) {
             distrusting.push(host);
@@ -117,7 +123,7 @@ pub(super) fn objections(
 
     let mut objections = Diagnostics::new();
     if !ahead.is_empty() {
-        objections.extend(super::refusal(
+        objections.extend(refusal(
             format!(
                 "{} will refuse release {sequence}, after seeing release {highest}",
                 some_of(&ahead)
@@ -126,6 +132,15 @@ pub(super) fn objections(
                 "if the store was restored, publish with `--sequence {}`",
                 highest.saturating_add(1)
             ),
+        ));
+    }
+    if !outdated.is_empty() {
+        objections.extend(refusal(
+            format!(
+                "the agent of {} cannot read a bundle of more than {limit} bytes from this store",
+                some_of(&outdated)
+            ),
+            "upgrade the agent, or let the store take values of 1 MB",
         ));
     }
     if !distrusting.is_empty() {

@@ -95,6 +95,11 @@ trait Backend: Send + Sync {
         Ok(())
     }
 
+    /// The size of the largest object that earlier agents can read.
+    fn limit_of_earlier_agents(&self) -> Attempt<u64> {
+        Ok(u64::MAX)
+    }
+
     fn is_writable(&self) -> bool {
         true
     }
@@ -206,6 +211,10 @@ impl ReleaseStore {
 
     pub(crate) fn prepare(&self) -> Result<()> {
         self.backend.prepare().map_err(|it| self.cannot("write to", it))
+    }
+
+    pub(crate) fn limit_of_earlier_agents(&self) -> Result<u64> {
+        self.backend.limit_of_earlier_agents().map_err(|it| self.cannot("read", it))
     }
 
     /// Does nothing for a web server.

@@ -229,6 +229,11 @@ impl Backend for Buckets {
         Ok(patiently(|| self.nats.create_bucket(&self.reports))?)
     }
 
+    fn limit_of_earlier_agents(&self) -> Attempt<u64> {
+        let limit = patiently(|| self.nats.bucket(&self.releases))?.max_value_bytes;
+        Ok(if limit < CHUNK_BYTES { limit as u64 } else { u64::MAX })
+    }
+
     fn listen(&self, wake: &Wake) -> Attempt<()> {
         Ok(self.nats.listen(&self.news, wake)?)
     }
