@@ -39,7 +39,7 @@ fn look_up(vault: &Vault, level: &str) -> Result<Winner, String> {
     Ok(match value.expect("a value").as_str() {
         Some("lower") if vault.take_warnings().is_empty() => Winner::LowerLevel,
         Some("lower") => Winner::LowerLevelWithWarning,
-        // A secret has a mark, so it is no plain string.
+        // A secret has a mark, so it is not a plain string.
         None => Winner::Vault,
         Some(other) => panic!("`{other}` has no mark"),
     })

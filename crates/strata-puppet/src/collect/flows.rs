@@ -140,7 +140,7 @@ impl<'a> Walk<'a> {
                 }
                 target
             }
-            // Most of what goes into a template is no secret.
+            // Most of what goes into a template is not a secret.
             _ if matches!(effect, Some(Effect::ReadsFile(_) | Effect::RendersText(_))) => None,
             _ => target,
         };

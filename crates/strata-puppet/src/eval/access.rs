@@ -109,7 +109,7 @@ impl Evaluator<'_> {
         let mut text = name.to_owned();
         let list = Value::list(parameters.to_vec());
         self.spend(list.content_len() as usize, span)?;
-        // The text of a type is no secret.
+        // The text of a type is not a secret.
         if marks_in(&list).contains(crate::SECRET) || write_code(&list, &mut text).is_none() {
             return Ok(opaque::derived("type", &[&Value::string(name), &list]));
         }

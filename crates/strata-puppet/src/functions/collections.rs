@@ -53,7 +53,7 @@ fn length(call: &mut Call<'_, '_>) -> Outcome<Value> {
     }
 }
 
-/// Whether a secret is empty is no secret, just as whether it equals something is none.
+/// Like the result of a comparison, it is not a secret that a value is empty.
 fn empty(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let subject = call.get(0).reveal(strata_value::Marks::SENSITIVE);
     Ok(Value::bool(match view(&subject) {

@@ -143,7 +143,7 @@ pub(super) fn type_of(call: &mut Call<'_, '_>, fidelity: &str) -> Outcome<Value>
         "generalized" => generalized(value).map(|it| it.to_string()),
         _ => detailed(value).filter(|_| !matches!(view(value), View::Array(_) | View::Hash(_))),
     };
-    // The text of a type is no secret.
+    // The text of a type is not a secret.
     let text = text.filter(|_| !marks_in(value).contains(SECRET)).ok_or(Stop::Unsupported)?;
     Ok(call.evaluator.type_named(&text, call.span)?.value.clone())
 }

@@ -180,7 +180,7 @@ fn managed_values(catalog: &Catalog) -> Vec<&Value> {
     values
 }
 
-/// Joins the strings that are no secrets.
+/// Joins the strings that are not secrets.
 fn shown_text<'v>(values: impl IntoIterator<Item = &'v Value>) -> String {
     let mut all = String::new();
     for value in values {

@@ -416,7 +416,7 @@ impl<'t> TreeChanges<'t> {
             .all(|file| !file.starts_with(root) || untracked_around(file).is_some());
         for file in own_files {
             let is_changed = changed.iter().any(|path| Path::new(path) == file);
-            // Between two commits, untracked data is no part of the change, unless git has no data at all.
+            // Between two commits, untracked data is not part of the change, unless git has no data at all.
             let unseen = match untracked_around(file) {
                 Some(around) if *has_working_tree || has_no_history || is_changed => around,
                 None if has_no_history => file,

@@ -21,7 +21,7 @@ impl Listings {
         let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let mut directory = join(top, ".");
         for name in path.split('/') {
-            // A directory that may be entered but not listed is no error for `strata compile`.
+            // A directory that may be entered but not listed is not an error for `strata compile`.
             let list = || files.list(&directory, Entries::Files).ok().flatten().unwrap_or_default();
             let names = known.entry(directory.clone()).or_insert_with(list);
             if names.binary_search_by(|it| it.as_str().cmp(name)).is_ok() {

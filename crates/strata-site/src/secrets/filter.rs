@@ -127,7 +127,7 @@ impl Filter<'_> {
             let members = list.iter().map(|member| self.hidden_value(place, member, search));
             return Value::list(members.collect::<Vec<_>>());
         }
-        // A switch such as `manage_password: true` is no secret.
+        // A switch such as `manage_password: true` is not a secret.
         if value.is_null() || value.as_bool().is_some() {
             return value.clone();
         }

@@ -1,7 +1,7 @@
 //! Tells the ledger what each changed file is to a stack.
 //!
 //! Terraform reaches a file in four ways: it loads it as code, a function reads it, an argument names it for a
-//! provider, or the user passes it as variables. A file outside the modules' directories is no input if none
+//! provider, or the user passes it as variables. A file outside the modules' directories is not an input if none
 //! of these can apply. Inside them, only documents and the files of tools are, because a script may read any other.
 
 use std::collections::BTreeSet;

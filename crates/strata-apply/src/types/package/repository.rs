@@ -107,7 +107,7 @@ impl Repository {
         let mut key_path = None;
         if let Some(key) = &definition.key {
             let path = format.key(&self.name, key.is_armored);
-            // A public key is no secret, and apt reads it as the user `_apt`.
+            // A public key is not a secret, and apt reads it as the user `_apt`.
             let content = Content { bytes: key.bytes.clone(), is_secret: false };
             let mut file = check_file(host, &path, content)?;
             // Nobody can read a key's diff.

@@ -1,7 +1,7 @@
 //! Accounts for the changed files of a layered manifest or a CCM document.
 //!
 //! A layered project reads its manifest, its layers, the files of its modules, and the files that their
-//! functions name. No path leaves its directories or follows a link, so any other file is no input.
+//! functions name. No path leaves its directories or follows a link, so any other file is not an input.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
