@@ -1,44 +1,52 @@
-//! The health checks that a finished run has no current answer from.
+//! The health checks outside of a resource's turn.
 
 use std::mem;
 
 use super::{Event, Outcome, Run};
 
 impl Run<'_> {
-    /// Runs health checks after the last event, and returns an event for each resource that has news.
-    ///
-    /// After a plan, it checks the resources that are as desired. After applying, it checks those whose
-    /// turn came before the last change, which may have broken them.
+    /// After a plan, runs the health checks of the resources that are as desired. Returns those with news.
     pub fn check_health(&mut self) -> Vec<Event> {
-        let is_plan = self.host.is_plan();
         let mut events = Vec::new();
-        for (index, resource) in self.list.iter().enumerate() {
-            let Some(record) = &self.records[index] else { continue };
-            let is_due = if is_plan {
-                record.outcome == Outcome::AsDesired
-            } else {
-                record.has_reached_its_state() && index < self.to_recheck.end
-            };
-            if !is_due || resource.health_checks.is_empty() || self.host.options.is_interrupted() {
-                continue;
-            }
-            let host = &mut self.host;
-            host.pending.current = resource.id.clone();
-            host.secret_names = resource.secrets.clone();
-            let mut event = Event::second(resource);
-            let mut checks = resource.health_checks.iter();
-            if let Err(problem) = checks.try_for_each(|check| check.run(host, &mut event.health)) {
-                host.note_output(problem.output);
-                event.end(Outcome::Failed, problem.message);
-            }
-            event.messages = mem::take(&mut host.notes);
-            event.hide(&resource.secrets);
-            // A run has shown the warnings in the resource's turn.
-            if event.outcome == Outcome::Failed || is_plan && !event.messages.is_empty() {
-                events.push(event);
+        for index in 0..self.list.len() {
+            let outcome = self.records[index].as_ref().map(|record| record.outcome);
+            if outcome == Some(Outcome::AsDesired) && !self.host.options.is_interrupted() {
+                events.extend(self.health_of(index));
             }
         }
         events
+    }
+
+    /// Returns an event if a later change of the run has broken a resource.
+    ///
+    /// A manifest is a sequence of steps, so its checks speak only for their own turn.
+    pub(super) fn recheck_health(&mut self, index: usize) -> Option<Event> {
+        let has_passed = self.records[index].as_ref()?.has_reached_its_state();
+        if !has_passed || !self.is_whole_host || self.host.is_plan() {
+            return None;
+        }
+        // The resource's turn has shown any warnings.
+        self.health_of(index).filter(|event| event.outcome == Outcome::Failed)
+    }
+
+    /// Returns an event if a check fails or warns.
+    fn health_of(&mut self, index: usize) -> Option<Event> {
+        let resource = &self.list[index];
+        if resource.health_checks.is_empty() {
+            return None;
+        }
+        let host = &mut self.host;
+        host.pending.current = resource.id.clone();
+        host.secret_names = resource.secrets.clone();
+        let mut event = Event::second(resource);
+        let mut checks = resource.health_checks.iter();
+        if let Err(problem) = checks.try_for_each(|check| check.run(host, &mut event.health)) {
+            host.note_output(problem.output);
+            event.end(Outcome::Failed, problem.message);
+        }
+        event.messages = mem::take(&mut host.notes);
+        event.hide(&resource.secrets);
+        (event.outcome == Outcome::Failed || !event.messages.is_empty()).then_some(event)
     }
 
     /// After a plan, tries each health check once, also for the resources that will change.

@@ -235,7 +235,7 @@ impl Iterator for Run<'_> {
         }
         while !self.host.options.is_interrupted() {
             let index = self.to_recheck.next()?;
-            if let Some(event) = self.recheck(index) {
+            if let Some(event) = self.recheck(index).or_else(|| self.recheck_health(index)) {
                 return Some(event);
             }
         }

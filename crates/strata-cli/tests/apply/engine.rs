@@ -92,6 +92,23 @@ fn goss_gets_its_rules_on_standard_input() {
 }
 
 #[test]
+fn a_later_change_can_fail_a_health_check() {
+    let Some(host) = Host::system() else { return };
+    host.hcl(
+        r#"resource "file" "app" {
+          path = "/srv/t/app"
+          health_check { command = "/bin/sh -c 'test ! -e /srv/t/bad || exit 2'" }
+        }
+        resource "file" "bad" {
+          path       = "/srv/t/bad"
+          depends_on = [resource.file.app]
+        }"#,
+    );
+    host.apply().exits(1).says("health check failed");
+    assert!(host.exists("/srv/t/bad"));
+}
+
+#[test]
 fn a_damaged_record_stops_the_run() {
     let host = Host::folder();
     host.hcl(RELOAD);

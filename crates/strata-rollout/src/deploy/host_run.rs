@@ -111,13 +111,11 @@ impl<'r> HostRun<'r> {
         record.digest = Some(self.bundle.digest().to_string());
         let mut recorder = Recorder::start(self.state, record);
         let mut events = Vec::new();
-        let mut report = |event: Event| {
+        for event in &mut run {
             recorder.add(&event);
             self.send(std::slice::from_ref(&event));
             events.push(event);
-        };
-        run.by_ref().for_each(&mut report);
-        run.check_health().into_iter().for_each(report);
+        }
         let record = recorder.finish_with_notes(options.is_interrupted());
 
         let managed = ManagedResources::of(self.bundle.catalog(), &events);
