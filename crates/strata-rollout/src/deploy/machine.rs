@@ -98,6 +98,18 @@ impl MachineIdentity {
         }
     }
 
+    /// Returns a warning if neither the saved facts nor its own name say that this machine is `host`.
+    pub(super) fn doubt(&self, host: &str, options: &DeployOptions) -> Option<String> {
+        let is_known = options.identities.get(host).is_some_and(|saved| *saved != Self::default());
+        if is_known || self.is_called(host) {
+            return None;
+        }
+        Some(format!(
+            "{} has answered; `--save-facts` lets later deployments check that",
+            self.description()
+        ))
+    }
+
     pub(super) fn description(&self) -> String {
         format!("the machine `{}`", self.name.as_deref().unwrap_or_default())
     }
@@ -157,6 +169,15 @@ mod tests {
         let word = |at| words.split(' ').nth(at).filter(|it| *it != "-").map(str::to_owned);
         let keys = word(2).map(|key| ("ed25519".to_owned(), key)).into_iter().collect();
         MachineIdentity { name: word(0), id: word(1), keys }
+    }
+
+    #[test]
+    fn a_machine_that_nothing_confirms_is_named() {
+        let mut options = DeployOptions::new(String::new());
+        assert!(identity("vm 1 a").doubt("db", &options).unwrap().contains("`vm`"));
+        assert_eq!(identity("db 1 a").doubt("db.example.com", &options), None);
+        options.identities.insert("db".into(), identity("vm 1 a"));
+        assert_eq!(identity("vm 1 a").doubt("db", &options), None);
     }
 
     #[test]

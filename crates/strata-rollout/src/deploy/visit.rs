@@ -35,6 +35,7 @@ impl Deployment<'_> {
         if target.compiled.is_none() {
             let facts = gather(&mut session, target)?;
             let catalog = (self.compile)(&target.name, facts).ok_or(Failure::NotCompiled)?;
+            target.notes.extend(hello.machine.doubt(&target.name, &self.options));
             if hello.has_agent {
                 target.note("an agent runs here, and will restore what its own sources say");
             }
@@ -68,7 +69,7 @@ impl Deployment<'_> {
             target.spare();
             return Ok(());
         }
-        // A login that needs a password works only through a master connection. That is no lock-out.
+        // A login that needs a password works only through a master connection. That is not a lock-out.
         let needs_master = sharing == Sharing::AsConfigured && !was_marked;
         let marked = if needs_master { Ok(()) } else { mark.set() };
         let result = self.run(&mut session, target, false);
