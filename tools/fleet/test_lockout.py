@@ -75,6 +75,12 @@ def test_the_packaged_unit_restarts_itself(lab: Lab) -> None:
         assert (host.read("/after"), systemd.sh("systemctl show -P ActiveState strata-agent")) == ("6", "inactive")
         host.strata("status").exits(0)
 
+        # With this setting, a restart would kill the run that asks for it.
+        host.write(f"/etc/systemd/system/{unit.name}.d/kill.conf", "[Service]\nKillMode=mixed\n")
+        publish(7, resource("file", "own", path=SETTINGS, content=settings) + service, "service.strata-agent")
+        systemd.sh("systemctl daemon-reload; systemctl start strata-agent")
+        lab.strata("status", "--from", lab.store, "--wait", "60").exits(4).says("that would kill this run")
+
 
 def test_no_release_takes_the_signers_or_the_settings(lab: Lab) -> None:
     """The paths are not the default ones, so the publisher cannot know."""
