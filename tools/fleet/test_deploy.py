@@ -51,6 +51,7 @@ def agree_after(lab: Lab, *steps: Callable[[], object]) -> Result:
 
 def test_the_manual_configures_three_fresh_hosts(lab: Lab) -> None:
     hosts = [lab.host(name, has_program=False).with_sshd() for name in ["web1", "web2", "web3"]]
+    hosts[0].write("/etc/sudoers.d/log", "Defaults log_input, !compress_io\n")
     page = (REPOSITORY / "docs/fleet.md").read_text()
     example = re.search(r"```text\n\$ (strata deploy .*)\n((?s:.*?))```", page)
     assert example

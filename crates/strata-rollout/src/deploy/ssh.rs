@@ -175,8 +175,9 @@ fn copy(program: &Path, route: &Route<'_>) -> Result<(), String> {
     let complaint =
         format!("it does not run there as {version}, so pass the static program with --program");
     let steps = [
-        &format!("$sudo mkdir -p {DIRECTORY}"),
-        &format!("$sudo chmod 755 {DIRECTORY}"),
+        // With `log_input`, sudo reads its input even if the command does not.
+        &format!("$sudo mkdir -p {DIRECTORY} </dev/null"),
+        &format!("$sudo chmod 755 {DIRECTORY} </dev/null"),
         "$sudo tee $new >/dev/null",
         "$sudo chmod 755 $new",
         &format!("[ $(wc -c <$new) = {size} ]"),
