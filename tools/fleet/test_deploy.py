@@ -231,7 +231,7 @@ def test_the_users_timeout_wins_and_an_earlier_build_is_passed_over(lab: Lab) ->
 def test_fresh_facts_replace_those_of_the_site(lab: Lab) -> None:
     old, new = lab.host("old.example.com").with_sshd(), lab.host("new").with_sshd()
     facts = lab.site / "facts/old.example.com.json"
-    facts.write_text('{"role": "db", "kernel": "Minix", "network": {"zone": "dmz"}}')
+    facts.write_text('{"role": "db", "v": 1.10, "kernel": "Minix", "network": {"zone": "dmz"}}')
     content = '"${try(facts.role, "none")} ${facts.kernel}"'
     (lab.site / "main.hcl").write_text(f'resource "file" "a" {{\npath = "/srv/a"\ncontent = {content}\n}}\n')
     lab.strata("deploy", "--plan", "--node", "old").exits(4).says("old.example.com")
@@ -252,6 +252,13 @@ def test_fresh_facts_replace_those_of_the_site(lab: Lab) -> None:
     new.write("/etc/choria/ccm/facts.yaml", "role: none\nrack: 2\n")
     lab.strata("deploy", "--save-facts").exits(0)
     assert (yaml.read_text(), facts.stat().st_mtime_ns) == (before[0].replace("rack: 1", "rack: 2"), before[1])
+
+    by_hand = "network:\n  interfaces:\n    # The uplink.\n    - {name: eth0, vlan: 30}\n"
+    yaml.write_text(by_hand)
+    lab.strata("deploy", "--save-facts", "--node", "new").exits(0).says("keeps its `network.interfaces`")
+    assert yaml.read_text().startswith(by_hand)
+    yaml.write_text("network:\n  interfaces:\n    # The uplink.\n    - {name: eth0}\n    - {name: lo}\n")
+    lab.strata("deploy", "--save-facts", "--node", "new").exits(1).says("a comment would be lost")
 
     yaml.write_text("name: new\nvalues: {role: web}\n")
     lab.strata("deploy", "--plan", "--save-facts").exits(1).says("would be lost")

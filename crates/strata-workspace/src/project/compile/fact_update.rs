@@ -96,13 +96,26 @@ impl FactUpdate {
         }
         // A gathered family is a map, so `network: dmz` is the user's.
         let hides_family = matches!(path[..], [name] if FAMILIES.contains(&name));
-        if hides_family || !self.replaceable.contains(&Key::new(path[0])) {
+        if hides_family
+            || has_other_members(old, new)
+            || !self.replaceable.contains(&Key::new(path[0]))
+        {
             self.kept.push(path.join("."));
             return old.clone();
         }
         self.edits.push((path, Some(new.clone())));
         new.clone()
     }
+}
+
+/// Whether a list has a map whose keys no reported one has, as an interface that is described by hand.
+fn has_other_members(old: &Value, new: &Value) -> bool {
+    let maps = |list: &Value| -> Vec<Map> {
+        list.as_seq().into_iter().flatten().filter_map(|it| it.as_map().cloned()).collect()
+    };
+    let reported = maps(new);
+    let is_reported = |key| reported.iter().any(|map| map.get(key).is_some());
+    !reported.is_empty() && maps(old).iter().flatten().any(|entry| !is_reported(entry.key))
 }
 
 /// Compares two values, except for their gauges. The elements of a list have the list's path.

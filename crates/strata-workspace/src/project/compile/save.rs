@@ -44,8 +44,8 @@ impl ProjectHost {
             None => to_json(&update.facts),
         };
         let new = new.ok_or_else(|| {
-            let why = "it has more than plain facts, which would be lost";
-            cannot(why, "keep only the host's facts in it, without a wrapper or aliases")
+            let why = "its wrapper, an alias or a comment would be lost";
+            cannot(why, "keep only the host's facts in it, with no alias or comment inside those that the host reports")
         })?;
         let written = match &old {
             Some(old) => publish::replace(&path, old, new.as_bytes()),
@@ -60,15 +60,24 @@ impl ProjectHost {
 /// Returns the new content of a file, unless anything but the edits would change.
 fn updated(content: &[u8], facts: &Value, update: &FactUpdate) -> Option<String> {
     let mut text = str::from_utf8(content).ok()?.to_owned();
-    if let Ok(written) = json::parse(text.trim_start_matches('\u{feff}')) {
-        return if is_same(&[], &written, facts) { to_json(&update.facts) } else { None };
+    if let Ok(written) = json::Reader::default().exact().read(text.trim_start_matches('\u{feff}')) {
+        return if is_same(&[], &written.value, facts) { to_json(&update.facts) } else { None };
     }
+    let comments = count_comments(&text);
     for (path, value) in &update.edits {
         text = edit_yaml(&text, path, value.as_ref())?;
+    }
+    if count_comments(&text) < comments {
+        return None;
     }
     let file = SourceFile::new("facts", &*text);
     let result = yaml::read(&file, Flavor::Strict, &Limits::default()).ok()?.value;
     is_same(&[], &result, &Value::map(update.facts.clone())).then_some(text)
+}
+
+/// It may also count a `#` in a string, which at worst refuses an edit.
+fn count_comments(yaml: &str) -> usize {
+    yaml.split_whitespace().filter(|word| word.starts_with('#')).count()
 }
 
 fn edit_yaml(text: &str, path: &[&str], value: Option<&Value>) -> Option<String> {
