@@ -45,6 +45,7 @@ impl HealthCheck {
         if health == Health::Warning {
             host.note(format!("warning: health check{name}: {}", problem.message));
             host.note_output(problem.output);
+            host.note("help: status 1 only warns; a check that exits with 2 fails the resource");
             return Ok(());
         }
         problem.message = format!("health check{name} failed: {}", problem.message);

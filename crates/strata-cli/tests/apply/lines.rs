@@ -63,6 +63,38 @@ fn a_setting_lands_in_its_section() {
 }
 
 #[test]
+fn an_anchor_chooses_one_of_repeated_sections() {
+    let host = Host::folder();
+    let properties = r#"line = "k=9"; match = "^k="; after = "^id=b""#;
+    for (old, new) in [
+        ("[P]\nid=a\nk=1\n[P]\nk=2\nid=b\n", "[P]\nid=a\nk=1\n[P]\nk=9\nid=b\n"),
+        ("[P]\nid=b\n[P]\nid=c\nk=9\n", "[P]\nid=b\nk=9\n[P]\nid=c\nk=9\n"),
+    ] {
+        assert_eq!(edit(&host, "line", old, properties), new);
+    }
+}
+
+#[test]
+fn each_stanza_of_apt_keeps_its_field() {
+    let host = Host::folder();
+    let path = "/srv/t/a.sources";
+    host.write(path, "# Two.\n\nSuites: a\nComponents: x\n\nSuites: b\nComponents: x\n");
+    let setting = r#"separator = ": "; setting = "Components"; value = "y""#;
+    converge(&host, &format!("ini_setting f: path = \"{path}\"; {setting}")).says("in 2 sections");
+    let line = r#"line = "Components: z"; match = "^Components"; after = "^Suites: b""#;
+    converge(&host, &format!("line f: path = \"{path}\"; {line}"));
+    assert_eq!(host.read(path), "# Two.\n\nSuites: a\nComponents: y\n\nSuites: b\nComponents: z\n");
+}
+
+#[test]
+fn a_line_that_sshd_would_ignore_gets_a_warning() {
+    let host = Host::folder();
+    host.write("/srv/t/sshd_config", "Port 22\nx11forwarding yes\n");
+    converge(&host, r#"line f: path = "/srv/t/sshd_config"; line = "X11Forwarding no""#)
+        .says("line 2 gives this setting another value first");
+}
+
+#[test]
 fn repeated_sections_keep_their_lines() {
     let host = Host::folder();
     let key = r#"ini_setting f: path = "/srv/t/f"; section = "A"; setting = "k"; value = 2"#;

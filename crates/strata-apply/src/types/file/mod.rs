@@ -28,7 +28,7 @@ impl Desired for File {
             host.secret_files.insert(old.path.clone());
             host.secret_files.insert(entry.path.clone());
             if is_public(host, &entry, attributes) {
-                host.note("warning: every user can read this sensitive content; set `mode`");
+                host.note("warning: every user can read this sensitive content; set `mode` in a `file` resource");
             }
         }
         let content = content.filter(|_| self.replaces || !old.exists());

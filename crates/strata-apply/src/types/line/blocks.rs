@@ -12,6 +12,29 @@ use super::lines::{is_content, words};
 pub(super) const CRITERIA: [&str; 8] =
     ["all", "user", "group", "host", "localaddress", "localport", "rdomain", "address"];
 
+/// The keywords whose lines add up.
+const CUMULATIVE: [&str; 19] = [
+    "AcceptEnv",
+    "AllowGroups",
+    "AllowUsers",
+    "CertificateFile",
+    "DenyGroups",
+    "DenyUsers",
+    "DynamicForward",
+    "Host",
+    "HostCertificate",
+    "HostKey",
+    "IdentityFile",
+    "Include",
+    "ListenAddress",
+    "LocalForward",
+    "Match",
+    "Port",
+    "RemoteForward",
+    "SendEnv",
+    "Subsystem",
+];
+
 /// The program of OpenSSH that reads a file.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Ssh {
@@ -87,6 +110,20 @@ impl Ssh {
         // The comments above a header describe its block.
         let previous = (0..first).rfind(|at| is_content(lines.get(*at)));
         lines.insert(previous.map_or(first, |at| at + 1), text);
+    }
+
+    /// Returns the index of an earlier line in the scope of `text` that gives its keyword another value.
+    pub(super) fn overriding_line(self, lines: &Lines, text: &[u8]) -> Option<usize> {
+        let keyword = words(text).next()?;
+        if !is_content(text) || is_one_of(keyword, &CUMULATIVE) {
+            return None;
+        }
+        let scopes = self.scopes(lines);
+        let own = *lines.find(|line| line == text).first()?;
+        let alike = lines
+            .find(|line| words(line).next().is_some_and(|it| it.eq_ignore_ascii_case(keyword)));
+        let first = alike.into_iter().find(|at| scopes[*at] == scopes[own])?;
+        words(lines.get(first)).skip(1).ne(words(text).skip(1)).then_some(first)
     }
 
     /// Returns the index of the client's last `Host *`, which would override a block after it.

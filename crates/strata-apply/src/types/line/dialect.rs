@@ -3,6 +3,7 @@
 //! There is no standard, so the default rules are those that `php.ini`, `systemd.syntax(7)` and
 //! `sshd_config(5)` can share. A section starts at `[name]`, or at a line such as `Match User ann`.
 
+use std::ops::Range;
 use std::path::Path;
 
 use super::Lines;
@@ -27,12 +28,17 @@ const UNIT_SECTIONS: [&str; 10] = [
 pub(super) enum Dialect {
     Common,
     Systemd,
+    /// The sources of apt, where an empty line starts the next entry (`deb822(5)`).
+    Stanzas,
     Ssh(Ssh),
 }
 
 impl Dialect {
     pub(super) fn of(path: &Path, lines: &Lines, section: Option<&str>) -> Self {
         let extension = path.extension().unwrap_or_default();
+        if extension == "sources" {
+            return Self::Stanzas;
+        }
         let may_be_unit =
             extension == "conf" || is_one_of(extension.as_encoded_bytes(), &UNIT_SECTIONS);
         if path.iter().any(|name| name == "systemd") || may_be_unit && is_unit_section(section) {
@@ -62,6 +68,22 @@ impl Dialect {
         }
         let inner = line.strip_prefix(b"[")?;
         Some(inner[..inner.iter().position(|byte| *byte == b']')?].trim_ascii())
+    }
+
+    /// Returns the lines of the section around a line, if the file has another section of that name.
+    pub(super) fn repeated_section(self, lines: &Lines, at: usize) -> Option<Range<usize>> {
+        let is_start = |line: &[u8]| match self {
+            Self::Stanzas => line.trim_ascii().is_empty(),
+            _ => self.header(line).is_some(),
+        };
+        let starts = lines.find(is_start);
+        let start = starts.iter().copied().rfind(|start| *start <= at);
+        let end = starts.iter().copied().find(|start| *start > at).unwrap_or(lines.len());
+        if self == Self::Stanzas {
+            return Some(start.unwrap_or(0)..end);
+        }
+        let name = self.header(lines.get(start?));
+        (lines.find(|line| self.header(line) == name).len() > 1).then_some(start?..end)
     }
 
     /// Whether a trimmed line starts a block of OpenSSH. In other formats, `match = x` is a setting.

@@ -17,7 +17,6 @@ use crate::host::Host;
 use crate::problem::{Problem, Result};
 use crate::schema::line::{Editor, Line, Part};
 
-use blocks::Ssh;
 use dialect::Dialect;
 use whole_line::LineEdit;
 
@@ -92,8 +91,8 @@ impl Editor {
     fn edit(&self, host: &mut Host, file: &mut TextFile) -> Result<Remarks> {
         match &self.part {
             Part::Line(line) => {
-                let ssh = Ssh::of(&self.path, &file.lines);
-                let edit = LineEdit::new(line, &mut file.lines, ssh);
+                let dialect = Dialect::of(&self.path, &file.lines, None);
+                let edit = LineEdit::new(line, &mut file.lines, dialect);
                 if self.is_present {
                     edit.add(self.declared_lines(host))
                 } else {

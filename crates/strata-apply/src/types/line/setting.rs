@@ -72,7 +72,7 @@ impl Setting {
         let message =
             format!("{} sections of this name give the setting different values", found.len());
         Err(Problem::new(message)
-            .help("edit one of them with a `line`, or manage the whole `file`"))
+            .help("edit one of them with a `line` whose `after` leads into it, or manage the whole `file`"))
     }
 
     /// Leaves one value in one occurrence of the section. Returns the number of lines that it removes.
@@ -123,6 +123,7 @@ impl Setting {
         let mut survey = Survey::default();
         let mut warning = None;
         let mut current = None;
+        let mut is_in_stanza = false;
         for at in 0..lines.len() {
             let line = lines.get(at);
             let number = at + 1;
@@ -131,7 +132,16 @@ impl Setting {
             let is_assignment = header.is_none() && self.value_in(line).is_some();
             if dialect.is_wanted(current, wanted) {
                 survey.section.push(at);
-                if survey.found.is_empty() || header.is_some() && may_repeat {
+                let starts_occurrence = if dialect == Dialect::Stanzas {
+                    if !is_content(line) {
+                        is_in_stanza &= !line.trim_ascii().is_empty();
+                        continue;
+                    }
+                    !std::mem::replace(&mut is_in_stanza, true)
+                } else {
+                    header.is_some() && may_repeat
+                };
+                if survey.found.is_empty() || starts_occurrence {
                     survey.found.push(Vec::new());
                 }
                 let own = survey.found.last_mut().expect("one was just added if there was none");

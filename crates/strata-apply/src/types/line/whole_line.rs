@@ -13,9 +13,12 @@
 //! A header, an indented line and a removal by `match` alone say nothing about their scope. They apply
 //! to the whole file, with a warning for each block that they change.
 
+use std::ops::Range;
+
 use regex::Regex;
 
 use super::blocks::{self, Scope, Ssh};
+use super::dialect::Dialect;
 use super::lines::{indentation, is_content};
 use super::{Lines, Remarks};
 use crate::problem::{Problem, Result};
@@ -28,6 +31,7 @@ const SCOPE_HELP: &str =
 pub(super) struct LineEdit<'e> {
     line: &'e Line,
     lines: &'e mut Lines,
+    dialect: Dialect,
     ssh: Option<Ssh>,
     /// The scope of each line, before the edit.
     scopes: Vec<Scope>,
@@ -35,9 +39,10 @@ pub(super) struct LineEdit<'e> {
 }
 
 impl<'e> LineEdit<'e> {
-    pub(super) fn new(line: &'e Line, lines: &'e mut Lines, ssh: Option<Ssh>) -> Self {
+    pub(super) fn new(line: &'e Line, lines: &'e mut Lines, dialect: Dialect) -> Self {
+        let ssh = if let Dialect::Ssh(ssh) = dialect { Some(ssh) } else { None };
         let scopes = ssh.map_or_else(|| vec![Scope::Global; lines.len()], |it| it.scopes(lines));
-        Self { line, lines, ssh, scopes, remarks: Remarks::default() }
+        Self { line, lines, dialect, ssh, scopes, remarks: Remarks::default() }
     }
 
     /// `declared` has the lines that the resources of this run put into the file.
@@ -50,6 +55,7 @@ impl<'e> LineEdit<'e> {
         let found = self.find();
         if found.is_empty() {
             self.insert(declared)?;
+            self.warn_if_overridden();
             return Ok(self.remarks);
         }
         let mut stale = found.clone();
@@ -60,6 +66,7 @@ impl<'e> LineEdit<'e> {
         self.announce(&stale);
         let before = self.lines.len();
         self.lines.replace(&found, |line| line == text, text);
+        self.warn_if_overridden();
         match before - self.lines.len() {
             0 => {}
             1 => self.remarks.actions.push("removes 1 other line that matches".to_owned()),
@@ -134,6 +141,9 @@ impl<'e> LineEdit<'e> {
             text.as_ref().is_some_and(|text| text.as_bytes() == line)
                 || pattern.as_ref().is_some_and(|pattern| is_match(pattern, line))
         });
+        if let Some(section) = self.repeated_section() {
+            found.retain(|at| section.contains(at));
+        }
         let Some(scope) = self.scope() else { return found };
         let first = found.first().map(|at| self.scopes[*at]);
         found.retain(|at| self.scopes[*at] == scope && !self.is_header(self.lines.get(*at)));
@@ -147,6 +157,14 @@ impl<'e> LineEdit<'e> {
             ));
         }
         found
+    }
+
+    /// Returns the one `[Peer]` of several into which `after` or `before` leads.
+    fn repeated_section(&self) -> Option<Range<usize>> {
+        if self.ssh.is_some() || self.dialect.header(self.text()).is_some() {
+            return None;
+        }
+        self.dialect.repeated_section(self.lines, self.position()?.checked_sub(1)?)
     }
 
     /// Returns `None` for the whole file.
@@ -187,6 +205,16 @@ impl<'e> LineEdit<'e> {
             } else {
                 self.remarks.warnings.push(format!("this changes {block}"));
             }
+        }
+    }
+
+    /// OpenSSH takes the first value of most keywords, so a later line has no effect.
+    fn warn_if_overridden(&mut self) {
+        if let Some(at) = self.ssh.and_then(|ssh| ssh.overriding_line(self.lines, self.text())) {
+            let number = at + 1;
+            self.remarks.warnings.push(format!(
+                "line {number} gives this setting another value first; replace it with `match`"
+            ));
         }
     }
 
