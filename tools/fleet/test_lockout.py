@@ -63,21 +63,25 @@ def test_the_packaged_unit_restarts_itself(lab: Lab) -> None:
         publish(4, broken + service, "service.strata-agent")
         lab.strata("status", "--from", lab.store, "--wait", "60").exits(4).says("stands in")
         restarts(5, resource("file", "own", path=program, ensure="absent") + service, "service.strata-agent")
+        no_block = shell("systemctl --no-block restart strata-agent", "depends_on = [resource.file.own]")
+        publish(6, broken + no_block, "exec.own")
+        lab.strata("status", "--from", lab.store, "--wait", "60").exits(4).says("stands in")
+        restarts(7, resource("file", "own", path=program, ensure="absent") + service, "service.strata-agent")
 
         # The second restart meets an agent that waits for the lock.
-        lab.configure(5, shell("for i in 1 2; do systemctl restart strata-agent; sleep 0.5; done", 'timeout = "20s"'))
+        lab.configure(7, shell("for i in 1 2; do systemctl restart strata-agent; sleep 0.5; done", 'timeout = "20s"'))
         lab.strata("compile", ".", "--node", "web1", "--out", host.path("/root/b")).exits(0)
         systemd.sh("strata apply /root/b")
         soon("a healthy host", lambda: host.strata("status").status == 0)
 
-        publish(6, resource("service", "strata-agent", ensure="stopped"), "service.strata-agent")
+        publish(8, resource("service", "strata-agent", ensure="stopped"), "service.strata-agent")
         soon("the end of the agent", lambda: lab.run("pgrep", "-x", "strata").status == 1)
-        assert (host.read("/after"), systemd.sh("systemctl show -P ActiveState strata-agent")) == ("6", "inactive")
+        assert (host.read("/after"), systemd.sh("systemctl show -P ActiveState strata-agent")) == ("8", "inactive")
         host.strata("status").exits(0)
 
         # With this setting, a restart would kill the run that asks for it.
         host.write(f"/etc/systemd/system/{unit.name}.d/kill.conf", "[Service]\nKillMode=mixed\n")
-        publish(7, resource("file", "own", path=SETTINGS, content=settings) + service, "service.strata-agent")
+        publish(9, resource("file", "own", path=SETTINGS, content=settings) + service, "service.strata-agent")
         systemd.sh("systemctl daemon-reload; systemctl start strata-agent")
         lab.strata("status", "--from", lab.store, "--wait", "60").exits(4).says("that would kill this run")
 

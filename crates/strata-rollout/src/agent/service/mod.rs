@@ -48,6 +48,8 @@ pub(super) struct Service {
     socket: Option<UnixStream>,
     options: Options,
     state: HostState,
+    /// The task that has the port.
+    monitor: Option<AbortHandle>,
     progress: Mutex<Progress>,
 }
 
@@ -78,7 +80,7 @@ pub(super) enum Duty {
 }
 
 impl Service {
-    /// Tells systemd that the agent is ready. `monitor` is the task that has the port.
+    /// Tells systemd that the agent is ready.
     pub(super) fn start(
         options: &Options,
         state: &HostState,
@@ -89,11 +91,12 @@ impl Service {
             socket: supervisor::socket_to_supervisor(),
             options: options.clone(),
             state: state.clone(),
+            monitor,
             progress: Mutex::default(),
         });
         if service.socket.is_some() {
             let service = Arc::clone(&service);
-            thread::spawn(move || service.listen(monitor.as_ref(), &wake));
+            thread::spawn(move || service.listen(&wake));
         }
         service.send(supervisor::READY);
         service
@@ -152,6 +155,14 @@ impl Service {
     }
 
     pub(super) fn end_round(&self) -> Duty {
+        // After `systemctl --no-block`, nothing has waited for the successor, which may not start.
+        if self.has_just_acted() && !self.progress().has_stepped_aside && systemd::is_restarting() {
+            self.progress().stop_request.get_or_insert_with(Instant::now);
+            self.step_aside();
+            while systemd::is_restarting() {
+                thread::sleep(POLL);
+            }
+        }
         let has_applied = std::mem::take(&mut self.progress().is_applying);
         let Progress { stop_request, has_stepped_aside, .. } = *self.progress();
         if self.options.is_interrupted() {
@@ -167,11 +178,18 @@ impl Service {
         if systemd::ailing_unit().is_some() { Duty::StandIn } else { Duty::End }
     }
 
-    fn listen(&self, monitor: Option<&AbortHandle>, wake: &Wake) {
+    fn has_just_acted(&self) -> bool {
+        let Progress { is_applying, last_action, .. } = *self.progress();
+        self.socket.is_some()
+            && is_applying
+            && last_action.is_some_and(|it| it.elapsed() < SIGNAL_TIME)
+    }
+
+    fn listen(&self, wake: &Wake) {
         let Some(mut socket) = self.socket.as_ref() else { return };
         thread::scope(|scope| {
             while socket.read_exact(&mut [0]).is_ok() {
-                scope.spawn(|| self.stop(monitor, wake));
+                scope.spawn(|| self.stop(wake));
             }
             if !self.progress().has_stepped_aside {
                 // The watchdog or a person has killed the supervisor, and meant the agent.
@@ -180,7 +198,7 @@ impl Service {
         });
     }
 
-    fn stop(&self, monitor: Option<&AbortHandle>, wake: &Wake) {
+    fn stop(&self, wake: &Wake) {
         let is_applying = self.progress().is_applying;
         // A shutdown would kill what outlives the unit, such as a package manager.
         if is_applying && systemd::is_shutting_down() {
@@ -198,13 +216,13 @@ impl Service {
             let earlier = systemd::clients();
             thread::sleep(CLIENT_TIME);
             if systemd::clients().iter().any(|client| earlier.contains(client)) {
-                return self.step_aside(monitor);
+                return self.step_aside();
             }
         }
     }
 
-    fn step_aside(&self, monitor: Option<&AbortHandle>) {
-        if let Some(monitor) = monitor {
+    fn step_aside(&self) {
+        if let Some(monitor) = &self.monitor {
             monitor.abort();
             while !monitor.is_finished() {
                 thread::sleep(POLL);

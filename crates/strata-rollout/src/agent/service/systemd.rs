@@ -13,11 +13,21 @@ pub(super) fn is_shutting_down() -> bool {
 
 /// Returns the unit of this process, if it has failed or is still trying to start.
 pub(super) fn ailing_unit() -> Option<String> {
+    own_unit()
+        .filter(|unit| matches!(systemctl(&["is-active", unit]).trim(), "failed" | "activating"))
+}
+
+/// Whether a restart of this process's unit has yet to stop it. The job then becomes a `start`.
+pub(super) fn is_restarting() -> bool {
+    let Some(unit) = own_unit() else { return false };
+    // For example `81 strata-agent.service restart running`.
+    systemctl(&["list-jobs", "--no-legend", &unit]).split_whitespace().nth(2) == Some("restart")
+}
+
+fn own_unit() -> Option<String> {
     let groups = fs::read_to_string("/proc/self/cgroup").ok()?;
     let mut names = groups.lines().filter_map(|line| line.rsplit('/').next());
-    let unit = names.find(|name| name.ends_with(".service"))?;
-    let state = systemctl(&["is-active", unit]);
-    matches!(state.trim(), "failed" | "activating").then(|| unit.to_owned())
+    names.find(|name| name.ends_with(".service")).map(str::to_owned)
 }
 
 /// The unit's state shows whether this has worked.
