@@ -102,7 +102,9 @@ def test_no_release_takes_the_signers_or_the_settings(lab: Lab) -> None:
     release(1, "")
     host.strata(*once).exits(0)
     wrong_settings = ["", "store: [", settings + "interval: 1s", settings + "node: db", "store: /srv"]
+    wrong_settings += ["manifests: [/a.yaml]", settings + "identity: /etc/hostname"]
     for wrong in [
+        resource("file", "own", path="/etc/ssh/ssh_host_ed25519_key", ensure="absent"),
         resource("file", "own", path="/keys/all", content=other),
         resource("file", "own", path="/keys/all", ensure="absent"),
         resource("line", "own", path="/keys/all", line=key.strip(), ensure="absent"),

@@ -112,6 +112,25 @@ def test_a_publisher_overtakes_a_prune(lab: Lab) -> None:
     assert one.read("/srv/a") == "old"
 
 
+def test_keys_that_were_changed_by_hand(lab: Lab) -> None:
+    one, two = pair(lab)
+    renew = "cd /etc/ssh; rm ssh_host_*; ssh-keygen -q -t ed25519 -N '' -f ssh_host_ed25519_key"
+    lab.configure(1, f'resource "exec" "renew" {{\nprovider = "shell"\ncommand = "{renew}"\n}}')
+    lab.publish(lab.store).exits(0)
+    one.once(lab.store)
+    lab.strata("status", "--from", lab.store, "--node", "web1").exits(4).says("its SSH key has changed")
+    lab.configure(2)
+    lab.publish(lab.store).exits(4).says("the SSH key in the facts of `web1`")
+    one.with_facts()
+    lab.publish(lab.store).exits(0)
+    assert run_all(lab, lab.store) == [2, 2]
+
+    old, lab.key = lab.key, lab.new_key(lab.work / "new")
+    lab.publish(lab.store, "--signers", f"{old}.pub").exits(0).says("did not trust the key")
+    two.once(lab.store).exits(1)
+    lab.publish(lab.store).exits(4).says("did not trust the key")
+
+
 def test_a_change_of_key(lab: Lab) -> None:
     one, two = pair(lab)
     old, new = lab.key, lab.new_key(lab.work / "new")

@@ -40,6 +40,8 @@ pub struct Report {
     /// The sequence number of the last release that it has fetched and dealt with, which takes no run
     /// if its bundle is the same. For earlier agents, that of their last run counts.
     pub release: Option<u64>,
+    /// The fingerprint of the key that its bundle is encrypted to, if the host no longer has that.
+    pub missing_key: Option<String>,
 }
 
 /// The hosts of a store.
@@ -127,6 +129,7 @@ impl Report {
             signers: None,
             sequence: None,
             release: None,
+            missing_key: None,
         }
     }
 
@@ -256,6 +259,9 @@ impl FleetHost {
             if report.problems.is_empty() {
                 causes.extend(run.notes.iter().cloned());
             }
+        }
+        if causes.is_empty() && is_current && report.missing_key.is_some() {
+            causes.push("its SSH key has changed; save its facts, and publish again".to_owned());
         }
         causes.dedup();
         let standing = if report.is_late(now) {

@@ -183,6 +183,14 @@ impl Config {
         self.store.is_some() || !self.manifests.is_empty()
     }
 
+    pub(super) fn identity_paths(&self, options: &Options) -> Vec<PathBuf> {
+        if let Some(path) = &self.identity {
+            return vec![path.clone()];
+        }
+        let of_server = ["/etc/ssh/ssh_host_ed25519_key", "/etc/ssh/ssh_host_rsa_key"];
+        of_server.map(|path| Self::default_path(path, options.root.as_deref())).into()
+    }
+
     pub(super) fn signers_path(&self, options: &Options) -> PathBuf {
         let default = || Self::default_path("/etc/strata/signers", options.root.as_deref());
         self.signers.clone().unwrap_or_else(default)

@@ -14,7 +14,7 @@ use strata_manifest::bundle::Bundle;
 use super::Config;
 use super::last_good::{LastGood, Place};
 use crate::fleet::Report;
-use crate::release::{Entry, Index, Signers, refusal, unseal};
+use crate::release::{Entry, Index, Signers, fingerprint_of_identity, refusal, unseal};
 use crate::reread::with_index;
 use crate::{HostState, Release, ReleaseStore, Result, code, sha256, to_json};
 
@@ -28,6 +28,8 @@ pub(super) struct Follower {
     state: HostState,
     signers: PathBuf,
     identities: Vec<PathBuf>,
+    /// The fingerprint of the key that the store's latest bundle is encrypted to.
+    wanted_key: Option<String>,
     /// The host's name, and whether a release must have exactly that.
     name: String,
     is_exact: bool,
@@ -49,7 +51,7 @@ pub(super) struct Accepted {
     /// The fingerprint of the key that has signed it.
     pub signer: String,
     host: String,
-    entry: Entry,
+    pub entry: Entry,
 }
 
 impl Follower {
@@ -59,19 +61,17 @@ impl Follower {
         options: &Options,
         state: &HostState,
     ) -> Result<Self> {
-        let default = |path| Config::default_path(path, options.root.as_deref());
         let store = Rc::new(ReleaseStore::open(address, &options.fetch)?);
         let Some(name) = config.node.clone().or_else(|| options.host_name()) else {
             let error = Diagnostic::error(code::AGENT_CONFIG, "the image has no name");
             return Err(error.hint("pass `--node NAME`").into());
         };
-        let of_server =
-            || ["/etc/ssh/ssh_host_ed25519_key", "/etc/ssh/ssh_host_rsa_key"].map(default).into();
         let mut follower = Self {
             store,
             state: state.clone(),
             signers: config.signers_path(options),
-            identities: config.identity.clone().map_or_else(of_server, |path| vec![path]),
+            identities: config.identity_paths(options),
+            wanted_key: None,
             name,
             is_exact: config.node.is_some(),
             sequence: 0,
@@ -95,6 +95,9 @@ impl Follower {
         // A look at the store reports a file that cannot be read.
         report.signers = Some(Signers::read(&self.signers).unwrap_or_default().fingerprints());
         report.sequence = Some(self.highest_sequence().unwrap_or(self.sequence));
+        let files = self.identities.iter().filter_map(|path| std::fs::read(path).ok());
+        let mut own_keys = files.filter_map(fingerprint_of_identity);
+        report.missing_key = self.wanted_key.clone().filter(|key| !own_keys.any(|it| it == *key));
     }
 
     /// The sequence number of the last release that the host has fetched its bundle of.
@@ -150,6 +153,7 @@ impl Follower {
             self.state.directory.remove(RELEASE)?;
             return Err(self.not_listed(&index));
         };
+        self.wanted_key.clone_from(&entry.key);
         let new =
             Accepted { format: FORMAT.to_owned(), release: index.release, signer, host, entry };
         let is_same = |old: &Accepted| old.entry.object == new.entry.object && old.host == new.host;

@@ -13,10 +13,10 @@ use serde::{Deserialize, Serialize};
 use strata_apply::{Diffs, Mode, Options, Resources, Run};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 
-use super::follower::Follower;
+use super::follower::{Accepted, Follower};
 use super::worker::Worker;
 use super::{Config, monitor};
-use crate::release::{Signers, refusal};
+use crate::release::{Signers, fingerprint_of_identity, refusal};
 use crate::{HostState, Result, code, summary};
 
 const COPY: &str = "settings.json";
@@ -73,8 +73,8 @@ impl<'a> Lifeline<'a> {
         lifeline
     }
 
-    /// Fails if a plan shows that the release of this `signer` cuts the agent off.
-    pub(super) fn check_plan(&self, resources: &Resources<'_>, signer: &str) -> Result<()> {
+    /// Fails if a plan shows that a release cuts the agent off.
+    pub(super) fn check_plan(&self, resources: &Resources<'_>, release: &Accepted) -> Result<()> {
         let mut options = self.options.clone();
         options.mode = Mode::Plan;
         options.guards = false;
@@ -85,13 +85,15 @@ impl<'a> Lifeline<'a> {
             Some(path) => plan.planned_file(&path),
             None => on_disk(path),
         };
-        self.check(&planned, Some(signer)).and_then(|()| self.check_port(&planned)).map_err(
-            |errors| {
-                let message =
-                    format!("the new release would lock the agent out: {}", summary(&errors));
-                refusal(message, "publish a release without that change")
-            },
-        )
+        let check = || {
+            self.check(&planned, Some(&release.signer))?;
+            self.check_port(&planned)?;
+            if release.entry.key.is_some() { self.check_identity(&planned) } else { Ok(()) }
+        };
+        check().map_err(|errors| {
+            let message = format!("the new release would lock the agent out: {}", summary(&errors));
+            refusal(message, "publish a release without that change")
+        })
     }
 
     /// Keeps the files for [`restore_settings`].
@@ -133,7 +135,15 @@ impl<'a> Lifeline<'a> {
         let Some(old) = &self.next else { return Ok(()) };
         let new = self.settings(read)?;
         Worker::all(&new, self.options, self.state)?;
-        let Some(address) = &new.store else { return Ok(()) };
+        let Some(address) = &new.store else {
+            if signer.is_some() && old.store.is_some() {
+                return Err(refusal(
+                    "its settings have no `store`",
+                    "leave a store with `strata deploy`",
+                ));
+            }
+            return Ok(());
+        };
         if let Some(path) = &new.identity
             && new.identity != old.identity
         {
@@ -143,9 +153,24 @@ impl<'a> Lifeline<'a> {
         let signer = if new.store == self.running.store { signer } else { None };
         let signers = self.signers(&new, read, signer)?;
         if new.store != old.store || new.node != old.node {
-            Follower::new(address, &new, self.options, self.state)?.probe(&signers)?;
+            Follower::new(address, &new, self.options, self.state)?.probe(&signers).map_err(
+                |errors| {
+                    let message = format!("with the new `store` and `node`, {}", summary(&errors));
+                    refusal(message, "first publish there, with a higher `--sequence`")
+                },
+            )?;
         }
         Ok(())
+    }
+
+    /// A release may bring a new key, because the publisher can encrypt to that. But it must leave one.
+    fn check_identity(&self, read: Reader<'_>) -> Result<()> {
+        let config = if self.next.is_some() { &self.settings(read)? } else { self.running };
+        let paths = config.identity_paths(self.options);
+        if paths.iter().any(|path| read(path).and_then(fingerprint_of_identity).is_some()) {
+            return Ok(());
+        }
+        Err(refusal("no key is left to decrypt a bundle with", "keep the host's SSH key"))
     }
 
     /// This only works before a run. Afterwards, the next agent may have the port.

@@ -140,11 +140,11 @@ impl Runner<'_> {
         let (bundle, accepted) =
             follower.bundle(file).map_err(obstacle)?.ok_or(Obstacle::NoCopy)?;
         record.digest = Some(bundle.digest().to_string());
-        record.release = Some(accepted.release);
+        record.release = Some(accepted.release.clone());
         let resources = &Resources::of_catalog(bundle.catalog(), false).map_err(obstacle)?;
         let is_untried = follower.untried.as_deref() == Some(file);
         if is_untried {
-            self.lifeline().check_plan(resources, &accepted.signer).map_err(obstacle)?;
+            self.lifeline().check_plan(resources, &accepted).map_err(obstacle)?;
         }
         let signer = Some(&*accepted.signer);
         self.run_loaded(

@@ -102,6 +102,8 @@ pub(super) fn objections(
     let mut ahead = Vec::new();
     let mut highest = 0;
     let mut distrusting = Vec::new();
+    let mut is_distrust_certain = false;
+    let mut rekeyed = Vec::new();
     let mut outdated = Vec::new();
     let limit = store.limit_of_earlier_agents()?;
     for (host, report) in Report::all_in(store)? {
@@ -118,6 +120,11 @@ pub(super) fn objections(
         }
         if report.signers.is_some_and(|signers| !signers.contains(signer)) {
             distrusting.push(host);
+            // Otherwise somebody may have copied the key by hand since the report.
+            is_distrust_certain |= entry.signers.is_some() || !report.problems.is_empty();
+        }
+        if entry.key.is_some() && entry.key == report.missing_key {
+            rekeyed.push(host);
         }
     }
 
@@ -134,6 +141,12 @@ pub(super) fn objections(
             ),
         ));
     }
+    if !rekeyed.is_empty() {
+        objections.extend(refusal(
+            format!("the SSH key in the facts of {} is no longer the host's", some_of(&rekeyed)),
+            "run `strata deploy --plan --save-facts --accept-machine HOST`, and publish again",
+        ));
+    }
     if !outdated.is_empty() {
         objections.extend(refusal(
             format!(
@@ -146,10 +159,9 @@ pub(super) fn objections(
     if !distrusting.is_empty() {
         let message =
             format!("{} did not trust the key {signer} at the last report", some_of(&distrusting));
-        let hint = "sign with the earlier key until `strata status --from` exits with 0, or copy this one to their signers";
-        // Where releases do not bring the signers, somebody may have copied the key since the report.
-        let is_certain = distrusting.iter().any(|host| entries[*host].signers.is_some());
-        let objection = if is_certain {
+        let hint =
+            "add it to their signers: by hand, or in a release that a key which they trust signs";
+        let objection = if is_distrust_certain {
             Diagnostic::error(code::REFUSED, message)
         } else {
             Diagnostic::warning(code::REFUSED, message)

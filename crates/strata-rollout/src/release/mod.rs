@@ -26,7 +26,7 @@ pub use admission::{check_bundle, check_host};
 pub(crate) use index::{Entry, Index, Part};
 pub use pending::{PendingRelease, PublishOptions, Published};
 pub use prune::Pruned;
-pub(crate) use seal::unseal;
+pub(crate) use seal::{fingerprint_of_identity, unseal};
 pub use signature::{Signers, SigningKey};
 
 use crate::code;

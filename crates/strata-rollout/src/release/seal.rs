@@ -15,7 +15,7 @@ use strata_value::secret_content;
 use strata_value::{Map, Value};
 use zeroize::Zeroizing;
 
-use super::signature::{bad_key, fingerprint, read_key_file};
+use super::signature::{bad_key, fingerprint, normalized, read_key_file};
 use crate::Result;
 
 /// A larger asset is a program or an archive, not a key or a list of passwords.
@@ -66,6 +66,18 @@ pub(crate) fn unseal(
     let message =
         format!("the bundle is encrypted to the SSH key {wanted}, which this host does not have");
     Err(bad_key(message, "if the host has a new key, update its facts and publish again"))
+}
+
+/// Returns the fingerprint of a private key, if it can decrypt bundles.
+pub(crate) fn fingerprint_of_identity(file: Vec<u8>) -> Option<String> {
+    let file = Zeroizing::new(file);
+    let text = Zeroizing::new(normalized(str::from_utf8(&file).ok()?));
+    let identity = Identity::from_buffer(text.as_bytes(), None).ok()?;
+    if !matches!(identity, Identity::Unencrypted(_)) {
+        return None;
+    }
+    let line = Recipient::try_from(identity).ok()?.to_string();
+    Some(fingerprint(&PublicKey::from_openssh(&line).ok()?))
 }
 
 /// Whether a catalog has a marked value, or a string or an asset that is a secret by its content.

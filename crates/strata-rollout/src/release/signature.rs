@@ -198,7 +198,6 @@ pub(super) fn fingerprint(key: &PublicKey) -> String {
     key.fingerprint(HashAlg::Sha256).to_string()
 }
 
-/// Editors of Windows add a byte order mark and carriage returns, and CI systems drop the last newline.
 pub(super) fn read_key_file(path: &Path) -> Result<String> {
     if is_key_material(&path.to_string_lossy()) {
         return Err(bad_key(
@@ -212,7 +211,12 @@ pub(super) fn read_key_file(path: &Path) -> Result<String> {
             "check the path and its permissions",
         )
     })?;
-    Ok(text.trim_start_matches('\u{feff}').lines().flat_map(|line| [line, "\n"]).collect())
+    Ok(normalized(&text))
+}
+
+/// Editors of Windows add a byte order mark and carriage returns, and CI systems drop the last newline.
+pub(super) fn normalized(text: &str) -> String {
+    text.trim_start_matches('\u{feff}').lines().flat_map(|line| [line, "\n"]).collect()
 }
 
 pub(super) fn bad_key(message: String, hint: &str) -> Diagnostics {
