@@ -181,7 +181,12 @@ impl<'a> Agent<'a> {
         while !self.runner.options.is_interrupted() {
             self.round(runs.take(), checks.as_mut().is_some_and(Timer::take));
             match self.runner.service.end_round() {
-                Duty::End => break,
+                Duty::End if self.runner.options.is_interrupted() => break,
+                Duty::End => {
+                    // The unit has recovered, so the last report must not say that this process stands in.
+                    self.duty = Duty::End;
+                    break;
+                }
                 Duty::StandIn if self.duty == Duty::Serve => {
                     self.runner.log.write(Level::Error, STANDING_IN);
                     self.duty = Duty::StandIn;

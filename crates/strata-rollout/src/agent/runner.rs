@@ -177,6 +177,7 @@ impl Runner<'_> {
         if let Some(data) = &data {
             inputs = inputs.external(data);
         }
+        #[cfg_attr(not(feature = "nats"), expect(unused_mut))]
         let mut source = ManifestSource::new(inputs, &*opened.files);
         #[cfg(feature = "nats")]
         {
