@@ -204,6 +204,10 @@ def test_a_critical_check_causes_a_run_and_promtool_accepts_the_metrics(lab: Lab
     )
     lab.run("promtool", "check", "metrics", stdin=metrics.out).exits(0)
 
+    # A version that only adds a failing check has not worked, but the agent still watches that check.
+    host.write("/m.yaml", manifest(2, "health_checks: [{command: /bin/ls /missing}]"))
+    soon("the new check", lambda: agent.log().count("a health check is critical") > 1)
+
 
 def test_registrations_reach_the_stream_and_other_templates(lab: Lab) -> None:
     nats = Nats(lab).start()

@@ -183,7 +183,7 @@ impl<'a> Agent<'a> {
             match self.runner.service.end_round() {
                 Duty::End if self.runner.options.is_interrupted() => break,
                 Duty::End => {
-                    // The unit has recovered, so the last report must not say that this process stands in.
+                    // The unit has recovered, so the last report must not name that problem.
                     self.duty = Duty::End;
                     break;
                 }

@@ -37,6 +37,15 @@ pub(super) struct Runner<'a> {
     pub registrar: Option<Registrar>,
 }
 
+/// What a run is for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Purpose {
+    Apply,
+    /// The health checks of the newest versions. If only such a check has failed, those are not the last good ones.
+    CheckNewest,
+    CheckLastGood,
+}
+
 /// What a run has found.
 #[derive(Default)]
 pub(super) struct Findings {
@@ -83,11 +92,11 @@ impl Runner<'_> {
         &self,
         source: &Source,
         problem: Option<&String>,
-        mode: Mode,
+        purpose: Purpose,
         record: &mut Record,
     ) -> Result<Findings, Obstacle> {
         let mut options = self.options.clone();
-        options.mode = mode;
+        options.mode = if purpose == Purpose::Apply { Mode::Apply } else { Mode::Monitor };
         let mut ingredients = vec![Ingredient {
             note: "the source is the last good one",
             lack: "",
@@ -115,8 +124,7 @@ impl Runner<'_> {
             }));
             record.notes.clone_from(&self.inputs.notes);
         }
-        if mode == Mode::Monitor {
-            // The checks are those of what the host has.
+        if purpose == Purpose::CheckLastGood {
             for ingredient in &mut ingredients {
                 ingredient.current = None;
             }
@@ -143,7 +151,7 @@ impl Runner<'_> {
         record.release = Some(accepted.release.clone());
         let resources = &Resources::of_catalog(bundle.catalog(), false).map_err(obstacle)?;
         let is_untried = follower.untried.as_deref() == Some(file);
-        if is_untried {
+        if is_untried && options.mode == Mode::Apply {
             self.lifeline().check_plan(resources, &accepted).map_err(obstacle)?;
         }
         let signer = Some(&*accepted.signer);

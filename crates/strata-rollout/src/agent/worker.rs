@@ -3,14 +3,14 @@
 use std::time::Instant;
 
 use serde::{Deserialize, Serialize};
-use strata_apply::{Mode, Options};
+use strata_apply::Options;
 use strata_diagnostics::Diagnostic;
 
 use super::cache::Cache;
 use super::follower::Follower;
 use super::last_good::LastGood;
 use super::manifest::ManifestFile;
-use super::runner::{Obstacle, Runner};
+use super::runner::{Obstacle, Purpose, Runner};
 use super::timing::Retry;
 use super::{Config, Level, TICK, metrics};
 use crate::store::Wake;
@@ -195,7 +195,11 @@ impl Worker {
     pub(super) fn check_health(&mut self, runner: &Runner<'_>) {
         let start = Instant::now();
         let mut record = Record::new(Trigger::Agent, &self.name, &runner.options);
-        match runner.run(&self.source, self.problem.as_ref(), Mode::Monitor, &mut record) {
+        // The checks are those of what the host has.
+        let has_run = self.last_run.as_ref().is_some_and(|run| run.error.is_none());
+        let has_newest = has_run && !self.needs_run && self.shortfall.is_none();
+        let purpose = if has_newest { Purpose::CheckNewest } else { Purpose::CheckLastGood };
+        match runner.run(&self.source, self.problem.as_ref(), purpose, &mut record) {
             Ok(_) if runner.options.is_interrupted() => {}
             Ok(findings) => {
                 if findings.has_critical_check {
@@ -229,7 +233,7 @@ impl Worker {
             return false;
         }
         let mut record = Record::new(Trigger::Agent, &self.name, &runner.options);
-        let result = runner.run(&self.source, self.problem.as_ref(), Mode::Apply, &mut record);
+        let result = runner.run(&self.source, self.problem.as_ref(), Purpose::Apply, &mut record);
         self.running.note(result.is_ok() && !lacks_data);
         self.source.settle();
         match result {
