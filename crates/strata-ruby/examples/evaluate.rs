@@ -1,0 +1,48 @@
+//! Runs snippets of Ruby, for comparisons with the real one.
+//!
+//! Each line of the input is a JSON string with code. Each line of the output is `["value", inspected]`,
+//! `["error", class, message]`, `["syntax", message]`, `["opaque", construct]` or `["limit", name]`.
+//! The message of an error is null if code cannot read it.
+#![expect(clippy::print_stdout, clippy::disallowed_methods, reason = "it is a program")]
+
+use std::sync::Arc;
+
+use serde_json::json;
+use strata_ruby::syntax::{Form, ParseError};
+use strata_ruby::{Alone, Cause, OBJECT, Program, Ruby, Stop};
+use strata_value::Origin;
+
+fn main() -> Result<(), Box<dyn std::error::Error>> {
+    for line in std::io::stdin().lines() {
+        println!("{}", outcome(&serde_json::from_str::<String>(&line?)?));
+    }
+    Ok(())
+}
+
+fn outcome(code: &str) -> serde_json::Value {
+    let program = match Program::parse("(eval)".into(), code.into(), Form::Ruby, Origin::at(1)) {
+        Ok(program) => Arc::new(program),
+        Err(ParseError::Syntax { message, .. }) => return json!(["syntax", message]),
+        Err(ParseError::TooDeep(_)) => return json!(["limit", "MAX_SYNTAX_DEPTH"]),
+        Err(ParseError::Unsupported(construct)) => return json!(["opaque", construct]),
+    };
+    let ruby = Ruby::default();
+    let mut host = Alone::default();
+    let vm = ruby.with(&mut host);
+    let text = |value, method| vm.str(vm.send(value, method, &[])?).map(|it| it.to_string());
+    match vm.run(&program, vm.object(&OBJECT), &[]).and_then(|value| text(value, "inspect")) {
+        Ok(inspected) => json!(["value", inspected]),
+        Err(Stop::Raise(error)) => {
+            let class = vm.class_of(error).ok().map(|it| vm.class_name(it).to_string());
+            json!(["error", class, text(error, "message").ok()])
+        }
+        Err(Stop::Limit(name, _)) => json!(["limit", name]),
+        Err(Stop::Opaque(obstacle)) => match obstacle.cause {
+            Cause::Outside(construct) | Cause::Unsupported(construct) => {
+                json!(["opaque", construct])
+            }
+            _ => json!(["opaque", "an input"]),
+        },
+        Err(_) => json!(["opaque", "a jump out of the code"]),
+    }
+}

@@ -1,0 +1,5 @@
+//! `Array`
+
+use crate::{Builtin, OBJECT};
+
+pub(crate) static ARRAY: Builtin = Builtin::class("Array", &OBJECT);

@@ -1,0 +1,5 @@
+//! `Comparable`
+
+use crate::Builtin;
+
+pub(crate) static COMPARABLE: Builtin = Builtin::module("Comparable");

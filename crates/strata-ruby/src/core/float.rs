@@ -1,0 +1,5 @@
+//! `Float`
+
+use crate::Builtin;
+
+pub(crate) static FLOAT: Builtin = Builtin::class("Float", &super::numeric::NUMERIC);

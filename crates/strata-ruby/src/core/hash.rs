@@ -1,0 +1,5 @@
+//! `Hash`
+
+use crate::{Builtin, OBJECT};
+
+pub(crate) static HASH: Builtin = Builtin::class("Hash", &OBJECT);

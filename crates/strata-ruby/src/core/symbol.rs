@@ -1,0 +1,5 @@
+//! `Symbol`
+
+use crate::{Builtin, OBJECT};
+
+pub(crate) static SYMBOL: Builtin = Builtin::class("Symbol", &OBJECT);

@@ -1,0 +1,19 @@
+//! The bounds on all Ruby that runs for one host.
+
+/// The work. A step is a call, a turn of a loop, or about 2 elements or 32 bytes that a method reads or makes.
+pub const MAX_STEPS: u64 = 10_000_000;
+
+/// How deeply the syntax of one file may nest.
+pub const MAX_SYNTAX_DEPTH: u32 = 500;
+
+/// How deeply running expressions, calls and the values that they walk may nest.
+pub const MAX_NESTING: u32 = 2000;
+
+/// The elements of one array or hash.
+pub const MAX_ELEMENTS: usize = 1_000_000;
+
+/// The length of one string, in bytes.
+pub const MAX_STRING_BYTES: usize = 16 << 20;
+
+/// The size of one integer, in bits.
+pub const MAX_INTEGER_BITS: usize = 1 << 16;

@@ -1,0 +1,152 @@
+//! Hashes, and the equality of their keys.
+
+use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
+use std::rc::Rc;
+
+use dashu_int::IBig;
+use hashbrown::DefaultHashBuilder;
+use indexmap::IndexMap;
+use strata_value::Key;
+
+use super::Id;
+use super::heap::Content;
+use crate::{Class, Result, Ruby, Text, Type, Value, View};
+
+/// A value as `eql?` sees it. Comparing two needs no access to the run.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(crate) enum HashKey {
+    Nil,
+    Bool(bool),
+    Integer(i64),
+    Big(Rc<IBig>),
+    Float(u64),
+    Symbol(Key),
+    String(Text),
+    Parts(Rc<(Class, Vec<HashKey>)>),
+    Identity(Option<Id>),
+}
+
+/// The content of a hash.
+#[derive(Clone, Default)]
+pub struct Table {
+    pub(crate) entries: IndexMap<HashKey, (Value, Value), DefaultHashBuilder>,
+    pub(crate) default: Option<Value>,
+    pub(crate) default_proc: Option<Value>,
+}
+
+impl Table {
+    /// Its keys and values, in order.
+    pub fn pairs(&self) -> impl ExactSizeIterator<Item = (Value, Value)> {
+        self.entries.values().copied()
+    }
+
+    /// Looks up a key, and ignores the default.
+    pub fn get(&self, ruby: &Ruby, key: Value) -> Result<Option<Value>> {
+        Ok(self.entries.get(&ruby.hash_key(key)?).map(|pair| pair.1))
+    }
+
+    /// Takes the result of [`Ruby::new_key`]. An equal key stays where it is.
+    pub(crate) fn insert(&mut self, (hashed, key): (HashKey, Value), value: Value) {
+        self.entries.entry(hashed).or_insert((key, value)).1 = value;
+    }
+}
+
+impl Ruby {
+    /// Makes a hash. This reads the keys.
+    pub fn hash(&self, pairs: impl IntoIterator<Item = (Value, Value)>) -> Result {
+        let pairs = pairs.into_iter();
+        let mut table = Table::default();
+        table.entries.reserve(pairs.size_hint().0);
+        for (key, value) in pairs {
+            table.insert(self.new_key(key)?, value);
+        }
+        self.check_elements(table.entries.len())?;
+        Ok(self.hash_of(table))
+    }
+
+    pub(crate) fn hash_of(&self, table: Table) -> Value {
+        self.charge(2 + table.entries.len());
+        self.allocate(Type::Hash, Content::Hash(Rc::new(table)))
+    }
+
+    /// Reads a hash, but not its keys and values. Any other value raises a `TypeError`.
+    #[inline]
+    pub fn table(&self, value: Value) -> Result<Rc<Table>> {
+        match self.view(value)? {
+            View::Hash(table) => Ok(table),
+            _ => Err(self.no_conversion(value, "Hash", "to_hash")),
+        }
+    }
+
+    /// Reads and changes a hash. `change` must not use the run.
+    pub(crate) fn change_hash<T>(
+        &self,
+        hash: Value,
+        change: impl FnOnce(&mut Table) -> T,
+    ) -> Result<T> {
+        let read = self.read_so_far();
+        let before = self.table(hash)?.entries.len();
+        let (result, length) = self.write(hash, read, |content| {
+            let Content::Hash(table) = content else { return None };
+            if Rc::strong_count(table) > 1 {
+                self.charge(before);
+            }
+            Some((change(Rc::make_mut(table)), table.entries.len()))
+        })?;
+        self.spend(length.saturating_sub(before))?;
+        self.check_elements(length)?;
+        Ok(result)
+    }
+
+    /// Prepares a key for [`Table::insert`]. A hash keeps a frozen copy of a string.
+    pub(crate) fn new_key(&self, key: Value) -> Result<(HashKey, Value)> {
+        let hashed = self.hash_key(key)?;
+        if matches!(hashed, HashKey::String(_)) && !self.is_frozen(key) {
+            let copy = self.traced(|| Ok(self.string(self.text(key)?)))?;
+            return Ok((hashed, self.freeze(copy)));
+        }
+        Ok((hashed, key))
+    }
+
+    /// Reads a value at all depths.
+    pub(crate) fn hash_key(&self, value: Value) -> Result<HashKey> {
+        self.comparing(|| self.nested(|| self.key_of(value)))
+    }
+
+    fn key_of(&self, value: Value) -> Result<HashKey> {
+        let parts = |values: &[Value]| {
+            let keys = values.iter().map(|it| self.hash_key(*it)).collect::<Result<_>>()?;
+            Ok(HashKey::Parts(Rc::new((self.class_of(value)?, keys))))
+        };
+        Ok(match self.view(value)? {
+            View::Nil => HashKey::Nil,
+            View::Bool(bool) => HashKey::Bool(bool),
+            View::Integer(number) => HashKey::Integer(number),
+            View::Big(number) => HashKey::Big(number),
+            View::Float(number) if number.is_nan() => return Err(self.unsupported("NaN as a key")),
+            // The sum turns -0.0 into 0.0, as Ruby's hashes do.
+            View::Float(number) => HashKey::Float((number + 0.0).to_bits()),
+            View::Symbol(name) => HashKey::Symbol(name),
+            View::String(_) => HashKey::String(self.text(value)?),
+            View::Array(items) => parts(&items)?,
+            View::Hash(table) => {
+                let mut pairs = Vec::new();
+                for pair in table.pairs() {
+                    pairs.push(parts(&<[Value; 2]>::from(pair))?);
+                }
+                // Equal hashes may differ in their order.
+                pairs.sort_by_cached_key(|it| {
+                    BuildHasherDefault::<DefaultHasher>::new().hash_one(it)
+                });
+                HashKey::Parts(Rc::new((self.class_of(value)?, pairs)))
+            }
+            View::Object(_) if self.has_written_method(value, "hash") => {
+                return Err(self.unsupported("a key with its own method `hash`"));
+            }
+            View::Class(_) | View::Object(_) => match self.parts_of(value)? {
+                Some(values) => parts(&values)?,
+                None => HashKey::Identity(value.id()),
+            },
+        })
+    }
+}

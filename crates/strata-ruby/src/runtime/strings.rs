@@ -1,0 +1,204 @@
+//! Strings, which remember the pieces that they were joined from.
+//!
+//! Appending is no read. So `"#{user}:#{password}"` has one secret piece, and an opaque value is a piece
+//! without bytes. Any method that looks at the bytes reads all pieces.
+
+use std::ops::Range;
+
+use strata_value::Origin;
+
+use super::Trace;
+use super::heap::Content;
+use crate::errors::COMPATIBILITY_ERROR;
+use crate::limits::MAX_STRING_BYTES;
+use crate::{Cause, Data, Result, Ruby, Str, Text, Type, Value, View};
+
+const BYTES_PER_STEP: usize = 32;
+
+#[derive(Clone)]
+pub(super) struct Rope {
+    pub(super) text: Text,
+    /// The bytes after the last strand have no trace, so most strings have none.
+    pub(super) strands: Vec<Strand>,
+    /// That of all strands.
+    trace: Trace,
+    has_opaque: bool,
+}
+
+/// It starts where the one before it ends.
+#[derive(Clone)]
+pub(super) struct Strand {
+    pub(super) end: usize,
+    pub(super) trace: Trace,
+    pub(super) opaque: Option<Data>,
+}
+
+/// A part of a string.
+#[non_exhaustive]
+pub struct Piece {
+    /// Its bytes. An opaque piece has none.
+    pub range: Range<usize>,
+    /// The host's value, if it is opaque.
+    pub opaque: Option<Data>,
+    /// Whether it was computed from a secret.
+    pub is_secret: bool,
+    /// Its place in a template, its inputs, and those of the conditions and loops around it.
+    pub origins: Vec<Origin>,
+}
+
+impl Rope {
+    const fn new(text: Text) -> Self {
+        Self { text, strands: Vec::new(), trace: Trace::NONE, has_opaque: false }
+    }
+
+    pub(super) fn read(&self, ruby: &Ruby) -> Result<Text> {
+        if self.has_opaque
+            && let Some(data) = self.strands.iter().find_map(|it| it.opaque.clone())
+        {
+            return Err(ruby.obstacle(Cause::Input(data)));
+        }
+        ruby.note(self.trace);
+        Ok(self.text.clone())
+    }
+
+    /// Makes the strands reach up to `end`.
+    fn cover(&mut self, end: usize) {
+        if self.strands.last().map_or(0, |it| it.end) < end {
+            self.strands.push(Strand { end, trace: Trace::NONE, opaque: None });
+        }
+    }
+
+    fn push(&mut self, mut more: Self, trace: Trace, ruby: &Ruby) -> Option<usize> {
+        let start = self.text.bytes().len();
+        let touched = self.text.push(&more.text)?;
+        if trace != Trace::NONE || !more.strands.is_empty() {
+            self.cover(start);
+            more.cover(more.text.bytes().len());
+            self.has_opaque |= more.has_opaque;
+            self.trace = ruby.join(self.trace, ruby.join(more.trace, trace));
+            ruby.charge(more.strands.len().saturating_sub(1));
+            for strand in more.strands {
+                let trace = ruby.join(strand.trace, trace);
+                self.strands.push(Strand { end: start + strand.end, trace, ..strand });
+            }
+        }
+        ruby.charge(touched / BYTES_PER_STEP);
+        Some(self.text.bytes().len())
+    }
+}
+
+impl Ruby {
+    /// Makes a string. If it may be much longer than its inputs, call [`Self::check_bytes`] before building it.
+    pub fn string(&self, text: impl Into<Text>) -> Value {
+        let text = text.into();
+        self.charge(text.bytes().len() / BYTES_PER_STEP);
+        self.allocate(Type::String, Content::String(Rope::new(text)))
+    }
+
+    /// Fails if a string of this length would pass the limit.
+    pub fn check_bytes(&self, length: usize) -> Result<()> {
+        if length > MAX_STRING_BYTES { Err(self.limit("MAX_STRING_BYTES")) } else { Ok(()) }
+    }
+
+    /// Reads a string, and pays for one pass over it. Any other value raises a `TypeError`.
+    pub fn text(&self, value: Value) -> Result<Text> {
+        let View::String(text) = self.view(value)? else {
+            return Err(self.no_conversion(value, "String", "to_str"));
+        };
+        self.spend(text.bytes().len() / BYTES_PER_STEP)?;
+        Ok(text)
+    }
+
+    /// Like [`Self::text`], for a method that supports only valid UTF-8.
+    pub fn str(&self, value: Value) -> Result<Str> {
+        let text = self.text(value)?;
+        text.valid()
+            .cloned()
+            .ok_or_else(|| self.unsupported("this use of a string that is not UTF-8"))
+    }
+
+    /// Replaces the content of a string.
+    pub(crate) fn set_text(&self, string: Value, text: impl Into<Text>) -> Result<()> {
+        let text = text.into();
+        self.check_bytes(text.bytes().len())?;
+        self.spend(text.bytes().len() / BYTES_PER_STEP)?;
+        self.write(string, self.read_so_far(), |content| {
+            let Content::String(rope) = content else { return None };
+            *rope = Rope::new(text);
+            Some(())
+        })
+    }
+
+    /// Appends a string or an opaque value, without reading it.
+    pub fn append(&self, string: Value, more: Value) -> Result<()> {
+        self.append_as_it_is(string, self.derived(more))
+    }
+
+    /// Like [`Self::append`], where no method is running.
+    pub(crate) fn append_as_it_is(&self, string: Value, more: Value) -> Result<()> {
+        let trace = self.join(more.trace, self.written_trace(more));
+        self.append_rope(string, self.rope(more)?, trace)
+    }
+
+    /// Appends bytes that have this trace, and no other.
+    pub(crate) fn append_text(
+        &self,
+        string: Value,
+        text: impl Into<Text>,
+        trace: Trace,
+    ) -> Result<()> {
+        self.append_rope(string, Rope::new(text.into()), trace)
+    }
+
+    fn append_rope(&self, string: Value, more: Rope, trace: Trace) -> Result<()> {
+        let length = self.write(string, Trace::NONE, |content| {
+            let Content::String(rope) = content else { return None };
+            Some(rope.push(more, trace, self))
+        })?;
+        let Some(length) = length else {
+            return Err(
+                self.error_in_own_words(&COMPATIBILITY_ERROR, "incompatible character encodings")
+            );
+        };
+        self.check_bytes(length)
+    }
+
+    /// Copies a string with its pieces, without reading it. The copy is marked as a whole nowhere, so it can take more.
+    pub(crate) fn copy_string(&self, string: Value) -> Result {
+        let rope = self.rope(string)?;
+        let copy = self.string(Text::new(Vec::new(), rope.text.encoding()));
+        self.append_rope(copy, rope, self.join(string.trace, self.written_trace(string)))?;
+        Ok(copy)
+    }
+
+    /// Returns the known bytes of a string, and pieces that cover them. That is no read: the caller passes on the marks.
+    pub fn pieces(&self, string: Value) -> Result<(Text, Vec<Piece>)> {
+        let mut rope = self.rope(string)?;
+        rope.cover(rope.text.bytes().len());
+        let whole = self.join(string.trace, self.written_trace(string));
+        let mut pieces = Vec::with_capacity(rope.strands.len());
+        let mut start = 0;
+        for Strand { end, trace, opaque } in rope.strands {
+            let trace = self.join(trace, whole);
+            let origins = self.origins_of(trace);
+            pieces.push(Piece { range: start..end, opaque, is_secret: trace.is_secret(), origins });
+            start = end;
+        }
+        Ok((rope.text, pieces))
+    }
+
+    pub(super) fn rope(&self, value: Value) -> Result<Rope> {
+        if let Some(address) = value.address() {
+            match &self.heap.borrow().slots[address as usize].content {
+                Content::String(rope) => return Ok(rope.clone()),
+                Content::Opaque(data) => {
+                    let strands =
+                        vec![Strand { end: 0, trace: Trace::NONE, opaque: Some(data.clone()) }];
+                    return Ok(Rope { strands, has_opaque: true, ..Rope::new("".into()) });
+                }
+                _ => {}
+            }
+        }
+        Err(self.no_conversion(value, "String", "to_str"))
+    }
+}
