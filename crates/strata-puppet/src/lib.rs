@@ -35,6 +35,7 @@ mod quoting;
 mod ruby;
 mod signatures;
 mod slice;
+mod texts;
 mod tree;
 mod validate;
 mod value;

@@ -51,6 +51,7 @@ use crate::environment::loader::module_of;
 use crate::environment::types::TypeInfo;
 use crate::functions::Callee;
 use crate::limits::MAX_ROUNDS;
+use crate::texts::Texts;
 use crate::value::text::Text;
 use crate::{Catalog, Environment, Host};
 use collectors::Collection;
@@ -78,6 +79,7 @@ pub(crate) struct Evaluator<'e> {
     /// An empty text that has memory already.
     spare_text: Text,
     pub provenance: Provenance,
+    pub texts: Texts,
     waiting: Waiting,
     unseen_classes: Vec<UnseenClass>,
     pub log: Log,
@@ -158,6 +160,7 @@ impl<'e> Evaluator<'e> {
             rendered: Default::default(),
             spare_text: Text::default(),
             provenance: Provenance::new(explains),
+            texts: Texts::new(explains),
             waiting: Waiting::default(),
             unseen_classes: Vec::new(),
             log: Log::default(),

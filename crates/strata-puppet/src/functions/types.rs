@@ -31,6 +31,7 @@ fn new(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let made = match (&ty.ty, &call.arguments[1..]) {
         (Type::Sensitive(_), [value]) => {
             call.evaluator.log.concealed.push(value.clone());
+            call.evaluator.texts.forget(value);
             value.clone().marked(Marks::SENSITIVE)
         }
         (Type::Foreign(name), [function, rest @ ..])
@@ -129,6 +130,7 @@ fn unwrap(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let wrapped = call.get(0);
     let is_sensitive = wrapped.marks().contains(Marks::SENSITIVE);
     let plain = if is_sensitive {
+        call.evaluator.texts.forget(wrapped);
         wrapped.reveal(Marks::SENSITIVE).marked(SECRET)
     } else {
         wrapped.clone()
