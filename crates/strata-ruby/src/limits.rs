@@ -3,6 +3,9 @@
 /// The work. A step is a call, a turn of a loop, or about 2 elements or 32 bytes that a method reads or makes.
 pub const MAX_STEPS: u64 = 10_000_000;
 
+/// The length of one file or template, in bytes.
+pub const MAX_SOURCE_BYTES: usize = 4 << 20;
+
 /// How deeply the syntax of one file may nest.
 pub const MAX_SYNTAX_DEPTH: u32 = 500;
 

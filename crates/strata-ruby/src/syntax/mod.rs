@@ -1,10 +1,12 @@
 //! Reads Ruby and ERB with Prism, and lowers the result to a tree that all threads can share.
 
+#[cfg(not(target_family = "wasm"))]
+mod prism;
 mod tree;
 mod walk;
 
-use std::sync::Arc;
-
+#[cfg(not(target_family = "wasm"))]
+pub use prism::parse;
 pub use tree::*;
 
 /// How a text is read.
@@ -28,7 +30,8 @@ pub enum ParseError {
     Unsupported(&'static str),
 }
 
-/// Parses a file. The value of a template's code is its output.
-pub fn parse(_text: &str, _form: Form) -> Result<Arc<Code>, ParseError> {
+/// Refuses every text, because Prism is written in C.
+#[cfg(target_family = "wasm")]
+pub fn parse(_text: &str, _form: Form) -> Result<std::sync::Arc<Code>, ParseError> {
     Err(ParseError::Unsupported("this build has no parser for Ruby"))
 }

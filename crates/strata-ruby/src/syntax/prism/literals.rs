@@ -1,0 +1,119 @@
+//! Lowers literals.
+
+use dashu_int::{IBig, UBig};
+use ruby_prism::{Node as Prism, NodeList};
+use strata_value::Key;
+
+use super::lowering::{Lowering, key_of};
+use super::{unsupported, unsupported_around};
+use crate::syntax::{Call, Kind, Node, Pair, Span};
+
+impl Lowering<'_> {
+    pub(super) fn literal(&mut self, node: &Prism<'_>, span: Span) -> Option<Kind> {
+        Some(by_type!(node as it {
+            as_string_node => string(it.unescaped(), self.freezes_strings),
+            as_interpolated_string_node => self.interpolation(&it.parts()),
+            as_symbol_node => Kind::Symbol(key_of(it.unescaped())),
+            as_interpolated_symbol_node => {
+                let name = self.interpolation(&it.parts()).at(span);
+                Kind::Call(Call::plain(Some(name), Key::new("to_sym"), span.start).into())
+            },
+            as_x_string_node => command(string(it.unescaped(), true).at(span)),
+            as_interpolated_x_string_node => command(self.interpolation(&it.parts()).at(span)),
+            as_regular_expression_node => {
+                regexp(string(it.unescaped(), true).at(span), it.closing_loc().as_slice())
+            },
+            as_interpolated_regular_expression_node => {
+                regexp(self.interpolation(&it.parts()).at(span), it.closing_loc().as_slice())
+            },
+            as_integer_node => integer(&it.value()),
+            as_float_node => Kind::Float(it.value()),
+            as_source_line_node => Kind::Integer(it.location().start_line().into()),
+            as_array_node => Kind::Array(self.nodes(&it.elements())),
+            as_hash_node | as_keyword_hash_node => {
+                Kind::Hash(it.elements().iter().map(|it| self.pair(&it, span)).collect())
+            },
+            as_splat_node => Kind::Splat(self.splatted(it.expression(), span).into()),
+            as_range_node => Kind::Range {
+                start: self.or_nil(it.left(), span).into(),
+                end: self.or_nil(it.right(), span).into(),
+                excludes_end: it.is_exclude_end(),
+            },
+        } else {
+            match node {
+                Prism::NilNode { .. } => Kind::Nil,
+                Prism::TrueNode { .. } => Kind::Bool(true),
+                Prism::FalseNode { .. } => Kind::Bool(false),
+                Prism::SelfNode { .. } => Kind::This,
+                Prism::SourceFileNode { .. } => Kind::File,
+                _ => return None,
+            }
+        }))
+    }
+
+    /// Prism also has parts for adjacent strings and for the lines of a heredoc, which make one literal.
+    fn interpolation(&mut self, parts: &NodeList<'_>) -> Kind {
+        let mut bytes = Vec::new();
+        for part in parts {
+            match part.as_string_node() {
+                Some(text) => bytes.extend(text.unescaped()),
+                None => return Kind::Interpolation(self.nodes(parts)),
+            }
+        }
+        string(&bytes, self.freezes_strings)
+    }
+
+    fn pair(&mut self, node: &Prism<'_>, span: Span) -> Pair {
+        if let Some(pair) = node.as_assoc_node() {
+            return Pair { key: Some(self.node(&pair.key())), value: self.node(&pair.value()) };
+        }
+        let hash = node.as_assoc_splat_node().and_then(|it| it.value());
+        Pair { key: None, value: self.splatted(hash, span) }
+    }
+
+    /// Ruby 3.1 refuses a missing operand and Ruby 3.2 accepts it, but one tree serves both.
+    fn splatted(&mut self, operand: Option<Prism<'_>>, span: Span) -> Node {
+        self.optional(operand).unwrap_or_else(|| unsupported("a splat without a name").at(span))
+    }
+}
+
+fn string(bytes: &[u8], is_frozen: bool) -> Kind {
+    match str::from_utf8(bytes) {
+        Ok(text) => Kind::String { text: text.into(), is_frozen },
+        Err(_) => Kind::Bytes(bytes.to_vec()),
+    }
+}
+
+fn command(text: Node) -> Kind {
+    let mut call = Call::plain(None, Key::new("`"), text.span.start);
+    call.arguments.values.push(text);
+    Kind::Call(call.into())
+}
+
+/// `closer` is the delimiter with the flags, such as `/ix`.
+fn regexp(source: Node, closer: &[u8]) -> Kind {
+    const FIXED_ENCODING: u8 = 16;
+    const NO_ENCODING: u8 = 32;
+
+    let mut flags = 0;
+    for letter in closer.iter().skip(1) {
+        flags = match letter {
+            b'i' => flags | 1,
+            b'x' => flags | 2,
+            b'm' => flags | 4,
+            b'u' => flags & !NO_ENCODING | FIXED_ENCODING,
+            b'n' => flags & !FIXED_ENCODING | NO_ENCODING,
+            b'o' if matches!(source.kind, Kind::String { .. }) => flags,
+            _ => return unsupported_around("this flag of a regular expression", source).kind,
+        };
+    }
+    Kind::Regexp { source: source.into(), flags }
+}
+
+fn integer(value: &ruby_prism::Integer<'_>) -> Kind {
+    let (is_negative, digits) = value.to_u32_digits();
+    let bytes: Vec<u8> = digits.iter().flat_map(|it| it.to_le_bytes()).collect();
+    let magnitude = IBig::from(UBig::from_le_bytes(&bytes));
+    let number = if is_negative { -magnitude } else { magnitude };
+    i64::try_from(&number).map_or(Kind::BigInteger(number), Kind::Integer)
+}
