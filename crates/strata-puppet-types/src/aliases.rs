@@ -7,7 +7,7 @@ use strata_value::{Marks, Origin, Value};
 
 use super::check::Checker;
 use super::parse::parse_declared;
-use super::pattern::Patterns;
+use super::patterns::Patterns;
 use super::{Mismatch, Type, explain};
 
 /// Marks a string whose content is not known, because it is encrypted or still has `%{…}` tokens.

@@ -3,7 +3,7 @@
 use arcstr::ArcStr;
 use strata_value::Value;
 
-use super::pattern::Pattern;
+use super::Pattern;
 use super::semver_range::VersionRange;
 
 /// A Puppet data type.

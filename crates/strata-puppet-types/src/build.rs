@@ -2,7 +2,7 @@
 
 use super::names::{DATA_TYPES, FOREIGN_TYPES};
 use super::parameters::{Argument, Parameter, Parameters};
-use super::pattern::Patterns;
+use super::patterns::Patterns;
 use super::{Range, Type, TypeError, timespan, timestamp};
 
 /// Returns Puppet's spelling of a known type name.

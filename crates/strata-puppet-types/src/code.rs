@@ -8,7 +8,7 @@ use strata_value::{Capsule, CapsuleData, Kind, Marks, Value};
 use super::branches::Branch;
 use super::check::{Checker, Grade};
 use super::parse::parse_declared;
-use super::pattern::Patterns;
+use super::patterns::Patterns;
 use super::{Aliases, ConvertError, Field, MAX_DEPTH, Mismatch, Pattern, Type, convert, explain};
 
 /// The capsule of a data type, with its text.

@@ -1,5 +1,7 @@
 //! Format directives: `%[flags][width][.precision]letter`.
 
+use strata_ruby_text::format::{Layout, Plus};
+
 use super::error::Reason;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,14 +22,6 @@ pub(super) struct Format {
     /// Whether a flag is present that Puppet accepts but Ruby's `format` does not.
     pub(super) foreign_flag: bool,
     pub(super) letter: char,
-}
-
-/// The prefix of a non-negative number.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Plus {
-    Nothing,
-    Sign,
-    Space,
 }
 
 const MAX_WIDTH: usize = 10_000;
@@ -120,13 +114,21 @@ impl Format {
         Ok(())
     }
 
-    /// Truncates to the precision and pads to the width.
+    /// The part that Ruby knows.
+    pub(super) fn layout(&self) -> Layout {
+        let mut layout = Layout::default();
+        layout.alt = self.alt;
+        layout.plus = self.plus;
+        layout.left = self.left;
+        layout.zero = self.zero;
+        layout.width = self.width;
+        layout.precision = self.precision;
+        layout.letter = self.letter;
+        layout
+    }
+
     pub(super) fn pad(&self, text: &str) -> String {
-        let end = self.precision.and_then(|most| text.char_indices().nth(most));
-        let text = end.map_or(text, |(end, _)| &text[..end]);
-        let missing = self.width.unwrap_or(0).saturating_sub(text.chars().count());
-        let spaces = " ".repeat(missing);
-        if self.left { format!("{text}{spaces}") } else { format!("{spaces}{text}") }
+        self.layout().pad(text)
     }
 
     pub(super) fn no_such_letter<T>(&self, type_name: &str, letters: &str) -> Result<T, Reason> {

@@ -3,7 +3,7 @@
 use arcstr::ArcStr;
 use strata_value::{Key, Map, Value};
 
-use super::pattern::Patterns;
+use super::patterns::Patterns;
 use super::semver_range::VersionRange;
 use super::{Field, Pattern, Range, Type, TypeError};
 
@@ -176,7 +176,7 @@ impl Parameters {
         let mut patterns = vec![];
         while let Some(argument) = self.rest.pop() {
             let read = |source: &str| {
-                Pattern::read(source, cache)
+                Patterns::read(source, cache)
                     .map_err(|bad| TypeError::new(argument.offset, bad.to_string()))
             };
             match argument.parameter {

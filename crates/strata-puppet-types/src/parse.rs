@@ -2,9 +2,9 @@
 
 use super::build;
 use super::parameters::{Argument, Parameter};
-use super::pattern::Patterns;
+use super::patterns::Patterns;
 use super::token::{Lexer, Token};
-use super::{MAX_DEPTH, Pattern, Type, TypeError, names};
+use super::{MAX_DEPTH, Type, TypeError, names};
 
 /// Parses a type expression such as `Array[Variant[Integer, String[1]], 1]`.
 ///
@@ -87,7 +87,7 @@ impl Parser<'_> {
             Token::Int(n) => Parameter::Int(n),
             Token::Float(n) => Parameter::Float(n),
             Token::Regex(source) => Parameter::Regex(
-                Pattern::read(&source, self.manifest)
+                Patterns::read(&source, self.manifest)
                     .map_err(|bad| TypeError::new(offset, bad.to_string()))?,
             ),
             Token::Variable if self.manifest.is_some() => Parameter::Variable,

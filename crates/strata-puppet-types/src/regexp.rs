@@ -21,32 +21,9 @@ pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Reason
         return Err("expected a string containing a regular expression".into());
     };
     if escape {
-        return Ok(capsule("regexp", escaped(text)));
+        return Ok(capsule("regexp", Pattern::escape(text)));
     }
     // The library's message quotes the pattern, which may be a secret.
     Pattern::new(text).map_err(|_| "the string is not a supported regular expression")?;
     Ok(capsule("regexp", *text))
-}
-
-/// Ruby's `Regexp.escape`.
-fn escaped(text: &str) -> String {
-    let mut out = String::with_capacity(text.len() + 8);
-    for c in text.chars() {
-        let letter = match c {
-            '\n' => 'n',
-            '\t' => 't',
-            '\r' => 'r',
-            '\u{c}' => 'f',
-            '\u{b}' => 'v',
-            ' ' | '#' | '$' | '(' | ')' | '*' | '+' | '-' | '.' | '?' | '[' | '\\' | ']' | '^'
-            | '{' | '|' | '}' => c,
-            c => {
-                out.push(c);
-                continue;
-            }
-        };
-        out.push('\\');
-        out.push(letter);
-    }
-    out
 }

@@ -1,8 +1,10 @@
 //! `String.new`.
 
 use dashu_int::IBig;
+use strata_ruby_text::format;
 use strata_value::Value;
 
+use super::MAX_DEPTH;
 use super::binary;
 use super::convert::no_such_arguments;
 use super::error::Reason;
@@ -11,7 +13,6 @@ use super::integer::truncate;
 use super::quote::{double_quoted, single_quoted};
 use super::string_container::{Indentation, Layouts, array, hash};
 use super::view::{View, type_name, view};
-use super::{MAX_DEPTH, sprintf, sprintf_float};
 use crate::ruby::ruby_float;
 
 /// Converts any value to a string. The argument is a format such as `%#x`, or `default`.
@@ -98,12 +99,12 @@ fn integer(n: &IBig, format: &Format) -> Result<String, Reason> {
             Ok(match format.letter {
                 's' if format.alt => format.pad(&format!("\"{n}\"")),
                 'p' | 's' => format.pad(&n.to_string()),
-                _ => sprintf::integer(format, n),
+                _ => format::integer(&format.layout(), n),
             })
         }
         'e' | 'E' | 'f' | 'g' | 'G' | 'a' | 'A' => {
             format.check_for_ruby()?;
-            Ok(sprintf_float::float(format, n.to_f64().value()))
+            Ok(format::float(&format.layout(), n.to_f64().value()))
         }
         'c' => {
             format.check_for_ruby()?;
@@ -121,11 +122,11 @@ fn float(n: f64, format: &Format) -> Result<String, Reason> {
         'd' | 'x' | 'X' | 'o' | 'b' | 'B' => {
             format.check_for_ruby()?;
             let whole = truncate(n).ok_or("infinity and NaN have no integer value")?;
-            Ok(sprintf::integer(format, &whole))
+            Ok(format::integer(&format.layout(), &whole))
         }
         'e' | 'E' | 'f' | 'g' | 'G' | 'a' | 'A' => {
             format.check_for_ruby()?;
-            Ok(sprintf_float::float(format, n))
+            Ok(format::float(&format.layout(), n))
         }
         'p' | 's' => {
             format.check_for_ruby()?;

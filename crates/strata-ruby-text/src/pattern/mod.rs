@@ -1,13 +1,14 @@
 //! Ruby regular expressions.
 
-use std::collections::HashMap;
+mod syntax;
+
 use std::fmt;
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 
 use arcstr::ArcStr;
 use fancy_regex::{BytesMode, Regex, RegexBuilder};
 
-use super::pattern_syntax::{translate, translate_for_ascii};
+use self::syntax::{translate, translate_for_ascii};
 
 /// A regular expression in Ruby's syntax.
 ///
@@ -28,10 +29,6 @@ struct Compiled {
     unicode: OnceLock<Result<Regex, BadPattern>>,
 }
 
-/// Patterns by source, so that each is compiled at most once.
-#[derive(Debug, Default)]
-pub(super) struct Patterns(Mutex<HashMap<ArcStr, Pattern>>);
-
 /// The bytes of a match, and then those of each group that took part in it.
 pub type Groups = Vec<Option<std::ops::Range<usize>>>;
 
@@ -51,6 +48,29 @@ impl Pattern {
         let pattern = Self::lazy(source);
         pattern.check()?;
         Ok(pattern)
+    }
+
+    /// Ruby's `Regexp.escape`.
+    pub fn escape(text: &str) -> String {
+        let mut out = String::with_capacity(text.len() + 8);
+        for c in text.chars() {
+            let letter = match c {
+                '\n' => 'n',
+                '\t' => 't',
+                '\r' => 'r',
+                '\u{c}' => 'f',
+                '\u{b}' => 'v',
+                ' ' | '#' | '$' | '(' | ')' | '*' | '+' | '-' | '.' | '?' | '[' | '\\' | ']'
+                | '^' | '{' | '|' | '}' => c,
+                c => {
+                    out.push(c);
+                    continue;
+                }
+            };
+            out.push('\\');
+            out.push(letter);
+        }
+        out
     }
 
     /// The pattern as written, without its delimiters.
@@ -100,12 +120,8 @@ impl Pattern {
         self.regex(text).ok()?.is_match(text).ok()
     }
 
-    /// Takes a pattern from the cache without compiling it. Without a cache, it must compile now.
-    pub(super) fn read(source: &str, cache: Option<&Patterns>) -> Result<Self, BadPattern> {
-        cache.map_or_else(|| Self::new(source), |cache| Ok(cache.get(source)))
-    }
-
-    fn lazy(source: &str) -> Self {
+    /// Takes a pattern that is compiled on first use.
+    pub fn lazy(source: &str) -> Self {
         Self { source: source.into(), compiled: Arc::default() }
     }
 
@@ -140,16 +156,6 @@ fn compile(translated: &str, mode: BytesMode) -> Result<Regex, BadPattern> {
         .backtrack_limit(BACKTRACK_LIMIT)
         .build()
         .map_err(|error| BadPattern(error.to_string()))
-}
-
-impl Patterns {
-    pub(super) fn get(&self, source: &str) -> Pattern {
-        let mut cache = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(pattern) = cache.get(source) {
-            return pattern.clone();
-        }
-        cache.entry(source.into()).or_insert(Pattern::lazy(source)).clone()
-    }
 }
 
 impl PartialEq for Pattern {

@@ -1,10 +1,9 @@
 //! Formats floats like Ruby's `format`.
 
-use super::decimal;
-use super::format::{Format, Plus};
+use super::{Layout, Plus, decimal};
 
 /// Handles the directives `f e E g G a A`.
-pub(super) fn float(format: &Format, n: f64) -> String {
+pub fn float(format: &Layout, n: f64) -> String {
     let sign = match (n.is_sign_negative() && !n.is_nan(), format.plus) {
         (true, _) => "-",
         (_, Plus::Sign) => "+",
@@ -36,8 +35,8 @@ pub(super) fn float(format: &Format, n: f64) -> String {
 }
 
 /// Pads to the width. The precision has already been applied.
-fn spaced(format: &Format, text: &str) -> String {
-    Format { precision: None, ..format.clone() }.pad(text)
+fn spaced(format: &Layout, text: &str) -> String {
+    Layout { precision: None, ..*format }.pad(text)
 }
 
 /// `1234.500000`.

@@ -2,10 +2,10 @@
 
 use dashu_int::IBig;
 
-use super::format::{Format, Plus};
+use super::{Layout, Plus};
 
 /// Handles the directives `d x X o b B`.
-pub(super) fn integer(format: &Format, n: &IBig) -> String {
+pub fn integer(format: &Layout, n: &IBig) -> String {
     let radix: u8 = match format.letter {
         'x' | 'X' => 16,
         'o' => 8,

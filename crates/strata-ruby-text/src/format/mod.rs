@@ -1,0 +1,52 @@
+//! Ruby's `format`.
+
+mod decimal;
+mod float;
+mod integer;
+
+pub use float::float;
+pub use integer::integer;
+
+/// How to write one value: `%[flags][width][.precision]letter`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Layout {
+    /// `#`: use the alternate form.
+    pub alt: bool,
+    /// `+` or a space.
+    pub plus: Plus,
+    /// `-`: align left.
+    pub left: bool,
+    /// `0`: pad with zeros.
+    pub zero: bool,
+    /// The least number of characters.
+    pub width: Option<usize>,
+    /// The digits of a number, or the most characters of a string.
+    pub precision: Option<usize>,
+    /// Such as `d`.
+    pub letter: char,
+}
+
+/// The prefix of a non-negative number.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Plus {
+    /// None.
+    #[default]
+    Nothing,
+    /// `+`
+    Sign,
+    /// A space.
+    Space,
+}
+
+impl Layout {
+    /// Truncates to the precision and pads to the width.
+    pub fn pad(&self, text: &str) -> String {
+        let end = self.precision.and_then(|most| text.char_indices().nth(most));
+        let text = end.map_or(text, |(end, _)| &text[..end]);
+        let missing = self.width.unwrap_or(0).saturating_sub(text.chars().count());
+        let spaces = " ".repeat(missing);
+        if self.left { format!("{text}{spaces}") } else { format!("{spaces}{text}") }
+    }
+}

@@ -1,0 +1,141 @@
+//! How Ruby 3.1 writes floats, strings and symbols.
+
+use std::fmt::Write as _;
+use std::sync::OnceLock;
+
+use fancy_regex::Regex;
+
+/// Appends a float like Ruby: always with a fraction, and with an exponent outside `1e-4..1e15`.
+///
+/// A larger number that has digits after the point keeps them instead.
+pub fn ruby_float(n: f64, out: &mut String) {
+    if n.is_nan() {
+        return out.push_str("NaN");
+    }
+    if n.is_infinite() {
+        return out.push_str(if n > 0.0 { "Infinity" } else { "-Infinity" });
+    }
+    let text = format!("{n:e}");
+    let (mantissa, exponent) = text.split_once('e').unwrap_or((&text, "0"));
+    let exponent: i32 = exponent.parse().unwrap_or(0);
+    let is_plain = (-4..15).contains(&exponent) || exponent > 0 && n.fract() != 0.0;
+    let point = if is_plain {
+        let text = format!("{n}");
+        out.push_str(&text);
+        !text.contains('.')
+    } else {
+        out.push_str(mantissa);
+        !mantissa.contains('.')
+    };
+    if point {
+        out.push_str(".0");
+    }
+    if !is_plain {
+        let sign = if exponent < 0 { '-' } else { '+' };
+        let _ = write!(out, "e{sign}{:02}", exponent.abs());
+    }
+}
+
+/// Appends a double-quoted string like Ruby's `String#inspect`.
+pub fn ruby_inspect(text: &str, out: &mut String) {
+    out.reserve(text.len() + 2);
+    out.push('"');
+    let mut chars = text.chars().peekable();
+    while let Some(c) = chars.next() {
+        escaped(c, chars.peek().copied(), out);
+    }
+    out.push('"');
+}
+
+/// Like [`ruby_inspect`], for a binary string.
+pub fn inspect_binary(bytes: &[u8], out: &mut String) {
+    out.push('"');
+    for (at, byte) in bytes.iter().enumerate() {
+        let next = bytes.get(at + 1).map(|byte| char::from(*byte));
+        if byte.is_ascii() && !byte.is_ascii_control() || byte_escape(*byte).is_some() {
+            escaped(char::from(*byte), next, out);
+        } else {
+            // Writing to a string cannot fail.
+            let _ = write!(out, "\\x{byte:02X}");
+        }
+    }
+    out.push('"');
+}
+
+/// Like [`ruby_inspect`], for a symbol.
+pub fn inspect_symbol(name: &str, out: &mut String) {
+    out.push(':');
+    if is_plain_symbol(name) {
+        out.push_str(name);
+    } else {
+        ruby_inspect(name, out);
+    }
+}
+
+fn escaped(c: char, next: Option<char>, out: &mut String) {
+    match c {
+        '"' => out.push_str("\\\""),
+        '\\' => out.push_str("\\\\"),
+        // These would start a Ruby interpolation.
+        '#' if matches!(next, Some('{' | '$' | '@')) => out.push_str("\\#"),
+        c if c.is_ascii() => match byte_escape(c as u8) {
+            Some(letter) => out.extend(['\\', letter]),
+            None if c.is_ascii_control() => {
+                let _ = write!(out, "\\u{:04X}", u32::from(c));
+            }
+            None => out.push(c),
+        },
+        c if is_printable(c) => out.push(c),
+        c if u32::from(c) > 0xFFFF => {
+            let _ = write!(out, "\\u{{{:X}}}", u32::from(c));
+        }
+        c => {
+            let _ = write!(out, "\\u{:04X}", u32::from(c));
+        }
+    }
+}
+
+const fn byte_escape(byte: u8) -> Option<char> {
+    Some(match byte {
+        b'\n' => 'n',
+        b'\r' => 'r',
+        b'\t' => 't',
+        0x0c => 'f',
+        0x0b => 'v',
+        0x08 => 'b',
+        0x07 => 'a',
+        0x1b => 'e',
+        _ => return None,
+    })
+}
+
+/// Whether Ruby 3.1 (Unicode 13) leaves this non-ASCII character unescaped.
+fn is_printable(c: char) -> bool {
+    static PRINTABLE: OnceLock<Option<Regex>> = OnceLock::new();
+    let class = r"\A[\x{85}[\p{age:13.0}&&[^\p{Cc}\p{Cn}\p{Zl}\p{Zp}]]]\z";
+    let regex = PRINTABLE.get_or_init(|| Regex::new(class).ok());
+    let mut buffer = [0; 4];
+    let text = c.encode_utf8(&mut buffer);
+    regex.as_ref().is_some_and(|regex| regex.is_match(&*text).unwrap_or(false))
+}
+
+/// Whether Ruby writes the symbol without quotes.
+fn is_plain_symbol(name: &str) -> bool {
+    const OPERATORS: [&str; 28] = [
+        "+", "-", "*", "/", "%", "**", "==", "===", "=~", "!", "!=", "!~", "<", "<=", "<=>", ">",
+        ">=", "<<", ">>", "[]", "[]=", "&", "|", "^", "~", "+@", "-@", "`",
+    ];
+    let word = |text: &str| {
+        let mut chars = text.chars();
+        chars.next().is_some_and(|c| c.is_ascii_alphabetic() || c == '_' || !c.is_ascii())
+            && chars.all(|c| c.is_ascii_alphanumeric() || c == '_' || !c.is_ascii())
+            && text.chars().all(|c| c.is_ascii() || is_printable(c))
+    };
+    let variable = ["@@", "@", "$"].into_iter().find_map(|sigil| name.strip_prefix(sigil));
+    match variable {
+        Some(name) => word(name),
+        None => {
+            word(name.strip_suffix(['?', '!', '=']).unwrap_or(name)) || OPERATORS.contains(&name)
+        }
+    }
+}
