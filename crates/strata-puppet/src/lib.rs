@@ -46,7 +46,7 @@ pub use catalog::Catalog;
 pub use environment::{Body, Declared, Environment, GlobalVariable, Layout};
 pub use flows::Inputs;
 pub use functions::clues;
-pub use functions::ruby::variables_set_by_ruby;
+pub use functions::mentions::variables_set_by_ruby;
 pub use host::{Found, Host, Question, Variables};
 pub use parsed::{ParsedFile, ParsedFiles};
 pub use pattern::{Part, Pattern};
@@ -78,8 +78,8 @@ pub enum Language {
 
 /// Reads one file.
 ///
-/// Fails at the first syntax error (`puppet-syntax`) or exceeded limit (`puppet-limit`). The syntax
-/// of Ruby and ERB is not checked.
+/// Fails at the first syntax error (`puppet-syntax`) or exceeded limit (`puppet-limit`). Ruby and
+/// ERB are parsed only if their words show that they may look up a key or a variable.
 pub fn read(file: &SourceFile, language: Language) -> Result<Signatures, Diagnostics> {
     let root = parse(file.text(), language).map_err(|error| error.locate(file))?;
     let mut found = collect::signatures(file, &root, language);
@@ -100,7 +100,9 @@ pub fn is_same_code(old: &str, new: &str) -> bool {
 
 fn parse(text: &str, language: Language) -> error::Result<tree::Expr<'_>> {
     match language {
-        Language::Erb | Language::Ruby => ruby::parse(text, language),
+        Language::Erb | Language::Ruby => {
+            ruby::calls::as_puppet(text, || ruby::parse_text(text, language))
+        }
         Language::Manifest | Language::Plan | Language::Epp => parser::parse(text, language),
     }
 }

@@ -8,12 +8,12 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
 use strata_files::{FileError, Files, path};
-use strata_value::Key;
+use strata_value::{Key, Origin};
 
 use crate::ast::{Callable, Manifest};
 use crate::environment::Loaded;
 use crate::quoting::add_shared_source;
-use crate::{Language, Signatures, lower};
+use crate::{Language, Signatures, collect, lower, ruby};
 
 /// Reads each file of code once, for any number of indexes and threads.
 ///
@@ -28,6 +28,8 @@ type Slot = Arc<Mutex<Option<Arc<ParsedFile>>>>;
 
 /// One version of a file. Each of its forms is made on first use.
 pub struct ParsedFile {
+    path: String,
+    /// The path as messages show it.
     name: String,
     text: Arc<str>,
     /// The content, if it differs from `text`.
@@ -38,6 +40,7 @@ pub struct ParsedFile {
     /// For the name of the module.
     manifest: Form<Option<Key>, Loaded<Arc<Manifest>>>,
     template: OnceLock<Loaded<Arc<Callable>>>,
+    program: Form<Language, ruby::Parsed>,
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -74,7 +77,7 @@ impl ParsedFiles {
         // An earlier caller may have had a higher limit. Then `files` words the error.
         if known.as_ref().is_none_or(|file| file.bytes().len() as u64 > limit) {
             let Some(contents) = files.read(path, limit)? else { return Ok(None) };
-            let file = ParsedFile::new(files.display(&clean), &contents, &self.sources);
+            let file = ParsedFile::new(files.display(&clean), clean, &contents, &self.sources);
             *known = Some(Arc::new(file));
         }
         Ok(known.clone())
@@ -91,12 +94,13 @@ impl ParsedFiles {
 }
 
 impl ParsedFile {
-    fn new(name: String, bytes: &[u8], sources: &Arc<SourceMap>) -> Self {
+    fn new(name: String, path: String, bytes: &[u8], sources: &Arc<SourceMap>) -> Self {
         let (text, undecoded) = match std::str::from_utf8(bytes) {
             Ok(text) => (text.into(), None),
             Err(_) => (String::from_utf8_lossy(bytes).into(), Some(bytes.to_vec())),
         };
         Self {
+            path,
             name,
             text,
             undecoded,
@@ -105,6 +109,7 @@ impl ParsedFile {
             signatures: Form(OnceLock::new()),
             manifest: Form(OnceLock::new()),
             template: OnceLock::new(),
+            program: Form(OnceLock::new()),
         }
     }
 
@@ -126,8 +131,20 @@ impl ParsedFile {
 
     /// Like [`read`](crate::read).
     pub fn signatures(&self, language: Language) -> Result<Arc<Signatures>, Diagnostics> {
-        let read = || crate::read(self.source(), language).map(Arc::new);
-        self.signatures.get(Reading::AsWritten(language), read)
+        self.signatures.get(Reading::AsWritten(language), || {
+            let source = self.source();
+            if !matches!(language, Language::Erb | Language::Ruby) {
+                return crate::read(source, language).map(Arc::new);
+            }
+            let root = ruby::calls::as_puppet(&self.text, || self.program(language));
+            let root = root.map_err(|error| error.locate(source))?;
+            Ok(Arc::new(collect::signatures(source, &root, language)))
+        })
+    }
+
+    /// Like [`variables_set_by_ruby`](crate::variables_set_by_ruby).
+    pub fn variables_set_by_ruby(&self) -> Vec<String> {
+        crate::functions::mentions::variables_set(&self.text, || self.program(Language::Ruby))
     }
 
     /// The signatures of a manifest of `module`, after [`Signatures::compute_names`].
@@ -149,6 +166,16 @@ impl ParsedFile {
 
     pub(crate) fn manifest(&self, module: Option<Key>) -> Loaded<Arc<Manifest>> {
         self.manifest.get(module, || lower::manifest(self.source(), module).map(Arc::new))
+    }
+
+    /// The tree of Ruby or ERB. Its `__FILE__` is the path for [`Files`], and the span of an error is in [`Self::source`].
+    ///
+    /// Unless the file [is UTF-8](Self::is_utf8), strings and the text of a template may have U+FFFD for other
+    /// bytes. See [`ruby::has_stray_bytes`].
+    pub(crate) fn program(&self, language: Language) -> ruby::Parsed {
+        self.program.get(language, || {
+            ruby::parse(&self.path, &self.text, language, Origin::at(self.source().base()))
+        })
     }
 
     pub(crate) fn template(&self) -> Loaded<Arc<Callable>> {

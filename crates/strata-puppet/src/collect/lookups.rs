@@ -6,7 +6,7 @@ use super::Collector;
 use crate::functions::Effect;
 use crate::functions::LookupForm::{self, Classes, Fixed, Full, OfDefinedType, WithOptions};
 use crate::pattern::HOLE;
-use crate::ruby::INTERPOLATION;
+use crate::ruby::calls::INTERPOLATION;
 use crate::tree::{Expr, Kind, nodes};
 use crate::{Context, Lookup, Merge, Part, Pattern};
 

@@ -85,6 +85,8 @@ pub struct Environment {
     plugins: Searches<Option<String>>,
     texts: Cache<Loaded<Option<Arc<ParsedFile>>>>,
     templates: Cache<Loaded<Arc<Callable>>>,
+    /// What the Ruby files that match a pattern mention.
+    pub(crate) helpers: Cache<Vec<Arc<Mentions>>>,
     pub(crate) mentions: Cache<Arc<Mentions>>,
     pub(crate) ruby_functions: Searches<Loaded<Option<Arc<RubyFunction>>>>,
     /// Those of texts, by the path of a file, or of a module for all its Ruby.
@@ -137,6 +139,7 @@ impl Environment {
             plugins: Cache::default(),
             texts: Cache::default(),
             templates: Cache::default(),
+            helpers: Cache::default(),
             mentions: Cache::default(),
             ruby_functions: Cache::default(),
             identities: Cache::default(),
@@ -216,6 +219,18 @@ impl Environment {
                 _ => lower::template(&source).map(Arc::new),
             }
         })
+    }
+
+    /// Returns the tree of an ERB template that [`Self::text`] has read.
+    pub(crate) fn erb_program(&self, source: &Arc<SourceFile>) -> crate::ruby::Parsed {
+        let language = crate::Language::Erb;
+        match self.texts.known(Key::new(source.name())) {
+            Some(Ok(Some(file))) if Arc::ptr_eq(file.source(), source) => file.program(language),
+            _ => {
+                let start = strata_value::Origin::at(source.base());
+                crate::ruby::parse(source.name(), source.text(), language, start)
+            }
+        }
     }
 
     /// Returns the directory of a module.

@@ -9,6 +9,7 @@ use super::resources::NAMES;
 use super::stop::Outcome;
 use crate::ast::{Definition, DefinitionKind};
 use crate::environment::{Environment, Loaded, Reads};
+use crate::ruby::types::namevar_of;
 use crate::value::reference::capitalized;
 
 #[derive(Clone)]
@@ -149,23 +150,6 @@ impl CoreType {
     }
 }
 
-/// Finds the parameter that a type's source marks with `namevar: true` or `isnamevar`, if there is just one.
-fn namevar_in(ruby: &str) -> Option<Key> {
-    let mut found = Vec::new();
-    let mut current = "";
-    for line in ruby.lines().map(str::trim_start).filter(|line| !line.starts_with('#')) {
-        let head = line.strip_prefix("newparam").map(|it| it.trim_start_matches(['(', ' ', ':']));
-        if let Some(head) = head {
-            current = head.split(|it: char| !it.is_ascii_alphanumeric() && it != '_').next()?;
-        }
-        let is_marked = head.is_some_and(|it| current == "name" || it.contains("namevar"));
-        if (is_marked || line.starts_with("isnamevar")) && !found.contains(&current) {
-            found.push(current);
-        }
-    }
-    if let [only] = found[..] { Some(Key::new(only)) } else { None }
-}
-
 impl Environment {
     /// Finds an installed type by its name in any spelling.
     pub(crate) fn resource_type(
@@ -187,10 +171,8 @@ impl Environment {
         if is_plain(name)
             && let Some(path) = self.plugin(&format!("lib/puppet/type/{name}.rb"), reads)
         {
-            let file = self.text(&path, reads).ok().flatten();
-            let text = file.as_ref().map_or("", |file| file.text());
-            let namevar =
-                (!text.contains("title_patterns")).then(|| namevar_in(text).unwrap_or(NAMES.name));
+            reads.insert(Key::new(&path));
+            let namevar = self.file(&path).ok().flatten().and_then(|file| namevar_of(&file));
             return Ok(Some(TypeKind::Ruby(namevar)));
         }
         if VENDORED.split(' ').any(|it| it == name) {

@@ -5,8 +5,7 @@
 
 use strata_value::Value;
 
-use crate::ruby::{code_of, tokenize};
-use crate::tree::Expr;
+use crate::ruby::{has_stray_bytes, parse_text};
 use crate::{Language, opaque};
 
 pub(super) struct RawFile {
@@ -39,17 +38,11 @@ impl RawFile {
         if text.starts_with("<%#") && text.lines().next().is_some_and(|it| it.contains("coding")) {
             return false;
         }
-        tokenize(&code_of(&text, Language::Erb)).is_ok_and(|tokens| has_invalid_byte(&tokens))
+        parse_text(&text, Language::Erb).is_ok_and(|program| has_stray_bytes(&program))
     }
 }
 
-fn has_invalid_byte(tokens: &[Expr<'_>]) -> bool {
-    tokens.iter().any(|token| {
-        token.text.contains(char::REPLACEMENT_CHARACTER) || has_invalid_byte(&token.children)
-    })
-}
-
 /// `file` and `template` drop the byte order mark of UTF-8.
-pub(super) fn without_bom(text: &str) -> &str {
+pub(crate) fn without_bom(text: &str) -> &str {
     text.strip_prefix('\u{feff}').unwrap_or(text)
 }

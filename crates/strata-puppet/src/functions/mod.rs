@@ -15,7 +15,7 @@ mod catalog;
 pub mod clues;
 mod collections;
 mod effect;
-mod encoding;
+pub(crate) mod encoding;
 pub(crate) mod erb;
 mod iteration;
 mod legacy;
@@ -191,7 +191,7 @@ impl Evaluator<'_> {
         for argument in arguments {
             self.spend_on(argument, span)?;
         }
-        let may_raise = matches!(&callee, Callee::Ruby(function) if function.may_raise);
+        let may_raise = matches!(&callee, Callee::Ruby(function) if function.mentions.may_raise);
         let result = match callee {
             Callee::Builtin(builtin) if builtin.is_legacy => {
                 let converted: SmallVec<[_; 4]> = arguments.iter().map(legacy::argument).collect();

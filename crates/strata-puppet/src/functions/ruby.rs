@@ -11,7 +11,7 @@ use strata_files::escape_glob;
 use strata_value::{Key, Value};
 
 use super::mentions::{Mentions, Reach};
-use crate::ast::{Callable, Place};
+use crate::ast::Callable;
 use crate::environment::{Environment, Loaded, Reads};
 use crate::eval::Evaluator;
 use crate::eval::scopes::{ScopeId, TOP};
@@ -23,81 +23,26 @@ const LEGACY_FUNCTIONS: &str = "lib/puppet/parser/functions/";
 pub(crate) struct RubyFunction {
     /// Its text is an opaque value with the reason, and the identity of the code.
     pub(super) mentions: Arc<Mentions>,
-    /// Whether its code can make the host fail on purpose.
-    pub(super) may_raise: bool,
-    /// The top-scope variables that it may set.
-    sets: Vec<Key>,
-}
-
-/// Lists the variables that a Ruby file may set, as in `scope['role'] = …` or `setvar('role', …)`.
-pub fn variables_set_by_ruby(text: &str) -> Vec<String> {
-    let mut names = Vec::new();
-    for line in text.lines().filter(|line| line.contains("setvar") || assigns_to_scope(line)) {
-        // Every second piece is between quotes.
-        let strings = line.split(['\'', '"']).skip(1).step_by(2);
-        let words =
-            strings.flat_map(|it| it.split(|it: char| !it.is_ascii_alphanumeric() && it != '_'));
-        names.extend(words.filter(|word| !word.is_empty()).map(str::to_owned));
-    }
-    names
-}
-
-/// Matches `scope[…] =` and `scope[…] ||=`, but not `==` or `=~`.
-fn assigns_to_scope(line: &str) -> bool {
-    let Some((_, rest)) = line.split_once("scope[") else { return false };
-    let Some((_, after)) = rest.split_once(']') else { return false };
-    let value = after.trim_start_matches([' ', '\t', '|']).strip_prefix('=');
-    value.is_some_and(|value| !value.starts_with(['=', '~']))
-}
-
-fn without_comments(text: &str) -> String {
-    let lines = text.lines().filter(|line| !line.trim_start().starts_with('#'));
-    lines.collect::<Vec<_>>().join("\n")
 }
 
 impl RubyFunction {
     pub(super) fn pure(code: Value) -> Self {
         let mentions = Arc::new(Mentions { text: Some(code), ..Mentions::default() });
-        Self { mentions, may_raise: false, sets: Vec::new() }
+        Self { mentions }
     }
 
     /// A function that runs the program which its arguments name.
     pub(super) fn program(code: Value) -> Self {
-        let mentions = Mentions {
-            text: Some(code.clone()),
-            disk_reads: vec![Value::NULL],
-            ..Mentions::default()
-        };
-        Self { mentions: Arc::new(mentions), ..Self::pure(code) }
+        let mentions =
+            Mentions { text: Some(code), disk_reads: vec![Value::NULL], ..Mentions::default() };
+        Self { mentions: Arc::new(mentions) }
     }
 
     /// A function whose text is not there.
     pub(super) fn unseen(code: Value) -> Self {
         let mentions =
-            Mentions { text: Some(code.clone()), may_change_catalog: true, ..Mentions::default() };
-        Self { mentions: Arc::new(mentions), ..Self::pure(code) }
-    }
-
-    /// `identity` is that of all Ruby in its module.
-    fn read(text: &str, identity: Value, helpers: impl FnOnce() -> Vec<String>) -> Self {
-        let code = without_comments(text);
-        let mut mentions = Mentions { text: Some(identity), ..Mentions::default() };
-        mentions.add_ruby(text, Language::Ruby);
-        mentions.add_disk_reads(&code);
-        // A helper may do the work.
-        if code.contains("PuppetX") || code.contains("puppet_x") {
-            for helper in helpers() {
-                mentions.add_ruby(&helper, Language::Ruby);
-                mentions.add_disk_reads(&without_comments(&helper));
-            }
-        }
-        // A function may see the top scope or that of its caller, so a short name is ambiguous.
-        mentions.reads_everything |= mentions.variables.iter().any(|it| it.place == Place::Nearest);
-        Self {
-            mentions: Arc::new(mentions),
-            may_raise: code.contains("raise") || code.contains("fail"),
-            sets: variables_set_by_ruby(text).iter().map(|it| Key::new(it)).collect(),
-        }
+            Mentions { text: Some(code), may_change_catalog: true, ..Mentions::default() };
+        Self { mentions: Arc::new(mentions) }
     }
 }
 
@@ -144,8 +89,9 @@ impl Environment {
             opaque::value("", &[&all]).reveal(opaque::UNKNOWN)
         });
         let identity = opaque::value(&format!("`{name}` is Ruby"), &[&library]);
-        let helpers = || texts(&format!("{}lib/puppet_x/**/*.rb", escape_glob(home)));
-        Ok(Some(Arc::new(RubyFunction::read(source.text(), identity, helpers))))
+        let Ok(Some(file)) = self.file(&path) else { return Ok(None) };
+        let mentions = Mentions::of_ruby(source.text(), &file.program(Language::Ruby), identity);
+        Ok(Some(Arc::new(RubyFunction { mentions: Arc::new(mentions) })))
     }
 }
 
@@ -169,7 +115,7 @@ impl Evaluator<'_> {
             })?;
             result = opaque::derived("call", &[&result, &returned]);
         }
-        for name in &function.sets {
+        for name in reach.visited.iter().flat_map(|it| &it.sets) {
             let value = opaque::derived("assignment", &[&result, &name.to_value()]);
             self.in_bare_scope(TOP, |this| {
                 if this.visible(*name).is_none() {

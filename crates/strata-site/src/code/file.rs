@@ -83,12 +83,12 @@ impl CodeFile {
             }
             Err(error) => Err(error.into()),
         };
+        if language == Language::Ruby {
+            self.variables = parsed.variables_set_by_ruby();
+        }
         match found {
             Ok(found) => self.found = found,
             Err(errors) => return self.fail(&source, errors),
-        }
-        if language == Language::Ruby {
-            self.variables = strata_puppet::variables_set_by_ruby(source.text());
         }
         self.source = Some(source);
     }

@@ -22,6 +22,8 @@ use crate::eval::stop::Outcome;
 use crate::eval::tags::Tag;
 use crate::value::{self, View, text_of, view};
 use crate::{Language, lexer, opaque};
+pub(crate) use ruby::variables_set;
+pub use ruby::variables_set_by_ruby;
 
 /// What the text of one template or function names.
 #[derive(Default)]
@@ -58,13 +60,25 @@ pub(crate) struct Mentions {
     pub may_declare_code: bool,
     /// Whether it may add or change other resources.
     pub may_change_catalog: bool,
-    /// The lines of Ruby that may read a file.
+    /// The strings that may name a file which it reads. It is empty only if it reads none.
     pub disk_reads: Vec<Value>,
     pub may_read_any_file: bool,
     pub may_read_any_key: bool,
     pub may_run_any_code: bool,
-    /// The variables whose arrays or hashes it may change.
+    /// The variables whose values it may change in place. A name may be qualified.
     pub changed: Vec<Key>,
+    /// Whether a method may change its arguments in place.
+    pub changes_arguments: bool,
+    /// Whether it may set a variable.
+    pub may_set: bool,
+    /// The names of those variables, as far as the text shows them.
+    pub sets: Vec<Key>,
+    /// Whether it can make the host fail on purpose.
+    pub may_raise: bool,
+    /// Whether it calls a method of its own or of the scope that the reader does not know, or hands the scope on.
+    pub calls_unknown_method: bool,
+    /// The files that it loads.
+    pub helpers: Vec<ruby::Helper>,
 }
 
 /// All that some code may read, directly or not.
@@ -218,6 +232,11 @@ impl Evaluator<'_> {
                     Some(Callee::Ruby(function)) => reach.add(Arc::clone(&function.mentions)),
                     Some(Callee::Written(function)) => reach.add(self.mentions_of(&function)),
                     _ => {}
+                }
+            }
+            for helper in &mentions.helpers {
+                for file in self.environment.mentions_of_helper(*helper, &mut self.log.reads) {
+                    reach.add(file);
                 }
             }
             for (usage, name) in &mentions.files {
@@ -381,7 +400,8 @@ impl Evaluator<'_> {
         let id = Key::new(file.name());
         reach.inputs.push(environment.identities.get(id, || Mentions::identity_of(file.text())));
         if usage == FileUse::Rendered(Language::Erb) {
-            reach.add(environment.mentions.get(id, || Arc::new(Mentions::of_erb(file.text()))));
+            let read = || Mentions::of_erb(file.text(), || environment.erb_program(&file));
+            reach.add(environment.mentions.get(id, || Arc::new(read())));
         } else if usage == FileUse::Rendered(Language::Epp)
             && let Ok(code) = environment.template(id, || Arc::clone(&file))
         {
@@ -407,13 +427,13 @@ impl Evaluator<'_> {
         let environment = self.environment;
         environment.mentions.get(Key::new(&format!("{language:?} {is_global}\0{text}")), || {
             if language == Language::Erb {
-                return Arc::new(Mentions { is_global, ..Mentions::of_erb(text) });
+                let mentions = Mentions::of_erb(text, || crate::ruby::parse_text(text, language));
+                return Arc::new(Mentions { is_global, ..mentions });
             }
             let add = || environment.sources.add("(inline template)", text.into());
             if let Ok(code) = environment.template(Key::new(&format!("\0{text}")), add) {
                 return Arc::new(Mentions::of_puppet(&code, "", is_global));
             }
-            // The reader of Ruby does not decode all escapes, so the real text may be valid.
             Mentions::of_unknown_text()
         })
     }

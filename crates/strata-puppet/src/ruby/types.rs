@@ -1,0 +1,53 @@
+//! Reads a resource type ("Custom types" and "Resource API" in Puppet's manual).
+
+use strata_ruby::syntax::{Kind, Node, Pair};
+use strata_value::Key;
+
+use super::nodes::{call_of, literal, word};
+use crate::{Language, ParsedFile};
+
+/// Returns the attribute that the title stands for. It is `name` unless the type has exactly one namevar.
+///
+/// Returns `None` if the type may have patterns that take attributes out of the title.
+pub(crate) fn namevar_of(file: &ParsedFile) -> Option<Key> {
+    if !file.text().contains("namevar") && !file.text().contains("title_patterns") {
+        return Some(Key::new("name"));
+    }
+    let program = file.program(Language::Ruby).ok()?;
+    let mut found = Vec::new();
+    for node in program.code.body.descendants() {
+        match &node.kind {
+            Kind::Def { name, .. } | Kind::Symbol(name) if word(*name) == "title_patterns" => {
+                return None;
+            }
+            Kind::Hash(attributes) => found.extend(attributes.iter().filter_map(described_namevar)),
+            _ => found.extend(declared_namevar(node)),
+        }
+    }
+    found.dedup();
+    Some(Key::new(if let [only] = found[..] { only } else { "name" }))
+}
+
+/// Reads `newparam(:path, namevar: true)` and `newparam(:path) { isnamevar }`.
+fn declared_namevar(node: &Node) -> Option<&str> {
+    let (name, options) = call_of(node, "newparam")?.arguments.values.split_first()?;
+    let name = literal(name)?;
+    let mark = options.first().and_then(|it| option(it, "namevar"));
+    let is_namevar = name == "name"
+        || mark.is_some_and(|it| !matches!(it.kind, Kind::Nil | Kind::Bool(false)))
+        || node.descendants().any(|it| call_of(it, "isnamevar").is_some());
+    is_namevar.then_some(name)
+}
+
+/// Reads `path: { behaviour: :namevar }`.
+fn described_namevar(attribute: &Pair) -> Option<&str> {
+    let options = &attribute.value;
+    let behaviour = option(options, "behaviour").or_else(|| option(options, "behavior"))?;
+    if literal(behaviour)? == "namevar" { literal(attribute.key.as_ref()?) } else { None }
+}
+
+fn option<'n>(options: &'n Node, name: &str) -> Option<&'n Node> {
+    let Kind::Hash(pairs) = &options.kind else { return None };
+    let pair = pairs.iter().find(|it| it.key.as_ref().and_then(literal) == Some(name))?;
+    Some(&pair.value)
+}
