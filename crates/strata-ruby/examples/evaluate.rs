@@ -8,9 +8,13 @@
 use std::sync::Arc;
 
 use serde_json::json;
+use strata_ruby::limits::MAX_STEPS;
 use strata_ruby::syntax::{Form, ParseError};
 use strata_ruby::{Alone, Cause, OBJECT, Program, Ruby, Stop};
 use strata_value::Origin;
+
+/// A smaller budget than the real one, so that an endless snippet ends soon in a debug build.
+const STEPS: u64 = 500_000;
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     for line in std::io::stdin().lines() {
@@ -30,7 +34,12 @@ fn outcome(code: &str) -> serde_json::Value {
     let mut host = Alone::default();
     let vm = ruby.with(&mut host);
     let text = |value, method| vm.str(vm.send(value, method, &[])?).map(|it| it.to_string());
-    match vm.run(&program, vm.object(&OBJECT), &[]).and_then(|value| text(value, "inspect")) {
+    let run = |()| vm.run(&program, vm.object(&OBJECT), &[]);
+    match vm
+        .spend((MAX_STEPS - STEPS) as usize)
+        .and_then(run)
+        .and_then(|value| text(value, "inspect"))
+    {
         Ok(inspected) => json!(["value", inspected]),
         Err(Stop::Raise(error)) => {
             let class = vm.class_of(error).ok().map(|it| vm.class_name(it).to_string());

@@ -35,6 +35,7 @@ pub use stop::{Cause, Leap, Obstacle, Result, Stop};
 
 pub use crate::core::errors;
 pub use crate::core::object::OBJECT;
+pub use crate::core::random::seeded_rand;
 
 /// A value of the rest of Strata.
 type Data = strata_value::Value;

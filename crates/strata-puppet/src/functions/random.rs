@@ -1,7 +1,6 @@
 //! Numbers that look random, but follow from a seed such as the host's name.
 
 use md5::{Digest as _, Md5};
-use rand_mt::Mt;
 use sha1::Sha1;
 use strata_value::Value;
 
@@ -59,24 +58,7 @@ fn limit(call: &Call<'_, '_>) -> Outcome<usize> {
 
 /// Ruby's `Random.new(seed).rand(limit)`, where the seed is the MD5 digest of a text, read as a number.
 fn below(limit: usize, seed: &str) -> usize {
-    let number = u128::from_be_bytes(Md5::digest(seed).into());
-    let words = (u128::BITS - number.leading_zeros()).div_ceil(32);
-    let mut generator = Mt::new_with_key((0..words).map(|at| (number >> (32 * at)) as u32));
-    let last = limit as u64 - 1;
-    let mask = u64::MAX.checked_shr(last.leading_zeros()).unwrap_or(0);
-    // It draws the high word first, and starts again as soon as the number is too large.
-    loop {
-        let mut candidate = 0;
-        if mask >> 32 != 0 {
-            candidate = u64::from(generator.next_u32()) << 32 & mask;
-        }
-        if candidate <= last {
-            candidate |= u64::from(generator.next_u32()) & mask;
-        }
-        if candidate <= last {
-            return candidate as usize;
-        }
-    }
+    strata_ruby::seeded_rand(u128::from_be_bytes(Md5::digest(seed).into()), limit)
 }
 
 fn joined(values: &[Value]) -> String {

@@ -36,7 +36,14 @@ pub const fn method(names: &'static str, arity: RangeInclusive<usize>, run: Run)
 
 /// Declares a method that [`Host::call`](crate::Host::call) runs.
 pub const fn hosted(names: &'static str, arity: RangeInclusive<usize>) -> Method {
-    method(names, arity, |vm, call| vm.host().call(vm, call))
+    method(names, arity, |vm, call| {
+        let result = vm.host().call(vm, call);
+        // A function whose result is unknown may have drawn random numbers.
+        if !matches!(result, Ok(value) if !value.is_opaque()) {
+            vm.state.generator.set(None);
+        }
+        result
+    })
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]

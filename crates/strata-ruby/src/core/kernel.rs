@@ -1,6 +1,6 @@
 //! The functions that code calls without a receiver.
 
-use super::{errors, loading, numeric, object, procs, string};
+use super::{errors, loading, numeric, object, procs, random, string};
 use crate::errors::{STOP_ITERATION, TYPE_ERROR};
 use crate::stop::Target;
 use crate::{
@@ -15,6 +15,7 @@ pub(super) static KERNEL: Builtin =
         loading::FUNCTIONS,
         procs::FUNCTIONS,
         numeric::FUNCTIONS,
+        random::FUNCTIONS,
         string::FUNCTIONS,
         library::FUNCTIONS,
     ]);

@@ -14,6 +14,7 @@ pub(crate) mod module;
 pub(crate) mod numeric;
 pub(crate) mod object;
 pub(crate) mod procs;
+pub(crate) mod random;
 pub(crate) mod range;
 pub(crate) mod regexp;
 pub(crate) mod simple;

@@ -160,7 +160,7 @@ pub(crate) fn dup(vm: &Vm<'_>, value: Value) -> Result {
     Ok(copy)
 }
 
-fn clone(vm: &Vm<'_>, call: &Call<'_>) -> Result {
+pub(super) fn clone(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     if !call.arguments.is_empty() || vm.has_singleton(call.this) {
         return Err(vm.unsupported("this form of `clone`"));
     }

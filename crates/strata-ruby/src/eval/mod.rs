@@ -52,6 +52,8 @@ pub(crate) struct State {
     frame: RefCell<Option<Rc<Frame>>>,
     /// `$!`
     pub(crate) exception: Cell<Option<Value>>,
+    /// The `Random` that `srand` has seeded, while its state is known.
+    pub(crate) generator: Cell<Option<Value>>,
     /// The number of `rescue`s that would see an exception.
     rescues: Cell<u32>,
     assignments: Cell<u64>,
@@ -66,6 +68,7 @@ impl Ruby {
     pub fn with<'a>(&'a self, host: &'a mut dyn Host) -> Vm<'a> {
         if self.is_idle() {
             self.release_pins();
+            self.state.generator.set(None);
         }
         Vm { ruby: self, host: RefCell::new(host) }
     }

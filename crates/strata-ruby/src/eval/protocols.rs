@@ -7,7 +7,7 @@ use strata_value::Key;
 use super::expressions::Values;
 use crate::classes::Body;
 use crate::errors::{ARGUMENT_ERROR, RANGE_ERROR, TYPE_ERROR};
-use crate::{Class, Result, Ruby, Stop, Type, Value, View, Vm};
+use crate::{Call, Class, Result, Ruby, Stop, Type, Value, View, Vm};
 
 impl Vm<'_> {
     /// Converts as interpolation does. The result is for [`Ruby::append`]: a string keeps its pieces, and an opaque value stays.
@@ -81,11 +81,13 @@ impl Vm<'_> {
 
     pub(crate) fn incomparable(&self, one: Value, other: Value) -> Result<Stop> {
         let one = self.class_name(self.class_of(one)?);
-        let other = match other.id() {
-            Some(_) => self.class_name(self.class_of(other)?).to_string(),
-            None => self.shown(other)?,
-        };
+        let other = self.operand_name(other)?;
         Ok(self.error(&ARGUMENT_ERROR, format!("comparison of {one} with {other} failed")))
+    }
+
+    /// Names the wrong operand of an operator, for a message.
+    pub(crate) fn operand_name(&self, value: Value) -> Result<String> {
+        if value.id().is_some() { self.kind_name(value) } else { self.shown(value) }
     }
 
     /// Ruby's `respond_to?`.
@@ -183,11 +185,40 @@ impl Ruby {
         if trace.is_secret() { Err(self.unsupported("a secret as a name")) } else { name }
     }
 
+    /// Returns the other arguments of a call, and the values of these keywords. Any other keyword raises.
+    pub(crate) fn keywords<'a, const N: usize>(
+        &self,
+        call: &Call<'a>,
+        names: [&str; N],
+    ) -> Result<(&'a [Value], [Option<Value>; N])> {
+        let (positional, keywords) = call.split_keywords();
+        let mut values = [None; N];
+        if let Some(keywords) = keywords {
+            let table = self.table(keywords)?;
+            for (value, name) in values.iter_mut().zip(names) {
+                *value = table.get(self, Value::symbol(name))?;
+            }
+            if values.iter().flatten().count() < table.entries.len() {
+                return Err(self.error_in_own_words(&ARGUMENT_ERROR, "unknown keyword"));
+            }
+        }
+        Ok((positional, values))
+    }
+
     pub(crate) fn to_class(&self, value: Value) -> Result<Class> {
         self.type_of(value)?;
         value
             .as_class()
             .ok_or_else(|| self.error_in_own_words(&TYPE_ERROR, "class or module required"))
+    }
+
+    /// Names a value that cannot be converted, for a message.
+    pub(crate) fn kind_name(&self, value: Value) -> Result<String> {
+        Ok(match self.type_of(value)? {
+            Type::Nil => "nil".to_owned(),
+            Type::Bool => self.is_true(value)?.to_string(),
+            _ => self.class_name(self.class_of(value)?).to_string(),
+        })
     }
 
     /// The error for an argument of the wrong class. Ruby would try the `conversion`, which Strata does not.
@@ -201,11 +232,7 @@ impl Ruby {
                 return Err(self.unsupported(format!("an implicit `{conversion}`")));
             }
             self.confirm_missing(value, name)?;
-            Ok(match self.type_of(value)? {
-                Type::Nil => "nil".to_owned(),
-                Type::Bool => self.is_true(value)?.to_string(),
-                _ => self.class_name(self.class_of(value)?).to_string(),
-            })
+            self.kind_name(value)
         };
         match describe() {
             Ok(given) => {

@@ -54,6 +54,7 @@ impl Ruby {
     pub fn spoil(&self, object: Value) {
         let mut variables = self.state.variables.borrow_mut();
         variables.shared.spoil();
+        self.state.generator.set(None);
         if let Some(id) = object.id() {
             variables.of_objects.entry(id).or_default().spoil();
         }
