@@ -174,7 +174,7 @@ impl<'a> Scanner<'a> {
         loop {
             match self.rest {
                 [b'_', next, ..] if count > 0 && char::from(*next).is_digit(radix) => {
-                    self.rest = &self.rest[1..]
+                    self.rest = &self.rest[1..];
                 }
                 [next, ..] if char::from(*next).is_digit(radix) => {}
                 _ => return count,
