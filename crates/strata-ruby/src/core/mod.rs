@@ -17,8 +17,10 @@ pub(crate) mod procs;
 pub(crate) mod random;
 pub(crate) mod range;
 pub(crate) mod regexp;
+pub(crate) mod set;
 pub(crate) mod simple;
 pub(crate) mod string;
+mod structs;
 pub(crate) mod symbol;
 
 use crate::Builtin;

@@ -78,7 +78,7 @@ pub(super) const METHODS: &[Method] = &[
             return Err(vm.unsupported("`to_enum` with a block"));
         }
         let name = call.optional(0).map_or(Ok(Key::new("each")), |it| vm.name(it))?;
-        enumerator::of(
+        enumerator::without_size(
             vm,
             &Call { name, arguments: call.arguments.get(1..).unwrap_or_default(), ..*call },
         )

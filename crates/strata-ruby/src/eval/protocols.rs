@@ -137,7 +137,7 @@ impl Vm<'_> {
     }
 
     /// Takes a value apart for a splat or several targets. Each element gets the trace of the whole.
-    pub(super) fn spread(&self, value: Value, conversion: &str) -> Result<Values> {
+    pub(crate) fn spread(&self, value: Value, conversion: &str) -> Result<Values> {
         let take_apart = || {
             let Some(array) = self.as_array(value, conversion)? else {
                 return Ok(Values::from_slice(&[value]));

@@ -77,6 +77,10 @@ impl Ruby {
             View::Hash(table) if table.default_proc.is_none() => {
                 table.pairs().flat_map(<[Value; 2]>::from).chain(table.default).collect()
             }
+            // Skipped code may call `merge`, which changes a set.
+            View::Object(class) if class == Class::from(&crate::core::set::SET) => {
+                return Err(refusal());
+            }
             View::Object(Class(Id::Builtin(_))) => self.parts_of(value)?.ok_or_else(refusal)?,
             View::Hash(_) | View::Object(_) | View::Class(Class(Id::Heap(_))) => {
                 return Err(refusal());

@@ -8,9 +8,12 @@ use hashbrown::DefaultHashBuilder;
 use indexmap::IndexMap;
 use strata_value::Key;
 
-use super::Id;
 use super::heap::Content;
+use super::{Id, Visit};
+use crate::errors::RUNTIME_ERROR;
 use crate::{Class, Result, Ruby, Text, Type, Value, View};
+
+const MOVES_PER_STEP: usize = 8;
 
 /// A value as `eql?` sees it. Comparing two needs no access to the run.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -98,6 +101,32 @@ impl Ruby {
         Ok(result)
     }
 
+    /// Ruby's `Hash#[]=`. It writes only if that changes the hash.
+    pub(crate) fn store(&self, hash: Value, key: Value, value: Value) -> Result<()> {
+        self.check_unfrozen(hash)?;
+        let key = self.new_key(key)?;
+        let old = self.reading(|| self.table(hash)).0?.entries.get(&key.0).copied();
+        match old {
+            Some((_, old)) if old.is_identical(value) => Ok(()),
+            None if self.is_visited(Visit::Iterate, hash) => {
+                Err(self.error(&RUNTIME_ERROR, "can't add a new key into hash during iteration"))
+            }
+            _ => self.change_hash(hash, |table| table.insert(key, value)),
+        }
+    }
+
+    /// Ruby's `Hash#delete`. It writes only if the hash has the key.
+    pub(crate) fn remove(&self, hash: Value, key: Value) -> Result<Option<Value>> {
+        self.check_unfrozen(hash)?;
+        let key = self.hash_key(key)?;
+        let table = self.comparing(|| self.table(hash))?;
+        let Some(at) = table.entries.get_index_of(&key) else { return Ok(None) };
+        self.spend((table.entries.len() - at) / MOVES_PER_STEP)?;
+        drop(table);
+        let removed = self.change_hash(hash, |table| table.entries.shift_remove_index(at))?;
+        Ok(removed.map(|(_, pair)| pair.1))
+    }
+
     /// Prepares a key for [`Table::insert`]. A hash keeps a frozen copy of a string.
     pub(crate) fn new_key(&self, key: Value) -> Result<(HashKey, Value)> {
         let hashed = self.hash_key(key)?;
@@ -115,7 +144,12 @@ impl Ruby {
 
     fn key_of(&self, value: Value) -> Result<HashKey> {
         let parts = |values: &[Value]| {
-            let keys = values.iter().map(|it| self.hash_key(*it)).collect::<Result<_>>()?;
+            let keys = self.visit(Visit::Hash, value, |is_again| {
+                if is_again {
+                    return Err(self.unsupported("a key that contains itself"));
+                }
+                values.iter().map(|it| self.hash_key(*it)).collect()
+            })?;
             Ok(HashKey::Parts(Rc::new((self.class_of(value)?, keys))))
         };
         Ok(match self.view(value)? {
@@ -140,8 +174,11 @@ impl Ruby {
                 });
                 HashKey::Parts(Rc::new((self.class_of(value)?, pairs)))
             }
-            View::Object(_) if self.has_written_method(value, "hash") => {
-                return Err(self.unsupported("a key with its own method `hash`"));
+            View::Object(_)
+                if self.has_written_method(value, "hash")
+                    || self.has_written_method(value, "eql?") =>
+            {
+                return Err(self.unsupported("a key with its own method `hash` or `eql?`"));
             }
             View::Class(_) | View::Object(_) => match self.parts_of(value)? {
                 Some(values) => parts(&values)?,

@@ -15,6 +15,7 @@ mod strings;
 mod text;
 mod trace;
 mod value;
+mod visits;
 
 use std::cell::{Cell, RefCell};
 
@@ -22,7 +23,6 @@ use strata_value::Origin;
 
 pub use arrays::Items;
 pub(crate) use digest::Digest;
-pub(crate) use hashes::HashKey;
 pub use hashes::Table;
 pub use heap::View;
 pub use objects::Native;
@@ -31,6 +31,7 @@ pub use text::{Encoding, Str, Text};
 pub(crate) use trace::Trace;
 pub(crate) use value::Id;
 pub use value::{Type, Value};
+pub(crate) use visits::Visit;
 
 use crate::classes::Definitions;
 use crate::eval::State;
@@ -72,6 +73,7 @@ pub struct Ruby {
     heap: RefCell<heap::Heap>,
     traces: trace::Traces,
     pins: digest::Pins,
+    visits: RefCell<hashbrown::HashSet<(Visit, Option<u32>)>>,
     steps: Cell<u64>,
     depth: Cell<u32>,
     labels: Cell<u64>,

@@ -86,6 +86,19 @@ impl Value {
         }
     }
 
+    /// Whether storing one in the place of the other changes nothing.
+    pub(crate) fn is_identical(self, other: Self) -> bool {
+        let is_same = match (self.repr, other.repr) {
+            (Repr::Nil, Repr::Nil) => true,
+            (Repr::Bool(one), Repr::Bool(other)) => one == other,
+            (Repr::Integer(one), Repr::Integer(other)) => one == other,
+            (Repr::Float(one), Repr::Float(other)) => one.to_bits() == other.to_bits(),
+            (Repr::Symbol(one), Repr::Symbol(other)) => one == other,
+            _ => self.address().is_some() && self.address() == other.address(),
+        };
+        is_same && self.trace == other.trace
+    }
+
     /// Returns it as a class or a module, if it is known to be one.
     pub const fn as_class(self) -> Option<Class> {
         match self.repr {

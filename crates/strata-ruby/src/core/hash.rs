@@ -1,5 +1,0 @@
-//! `Hash`
-
-use crate::{Builtin, OBJECT};
-
-pub(crate) static HASH: Builtin = Builtin::class("Hash", &OBJECT);
