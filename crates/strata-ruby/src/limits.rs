@@ -4,7 +4,7 @@
 pub const MAX_STEPS: u64 = 10_000_000;
 
 /// The length of one file or template, in bytes.
-pub const MAX_SOURCE_BYTES: usize = 4 << 20;
+pub const MAX_SOURCE_BYTES: usize = 1 << 20;
 
 /// How deeply the syntax of one file may nest.
 pub const MAX_SYNTAX_DEPTH: u32 = 500;

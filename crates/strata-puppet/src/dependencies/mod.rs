@@ -12,7 +12,6 @@
 
 mod of_module;
 mod puppetfile;
-mod tokens;
 
 /// The file of a control repository.
 pub const PUPPETFILE: &str = "Puppetfile";

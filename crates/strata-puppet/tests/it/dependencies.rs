@@ -78,6 +78,26 @@ fn what_only_ruby_knows_is_not_guessed() {
     }
 }
 
+#[test]
+fn a_syntax_error_loses_no_module() {
+    for (statement, expected, flaws) in [
+        ("mod 'b',\n git: 'u', # why", "2: modules/b u or None", &["trailing comma"][..]),
+        ("mod 'b',, git: 'u'", "2: modules/b u or None", &["stray comma"]),
+        ("mod ('b',\n git: 'u')", "2: modules/b u or None", &["space before `(`"]),
+        ("if old\n mod 'x/b',\nend", "3: unread Some(\"b\")", &["trailing comma"]),
+        ("mod 'b',\n git: 'u' tag: 'v',\n ref: 'w'", "2: unread Some(\"b\")", &[]),
+        ("mod 'x/b' mod 'x/d'", "2: unread None and more", &[]),
+        (">>>>>>> main", "2: unread None and more", &[]),
+        ("end", "2: unread None and more", &[]),
+    ] {
+        let text = format!("mod 'x/a'\n{statement}\nmod 'x/c'\n");
+        let found = Dependencies::of_puppetfile(&text);
+        assert!(read(&text).contains(&expected.to_owned()), "{text}: {:?}", read(&text));
+        assert!(found.module("a").is_some() && found.module("c").is_some(), "{text}");
+        assert_eq!(found.flaws.iter().map(|it| &it.reason).collect::<Vec<_>>(), flaws, "{text}");
+    }
+}
+
 proptest! {
     #[test]
     fn no_name_can_leave_its_directory(text in r#"(mod |forge |'[a-b/.-]{0,5}'|"|#\{|\}|,|\n|\(|\)|git: |=>|\+|v|=| do|end|é){0,24}"#) {

@@ -6,8 +6,11 @@ mod tree;
 mod walk;
 
 #[cfg(not(target_family = "wasm"))]
-pub use prism::parse;
+pub use prism::{comments, parse};
 pub use tree::*;
+
+/// The unsupported construct that a comment such as `# coding: binary` makes of a whole file.
+pub const OTHER_ENCODING: &str = "a source encoding other than UTF-8";
 
 /// How a text is read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,4 +37,10 @@ pub enum ParseError {
 #[cfg(target_family = "wasm")]
 pub fn parse(_text: &str, _form: Form) -> Result<std::sync::Arc<Code>, ParseError> {
     Err(ParseError::Unsupported("this build has no parser for Ruby"))
+}
+
+/// Finds none, for the same reason.
+#[cfg(target_family = "wasm")]
+pub fn comments(_script: &str) -> Vec<Span> {
+    Vec::new()
 }

@@ -19,15 +19,15 @@ impl Lowering<'_> {
             as_class_node => Kind::Class {
                 name: self.node(&it.constant_path()).into(),
                 parent: self.optional(it.superclass()).map(Box::new),
-                code: self.body(span, it.body()).into(),
+                code: self.body(it.body(), span).into(),
             },
             as_module_node => Kind::Module {
                 name: self.node(&it.constant_path()).into(),
-                code: self.body(span, it.body()).into(),
+                code: self.body(it.body(), span).into(),
             },
             as_singleton_class_node => Kind::Singleton {
                 object: self.node(&it.expression()).into(),
-                code: self.body(span, it.body()).into(),
+                code: self.body(it.body(), span).into(),
             },
             as_alias_method_node => Kind::Alias {
                 new: key_of(it.new_name().as_symbol_node()?.unescaped()),
@@ -39,7 +39,7 @@ impl Lowering<'_> {
     }
 
     /// Lowers a file, a class or a module.
-    pub(super) fn body(&mut self, span: Span, body: Option<Prism<'_>>) -> Code {
+    pub(super) fn body(&mut self, body: Option<Prism<'_>>, span: Span) -> Code {
         self.scopes.open();
         self.finish(Parameters::default(), body, span)
     }

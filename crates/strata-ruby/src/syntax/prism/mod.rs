@@ -17,6 +17,8 @@ mod lowering;
 mod magic;
 mod paths;
 mod scopes;
+#[cfg(test)]
+mod tests;
 mod variables;
 
 use std::sync::Arc;
@@ -25,22 +27,41 @@ use ruby_prism::{Diagnostic, Options, Scope, Version};
 
 use self::erb::SourceMap;
 use self::lowering::Lowering;
-use super::{Code, Form, Kind, Node, ParseError, Span};
-use crate::limits::MAX_SOURCE_BYTES;
-
-const OTHER_ENCODING: &str = "a source encoding other than UTF-8";
+use super::{Code, Form, Kind, Node, OTHER_ENCODING, ParseError, Span};
+use crate::limits::{MAX_INTEGER_BITS, MAX_SOURCE_BYTES};
 
 /// Parses a file. The value of a template's code is its output.
 pub fn parse(text: &str, form: Form) -> Result<Arc<Code>, ParseError> {
-    if text.len() > MAX_SOURCE_BYTES {
-        return Err(ParseError::Unsupported("a file of this size"));
-    }
+    check_size(text)?;
     let Form::Erb { trims } = form else {
         return parse_script(text, None, magic::is_utf8_script(text));
     };
     let comment = magic::template_comment(text);
     let (script, map) = erb::translate(text, trims, magic::frozen_setting(comment));
     parse_script(&script, Some(&map), magic::keeps_utf8(comment))
+}
+
+/// Locates the comments of a script and the part from `__END__` on, even if it has errors.
+pub fn comments(script: &str) -> Vec<Span> {
+    if check_size(script).is_err() {
+        return Vec::new();
+    }
+    let parsed = with_stack(script, || ruby_prism::parse(script.as_bytes()));
+    let locations = parsed.comments().map(|it| it.location()).chain(parsed.data_loc());
+    locations.map(|it| Span { start: it.start(), end: it.end() }).collect()
+}
+
+fn check_size(text: &str) -> Result<(), ParseError> {
+    if text.len() > MAX_SOURCE_BYTES {
+        return Err(ParseError::Unsupported("a file of this size"));
+    }
+    // Prism takes seconds to convert a huge number. Each digit has more than three bits.
+    let most_digits = MAX_INTEGER_BITS / 3;
+    let mut numbers = text.as_bytes().split(|it| !it.is_ascii_digit() && *it != b'_');
+    if text.len() > most_digits && numbers.any(|it| it.len() > most_digits) {
+        return Err(ParseError::Unsupported("a number of this size"));
+    }
+    Ok(())
 }
 
 /// `map` is there if the script comes from a template.
@@ -56,10 +77,7 @@ fn parse_script(
         options = options.scope(Scope::default()).line(0);
     }
     let options = options.build();
-    let stack = stack_for(script.len());
-    let parsed = stacker::maybe_grow(stack, stack, || {
-        ruby_prism::parse_with_options(script.as_bytes(), &options)
-    });
+    let parsed = with_stack(script, || ruby_prism::parse_with_options(script.as_bytes(), &options));
 
     let mut lowering = Lowering::new(map, parsed.frozen_string_literals());
     match parsed.errors().next() {
@@ -68,7 +86,8 @@ fn parse_script(
         None => {}
     }
     let root = parsed.node();
-    let mut code = lowering.body(lowering.span(&root.location()), Some(root));
+    let span = lowering.span(&root.location());
+    let mut code = lowering.body(Some(root), span);
     if let Some(span) = lowering.too_deep {
         return Err(ParseError::TooDeep(span));
     }
@@ -78,12 +97,13 @@ fn parse_script(
     Ok(Arc::new(code))
 }
 
-/// Returns the most stack that Prism can need for so much code. Only the pages that it touches take memory.
+/// Runs Prism with the most stack that it can need for a script. Only the pages that it touches take memory.
 ///
 /// Each byte may open an expression, until Prism gives up at 10,000 levels. Its smaller recursions,
 /// such as that over the `&&`s of a condition, have no such end.
-fn stack_for(code_bytes: usize) -> usize {
-    (128 << 10) + code_bytes.min(10_000) * 4096 + code_bytes * 256
+fn with_stack<T>(script: &str, run: impl FnOnce() -> T) -> T {
+    let bytes = (128 << 10) + script.len().min(10_000) * 4096 + script.len() * 256;
+    stacker::maybe_grow(bytes, bytes, run)
 }
 
 fn refusal(error: &Diagnostic<'_>, span: Span) -> ParseError {
