@@ -37,6 +37,7 @@ pub(crate) use errors::key_value_hint;
 pub use flavor::{Flavor, Profile};
 pub use layout::{WrittenForm, WrittenNode, layout};
 pub use outline::{Outline, WrittenEntry};
+pub use psych::is_psych_string;
 pub use write::{write, write_lines, write_value_lines};
 
 use crate::limits::Budget;

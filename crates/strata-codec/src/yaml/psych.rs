@@ -12,6 +12,11 @@ pub(super) const SYMBOL: &str = "symbol";
 /// The length of the longest keyword, `false`.
 const LONGEST_WORD: usize = 5;
 
+/// Whether Psych reads a plain scalar as a string. Returns `None` for the form of a date, a time or a number that [`read`](super::read) rejects.
+pub fn is_psych_string(text: &str) -> Option<bool> {
+    scalar(text).ok().map(|it| matches!(it, Scalar::Text(_)))
+}
+
 pub(super) fn scalar(text: &str) -> Result<Scalar<'_>, ScalarError> {
     let bytes = text.as_bytes();
     let Some(&first) = bytes.first() else { return Ok(Scalar::Null) };

@@ -1,12 +1,15 @@
 //! Line breaking and quoting that match libyaml's output.
 
-/// Scalars wrap at the first space after this column.
-const WIDTH: usize = 80;
+use super::styles::{is_break, is_printable};
 
 #[derive(Debug)]
 pub(super) struct Lines {
     out: String,
     column: usize,
+    /// Scalars wrap at the first space after this column.
+    pub(super) width: usize,
+    /// The indentation of one level.
+    pub(super) step: usize,
     /// Whether the line so far has only indentation and entry indicators.
     pub(super) indention: bool,
     /// Whether the line is empty or ends in a space.
@@ -17,7 +20,15 @@ pub(super) struct Lines {
 
 impl Lines {
     pub(super) const fn new() -> Self {
-        Self { out: String::new(), column: 0, indention: true, whitespace: true, open_ended: false }
+        Self {
+            out: String::new(),
+            column: 0,
+            width: 80,
+            step: 2,
+            indention: true,
+            whitespace: true,
+            open_ended: false,
+        }
     }
 
     pub(super) fn len(&self) -> usize {
@@ -40,6 +51,12 @@ impl Lines {
     fn end_line(&mut self) {
         self.out.push('\n');
         self.column = 0;
+    }
+
+    fn put_break(&mut self, c: char) {
+        self.out.push(c);
+        self.column = 0;
+        self.indention = true;
     }
 
     /// Pads to `indent`, starting a new line if necessary.
@@ -69,7 +86,6 @@ impl Lines {
         self.put(sign);
         self.whitespace = false;
         self.indention = false;
-        self.open_ended = false;
     }
 
     pub(super) fn plain(&mut self, text: &str, indent: usize, key: bool) {
@@ -91,8 +107,17 @@ impl Lines {
             let is_between_words = c == ' '
                 && text[..at].ends_with(|before| before != ' ')
                 && text[at + 1..].starts_with(|after| after != ' ');
-            if is_between_words && !key && self.column > WIDTH {
+            if is_between_words && !key && self.column > self.width {
                 self.start_line(indent);
+            } else if is_break(c) {
+                // A reader would take a single line feed for a space.
+                if c == '\n' && !text[..at].ends_with(is_break) {
+                    self.end_line();
+                }
+                self.put_break(c);
+                if !text[at + c.len_utf8()..].starts_with(is_break) {
+                    self.start_line(indent);
+                }
             } else {
                 self.put(c);
                 self.indention = false;
@@ -110,7 +135,7 @@ impl Lines {
         while let Some((at, c)) = chars.next() {
             if c == ' ' {
                 let inside = at > 0 && at + 1 < text.len();
-                if !key && !after_space && self.column > WIDTH && inside {
+                if !key && !after_space && self.column > self.width && inside {
                     self.start_line(indent);
                     // A leading space would be read as indentation.
                     if chars.peek().is_some_and(|(_, next)| *next == ' ') {
@@ -162,57 +187,37 @@ impl Lines {
         self.put(short);
     }
 
-    /// Writes a `|` block scalar.
-    pub(super) fn literal(&mut self, text: &str, indent: usize) {
-        self.sign('|', true);
+    /// Writes a `|` or `>` block scalar. Returns whether it keeps empty lines at its end.
+    pub(super) fn block(&mut self, text: &str, indent: usize, folds: bool) -> bool {
+        self.sign(if folds { '>' } else { '|' }, true);
         if text.starts_with(|c| c == ' ' || is_break(c)) {
-            self.sign('2', false);
+            self.sign(char::from(b'0' + self.step as u8), false);
         }
-        let mut from_end = text.chars().rev();
-        match (from_end.next().is_some_and(is_break), from_end.next()) {
-            (false, _) => self.sign('-', false),
-            (true, before) if before.is_none_or(is_break) => self.sign('+', false),
-            _ => {}
+        let content = text.strip_suffix(is_break);
+        let keeps = content.is_some_and(|it| it.is_empty() || it.ends_with(is_break));
+        if keeps {
+            self.sign('+', false);
+        } else if content.is_none() {
+            self.sign('-', false);
         }
-        self.end_line();
-        self.indention = true;
+        self.put_break('\n');
         self.whitespace = true;
-        let mut at_start = true;
-        for c in text.chars() {
-            if c == '\n' {
-                self.end_line();
-            } else if is_break(c) {
-                self.out.push(c);
-                self.column = 0;
+        for (at, c) in text.char_indices() {
+            if is_break(c) {
+                self.put_break(c);
+                continue;
+            }
+            if self.indention {
+                self.start_line(indent);
+                self.put(c);
+            } else if folds && c == ' ' && self.column > self.width && !text[at..].starts_with("  ")
+            {
+                self.start_line(indent);
             } else {
-                if at_start {
-                    self.start_line(indent);
-                }
                 self.put(c);
             }
-            at_start = is_break(c);
-            self.indention = at_start;
+            self.indention = false;
         }
+        keeps
     }
-}
-
-/// A block scalar cannot contain escapes or trailing spaces.
-pub(super) fn can_be_literal(text: &str) -> bool {
-    let mut before = None;
-    for c in text.chars() {
-        if !is_printable(c) || (is_break(c) && before == Some(' ')) {
-            return false;
-        }
-        before = Some(c);
-    }
-    before.is_some_and(|last| last != ' ')
-}
-
-pub(super) const fn is_break(c: char) -> bool {
-    matches!(c, '\n' | '\r' | '\u{85}' | '\u{2028}' | '\u{2029}')
-}
-
-/// libyaml escapes tabs and everything outside the Basic Multilingual Plane.
-const fn is_printable(c: char) -> bool {
-    matches!(c, '\n' | ' '..='~' | '\u{a0}'..='\u{d7ff}' | '\u{e000}'..='\u{fefe}' | '\u{ff00}'..='\u{fffd}')
 }

@@ -1,25 +1,16 @@
 //! Lays out YAML as libyaml does, for functions that must match Terraform or Ruby byte for byte.
 
 mod lines;
+mod styles;
 
-use lines::{Lines, can_be_literal, is_break};
+use std::ops::Range;
+
+use lines::Lines;
+pub use styles::ScalarStyle;
+use styles::is_break;
 
 /// Longer keys use the explicit `?` form.
 const LONGEST_KEY: usize = 128;
-
-/// How a scalar is written.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum ScalarStyle {
-    /// Without quotes. The text must be one line that is valid in this style.
-    Plain,
-    /// In single quotes. The text must be one printable line.
-    SingleQuoted,
-    /// In double quotes, with escapes.
-    DoubleQuoted,
-    /// As a `|` block, or in double quotes if a block cannot hold the text.
-    Literal,
-}
 
 /// Writes one document in block style. The caller walks its value, and chooses the style of each scalar.
 ///
@@ -40,6 +31,11 @@ pub struct Emitter {
     lines: Lines,
     /// The collections that have not ended, outermost first.
     open: Vec<Collection>,
+    /// libyaml 0.2.5 ends a document with `...` if its last block keeps empty lines. Go's port does so after a lone plain scalar.
+    is_psych: bool,
+    /// The anchor or the tag of the next node.
+    property: Option<String>,
+    last_scalar: Range<usize>,
 }
 
 #[derive(Debug)]
@@ -51,11 +47,40 @@ struct Collection {
 
 impl Default for Emitter {
     fn default() -> Self {
-        Self { lines: Lines::new(), open: Vec::new() }
+        Self {
+            lines: Lines::new(),
+            open: Vec::new(),
+            is_psych: false,
+            property: None,
+            last_scalar: 0..0,
+        }
     }
 }
 
 impl Emitter {
+    /// Starts a document with `---`, as Ruby's Psych does. Like libyaml, it ignores an unusable indentation or width.
+    pub fn psych(indentation: usize, width: usize) -> Self {
+        let mut lines = Lines::new();
+        if (2..=9).contains(&indentation) {
+            lines.step = indentation;
+        }
+        if width > 2 * lines.step {
+            lines.width = width;
+        }
+        lines.plain("---", 0, false);
+        Self { lines, is_psych: true, ..Self::default() }
+    }
+
+    /// Gives the next key or value an anchor or a tag, such as `&1` or `!binary`.
+    pub fn property(&mut self, property: impl Into<String>) {
+        self.property = Some(property.into());
+    }
+
+    /// Locates the last key or scalar in the document, with its tag and the space before it.
+    pub fn last_scalar(&self) -> Range<usize> {
+        self.last_scalar.clone()
+    }
+
     /// Begins a list. Each value up to [`Self::end`] is an element.
     pub fn begin_list(&mut self) {
         self.begin(true);
@@ -92,7 +117,8 @@ impl Emitter {
     pub fn scalar(&mut self, text: &str, style: ScalarStyle) {
         self.start_value();
         self.write(text, style, false);
-        self.lines.open_ended = self.open.is_empty() && style == ScalarStyle::Plain;
+        self.lines.open_ended |=
+            !self.is_psych && self.open.is_empty() && style == ScalarStyle::Plain;
     }
 
     /// Returns the size of the text so far.
@@ -100,18 +126,19 @@ impl Emitter {
         self.lines.len()
     }
 
-    /// Returns the document, without a leading `---`.
+    /// Returns the document. By default it has no leading `---`.
     pub fn finish(self) -> String {
         self.lines.finish()
     }
 
     fn begin(&mut self, is_list: bool) {
         self.start_value();
+        self.write_property();
         let indent = match self.open.last() {
             None => 0,
             // A list is not indented under its key.
             Some(outer) if is_list && !outer.is_list && !self.lines.indention => outer.indent,
-            Some(outer) => outer.indent + 2,
+            Some(outer) => outer.indent + self.lines.step,
         };
         self.open.push(Collection { is_list, is_empty: true, indent });
     }
@@ -129,17 +156,27 @@ impl Emitter {
         self.open.last().map_or(0, |collection| collection.indent)
     }
 
+    fn write_property(&mut self) {
+        if let Some(property) = self.property.take() {
+            self.lines.plain(&property, 0, true);
+        }
+    }
+
     fn write(&mut self, text: &str, style: ScalarStyle, is_key: bool) {
-        let indent = self.indent() + 2;
+        let start = self.lines.len();
+        self.write_property();
+        let indent = self.indent() + self.lines.step;
         match style {
             ScalarStyle::Plain => self.lines.plain(text, indent, is_key),
             ScalarStyle::SingleQuoted => self.lines.single_quoted(text, indent, is_key),
-            ScalarStyle::Literal if !is_key && can_be_literal(text) => {
-                self.lines.literal(text, indent);
+            ScalarStyle::Literal | ScalarStyle::Folded
+                if !is_key && style.fitted(text) == style =>
+            {
+                let keeps_lines = self.lines.block(text, indent, style == ScalarStyle::Folded);
+                self.lines.open_ended = self.is_psych && keeps_lines;
             }
-            ScalarStyle::Literal | ScalarStyle::DoubleQuoted => {
-                self.lines.double_quoted(text, indent, is_key);
-            }
+            _ => self.lines.double_quoted(text, indent, is_key),
         }
+        self.last_scalar = start..self.lines.len();
     }
 }
