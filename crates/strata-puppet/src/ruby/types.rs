@@ -51,3 +51,34 @@ fn option<'n>(options: &'n Node, name: &str) -> Option<&'n Node> {
     let pair = pairs.iter().find(|it| it.key.as_ref().and_then(literal) == Some(name))?;
     Some(&pair.value)
 }
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use strata_files::Memory;
+    use strata_value::Key;
+
+    use crate::ParsedFiles;
+
+    #[test]
+    fn the_title_stands_for_the_only_namevar() {
+        for (ruby, expected) in [
+            ("newparam(:a,\n namevar: true)\nnewparam(:b, namevar: false)", Some("a")),
+            ("newparam('a') { isnamevar } # no title_patterns", Some("a")),
+            ("newparam(:a) { desc <<~E }\nisnamevar\nE", Some("name")),
+            ("newparam(:name); newparam(:a) { isnamevar }", Some("name")),
+            ("register_type(attributes: { a: { behaviour: :namevar } })", Some("a")),
+            ("def self.title_patterns; end", None),
+            ("newparam(:a) { isnamevar", None),
+        ] {
+            let files = Memory::from_iter([("t.rb", ruby)]);
+            let file = ParsedFiles::new(Arc::default()).read(&files, "t.rb", u64::MAX);
+            assert_eq!(
+                super::namevar_of(&file.unwrap().unwrap()),
+                expected.map(Key::new),
+                "{ruby}"
+            );
+        }
+    }
+}

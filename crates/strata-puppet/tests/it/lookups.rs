@@ -77,6 +77,14 @@ fn ruby_literals_do_not_hide_code() {
 }
 
 #[test]
+fn places_in_ruby_count_the_byte_order_mark() {
+    let start = |mark| {
+        read(&format!("{mark}<%= scope.function_hiera(['a']) %>"), Erb).lookups[0].span.start
+    };
+    assert_eq!(start("\u{feff}"), start("abc"));
+}
+
+#[test]
 fn ruby_backends_interpolate() {
     assert_eq!(keys(r#"context.interpolate("%{alias('a::#{b}')} %{c}")"#, Ruby), "a::<>");
 }

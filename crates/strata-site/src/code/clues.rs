@@ -13,7 +13,10 @@ use crate::data_file::words;
 /// A call whose key is a variable, or a string in double quotes.
 static CALL: LazyLock<Regex> = LazyLock::new(|| {
     let name = r"(?-u:\b)(?:function_)?(?:lookup|hiera(?:_array|_hash|_include)?)";
-    Regex::new(&format!(r#"{name}(?:\(|['"],)[\s\[]*(?:"([^"]*)"|[$@])"#)).expect("it is valid")
+    let quoted = format!(r#"{name}(?:\(|['"]?,|[ ]\[)[\s\[]*(?:"([^"]*)"|[$@])"#);
+    // A local variable of Ruby has no sigil.
+    let of_ruby = r#"function(?:_|[( ]\s*[:'"])(?:lookup|hiera[a-z_]*)['"]?[(, ][\s\[]*[a-zA-Z_*]"#;
+    Regex::new(&format!("{quoted}|{of_ruby}")).expect("it is valid")
 });
 static INTERPOLATION: LazyLock<Regex> =
     LazyLock::new(|| Regex::new(r"[$#]\{[^}]*\}?|\$[[:word:]:]+").expect("it is valid"));

@@ -16,7 +16,7 @@ pub(crate) struct CodeFile {
     /// With the names that the file determines filled in. Empty if the file was not parsed.
     pub found: Arc<Signatures>,
     pub errors: Vec<Diagnostic>,
-    /// `None` if the file was not parsed.
+    /// `None` if the file was not read, or is Puppet code with an error.
     pub(super) source: Option<Arc<SourceFile>>,
     pub(super) unparsed: Option<Unparsed>,
     /// Top-scope variables that the file may set besides its assignments.
@@ -72,15 +72,14 @@ impl CodeFile {
         };
         let encoding = strata_codec::as_text(path, parsed.bytes());
         let source = if encoding.is_ok() { Arc::clone(parsed.source()) } else { legible_source() };
+        let is_ruby = matches!(language, Language::Erb | Language::Ruby);
         let found = match encoding {
             Ok(_) if self.place.directory == "manifests" => {
                 parsed.manifest_signatures(self.place.module())
             }
             Ok(_) => parsed.signatures(language),
             // Ruby accepts other encodings.
-            Err(_) if matches!(language, Language::Erb | Language::Ruby) => {
-                strata_puppet::read(&source, language).map(Arc::new)
-            }
+            Err(_) if is_ruby => strata_puppet::read(&source, language).map(Arc::new),
             Err(error) => Err(error.into()),
         };
         if language == Language::Ruby {
@@ -88,6 +87,8 @@ impl CodeFile {
         }
         match found {
             Ok(found) => self.found = found,
+            // Its strings may still name facts and data files.
+            Err(errors) if is_ruby => self.fail(&source, errors),
             Err(errors) => return self.fail(&source, errors),
         }
         self.source = Some(source);

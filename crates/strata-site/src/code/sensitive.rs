@@ -8,8 +8,8 @@
 //! class db::config { notice(Sensitive($db::login['password'])) }
 //! ```
 //!
-//! Ruby and a file with a syntax error have no tree to follow. If one names the type, each key that
-//! it may read is a secret.
+//! Values are not followed through Ruby, or through a file with a syntax error. If one names the type,
+//! each key that it may read is a secret.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;

@@ -77,6 +77,19 @@ fn a_ruby_function_can_set_a_variable_of_the_hierarchy() {
 }
 
 #[test]
+fn ruby_with_a_syntax_error_keeps_the_keys_that_it_may_read() {
+    for key in ["'motd'", "name"] {
+        let template = format!("<%= scope.call_function(:lookup, [{key}]) %><% end %>");
+        let files = [
+            ("data/common.yaml", "motd: 1"),
+            ("modules/web/manifests/init.pp", WEB),
+            ("modules/web/templates/a.erb", &template),
+        ];
+        assert_eq!(lint(&files), ["syntax modules/web/templates/a.erb:1"], "{key}");
+    }
+}
+
+#[test]
 fn a_repository_can_be_a_module() {
     let class = r#"class web { lookup("${module_name}::port") }"#;
     let files = [DATA, ("metadata.json", r#"{"name": "acme-web"}"#), ("manifests/init.pp", class)];

@@ -63,4 +63,9 @@ fn code_without_a_tree_errs_towards_hiding() {
     assert_eq!(secrets(&[(INIT, "class m { Sensitive(lookup(\"pins::${c}\")")]), ["pins::ann"]);
     let ruby = "pin = call_function('lookup', 'k')\nPSensitiveType::Sensitive.new(pin)";
     assert_eq!(secrets(&[("modules/m/lib/puppet/functions/m/pin.rb", ruby)]), ["k"]);
+    let broken = format!("{ruby}\ncall_function(:lookup, \"pins::#{{name}}\"");
+    assert_eq!(
+        secrets(&[("modules/m/lib/puppet/functions/m/pin.rb", &broken)]),
+        ["k", "pins::ann"]
+    );
 }

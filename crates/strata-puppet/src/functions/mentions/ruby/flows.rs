@@ -147,9 +147,14 @@ impl<'p> Flows<'p> {
                 }
             }
             // A pattern may bind any of its variables to a part of any of its expressions.
-            Kind::Unsupported { children, .. } => {
-                for child in children.iter().filter(|it| matches!(it.kind, Kind::Local(_))) {
-                    self.bind(child, Source::Part(node));
+            Kind::Unsupported { .. } => {
+                let mut parts = vec![node];
+                while let Some(part) = parts.pop() {
+                    match &part.kind {
+                        Kind::Local(_) => self.bind(part, Source::Part(node)),
+                        Kind::Unsupported { .. } | Kind::Splat(_) => parts.extend(part.children()),
+                        _ => {}
+                    }
                 }
             }
             Kind::Def { name, code, .. } => self.add_method(*name, code),

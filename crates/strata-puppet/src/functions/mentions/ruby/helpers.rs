@@ -25,16 +25,25 @@ impl Helper {
         let mut helpers = Vec::new();
         let mut uses_namespace = false;
         let mut loads_namespace = program.path.contains("puppet_x");
+        let mut changes_load_path = false;
         for node in program.code.body.descendants() {
             uses_namespace |= name_of(node) == "PuppetX";
-            if let Kind::Call(call) = &node.kind
-                && let method @ ("require" | "require_relative" | "load") = word(call.name)
-                && let [name] = &call.arguments.values[..]
-                && is_own(call)
-            {
-                loads_namespace |=
-                    name.descendants().filter_map(literal).any(|it| it.contains("puppet_x"));
-                helpers.extend(Self::named(&program.path, method, name));
+            changes_load_path |= matches!(&node.kind, Kind::Global(name) if matches!(word(*name), "$LOAD_PATH" | "$:"));
+            let Some(name) = loaded_by(node) else { continue };
+            loads_namespace |=
+                name.descendants().filter_map(literal).any(|it| it.contains("puppet_x"));
+            match literal(name) {
+                Some(name) if name_of(node) == "require_relative" => {
+                    helpers.extend(Self::relative(&program.path, name));
+                }
+                Some(name) => helpers.extend(Self::plugin(name)),
+                None => {}
+            }
+            // The directory is computed, so any file of that name counts.
+            if changes_load_path || literal(name).is_none() {
+                let file =
+                    file_name(&last_segment(name).map_or_else(|| "*".to_owned(), escape_glob));
+                helpers.extend(Self::in_library(&program.path, &format!("**/{file}")));
             }
         }
         // The code relies on another file to load its helpers.
@@ -44,31 +53,40 @@ impl Helper {
         helpers
     }
 
-    fn named(from: &str, method: &str, name: &Node) -> Option<Self> {
-        let file = |name: &str| format!("{}.rb", name.strip_suffix(".rb").unwrap_or(name));
-        let Some(name) = literal(name) else {
-            let pattern = last_segment(name).map_or_else(|| "*".to_owned(), escape_glob);
-            return Self::in_library(from, &format!("**/{}", file(&pattern)));
-        };
-        if method == "require_relative" {
-            let path = path::clean(&format!("{from}/../{}", file(name)));
-            // It may be in a module next to this one, but no further away.
-            let modules = path::clean(&format!("{}../..", library_of(from)?));
-            let below = if matches!(&*modules, "." | "..") {
-                &*path
-            } else {
-                path.strip_prefix(&format!("{modules}/"))?
-            };
-            let is_inside = !below.starts_with("../");
-            return is_inside.then(|| Self::Glob(Key::new(&escape_glob(&path))));
-        }
-        let path = path::clean(&format!("lib/{}", file(name)));
+    fn plugin(name: &str) -> Option<Self> {
+        let path = path::clean(&format!("lib/{}", file_name(name)));
         path.starts_with("lib/").then(|| Self::Plugin(Key::new(&path)))
+    }
+
+    /// The file may be anywhere in the site, or in a module next to this one.
+    fn relative(from: &str, name: &str) -> Option<Self> {
+        let path = path::clean(&format!("{from}/../{}", file_name(name)));
+        let is_in_site = |path: &str| !path.starts_with("../") && !path::is_absolute(path);
+        let is_near = is_in_site(&path)
+            || !is_in_site(from) && {
+                let modules = path::clean(&format!("{}../..", library_of(from)?));
+                path.strip_prefix(&format!("{modules}/")).is_some_and(is_in_site)
+            };
+        is_near.then(|| Self::Glob(Key::new(&escape_glob(&path))))
     }
 
     fn in_library(from: &str, pattern: &str) -> Option<Self> {
         Some(Self::Glob(Key::new(&format!("{}{pattern}", escape_glob(library_of(from)?)))))
     }
+}
+
+/// Returns the argument that names the file, if the node loads one.
+fn loaded_by(node: &Node) -> Option<&Node> {
+    let Kind::Call(call) = &node.kind else { return None };
+    match (word(call.name), &call.arguments.values[..]) {
+        ("require" | "require_relative", [name]) | ("autoload", [_, name]) => Some(name),
+        ("load", [name, ..]) if is_own(call) => Some(name),
+        _ => None,
+    }
+}
+
+fn file_name(library: &str) -> String {
+    format!("{}.rb", library.strip_suffix(".rb").unwrap_or(library))
 }
 
 /// Returns `modules/web/lib/` for a file below it.

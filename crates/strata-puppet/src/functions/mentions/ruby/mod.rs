@@ -16,6 +16,8 @@ mod file;
 mod flows;
 mod helpers;
 mod reader;
+#[cfg(test)]
+mod tests;
 
 use strata_ruby::Program;
 use strata_ruby::syntax::{Kind, Node};

@@ -74,6 +74,7 @@ impl<'r, 'p> Reader<'r, 'p> {
             {
                 self.lose_scope();
             }
+            Kind::Alias { old, .. } if is_way_to_puppet(word(*old)) => self.lose_scope(),
             // `Puppet.lookup(:global_scope)`
             Kind::Symbol(name) if word(*name) == "global_scope" => self.lose_scope(),
             Kind::Sequence(_) => {
@@ -160,6 +161,9 @@ impl<'r, 'p> Reader<'r, 'p> {
                 self.eval(arguments.first());
             }
             ("binding", _) => self.lose_scope(),
+            ("alias_method", [_, old]) if literal(old).is_none_or(is_way_to_puppet) => {
+                self.lose_scope();
+            }
             ("has_variable?", _) => self.test_of_variable(arguments),
             ("evaluate_classes", _) => self.mentions.add_computed_call(),
             ("add_resource", _) => self.mentions.may_change_catalog = true,
@@ -289,6 +293,10 @@ impl<'r, 'p> Reader<'r, 'p> {
             self.mentions.add_computed_call();
         }
     }
+}
+
+fn is_way_to_puppet(method: &str) -> bool {
+    method.ends_with("scope") || method.contains("function") || method == "lookupvar"
 }
 
 /// Whether a call may read a file, or runs a program that may.
