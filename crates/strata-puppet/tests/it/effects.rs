@@ -91,7 +91,7 @@ fn a_template_reads_what_it_names_or_else_everything() {
         ("scope.catalog.resources", "MESSAGE"),
         ("scope['%s::port' % name]", "OWN PORT"),
         ("names.map(&scope.method(:lookupvar))", EVERYTHING),
-        ("s = scope; s[name]", EVERYTHING),
+        ("s = scope; s[name]", "OWN PORT"),
         ("scope.compiler.topscope[name]", EVERYTHING),
         ("Helper.render(binding)", EVERYTHING),
         ("eval(\"scope['#{name}']\")", EVERYTHING),

@@ -66,7 +66,7 @@ fn ruby_literals_do_not_hide_code() {
         "a = ?'",
         "a = %q(('))",
         "a.reduce(:/)",
-        "a <<b",
+        "a = []; a <<b",
         "f(<<~A, <<-'B')\n'\nA\n#{\n  B",
         "a = b ? 'c':'d'",
         "def function_hiera(a) end",
