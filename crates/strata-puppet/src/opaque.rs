@@ -197,3 +197,26 @@ fn pieces(text: &str) -> impl Iterator<Item = (&str, Option<&str>)> {
         None => (piece, None),
     })
 }
+
+/// Lists the bytes of each opaque part of a text.
+pub(crate) fn parts(text: &str) -> impl Iterator<Item = std::ops::Range<usize>> {
+    let mut end = 0;
+    std::iter::from_fn(move || {
+        let start = end + text[end..].find(OPEN)?;
+        end = start + text[start..].find(CLOSE)? + CLOSE.len_utf8();
+        Some(start..end)
+    })
+}
+
+/// Keeps only the identity of each opaque part. A reason may name a line, which moves while the value stays.
+pub(crate) fn without_reasons(text: &str) -> String {
+    let mut bare = String::with_capacity(text.len());
+    let mut end = 0;
+    for part in parts(text) {
+        bare.push_str(&text[end..part.start]);
+        bare.push(OPEN);
+        end = part.end;
+        bare.extend(text[part].rsplit('#').next());
+    }
+    bare + &text[end..]
+}

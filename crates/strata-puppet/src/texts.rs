@@ -12,8 +12,10 @@ use arcstr::ArcStr;
 use hashbrown::HashMap;
 use strata_value::{Kind, Marks, Origin, Value};
 
-use crate::SECRET;
-use crate::value::content;
+use crate::catalog::forms;
+use crate::value::text::Text;
+use crate::value::{content, marks_in};
+use crate::{SECRET, opaque};
 
 /// Bounds the memory of one host's table, counted in pieces and origins. Later strings are one piece each.
 const MAX_SIZE: usize = 1 << 20;
@@ -25,7 +27,14 @@ pub(crate) struct Piece {
     pub range: Range<usize>,
     pub is_secret: bool,
     /// Its place in a template, its inputs, and those of the conditions and loops around it.
+    /// Without any, the origin of the whole string holds.
     pub origins: Vec<Origin>,
+}
+
+impl Piece {
+    const fn plain(range: Range<usize>) -> Self {
+        Self { range, is_secret: false, origins: Vec::new() }
+    }
 }
 
 pub(crate) struct Texts {
@@ -66,6 +75,94 @@ impl Texts {
         (!is_secret_as_a_whole).then_some(pieces)
     }
 
+    /// Notes that a value has been appended to a text from `start` on. `around` are the origins of that place.
+    #[inline]
+    pub(crate) fn note(&mut self, text: &mut Text, start: usize, value: &Value, around: &[Origin]) {
+        // The origin of a whole string explains a single line well enough.
+        let is_explained =
+            self.explains && (!around.is_empty() || text.text[start..].contains('\n'));
+        if is_explained || marks_in(value).contains(SECRET) {
+            self.list(text, start, value, around);
+        }
+    }
+
+    fn list(&mut self, text: &mut Text, start: usize, value: &Value, around: &[Origin]) {
+        if self.size >= MAX_SIZE {
+            return;
+        }
+        fill_up(&mut text.pieces, start);
+        let whole = [Piece {
+            is_secret: marks_in(value).contains(SECRET),
+            ..Piece::plain(0..text.text.len() - start)
+        }];
+        let mut size = 0;
+        for piece in self.pieces(value).unwrap_or(&whole) {
+            let mut origins = piece.origins.clone();
+            if self.explains {
+                if origins.is_empty() {
+                    origins.push(value.origin());
+                }
+                origins.extend(around);
+            }
+            size += 1 + origins.len();
+            let range = start + piece.range.start..start + piece.range.end;
+            text.pieces.push(Piece { range, is_secret: piece.is_secret, origins });
+        }
+        self.size += size;
+    }
+
+    /// Appends a value to a text, with its pieces.
+    pub(crate) fn push(&mut self, text: &mut Text, value: &Value) {
+        let start = text.text.len();
+        text.push(value);
+        self.note(text, start, value, &[]);
+    }
+
+    /// Empties a text into a string. Each secret in it must have been [noted](Self::note).
+    #[inline]
+    pub(crate) fn finish(&mut self, text: &mut Text) -> Value {
+        let length = text.text.len();
+        let string = text.take_value();
+        if !text.pieces.is_empty() {
+            fill_up(&mut text.pieces, length);
+            self.record(&string, std::mem::take(&mut text.pieces));
+        }
+        string
+    }
+
+    /// Returns a copy of a string in which each of some texts is a secret piece, if it shows any.
+    pub(crate) fn with_hidden(&mut self, string: &Value, secrets: &[&str]) -> Option<Value> {
+        let Kind::String(text) = content(string) else { return None };
+        let found = secrets.iter().flat_map(|secret| text.match_indices(secret));
+        let mut found = found.peekable();
+        found.peek()?;
+        let mut is_hidden = vec![false; text.len()];
+        for (at, secret) in found {
+            is_hidden[at..at + secret.len()].fill(true);
+        }
+        for part in opaque::parts(text) {
+            is_hidden[part].fill(false);
+        }
+        let whole = [Piece::plain(0..text.len())];
+        let earlier = match self.pieces(string) {
+            Some(pieces) => pieces,
+            None if forms::has_secret(string) => return None,
+            None => &whole,
+        };
+        let mut pieces = Vec::new();
+        for piece in earlier {
+            let mut end = piece.range.start;
+            for run in is_hidden[piece.range.clone()].chunk_by(bool::eq) {
+                let range = end..end + run.len();
+                end = range.end;
+                pieces.push(Piece { range, is_secret: piece.is_secret || run[0], ..piece.clone() });
+            }
+        }
+        let copy = Value::string(text.as_str()).marked(string.marks() | SECRET).at(string.origin());
+        self.record(&copy, pieces);
+        is_hidden.contains(&true).then_some(copy)
+    }
+
     /// Makes each string in a value one piece, because all of the value is a secret.
     pub(crate) fn forget(&mut self, value: &Value) {
         match content(value) {
@@ -74,6 +171,14 @@ impl Texts {
             Kind::Map(map) => map.iter().for_each(|it| self.forget(&it.value)),
             _ => {}
         }
+    }
+}
+
+/// Makes the pieces reach up to `end`.
+fn fill_up(pieces: &mut Vec<Piece>, end: usize) {
+    let start = pieces.last().map_or(0, |it| it.range.end);
+    if start < end {
+        pieces.push(Piece::plain(start..end));
     }
 }
 

@@ -468,6 +468,12 @@ components:
         cause: {type: string, description: The changed key that makes a resource change.}
         reason: {type: string, description: Why the change of a resource is not certain.}
         excerpt: {type: boolean, description: "`old` and `new` have only the lines that differ."}
+        hunks:
+          type: array
+          description: Those lines with their context.
+          items: {type: object, required: [before, old, new, after], properties: {before: *strings, old: *strings, new: *strings, after: *strings}}
+        repeated: {type: boolean, description: The change of a file has the same lines.}
+        assembled: {type: boolean, description: "The file is made of fragments, and is no resource of the catalog."}
     HostComparison:
       type: object
       required: [total, page, pages, unknown, changes]

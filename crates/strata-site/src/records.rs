@@ -87,7 +87,7 @@ pub fn change(change: &Change) -> Vec<Field> {
     }
     fields.push(("old_locations", locations(&change.old_locations)));
     fields.push(("new_locations", locations(&change.new_locations)));
-    if edit.old.has_secret() || edit.new.has_secret() {
+    if edit.old.has_secret() || edit.new.has_secret() || edit.excerpt.has_secret() {
         fields.push(("sensitive", Value::bool(true)));
     }
     for (name, text) in [("cause", &edit.cause), ("reason", &edit.doubt)] {
@@ -96,10 +96,28 @@ pub fn change(change: &Change) -> Vec<Field> {
     if edit.is_excerpt {
         fields.push(("excerpt", Value::bool(true)));
     }
+    if !edit.excerpt.hunks.is_empty() {
+        fields.push(("hunks", list(edit.excerpt.hunks.iter().map(hunk))));
+    }
+    match edit.role {
+        diff::Role::Own => {}
+        diff::Role::Repeated => fields.push(("repeated", Value::bool(true))),
+        diff::Role::Assembled => fields.push(("assembled", Value::bool(true))),
+    }
     if change.is_per_host {
         fields.push(("per_host", Value::bool(true)));
     }
     fields
+}
+
+fn hunk(hunk: &diff::Hunk) -> Value {
+    let parts = [
+        ("before", &hunk.before),
+        ("old", &hunk.lost),
+        ("new", &hunk.gained),
+        ("after", &hunk.after),
+    ];
+    record(parts.map(|(name, lines)| (name, list(lines.iter().map(Value::string)))))
 }
 
 /// Names a kind of change.

@@ -53,6 +53,9 @@ pub(crate) fn publish(diff: &mut Diff, fleets: [&dyn AnyFleet; 2], settings: &Se
     let mut filter = PublishingFilter::new(settings.secret_names());
     for fleet in fleets {
         filter.add_any_fleet(fleet);
+        if let Some(fleet) = fleet.hiera() {
+            filter.add_contents(fleet, diff);
+        }
     }
     filter.hide(diff);
 }

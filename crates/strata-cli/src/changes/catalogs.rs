@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use strata_site::HostId;
-use strata_site::diff::{Change, Diff, Edit, Kind};
+use strata_site::diff::{Change, Diff, Edit, Kind, Role};
 
 use super::lines::{self, Line};
 use super::{Heading, Section, Sides};
@@ -65,7 +65,7 @@ pub(super) fn sections(diff: &Diff, sides: Sides, brief: Brief<'_>) -> Vec<Secti
     }
     for group in &diff.resources {
         let reached = by_hosts.entry(&group.hosts).or_default();
-        reached.resources.extend(&group.changes);
+        reached.resources.extend(group.changes.iter().filter(|it| it.edit.role != Role::Repeated));
         reached.has_failure |= group.has_failure();
     }
     let mut all = Vec::from_iter(by_hosts);

@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use strata_site::diff::{Diff, Group, Kind};
+use strata_site::diff::{Change, Diff, Group, Kind, Role};
 use strata_site::records::{self, json, list, number, record};
 use strata_value::Value;
 
@@ -27,11 +27,15 @@ pub(super) fn write(changes: &Changes<'_>, is_stat: bool, out: &mut dyn Write) -
         return writeln!(out, r#""keys":{}}}"#, counts(diff.by_key()));
     }
     let names: Vec<_> = changes.names.iter().map(|name| json(&Value::string(*name))).collect();
-    write_groups("groups", &diff.groups, &names, out)?;
+    write_groups("groups", &diff.groups, false, &names, out)?;
     if diff.has_catalogs {
         for (name, groups) in [("resources", &diff.resources), ("no_effect", &diff.no_effect)] {
             write!(out, ",")?;
-            write_groups(name, groups, &names, out)?;
+            write_groups(name, groups, false, &names, out)?;
+        }
+        if diff.resources.iter().flat_map(|it| &it.changes).any(is_assembled) {
+            write!(out, ",")?;
+            write_groups("assembled", &diff.resources, true, &names, out)?;
         }
     }
     writeln!(out, "}}")
@@ -48,21 +52,29 @@ fn counts(rows: Vec<(&str, Kind, usize)>) -> String {
     json(&list(rows.into_iter().map(row)))
 }
 
+fn is_assembled(change: &Change) -> bool {
+    change.edit.role == Role::Assembled
+}
+
 /// `names` are those of all hosts, as JSON.
 fn write_groups(
     name: &str,
     groups: &[Group],
+    of_assembled: bool,
     names: &[String],
     out: &mut dyn Write,
 ) -> io::Result<()> {
     write!(out, r#""{name}":["#)?;
-    for (at, group) in groups.iter().enumerate() {
+    let is_wanted = |change: &&Change| is_assembled(change) == of_assembled;
+    let groups = groups.iter().filter(|group| group.changes.iter().any(|it| is_wanted(&it)));
+    for (at, group) in groups.enumerate() {
         let hosts: Vec<_> = group.hosts.iter().map(|host| names[*host as usize].as_str()).collect();
         write!(out, r#"{}{{"hosts":[{}],"#, if at == 0 { "" } else { "," }, hosts.join(","))?;
         if group.changes.iter().any(|it| it.edit.is_of_resource()) {
             write!(out, r#""certain":{},"#, group.is_certain())?;
         }
-        let changes = json(&list(group.changes.iter().map(records::change).map(record)));
+        let changes =
+            json(&list(group.changes.iter().filter(is_wanted).map(records::change).map(record)));
         write!(out, r#""changes":{changes}}}"#)?;
     }
     write!(out, "]")

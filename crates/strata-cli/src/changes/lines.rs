@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use similar::{ChangeTag, DiffOp};
-use strata_site::diff::{Change, Diff, Edit, Kind, WHOLE_HOST};
+use strata_site::diff::{Change, Diff, Edit, Excerpt, Kind, WHOLE_HOST};
 use strata_site::records::SENSITIVE;
 use strata_value::Value;
 
@@ -14,13 +14,16 @@ use crate::report::one_line;
 /// The most changed lines to show of one string, unless `--verbose` is given.
 const MAX_LINES: usize = 10;
 
+/// The same for a file, with the context.
+const MAX_ROWS: usize = 24;
+
 /// For a resource that leaves the configuration. Its sign is `~`, because `-` reads as a removal.
 const UNMANAGED: &str = "no longer managed";
 
 pub(super) struct Line {
     sign: char,
-    /// Whether it is shown under its cause.
-    is_indented: bool,
+    /// It is indented once under its cause, and once as a line of a file.
+    depth: usize,
     body: String,
     locations: String,
 }
@@ -32,12 +35,12 @@ impl Line {
     }
 
     const fn new(sign: char, body: String, locations: String) -> Self {
-        Self { sign, is_indented: false, body, locations }
+        Self { sign, depth: 0, body, locations }
     }
 
     /// For Markdown, where only a sign in the first column gets a colour.
     pub(super) fn with_sign_first(&self) -> String {
-        let indent = if self.is_indented { "    " } else { "" };
+        let indent = "    ".repeat(self.depth);
         format!("{} {indent}{}  {}", self.sign, self.body, self.locations).trim_end().to_owned()
     }
 
@@ -50,7 +53,7 @@ impl Line {
             _ => "",
         };
         let start = painted(&self.sign.to_string(), style, color);
-        let indent = if self.is_indented { "    " } else { "" };
+        let indent = "    ".repeat(self.depth);
         let line =
             format!("{indent}{start} {}  {}", self.body, painted(&self.locations, "2", color));
         line.trim_end().to_owned()
@@ -111,7 +114,9 @@ pub(super) fn of_resources(changes: &[&Change], sides: Sides, brief: Brief<'_>) 
         let values = values(edit, brief);
         let doubt = edit.doubt.as_deref().map(|doubt| brief.cut(&one_line(doubt)));
         match (attribute, doubt) {
-            (Some(attribute), Some(doubt)) if values.is_empty() || is_secret(edit) => {
+            (Some(attribute), Some(doubt))
+                if values.is_empty() && edit.excerpt.hunks.is_empty() || is_secret(edit) =>
+            {
                 parts.push(format!("{attribute}: {doubt}"));
             }
             (_, doubt) => {
@@ -120,7 +125,10 @@ pub(super) fn of_resources(changes: &[&Change], sides: Sides, brief: Brief<'_>) 
         }
         let line = Line::new(sign, parts.join("  "), locations(change, brief));
         let mut details = details(edit, brief);
-        if details.len() > 1 && at > 0 && texts(&changes[at - 1].edit) == texts(edit) {
+        if details.len() > 1
+            && at > 0
+            && texts(edit).is_some_and(|it| texts(&changes[at - 1].edit) == Some(it))
+        {
             details = vec![Line::detail("the same lines")];
         }
         all.push([line].into_iter().chain(details).collect());
@@ -129,7 +137,7 @@ pub(super) fn of_resources(changes: &[&Change], sides: Sides, brief: Brief<'_>) 
 }
 
 pub(super) fn indented(lines: Vec<Line>) -> Vec<Line> {
-    lines.into_iter().map(|line| Line { is_indented: true, ..line }).collect()
+    lines.into_iter().map(|line| Line { depth: line.depth + 1, ..line }).collect()
 }
 
 fn attribute(edit: &Edit) -> Option<String> {
@@ -155,6 +163,9 @@ fn description(
         };
     };
     Some(match edit.kind {
+        _ if values.is_empty() && !edit.excerpt.hunks.is_empty() => {
+            format!("{attribute}: differs by host; on the first")
+        }
         _ if values.is_empty() && *is_per_host => format!("{attribute}: differs by host"),
         _ if values.is_empty() => format!("{attribute}: changed"),
         Kind::Added => format!("{attribute}: unset → {values}"),
@@ -249,6 +260,9 @@ fn details(edit: &Edit, brief: Brief<'_>) -> Vec<Line> {
     if let Some(hint) = edit.new.error().and_then(|error| error.hint.as_ref()) {
         return vec![Line::detail(&format!("help: {}", one_line(hint)))];
     }
+    if !edit.excerpt.hunks.is_empty() {
+        return of_excerpt(&edit.excerpt, brief);
+    }
     let Some([old, new]) = texts(edit) else { return Vec::new() };
     let steps = if edit.is_excerpt {
         vec![DiffOp::Replace { old_index: 0, old_len: old.len(), new_index: 0, new_len: new.len() }]
@@ -267,6 +281,30 @@ fn details(edit: &Edit, brief: Brief<'_>) -> Vec<Line> {
         shown.push(Line::detail(&format!("… and {more} more")));
     }
     shown
+}
+
+fn of_excerpt(excerpt: &Excerpt, brief: Brief<'_>) -> Vec<Line> {
+    let rows = excerpt.rows();
+    let (shown, rest) = rows.split_at(brief.at_most(MAX_ROWS).min(rows.len()));
+    let runs: Vec<_> = shown.chunk_by(|a, b| a.0 == b.0).collect();
+    let mut lines = Vec::new();
+    for (at, run) in runs.iter().enumerate() {
+        let other_side = match run[0].0 {
+            '-' => runs.get(at + 1).filter(|it| it[0].0 == '+'),
+            '+' => runs[..at].last().filter(|it| it[0].0 == '-'),
+            _ => None,
+        };
+        for (position, (sign, text)) in run.iter().enumerate() {
+            let other = other_side.and_then(|it| it.get(position)).map_or("", |it| &it.1);
+            let [text, _] = brief.pair_of_texts([text, other]);
+            lines.push(Line { depth: 1, ..Line::new(*sign, text, String::new()) });
+        }
+    }
+    let more = rest.iter().filter(|(sign, _)| matches!(sign, '-' | '+' | '~')).count();
+    if more > 0 {
+        lines.push(Line::detail(&format!("… and {}", count(more, "more changed line"))));
+    }
+    lines
 }
 
 /// Returns the lines of both values if they are texts, such as the content of a file.

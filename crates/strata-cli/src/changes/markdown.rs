@@ -1,7 +1,7 @@
 //! A comment for a pull request, in GitHub Flavored Markdown.
 //!
 //! Keys and values appear only in code blocks. No line there can end its block, because each starts
-//! with a sign or a word (section 4.5 of the specification).
+//! with a sign, a word or four spaces (section 4.5 of the specification).
 
 use std::fmt::Write as _;
 

@@ -66,6 +66,7 @@ pub(super) const PAGES: &[Page] = &[
         examples: &[
             "strata catalog --node web1",
             "strata catalog --node web1 'Service[nginx]' --explain",
+            "strata catalog --node web1 --file /etc/motd --explain",
             "strata catalog --node 'web*' 'Package[nginx]'",
             "strata catalog --node web1 file.motd --explain",
             "strata catalog --node '*'",

@@ -60,8 +60,12 @@ impl Brief<'_> {
 
     /// Shortens two values so that the place where they differ stays visible.
     pub(crate) fn pair(self, values: [&Value; 2]) -> [String; 2] {
-        const CONTEXT: usize = 20;
         let [a, b] = values.map(text);
+        self.pair_of_texts([&a, &b])
+    }
+
+    pub(crate) fn pair_of_texts(self, [a, b]: [&str; 2]) -> [String; 2] {
+        const CONTEXT: usize = 20;
         let same = a.chars().zip(b.chars()).take_while(|(a, b)| a == b).count();
         let skipped =
             if self.is_verbose || same < value_width() - CONTEXT { 0 } else { same - CONTEXT };

@@ -8,7 +8,7 @@ use crate::value::text::Text;
 use crate::value::{View, content, key_value, view};
 use crate::{SECRET, opaque};
 
-const HIDDEN: &str = "(sensitive)";
+pub(super) const HIDDEN: &str = "(sensitive)";
 
 /// Whether to show secrets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

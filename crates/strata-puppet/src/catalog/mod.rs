@@ -1,6 +1,7 @@
 //! The result of an evaluation.
 
 mod compare;
+mod content;
 pub mod forms;
 
 use std::sync::Arc;
@@ -13,9 +14,11 @@ pub use crate::eval::provenance::Cause;
 use crate::eval::provenance::Provenance;
 use crate::eval::resources::plain_title;
 use crate::opaque;
+use crate::texts::Texts;
 use crate::value::text::Text;
 use crate::value::{flattened, reference};
 pub use compare::differs;
+pub use content::{Content, Line};
 
 /// What a host gets. Values may be [opaque], `Sensitive`, or marked [`SECRET`](crate::SECRET).
 #[non_exhaustive]
@@ -54,6 +57,7 @@ pub struct Catalog {
     /// The modules that the code has asked for, but that are not installed. Any key of theirs may be read.
     pub missing_modules: Vec<String>,
     pub(crate) provenance: Provenance,
+    pub(crate) texts: Texts,
 }
 
 /// A class that was evaluated.

@@ -180,7 +180,7 @@ impl Evaluator<'_> {
         let mark = self.scopes.current().mark();
         let result = run(self);
         self.conditions.current = outer;
-        let rendered = mem::replace(&mut self.rendered.0, rendered_before).into_value();
+        let rendered = self.texts.finish(&mut mem::replace(&mut self.rendered.0, rendered_before));
 
         // These say that Strata cannot go on, and nothing about the host.
         if let Err(stop @ (Stop::Fatal(_) | Stop::Unsupported)) = result {
@@ -205,7 +205,7 @@ impl Evaluator<'_> {
             let is_certain = !opaque::is_any(&value);
             self.scopes.current_mut().bind(name, value, is_certain);
         }
-        self.rendered.0.push(&taken.rendered);
+        self.texts.push(&mut self.rendered.0, &taken.rendered);
         taken.result
     }
 
@@ -242,7 +242,8 @@ impl Evaluator<'_> {
     fn join_output(&mut self, cause: &Value, first: &Branch, second: &Branch) {
         let are_silent = first.rendered.as_str() == Some("") && second.rendered == first.rendered;
         if !are_silent {
-            self.rendered.0.push(&opaque::either(cause, &first.rendered, &second.rendered));
+            let either = opaque::either(cause, &first.rendered, &second.rendered);
+            self.texts.push(&mut self.rendered.0, &either);
         }
     }
 

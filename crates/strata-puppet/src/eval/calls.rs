@@ -77,13 +77,16 @@ impl Evaluator<'_> {
         span: Span,
     ) -> Outcome<Value> {
         let outer = mem::take(&mut self.rendered);
+        // The tests around the call explain no single line.
+        let guard = mem::replace(&mut self.provenance.guard, strata_value::Origin::NONE);
         let result = self.in_frame(|this| {
             this.bind_by_name(template, arguments, span)?;
             this.until(Exit::Return, |this| this.eval(&template.body))
         });
-        let (text, origins) = mem::replace(&mut self.rendered, outer);
+        self.provenance.guard = guard;
+        let (mut text, origins) = mem::replace(&mut self.rendered, outer);
         result?;
-        Ok(self.provenance.computed(text.into_value(), template.body.span, origins))
+        Ok(self.provenance.computed(self.texts.finish(&mut text), template.body.span, origins))
     }
 
     /// Runs code in another scope, where it sees none of the variables of lambdas.

@@ -175,13 +175,20 @@ impl Evaluator<'_> {
     fn interpolate(&mut self, parts: &[Expr], span: Span) -> Outcome<Value> {
         let mut text = std::mem::take(&mut self.spare_text);
         let mut origins = SmallVec::<[_; 4]>::new();
+        let explains = self.provenance.is_kept();
+        let ends_line = |part: &Expr| matches!(&part.kind, Form::Literal(it) if it.as_str().is_some_and(|it| it.contains('\n')));
+        let has_lines = explains && parts.iter().any(ends_line);
         for part in parts {
+            let start = text.text.len();
+            let around: &[_] = if has_lines { &[Origin::at(part.span.start)] } else { &[] };
             if let Form::Literal(literal) = &part.kind {
                 text.push(literal);
+                self.texts.note(&mut text, start, literal, around);
                 continue;
             }
             if let Some(value) = self.at_hand(part)
                 && let Some(plain) = value.as_str().filter(|it| it.len() < BYTES_OF_A_STEP)
+                && !(has_lines || explains && plain.contains('\n'))
             {
                 text.text.push_str(plain);
                 origins.push(value.origin());
@@ -190,10 +197,11 @@ impl Evaluator<'_> {
             }
             let value = self.eval(part)?;
             self.append(&mut text, &value, span)?;
+            self.texts.note(&mut text, start, &value, around);
             origins.push(value.origin());
         }
         check_length(text.text.len(), span)?;
-        let value = text.take_value();
+        let value = self.texts.finish(&mut text);
         self.spare_text = text;
         Ok(self.provenance.computed(value, span, origins))
     }
@@ -215,8 +223,11 @@ impl Evaluator<'_> {
 
     #[inline(never)]
     fn render(&mut self, part: &Expr) -> Outcome<Value> {
+        let around = [Origin::at(part.span.start), self.provenance.guard];
         if let Form::Literal(literal) = &part.kind {
+            let start = self.rendered.0.text.len();
             self.rendered.0.push(literal);
+            self.texts.note(&mut self.rendered.0, start, literal, &around);
             check_length(self.rendered.0.text.len(), part.span)?;
             return self.spend_on(literal, part.span).map(|()| Value::NULL);
         }
@@ -227,7 +238,9 @@ impl Evaluator<'_> {
             value = value.reveal(strata_value::Marks::SENSITIVE);
         }
         let mut text = std::mem::take(&mut self.rendered.0);
+        let start = text.text.len();
         let result = self.append(&mut text, &value, part.span);
+        self.texts.note(&mut text, start, &value, &around);
         self.rendered.0 = text;
         if self.provenance.is_kept() {
             self.rendered.1.push(value.origin());

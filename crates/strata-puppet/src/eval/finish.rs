@@ -164,6 +164,7 @@ impl Evaluator<'_> {
             files,
             missing_modules: log.missing_modules.into_iter().collect(),
             provenance: self.provenance,
+            texts: self.texts,
         }
     }
 

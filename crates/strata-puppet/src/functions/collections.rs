@@ -3,19 +3,19 @@
 use std::cmp::Ordering;
 
 use hashbrown::HashSet;
-use strata_value::{Key, Value};
+use strata_value::{Key, Origin, Value};
 
 use super::Effect::{Digs, DigsDotted, JoinsLists, ReadsVariable};
-use super::Flow::{Moves, Own, Reads, Writes};
+use super::Flow::{Moves, Own, Reads};
 use super::iteration::{items, results};
-use super::{Builtin, Call, MANY, Maps, builtin};
+use super::{Builtin, Call, MANY, builtin};
 use crate::ast::Variable;
 use crate::eval::access::index;
 use crate::eval::budget::check_length;
 use crate::eval::stop::{Outcome, Stop};
 use crate::opaque;
 use crate::value::compare::ruby_order;
-use crate::value::text::ruby;
+use crate::value::text::{Text, ruby};
 use crate::value::{
     self, View, flattened, integer, is_undef, key_of, key_value, secrecy, type_phrase, view,
     without_secrecy,
@@ -30,7 +30,7 @@ pub(super) const ALL: &[Builtin] = &[
     builtin("length", 1..=1, Moves, length),
     builtin("size", 1..=1, Moves, length),
     builtin("empty", 1..=1, Own, empty),
-    builtin("join", 1..=2, Writes, join).mapping(Maps::Nothing),
+    builtin("join", 1..=2, Own, join),
     builtin("sort", 1..=1, Reads, sort).with(JoinsLists),
     builtin("unique", 1..=1, Reads, unique).with(JoinsLists),
     builtin("dig", 1..=MANY, Own, |call| dig(call, call.get(0).clone(), &call.arguments[1..]))
@@ -68,29 +68,56 @@ fn empty(call: &mut Call<'_, '_>) -> Outcome<Value> {
 }
 
 fn join(call: &mut Call<'_, '_>) -> Outcome<Value> {
-    let separator = if call.has(1) { call.string(1)? } else { "" };
-    let mut text = String::new();
-    call.array(0)?;
-    join_into(call, call.get(0), separator, &mut text)?;
-    Ok(Value::string(text))
+    let inputs = [call.get(0), call.get(1)];
+    let checked = call.array(0).and_then(|_| if call.has(1) { call.string(1) } else { Ok("") });
+    let separator = match checked {
+        Err(Stop::Unsupported) => {
+            return Ok(opaque::derived_string("join", &inputs).at(Origin::NONE));
+        }
+        checked => checked?,
+    };
+    let mut text = Text::default();
+    join_into(call, inputs[0], separator, &mut text)?;
+    let marks = secrecy(inputs[0].marks() | inputs[1].marks());
+    if marks.is_empty() {
+        return Ok(call.evaluator.texts.finish(&mut text));
+    }
+    Ok(text.into_value().marked(marks))
 }
 
 /// As in Ruby, an inner array is joined too, and an empty one leaves an empty place.
 fn join_into(
-    call: &Call<'_, '_>,
+    call: &mut Call<'_, '_>,
     value: &Value,
     separator: &str,
-    text: &mut String,
+    text: &mut Text,
 ) -> Outcome<()> {
-    let View::Array(list) = view(value) else {
-        text.push_str(&ruby(value));
-        return Ok(());
-    };
-    for (at, element) in list.iter().enumerate() {
-        text.push_str(if at == 0 { "" } else { separator });
-        join_into(call, element, separator, text)?;
-        check_length(text.len(), call.span)?;
+    let has_lines = call.evaluator.provenance.is_kept() && separator.contains('\n');
+    let around: &[_] = if has_lines { &[Origin::at(call.span.start)] } else { &[] };
+    let start = text.text.len();
+    match view(value) {
+        View::Array(list) => {
+            for (at, element) in list.iter().enumerate() {
+                if at > 0 {
+                    let start = text.text.len();
+                    text.text.push_str(separator);
+                    call.evaluator.texts.note(text, start, &Value::NULL, around);
+                }
+                let element = element.clone().marked(secrecy(value.marks()));
+                let element = call.evaluator.provenance.part_of(element, value);
+                join_into(call, &element, separator, text)?;
+                check_length(text.text.len(), call.span)?;
+            }
+            return Ok(());
+        }
+        View::String(_) => text.push(value),
+        View::Opaque if value.unmark().0.as_str().is_some() => text.push(value),
+        _ if opaque::is_in(value) => {
+            text.push(&opaque::derived_string("join", &[value, call.get(1)]));
+        }
+        _ => text.push(&Value::string(ruby(value)).marked(secrecy(value::marks_in(value)))),
     }
+    call.evaluator.texts.note(text, start, value, around);
     Ok(())
 }
 

@@ -54,7 +54,7 @@ pub(super) fn items(call: &mut Call<'_, '_>) -> Outcome<Option<Items>> {
             let provenance = &mut call.evaluator.provenance;
             let item = |it: &strata_value::Entry| {
                 (
-                    key_value(it).marked(marks),
+                    provenance.part_of(key_value(it).marked(marks), subject),
                     provenance.part_of(it.value.clone().marked(marks), subject),
                 )
             };

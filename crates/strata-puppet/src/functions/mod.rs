@@ -88,7 +88,6 @@ enum Flow {
 /// The collections for which a function with [`Flow::Writes`] returns a collection of strings.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Maps {
-    Nothing,
     Arrays,
     ArraysAndHashes,
 }
@@ -120,7 +119,6 @@ impl Builtin {
 
     fn may_return_collection(&self, argument: &Value) -> bool {
         match view(argument) {
-            _ if self.maps == Maps::Nothing => false,
             View::Array(_) => true,
             View::Hash(_) => self.maps == Maps::ArraysAndHashes,
             _ => opaque::is_any(argument),

@@ -9,14 +9,18 @@ use strata_puppet_types::{UNKNOWN, ruby};
 use strata_value::{CapsuleData, Kind, Marks, Value};
 
 use super::{SECRET, View, content, key_value, marks_in, reference, secrecy, view};
+use crate::texts::Piece;
 
 const REDACTED: &str = "Sensitive [value redacted]";
 
 /// A string under construction, with the marks of its parts.
 #[derive(Default)]
+#[expect(clippy::struct_field_names, reason = "the other fields only describe the text")]
 pub(crate) struct Text {
     pub text: String,
     pub marks: Marks,
+    /// Those that [`Texts::note`](crate::texts::Texts::note) has listed.
+    pub pieces: Vec<Piece>,
 }
 
 impl Text {

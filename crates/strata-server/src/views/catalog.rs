@@ -2,13 +2,13 @@
 
 use maud::{Markup, html};
 use strata_site::catalog::forms::{self, Secrets};
-use strata_site::catalog::{HostCatalog, Reason, Resource, reason_of};
+use strata_site::catalog::{Content, HostCatalog, Reason, Resource, reason_of};
 use strata_site::records::{self, list, record};
 use strata_site::{Fleet, HostId, Location, State};
 use strata_value::{Key, Value};
 
 use super::paging::Paging;
-use super::{Context, View};
+use super::{Context, View, rendered};
 use crate::Route;
 use crate::html::{self, Page, count, thousands};
 use crate::problem::Problem;
@@ -17,6 +17,8 @@ use crate::snapshot::Snapshot;
 pub(super) const RESOURCES: usize = 100;
 /// The most characters of an attribute on a page.
 const WIDTH: usize = 300;
+/// A page with more resources folds their files.
+const MAX_UNFOLDED: usize = 10;
 
 pub(super) struct CatalogView<'c> {
     context: Context<'c>,
@@ -50,6 +52,17 @@ impl<'c> CatalogView<'c> {
     }
 
     fn resource(&self, catalog: &HostCatalog, resource: &Resource) -> Markup {
+        let site = self.context.site();
+        let lines = |name: &str, content: &Content| {
+            let is_open = self.shown.len() <= MAX_UNFOLDED;
+            rendered::row(site, self.host, name, &catalog.explain_lines(content), is_open)
+        };
+        // A `Concat` has a `Concat_file`, which shows the file.
+        let has_file = resource.ty != "Concat" && resource.parameter("content").is_none();
+        let file = match site.fleet.hiera() {
+            Some(fleet) if has_file => catalog.file_of(fleet.tree(self.host), resource),
+            _ => None,
+        };
         html! {
             tbody {
                 tr {
@@ -61,7 +74,15 @@ impl<'c> CatalogView<'c> {
                     td { (self.place(catalog.location(resource))) }
                 }
                 @for entry in &resource.parameters {
-                    (attribute(self.context.site(), self.host, entry.key, &forms::line(&entry.value), catalog.reasons(&entry.value)))
+                    @if let Some(content) = catalog.lines_of(&entry.value) {
+                        (lines(&entry.key.to_string(), &content))
+                    } @else {
+                        (attribute(site, self.host, entry.key, &forms::line(&entry.value), catalog.reasons(&entry.value)))
+                    }
+                }
+                @if let Some(file) = file {
+                    @if !file.content.lines.is_empty() { (lines(&file.path, &file.content)) }
+                    @for doubt in &file.doubts { tr { td.warning colspan="3" { "not known: " (html::prose(doubt)) } } }
                 }
             }
         }

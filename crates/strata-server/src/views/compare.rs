@@ -4,7 +4,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use maud::{Markup, html};
-use strata_site::diff::{Change, Diff, Edit, Group, WHOLE_HOST};
+use strata_site::diff::{Change, Diff, Edit, Group, Role, WHOLE_HOST};
 use strata_site::records::{self, list, number, record};
 use strata_site::{HostId, State};
 use strata_value::Value;
@@ -79,8 +79,9 @@ impl<'c> Comparison<'c> {
             let mut start = 0;
             for row in members.changes.chunk_by(|a, b| !context.is_api() && share_row(a, b)) {
                 let edit = &row[0].edit;
+                let is_repeated = edit.role == Role::Repeated && !context.is_api();
                 // A change of the whole host concerns every key, so no filter hides it.
-                if edit.key == WHOLE_HOST || words.matches(&edit.key) {
+                if edit.key == WHOLE_HOST || words.matches(&edit.key) && !is_repeated {
                     found.push(Position { group, changes: start..start + row.len() });
                 }
                 start += row.len();

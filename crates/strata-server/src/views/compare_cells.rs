@@ -44,6 +44,9 @@ pub(super) fn cells(
     is_current: [bool; 2],
     is_unmanaged: bool,
 ) -> Markup {
+    if !changes[0].edit.excerpt.hunks.is_empty() {
+        return excerpt(is_current[1].then_some(site), changes[0]);
+    }
     let old = Side::new(changes, names[0], false);
     let mut new = Side::new(changes, names[1], true);
     if is_unmanaged {
@@ -55,6 +58,29 @@ pub(super) fn cells(
     html! {
         (old.cell(&new, is_current[0].then_some(site), skipped))
         (new.cell(&old, is_current[1].then_some(site), skipped))
+    }
+}
+
+/// Shows the changed lines of a file across both columns.
+fn excerpt(site: Option<&Snapshot>, change: &Change) -> Markup {
+    let rows = change.edit.excerpt.rows();
+    html! {
+        td colspan="2" {
+            @if !change.edit.is_excerpt { p.soft { "differs by host; on the first:" } }
+            pre.excerpt {
+                @for (sign, text) in rows.iter().take(FOLDED_LINES) {
+                    @match sign {
+                        '-' => del { "- " (text) },
+                        '+' => ins { "+ " (text) },
+                        '~' => span.warning { "~ " (text) },
+                        _ => span.soft { (sign) " " (text) },
+                    }
+                    "\n"
+                }
+                @if rows.len() > FOLDED_LINES { "… and " (count(rows.len() - FOLDED_LINES, "more line")) }
+            }
+            (html::locations(site, &change.new_locations))
+        }
     }
 }
 

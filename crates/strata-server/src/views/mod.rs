@@ -18,6 +18,7 @@ mod neighbors;
 mod new_host_form;
 mod paging;
 mod parameter;
+mod rendered;
 mod resources;
 mod search;
 mod selection;

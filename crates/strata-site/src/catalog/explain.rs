@@ -62,21 +62,11 @@ impl HostCatalog {
 
     /// Lists what a value and its elements were computed from, the latest step first.
     pub fn reasons(&self, value: &Value) -> Vec<Reason> {
-        let place = |origin: Origin| Location::at(origin.address()?, &self.sources);
         let plain = value.unmark_deep().0;
         let origins = [value.origin()].into_iter().chain(plain.leaves().map(|(_, it)| it.origin()));
         let mut reasons: Vec<Reason> = Vec::new();
         for cause in origins.flat_map(|origin| self.catalog.causes(origin)) {
-            let reason = match cause {
-                Cause::Data(key, origin) => Reason::Data(key.to_string(), place(origin)),
-                Cause::Default(name, origin) => Reason::Default(name.to_string(), place(origin)),
-                Cause::Host(name) => Reason::Host(name.to_string()),
-                Cause::Code(origin) => match place(origin) {
-                    Some(location) => Reason::Line(location),
-                    None => continue,
-                },
-                _ => continue,
-            };
+            let Some(reason) = self.reason(cause) else { continue };
             // One line of each file leads the reader to the rest of a long value.
             let file = |it: &Reason| it.location().map(|location| location.file.clone());
             let is_near =
@@ -86,6 +76,17 @@ impl HostCatalog {
             }
         }
         reasons
+    }
+
+    pub(super) fn reason(&self, cause: Cause) -> Option<Reason> {
+        let place = |origin: Origin| Location::at(origin.address()?, &self.sources);
+        Some(match cause {
+            Cause::Data(key, origin) => Reason::Data(key.to_string(), place(origin)),
+            Cause::Default(name, origin) => Reason::Default(name.to_string(), place(origin)),
+            Cause::Host(name) => Reason::Host(name.to_string()),
+            Cause::Code(origin) => Reason::Line(place(origin)?),
+            _ => return None,
+        })
     }
 }
 

@@ -2,9 +2,12 @@
 //!
 //! [`strata_puppet`] evaluates the code. This module answers its questions from the facts and the tree.
 
+pub(crate) mod concat;
 mod data;
 mod explain;
 mod facts;
+mod finished;
+mod lines;
 pub(crate) mod record;
 mod sample;
 mod secrets;
@@ -25,10 +28,13 @@ use data::HostData;
 pub use explain::{Reason, Step};
 use facts::HostFacts;
 pub(crate) use facts::dotted;
+pub use finished::FinishedFile;
+pub(crate) use lines::has_lines;
+pub use lines::{ExplainedLine, visible_line};
 pub(crate) use sample::hides_classes;
 use sample::{Doubts, Indexed};
 use secrets::mark_secrets;
-pub use strata_puppet::catalog::{Catalog, Resource, forms};
+pub use strata_puppet::catalog::{Catalog, Content, Resource, forms};
 pub(crate) use unlogged::Unlogged;
 pub use variables::{Source, Variable, main_manifest};
 
@@ -116,13 +122,14 @@ impl Fleet {
         run: Run,
         doubts: Doubts,
     ) -> Result<(HostCatalog, bool), Diagnostics> {
-        let (first, is_in_doubt) =
+        let (mut result, mut is_in_doubt) =
             self.evaluate_once(host, run, doubts, SecretInputs::default())?;
-        if !secrets::may_show(&first.catalog, &first.secret_inputs) {
-            return Ok((first, is_in_doubt));
+        if secrets::may_show(&result.catalog, &result.secret_inputs) {
+            // With the inputs marked from the start, the marks tell a copy from a coincidence.
+            (result, is_in_doubt) = self.evaluate_once(host, run, doubts, result.secret_inputs)?;
         }
-        // With the inputs marked from the start, the marks tell a copy from a coincidence.
-        self.evaluate_once(host, run, doubts, first.secret_inputs)
+        secrets::hide_in_contents(&mut result.catalog, &result.secret_inputs);
+        Ok((result, is_in_doubt))
     }
 
     fn evaluate_once(

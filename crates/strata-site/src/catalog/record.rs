@@ -5,7 +5,7 @@ use strata_puppet::catalog::Lookup;
 use strata_puppet::catalog::forms::{self, Secrets, data};
 use strata_value::{Map, Value};
 
-use super::{HostCatalog, Reason, Resource};
+use super::{Content, FinishedFile, HostCatalog, Reason, Resource};
 use crate::Location;
 use crate::records::{self, Field, list, record};
 
@@ -21,6 +21,9 @@ impl HostCatalog {
             let mut fields = resource_fields(resource, secrets);
             if explains {
                 fields.extend(self.explanation(resource));
+            }
+            if secrets == Secrets::Hidden {
+                fields.extend(self.lines_of_attributes(resource, explains));
             }
             record(fields)
         };
@@ -67,6 +70,48 @@ impl HostCatalog {
             names.extend(attributes.iter().map(|name| format!("{}.{name}", resource.reference())));
         }
         names
+    }
+
+    /// Returns the members of a finished file.
+    pub fn file_fields(&self, file: &FinishedFile, explains: bool) -> Vec<Field> {
+        let mut omissions = file.omissions();
+        if file.binary.is_some() {
+            omissions.push("it is not UTF-8".to_owned());
+        }
+        vec![
+            ("path", Value::string(&file.path)),
+            ("complete", Value::bool(omissions.is_empty())),
+            ("omissions", strings(&omissions)),
+            ("lines", self.line_records(&file.content, explains)),
+        ]
+    }
+
+    /// Lists the lines of the attributes for which they say more than the value does.
+    fn lines_of_attributes(&self, resource: &Resource, explains: bool) -> Option<Field> {
+        let mut all = Vec::new();
+        for entry in &resource.parameters {
+            if (explains || forms::has_secret(&entry.value))
+                && let Some(content) = self.lines_of(&entry.value)
+            {
+                all.push((entry.key, self.line_records(&content, explains)));
+            }
+        }
+        (!all.is_empty()).then(|| ("lines", Value::map(Map::from_iter(all))))
+    }
+
+    fn line_records(&self, content: &Content, explains: bool) -> Value {
+        if !explains {
+            return list(
+                content.lines.iter().map(|it| record([("text", Value::string(&it.shown))])),
+            );
+        }
+        list(self.explain_lines(content).into_iter().map(|line| {
+            record([
+                ("text", Value::string(line.text)),
+                ("location", optional(line.location.as_ref())),
+                ("from", list(line.reasons.iter().map(reason_record))),
+            ])
+        }))
     }
 
     fn placed(&self, reason: Value, span: Span) -> Vec<Field> {

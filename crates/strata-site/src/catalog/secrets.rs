@@ -8,9 +8,9 @@ use strata_puppet::{SECRET, opaque};
 use strata_value::{Key, Kind, Marks, Origin, Value};
 
 use super::unlogged::Unlogged;
-use super::{Catalog, forms};
+use super::{Catalog, forms, has_lines};
 use crate::secrets::marks::{has_leaf, replace_leaves};
-use crate::secrets::{Concealed, SecretInputs, content};
+use crate::secrets::{Concealed, SecretInputs, content, is_distinctive};
 
 /// Marks the secrets by content, the values that code makes `Sensitive` or keeps out of logs, and their inputs.
 ///
@@ -39,11 +39,12 @@ pub(super) fn mark_secrets(
         }
     }
 
+    hide_whole_texts(catalog, &hidden, &mut concealed);
     let concealed = RefCell::new(concealed);
     mark(catalog, |leaf| {
         let is_secret = has_secret_text(leaf);
         if is_secret {
-            concealed.borrow_mut().add_url_passwords(leaf);
+            concealed.borrow_mut().add_url_passwords(&leaf.reveal(opaque::UNKNOWN));
         }
         is_secret || copies.has(leaf)
     });
@@ -52,13 +53,20 @@ pub(super) fn mark_secrets(
     let of_code = arguments.iter().flatten().map(|entry| (None, &entry.value));
     let sources = {
         let shown = LazyCell::new(|| {
-            let mut text = shown_text(managed_values(catalog));
+            let (files, others): (Vec<_>, Vec<_>) =
+                managed_values(catalog).into_iter().partition(|it| has_lines(it));
+            let mut text = shown_text(others);
             // The data names a class in lower case, unlike its title.
             text.extend(catalog.classes.iter().flat_map(|class| [&class.name, "\0"]));
-            text
+            (text, shown_text(files))
         });
+        // A password that one file conceals is often in another file that does not.
+        let is_shown = |text: &str| {
+            let (attributes, files) = &*shown;
+            attributes.contains(text) || !is_distinctive(text) && files.contains(text)
+        };
         let locate = |origin| written_at(catalog, origin);
-        concealed.into_inner().sources(of_data.chain(of_code), locate, |text| shown.contains(text))
+        concealed.into_inner().sources(of_data.chain(of_code), locate, is_shown)
     };
     inputs.extend(&sources);
     if !inputs.is_empty() {
@@ -67,12 +75,42 @@ pub(super) fn mark_secrets(
     }
 }
 
+/// Hides the secrets that no mark has followed into a content, such as literals in code.
+pub(super) fn hide_in_contents(catalog: &mut Catalog, inputs: &SecretInputs) {
+    let secrets = inputs.distinctive_texts();
+    if !secrets.is_empty() {
+        let content = Key::new("content");
+        catalog.hide_texts(&secrets, |name, value| name == content || has_lines(value));
+    }
+}
+
+/// Hides all of each attribute with secret pieces that is concealed, or has a secret by content outside them.
+fn hide_whole_texts(catalog: &mut Catalog, hidden: &[Value], concealed: &mut Concealed) {
+    let hidden = LazyCell::new(|| shown_text([&Value::list(hidden.to_vec()).unmark_deep().0]));
+    let mut whole = Vec::new();
+    for entry in catalog.resources.iter().flat_map(|it| &it.parameters) {
+        let Some(open) = catalog.open_text(&entry.value) else { continue };
+        let open = opaque::filled(&open, "x");
+        let plain = entry.value.unmark().0;
+        let text = plain.as_str().unwrap_or_default();
+        // A secret piece may be only the start of a URL or of a key.
+        let has_rest = content::url_passwords(text).any(|it| open.contains(it))
+            || open.contains("PRIVATE KEY-----");
+        if has_rest || content::is_secret(&open) || hidden.contains(text) {
+            concealed.add_url_passwords(&Value::string(open));
+            whole.push(entry.value.clone());
+        }
+    }
+    catalog.hide_whole(&Value::list(whole));
+}
+
 /// Whether a value that is not marked has the text of an input, by chance or because it is computed from it.
 pub(super) fn may_show(catalog: &Catalog, inputs: &SecretInputs) -> bool {
     if inputs.is_empty() {
         return false;
     }
-    let shown = shown_text(values(catalog));
+    let mut shown = shown_text(values(catalog));
+    shown.extend(values(catalog).filter_map(|it| catalog.open_text(it)));
     inputs.texts().any(|text| shown.contains(text))
 }
 

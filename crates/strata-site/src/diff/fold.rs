@@ -157,7 +157,11 @@ fn with_tokens(edit: &Edit, variables: &[Variable<'_>]) -> Edit {
     let steps = tokens_in_text(&edit.path[edit.key.len()..], variables);
     let key =
         if edit.is_of_resource { tokens_in_text(&edit.key, variables) } else { edit.key.clone() };
-    Edit { path: format!("{key}{steps}"), key, old, new, ..edit.clone() }
+    let mut edit = Edit { path: format!("{key}{steps}"), key, old, new, ..edit.clone() };
+    for line in edit.excerpt.lines_mut() {
+        *line = tokens_in_text(line, variables);
+    }
+    edit
 }
 
 /// A collection without tokens is returned as it is, so that hosts keep sharing its memory.

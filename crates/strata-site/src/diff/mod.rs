@@ -16,6 +16,7 @@
 
 mod catalogs;
 mod compare;
+mod excerpt;
 mod fold;
 mod gaps;
 mod hiding;
@@ -43,6 +44,7 @@ use crate::secrets::marks::{hidden_if, redacted};
 use crate::secrets::{SecretInputs, content, with_copies_marked};
 use crate::{HostId, Location, State, parallel};
 use compare::compare;
+pub use excerpt::{Excerpt, Hunk};
 pub(crate) use gaps::listed;
 pub use gaps::{Gap, Gaps};
 pub use layered::ChangedFiles;
@@ -144,7 +146,24 @@ pub struct Edit {
     pub doubt: Option<String>,
     /// Whether the values are only those lines of two texts that differ.
     pub is_excerpt: bool,
+    /// For a text in a Puppet catalog, those lines with their context. If the values are left out because they
+    /// differ by host, these are the lines of the first host.
+    pub excerpt: Excerpt,
+    /// How it relates to the other edits of its hosts.
+    pub role: Role,
     is_of_resource: bool,
+}
+
+/// Tells apart the edits that say the same about a file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub enum Role {
+    /// No other edit says it.
+    Own,
+    /// It is that of a fragment, or of a defined type that passes a text on. The edit of the file says it better.
+    Repeated,
+    /// It is that of the `File` which the agent makes of fragments. The catalog has no such resource.
+    Assembled,
 }
 
 /// The kinds of [`Edit`].
@@ -310,6 +329,7 @@ impl Diff {
         for (at, group) in groups.iter().enumerate() {
             for Change { edit, .. } in &group.changes {
                 let kind = match edit.kind {
+                    _ if edit.role == Role::Assembled => continue,
                     Kind::Added | Kind::Removed if edit.path != edit.key => Kind::Changed,
                     Kind::MemberAdded | Kind::MemberRemoved | Kind::Reordered => Kind::Changed,
                     kind => kind,
@@ -379,6 +399,8 @@ impl Edit {
             cause: None,
             doubt: None,
             is_excerpt: false,
+            excerpt: Excerpt::default(),
+            role: Role::Own,
             is_of_resource: false,
         }
     }
@@ -412,7 +434,15 @@ impl Edit {
             && !self.key.starts_with("output.")
     }
 
+    /// Sets the values to the changed lines of the excerpt.
+    pub(crate) fn take_lines(&mut self) {
+        if self.is_excerpt {
+            [self.old, self.new] = self.excerpt.texts().map(|it| State::Value(Value::string(it)));
+        }
+    }
+
     fn hide_values(&mut self) {
+        self.excerpt = Excerpt::default();
         let secret = redacted(&hidden_if(true, &Value::NULL));
         self.old = self.old.map(|_| secret.clone());
         self.new = self.new.map(|_| secret.clone());

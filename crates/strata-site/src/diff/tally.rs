@@ -53,7 +53,7 @@ impl Tally {
         }
     }
 
-    pub(super) fn merge(&mut self, more: Tallied) {
+    pub(super) fn merge(&mut self, mut more: Tallied) {
         let Some(known) = self.0.get_mut(&more.change.edit) else {
             self.0.insert(more.change.edit.clone(), more);
             return;
@@ -63,8 +63,11 @@ impl Tally {
         known.change.new_locations.extend(more.change.new_locations);
         if more.rank < known.rank {
             // Equal maps may list their keys in another order. Show the order of the first host.
-            known.change.edit = more.change.edit;
+            std::mem::swap(&mut known.change.edit, &mut more.change.edit);
             known.rank = more.rank;
+        }
+        if known.change.edit.is_excerpt {
+            known.change.edit.excerpt.intersect(&more.change.edit.excerpt);
         }
     }
 

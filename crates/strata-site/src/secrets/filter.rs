@@ -1,5 +1,6 @@
 //! Hides more values in a finished diff, by their place or by their text.
 
+use std::cell::LazyCell;
 use std::sync::Arc;
 
 use hashbrown::HashSet;
@@ -7,8 +8,8 @@ use strata_value::{Entry, Key, Map, Value};
 
 use super::marks::{hidden_if, redacted};
 use super::texts::{TextSearch, text_of};
-use super::{Names, SecretInputs, content};
-use crate::diff::{self, Diff, Edit};
+use super::{Names, SecretInputs, content, lines};
+use crate::diff::{self, Diff, Edit, Excerpt};
 use crate::records::SENSITIVE;
 use crate::{Error, State};
 
@@ -37,8 +38,20 @@ impl Filter<'_> {
     /// Hides the values in secret places, and all that has one of the texts.
     pub(super) fn hide(&self, diff: &mut Diff, texts: &HashSet<String>) {
         let search = TextSearch::new(texts);
+        let with_lines = LazyCell::new(|| lines::with_their_lines(texts));
+        let search_in_lines = LazyCell::new(|| TextSearch::new(&with_lines));
         for edit in diff.edits_mut() {
-            self.hide_edit(edit, &search);
+            let place = self.place_of(edit);
+            if place.is_secret || edit.excerpt.hunks.is_empty() {
+                self.hide_values(edit, &place, &search);
+            } else {
+                edit.excerpt.hide(|line, above| {
+                    lines::has_text(line, &search_in_lines)
+                        || self.names.is_some_and(|it| lines::has_named_value(line, above, it))
+                });
+                edit.take_lines();
+            }
+            Self::hide_path(edit, &search);
         }
     }
 
@@ -63,10 +76,10 @@ impl Filter<'_> {
         }
     }
 
-    fn hide_edit(&self, edit: &mut Edit, search: &TextSearch<'_>) {
-        let place = self.place_of(edit);
-        edit.old = self.hidden_state(&place, &edit.old, search);
-        edit.new = self.hidden_state(&place, &edit.new, search);
+    fn hide_values(&self, edit: &mut Edit, place: &Place, search: &TextSearch<'_>) {
+        edit.excerpt = Excerpt::default();
+        edit.old = self.hidden_state(place, &edit.old, search);
+        edit.new = self.hidden_state(place, &edit.new, search);
 
         // The other side of a hidden value is often nearly the same, or is the secret that it replaces.
         let is_hidden = |state: &State| state.value().is_some_and(|it| !it.marks().is_empty());
@@ -74,8 +87,10 @@ impl Filter<'_> {
             edit.old = edit.old.map(placeholder);
             edit.new = edit.new.map(placeholder);
         }
+    }
 
-        // A title or a reason may have been computed from a secret.
+    /// A title or a reason may have been computed from a secret.
+    fn hide_path(edit: &mut Edit, search: &TextSearch<'_>) {
         let mut key = edit.key.clone();
         if edit.is_of_resource() && search.finds(&key) {
             key = format!("{}[{SENSITIVE}]", key.split('[').next().unwrap_or_default());
@@ -142,7 +157,7 @@ impl Filter<'_> {
         value.clone()
     }
 
-    fn verdict(&self, name: &str, path: &str) -> Option<bool> {
+    pub(super) fn verdict(&self, name: &str, path: &str) -> Option<bool> {
         self.names?.verdict(name, path)
     }
 

@@ -175,6 +175,11 @@ impl SecretInputs {
         self.origins.keys().chain(&self.literals).filter(|text| may_be_password(text))
     }
 
+    /// Lists the texts that are hidden inside any content.
+    pub(crate) fn distinctive_texts(&self) -> Vec<&str> {
+        self.likely_passwords().map(String::as_str).filter(|it| is_distinctive(it)).collect()
+    }
+
     /// Whether a leaf is one of the inputs itself, rather than equal to one.
     pub(crate) fn has_leaf(&self, leaf: &Value) -> bool {
         self.origins_of(leaf).is_some_and(|origins| origins.contains(&leaf.origin()))

@@ -28,6 +28,7 @@ mod excerpts;
 mod filter;
 mod guess;
 mod inputs;
+mod lines;
 pub(crate) mod marks;
 mod mask;
 mod names;
@@ -53,6 +54,7 @@ use marks::{hidden_if, replace_leaves};
 pub use mask::masked;
 pub use names::Names;
 pub use published::PublishingFilter;
+pub(crate) use texts::is_distinctive;
 
 #[doc(hidden)]
 #[deprecated(note = "use `PublishingFilter`")]

@@ -22,12 +22,14 @@ use super::filter::Filter;
 use super::marks::hidden_if;
 use super::texts::{is_distinctive, may_be_password};
 use crate::any_fleet::FleetKind;
+use crate::catalog::{HostCatalog, Reason};
 use crate::data_file::DataFile;
 use crate::diff::{Change, Diff, Edit};
 use crate::keys::IndexedKey;
 use crate::layered::LayeredFleet;
 use crate::question::Question;
-use crate::{AnyFleet, Fleet, Site, parallel};
+use crate::records::SENSITIVE;
+use crate::{AnyFleet, Fleet, HostId, Site, parallel};
 
 /// Prepares a diff for publishing. Add both of its sides, and then call [`Self::hide`].
 ///
@@ -61,6 +63,57 @@ impl<'n> PublishingFilter<'n> {
             FleetKind::Hiera(fleet) => self.add_fleet(fleet),
             FleetKind::Layered(fleet) => self.add_layers(fleet),
         }
+    }
+
+    /// Collects what code has put into the changed contents of one side from values with secret names.
+    ///
+    /// The data does not have the default of `$password`, nor that which a template makes of a password.
+    pub fn add_contents(&mut self, fleet: &Fleet, diff: &Diff) {
+        let is_of_content =
+            |it: &Change| !it.edit.excerpt.hunks.is_empty() || it.edit.path.ends_with(".content");
+        // The hosts of a group share their lines, so one speaks for all.
+        let groups = diff.resources.iter().filter(|it| it.changes.iter().any(is_of_content));
+        let mut hosts: Vec<_> = groups.map(|it| it.hosts[0]).collect();
+        hosts.sort_unstable();
+        hosts.dedup();
+        // A diff of two hosts counts them as one.
+        if !hosts.is_empty() && fleet.hosts().len() != diff.hosts {
+            hosts = (0..fleet.hosts().len() as HostId).collect();
+        }
+        let texts = parallel::map_deep(&hosts, |host| {
+            // A host that fails has no contents.
+            fleet.explained_catalog(*host).map(|it| self.in_catalog(&it)).unwrap_or_default()
+        });
+        self.hidden_texts.extend(texts.into_iter().flatten());
+    }
+
+    fn in_catalog(&self, host: &HostCatalog) -> Vec<String> {
+        let has_secret_name = |reason: &Reason| match reason {
+            Reason::Data(path, _) | Reason::Host(path) => {
+                path.split('.').any(|name| self.filter.verdict(name, path) == Some(true))
+            }
+            _ => false,
+        };
+        let parameters = host.catalog.resources.iter().flat_map(|it| &it.parameters);
+        let mut texts = Vec::new();
+        for entry in parameters.chain(&host.catalog.variables) {
+            let name = entry.key.as_str().unwrap_or_default();
+            if !entry.value.contains_marks() {
+                self.filter.collect(&self.filter.root(name), &entry.value, &mut texts);
+            }
+            if name == "content"
+                && let Some(content) = host.catalog.content(&entry.value)
+            {
+                for (line, explained) in content.lines.iter().zip(host.explain_lines(&content)) {
+                    let shows_values = line.secret().is_none() && !explained.is_verbatim;
+                    if shows_values && explained.reasons.iter().any(has_secret_name) {
+                        texts.push(line.shown.trim().to_owned());
+                    }
+                }
+            }
+        }
+        texts.retain(|text| may_be_password(text));
+        texts
     }
 
     fn add_layers(&mut self, fleet: &LayeredFleet) {
@@ -114,7 +167,9 @@ impl<'n> PublishingFilter<'n> {
         for word in strings_of(edit).flat_map(str::split_whitespace) {
             let Some((_, value)) = word.split_once('=') else { continue };
             let value = value.trim_matches(['"', '\'']);
-            if is_distinctive(value) && self.filter.names.is_some_and(|it| it.is_assigned_in(word))
+            if is_distinctive(value)
+                && !value.contains(SENSITIVE)
+                && self.filter.names.is_some_and(|it| it.is_assigned_in(word))
             {
                 passwords.push(value.to_owned());
             }

@@ -80,7 +80,7 @@ pub(super) fn may_be_password(text: &str) -> bool {
 }
 
 /// Whether another value would hardly have this text by chance, as it may have `8080` or `postgres`.
-pub(super) fn is_distinctive(text: &str) -> bool {
+pub(crate) fn is_distinctive(text: &str) -> bool {
     may_be_password(text) && !is_plain_word(text)
 }
 

@@ -1,6 +1,8 @@
 //! `strata catalog`: the resources that a site gives a host.
 
+mod file;
 mod layered;
+mod listing;
 mod select;
 mod text;
 
@@ -27,7 +29,7 @@ use select::ResourceGlob;
 
 /// Show the resources that Puppet code or a layered project gives a host
 ///
-/// Evaluates the code without Puppet or Ruby, and applies nothing. A value that only Ruby can compute
+/// Evaluates the code and its templates, and applies nothing. A value that only a server can compute
 /// is shown as «the reason», and a resource that depends on one as `maybe`. It needs no private key, and
 /// shows no secret. With several hosts, it prints one line for each.
 #[derive(clap::Args, Debug)]
@@ -35,6 +37,12 @@ pub(crate) struct Args {
     /// Show only these resources, for example `Service`, `'File[/etc/nginx/*]'` or `file.motd`
     #[arg(value_name = "RESOURCE", value_parser = ResourceGlob::parse)]
     resources: Vec<ResourceGlob>,
+    /// Print the file that the host gets at this path
+    ///
+    /// It comes from `content`, from a `source` in a module, or from the fragments of `concat`. If a part
+    /// is secret or unknown, the rest is printed and the status is 1. `--explain` adds each line's origins.
+    #[arg(long, value_name = "PATH", conflicts_with = "resources")]
+    file: Option<String>,
     /// Show why each resource is there, with its values' origins
     #[arg(long)]
     explain: bool,
@@ -52,6 +60,9 @@ enum Format {
     /// One object for each host.
     Json,
 }
+
+/// The errors that do not say that Puppet fails.
+const OPERATIONAL: [&str; 2] = ["io", "config-opaque"];
 
 /// The hosts whose results wait in memory at once.
 const HOSTS_AT_ONCE: usize = 256;
@@ -77,6 +88,12 @@ pub(crate) fn run(
     let command = Command { args, global, fleet: &**fleet, names: fleet.names(), is_summary };
     if let Some(fleet) = fleet.hiera() {
         fleet.prepare_catalogs();
+    }
+
+    if let Some(path) = &args.file {
+        let (status, messages) = command.print_file(path)?;
+        report.show(&messages, workspace.sources());
+        return Ok(status);
     }
 
     let mut results = Results::default();
@@ -165,9 +182,12 @@ impl Command<'_> {
         })
     }
 
+    fn compile(&self, fleet: &Fleet, host: HostId) -> Result<HostCatalog, Diagnostics> {
+        if self.args.explain { fleet.explained_catalog(host) } else { fleet.catalog(host) }
+    }
+
     fn of_puppet(&self, fleet: &Fleet, host: HostId) -> Result<Shown, Diagnostics> {
-        let compiled =
-            if self.args.explain { fleet.explained_catalog(host) } else { fleet.catalog(host) }?;
+        let compiled = self.compile(fleet, host)?;
         // A secret title is hidden in the reference, so that no glob can probe it.
         let (resources, matches) =
             select::among(&compiled.catalog.resources, &self.args.resources, |glob, resource| {
@@ -177,7 +197,7 @@ impl Command<'_> {
             Format::Json => {
                 self.json(host, compiled.fields(&resources, Secrets::Hidden, self.args.explain))
             }
-            Format::Text => self.text(host, &compiled, &resources),
+            Format::Text => self.text(fleet, host, &compiled, &resources),
         };
         Ok(Shown {
             text,
@@ -212,7 +232,13 @@ impl Command<'_> {
         )
     }
 
-    fn text(&self, host: HostId, compiled: &HostCatalog, resources: &[&Resource]) -> String {
+    fn text(
+        &self,
+        fleet: &Fleet,
+        host: HostId,
+        compiled: &HostCatalog,
+        resources: &[&Resource],
+    ) -> String {
         let name = one_line(self.names[host as usize]);
         let color = self.global.colors(&io::stdout());
         let mut page = text::Page::new(compiled, self.args.explain, self.global.verbose, color);
@@ -225,7 +251,7 @@ impl Command<'_> {
             if self.is_summary {
                 page.heading(&name);
             }
-            page.resources(resources);
+            page.named(resources, fleet.tree(host));
         }
         page.text
     }
@@ -305,7 +331,7 @@ impl Results {
             }));
         }
         if !self.errors.is_empty() {
-            status = Status::of_errors(&self.errors, &["io", "config-opaque"]);
+            status = Status::of_errors(&self.errors, &OPERATIONAL);
             messages.extend(self.errors);
         }
         (status, messages)

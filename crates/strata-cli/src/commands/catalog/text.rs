@@ -3,10 +3,12 @@
 use std::fmt::Write as _;
 
 use strata_diagnostics::Span;
+use strata_hiera::Tree;
 use strata_site::Location;
-use strata_site::catalog::{HostCatalog, Reason, Resource, forms, reason_of};
+use strata_site::catalog::{Content, HostCatalog, Reason, Resource, forms, reason_of};
 use strata_value::Value;
 
+use super::listing::Listing;
 use crate::output::brief::{Brief, aligned, count, painted, width};
 use crate::report::one_line;
 
@@ -78,7 +80,9 @@ impl<'c> Page<'c> {
             let _ = writeln!(self.text, "{line}");
         }
         self.text.push('\n');
-        self.resources(resources);
+        for resource in resources {
+            self.resource(resource, false);
+        }
 
         let gaps = catalog.gaps.iter().map(|gap| (gap.span, reason_of(&gap.cause)));
         self.places("These places may declare more, or override attributes:", gaps);
@@ -88,13 +92,30 @@ impl<'c> Page<'c> {
         self.places("An opaque value decides whether the host fails here:", errors);
     }
 
-    pub(super) fn resources(&mut self, resources: &[&Resource]) {
+    /// Writes resources that the user has named, with their texts and their files as lines.
+    pub(super) fn named(&mut self, resources: &[&Resource], tree: &Tree) {
         for resource in resources {
-            self.resource(resource);
+            self.resource(resource, true);
+            if resource.parameter("content").is_none()
+                && let Some(file) = self.compiled.file_of(tree, resource)
+            {
+                if !file.content.lines.is_empty() {
+                    self.lines("(the file)", &file.content);
+                }
+                for doubt in &file.doubts {
+                    let _ = writeln!(self.text, "  (not known)  {}", one_line(doubt));
+                }
+            }
         }
     }
 
-    fn resource(&mut self, resource: &Resource) {
+    fn lines(&mut self, name: &str, content: &Content) {
+        let Self { compiled, explains, color, .. } = *self;
+        let listing = Listing { compiled, explains, is_verbose: self.brief.is_verbose, color };
+        let _ = write!(self.text, "  {name}\n{}", listing.text(content, "    "));
+    }
+
+    fn resource(&mut self, resource: &Resource, shows_lines: bool) {
         let reference = one_line(&resource.reference());
         let mut line = painted(&reference, "1", self.color);
         if let Some(location) = self.compiled.location(resource) {
@@ -112,11 +133,24 @@ impl<'c> Page<'c> {
         }
         let named = resource.parameters.iter().map(|it| (one_line(&it.key.to_string()), &it.value));
         let others = resource.other_parameters.iter().map(|value| ("*".to_owned(), value));
-        let rows = named.chain(others).map(|(name, value)| {
-            [name, self.brief.cut(&one_line(&forms::line(value))), self.faint(&self.origin(value))]
-        });
-        for [name, value, origin] in aligned(rows.collect()) {
+        let mut rows = Vec::new();
+        let mut texts = Vec::new();
+        for (name, value) in named.chain(others) {
+            let line = match self.compiled.lines_of(value) {
+                Some(content) if shows_lines => {
+                    texts.push((name, content));
+                    continue;
+                }
+                Some(content) => forms::line(&Value::string(content.shown())),
+                None => forms::line(value),
+            };
+            rows.push([name, self.brief.cut(&one_line(&line)), self.faint(&self.origin(value))]);
+        }
+        for [name, value, origin] in aligned(rows) {
             let _ = writeln!(self.text, "{}", format!("  {name}  {value}  {origin}").trim_end());
+        }
+        for (name, content) in texts {
+            self.lines(&name, &content);
         }
     }
 
@@ -138,12 +172,7 @@ impl<'c> Page<'c> {
     }
 
     fn reasons(&self, reasons: &[Reason]) -> String {
-        let shown = self.brief.at_most(MAX_REASONS);
-        let mut phrases: Vec<_> = reasons.iter().take(shown).map(phrase).collect();
-        if reasons.len() > shown {
-            phrases.push(format!("{} more", reasons.len() - shown));
-        }
-        phrases.join("; ")
+        phrases(reasons.iter(), self.brief.at_most(MAX_REASONS))
     }
 
     fn places(&mut self, heading: &str, places: impl Iterator<Item = (Span, String)>) {
@@ -170,6 +199,16 @@ impl<'c> Page<'c> {
     fn faint(&self, text: &str) -> String {
         painted(&one_line(text), "2", self.color)
     }
+}
+
+/// Names the first reasons, and counts the others.
+pub(super) fn phrases<'r>(mut reasons: impl Iterator<Item = &'r Reason>, most: usize) -> String {
+    let mut phrases: Vec<_> = reasons.by_ref().take(most).map(phrase).collect();
+    let more = reasons.count();
+    if more > 0 {
+        phrases.push(format!("{more} more"));
+    }
+    phrases.join("; ")
 }
 
 fn phrase(reason: &Reason) -> String {

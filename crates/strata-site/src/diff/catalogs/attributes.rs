@@ -1,12 +1,11 @@
 //! Turns two values of an attribute into edits that hosts can share, and that show no secret.
 
-use similar::{Algorithm, DiffTag, capture_diff_slices};
-use strata_puppet::catalog::forms;
+use strata_puppet::catalog::{Content, forms};
 use strata_value::{Key, Map, Step, Value};
 
 use crate::State;
 use crate::diff::compare::compare;
-use crate::diff::{Edit, Kind};
+use crate::diff::{Edit, Excerpt, Kind};
 use crate::secrets::content;
 use crate::secrets::marks::{hidden_if, redacted};
 
@@ -35,7 +34,7 @@ pub(in crate::diff) fn edits(resource: &str, name: Key, values: [Option<&Value>;
     if let (Some(old), Some(new)) = (old.as_str(), new.as_str())
         && [old, new].iter().any(|text| text.trim_end().contains('\n'))
     {
-        return vec![Edit { path, ..of_lines(resource, [old, new]) }];
+        return vec![Edit { path, excerpt: Excerpt::default(), ..of_lines(resource, [old, new]) }];
     }
     let states =
         [old, new].map(|it| State::Value(Value::map(Map::from_iter([(name, it.clone())]))));
@@ -57,17 +56,35 @@ pub(super) fn of_file(resource: &str, contents: &[Option<Vec<u8>>; 2], is_hidden
     Edit { path: format!("{resource}.source"), ..edit }
 }
 
-/// Keeps only the lines that differ, so that hosts with different texts share the edit.
-fn of_lines(resource: &str, texts: [&str; 2]) -> Edit {
-    let [old, new] = texts.map(|text| text.split_inclusive('\n').collect::<Vec<_>>());
-    let mut lost = String::new();
-    let mut gained = String::new();
-    for step in capture_diff_slices(Algorithm::Myers, &old, &new) {
-        if step.tag() != DiffTag::Equal {
-            lost.extend(old[step.old_range()].iter().copied());
-            gained.extend(new[step.new_range()].iter().copied());
-        }
+/// Returns the edit of two texts, unless they are equal. It is in doubt if opaque pieces decide that.
+pub(super) fn of_contents(resource: &str, name: Key, contents: [&Content; 2]) -> Option<Edit> {
+    let answer = contents[0].differs(contents[1]);
+    if answer == Some(false) {
+        return None;
     }
-    let [old, new] = [lost, gained].map(|lines| State::Value(Value::string(lines)));
-    Edit { is_excerpt: true, ..Edit::whole(resource, Kind::Changed, old, new) }
+    let (excerpt, mut doubt) = Excerpt::between(contents);
+    if answer.is_some() {
+        doubt = None;
+    } else if doubt.is_none() {
+        doubt = contents[1].lines.iter().find_map(|it| it.doubt.clone());
+    }
+    let path = format!("{resource}.{}", Step::Key(name));
+    Some(Edit { path, doubt, ..of_excerpt(resource, excerpt) })
+}
+
+fn of_lines(resource: &str, texts: [&str; 2]) -> Edit {
+    let contents = texts.map(|text| {
+        let mut content = Content::default();
+        content.push_plain(text, None);
+        content
+    });
+    of_excerpt(resource, Excerpt::between(contents.each_ref()).0)
+}
+
+/// The values are only the lines that differ, so that hosts with different texts share the edit.
+fn of_excerpt(resource: &str, excerpt: Excerpt) -> Edit {
+    let whole = Edit::whole(resource, Kind::Changed, State::Missing, State::Missing);
+    let mut edit = Edit { is_excerpt: true, excerpt, ..whole };
+    edit.take_lines();
+    edit
 }

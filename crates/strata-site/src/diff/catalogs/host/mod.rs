@@ -1,5 +1,6 @@
 //! Compares the two catalogs of one host.
 
+mod contents;
 mod doubts;
 
 use std::collections::{BTreeSet, VecDeque};
@@ -122,6 +123,8 @@ impl<'p> HostPair<'p> {
             served: Vec::new(),
         };
         pair.add_resources();
+        pair.add_assembled_files();
+        pair.mark_passed_texts();
         pair.add_gaps();
         pair.add_possible_errors();
         pair.add_unseen_reads();
@@ -286,6 +289,9 @@ impl<'p> HostPair<'p> {
         let conditions = resources.into_iter().filter_map(|it| it.condition.as_ref());
         let doubt = conditions.chain(opaque).last().map(reason_of);
         let cause = self.cause_of(resources, values);
+        if let Some(edit) = self.edit_of_texts(resources, name, values) {
+            return self.push(resources[NEW], edit, cause, place.clone());
+        }
         for edit in attributes::edits(&resources[NEW].reference(), name, values) {
             self.push(resources[NEW], Edit { doubt: doubt.clone(), ..edit }, cause, place.clone());
         }

@@ -1,0 +1,64 @@
+//! `strata catalog --file`: one file, as a host gets it.
+
+use std::io::{self, IsTerminal as _};
+
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_site::catalog::{FinishedFile, HostCatalog, visible_line};
+use strata_site::parallel;
+
+use super::listing::Listing;
+use super::{Command, Format, OPERATIONAL};
+use crate::report::{Failure, Status, one_line};
+use crate::terminal::{self, Lines};
+
+impl Command<'_> {
+    pub(super) fn print_file(&self, path: &str) -> Result<(Status, Diagnostics), Failure> {
+        let Some(fleet) = self.fleet.hiera().filter(|_| self.names.len() == 1) else {
+            let error = Diagnostic::error("usage", "`--file` needs one host of a Puppet site");
+            let hint = "pass one `--node`, or name the file's resource instead";
+            return Ok((Status::Invalid, error.hint(hint).into()));
+        };
+        let compiled = match parallel::map_deep(&[0], |host| self.compile(fleet, *host)).remove(0) {
+            Ok(compiled) => compiled,
+            Err(errors) => return Ok((Status::of_errors(&errors, &OPERATIONAL), errors)),
+        };
+        let mut messages = Diagnostics::new();
+        let name = one_line(path);
+        let Some(file) = compiled.file_at(fleet.tree(0), path) else {
+            let missing = compiled.catalog.missing_modules.iter().cloned().collect();
+            messages.extend(strata_site::missing_modules_warning(&missing));
+            let message = format!("no known resource gives `{name}` a content");
+            let hint = "name `File Concat` instead of `--file` to list the host's files";
+            messages.push(Diagnostic::error("catalog-no-resource", message).hint(hint));
+            return Ok((Status::NotFound, messages));
+        };
+        for omission in file.omissions() {
+            let message = format!("this is not all of `{name}`: {}", one_line(&omission));
+            messages.push(Diagnostic::warning("catalog-incomplete", message));
+        }
+        let status = if messages.is_empty() { Status::Success } else { Status::Operational };
+        let bytes = self.bytes(&compiled, file);
+        let lines = Lines::wrapped_if(self.args.explain && self.args.format == Format::Text);
+        terminal::show(status, self.global, lines, |out| out.write_all(&bytes))?;
+        Ok((status, messages))
+    }
+
+    fn bytes(&self, compiled: &HostCatalog, file: FinishedFile) -> Vec<u8> {
+        let explains = self.args.explain;
+        if self.args.format == Format::Json {
+            return self.json(0, compiled.file_fields(&file, explains)).into();
+        }
+        if explains && file.binary.is_none() {
+            let color = self.global.colors(&io::stdout());
+            let listing = Listing { compiled, explains, is_verbose: self.global.verbose, color };
+            return listing.text(&file.content, "").into();
+        }
+        let bytes = file.binary.unwrap_or_else(|| file.content.shown().into());
+        if !io::stdout().is_terminal() {
+            return bytes;
+        }
+        // A terminal would obey the control characters in a stranger's file.
+        let text = String::from_utf8_lossy(&bytes);
+        text.split_inclusive('\n').map(|it| visible_line(it) + "\n").collect::<String>().into()
+    }
+}

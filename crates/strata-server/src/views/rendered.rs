@@ -1,0 +1,63 @@
+//! The lines of a file that a host gets, each with its origins.
+
+use maud::{Markup, html};
+use strata_site::HostId;
+use strata_site::catalog::{ExplainedLine, Reason, visible_line};
+
+use crate::Route;
+use crate::html::{self, count};
+use crate::snapshot::Snapshot;
+
+const MAX_LINES: usize = 2000;
+const MAX_REASONS: usize = 2;
+
+/// Shows a row of a table of resources. It needs a click unless `is_open`.
+pub(super) fn row(
+    site: &Snapshot,
+    host: HostId,
+    name: &str,
+    lines: &[ExplainedLine],
+    is_open: bool,
+) -> Markup {
+    let mut file = None;
+    html! {
+        tr { td colspan="3" { details open[is_open] {
+            summary { span.mono { (name) } " " span.soft { (count(lines.len(), "line")) } }
+            div.listing.rendered.mono {
+                @for (at, line) in lines.iter().enumerate().take(MAX_LINES) {
+                    @if let Some(location) = &line.location {
+                        @if file.replace(&location.file) != Some(&location.file) { p.soft { (location.file) } }
+                    }
+                    div {
+                        span.line { @if let Some(location) = &line.location { (location.line) } }
+                        span { (visible_line(&line.text)) }
+                        span.fate {
+                            @for it in line.main_reasons(lines[..at].last()).into_iter().take(MAX_REASONS) {
+                                span { (reason(site, host, it)) }
+                            }
+                        }
+                    }
+                }
+                @if lines.len() > MAX_LINES { p.soft { "… and " (count(lines.len() - MAX_LINES, "more line")) } }
+            }
+        } } }
+    }
+}
+
+fn reason(site: &Snapshot, host: HostId, reason: &Reason) -> Markup {
+    html! {
+        @match reason {
+            Reason::Data(key, location) => {
+                @if site.has_page_for(key) {
+                    a.mono href=(Route::Key(site.name(host).into(), key.clone())) { (html::wrapping(key)) }
+                } @else {
+                    code { (html::wrapping(key)) }
+                }
+                @if let Some(at) = location { " " (html::location(Some(site), at, false)) }
+            }
+            Reason::Default(name, _) => { "default of " code { "$" (name) } }
+            Reason::Host(name) => { "the host's " code { (name) } }
+            _ => {}
+        }
+    }
+}
