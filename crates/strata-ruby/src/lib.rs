@@ -28,6 +28,7 @@ pub use call::Call;
 pub use classes::{Builtin, Class, MANY, Method, hosted, method};
 pub use eval::{Vm, changes_its_receiver};
 pub use host::{Alone, Host, Program, Skipped};
+pub use library::{escapes, paths, shellwords};
 pub use runtime::{
     Encoding, Items, Native, Options, Piece, Ruby, Str, Table, Text, Type, Value, Version, View,
 };

@@ -4,7 +4,7 @@
 # Each line of the output is `null` if Ruby agrees, and Ruby's own outcome otherwise.
 
 %w[
-  base64 cgi digest erb ipaddr json openssl ostruct pathname set shellwords timeout uri yaml
+  base64 cgi digest erb ipaddr json openssl ostruct pathname set shellwords stringio timeout uri yaml zlib
 ].each { |library| require library }
 
 # Code runs at the top level, so this file leaves no variable or method there.

@@ -8,7 +8,7 @@ use crate::runtime::Id;
 use crate::{Builtin, Class, OBJECT, Result, Ruby, Stop, Value, core, library};
 
 /// The classes whose purpose is to reach the outside.
-const OUTSIDE: &str = "ARGV Addrinfo Date DateTime Dir ENV Etc Facter FileUtils IO IPSocket Net Open3 Process \
+const OUTSIDE: &str = "ARGV Addrinfo Date DateTime Dir ENV Etc Facter FileUtils IPSocket Net Open3 Process \
     Resolv STDIN SecureRandom TCPSocket Tempfile Thread Time Timeout UDPSocket";
 
 impl Ruby {

@@ -34,7 +34,7 @@ pub(crate) static RANGE_ERROR: Builtin = error("RangeError", &STANDARD_ERROR);
 pub(crate) static REGEXP_ERROR: Builtin = error("RegexpError", &STANDARD_ERROR);
 pub(crate) static STOP_ITERATION: Builtin = error("StopIteration", &INDEX_ERROR);
 pub(crate) static ZERO_DIVISION_ERROR: Builtin = error("ZeroDivisionError", &STANDARD_ERROR);
-static IO_ERROR: Builtin = error("IOError", &STANDARD_ERROR);
+pub(crate) static IO_ERROR: Builtin = error("IOError", &STANDARD_ERROR);
 static NOT_IMPLEMENTED_ERROR: Builtin = error("NotImplementedError", &SCRIPT_ERROR);
 static SCRIPT_ERROR: Builtin = error("ScriptError", &EXCEPTION);
 

@@ -72,11 +72,14 @@ const PRINTING: &[Method] = &[method("puts print warn", 0..=MANY, |vm, call| {
     Ok(Value::NIL)
 })];
 
-static LOG: Builtin = Builtin::class("IO", &OBJECT).methods(&[PRINTING]);
+pub(crate) static IO: Builtin = Builtin::class("IO", &OBJECT)
+    .includes(&[&super::enumerable::ENUMERABLE])
+    .methods(&[PRINTING])
+    .class_methods(&[library::file::OF_IO]);
 
 /// `$stderr`
 pub(crate) fn log(ruby: &Ruby) -> Value {
-    ruby.kept("log", || ruby.object(&LOG))
+    ruby.kept("log", || ruby.object(&IO))
 }
 
 /// For a method that Strata has only with a block.

@@ -10,8 +10,8 @@ use crate::{Builtin, Call, Method, Native, OBJECT, Program, Result, Value, Vm, l
 
 /// Parts of Ruby that Strata lacks. Loading one does nothing, and only its use is an obstacle.
 const UNUSED_LIBRARIES: &str = "English benchmark bigdecimal csv date etc fileutils find forwardable logger \
-    net/http net/https open-uri open3 openssl ostruct pathname pp rbconfig resolv rubygems securerandom singleton \
-    socket stringio strscan tempfile thread time timeout tmpdir zlib";
+    net/http net/https open-uri open3 ostruct pp rbconfig resolv securerandom singleton strscan tempfile thread \
+    time timeout tmpdir";
 
 pub(super) const FUNCTIONS: &[Method] = &[
     method("require", 1..=1, |vm, call| require(vm, word(vm.name(call.get(0))?))),

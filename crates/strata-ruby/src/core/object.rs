@@ -32,6 +32,7 @@ pub static OBJECT: Builtin = Builtin::class("Object", &BASIC_OBJECT)
     .constants(&[
         ("Fixnum", old_integer),
         ("Bignum", old_integer),
+        ("YAML", |_| Ok((&library::PSYCH).into())),
         ("STDERR", |ruby| Ok(log(ruby))),
         ("STDOUT", |ruby| Ok(log(ruby))),
         ("RUBY_VERSION", |ruby| {

@@ -168,7 +168,7 @@ impl<'n> Survey<'n> {
 impl Vm<'_> {
     /// Skips one method that has met an opaque value in plain data.
     #[cold]
-    pub(super) fn skip_call(&self, call: &Call<'_>, obstacle: &Obstacle) -> Result<Option<Value>> {
+    pub(crate) fn skip_call(&self, call: &Call<'_>, obstacle: &Obstacle) -> Result<Option<Value>> {
         let is_plain =
             call.block.is_none() && call.this.as_class().is_none() && self.only_computes(call.name);
         if !is_plain || self.state.rescues.get() > 0 || !matches!(obstacle.cause, Cause::Input(_)) {

@@ -63,6 +63,9 @@ impl Ruby {
     /// Assigns `@name`.
     pub fn set_instance_variable(&self, object: Value, name: Key, value: Value) -> Result<()> {
         self.check_unfrozen(object)?;
+        if self.native_variable(object, word(name)).is_some() {
+            return Err(self.unsupported("a change of a variable of a built-in object"));
+        }
         if let Some(id) = object.id() {
             self.state
                 .variables
@@ -108,6 +111,9 @@ impl Vm<'_> {
             && let Some(value) = store.get(&name, self)?
         {
             return Ok(Some(self.tainted(value, object.trace)));
+        }
+        if let Some(value) = self.native_variable(object, word(name)) {
+            return value.map(Some);
         }
         self.reading(|| self.host().instance_variable(self, object, name, path)).0
     }

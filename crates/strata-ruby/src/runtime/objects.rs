@@ -14,6 +14,11 @@ pub trait Native: Any {
     fn parts(&self, _: &Ruby) -> Result<Option<Vec<Value>>> {
         Ok(None)
     }
+
+    /// Supplies an instance variable in which Ruby keeps a part of this state.
+    fn variable(&self, _: &Ruby, _name: &str) -> Option<Result> {
+        None
+    }
 }
 
 #[derive(Clone)]
@@ -89,6 +94,12 @@ impl Ruby {
 
     pub(super) fn parts_of(&self, value: Value) -> Result<Option<Vec<Value>>> {
         self.object_in(value).and_then(|it| it.native).map_or(Ok(None), |it| it.parts(self))
+    }
+
+    /// See [`Native::variable`].
+    pub(crate) fn native_variable(&self, object: Value, name: &str) -> Option<Result> {
+        let variable = self.object_in(object)?.native?.variable(self, name)?;
+        Some(self.traced(|| self.view(object).and(variable)))
     }
 
     fn object_in(&self, value: Value) -> Option<Object> {

@@ -187,6 +187,15 @@ impl Ruby {
         Ok((rope.text, pieces))
     }
 
+    /// Counts the bytes of a string, apart from its opaque pieces. That is no read.
+    pub(crate) fn known_length(&self, string: Value) -> usize {
+        let heap = self.heap.borrow();
+        match string.address().map(|it| &heap.slots[it as usize].content) {
+            Some(Content::String(rope)) => rope.text.bytes().len(),
+            _ => 0,
+        }
+    }
+
     pub(super) fn rope(&self, value: Value) -> Result<Rope> {
         if let Some(address) = value.address() {
             match &self.heap.borrow().slots[address as usize].content {
