@@ -22,6 +22,11 @@ impl Vm<'_> {
             let Some(accessor) = self.accessor(call, frame)? else { return Ok(Value::NIL) };
             return self.store(accessor, self.eval(value, frame)?);
         }
+        if let Kind::Targets(targets) = &target.kind {
+            let accessors = self.accessors(targets, frame)?;
+            let value = self.eval(value, frame)?;
+            return self.destructure(targets, accessors, value, frame).map(|()| value);
+        }
         self.assign(target, self.eval(value, frame)?, frame)
     }
 
@@ -45,20 +50,36 @@ impl Vm<'_> {
                     self.store(accessor, value)?;
                 }
             }
-            Kind::Targets(targets) => self.nested(|| self.destructure(targets, value, frame))?,
+            Kind::Targets(targets) => self.nested(|| {
+                self.destructure(targets, self.accessors(targets, frame)?, value, frame)
+            })?,
             _ => return Err(self.unsupported("this assignment")),
         }
         Ok(value)
     }
 
-    fn destructure(&self, targets: &[Node], value: Value, frame: &Rc<Frame>) -> Result<()> {
-        // In `a, b[a] = …`, the index is the old `a`.
+    /// Evaluates the parts of all targets first. In `a, b[a] = …`, the index is the old `a`.
+    fn accessors<'n>(
+        &self,
+        targets: &'n [Node],
+        frame: &Rc<Frame>,
+    ) -> Result<Vec<Option<Accessor<'n>>>> {
         let mut accessors = Vec::new();
         for target in targets {
             if let Kind::Call(call) = &target.kind {
                 accessors.push(self.accessor(call, frame)?);
             }
         }
+        Ok(accessors)
+    }
+
+    fn destructure(
+        &self,
+        targets: &[Node],
+        accessors: Vec<Option<Accessor<'_>>>,
+        value: Value,
+        frame: &Rc<Frame>,
+    ) -> Result<()> {
         let mut accessors = accessors.into_iter();
         let mut values = self.spread(value, "to_ary")?.into_iter();
         for (at, target) in targets.iter().enumerate() {

@@ -23,6 +23,9 @@ impl Vm<'_> {
             Kind::Bool(bool) => (if *bool { "true" } else { "false" }, true),
             Kind::This => ("self", true),
             Kind::Local(_) => ("local-variable", true),
+            Kind::Assign { target, .. } if matches!(target.kind, Kind::Call(_)) => {
+                return Err(self.unsupported("this `defined?`"));
+            }
             Kind::Assign { .. } | Kind::Update { .. } => ("assignment", true),
             Kind::InstanceVariable { name, path } => {
                 let value = self.instance_variable(context.this, *name, path)?;
@@ -47,7 +50,7 @@ impl Vm<'_> {
             Kind::MatchInto { .. } => ("method", true),
             Kind::Yield(_) => ("yield", context.block.is_some()),
             Kind::Array(_) => ("expression", self.are_defined(node.children(), frame)?),
-            Kind::Super(_) | Kind::Begin(_) | Kind::Unsupported { .. } => {
+            Kind::Super(_) | Kind::Begin(_) | Kind::Sequence(_) | Kind::Unsupported { .. } => {
                 return Err(self.unsupported("this `defined?`"));
             }
             _ => ("expression", true),

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use super::Frame;
 use crate::errors::ARGUMENT_ERROR;
 use crate::syntax::{Code, Parameters};
-use crate::{Call, MANY, Result, Value, View, Vm};
+use crate::{Call, MANY, Result, Value, Version, View, Vm};
 
 impl Parameters {
     /// How many arguments it takes, apart from keywords.
@@ -17,11 +17,6 @@ impl Parameters {
 
     pub(crate) fn takes_keywords(&self) -> bool {
         !self.keywords.is_empty() || self.other_keywords.is_some()
-    }
-
-    /// Whether a block takes a single array apart.
-    fn spreads(&self) -> bool {
-        *self.arity().start() + self.optional.len() + usize::from(self.rest.is_some()) > 1
     }
 }
 
@@ -41,14 +36,20 @@ impl Vm<'_> {
             } else {
                 (call.arguments, None)
             };
-            if is_strict {
+            if is_strict && !parameters.arity().contains(&arguments.len()) {
+                // Ruby's message would also list the required keywords.
+                if parameters.keywords.iter().any(|it| it.1.is_none()) {
+                    return Err(
+                        self.error_in_own_words(&ARGUMENT_ERROR, "wrong number of arguments")
+                    );
+                }
                 self.check_arity(arguments.len(), &parameters.arity())?;
             }
             if let Some(slot) = parameters.block {
                 frame.slots[slot as usize].set(call.block.into());
             }
             match arguments {
-                [only] if !is_strict && parameters.spreads() => {
+                [only] if !is_strict && keywords.is_none() && self.spreads(parameters)? => {
                     self.bind(parameters, &self.spread(*only, "to_ary")?, frame)?;
                 }
                 _ => self.bind(parameters, arguments, frame)?,
@@ -57,6 +58,19 @@ impl Vm<'_> {
                 self.bind_keywords(code, keywords, frame)?;
             }
             self.eval(&code.body, frame)
+        })
+    }
+
+    /// Whether a block takes a single array apart.
+    fn spreads(&self, parameters: &Parameters) -> Result<bool> {
+        let is_31 = self.options.version == Version::Ruby31;
+        Ok(match (*parameters.arity().start(), parameters.optional.len(), parameters.rest) {
+            (0, 1, Some(_)) if !is_31 => {
+                return Err(self.unsupported("these parameters of a block"));
+            }
+            (0, optional, _) => optional > 1,
+            (1, 0, None) => parameters.ends_in_comma || is_31 && parameters.takes_keywords(),
+            _ => true,
         })
     }
 

@@ -235,13 +235,15 @@ pub enum Block {
     Passed(Node),
 }
 
-/// Numbers are slots. A parameter without a name has one too, as has the rest that `|a,|` implies.
+/// Numbers are slots. A parameter without a name has one too.
 #[derive(Default)]
 pub struct Parameters {
     /// Each is a `Local` or `Targets`.
     pub leading: Vec<Node>,
     pub optional: Vec<(u32, Node)>,
     pub rest: Option<u32>,
+    /// `|a,|`
+    pub ends_in_comma: bool,
     pub trailing: Vec<Node>,
     /// Each has the name of its slot, and perhaps a default.
     pub keywords: Vec<(u32, Option<Node>)>,

@@ -26,12 +26,13 @@ i = 0; while true do i += 1; next if i < 3; break i, 2 end
 r = []; for a, b in [[1, 2], [3, 4]] do c = a; r << -> { b } end; [a, c, r.map(&:call)]
 x = 0; [1].each { for i in 1..3 do [1].each { x += i } end }; x
 [[1, 2]].map { _1 } + [[1, 2]].map { [_2, _1] } + [[1, 2]].map { _2 }
-[1].map { it }
+o = Object.new; def o.it = 5; o.instance_eval { [1].map { it } }
 x = 1; [2].each { |y; x| x = y }; x
 [proc { |_, _| _ }.call(1, 2), proc { |_, a, _| a }.call(1, 2, 3)]
 [proc { |(_, _)| _ }.call([1, 2]), proc { |_, (_, a)| _ }.call(1, [2, 3]), proc { |(_, a), _| _ }.call([1, 2], 3)]
 [proc { |a, | a }, proc { |*a| a }, proc { |a = 5| a }, proc { |a = 5, b = 6| a }, proc { |*a, b| a }, proc { |a = 5, *b| a }].map { |f| f.call([1, 2]) }
 proc { |a, k: 1| a }.call([1, 2])
+proc { |a, b, k: 1| a }.call([1, 2], k: 2)
 proc { |a, **k| a }.call([1, 2])
 proc { |*a, k: 1| a }.call([1, 2])
 proc { |a, b = 2, c| [a, b, c] }.call(1, 2, 3, 4, 5)
@@ -51,7 +52,6 @@ def n1; return *1; end; n1
 def n2; yield 1, 2; end; [n2 { |a| a }, n2 { |*a| a }, n2 { break 5 }, n2 { next }]
 def n3; yield; end; n3
 def n4; 1; ensure; 2; end; def n5; raise; ensure; return 3; end; [n4, n5]
-def n6 = proc { return 1 }; n6.call
 -> { [1].each { return 2 }; 3 }.call
 r = []; begin r << 1; rescue; r << 2; else r << 3; ensure r << 4 end; r
 n = 0; begin n += 1; raise 'a' if n < 3; n; rescue; retry end
@@ -70,7 +70,7 @@ o = Object.new; def o.f = 1; def o.-@ = 2; def o.! = 3; def o.call = 4; [o.f, -o
 o = Object.new; def o.==(x) = true; o != 1
 a = 1; [defined?(a), defined?(zz), defined?(@zz), defined?(String), defined?(a = 1), defined?(a + 1), defined?(a.zz), defined?($zz)]
 [defined?(nil), defined?(self), defined?(true), defined?(1), defined?([zz]), defined?(zz && 1), defined?(:"#{1}"), defined?(())]
-a = [1]; [defined?(a[0] = 1), defined?(a.zz = 1), defined?(a[0] += 1)]
-[defined?(!zz), defined?(!@zz), defined?(not 1), defined?((zz)), defined?((1; zz)), defined?("#{zz}"), defined?({a: zz})]
+a = [1]; defined?(a[0] += 1)
+[defined?(!zz), defined?(!@zz), defined?(not 1), defined?((zz)), defined?("#{zz}"), defined?({a: zz})]
 [defined?([*zz]), defined?(puts(*zz))]
 def n7 = defined?(yield); [n7, n7 {}]

@@ -5,7 +5,7 @@ use strata_value::Key;
 
 use super::lowering::{Lowering, key, key_of};
 use super::unsupported;
-use crate::syntax::{Code, Kind, Parameters, Span};
+use crate::syntax::{Code, Kind, Node, Parameters, Span};
 
 impl Lowering<'_> {
     pub(super) fn definition(&mut self, node: &Prism<'_>, span: Span) -> Option<Kind> {
@@ -77,17 +77,22 @@ impl Lowering<'_> {
     fn parameters(&mut self, list: Option<ParametersNode<'_>>, span: Span) -> Parameters {
         let mut parameters = Parameters::default();
         let Some(list) = list else { return parameters };
-        parameters.leading = self.nodes(&list.requireds());
+        parameters.leading = list.requireds().iter().map(|it| self.required(&it)).collect();
         for node in list.optionals().iter().chain(list.rest()) {
             self.add_parameter(&node, &mut parameters, span);
         }
-        parameters.trailing = self.nodes(&list.posts());
+        parameters.trailing = list.posts().iter().map(|it| self.required(&it)).collect();
         for node in list.keywords().iter().chain(list.keyword_rest()).chain(list.block()) {
             self.add_parameter(&node, &mut parameters, span);
         }
         // Ruby binds the required keywords before it evaluates any default.
         parameters.keywords.sort_by_key(|it| it.1.is_some());
         parameters
+    }
+
+    fn required(&mut self, node: &Prism<'_>) -> Node {
+        let Some(parameter) = node.as_required_parameter_node() else { return self.node(node) };
+        Kind::Local(self.scopes.parameter(key(&parameter.name()))).at(self.span(&node.location()))
     }
 
     fn add_parameter(&mut self, node: &Prism<'_>, all: &mut Parameters, span: Span) {
@@ -104,7 +109,7 @@ impl Lowering<'_> {
             as_block_parameter_node => all.block = Some(self.slot_or(it.name(), "&")),
         } else {
             match node {
-                Prism::ImplicitRestNode { .. } => all.rest = Some(self.slot_or(None, ",")),
+                Prism::ImplicitRestNode { .. } => all.ends_in_comma = true,
                 Prism::ForwardingParameterNode { .. } => {
                     all.rest = Some(self.slot_or(None, "*"));
                     all.other_keywords = Some(self.slot_or(None, "**"));

@@ -173,6 +173,9 @@ impl Translator<'_> {
             _ => {
                 self.start_statement("", opener);
                 self.copy_code();
+                if self.template[..closer.start].ends_with("\r\n") {
+                    self.script.remove(self.script.len() - 2);
+                }
                 self.generate("", closer.clone());
                 self.needs_semicolon = !self.template[..closer.start].ends_with('\n');
             }

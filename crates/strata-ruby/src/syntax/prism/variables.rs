@@ -62,7 +62,8 @@ impl Lowering<'_> {
                 0 => Kind::Nil,
                 number => Kind::Group(number),
             },
-            as_required_parameter_node => Kind::Local(self.scopes.parameter(key(&it.name()))),
+            // Within `|(a, b)|`, it is an ordinary target.
+            as_required_parameter_node => Kind::Local(self.scopes.local(key(&it.name()), 0)),
             as_multi_write_node | as_multi_target_node => {
                 let mut targets = self.nodes(&it.lefts());
                 if let Some(rest) = it.rest().and_then(|it| it.as_splat_node()) {
