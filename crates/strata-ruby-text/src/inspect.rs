@@ -38,28 +38,59 @@ pub fn ruby_float(n: f64, out: &mut String) {
 
 /// Appends a double-quoted string like Ruby's `String#inspect`.
 pub fn ruby_inspect(text: &str, out: &mut String) {
-    out.reserve(text.len() + 2);
+    inspect_broken(text.as_bytes(), out);
+}
+
+/// Like [`ruby_inspect`], for UTF-8 that may be invalid.
+pub fn inspect_broken(bytes: &[u8], out: &mut String) {
+    quoted(bytes, out, escaped);
+}
+
+/// Like [`ruby_inspect`], for a binary string. This is also its `dump`.
+pub fn inspect_binary(bytes: &[u8], out: &mut String) {
+    quoted(bytes, out, |c, next, out| {
+        if c.is_ascii() {
+            dumped(c, next, out);
+        } else {
+            hexadecimal(c.encode_utf8(&mut [0; 4]).as_bytes(), out);
+        }
+    });
+}
+
+/// `String#dump`, for UTF-8 that may be invalid.
+pub fn dump(bytes: &[u8], out: &mut String) {
+    quoted(bytes, out, dumped);
+}
+
+/// `write` gets each character with the next one.
+fn quoted(bytes: &[u8], out: &mut String, write: impl Fn(char, Option<char>, &mut String)) {
+    out.reserve(bytes.len() + 2);
     out.push('"');
-    let mut chars = text.chars().peekable();
-    while let Some(c) = chars.next() {
-        escaped(c, chars.peek().copied(), out);
+    for chunk in bytes.utf8_chunks() {
+        let mut chars = chunk.valid().chars().peekable();
+        while let Some(c) = chars.next() {
+            write(c, chars.peek().copied(), out);
+        }
+        hexadecimal(chunk.invalid(), out);
     }
     out.push('"');
 }
 
-/// Like [`ruby_inspect`], for a binary string.
-pub fn inspect_binary(bytes: &[u8], out: &mut String) {
-    out.push('"');
-    for (at, byte) in bytes.iter().enumerate() {
-        let next = bytes.get(at + 1).map(|byte| char::from(*byte));
-        if byte.is_ascii() && !byte.is_ascii_control() || byte_escape(*byte).is_some() {
-            escaped(char::from(*byte), next, out);
-        } else {
-            // Writing to a string cannot fail.
-            let _ = write!(out, "\\x{byte:02X}");
-        }
+fn hexadecimal(bytes: &[u8], out: &mut String) {
+    for byte in bytes {
+        // Writing to a string cannot fail.
+        let _ = write!(out, "\\x{byte:02X}");
     }
-    out.push('"');
+}
+
+fn dumped(c: char, next: Option<char>, out: &mut String) {
+    if !c.is_ascii() {
+        code_point(c, out);
+    } else if c.is_ascii_control() && byte_escape(c as u8).is_none() {
+        hexadecimal(&[c as u8], out);
+    } else {
+        escaped(c, next, out);
+    }
 }
 
 /// Like [`ruby_inspect`], for a symbol.
@@ -67,6 +98,8 @@ pub fn inspect_symbol(name: &str, out: &mut String) {
     out.push(':');
     if is_plain_symbol(name) {
         out.push_str(name);
+    } else if name.is_ascii() {
+        dump(name.as_bytes(), out);
     } else {
         ruby_inspect(name, out);
     }
@@ -80,19 +113,18 @@ fn escaped(c: char, next: Option<char>, out: &mut String) {
         '#' if matches!(next, Some('{' | '$' | '@')) => out.push_str("\\#"),
         c if c.is_ascii() => match byte_escape(c as u8) {
             Some(letter) => out.extend(['\\', letter]),
-            None if c.is_ascii_control() => {
-                let _ = write!(out, "\\u{:04X}", u32::from(c));
-            }
+            None if c.is_ascii_control() => code_point(c, out),
             None => out.push(c),
         },
         c if is_printable(c) => out.push(c),
-        c if u32::from(c) > 0xFFFF => {
-            let _ = write!(out, "\\u{{{:X}}}", u32::from(c));
-        }
-        c => {
-            let _ = write!(out, "\\u{:04X}", u32::from(c));
-        }
+        c => code_point(c, out),
     }
+}
+
+fn code_point(c: char, out: &mut String) {
+    let code = u32::from(c);
+    let _ =
+        if code > 0xFFFF { write!(out, "\\u{{{code:X}}}") } else { write!(out, "\\u{code:04X}") };
 }
 
 const fn byte_escape(byte: u8) -> Option<char> {
@@ -110,8 +142,12 @@ const fn byte_escape(byte: u8) -> Option<char> {
 }
 
 /// Whether Ruby 3.1 (Unicode 13) leaves this non-ASCII character unescaped.
-fn is_printable(c: char) -> bool {
+pub fn is_printable(c: char) -> bool {
     static PRINTABLE: OnceLock<Option<Regex>> = OnceLock::new();
+    // Latin letters need not wait for the table.
+    if matches!(c, '\u{a0}'..='\u{377}') {
+        return true;
+    }
     let class = r"\A[\x{85}[\p{age:13.0}&&[^\p{Cc}\p{Cn}\p{Zl}\p{Zp}]]]\z";
     let regex = PRINTABLE.get_or_init(|| Regex::new(class).ok());
     let mut buffer = [0; 4];
@@ -131,6 +167,12 @@ fn is_plain_symbol(name: &str) -> bool {
             && chars.all(|c| c.is_ascii_alphanumeric() || c == '_' || !c.is_ascii())
             && text.chars().all(|c| c.is_ascii() || is_printable(c))
     };
+    match name.as_bytes() {
+        [b'$', special] if b"~*$?!@/\\;,.=:<>\"&`'+0".contains(special) => return true,
+        [b'$', b'-', option] => return option.is_ascii_alphanumeric() || *option == b'_',
+        [b'$', b'1'..=b'9', digits @ ..] => return digits.iter().all(u8::is_ascii_digit),
+        _ => {}
+    }
     let variable = ["@@", "@", "$"].into_iter().find_map(|sigil| name.strip_prefix(sigil));
     match variable {
         Some(name) => word(name),

@@ -2,9 +2,16 @@
 //!
 //! This crate serves the other crates of Strata. Items that they do not re-export may change with any release.
 
+pub mod case;
 pub mod format;
 mod inspect;
+pub mod matches;
 mod pattern;
+mod selector;
+pub mod trim;
 
-pub use inspect::{inspect_binary, inspect_symbol, ruby_float, ruby_inspect};
-pub use pattern::{BadPattern, Groups, Pattern};
+pub use inspect::{
+    dump, inspect_binary, inspect_broken, inspect_symbol, is_printable, ruby_float, ruby_inspect,
+};
+pub use pattern::{BadPattern, Fidelity, Groups, Pattern, Search};
+pub use selector::{Selector, squeeze};

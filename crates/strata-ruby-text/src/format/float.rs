@@ -1,18 +1,15 @@
 //! Formats floats like Ruby's `format`.
 
+use dashu_int::IBig;
+
 use super::{Layout, Plus, decimal};
 
 /// Handles the directives `f e E g G a A`.
 pub fn float(format: &Layout, n: f64) -> String {
-    let sign = match (n.is_sign_negative() && !n.is_nan(), format.plus) {
-        (true, _) => "-",
-        (_, Plus::Sign) => "+",
-        (_, Plus::Space) => " ",
-        _ => "",
-    };
+    let sign = sign(format, n.is_sign_negative() && !n.is_nan());
     if !n.is_finite() {
         let word = if n.is_nan() { "NaN" } else { "Inf" };
-        return spaced(format, &format!("{sign}{word}"));
+        return format.widen(&format!("{sign}{word}"));
     }
     let n = n.abs();
     let (prefix, digits) = match format.letter {
@@ -21,6 +18,25 @@ pub fn float(format: &Layout, n: f64) -> String {
         'a' | 'A' => ("0x", hexadecimal(n, format.precision, format.alt)),
         _ => ("", fixed(n, format.precision.unwrap_or(6), format.alt)),
     };
+    padded(format, sign, prefix, &digits)
+}
+
+/// Handles `f` for an integer, which keeps all its digits.
+pub fn integer_as_float(format: &Layout, n: &IBig) -> String {
+    let digits = format!("{n}.{}", "0".repeat(format.precision.unwrap_or(6)));
+    padded(format, sign(format, *n < IBig::ZERO), "", digits.trim_matches(['-', '.']))
+}
+
+const fn sign(format: &Layout, is_negative: bool) -> &'static str {
+    match format.plus {
+        _ if is_negative => "-",
+        Plus::Sign => "+",
+        Plus::Space => " ",
+        Plus::Nothing => "",
+    }
+}
+
+fn padded(format: &Layout, sign: &str, prefix: &str, digits: &str) -> String {
     let zeros = if format.zero && !format.left {
         let len = sign.len() + prefix.len() + digits.len();
         "0".repeat(format.width.unwrap_or(0).saturating_sub(len))
@@ -31,12 +47,7 @@ pub fn float(format: &Layout, n: f64) -> String {
     if format.letter.is_ascii_uppercase() {
         text.make_ascii_uppercase();
     }
-    spaced(format, &text)
-}
-
-/// Pads to the width. The precision has already been applied.
-fn spaced(format: &Layout, text: &str) -> String {
-    Layout { precision: None, ..*format }.pad(text)
+    format.widen(&text)
 }
 
 /// `1234.500000`.

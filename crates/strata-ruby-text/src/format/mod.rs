@@ -3,9 +3,11 @@
 mod decimal;
 mod float;
 mod integer;
+mod template;
 
-pub use float::float;
+pub use float::{float, integer_as_float};
 pub use integer::integer;
+pub use template::{Fault, Formatter, MAX_WIDTH, render};
 
 /// How to write one value: `%[flags][width][.precision]letter`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -41,10 +43,19 @@ pub enum Plus {
 }
 
 impl Layout {
+    /// Whether the letter is one for [`integer()`].
+    pub const fn takes_integer(&self) -> bool {
+        matches!(self.letter, 'd' | 'x' | 'X' | 'o' | 'b' | 'B')
+    }
+
     /// Truncates to the precision and pads to the width.
     pub fn pad(&self, text: &str) -> String {
         let end = self.precision.and_then(|most| text.char_indices().nth(most));
-        let text = end.map_or(text, |(end, _)| &text[..end]);
+        self.widen(end.map_or(text, |(end, _)| &text[..end]))
+    }
+
+    /// Pads to the width.
+    pub fn widen(&self, text: &str) -> String {
         let missing = self.width.unwrap_or(0).saturating_sub(text.chars().count());
         let spaces = " ".repeat(missing);
         if self.left { format!("{text}{spaces}") } else { format!("{spaces}{text}") }

@@ -1,14 +1,19 @@
 //! Ruby regular expressions.
 
+mod search;
 mod syntax;
+mod traits;
 
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 
 use arcstr::ArcStr;
-use fancy_regex::{BytesMode, Regex, RegexBuilder};
+use fancy_regex::{BytesMode, Regex, RegexBuilder, RegexInput};
 
+pub use self::search::Search;
 use self::syntax::{translate, translate_for_ascii};
+pub use self::traits::Fidelity;
+use self::traits::Traits;
 
 /// A regular expression in Ruby's syntax.
 ///
@@ -17,16 +22,22 @@ use self::syntax::{translate, translate_for_ascii};
 #[derive(Clone, Debug)]
 pub struct Pattern {
     source: ArcStr,
-    /// For strings without and with a final newline.
-    compiled: Arc<[Compiled; 2]>,
+    shared: Arc<Shared>,
+}
+
+#[derive(Debug, Default)]
+struct Shared {
+    traits: OnceLock<Traits>,
+    /// For each limit, and for strings without and with a final newline.
+    compiled: [[Compiled; 2]; BACKTRACK_LIMITS.len()],
 }
 
 /// The forms of a pattern, each compiled on first use.
 #[derive(Debug, Default)]
 struct Compiled {
     /// For strings of ASCII characters, if the pattern names no others. It compiles several times faster.
-    ascii: OnceLock<Option<Regex>>,
-    unicode: OnceLock<Result<Regex, BadPattern>>,
+    ascii: OnceLock<Option<Box<Regex>>>,
+    unicode: OnceLock<Result<Box<Regex>, BadPattern>>,
 }
 
 /// The bytes of a match, and then those of each group that took part in it.
@@ -36,8 +47,8 @@ pub type Groups = Vec<Option<std::ops::Range<usize>>>;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadPattern(pub String);
 
-/// A search that backtracks more often than this finds no match.
-const BACKTRACK_LIMIT: usize = 1_000_000;
+/// A [`Search`] tries these in turn. All other searches have the last.
+const BACKTRACK_LIMITS: [usize; 4] = [256, 4096, 65_536, 1_000_000];
 
 /// The maximum length of a pattern, in bytes.
 const MAX_SOURCE: usize = 64 * 1024;
@@ -92,27 +103,36 @@ impl Pattern {
     /// Finds the first match at or after an offset. It fails like [`Self::try_match`].
     pub fn search(&self, text: &str, from: usize) -> Result<Option<Groups>, BadPattern> {
         let regex = self.regex(text).map_err(Clone::clone)?;
-        if regex.captures_len() == 1 {
-            let found = regex.find_from_pos(text, from).map_err(|it| BadPattern(it.to_string()))?;
-            return Ok(found.map(|whole| vec![Some(whole.range())]));
-        }
-        let found = regex.captures_from_pos(text, from).map_err(|it| BadPattern(it.to_string()))?;
-        let Some(found) = found else { return Ok(None) };
-        // In Ruby, plain groups capture nothing once a group has a name.
-        let has_names = regex.capture_names().any(|name| name.is_some());
-        let mut groups = Vec::with_capacity(found.len());
-        for (at, name) in regex.capture_names().enumerate() {
-            if at == 0 || name.is_some() == has_names {
-                groups.push(found.get(at).map(|group| group.range()));
-            }
-        }
-        Ok(Some(groups))
+        groups(regex, RegexInput::new(text).from_pos(from)).map_err(|it| BadPattern(it.to_string()))
     }
 
     /// Returns the position of a named group among the [`Groups`].
     pub fn group_named(&self, name: &str) -> Option<usize> {
-        let position = self.regex("").ok()?.capture_names().flatten().position(|it| it == name);
-        position.map(|at| at + 1)
+        self.names().iter().position(|it| it == name).map(|at| at + 1)
+    }
+
+    /// Lists the names of its groups.
+    pub fn names(&self) -> &[String] {
+        &self.traits().names
+    }
+
+    /// Whether it has a character beyond ASCII or a property, which ties it to UTF-8.
+    pub fn names_unicode(&self) -> bool {
+        self.traits().names_unicode
+    }
+
+    /// Whether its searches follow Ruby. This does not compile it.
+    pub fn fidelity(&self) -> Fidelity {
+        self.traits().fidelity
+    }
+
+    /// Whether the form that a [`Search`] starts with compiles.
+    pub fn is_searchable(&self) -> bool {
+        self.form(true, false, 0).is_ok()
+    }
+
+    fn traits(&self) -> &Traits {
+        self.shared.traits.get_or_init(|| Traits::of(&self.source))
     }
 
     /// Returns `None` if the pattern does not compile or exceeds the backtracking limit.
@@ -122,18 +142,28 @@ impl Pattern {
 
     /// Takes a pattern that is compiled on first use.
     pub fn lazy(source: &str) -> Self {
-        Self { source: source.into(), compiled: Arc::default() }
+        Self { source: source.into(), shared: Arc::default() }
     }
 
     /// Returns the form that suits a string.
     fn regex(&self, text: &str) -> Result<&Regex, &BadPattern> {
-        let final_newline = text.ends_with('\n');
-        let Compiled { ascii, unicode } = &self.compiled[usize::from(final_newline)];
+        self.form(text.is_ascii(), text.ends_with('\n'), BACKTRACK_LIMITS.len() - 1)
+    }
+
+    fn form(
+        &self,
+        is_ascii: bool,
+        final_newline: bool,
+        effort: usize,
+    ) -> Result<&Regex, &BadPattern> {
+        let Compiled { ascii, unicode } = &self.shared.compiled[effort][usize::from(final_newline)];
         let is_short = self.source.len() <= MAX_SOURCE;
-        let compile_for_ascii =
-            || compile(&translate_for_ascii(&self.source, final_newline)?, BytesMode::Ascii).ok();
+        let compile_for_ascii = || {
+            compile(&translate_for_ascii(&self.source, final_newline)?, BytesMode::Ascii, effort)
+                .ok()
+        };
         if is_short
-            && text.is_ascii()
+            && is_ascii
             && let Some(regex) = ascii.get_or_init(compile_for_ascii)
         {
             return Ok(regex);
@@ -142,19 +172,29 @@ impl Pattern {
             if !is_short {
                 return Err(BadPattern(format!("longer than {MAX_SOURCE} bytes")));
             }
-            compile(&translate(&self.source, final_newline), BytesMode::Unicode)
+            compile(&translate(&self.source, final_newline), BytesMode::Unicode, effort)
         };
-        unicode.get_or_init(compile_for_unicode).as_ref()
+        unicode.get_or_init(compile_for_unicode).as_deref()
     }
 }
 
-fn compile(translated: &str, mode: BytesMode) -> Result<Regex, BadPattern> {
+fn groups(regex: &Regex, input: RegexInput<'_, str>) -> fancy_regex::Result<Option<Groups>> {
+    if regex.captures_len() == 1 {
+        return Ok(regex.find_input(input)?.map(|whole| vec![Some(whole.range())]));
+    }
+    let Some(found) = regex.captures_input(input)? else { return Ok(None) };
+    Ok(Some(found.iter().map(|group| group.map(|it| it.range())).collect()))
+}
+
+fn compile(translated: &str, mode: BytesMode, effort: usize) -> Result<Box<Regex>, BadPattern> {
     RegexBuilder::new(translated)
         .multi_line(true)
         .oniguruma_mode(true)
         .bytes_mode(mode)
-        .backtrack_limit(BACKTRACK_LIMIT)
+        .backtrack_limit(BACKTRACK_LIMITS[effort])
+        .ignore_numbered_groups_when_named_groups_exist(true)
         .build()
+        .map(Box::new)
         .map_err(|error| BadPattern(error.to_string()))
 }
 
@@ -223,8 +263,8 @@ mod tests {
         for source in classes.chain(others.map(str::to_owned)) {
             for source in [format!("(?i){source}"), source] {
                 let ascii = translate_for_ascii(&source, false).expect(&source);
-                let ascii = compile(&ascii, BytesMode::Ascii).expect(&source);
-                let unicode = compile(&translate(&source, false), BytesMode::Unicode).unwrap();
+                let ascii = compile(&ascii, BytesMode::Ascii, 3).expect(&source);
+                let unicode = compile(&translate(&source, false), BytesMode::Unicode, 3).unwrap();
                 let all: String = ('\0'..='\x7f').collect();
                 let [found, expected] = [ascii, unicode].map(|regex| {
                     regex.find_iter(all.as_str()).map(|it| it.unwrap().range()).collect::<Vec<_>>()

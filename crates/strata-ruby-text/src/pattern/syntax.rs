@@ -4,6 +4,9 @@
 
 use std::fmt::Write as _;
 
+use super::traits::{Fidelity, Traits};
+use crate::case::folds_oddly;
+
 /// Translates a pattern for strings that end in a newline, or for those that do not. Only the
 /// former need look-ahead for `^` and `\Z`, which rules out the linear-time engine.
 pub(super) fn translate(source: &str, final_newline: bool) -> String {
@@ -16,7 +19,19 @@ pub(super) fn translate_for_ascii(source: &str, final_newline: bool) -> Option<S
     if translator.needs_unicode { None } else { Some(translator.out) }
 }
 
+/// Like [`translate`], with the traits that show in Ruby's syntax.
+pub(super) fn survey(source: &str) -> (String, Traits) {
+    let mut translator = Translator::run(source, false, false);
+    translator.doubt_if(translator.traits.ignores_case && source.contains(folds_oddly));
+    translator.traits.names_unicode |= !source.is_ascii();
+    (translator.out, translator.traits)
+}
+
+/// Looking up a name takes time in proportion to their number.
+const MAX_NAMES: usize = 200;
+
 struct Translator<'s> {
+    traits: Traits,
     rest: &'s str,
     out: String,
     final_newline: bool,
@@ -37,6 +52,7 @@ struct Group {
 impl<'s> Translator<'s> {
     fn run(source: &'s str, final_newline: bool, is_for_ascii: bool) -> Self {
         let mut translator = Self {
+            traits: Traits::default(),
             rest: source,
             out: String::with_capacity(source.len() + 16),
             final_newline,
@@ -45,11 +61,29 @@ impl<'s> Translator<'s> {
             group: Group::default(),
             outer: vec![],
         };
+        translator.start_branch();
         while let Some(c) = translator.next() {
             translator.item(c);
         }
         translator.out.push_str(&")".repeat(translator.group.switches));
+        translator.reject_if(!translator.outer.is_empty());
         translator
+    }
+
+    fn doubt_if(&mut self, differs: bool) {
+        if differs {
+            self.traits.lower(Fidelity::Doubtful);
+        }
+    }
+
+    fn reject_if(&mut self, is_invalid: bool) {
+        if is_invalid {
+            self.traits.lower(Fidelity::Invalid);
+        }
+    }
+
+    fn start_branch(&mut self) {
+        self.reject_if(self.rest.starts_with(['*', '+', '?']));
     }
 
     fn next(&mut self) -> Option<char> {
@@ -76,21 +110,70 @@ impl<'s> Translator<'s> {
     fn item(&mut self, c: char) {
         match c {
             '\\' if self.eat("Z") => {
+                self.traits.peeks = true;
                 self.out.push_str(if self.final_newline { r"(?=\n?\z)" } else { r"\z" });
             }
             '\\' => self.escape(false),
             // No line starts after the final newline.
             '^' if self.final_newline => self.out.push_str(r"(?:^(?!\z))"),
             '[' => self.class(),
-            '(' if self.rest.starts_with("?#") && self.rest.contains(')') => self.skip_past(')'),
+            '(' if self.rest.starts_with("?#") && self.rest.contains(')') => {
+                self.doubt_if(self.rest.split(')').next().is_some_and(|it| it.ends_with('\\')));
+                self.skip_past(')');
+            }
+            '|' => {
+                self.out.push(c);
+                self.start_branch();
+            }
+            '{' => self.brace(),
             '(' => self.open_group(),
             ')' => {
+                self.reject_if(self.outer.is_empty());
                 self.out.push_str(&")".repeat(self.group.switches + 1));
                 self.group = self.outer.pop().unwrap_or_default();
             }
             '#' if self.group.is_extended => self.skip_past('\n'),
             c if self.group.is_extended && c.is_ascii_whitespace() => {}
             c => self.out.push(c),
+        }
+    }
+
+    /// Translates a counted repetition (section 4). Any other brace is a literal.
+    fn brace(&mut self) {
+        let after = self.rest.trim_start_matches(|c: char| c.is_ascii_digit() || c == ',');
+        let counts = &self.rest[..self.rest.len() - after.len()];
+        let commas = counts.matches(',').count();
+        if !after.starts_with('}') || commas > 1 || commas == counts.len() {
+            return self.literal('{');
+        }
+        // In Ruby, each of these repeats the repetition.
+        self.doubt_if(after.starts_with("}+") || after.starts_with("}?") && commas == 0);
+        self.doubt_if(
+            self.out.is_empty()
+                || self.out.ends_with(['*', '+', '?', '(', '|'])
+                || after.starts_with("}{"),
+        );
+        self.out.push('{');
+    }
+
+    /// Notes the name of a group without options, or a kind that the engines do not share.
+    fn survey_group(&mut self) {
+        let Some(kind) = self.rest.strip_prefix('?') else { return self.start_branch() };
+        if [":", "=", "!", ">", "<=", "<!"].iter().any(|it| kind.starts_with(it)) {
+            return;
+        }
+        let inside = kind.strip_prefix(['<', '\'']).unwrap_or_default();
+        let (name, _) =
+            inside.split_once(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or_default();
+        let names = &self.traits.names;
+        self.doubt_if(
+            !name.starts_with(|c: char| !c.is_numeric())
+                || !inside[name.len()..].starts_with(['>', '\''])
+                || names.len() >= MAX_NAMES
+                || names.iter().any(|it| it == name),
+        );
+        if !inside.is_empty() {
+            self.traits.names.push(name.to_owned());
         }
     }
 
@@ -106,8 +189,10 @@ impl<'s> Translator<'s> {
             self.group.switches = 0;
         }
         self.out.push('(');
-        let Some((options, rest)) = options else { return };
+        let Some((options, rest)) = options else { return self.survey_group() };
         self.rest = &rest[1..];
+        self.start_branch();
+        self.traits.ignores_case |= options.split('-').next().is_some_and(|on| on.contains('i'));
         if let Some((before, _)) = options.rsplit_once('x') {
             self.group.is_extended = !before.contains('-');
         }
@@ -148,6 +233,7 @@ impl<'s> Translator<'s> {
             }
             (can_start, in_range) = (is_single && !in_range, starts_range);
         }
+        self.reject_if(depth > 0);
     }
 
     /// Returns whether the class starts with `]`, which is a literal there.
@@ -182,9 +268,14 @@ impl<'s> Translator<'s> {
             && let Ok(code) = u32::from_str_radix(&self.rest[..octal], 8)
         {
             self.rest = &self.rest[octal..];
+            self.doubt_if(code > 0x7f);
             return self.literal(code);
         }
-        let Some(c) = self.next() else { return self.out.push('\\') };
+        let Some(c) = self.next() else {
+            self.traits.lower(Fidelity::Invalid);
+            return self.out.push('\\');
+        };
+        self.doubt_if("cCMX".contains(c));
         self.needs_unicode |= "pPuxRXMcC".contains(c);
         let members = match c {
             'd' | 'D' => "0-9",
@@ -212,6 +303,16 @@ impl<'s> Translator<'s> {
         };
         let (argument, rest) = self.rest.split_at(len);
         self.rest = rest;
+        let name = argument.trim_matches(['{', '^', '}']).to_ascii_lowercase();
+        let is_ascii = u8::from_str_radix(&name, 16).is_ok_and(|it| it.is_ascii());
+        self.traits.names_unicode |= !is_ascii;
+        // `\xE9` is a byte and not a character.
+        self.doubt_if(letter == 'x' && (!is_ascii || argument.starts_with('{')));
+        if let Some((_, members)) = POSIX_CLASSES.iter().find(|it| it.0 == name && name != "punct")
+        {
+            let is_negated = (letter == 'P') != argument.contains('^');
+            return self.out.extend([if is_negated { "[^" } else { "[" }, members, "]"]);
+        }
         let _ = write!(self.out, r"\{letter}{argument:0>2}");
     }
 }

@@ -7,10 +7,12 @@
 //! [record the read](trace) and stop at an opaque value. No method can therefore forget a mark.
 
 mod arrays;
+mod characters;
 mod digest;
 mod hashes;
 mod heap;
 mod objects;
+mod slices;
 mod strings;
 mod text;
 mod trace;
@@ -26,6 +28,7 @@ pub(crate) use digest::Digest;
 pub use hashes::Table;
 pub use heap::View;
 pub use objects::Native;
+pub(crate) use slices::Source;
 pub use strings::Piece;
 pub use text::{Encoding, Str, Text};
 pub(crate) use trace::Trace;
@@ -34,6 +37,7 @@ pub use value::{Type, Value};
 pub(crate) use visits::Visit;
 
 use crate::classes::Definitions;
+use crate::core::regexp::Patterns;
 use crate::eval::State;
 use crate::limits::{MAX_NESTING, MAX_STEPS};
 use crate::stop::Target;
@@ -68,6 +72,7 @@ pub struct Ruby {
     pub(crate) options: Options,
     pub(crate) definitions: RefCell<Definitions>,
     pub(crate) state: State,
+    pub(crate) patterns: Patterns,
     /// The last call that has begun.
     pub(crate) place: Cell<Origin>,
     heap: RefCell<heap::Heap>,

@@ -13,7 +13,7 @@ use crate::errors::COMPATIBILITY_ERROR;
 use crate::limits::MAX_STRING_BYTES;
 use crate::{Cause, Data, Result, Ruby, Str, Text, Type, Value, View};
 
-const BYTES_PER_STEP: usize = 32;
+pub(super) const BYTES_PER_STEP: usize = 32;
 
 #[derive(Clone)]
 pub(super) struct Rope {
@@ -21,7 +21,7 @@ pub(super) struct Rope {
     /// The bytes after the last strand have no trace, so most strings have none.
     pub(super) strands: Vec<Strand>,
     /// That of all strands.
-    trace: Trace,
+    pub(super) trace: Trace,
     has_opaque: bool,
 }
 
@@ -47,7 +47,7 @@ pub struct Piece {
 }
 
 impl Rope {
-    const fn new(text: Text) -> Self {
+    pub(super) const fn new(text: Text) -> Self {
         Self { text, strands: Vec::new(), trace: Trace::NONE, has_opaque: false }
     }
 
@@ -111,10 +111,46 @@ impl Ruby {
 
     /// Like [`Self::text`], for a method that supports only valid UTF-8.
     pub fn str(&self, value: Value) -> Result<Str> {
-        let text = self.text(value)?;
-        text.valid()
-            .cloned()
-            .ok_or_else(|| self.unsupported("this use of a string that is not UTF-8"))
+        self.valid_str(&self.text(value)?).cloned()
+    }
+
+    /// Like [`Self::str`], for bytes that the method has already.
+    pub(crate) fn valid<'t>(&self, text: &'t Text) -> Result<&'t str> {
+        Ok(self.valid_str(text)?)
+    }
+
+    fn valid_str<'t>(&self, text: &'t Text) -> Result<&'t Str> {
+        text.valid().ok_or_else(|| self.unsupported("this use of a string that is not UTF-8"))
+    }
+
+    /// Gives a string the pieces of another, without reading them.
+    pub(crate) fn replace_string(&self, string: Value, other: Value) -> Result<()> {
+        let copy = self.rope(self.copy_string(other)?)?;
+        self.set_rope(string, copy)
+    }
+
+    /// `String#empty?`. An opaque piece matters only if there are no known bytes.
+    pub(crate) fn is_empty_string(&self, string: Value) -> Result<bool> {
+        match self.view(string) {
+            Ok(view) => Ok(matches!(view, View::String(text) if text.size() == 0)),
+            Err(stop) => {
+                let rope = self.rope(string)?;
+                self.spend(rope.strands.len() / 4)?;
+                if rope.text.size() == 0 { Err(stop) } else { Ok(false) }
+            }
+        }
+    }
+
+    /// Takes the same bytes in another encoding, and keeps the pieces.
+    pub(crate) fn relabel(&self, string: Value, text: Text) -> Result<()> {
+        self.set_rope(string, Rope { text, ..self.rope(string)? })
+    }
+
+    /// Makes an empty string in the encoding of another, without reading that.
+    pub(crate) fn empty_like(&self, string: Value) -> Result {
+        let rope = self.rope(string)?;
+        self.spend(rope.strands.len() / 4)?;
+        Ok(self.string(rope.text.part(0..0)))
     }
 
     /// Replaces the content of a string.
@@ -122,9 +158,13 @@ impl Ruby {
         let text = text.into();
         self.check_bytes(text.bytes().len())?;
         self.spend(text.bytes().len() / BYTES_PER_STEP)?;
+        self.set_rope(string, Rope::new(text))
+    }
+
+    fn set_rope(&self, string: Value, new: Rope) -> Result<()> {
         self.write(string, self.read_so_far(), |content| {
             let Content::String(rope) = content else { return None };
-            *rope = Rope::new(text);
+            *rope = new;
             Some(())
         })
     }
@@ -150,7 +190,7 @@ impl Ruby {
         self.append_rope(string, Rope::new(text.into()), trace)
     }
 
-    fn append_rope(&self, string: Value, more: Rope, trace: Trace) -> Result<()> {
+    pub(super) fn append_rope(&self, string: Value, more: Rope, trace: Trace) -> Result<()> {
         let length = self.write(string, Trace::NONE, |content| {
             let Content::String(rope) = content else { return None };
             Some(rope.push(more, trace, self))
@@ -166,7 +206,7 @@ impl Ruby {
     /// Copies a string with its pieces, without reading it. The copy is marked as a whole nowhere, so it can take more.
     pub(crate) fn copy_string(&self, string: Value) -> Result {
         let rope = self.rope(string)?;
-        let copy = self.string(Text::new(Vec::new(), rope.text.encoding()));
+        let copy = self.string(rope.text.part(0..0));
         self.append_rope(copy, rope, self.join(string.trace, self.written_trace(string)))?;
         Ok(copy)
     }

@@ -2,7 +2,7 @@
 #![expect(clippy::rc_buffer, reason = "a buffer grows in place unless a view shares it")]
 
 use std::hash::{Hash, Hasher};
-use std::ops::Deref;
+use std::ops::{Deref, Range};
 use std::rc::Rc;
 
 use arcstr::ArcStr;
@@ -53,6 +53,9 @@ impl From<&Str> for ArcStr {
 pub struct Text {
     bytes: Bytes,
     encoding: Encoding,
+    is_ascii: bool,
+    /// Whether the encoding is certain not to stand in for US-ASCII.
+    is_declared: bool,
 }
 
 #[derive(Clone)]
@@ -65,12 +68,56 @@ enum Bytes {
 impl Text {
     /// Takes any bytes.
     pub fn new(bytes: Vec<u8>, encoding: Encoding) -> Self {
+        let is_ascii = bytes.is_ascii();
         let bytes = match String::from_utf8(bytes) {
-            Ok(text) if encoding == Encoding::Utf8 || text.is_ascii() => Self::from(text).bytes,
+            Ok(text) if encoding == Encoding::Utf8 || is_ascii => {
+                Bytes::Valid(Str(Buffer::Own(Rc::new(text))))
+            }
             Ok(text) => Bytes::Raw(Rc::new(text.into_bytes())),
             Err(error) => Bytes::Raw(Rc::new(error.into_bytes())),
         };
-        Self { bytes, encoding }
+        Self { bytes, encoding, is_ascii, is_declared: false }
+    }
+
+    /// Makes another text in the same encoding.
+    pub(crate) fn with_bytes(&self, bytes: impl Into<Vec<u8>>) -> Self {
+        Self { is_declared: !self.may_be_us_ascii(), ..Self::new(bytes.into(), self.encoding) }
+    }
+
+    /// Copies some bytes.
+    pub(crate) fn part(&self, range: Range<usize>) -> Self {
+        match self.valid().and_then(|text| text.get(range.clone())) {
+            Some(part) => Self {
+                encoding: self.encoding,
+                is_declared: !self.may_be_us_ascii(),
+                ..part.into()
+            },
+            None => self.with_bytes(&self.bytes()[range]),
+        }
+    }
+
+    /// Says that Ruby has exactly this encoding for it.
+    pub(crate) fn declared(self) -> Self {
+        Self { is_declared: true, ..self }
+    }
+
+    /// Whether Ruby may have it in US-ASCII, as it has `1.to_s`.
+    pub(crate) const fn may_be_us_ascii(&self) -> bool {
+        self.is_ascii && !self.is_declared
+    }
+
+    pub(crate) const fn is_ascii(&self) -> bool {
+        self.is_ascii
+    }
+
+    /// Whether Ruby can join the two.
+    pub(crate) fn goes_with(&self, other: &Self) -> bool {
+        self.encoding == other.encoding || self.is_ascii || other.is_ascii
+    }
+
+    /// The number of bytes.
+    pub(crate) fn size(&self) -> usize {
+        self.bytes().len()
     }
 
     /// Its bytes.
@@ -94,32 +141,46 @@ impl Text {
 
     /// Appends, and returns how many bytes that has touched. Returns `None` if the encodings do not go together.
     pub(super) fn push(&mut self, more: &Self) -> Option<usize> {
-        let encoding = if self.encoding == more.encoding || more.bytes().is_ascii() {
-            self.encoding
-        } else {
-            self.bytes().is_ascii().then_some(more.encoding)?
-        };
-        self.encoding = encoding;
+        if !self.goes_with(more) {
+            return None;
+        }
+        if !more.is_ascii {
+            self.encoding = more.encoding;
+            self.is_ascii = false;
+        }
         if let (Bytes::Valid(Str(Buffer::Own(own))), Some(more)) = (&mut self.bytes, more.valid())
             && let Some(own) = Rc::get_mut(own)
         {
             own.push_str(more);
             return Some(more.len());
         }
-        *self = Self::new([self.bytes(), more.bytes()].concat(), encoding);
-        Some(self.bytes().len())
+        // Invalid UTF-8 is read again, because more bytes may complete it.
+        if let (Bytes::Raw(own), Encoding::Binary) = (&mut self.bytes, self.encoding)
+            && let Some(own) = Rc::get_mut(own)
+        {
+            own.extend(more.bytes());
+            return Some(more.size());
+        }
+        *self = self.with_bytes([self.bytes(), more.bytes()].concat());
+        Some(self.size())
     }
 }
 
 impl From<Str> for Text {
     fn from(text: Str) -> Self {
-        Self { bytes: Bytes::Valid(text), encoding: Encoding::Utf8 }
+        Self {
+            is_ascii: text.is_ascii(),
+            bytes: Bytes::Valid(text),
+            encoding: Encoding::Utf8,
+            is_declared: false,
+        }
     }
 }
 
+/// For literals and the host's strings, which are known to be UTF-8.
 impl From<ArcStr> for Text {
     fn from(text: ArcStr) -> Self {
-        Str(Buffer::Shared(text)).into()
+        Self::from(Str(Buffer::Shared(text))).declared()
     }
 }
 
@@ -131,14 +192,13 @@ impl From<String> for Text {
 
 impl From<&str> for Text {
     fn from(text: &str) -> Self {
-        ArcStr::from(text).into()
+        Str(Buffer::Shared(text.into())).into()
     }
 }
 
 impl PartialEq for Text {
     fn eq(&self, other: &Self) -> bool {
-        self.bytes() == other.bytes()
-            && (self.encoding == other.encoding || self.bytes().is_ascii())
+        self.bytes() == other.bytes() && (self.encoding == other.encoding || self.is_ascii)
     }
 }
 

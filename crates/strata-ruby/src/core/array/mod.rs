@@ -33,6 +33,7 @@ pub(crate) static ARRAY: Builtin = Builtin::class("Array", &OBJECT)
         nesting::METHODS,
         scanning::METHODS,
         text::METHODS,
+        super::string::PACKING,
         library::OF_ARRAY,
         super::random::OF_ARRAY,
         &[
