@@ -98,6 +98,12 @@ impl MapScope {
         Self { variables, facts: None, source: None, code: None, node: None }
     }
 
+    /// Lists the names of its variables, and of the facts that need not be fetched for that.
+    pub fn variable_names(&self) -> Vec<&str> {
+        let of_source = self.source.as_ref().map(|it| it.names()).unwrap_or_default();
+        [of_source, keys_of(self.facts.as_ref()), keys_of(Some(&self.variables))].concat()
+    }
+
     /// Builds Puppet's top scope, in which each fact is also a variable.
     ///
     /// `variables` override facts of the same name. `facts`, `trusted`, `environment` and

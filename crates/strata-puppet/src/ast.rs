@@ -113,7 +113,7 @@ pub(crate) struct Call {
     pub name: Key,
     /// A method's receiver comes first.
     pub arguments: Vec<Expr>,
-    pub block: Option<Box<Callable>>,
+    pub block: Option<Arc<Callable>>,
 }
 
 /// The common part of lambdas, functions, templates, classes and defined types.

@@ -28,6 +28,11 @@ pub trait Host {
         self.variable(Key::new("facts"), &[]).unwrap_or(Value::NULL)
     }
 
+    /// Lists names that [`Self::variable`] has, without reading them. It may leave out any fact.
+    fn variable_names(&self) -> Vec<&str> {
+        Vec::new()
+    }
+
     /// Lists the classes that a node classifier declares, with their parameters.
     fn classes(&self) -> Vec<(String, Map)> {
         Vec::new()

@@ -14,6 +14,7 @@
 //! ```
 
 mod ast;
+mod bridge;
 pub mod catalog;
 mod collect;
 pub mod dependencies;

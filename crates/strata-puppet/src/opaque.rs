@@ -188,6 +188,15 @@ pub fn filled(text: &str, filler: &str) -> String {
     pieces(text).flat_map(|(known, reason)| [known, reason.map_or("", |_| filler)]).collect()
 }
 
+/// Splits a text into its known and its opaque parts, each with whether it is opaque.
+pub(crate) fn split(text: &str) -> impl Iterator<Item = (&str, bool)> {
+    let parts = text.split_inclusive(CLOSE).flat_map(|piece| {
+        let (known, marker) = piece.split_at(piece.find(OPEN).unwrap_or(piece.len()));
+        [(known, false), (marker, true)]
+    });
+    parts.filter(|it| !it.0.is_empty())
+}
+
 /// Splits a text into its known parts, each with the reason of the opaque part that follows.
 fn pieces(text: &str) -> impl Iterator<Item = (&str, Option<&str>)> {
     text.split(CLOSE).map(|piece| match piece.split_once(OPEN) {

@@ -16,8 +16,10 @@ use hashbrown::HashSet;
 use strata_value::Key;
 
 use crate::ast::{Expr, Form, Operator, Place};
-use crate::functions::{Effect, is_builtin};
+use crate::environment::Reads;
+use crate::functions::{Effect, FileUse, is_builtin};
 use crate::value::text_of;
+use crate::{Environment, Language};
 
 /// What the statements after some point depend on.
 #[derive(Default)]
@@ -37,7 +39,11 @@ pub(crate) struct Needs {
 pub(crate) struct Effects {
     pub assigned: Vec<Key>,
     read: Vec<Key>,
+    /// Those of the assigned variables that Ruby sets, perhaps in the top scope.
+    pub assigned_by_ruby: Vec<Key>,
     pub reads_scope: bool,
+    /// Whether it may run Ruby, which can read the variables of a class too.
+    may_run_ruby: bool,
     pub reads_class: bool,
     declares_class: bool,
     reads_groups: bool,
@@ -52,9 +58,12 @@ impl Needs {
         &mut self,
         statements: impl DoubleEndedIterator<Item = &'a Expr>,
         runs_classes: bool,
+        environment: &Environment,
     ) -> Vec<bool> {
-        let mut selection: Vec<_> =
-            statements.rev().map(|it| self.takes(Effects::of(it), runs_classes)).collect();
+        let mut selection: Vec<_> = statements
+            .rev()
+            .map(|it| self.takes(Effects::of(it, environment), runs_classes))
+            .collect();
         selection.reverse();
         selection
     }
@@ -70,6 +79,7 @@ impl Needs {
         self.variables.extend(effects.read);
         self.classes |= effects.reads_class;
         self.groups |= effects.reads_groups;
+        self.scope |= effects.may_run_ruby;
         if runs_classes {
             self.scope |= effects.reads_scope || self.classes && effects.declares_class;
         }
@@ -78,23 +88,23 @@ impl Needs {
 }
 
 impl Effects {
-    pub(crate) fn of(statement: &Expr) -> Self {
+    pub(crate) fn of(statement: &Expr, environment: &Environment) -> Self {
         let mut effects = Self::default();
-        effects.add(statement);
+        effects.add(statement, environment);
         // The groups of their matches end with them.
         effects.sets_groups &= !matches!(statement.kind, Form::If(_) | Form::Case(_));
         effects
     }
 
-    fn add(&mut self, expr: &Expr) {
+    fn add(&mut self, expr: &Expr, environment: &Environment) {
         match &expr.kind {
             Form::Variable(variable) => match variable.place {
                 Place::Class(class) => self.reads_class |= class.as_str() != Some("settings"),
                 Place::Nearest | Place::Top => self.read.push(variable.name),
             },
             Form::Assign(sides) => {
-                self.assigned.extend(Self::of(&sides[0]).read);
-                return self.add(&sides[1]);
+                self.assigned.extend(Self::of(&sides[0], environment).read);
+                return self.add(&sides[1], environment);
             }
             Form::Call(call) => {
                 let name = call.name.as_str().unwrap_or_default();
@@ -104,6 +114,20 @@ impl Effects {
                     self.declares_class |= effect.may_declare_class();
                     self.reads_scope |= effect.reads_scope();
                     self.reads_class |= effect.reads_classes();
+                    self.may_run_ruby |= matches!(
+                        effect,
+                        Effect::RendersText(Language::Erb)
+                            | Effect::ReadsFile(FileUse::Rendered(Language::Erb))
+                    );
+                }
+                if !is_builtin(name)
+                    && let Ok(Some(script)) = environment.script(call.name, &mut Reads::new())
+                {
+                    let mentions = script.own_mentions();
+                    self.may_run_ruby = true;
+                    self.declares_class |= mentions.may_declare_code;
+                    self.assigned.extend(&mentions.sets);
+                    self.assigned_by_ruby.extend(&mentions.sets);
                 }
             }
             Form::MatchGroup(_) => self.reads_groups = true,
@@ -113,7 +137,7 @@ impl Effects {
             Form::Resource(declaration) => self.declares_class |= is_class(&declaration.ty),
             _ => {}
         }
-        expr.for_each_child(&mut |child| self.add(child));
+        expr.for_each_child(&mut |child| self.add(child, environment));
     }
 }
 

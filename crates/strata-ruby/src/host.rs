@@ -47,6 +47,11 @@ pub trait Host {
         Err(ruby.outside("reading a file"))
     }
 
+    /// Returns the value of `__FILE__`.
+    fn file_name(&mut self, ruby: &Ruby, program: &Program) -> Result {
+        Ok(ruby.string(program.path.clone()))
+    }
+
     /// Returns an opaque value for a part of the code, so that the rest can go on. With `None`, the obstacle travels outwards.
     fn stand_in(&mut self, _: &Ruby, _: &Skipped<'_>) -> Option<Data> {
         None

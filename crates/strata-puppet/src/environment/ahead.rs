@@ -84,7 +84,7 @@ impl Environment {
         match need {
             Need::Definition(name) => drop(self.definition(name, reads)),
             Need::ResourceType(name) => drop(self.resource_type(name, reads)),
-            Need::Function(name) => drop(self.ruby_function(name, reads)),
+            Need::Function(name) => drop(self.script(name, reads)),
             Need::DataType(text) => drop(self.type_info(&text)),
             Need::Template(name) => drop(self.erb_file(&name, reads)),
             Need::Pattern(source) => drop(self.reader.pattern(&source).check()),

@@ -23,7 +23,7 @@ use crate::eval::resource_types::ResourceType;
 use crate::eval::sizes::Sizes;
 use crate::functions::erb::ErbFile;
 use crate::functions::mentions::Mentions;
-use crate::functions::ruby::RubyFunction;
+use crate::functions::ruby::Script;
 use crate::limits::MAX_FILE_BYTES;
 use crate::{Catalog, Host, ParsedFile, ParsedFiles, lower};
 use ahead::Ahead;
@@ -88,7 +88,8 @@ pub struct Environment {
     /// What the Ruby files that match a pattern mention.
     pub(crate) helpers: Cache<Vec<Arc<Mentions>>>,
     pub(crate) mentions: Cache<Arc<Mentions>>,
-    pub(crate) ruby_functions: Searches<Loaded<Option<Arc<RubyFunction>>>>,
+    /// By the path below a module.
+    pub(crate) scripts: Searches<Loaded<Option<Arc<Script>>>>,
     /// Those of texts, by the path of a file, or of a module for all its Ruby.
     pub(crate) identities: Cache<strata_value::Value>,
     /// For `web::site`, the texts `Web::Site` and `Class[Web::Site]`.
@@ -97,6 +98,8 @@ pub struct Environment {
     pub(crate) resource_types: Searches<Loaded<Option<ResourceType>>>,
     /// By the name that `template` gets, such as `web/site.erb`.
     pub(crate) erb_files: Searches<Option<Arc<ErbFile>>>,
+    /// By the place of the call, and the text.
+    pub(crate) inline_erbs: Cache<Arc<ErbFile>>,
     pub(crate) stdlib_version: OnceLock<Option<u32>>,
     types: Cache<Arc<TypeInfo>>,
     assigned: OnceLock<Assigned>,
@@ -141,11 +144,12 @@ impl Environment {
             templates: Cache::default(),
             helpers: Cache::default(),
             mentions: Cache::default(),
-            ruby_functions: Cache::default(),
+            scripts: Cache::default(),
             identities: Cache::default(),
             class_titles: Cache::default(),
             resource_types: Cache::default(),
             erb_files: Cache::default(),
+            inline_erbs: Cache::default(),
             stdlib_version: OnceLock::new(),
             types: Cache::default(),
             assigned: OnceLock::new(),
@@ -180,7 +184,11 @@ impl Environment {
         self.parsed.read(&*self.files, path, MAX_FILE_BYTES)
     }
 
-    fn text_file(&self, path: &str, reads: &mut Reads) -> Loaded<Option<Arc<ParsedFile>>> {
+    pub(crate) fn text_file(
+        &self,
+        path: &str,
+        reads: &mut Reads,
+    ) -> Loaded<Option<Arc<ParsedFile>>> {
         let key = Key::new(path);
         reads.insert(key);
         self.texts.get(key, || match self.file(path) {

@@ -67,6 +67,8 @@ pub(super) struct Assigned {
     names: HashSet<Key>,
     /// Those of the names that node definitions set.
     of_nodes: HashSet<Key>,
+    /// Those that a node definition may set in the top scope, through a function such as `role`.
+    raised: HashSet<Key>,
     reads_data: bool,
 }
 
@@ -108,8 +110,9 @@ impl Environment {
             let of_nodes = main.nodes.iter().flat_map(|(_, node)| node.code.statements());
             let statements = main.statements().map(|it| (it, false));
             for (statement, is_of_node) in statements.chain(of_nodes.map(|it| (it, true))) {
-                let effects = Effects::of(statement);
+                let effects = Effects::of(statement, self);
                 if is_of_node {
+                    assigned.raised.extend(effects.assigned_by_ruby);
                     assigned.of_nodes.extend(effects.assigned.iter().copied());
                 }
                 assigned.reads_data |=
@@ -144,7 +147,8 @@ impl Environment {
         let find = |host: &mut dyn Host| -> Outcome<_> {
             let main = self.main()?;
             let mut evaluator = Evaluator::in_outline(self, host, Outline::default());
-            let node = if is_top { NodeChoice::None } else { evaluator.choose_node(main)? };
+            let skips_node = is_top && !self.assigned().raised.contains(&name);
+            let node = if skips_node { NodeChoice::None } else { evaluator.choose_node(main)? };
             let has_unknown_node = matches!(node, NodeChoice::Unknown);
             let is_unknown = |name| has_unknown_node && self.assigned().of_nodes.contains(&name);
             if is_unknown(name) {
@@ -157,6 +161,9 @@ impl Environment {
                 evaluator = Evaluator::new(self, host, false);
             }
             run_main(&mut evaluator, main, &selection, node)?;
+            if is_top {
+                evaluator.scopes.current = TOP;
+            }
             let names = selection.served.get_or_init(|| self.served(main, name, position));
             let names = names.iter().copied().filter(|it| !is_unknown(*it));
             Ok(names.filter_map(|name| GlobalVariable::of(&evaluator, name)).collect())
@@ -172,7 +179,8 @@ impl Environment {
             selected(main.statements(), &own.top).chain(selected(body.iter(), &own.body));
         let mut seen: HashSet<_> = [name].into();
         let mut names = vec![name];
-        for other in statements.last().map(|it| Effects::of(it).assigned).unwrap_or_default() {
+        for other in statements.last().map(|it| Effects::of(it, self).assigned).unwrap_or_default()
+        {
             if seen.insert(other) && self.select(main, Some(other), node).runs_like(&own) {
                 names.push(other);
             }
@@ -234,7 +242,7 @@ impl Environment {
         let statements = class.code.statements();
         let selection = self.selections.get(name, || {
             let mut needs = Needs { classes: true, ..Needs::default() };
-            let body = needs.select(statements.iter(), false);
+            let body = needs.select(statements.iter(), false, self);
             Selection::new(Vec::new(), body, needs)
         });
         if class.parent.is_some() {
@@ -260,8 +268,8 @@ impl Environment {
             let mut needs = Needs { classes: variable.is_none(), ..Needs::default() };
             needs.variables.extend(variable);
             let body = node.map_or(&[][..], |at| main.nodes[at].1.code.statements());
-            let body = needs.select(body.iter(), variable.is_some());
-            let top = needs.select(main.statements(), variable.is_some());
+            let body = needs.select(body.iter(), variable.is_some(), self);
+            let top = needs.select(main.statements(), variable.is_some(), self);
             Selection::new(top, body, needs)
         })
     }

@@ -43,6 +43,7 @@ pub(crate) struct TypeInfo {
 
 struct Resolver<'e> {
     environment: &'e Environment,
+    local: &'e [(&'e str, &'e str)],
     info: TypeInfo,
     /// The aliases that are being resolved.
     open: Vec<String>,
@@ -51,7 +52,14 @@ struct Resolver<'e> {
 
 impl Environment {
     pub(crate) fn type_info(&self, text: &str) -> Arc<TypeInfo> {
-        self.types.get(Key::new(text), || {
+        self.type_with_aliases(text, &[])
+    }
+
+    /// Like [`Self::type_info`], with the names and the texts of the aliases that a function in Ruby has for itself.
+    pub(crate) fn type_with_aliases(&self, text: &str, local: &[(&str, &str)]) -> Arc<TypeInfo> {
+        let key =
+            if local.is_empty() { Key::new(text) } else { Key::new(&format!("{text}\0{local:?}")) };
+        self.types.get(key, || {
             let written = self.reader.parse(text);
             let shown = match &written {
                 Type::Unknown(name) if !name.contains('[') => reference::capitalized(name),
@@ -73,7 +81,7 @@ impl Environment {
             };
             let is_name = matches!(written, Type::Unknown(_));
             let mut resolver =
-                Resolver { environment: self, info, open: Vec::new(), expansions: 0 };
+                Resolver { environment: self, local, info, open: Vec::new(), expansions: 0 };
             let ty = written.resolved(&mut |name| resolver.resolve(name));
             let mut info = TypeInfo { is_decidable: ty.is_decidable(), ty, ..resolver.info };
             if !is_name {
@@ -95,7 +103,11 @@ impl Resolver<'_> {
         if name.contains(|it: char| !it.is_ascii_alphanumeric() && !matches!(it, '_' | ':')) {
             return None;
         }
-        let (name, text) = match self.environment.alias(name, &mut self.info.reads) {
+        let found = match self.local.iter().find(|it| it.0.eq_ignore_ascii_case(name)) {
+            Some(&(name, text)) => Ok(Some((name.to_owned(), text.to_owned()))),
+            None => self.environment.alias(name, &mut self.info.reads),
+        };
+        let (name, text) = match found {
             Ok(Some(alias)) => alias,
             Ok(None) => {
                 self.info.other_names.push(name.into());

@@ -36,7 +36,7 @@ impl Evaluator<'_> {
     }
 
     #[inline]
-    pub(super) fn nested<T>(
+    pub(crate) fn nested<T>(
         &mut self,
         span: Span,
         run: impl FnOnce(&mut Self) -> Outcome<T>,

@@ -20,12 +20,16 @@ use crate::value::{self, View, view};
 impl Evaluator<'_> {
     #[inline(never)]
     pub(super) fn call(&mut self, call: &Call, span: Span) -> Outcome<Value> {
-        let block = call.block.as_deref();
+        let block = call.block.as_ref();
         // Most calls have so few arguments that they need no heap.
         if !call.arguments.iter().any(|it| matches!(it.kind, Form::Splat(_))) {
             let mut arguments = SmallVec::<[_; 4]>::new();
+            let changes = self.bridge.changes.count();
             for argument in &call.arguments {
                 arguments.push(self.eval(argument)?);
+            }
+            for argument in &mut arguments {
+                self.refresh(argument, changes);
             }
             return self.call_function(call.name, &arguments, block, span);
         }
@@ -97,8 +101,12 @@ impl Evaluator<'_> {
     ) -> T {
         let caller = mem::replace(&mut self.scopes.current, scope);
         let hidden = mem::take(&mut self.scopes.all[scope].local);
+        let changes = self.bridge.changes.count();
         let result = run(self);
         self.scopes.all[scope].local = hidden;
+        if self.bridge.changes.count() != changes {
+            self.refresh_scope(scope);
+        }
         self.scopes.current = caller;
         result
     }

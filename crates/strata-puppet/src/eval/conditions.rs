@@ -91,7 +91,7 @@ impl Conditions {
         self.all.reserve(conditions);
     }
 
-    pub(super) const fn count(&self) -> usize {
+    pub(crate) const fn count(&self) -> usize {
         self.all.len()
     }
 
@@ -144,8 +144,14 @@ impl Conditions {
         self.holds_given(id, self.current)
     }
 
+    /// Returns an opaque value that stands for the current condition, unless that always holds.
+    pub(crate) fn current_doubt(&self) -> Option<Value> {
+        self.doubt(self.current, ALWAYS)?;
+        Some(self.identity(self.current, &mut HashMap::new()))
+    }
+
     /// Returns the opaque value that decides on a condition, unless it holds wherever `given` does.
-    pub(super) fn doubt(&self, id: ConditionId, given: ConditionId) -> Option<&Value> {
+    pub(crate) fn doubt(&self, id: ConditionId, given: ConditionId) -> Option<&Value> {
         if self.holds_given(id, given) { None } else { Some(self.cause(id)) }
     }
 

@@ -21,7 +21,11 @@ impl Evaluator<'_> {
     pub(crate) fn eval(&mut self, expr: &Expr) -> Outcome<Value> {
         self.spend(1, expr.span)?;
         if let Some(value) = self.at_hand(expr) {
-            return Ok(value.clone());
+            let mut value = value.clone();
+            if let Form::Literal(_) = expr.kind {
+                self.bridge.changes.separate(&mut value);
+            }
+            return Ok(value);
         }
         let result = self.nested(expr.span, |this| this.compound(expr));
         if self.is_sample
@@ -101,7 +105,9 @@ impl Evaluator<'_> {
                 && let [Expr { kind: Form::Variable(variable), .. }, source] = &**sides
             {
                 // No code reads the result, so the variable can take the value itself.
-                let value = self.eval(source)?;
+                let changes = self.bridge.changes.count();
+                let mut value = self.eval(source)?;
+                self.refresh(&mut value, changes);
                 self.set_variable(variable.name, value, statement.span)?;
             } else {
                 self.eval(statement)?;

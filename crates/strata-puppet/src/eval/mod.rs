@@ -45,6 +45,7 @@ use strata_puppet_types::Pattern;
 use strata_value::{Key, Origin, Value};
 
 use crate::ast::Definition;
+use crate::bridge::Bridge;
 use crate::catalog::{AssumedType, BlindSpot, Gap, Lookup, Range};
 use crate::environment::Reads;
 use crate::environment::loader::module_of;
@@ -80,6 +81,7 @@ pub(crate) struct Evaluator<'e> {
     spare_text: Text,
     pub provenance: Provenance,
     pub texts: Texts,
+    pub bridge: Bridge,
     waiting: Waiting,
     unseen_classes: Vec<UnseenClass>,
     pub log: Log,
@@ -140,7 +142,7 @@ pub(crate) struct Known {
     checked_types: HashSet<usize>,
     types: HashMap<ArcStr, Arc<TypeInfo>>,
     patterns: HashMap<ArcStr, Pattern>,
-    facts: HashMap<Key, Option<Value>>,
+    pub facts: HashMap<Key, Option<Value>>,
 }
 
 impl<'e> Evaluator<'e> {
@@ -161,6 +163,7 @@ impl<'e> Evaluator<'e> {
             spare_text: Text::default(),
             provenance: Provenance::new(explains),
             texts: Texts::new(explains),
+            bridge: Bridge::default(),
             waiting: Waiting::default(),
             unseen_classes: Vec::new(),
             log: Log::default(),

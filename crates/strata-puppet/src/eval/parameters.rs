@@ -50,6 +50,7 @@ impl Evaluator<'_> {
         }
 
         let mut unchecked = SmallVec::<[_; 16]>::new();
+        self.scopes.current_mut().unsettled_parameters = parameters.len() as u32;
         for (at, parameter) in parameters.iter().enumerate() {
             let is_literal = self.bind_default(id, at, parameter)?;
             // The check of an alias also notes its files.
@@ -58,6 +59,7 @@ impl Evaluator<'_> {
                 unchecked.push((at, is_literal));
             }
         }
+        self.scopes.current_mut().unsettled_parameters = 0;
         self.check_names(id, definition, given)?;
         let span = self.resources[id].span;
         for (at, is_literal) in unchecked {
@@ -72,7 +74,7 @@ impl Evaluator<'_> {
         let Some(default) = &parameter.default else { return Ok(false) };
         let given = self.scopes.current().parameter(at);
         let is_new = given.is_none();
-        let (value, is_literal) = match (given, &default.kind) {
+        let (mut value, is_literal) = match (given, &default.kind) {
             (Some(given), _) if !value::is_undef(given) && !opaque::is_any(given) => {
                 return Ok(false);
             }
@@ -82,6 +84,7 @@ impl Evaluator<'_> {
             }
             _ => (self.or_default(parameter, given.cloned())?.unwrap_or(Value::NULL), false),
         };
+        self.bridge.changes.separate(&mut value);
         if !value::is_undef(&value) {
             let store = if is_new { Resource::add_value } else { Resource::set_value };
             store(&mut self.resources[id], parameter.name, value.clone());
@@ -167,6 +170,9 @@ impl Evaluator<'_> {
 
     /// Sets `$title`, `$name`, and a variable for each attribute.
     fn bind_given(&mut self, id: ResourceId, definition: &Definition) {
+        for attribute in &mut self.resources[id].attributes {
+            self.bridge.changes.separate(&mut attribute.value);
+        }
         let resource = &self.resources[id];
         let scope = self.scopes.current_mut();
         let title =

@@ -30,7 +30,7 @@ pub(crate) type ResourceId = usize;
 pub(crate) const MAIN: ResourceId = 0;
 
 /// The resources up to here are Puppet's own, and no catalog lists them.
-pub(super) const FIRST_DECLARED: ResourceId = 2;
+pub(crate) const FIRST_DECLARED: ResourceId = 2;
 
 /// The names that the evaluator itself uses.
 pub(crate) struct Names {
@@ -222,16 +222,25 @@ impl Resource {
     }
 
     /// As it is in the reference.
-    pub(super) fn title_text(&self) -> &str {
+    pub(crate) fn title_text(&self) -> &str {
         let start = self.ty.name.as_str().map_or(0, str::len) + 1;
         &self.reference[start..self.reference.len() - 1]
+    }
+
+    /// The attribute that the title stands for, if the type is not written in Puppet.
+    pub(crate) fn namevar(&self) -> Option<Key> {
+        match &self.ty.kind {
+            TypeKind::Core(core) => Some(core.namevar_key()),
+            TypeKind::Ruby(namevar) => *namevar,
+            TypeKind::Written(_) | TypeKind::Missing(_) => None,
+        }
     }
 
     pub(crate) fn is_class(&self) -> bool {
         self.ty.name == NAMES.class
     }
 
-    pub(super) fn is_node(&self) -> bool {
+    pub(crate) fn is_node(&self) -> bool {
         self.definition().is_some_and(|it| matches!(it.kind, DefinitionKind::Node(_)))
     }
 

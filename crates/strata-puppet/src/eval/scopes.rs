@@ -37,6 +37,8 @@ pub(crate) struct Scope {
     /// The parameters come first, in their order.
     pub variables: Vec<Binding>,
     positions: HashMap<Key, u32>,
+    /// While their defaults are computed, the number of the parameters.
+    pub unsettled_parameters: u32,
     pub local: Local,
     pub outer: Option<ScopeId>,
     pub parent: Option<ScopeId>,
@@ -146,6 +148,14 @@ impl Scopes {
         self.outwards(self.current).find_map(|scope| scope.find(name))
     }
 
+    /// Returns the scope in which ERB finds `@name`. A template in a default sees none of the parameters.
+    pub(crate) fn seen_by_template(&self, id: ScopeId, name: Key) -> ScopeId {
+        let scope = &self.all[id];
+        let is_hidden = scope.unsettled_parameters > 0
+            && scope.positions.get(&name).is_some_and(|at| *at < scope.unsettled_parameters);
+        if is_hidden { scope.outer.unwrap_or(TOP) } else { id }
+    }
+
     /// Finds a variable of a class, or of one that it inherits from.
     pub(super) fn in_class(&self, scope: ScopeId, name: Key) -> Option<&Binding> {
         let global = &self.all[self.all[scope].global];
@@ -178,6 +188,7 @@ impl Scope {
         Self {
             variables: Vec::new(),
             positions: HashMap::new(),
+            unsettled_parameters: 0,
             local: Local::default(),
             outer: None,
             parent: None,
@@ -212,13 +223,13 @@ impl Scope {
         binding.is_pending = false;
     }
 
-    pub(super) fn is_pending(&self, name: Key) -> bool {
+    pub(crate) fn is_pending(&self, name: Key) -> bool {
         self.positions.get(&name).is_some_and(|at| self.variables[*at as usize].is_pending)
     }
 
     /// Finds a variable outside all lambdas.
     #[inline]
-    pub(super) fn own(&self, name: Key) -> Option<&Binding> {
+    pub(crate) fn own(&self, name: Key) -> Option<&Binding> {
         Some(&self.variables[*self.positions.get(&name)? as usize]).filter(|it| !it.is_pending)
     }
 
@@ -227,13 +238,8 @@ impl Scope {
         self.local.variables.iter().rfind(|it| it.name == name).or_else(|| self.own(name))
     }
 
-    pub(super) fn find_mut(&mut self, name: Key) -> Option<&mut Binding> {
-        let local = self.local.variables.iter_mut().rfind(|it| it.name == name);
-        local.or_else(|| self.positions.get(&name).map(|at| &mut self.variables[*at as usize]))
-    }
-
     /// Finds the variable that an assignment would collide with.
-    pub(super) fn assigned(&mut self, name: Key) -> Option<&mut Binding> {
+    pub(crate) fn assigned(&mut self, name: Key) -> Option<&mut Binding> {
         match self.local.frame {
             Some(start) => self.local.variables[start..].iter_mut().rfind(|it| it.name == name),
             None => self.positions.get(&name).map(|at| &mut self.variables[*at as usize]),

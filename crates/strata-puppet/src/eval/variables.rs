@@ -108,24 +108,6 @@ impl Evaluator<'_> {
         ))
     }
 
-    /// Makes a collection opaque that Ruby may have changed in place, and the parameter that it came by.
-    pub(crate) fn blur_variable(&mut self, name: Key, cause: &Value) {
-        let mut scopes =
-            std::iter::successors(Some(self.scopes.current), |it| self.scopes.all[*it].outer);
-        let Some(at) = scopes.find(|it| self.scopes.all[*it].find(name).is_some()) else { return };
-        let scope = &mut self.scopes.all[at];
-        let Some(binding) = scope.find_mut(name) else { return };
-        if !matches!(view(&binding.value), View::Array(_) | View::Hash(_)) {
-            return;
-        }
-        let value = opaque::derived("change", &[cause, &binding.value]);
-        binding.value = value.clone();
-        let resource = &mut self.resources[scope.resource];
-        if resource.value(name).is_some() {
-            resource.set_value(name, value);
-        }
-    }
-
     #[inline(never)]
     pub(super) fn match_group(&self, number: usize) -> Value {
         let mut scopes = self.scopes.outwards(self.scopes.current);
@@ -192,7 +174,7 @@ impl Evaluator<'_> {
         })
     }
 
-    pub(super) fn set_variable(&mut self, name: Key, value: Value, span: Span) -> Outcome<()> {
+    pub(crate) fn set_variable(&mut self, name: Key, value: Value, span: Span) -> Outcome<()> {
         if RESERVED.contains(&name) {
             return Err(Stop::error(
                 span,

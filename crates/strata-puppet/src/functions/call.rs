@@ -1,5 +1,7 @@
 //! One call of a built-in function, with checked access to its arguments.
 
+use std::sync::Arc;
+
 use strata_diagnostics::Span;
 use strata_value::{Map, Seq, Value};
 
@@ -12,7 +14,7 @@ pub(super) struct Call<'c, 'e> {
     pub evaluator: &'c mut Evaluator<'e>,
     pub name: &'static str,
     pub arguments: &'c [Value],
-    pub block: Option<&'c Callable>,
+    pub block: Option<&'c Arc<Callable>>,
     pub span: Span,
 }
 
@@ -84,7 +86,7 @@ impl<'c> Call<'c, '_> {
     }
 
     pub(super) fn required_block(&self) -> Outcome<&'c Callable> {
-        self.block.ok_or_else(|| self.error("needs a lambda"))
+        self.block.map(Arc::as_ref).ok_or_else(|| self.error("needs a lambda"))
     }
 
     /// Calls the lambda.

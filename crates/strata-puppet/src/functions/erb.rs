@@ -1,4 +1,4 @@
-//! ERB templates, which are opaque. Their text says what they read, and that gives them an identity.
+//! ERB templates. If one cannot run to its end, its text says what it reads, and that gives the result an identity.
 //!
 //! ```erb
 //! Listen <%= @port %> on <%= @facts['networking']['ip'] %> as <%= scope['web::user'] %>
@@ -7,45 +7,76 @@
 //! This one reads `$port`, one fact and `$web::user`. While those and the text stay the same, so does the
 //! result. A template that computes a name, or lists its variables, reads the whole scope.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
-use smallvec::SmallVec;
-use strata_diagnostics::SourceFile;
+use arcstr::ArcStr;
+use strata_diagnostics::{SourceFile, Span};
+use strata_ruby::Program;
+use strata_ruby::syntax::{Form, Kind};
 use strata_value::{Key, Origin, Value};
 
-use super::Call;
 use super::encoding::without_bom;
 use super::mentions::Mentions;
+use crate::bridge::Unfinished;
 use crate::environment::loader::module_of;
 use crate::environment::{Environment, Reads};
+use crate::eval::Evaluator;
 use crate::eval::stop::Outcome;
-use crate::{Language, opaque};
+use crate::opaque;
+use crate::ruby::Parsed;
 
 /// A template, as all hosts share it.
 pub(crate) struct ErbFile {
-    mentions: Arc<Mentions>,
-    reason: String,
-    /// The result, if it has no code.
-    plain: Option<Value>,
-    origin: Origin,
+    pub text: ArcStr,
+    pub program: Parsed,
+    /// The start of its file. An inline template has none.
+    pub origin: Origin,
+    /// The methods, constants and variables that it defines for later templates too.
+    pub lasting_names: Vec<Key>,
+    has_code: bool,
+    mentions: OnceLock<Arc<Mentions>>,
 }
 
 impl ErbFile {
-    /// `id` tells its text from all others.
-    pub(super) fn new(environment: &Environment, name: &str, id: Key, text: &str) -> Self {
-        let mentions = environment.mentions.get(id, || {
-            Arc::new(Mentions::of_erb(text, || crate::ruby::parse_text(text, Language::Erb)))
-        });
-        let plain = mentions.text.is_none().then(|| Value::string(text));
-        Self { mentions, reason: format!("{name} is ERB"), plain, origin: Origin::NONE }
+    fn new(text: &str, program: Parsed, origin: Origin) -> Arc<Self> {
+        let lasting_names = program.as_deref().map(lasting_names).unwrap_or_default();
+        Arc::new(Self {
+            text: text.into(),
+            program,
+            origin,
+            lasting_names,
+            has_code: text.contains("<%"),
+            mentions: OnceLock::new(),
+        })
     }
 
-    pub(super) fn of_file(environment: &Environment, name: &str, file: &SourceFile) -> Self {
-        Self {
-            origin: Origin::at(file.base()),
-            ..Self::new(environment, name, Key::new(file.name()), without_bom(file.text()))
+    pub(super) fn of_file(environment: &Environment, file: &Arc<SourceFile>) -> Arc<Self> {
+        Self::new(without_bom(file.text()), environment.erb_program(file), Origin::at(file.base()))
+    }
+
+    pub(crate) fn mentions(&self) -> &Arc<Mentions> {
+        self.mentions
+            .get_or_init(|| Arc::new(Mentions::of_erb(&self.text, || self.program.clone())))
+    }
+}
+
+fn lasting_names(program: &Program) -> Vec<Key> {
+    let mut names = Vec::new();
+    for node in program.code.body.descendants() {
+        match &node.kind {
+            Kind::Def { name, .. } => names.push(*name),
+            Kind::Assign { target, .. } | Kind::Update { target, .. } => {
+                if let Kind::Constant { name, .. }
+                | Kind::Global(name)
+                | Kind::ClassVariable(name) = target.kind
+                {
+                    names.push(name);
+                }
+            }
+            _ => {}
         }
     }
+    names
 }
 
 impl Environment {
@@ -58,34 +89,58 @@ impl Environment {
                 return None;
             }
             let path = self.module_path_of("templates", name, reads)?;
-            let file = self.text(&path, reads).ok()??;
-            Some(Arc::new(ErbFile::of_file(self, name, &file)))
+            Some(ErbFile::of_file(self, &self.text(&path, reads).ok()??))
+        })
+    }
+
+    /// Parses a template that is in no file. All of it has the place of its call.
+    pub(super) fn inline_erb(&self, text: &str, span: Span) -> Arc<ErbFile> {
+        self.inline_erbs.get(Key::new(&format!("{}\0{text}", span.start)), || {
+            let parsed = Program::parse(
+                "(erb)".into(),
+                text.into(),
+                Form::Erb { trims: true },
+                Origin::at(span.start),
+            );
+            ErbFile::new(text, parsed.map(|it| Arc::new(it.computed())), Origin::NONE)
         })
     }
 }
 
-/// Returns the result of a template. `origins` gets those of its inputs.
-pub(super) fn render(
-    call: &mut Call<'_, '_>,
-    template: &ErbFile,
-    origins: &mut Vec<Origin>,
-) -> Outcome<Value> {
-    if call.evaluator.provenance.is_kept() {
-        origins.push(template.origin);
+impl Evaluator<'_> {
+    pub(super) fn render_erb(&mut self, template: &Arc<ErbFile>, span: Span) -> Outcome<Value> {
+        // Only a run records the place of each line.
+        if !template.has_code && (!self.provenance.is_kept() || template.program.is_err()) {
+            return Ok(Value::string(template.text.as_str()).at(template.origin));
+        }
+        match self.run_template(template, span)? {
+            Ok(text) => Ok(text),
+            Err(unfinished) => self.opaque_rendering(template, unfinished, span),
+        }
     }
-    if let Some(text) = &template.plain {
-        return Ok(text.clone());
+
+    pub(super) fn opaque_rendering(
+        &mut self,
+        template: &Arc<ErbFile>,
+        unfinished: Unfinished,
+        span: Span,
+    ) -> Outcome<Value> {
+        let mut reach = self.reach(template.mentions())?;
+        for earlier in self.templates_behind(template) {
+            let more = self.reach(earlier.mentions())?;
+            reach.inputs.extend(more.inputs);
+            reach.visited.extend(more.visited);
+        }
+        reach.inputs.extend(unfinished.inputs);
+        for input in &reach.inputs {
+            self.spend_on(input, span)?;
+        }
+        let result = opaque::derived_string(
+            "template",
+            &[&unfinished.cause].into_iter().chain(&reach.inputs).collect::<Vec<_>>(),
+        );
+        self.add_effects_of_ruby(&reach, &result, span)?;
+        let origins = [template.origin].into_iter().chain(reach.inputs.iter().map(Value::origin));
+        Ok(self.provenance.computed(result, span, origins))
     }
-    let reach = call.evaluator.reach(&template.mentions)?;
-    if call.evaluator.provenance.is_kept() {
-        origins.extend(reach.inputs.iter().map(Value::origin));
-    }
-    call.spend(reach.inputs.iter().map(|it| 1 + it.content_len() as usize).sum())?;
-    let inputs: SmallVec<[_; 16]> = reach.inputs.iter().collect();
-    let result = opaque::string(&template.reason, &inputs);
-    call.evaluator.add_effects_of_ruby(&reach, &result, call.span);
-    for name in reach.visited.iter().flat_map(|it| &it.changed) {
-        call.evaluator.blur_variable(*name, &result);
-    }
-    Ok(result)
 }

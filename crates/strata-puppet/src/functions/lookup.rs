@@ -96,7 +96,8 @@ impl Evaluator<'_> {
                 Lookup { key: Key::new(&key), merge: None, is_found, is_nested: true, is_certain };
             self.log.lookups.push((nested, self.conditions.current));
         }
-        Ok(found.value.map(|value| self.provenance.of_data(value, question.key)))
+        let value = found.value.map(|value| self.with_changed_strings(value));
+        Ok(value.map(|value| self.provenance.of_data(value, question.key)))
     }
 }
 
@@ -257,7 +258,8 @@ fn search(
         {
             lookup.key = Key::new(&shown(name));
         }
-        if let Some(found) = found {
+        if let Some(mut found) = found {
+            call.evaluator.bridge.changes.separate(&mut found);
             return Ok(Some(found.marked(secrecy(name.marks()))));
         }
     }

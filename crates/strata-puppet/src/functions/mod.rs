@@ -49,13 +49,16 @@ use crate::value::{View, marks_in, secrecy, view};
 use crate::{SECRET, opaque};
 use call::Call;
 pub(crate) use effect::{Effect, FileUse, LookupForm, template_arguments};
-use ruby::RubyFunction;
+use mentions::Mentions;
+use ruby::Script;
 
 #[derive(Clone)]
 pub(crate) enum Callee {
     Builtin(&'static Builtin),
     Written(Arc<Definition>),
-    Ruby(Arc<RubyFunction>),
+    Script(Arc<Script>),
+    /// Strata has no code for it. The text of the mentions is an opaque value with the reason.
+    Opaque(Arc<Mentions>),
 }
 
 pub(crate) struct Builtin {
@@ -126,6 +129,11 @@ impl Builtin {
     }
 }
 
+static YIELD: Builtin = builtin(crate::bridge::callbacks::YIELD, 1..=MANY, Flow::Own, |call| {
+    let position = call.int(0)?;
+    call.evaluator.yield_to_ruby(position, &call.arguments[1..], call.span)
+});
+
 static CORE: [&[Builtin]; 10] = [
     catalog::ALL,
     collections::ALL,
@@ -172,7 +180,7 @@ impl Evaluator<'_> {
         &mut self,
         name: Key,
         arguments: &[Value],
-        block: Option<&Callable>,
+        block: Option<&Arc<Callable>>,
         span: Span,
     ) -> Outcome<Value> {
         let Some(callee) = self.function(name)? else {
@@ -189,11 +197,12 @@ impl Evaluator<'_> {
         for argument in arguments {
             self.spend_on(argument, span)?;
         }
-        let may_raise = matches!(&callee, Callee::Ruby(function) if function.mentions.may_raise);
-        let result = match callee {
+        let result = match &callee {
             Callee::Builtin(builtin) if builtin.is_legacy => {
                 let converted: SmallVec<[_; 4]> = arguments.iter().map(legacy::argument).collect();
-                self.call_builtin(builtin, &converted, block, span)?
+                let mut result = self.call_builtin(builtin, &converted, block, span)?;
+                self.bridge.changes.separate(&mut result);
+                result
             }
             Callee::Builtin(builtin) => self.call_builtin(builtin, arguments, block, span)?,
             Callee::Written(function) => {
@@ -201,9 +210,57 @@ impl Evaluator<'_> {
                     .call_written(&function.code, arguments, span)
                     .map_err(|it| it.via(span, "called here"));
             }
-            Callee::Ruby(function) => self.call_ruby(&function, arguments, block, span)?,
+            Callee::Script(script) => {
+                let arguments = self.arguments_for(script, arguments, span)?;
+                self.call_script(script, &arguments, block, span)?
+            }
+            Callee::Opaque(mentions) => {
+                self.opaque_call(mentions, &Value::NULL, arguments, block, span)?
+            }
         };
-        if opaque::is_any(&result) && (may_raise || name.as_str().is_some_and(is_check)) {
+        let result = match callee {
+            Callee::Builtin(builtin)
+                if block.is_none() && stdlib::has_given_up(builtin, arguments, &result) =>
+            {
+                self.run_original(name, false, arguments, span)?.unwrap_or(result)
+            }
+            _ => result,
+        };
+        self.end_call(name, result, arguments, span)
+    }
+
+    /// Runs `scope.function_NAME` for Ruby, which converts no arguments.
+    pub(crate) fn call_as_method(
+        &mut self,
+        name: Key,
+        callee: &Callee,
+        arguments: &[Value],
+        span: Span,
+    ) -> Outcome<Value> {
+        let result = match callee {
+            Callee::Script(script) => self.call_script(script, arguments, None, span)?,
+            Callee::Builtin(builtin) => {
+                let result = self.call_builtin(builtin, arguments, None, span)?;
+                if stdlib::has_given_up(builtin, arguments, &result) {
+                    self.run_original(name, true, arguments, span)?.unwrap_or(result)
+                } else {
+                    result
+                }
+            }
+            _ => return self.call_function(name, arguments, None, span),
+        };
+        self.end_call(name, result, arguments, span)
+    }
+
+    #[inline]
+    fn end_call(
+        &mut self,
+        name: Key,
+        result: Value,
+        arguments: &[Value],
+        span: Span,
+    ) -> Outcome<Value> {
+        if opaque::is_any(&result) && name.as_str().is_some_and(is_check) {
             self.log.checks.push(result.clone());
         }
         if result.origin() != Origin::NONE {
@@ -218,7 +275,7 @@ impl Evaluator<'_> {
         &mut self,
         builtin: &Builtin,
         arguments: &[Value],
-        block: Option<&Callable>,
+        block: Option<&Arc<Callable>>,
         span: Span,
     ) -> Outcome<Value> {
         let Builtin { name, arity, flow, run, .. } = builtin;
@@ -270,12 +327,17 @@ impl Evaluator<'_> {
         }
         if let Some(core) = unevaluated::CORE.iter().find(|it| it.name == name) {
             let code = opaque::value(&format!("Strata does not run `{name}`"), &[]);
-            let function = if core.effect == Effect::RunsProgram {
-                RubyFunction::program
-            } else {
-                RubyFunction::pure
-            };
-            return Ok(Some(Callee::Ruby(function(code).into())));
+            // It runs the program that its arguments name.
+            let disk_reads =
+                if core.effect == Effect::RunsProgram { vec![Value::NULL] } else { Vec::new() };
+            return Ok(Some(Callee::Opaque(Arc::new(Mentions {
+                text: Some(code),
+                disk_reads,
+                ..Mentions::default()
+            }))));
+        }
+        if name == YIELD.name {
+            return Ok(Some(Callee::Builtin(&YIELD)));
         }
         if let Some(written) = self.environment.function(key, &mut self.log.reads)? {
             return Ok(Some(Callee::Written(written)));
@@ -283,9 +345,27 @@ impl Evaluator<'_> {
         if let Some(builtin) = self.stdlib_function(name) {
             return Ok(Some(Callee::Builtin(builtin)));
         }
-        if let Some(function) = self.environment.ruby_function(key, &mut self.log.reads)? {
-            return Ok(Some(Callee::Ruby(function)));
+        if let Some(script) = self.environment.script(key, &mut self.log.reads)? {
+            return Ok(Some(Callee::Script(script)));
         }
+        Ok(self.unseen_function(name))
+    }
+
+    /// Finds the function of a module that Ruby calls as `scope.function_NAME`.
+    pub(crate) fn legacy_function(&mut self, key: Key) -> Outcome<Option<Callee>> {
+        let name = key.as_str().unwrap_or_default();
+        let builtin = self.stdlib_function(name).map(Callee::Builtin);
+        if let Some(script) = self.environment.script_of_api(key, true, &mut self.log.reads)? {
+            return Ok(builtin.or(Some(Callee::Script(script))));
+        }
+        if self.environment.script(key, &mut self.log.reads)?.is_some() {
+            return Ok(None);
+        }
+        Ok(builtin.or_else(|| self.unseen_function(name)))
+    }
+
+    /// Stands for a function that a missing module may have.
+    fn unseen_function(&mut self, name: &str) -> Option<Callee> {
         let code = if name.contains("::") {
             self.missing_module(name)
         } else {
@@ -293,7 +373,11 @@ impl Evaluator<'_> {
                 opaque::value(&format!("`{name}` may be in a module that is not installed"), &[])
             })
         };
-        Ok(code.map(|code| Callee::Ruby(RubyFunction::unseen(code).into())))
+        Some(Callee::Opaque(Arc::new(Mentions {
+            text: Some(code?),
+            may_change_catalog: true,
+            ..Mentions::default()
+        })))
     }
 }
 

@@ -1,112 +1,194 @@
-//! Functions in Ruby, which are opaque.
+//! Finds and calls functions in Ruby.
 //!
-//! A result has the identity of its arguments and of all Ruby in the function's module, because
-//! functions call each other. The function's own text says whether it also reads the scope, or may
+//! If a call cannot run to its end, its result has the identity of its arguments and of all Ruby in the function's
+//! module, because functions call each other. The function's own text says whether it also reads the scope, or may
 //! declare resources.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::Span;
 use strata_files::escape_glob;
-use strata_value::{Key, Value};
+use strata_ruby::changes_its_receiver;
+use strata_ruby::syntax::Kind;
+use strata_value::{Key, Origin, Value};
 
+use super::legacy;
 use super::mentions::{Mentions, Reach};
-use crate::ast::Callable;
+use crate::ast::{Callable, Variable};
 use crate::environment::{Environment, Loaded, Reads};
 use crate::eval::Evaluator;
 use crate::eval::scopes::{ScopeId, TOP};
-use crate::eval::stop::{Exit, Outcome};
-use crate::{Language, Question, opaque, value};
+use crate::eval::stop::{Exit, Outcome, Stop};
+use crate::{Language, ParsedFile, Question, opaque, value};
 
-const LEGACY_FUNCTIONS: &str = "lib/puppet/parser/functions/";
-
-pub(crate) struct RubyFunction {
-    /// Its text is an opaque value with the reason, and the identity of the code.
-    pub(super) mentions: Arc<Mentions>,
+/// The file of a function in Ruby, as all hosts share it.
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
+pub(crate) struct Script {
+    pub name: Key,
+    pub file: Arc<ParsedFile>,
+    pub is_legacy: bool,
+    /// Whether it has variables that outlive a call.
+    pub has_state: bool,
+    has_def: bool,
+    changes_in_place: bool,
+    /// The directory of its module, with a slash.
+    home: String,
+    mentions: OnceLock<Arc<Mentions>>,
+    own_mentions: OnceLock<Mentions>,
 }
 
-impl RubyFunction {
-    pub(super) fn pure(code: Value) -> Self {
-        let mentions = Arc::new(Mentions { text: Some(code), ..Mentions::default() });
-        Self { mentions }
+impl Script {
+    fn new(name: Key, file: Arc<ParsedFile>, is_legacy: bool, home: &str) -> Self {
+        let program = file.program(Language::Ruby);
+        let mut script = Self {
+            name,
+            file,
+            is_legacy,
+            has_state: false,
+            has_def: false,
+            changes_in_place: false,
+            home: home.to_owned(),
+            mentions: OnceLock::new(),
+            own_mentions: OnceLock::new(),
+        };
+        for node in program.iter().flat_map(|it| it.code.body.descendants()) {
+            match &node.kind {
+                Kind::InstanceVariable { .. } | Kind::ClassVariable(_) => script.has_state = true,
+                Kind::Assign { target, .. } | Kind::Update { target, .. } => {
+                    script.has_state |= matches!(target.kind, Kind::Global(_));
+                }
+                Kind::Def { .. } => script.has_def = true,
+                Kind::Call(call) => {
+                    script.changes_in_place |= call.name.as_str().is_some_and(changes_its_receiver);
+                }
+                _ => {}
+            }
+        }
+        script
     }
 
-    /// A function that runs the program which its arguments name.
-    pub(super) fn program(code: Value) -> Self {
-        let mentions =
-            Mentions { text: Some(code), disk_reads: vec![Value::NULL], ..Mentions::default() };
-        Self { mentions: Arc::new(mentions) }
+    /// What its text names. This has no identity, and so reads no other file.
+    pub(crate) fn own_mentions(&self) -> &Mentions {
+        self.own_mentions.get_or_init(|| self.read(Value::NULL))
     }
 
-    /// A function whose text is not there.
-    pub(super) fn unseen(code: Value) -> Self {
-        let mentions =
-            Mentions { text: Some(code), may_change_catalog: true, ..Mentions::default() };
-        Self { mentions: Arc::new(mentions) }
+    fn read(&self, identity: Value) -> Mentions {
+        Mentions::of_ruby(self.file.text(), &self.file.program(Language::Ruby), identity)
     }
 }
 
 impl Environment {
-    pub(crate) fn ruby_function(
-        &self,
-        name: Key,
-        reads: &mut Reads,
-    ) -> Loaded<Option<Arc<RubyFunction>>> {
-        self.ruby_functions.find(name, reads, |reads| {
-            self.search_ruby_function(name.as_str().unwrap_or_default(), reads)
-        })
+    /// Finds a function of either API.
+    pub(crate) fn script(&self, name: Key, reads: &mut Reads) -> Loaded<Option<Arc<Script>>> {
+        match self.script_of_api(name, false, reads)? {
+            None => self.script_of_api(name, true, reads),
+            modern => Ok(modern),
+        }
     }
 
-    fn search_ruby_function(
+    pub(super) fn script_of_api(
         &self,
-        name: &str,
+        name: Key,
+        is_legacy: bool,
         reads: &mut Reads,
-    ) -> Loaded<Option<Arc<RubyFunction>>> {
-        let file = format!("{}.rb", name.replace("::", "/"));
-        let mut places = ["lib/puppet/functions/", LEGACY_FUNCTIONS].into_iter();
-        let found =
-            places.find_map(|place| Some((place, self.plugin(&format!("{place}{file}"), reads)?)));
-        let Some((place, path)) = found else { return Ok(None) };
-        let source = match self.text(&path, reads) {
-            // Only the loader for Puppet 3 takes comments that are not UTF-8.
-            Err(error) if place == LEGACY_FUNCTIONS => {
-                self.file(&path).map_err(|_| error)?.map(|file| Arc::clone(file.source()))
-            }
-            other => other?,
-        };
-        let Some(source) = source else { return Ok(None) };
-
-        let home = &path[..path.len() - place.len() - file.len()];
-        let pattern = format!("{}lib/**/*.rb", escape_glob(home));
-        reads.insert(Key::new(&pattern));
-        let texts = |pattern: &str| -> Vec<String> {
-            let read = |path: &String| self.file(path).ok().flatten();
-            let paths = self.files.glob(pattern).unwrap_or_default();
-            paths.iter().filter_map(read).map(|it| it.text().to_owned()).collect()
-        };
-        let library = self.identities.get(Key::new(home), || {
-            let all = value::array(texts(&pattern).into_iter().map(Value::string));
-            opaque::value("", &[&all]).reveal(opaque::UNKNOWN)
-        });
-        let identity = opaque::value(&format!("`{name}` is Ruby"), &[&library]);
-        let Ok(Some(file)) = self.file(&path) else { return Ok(None) };
-        let mentions = Mentions::of_ruby(source.text(), &file.program(Language::Ruby), identity);
-        Ok(Some(Arc::new(RubyFunction { mentions: Arc::new(mentions) })))
+    ) -> Loaded<Option<Arc<Script>>> {
+        let text = name.as_str().unwrap_or_default();
+        // Ruby can compute any name, and the path must stay in its module.
+        if !text.bytes().all(|it| crate::lexer::is_word(it) || matches!(it, b':' | b'-')) {
+            return Ok(None);
+        }
+        let directory = if is_legacy { "parser/functions" } else { "functions" };
+        let below = format!("lib/puppet/{directory}/{}.rb", text.replace("::", "/"));
+        self.scripts.find(Key::new(&below), reads, |reads| {
+            let Some(path) = self.plugin(&below, reads) else { return Ok(None) };
+            let file = match self.text_file(&path, reads) {
+                // Only the loader for Puppet 3 takes comments that are not UTF-8.
+                Err(error) if is_legacy => self.file(&path).map_err(|_| error)?,
+                other => other?,
+            };
+            let home = path.strip_suffix(&below).unwrap_or_default();
+            Ok(file.map(|file| Arc::new(Script::new(name, file, is_legacy, home))))
+        })
     }
 }
 
 impl Evaluator<'_> {
-    pub(super) fn call_ruby(
+    pub(super) fn mentions_of_script(&mut self, script: &Script) -> Arc<Mentions> {
+        let environment = self.environment;
+        let pattern = format!("{}lib/**/*.rb", escape_glob(&script.home));
+        self.log.reads.insert(Key::new(&pattern));
+        Arc::clone(script.mentions.get_or_init(|| {
+            let library = environment.identities.get(Key::new(&script.home), || {
+                let paths = environment.files.glob(&pattern).unwrap_or_default();
+                let files = paths.iter().filter_map(|path| environment.file(path).ok().flatten());
+                let all = value::array(files.map(|it| Value::string(it.text())));
+                opaque::value("", &[&all]).reveal(opaque::UNKNOWN)
+            });
+            Arc::new(script.read(opaque::value(&format!("`{}` is Ruby", script.name), &[&library])))
+        }))
+    }
+
+    /// Returns the arguments as a function gets them from Puppet code.
+    pub(super) fn arguments_for(
         &mut self,
-        function: &RubyFunction,
+        script: &Script,
         arguments: &[Value],
-        block: Option<&Callable>,
+        span: Span,
+    ) -> Outcome<Vec<Value>> {
+        if !script.is_legacy {
+            return Ok(arguments.to_vec());
+        }
+        if script.has_def {
+            return Err(Stop::error(
+                span,
+                format!("the legacy function `{}` must not use `def`", script.name),
+            ));
+        }
+        let mut converted: Vec<_> = arguments.iter().map(legacy::argument).collect();
+        for argument in &mut converted {
+            if script.changes_in_place {
+                *argument = self.thawed(argument);
+            } else {
+                self.bridge.changes.separate(argument);
+            }
+        }
+        Ok(converted)
+    }
+
+    pub(super) fn call_script(
+        &mut self,
+        script: &Script,
+        arguments: &[Value],
+        block: Option<&Arc<Callable>>,
         span: Span,
     ) -> Outcome<Value> {
-        let reach = self.reach(&function.mentions)?;
-        let inputs: Vec<_> = reach.inputs.iter().chain(arguments).collect();
+        let unfinished = match self.run_function(script, arguments, block, span)? {
+            Ok(result) => return Ok(result),
+            Err(unfinished) => unfinished,
+        };
+        let mentions = self.mentions_of_script(script);
+        let cause = value::array([unfinished.cause].into_iter().chain(unfinished.inputs));
+        let result = self.opaque_call(&mentions, &cause, arguments, block, span)?;
+        if mentions.changes_arguments && !script.is_legacy {
+            self.blur_values(arguments, &result, span)?;
+        }
+        Ok(result)
+    }
+
+    /// Stands in for a call. The reason is that of `cause`, or else that of the mentions.
+    pub(super) fn opaque_call(
+        &mut self,
+        mentions: &Arc<Mentions>,
+        cause: &Value,
+        arguments: &[Value],
+        block: Option<&Arc<Callable>>,
+        span: Span,
+    ) -> Outcome<Value> {
+        let reach = self.reach(mentions)?;
         let count = value::integer(arguments.len());
-        let mut result = opaque::derived("call", &[&inputs[..], &[&count]].concat());
+        let inputs: Vec<_> =
+            [cause, &count].into_iter().chain(&reach.inputs).chain(arguments).collect();
+        let mut result = opaque::derived("call", &inputs).at(Origin::NONE);
         if let Some(block) = block {
             let argument = |at| opaque::derived("argument", &[&result, &value::integer(at)]);
             let passed: Vec<_> = (0..block.parameters().len()).map(argument).collect();
@@ -115,23 +197,33 @@ impl Evaluator<'_> {
             })?;
             result = opaque::derived("call", &[&result, &returned]);
         }
-        for name in reach.visited.iter().flat_map(|it| &it.sets) {
-            let value = opaque::derived("assignment", &[&result, &name.to_value()]);
-            self.in_bare_scope(TOP, |this| {
-                if this.visible(*name).is_none() {
-                    this.scopes.current_mut().bind(*name, value, false);
-                }
-            });
+        self.add_effects_of_ruby(&reach, &result, span)?;
+        if mentions.may_raise {
+            self.log.checks.push(result.clone());
         }
-        self.add_effects_of_ruby(&reach, &result, span);
         if reach.visited.iter().any(|it| !it.disk_reads.is_empty()) {
             self.log.unseen_paths.extend_from_slice(arguments);
         }
         Ok(result)
     }
 
-    /// Notes what a function or a template may have declared, and its blind spots.
-    pub(super) fn add_effects_of_ruby(&mut self, reach: &Reach, result: &Value, span: Span) {
+    /// Notes what a function or a template may have declared, set or changed, and its blind spots.
+    pub(super) fn add_effects_of_ruby(
+        &mut self,
+        reach: &Reach,
+        result: &Value,
+        span: Span,
+    ) -> Outcome<()> {
+        for name in reach.visited.iter().flat_map(|it| &it.sets) {
+            let value = opaque::derived("assignment", &[result, &name.to_value()]);
+            self.in_bare_scope(TOP, |this| {
+                if this.visible(*name).is_none() {
+                    this.scopes.current_mut().bind(*name, value, false);
+                    this.log.assignments.push((*name, span));
+                }
+            });
+        }
+
         let declares_code = reach.visited.iter().any(|it| it.may_declare_code);
         if declares_code || reach.visited.iter().any(|it| it.may_change_catalog) {
             self.add_wide_gap(result.clone(), span);
@@ -140,6 +232,10 @@ impl Evaluator<'_> {
             self.add_unseen_code(result.clone(), span);
         }
         self.add_blind_spots(reach, result, span);
+        let names = reach.visited.iter().flat_map(|it| &it.changed);
+        let changed: Vec<_> =
+            names.filter_map(|name| self.find_variable(&Variable::named(name.as_str()?))).collect();
+        self.blur_values(&changed, result, span)
     }
 
     /// Returns a value that changes whenever the result of a lookup in Ruby may.
@@ -151,7 +247,7 @@ impl Evaluator<'_> {
     }
 
     /// Returns all variables that the running code can see, with all facts.
-    pub(super) fn whole_scope(&mut self) -> Value {
+    pub(crate) fn whole_scope(&mut self) -> Value {
         value::array([self.variables_from(self.scopes.current), self.host.identity_of_facts()])
     }
 

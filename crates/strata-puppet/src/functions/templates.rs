@@ -10,10 +10,12 @@ use super::Effect::{ReadsFile, RendersText};
 use super::FileUse::{Plain, Rendered};
 use super::Flow::{Names, Own};
 use super::encoding::{RawFile, without_bom};
-use super::erb::{ErbFile, render};
+use super::erb::ErbFile;
 use super::{Builtin, Call, MANY, builtin};
 use crate::ast::Callable;
+use crate::bridge::Unfinished;
 use crate::eval::Evaluator;
+use crate::eval::budget::check_length;
 use crate::eval::stop::{Outcome, Stop};
 use crate::value::text::{Text, shown};
 use crate::value::{View, flattened, secrecy, text_of, view};
@@ -215,52 +217,74 @@ fn arguments(call: &mut Call<'_, '_>, template: &Callable) -> Outcome<Map> {
 }
 
 fn template(call: &mut Call<'_, '_>) -> Outcome<Value> {
-    let mut origins = Vec::new();
-    let result = if let [name] = call.arguments {
-        render_file(call, name, &mut origins)?
-    } else {
-        let mut text = Text::default();
-        for name in call.arguments {
-            text.push(&render_file(call, name, &mut origins)?);
-        }
-        text.into_value()
-    };
-    Ok(call.evaluator.provenance.computed(result, call.span, origins))
+    render_all(call, render_file)
 }
 
-fn render_file(call: &mut Call<'_, '_>, name: &Value, origins: &mut Vec<Origin>) -> Outcome<Value> {
+fn inline_template(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    render_all(call, render_text)
+}
+
+/// Joins the results of all arguments.
+fn render_all(
+    call: &mut Call<'_, '_>,
+    render: fn(&mut Call<'_, '_>, &Value) -> Outcome<Value>,
+) -> Outcome<Value> {
+    if let [only] = call.arguments {
+        let text = render(call, only)?;
+        let origins = [text.origin(), only.origin()];
+        return Ok(call.evaluator.provenance.computed(text, call.span, origins));
+    }
+    let mut text = Text::default();
+    let mut origins = Vec::new();
+    for argument in call.arguments {
+        let part = render(call, argument)?;
+        call.evaluator.texts.push(&mut text, &part);
+        check_length(text.text.len(), call.span)?;
+        origins.push(part.origin());
+    }
+    let text = call.evaluator.texts.finish(&mut text);
+    Ok(call.evaluator.provenance.computed(text, call.span, origins))
+}
+
+fn render_file(call: &mut Call<'_, '_>, name: &Value) -> Outcome<Value> {
     let environment = call.evaluator.environment;
     if let Some(template) =
         name.as_str().and_then(|name| environment.erb_file(name, &mut call.evaluator.log.reads))
     {
-        return render(call, &template, origins);
+        return call.evaluator.render_erb(&template, call.span);
     }
     match source(call, "templates", name)? {
         Source::File(file) => {
-            render(call, &ErbFile::of_file(environment, &shown(name), &file), origins)
+            call.evaluator.render_erb(&ErbFile::of_file(environment, &file), call.span)
         }
         Source::NotUtf8(file) if file.is_refused_as_erb() => Err(refused(call, &file)),
-        Source::NotUtf8(file) => {
-            let id = Key::new(&file.name);
-            let template = ErbFile::new(environment, &shown(name), id, &file.lossy_text());
-            let rendered = render(call, &template, origins)?;
-            Ok(opaque::derived_string("template", &[&file.content(), &rendered]))
-        }
+        Source::NotUtf8(file) => without_running(call, &file.lossy_text(), file.content()),
         Source::Unseen(content) => Ok(content),
         Source::Missing => Err(not_found(call, name)),
     }
 }
 
-fn inline_template(call: &mut Call<'_, '_>) -> Outcome<Value> {
-    let mut text = Text::default();
-    let mut origins = Vec::new();
-    for argument in call.arguments {
-        // An opaque part stays in the text, and so in the identity.
-        let template = Text::of(argument);
-        let id = Key::new(&format!("\0{}", template.text));
-        let inline =
-            ErbFile::new(call.evaluator.environment, "an inline template", id, &template.text);
-        text.push(&render(call, &inline, &mut origins)?.marked(template.marks));
+fn render_text(call: &mut Call<'_, '_>, given: &Value) -> Outcome<Value> {
+    let template = Text::of(given);
+    if !template.text.contains("<%") {
+        return Ok(template.into_value());
     }
-    Ok(call.evaluator.provenance.computed(text.into_value(), call.span, origins))
+    if opaque::is_in(given) {
+        return without_running(call, &template.text, given.clone());
+    }
+    // Errors, keys and paths would show parts of the code.
+    if template.marks.contains(SECRET) {
+        return without_running(
+            call,
+            &template.text,
+            opaque::value("Strata does not run a secret as a template", &[given]),
+        );
+    }
+    let inline = call.evaluator.environment.inline_erb(&template.text, call.span);
+    call.evaluator.render_erb(&inline, call.span)
+}
+
+fn without_running(call: &mut Call<'_, '_>, text: &str, cause: Value) -> Outcome<Value> {
+    let template = call.evaluator.environment.inline_erb(text, call.span);
+    call.evaluator.opaque_rendering(&template, Unfinished { cause, inputs: Vec::new() }, call.span)
 }

@@ -66,6 +66,7 @@ pub struct Builtin {
     methods: Lists,
     class_methods: Lists,
     functions: Lists,
+    lacking: Option<&'static str>,
     /// For its objects, and for itself.
     indexes: [OnceLock<Index>; 2],
 }
@@ -96,6 +97,7 @@ impl Builtin {
             methods: &[],
             class_methods: &[],
             functions: &[],
+            lacking: None,
             indexes: [const { OnceLock::new() }; 2],
         }
     }
@@ -150,6 +152,13 @@ impl Builtin {
         self
     }
 
+    /// For a class of the host, lists all other methods that its objects really have. Any further name then raises.
+    #[must_use]
+    pub const fn lacking(mut self, names: &'static str) -> Self {
+        self.lacking = Some(names);
+        self
+    }
+
     #[inline]
     pub(super) fn index(&self, is_own: bool) -> &Index {
         self.indexes[usize::from(is_own)].get_or_init(|| self.new_index(is_own))
@@ -163,6 +172,10 @@ impl Builtin {
                 entry.or_insert(Entry { method, is_private }).method = method;
             }
         };
+        if !is_own && let Some(names) = self.lacking {
+            index.is_complete = true;
+            add(names, None, false);
+        }
         for line in INVENTORY.lines() {
             let Some(rest) = line.strip_prefix(self.name).and_then(|it| it.strip_prefix(' '))
             else {

@@ -114,7 +114,7 @@ impl Ruby {
     }
 
     /// Whether code has defined a method of this name anywhere.
-    pub(crate) fn is_written_name(&self, name: Key) -> bool {
+    pub fn is_written_name(&self, name: Key) -> bool {
         self.definitions.borrow().method_names.contains(&name)
     }
 

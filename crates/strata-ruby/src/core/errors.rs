@@ -26,7 +26,7 @@ pub(crate) static COMPATIBILITY_ERROR: Builtin =
     error("Encoding::CompatibilityError", &ENCODING_ERROR);
 pub(crate) static ENCODING_ERROR: Builtin = error("EncodingError", &STANDARD_ERROR);
 pub(crate) static FLOAT_DOMAIN_ERROR: Builtin = error("FloatDomainError", &RANGE_ERROR);
-pub(crate) static FROZEN_ERROR: Builtin = error("FrozenError", &RUNTIME_ERROR);
+pub static FROZEN_ERROR: Builtin = error("FrozenError", &RUNTIME_ERROR);
 pub(crate) static INDEX_ERROR: Builtin = error("IndexError", &STANDARD_ERROR);
 pub(crate) static KEY_ERROR: Builtin = error("KeyError", &INDEX_ERROR);
 pub(crate) static LOCAL_JUMP_ERROR: Builtin = error("LocalJumpError", &STANDARD_ERROR);
@@ -35,7 +35,7 @@ pub(crate) static REGEXP_ERROR: Builtin = error("RegexpError", &STANDARD_ERROR);
 pub(crate) static STOP_ITERATION: Builtin = error("StopIteration", &INDEX_ERROR);
 pub(crate) static ZERO_DIVISION_ERROR: Builtin = error("ZeroDivisionError", &STANDARD_ERROR);
 pub(crate) static IO_ERROR: Builtin = error("IOError", &STANDARD_ERROR);
-static NOT_IMPLEMENTED_ERROR: Builtin = error("NotImplementedError", &SCRIPT_ERROR);
+pub static NOT_IMPLEMENTED_ERROR: Builtin = error("NotImplementedError", &SCRIPT_ERROR);
 static SCRIPT_ERROR: Builtin = error("ScriptError", &EXCEPTION);
 
 pub(super) static ALL: &[&Builtin] = &[

@@ -35,7 +35,8 @@ pub(crate) struct Binding(pub(crate) Rc<Context>);
 impl Native for Binding {}
 
 fn directory(vm: &Vm<'_>) -> Result<String> {
-    match vm.caller()?.program.path.rsplit_once('/') {
+    let path = vm.host().file_name(vm, &vm.caller()?.program)?;
+    match vm.str(path)?.rsplit_once('/') {
         Some((directory, _)) => Ok(directory.to_owned()),
         None => Err(vm.unsupported("a relative path in code without a file")),
     }

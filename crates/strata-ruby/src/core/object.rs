@@ -28,7 +28,7 @@ pub(super) static BASIC_OBJECT: Builtin = Builtin::module("BasicObject").open().
 pub static OBJECT: Builtin = Builtin::class("Object", &BASIC_OBJECT)
     .open()
     .includes(&[&KERNEL])
-    .methods(&[library::OF_OBJECT])
+    .methods(&[library::OF_OBJECT, &[TRANSLATE]])
     .constants(&[
         ("Fixnum", old_integer),
         ("Bignum", old_integer),
@@ -43,6 +43,9 @@ pub static OBJECT: Builtin = Builtin::class("Object", &BASIC_OBJECT)
             })))
         }),
     ]);
+
+/// That of gettext, which a host may have loaded.
+const TRANSLATE: Method = crate::hosted("_", 1..=1);
 
 /// Ruby has these in `Kernel`.
 pub(super) const METHODS: &[Method] = &[

@@ -64,7 +64,7 @@ impl Vm<'_> {
             Kind::Lambda(code) => Ok(self.closure(code, frame, None)),
 
             Kind::This => Ok(context.this),
-            Kind::File => Ok(self.string(context.program.path.clone())),
+            Kind::File => self.traced(|| self.host().file_name(self, &context.program)),
             Kind::Local(local) => Ok(frame.local(*local).get()),
             Kind::InstanceVariable { name, path } => {
                 Ok(self.instance_variable(context.this, *name, path)?.into())

@@ -73,6 +73,11 @@ impl Ruby {
         Vm { ruby: self, host: RefCell::new(host) }
     }
 
+    /// Whether a `rescue` would see an exception.
+    pub fn is_rescuing(&self) -> bool {
+        self.state.rescues.get() > 0
+    }
+
     /// Whether code that has not run to its end may have defined a method.
     pub fn may_be_defined(&self, name: Key) -> bool {
         self.state.perhaps_defined.borrow().contains(&name)

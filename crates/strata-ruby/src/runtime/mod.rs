@@ -143,6 +143,15 @@ impl Ruby {
         result
     }
 
+    /// Runs code of the host that needs up to 8 MiB of stack, which deeply nested Ruby may have used.
+    pub fn with_large_stack<T>(&self, run: impl FnOnce() -> T) -> T {
+        #[cfg(not(target_family = "wasm"))]
+        if self.depth.get() > 64 {
+            return stacker::maybe_grow(8 << 20, 32 << 20, run);
+        }
+        run()
+    }
+
     /// Whether no code is running.
     pub(crate) fn is_idle(&self) -> bool {
         self.depth.get() == 0

@@ -105,6 +105,11 @@ impl Ruby {
         result.map(|value| self.tainted(value, read))
     }
 
+    /// Keeps the reads of `run` and those of the running method apart, for a host that passes on marks itself.
+    pub fn apart<T>(&self, run: impl FnOnce() -> T) -> T {
+        self.reading(run).0
+    }
+
     /// Runs a comparison. Its secrets count, but its origins do not: a sorted list does not explain each element with all others.
     pub(crate) fn comparing<T>(&self, compare: impl FnOnce() -> T) -> T {
         let (result, read) = self.reading(compare);

@@ -70,6 +70,12 @@ impl Value {
         Self { repr: self.repr, trace: self.trace.secret() }
     }
 
+    /// Returns the object without the marks and the origins of this use of it.
+    #[must_use]
+    pub const fn bare(self) -> Self {
+        Self::of(self.repr)
+    }
+
     /// Identifies a string, a collection or an object within its run.
     pub const fn address(self) -> Option<u32> {
         match self.repr {

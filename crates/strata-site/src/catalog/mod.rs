@@ -227,6 +227,10 @@ impl strata_puppet::Host for Target<'_> {
         Value::string(self.name.as_str())
     }
 
+    fn variable_names(&self) -> Vec<&str> {
+        self.facts.scope().variable_names()
+    }
+
     fn classes(&self) -> Vec<(String, Map)> {
         let mut classes = Vec::new();
         for class in &self.classes {

@@ -82,7 +82,7 @@ pub(crate) struct Mentions {
 }
 
 /// All that some code may read, directly or not.
-pub(super) struct Reach {
+pub(crate) struct Reach {
     pub inputs: Vec<Value>,
     pub visited: SmallVec<[Arc<Mentions>; 2]>,
 }
@@ -205,7 +205,7 @@ fn literal(expr: &Expr) -> Option<&str> {
 }
 
 impl Evaluator<'_> {
-    pub(super) fn reach(&mut self, first: &Arc<Mentions>) -> Outcome<Reach> {
+    pub(crate) fn reach(&mut self, first: &Arc<Mentions>) -> Outcome<Reach> {
         let inputs = Vec::with_capacity(first.variables.len() + 1);
         let mut reach = Reach { inputs, visited: smallvec![Arc::clone(first)] };
         let mut at = 0;
@@ -229,7 +229,8 @@ impl Evaluator<'_> {
             }
             for name in &mentions.functions {
                 match self.function(*name)? {
-                    Some(Callee::Ruby(function)) => reach.add(Arc::clone(&function.mentions)),
+                    Some(Callee::Opaque(mentions)) => reach.add(mentions),
+                    Some(Callee::Script(script)) => reach.add(self.mentions_of_script(&script)),
                     Some(Callee::Written(function)) => reach.add(self.mentions_of(&function)),
                     _ => {}
                 }
@@ -259,7 +260,7 @@ impl Evaluator<'_> {
     }
 
     /// Notes the blind spots of code that has computed a result.
-    pub(super) fn add_blind_spots(&mut self, reach: &Reach, result: &Value, span: Span) {
+    pub(crate) fn add_blind_spots(&mut self, reach: &Reach, result: &Value, span: Span) {
         if reach.visited.iter().any(|it| it.may_run_any_code) {
             self.add_unseen_code(result.clone(), span);
         } else if reach.visited.iter().any(|it| it.may_read_any_key) {

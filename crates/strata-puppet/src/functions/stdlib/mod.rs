@@ -1,6 +1,7 @@
 //! The functions of the module puppetlabs-stdlib. They exist only where that module does.
 //!
-//! Each works as `NAME` and as `stdlib::NAME`. All others of the module are Ruby, and so opaque.
+//! Each works as `NAME` and as `stdlib::NAME`. If one gives up on known arguments, the module's own Ruby runs, as it
+//! does for all others.
 
 mod catalog;
 mod collections;
@@ -13,11 +14,13 @@ mod yaml;
 use std::sync::LazyLock;
 
 use strata_codec::{Limits, json as codec};
-use strata_diagnostics::SourceFile;
-use strata_value::Key;
+use strata_diagnostics::{SourceFile, Span};
+use strata_value::{Key, Value};
 
-use super::{Builtin, Builtins, by_name};
+use super::{Builtin, Builtins, Effect, by_name};
 use crate::eval::Evaluator;
+use crate::eval::stop::Outcome;
+use crate::opaque;
 
 static KEPT: [&[Builtin]; 6] = [
     catalog::ALL,
@@ -46,7 +49,39 @@ pub(super) fn unqualified(name: &str) -> &str {
     name.strip_prefix("stdlib::").unwrap_or(name)
 }
 
+/// Whether a function that only computes has an opaque result for known arguments.
+#[inline]
+pub(super) fn has_given_up(builtin: &Builtin, arguments: &[Value], result: &Value) -> bool {
+    opaque::is(result)
+        && matches!(builtin.effect, Effect::Pure | Effect::JoinsLists | Effect::ParsesData)
+        && !arguments.iter().any(opaque::is_in)
+        && super::core_function(builtin.name).is_none()
+}
+
 impl Evaluator<'_> {
+    /// Runs the installed Ruby of a built-in function. Returns `None` if that gets no further.
+    pub(super) fn run_original(
+        &mut self,
+        name: Key,
+        is_method: bool,
+        arguments: &[Value],
+        span: Span,
+    ) -> Outcome<Option<Value>> {
+        let reads = &mut self.log.reads;
+        let script = if is_method {
+            self.environment.script_of_api(name, true, reads)?
+        } else {
+            self.environment.script(name, reads)?
+        };
+        let Some(script) = script else { return Ok(None) };
+        let arguments = if is_method {
+            arguments.to_vec()
+        } else {
+            self.arguments_for(&script, arguments, span)?
+        };
+        Ok(self.run_function(&script, &arguments, None, span)?.ok())
+    }
+
     pub(super) fn stdlib_function(&mut self, name: &str) -> Option<&'static Builtin> {
         if let Some(builtin) = kept_function(name) {
             return self.stdlib_version().map(|_| builtin);
