@@ -66,6 +66,9 @@ fn wrap(ruby: &Ruby, path: impl Into<Text>) -> Value {
 }
 
 pub(super) fn new(vm: &Vm<'_>, call: &Call<'_>) -> Result {
+    if call.word() == "Pathname" && vm.is_a(call.get(0), &PATHNAME)? {
+        return Ok(call.get(0));
+    }
     Ok(wrap(vm, path(vm, call.get(0))?))
 }
 

@@ -11,7 +11,7 @@ use crate::{
 
 pub(super) static STRING_IO: Builtin = Builtin::class("StringIO", &OBJECT)
     .includes(&[&ENUMERABLE])
-    .class_methods(&[&[method("new open", 0..=2, new)]])
+    .class_methods(&[&[method("new open", 0..=3, new)]])
     .methods(&[READING, WRITING]);
 
 pub(super) const READING: &[Method] = &[

@@ -1,7 +1,7 @@
 //! `JSON.parse`
 
 use strata_codec::{Limits, json};
-use strata_diagnostics::SourceFile;
+use strata_diagnostics::SourceMap;
 
 use super::{MAX_DEPTH, PARSER_ERROR, max_depth, too_deep};
 use crate::library::data::Import;
@@ -45,7 +45,7 @@ impl Reader {
         }
         let depth = self.max_depth.min(Limits::DEPTH as usize);
         let limits = Limits { depth: depth as u32, ..Limits::default() };
-        let file = SourceFile::without_place("", text.into());
+        let file = SourceMap::default().add_private("", text.into());
         let errors = match json::read(&file, json::Mode::Ruby, &limits) {
             Ok(document) if document.comments.all().is_empty() || !ends_in_comment(text) => {
                 return import.value(vm, &document.value);

@@ -11,6 +11,10 @@ use crate::library::options::{options, parsed_str, unknown_option};
 use crate::limits::MAX_ELEMENTS;
 use crate::{Call, Result, Value, Vm};
 
+/// The starts of the tags that may give objects, or symbols as keys.
+const TAGS: [&str; 10] =
+    ["!ruby", "!binary", "!omap", "!set", "!str:", "!map:", "!seq:", "!<", "! ':", "! \":"];
+
 /// What a call accepts.
 struct Rules {
     allows_symbols: bool,
@@ -25,6 +29,10 @@ pub(super) fn load(vm: &Vm<'_>, source: Value, call: &Call<'_>) -> Result {
     let mut import = Import { yaml: &text, ..Import::default() };
     let rules = rules(vm, call, &mut import)?;
 
+    // Only libyaml takes these for line breaks.
+    if text.contains(['\u{85}', '\u{2028}', '\u{2029}']) {
+        return Err(vm.unsupported("a line break of Unicode in YAML"));
+    }
     // Merges copy entries, so aliases may take more time than the text has paid for.
     let nodes = (1000 + 8 * text.len()).min(MAX_ELEMENTS) as u32;
     let file = SourceMap::default().add_private("", (*text).into());
@@ -93,10 +101,7 @@ fn rules(vm: &Vm<'_>, call: &Call<'_>, import: &mut Import<'_>) -> Result<Rules>
 
 /// Looks for aliases in the first document. Returns `None` if the parsed data cannot tell which objects Ruby makes.
 fn has_aliases(text: &str) -> Option<bool> {
-    if ["!ruby", "!binary", "!omap", "!set", "!str:", "!map:", "!seq:", "!<"]
-        .iter()
-        .any(|tag| text.contains(tag))
-    {
+    if TAGS.iter().any(|tag| text.contains(tag)) {
         return None;
     }
     if !text.contains('*') || !text.contains('&') {
