@@ -33,6 +33,7 @@ pub(super) static REFERENCE: Builtin = Builtin::class("Puppet::Resource", &OBJEC
     TO_S,
     EQUAL,
     method("ref", 0..=0, inner),
+    method("to_json", 0..=1, |vm, call| Err(super::unsupported(vm, call))),
     method("type title", 0..=0, part_of_reference),
 ]]);
 pub(super) static TYPE_CALCULATOR: Builtin =

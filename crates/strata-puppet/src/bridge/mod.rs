@@ -26,6 +26,7 @@ mod obstacles;
 mod scope;
 mod templates;
 mod values;
+pub(crate) mod writers;
 
 use std::rc::Rc;
 use std::sync::Arc;

@@ -9,7 +9,6 @@ mod conversions;
 mod json;
 mod strings;
 mod validation;
-mod yaml;
 
 use std::sync::LazyLock;
 

@@ -1,9 +1,10 @@
 //! The functions of stdlib for strings and paths.
 
-use std::fmt::Write as _;
 use std::net::IpAddr;
 
 use base64ct::{Base64, Base64Url, Encoding as _};
+use strata_ruby::escapes::{SAFE_IN_URI, percent_encode};
+use strata_ruby::{paths, shellwords};
 use strata_value::Value;
 
 use crate::eval::stop::{Outcome, Stop};
@@ -17,7 +18,7 @@ use crate::value::{self, View, flattened, is_undef, key_value, text_of, view};
 pub(super) const ALL: &[Builtin] = &[
     builtin("basename", 1..=2, Writes, basename).legacy(),
     builtin("dirname", 1..=1, Writes, dirname).legacy(),
-    builtin("extname", 1..=1, Writes, extname),
+    builtin("extname", 1..=1, Writes, |call| Ok(Value::string(paths::extname(call.string(0)?)))),
     builtin("start_with", 2..=2, Reads, |call| {
         has_affix(call, |text, affix| text.starts_with(affix))
     }),
@@ -29,7 +30,7 @@ pub(super) const ALL: &[Builtin] = &[
         if call.evaluator.environment.layout.is_strict {
             return Err(call.error("does not work in Puppet 8"));
         }
-        changed(call, as_uri)
+        changed(call, |text| percent_encode(text.as_bytes(), SAFE_IN_URI))
     })
     .legacy(),
     builtin("dos2unix", 1..=1, Writes, |call| {
@@ -37,7 +38,9 @@ pub(super) const ALL: &[Builtin] = &[
     })
     .legacy(),
     builtin("unix2dos", 1..=1, Writes, unix2dos).legacy(),
-    builtin("shell_escape", 1..=1, Writes, |call| Ok(Value::string(as_word(&ruby(call.get(0)))))),
+    builtin("shell_escape", 1..=1, Writes, |call| {
+        Ok(Value::string(shellwords::escape(&ruby(call.get(0)))))
+    }),
     builtin("shell_join", 1..=1, Writes, shell_join).legacy(),
     builtin("shell_split", 1..=1, Reads, shell_split).legacy(),
     builtin("base64", 2..=3, Writes, base64).legacy(),
@@ -45,43 +48,16 @@ pub(super) const ALL: &[Builtin] = &[
     builtin("enclose_ipv6", 1..=1, Reads, enclose_ipv6).legacy(),
 ];
 
-fn last_name(path: &str) -> &str {
-    match path.trim_end_matches('/') {
-        "" => &path[..path.len().min(1)],
-        trimmed => trimmed.rsplit('/').next().unwrap_or(trimmed),
-    }
-}
-
 fn basename(call: &mut Call<'_, '_>) -> Outcome<Value> {
-    let name = last_name(call.string(0)?);
-    let suffix = match if call.has(1) { call.string(1)? } else { "" } {
-        ".*" => extension(name),
-        suffix => suffix,
-    };
-    Ok(Value::string(name.strip_suffix(suffix).filter(|rest| !rest.is_empty()).unwrap_or(name)))
+    let suffix = if call.has(1) { call.string(1)? } else { "" };
+    Ok(Value::string(paths::basename(call.string(0)?, suffix)))
 }
 
 fn dirname(call: &mut Call<'_, '_>) -> Outcome<Value> {
-    let path = call.string(0)?;
-    let parent =
-        path.trim_end_matches('/').rsplit_once('/').map(|(parent, _)| parent.trim_end_matches('/'));
-    Ok(Value::string(match parent {
-        _ if path.is_empty() => return Err(call.error("needs a path that is not empty")),
-        _ if path.starts_with("//") => return Err(Stop::Unsupported),
-        Some("") => "/",
-        Some(parent) => parent,
-        None if path.starts_with('/') => "/",
-        None => ".",
-    }))
-}
-
-fn extension(name: &str) -> &str {
-    let name = name.trim_start_matches('.');
-    name.rfind('.').map_or("", |at| &name[at..])
-}
-
-fn extname(call: &mut Call<'_, '_>) -> Outcome<Value> {
-    Ok(Value::string(extension(last_name(call.string(0)?))))
+    match call.string(0)? {
+        "" => Err(call.error("needs a path that is not empty")),
+        path => Ok(Value::string(paths::dirname(path))),
+    }
 }
 
 fn has_affix(call: &Call<'_, '_>, has: fn(&str, &str) -> bool) -> Outcome<Value> {
@@ -121,18 +97,6 @@ fn as_pattern(text: &str) -> String {
         .replace('\x0b', "\\v")
 }
 
-fn as_uri(text: &str) -> String {
-    let mut uri = String::new();
-    for byte in text.bytes() {
-        if byte.is_ascii_alphanumeric() || b"-_.!~*'();/?:@&=+$,[]".contains(&byte) {
-            uri.push(byte.into());
-        } else {
-            let _ = write!(uri, "%{byte:02X}");
-        }
-    }
-    uri
-}
-
 fn unix2dos(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let line = |line: &str| {
         line.strip_suffix('\n')
@@ -141,49 +105,16 @@ fn unix2dos(call: &mut Call<'_, '_>) -> Outcome<Value> {
     Ok(Value::string(call.string(0)?.split_inclusive('\n').map(line).collect::<String>()))
 }
 
-fn as_word(text: &str) -> String {
-    if text.is_empty() {
-        return "''".to_owned();
-    }
-    escaped(text, |char| !char.is_ascii_alphanumeric() && !"_-.,:+/@\n".contains(char))
-        .replace('\n', "'\n'")
-}
-
 fn shell_join(call: &mut Call<'_, '_>) -> Outcome<Value> {
     Ok(Value::string(
-        call.array(0)?.iter().map(|it| as_word(&ruby(it))).collect::<Vec<_>>().join(" "),
+        call.array(0)?.iter().map(|it| shellwords::escape(&ruby(it))).collect::<Vec<_>>().join(" "),
     ))
 }
 
 fn shell_split(call: &mut Call<'_, '_>) -> Outcome<Value> {
-    let text = ruby(call.get(0));
-    let mut chars = text.chars();
-    let mut words = Vec::new();
-    let mut word: Option<String> = None;
-    let mut quote = None;
-    while let Some(char) = chars.next() {
-        if quote.is_none() && is_space(char) {
-            words.extend(word.take().map(Value::string));
-            continue;
-        }
-        let word = word.get_or_insert_default();
-        match (quote, char) {
-            (None, '\'' | '"') => quote = Some(char),
-            (Some(open), _) if open == char => quote = None,
-            (None | Some('"'), '\\') => {
-                let next = chars.next().ok_or(Stop::Unsupported)?;
-                if quote.is_some() && !"$`\"\\\n".contains(next) {
-                    word.push('\\');
-                }
-                word.push(next);
-            }
-            _ => word.push(char),
-        }
-    }
-    if quote.is_some() {
-        return Err(call.error("finds an unclosed quote"));
-    }
-    Ok(value::array(words.into_iter().chain(word.map(Value::string))))
+    let words = shellwords::split(&ruby(call.get(0)))
+        .ok_or_else(|| call.error("finds an unclosed quote"))?;
+    Ok(value::array(words.into_iter().map(Value::string)))
 }
 
 fn base64(call: &mut Call<'_, '_>) -> Outcome<Value> {
