@@ -40,7 +40,7 @@ const READING: &[Method] = &[
         Ok(has(vm, call.this, cited(vm, call.get(0)))?.into())
     }),
     method("join", 0..=1, |vm, call| {
-        vm.send(vm.array(members(vm, call.this)?), "join", call.arguments)
+        vm.send(vm.send(call.this, "to_a", &[])?, "join", call.arguments)
     }),
     method("inspect to_s", 0..=0, |vm, call| {
         inspect_list(
@@ -126,6 +126,13 @@ impl Native for Set {
     fn parts(&self, _: &Ruby) -> Result<Option<Vec<Value>>> {
         Ok(Some(vec![self.hash]))
     }
+}
+
+fn is_set(vm: &Vm<'_>, value: Value) -> Result<bool> {
+    if vm.has_written_method(value, "is_a?") {
+        return Err(vm.unsupported("an object with its own `is_a?`"));
+    }
+    vm.is_a(value, &SET)
 }
 
 fn keys(vm: &Vm<'_>, set: Value) -> Result {
@@ -230,7 +237,7 @@ fn common(vm: &Vm<'_>, collection: Value, set: Value) -> Result<Vec<Value>> {
 /// The result has the order of the argument, unless that is a larger set.
 fn intersection(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     let other = call.get(0);
-    let is_larger = vm.is_a(other, &SET)? && size(vm, other)? > size(vm, call.this)?;
+    let is_larger = is_set(vm, other)? && size(vm, other)? > size(vm, call.this)?;
     of(vm, &if is_larger { common(vm, call.this, other)? } else { common(vm, other, call.this)? })
 }
 
@@ -244,7 +251,7 @@ fn intersects(vm: &Vm<'_>, call: &Call<'_>) -> Result<bool> {
 
 /// Returns `None` unless the argument is a set, and one of the two contains the other.
 fn inclusion(vm: &Vm<'_>, call: &Call<'_>) -> Result<Option<Ordering>> {
-    if !vm.is_a(call.get(0), &SET)? {
+    if !is_set(vm, call.get(0))? {
         return Ok(None);
     }
     let own = size(vm, call.this)?;
@@ -253,7 +260,7 @@ fn inclusion(vm: &Vm<'_>, call: &Call<'_>) -> Result<Option<Ordering>> {
 }
 
 fn relation(vm: &Vm<'_>, call: &Call<'_>, holds: fn(Ordering) -> bool) -> Result {
-    if !vm.is_a(call.get(0), &SET)? {
+    if !is_set(vm, call.get(0))? {
         return Err(vm.error(&ARGUMENT_ERROR, "value must be a set"));
     }
     Ok(inclusion(vm, call)?.is_some_and(holds).into())
@@ -276,7 +283,7 @@ fn flatten_into(vm: &Vm<'_>, flat: Value, set: Value) -> Result<bool> {
         }
         let mut was_nested = false;
         for value in members(vm, set)? {
-            if vm.is_a(value, &SET)? {
+            if is_set(vm, value)? {
                 was_nested = true;
                 flatten_into(vm, flat, value)?;
             } else {

@@ -120,7 +120,9 @@ impl Vm<'_> {
             _ => return Ok(None),
         }
         if self.find_method(value, Key::new(conversion))?.is_none() {
-            if self.has_written_method(value, "method_missing") {
+            if self.has_written_method(value, "method_missing")
+                || self.has_written_method(value, "respond_to_missing?")
+            {
                 return Err(self.unsupported("a conversion through `method_missing`"));
             }
             return Ok(None);

@@ -32,7 +32,7 @@ const REACHING: &str = "__send__ add add? alias_method attr_accessor attr_reader
     class_eval const_get const_set define_method define_singleton_method eval extend freeze include instance_eval \
     instance_exec instance_variable_defined? instance_variable_get instance_variable_set instance_variables lambda \
     last_match load method module_eval proc public_send rand require require_relative sample send shuffle srand \
-    subtract throw to_proc";
+    subtract tally throw to_proc";
 
 /// Whether a method of this name changes a string, an array or a hash.
 pub fn changes_its_receiver(name: &str) -> bool {

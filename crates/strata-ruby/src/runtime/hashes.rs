@@ -162,6 +162,11 @@ impl Ruby {
             View::Float(number) => HashKey::Float((number + 0.0).to_bits()),
             View::Symbol(name) => HashKey::Symbol(name),
             View::String(_) => HashKey::String(self.text(value)?),
+            _ if self.has_written_method(value, "hash")
+                || self.has_written_method(value, "eql?") =>
+            {
+                return Err(self.unsupported("a key with its own method `hash` or `eql?`"));
+            }
             View::Array(items) => parts(&items)?,
             View::Hash(table) => {
                 let mut pairs = Vec::new();
@@ -173,12 +178,6 @@ impl Ruby {
                     BuildHasherDefault::<DefaultHasher>::new().hash_one(it)
                 });
                 HashKey::Parts(Rc::new((self.class_of(value)?, pairs)))
-            }
-            View::Object(_)
-                if self.has_written_method(value, "hash")
-                    || self.has_written_method(value, "eql?") =>
-            {
-                return Err(self.unsupported("a key with its own method `hash` or `eql?`"));
             }
             View::Class(_) | View::Object(_) => match self.parts_of(value)? {
                 Some(values) => parts(&values)?,

@@ -1,6 +1,6 @@
 //! Makes a new value of each element.
 
-use super::walk::{Element, Flow, elements, gather, leading, refuse_arguments};
+use super::walk::{Flow, Source, elements, gather, leading, refuse_arguments};
 use crate::core::enumerator;
 use crate::errors::{ARGUMENT_ERROR, TYPE_ERROR};
 use crate::{Call, MANY, Method, Result, Type, Value, Vm, method};
@@ -23,10 +23,8 @@ pub(crate) fn to_a(vm: &Vm<'_>, call: &Call<'_>) -> Result {
 
 pub(crate) fn map(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     let Some(block) = call.block else { return enumerator::of(vm, call) };
-    // Here alone, even a lambda may take the key and the value separately.
-    let takes_two = vm.type_of(call.this)? == Type::Hash && vm.block_arity(block)? > 1;
-    let results = gather(vm, call.this, move |vm, results, element| {
-        let element = if takes_two { Element { count: 2, ..element } } else { element };
+    let source = Source { collection: call.this, arity: vm.block_arity(block)? };
+    let results = gather(vm, source, move |vm, results, element| {
         results.push(element.pass(vm, block)?);
         Ok(Flow::Next)
     })?;
@@ -58,10 +56,10 @@ pub(crate) fn to_h(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     refuse_arguments(vm, call)?;
     let block = call.block;
     let kind = vm.type_of(call.this)?;
-    let pairs = gather(vm, call.this, move |vm, pairs, element| {
+    let arity = if kind == Type::Hash { 2 } else { -1 };
+    let pairs = gather(vm, Source { collection: call.this, arity }, move |vm, pairs, element| {
         let pair = match block {
             None => element.value,
-            Some(block) if kind == Type::Hash => Element { count: 2, ..element }.pass(vm, block)?,
             Some(block) if kind == Type::Array && vm.block_arity(block)? > 1 => {
                 vm.call_block(block, &vm.spread(element.value, "to_ary")?)?
             }
@@ -77,7 +75,10 @@ pub(crate) fn to_h(vm: &Vm<'_>, call: &Call<'_>) -> Result {
 fn to_pair(vm: &Vm<'_>, pair: Value, position: Option<usize>) -> Result<(Value, Value)> {
     let at = || position.map(|it| format!(" at {it}")).unwrap_or_default();
     let Some(array) = vm.as_array(pair, "to_ary")? else {
-        let class = vm.class_name(vm.class_of(pair)?);
+        let class = match vm.type_of(pair)? {
+            Type::Nil | Type::Bool if position.is_none() => vm.shown(pair)?.into(),
+            _ => vm.class_name(vm.class_of(pair)?),
+        };
         return Err(
             vm.error(&TYPE_ERROR, format!("wrong element type {class}{} (expected array)", at()))
         );
@@ -98,6 +99,10 @@ fn zip(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     for &other in call.arguments {
         columns.push(match vm.as_array(other, "to_ary")? {
             Some(array) => array,
+            None if firsts.is_empty() && vm.type_of(call.this)? == Type::Array => call.this,
+            None if vm.has_written_method(other, "to_enum") => {
+                return Err(vm.unsupported("a collection with its own `to_enum`"));
+            }
             None if vm.responds_to(other, "each")? => {
                 vm.traced(|| Ok(vm.array(leading(vm, other, firsts.len())?)))?
             }

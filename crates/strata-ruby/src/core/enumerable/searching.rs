@@ -3,7 +3,7 @@
 use super::walk::{Element, Flow, fold};
 use crate::core::comparable::cited;
 use crate::core::enumerator;
-use crate::{Call, Method, Result, Value, Vm, method};
+use crate::{Call, MANY, Method, Result, Value, Vm, method};
 
 pub(crate) const METHODS: &[Method] = &[
     ANY,
@@ -13,11 +13,18 @@ pub(crate) const METHODS: &[Method] = &[
     method("include? member?", 1..=1, include),
     method("count", 0..=1, count),
     method("find detect", 0..=1, find),
-    method("find_index", 0..=1, find_index),
+    method("find_index", 0..=MANY, |vm, call| {
+        one_or_none(vm, call).and_then(|()| find_index(vm, call))
+    }),
 ];
 
 pub(crate) const ANY: Method =
     method("any?", 0..=1, |vm, call| Ok((count_answers(vm, call, true, 1)? == 1).into()));
+
+/// Ruby's error names only the form with an argument.
+fn one_or_none(vm: &Vm<'_>, call: &Call<'_>) -> Result<()> {
+    vm.check_arity(call.arguments.len().max(1), &(1..=1))
+}
 
 /// What a call asks of each element.
 #[derive(Clone, Copy)]

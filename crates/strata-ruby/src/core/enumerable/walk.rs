@@ -33,7 +33,7 @@ impl Flow {
 pub(crate) struct Element {
     /// Nil for none, and an array for several.
     pub(crate) value: Value,
-    pub(super) count: usize,
+    count: usize,
 }
 
 impl Element {
@@ -61,15 +61,30 @@ impl Element {
     }
 }
 
+/// What a walk goes over.
+#[derive(Clone, Copy)]
+pub(crate) struct Source {
+    pub(super) collection: Value,
+    /// That of the block which `each` gets. From 2 on, a hash yields its keys and values separately.
+    pub(super) arity: i64,
+}
+
+impl From<Value> for Source {
+    fn from(collection: Value) -> Self {
+        Self { collection, arity: -1 }
+    }
+}
+
 /// Runs `step` for each element until it is done, and returns the last state.
 pub(crate) fn fold<S: 'static>(
     vm: &Vm<'_>,
-    collection: Value,
+    source: impl Into<Source>,
     mut state: S,
     step: impl Fn(&Vm<'_>, &mut S, Element) -> Result<Flow> + 'static,
 ) -> Result<S> {
-    if walk_directly(vm, collection, &mut |value| {
-        step(vm, &mut state, Element { value, count: 1 })
+    let source = source.into();
+    if walk_directly(vm, source, &mut |value, count| {
+        step(vm, &mut state, Element { value, count })
     })? {
         return Ok(state);
     }
@@ -83,17 +98,17 @@ pub(crate) fn fold<S: 'static>(
         shared.set(Some(state));
         flow
     };
-    walk_through_each(vm, collection, Box::new(step))?;
+    walk_through_each(vm, source, Box::new(step))?;
     shared.take().ok_or_else(|| misuse(vm))
 }
 
 /// Like [`fold`], where the state is a list that starts empty.
 pub(crate) fn gather<T: 'static>(
     vm: &Vm<'_>,
-    collection: Value,
+    source: impl Into<Source>,
     step: impl Fn(&Vm<'_>, &mut Vec<T>, Element) -> Result<Flow> + 'static,
 ) -> Result<Vec<T>> {
-    fold(vm, collection, Vec::new(), move |vm, list, element| {
+    fold(vm, source, Vec::new(), move |vm, list, element| {
         let flow = step(vm, list, element)?;
         vm.check_elements(list.len())?;
         Ok(flow)
@@ -134,11 +149,11 @@ pub(crate) fn refuse_arguments(vm: &Vm<'_>, call: &Call<'_>) -> Result<()> {
     Err(vm.unsupported(format!("`{}` with arguments", call.word())))
 }
 
-/// Returns false if the collection needs a call of `each`.
+/// Returns false if the collection needs a call of `each`. `step` gets the fields of an [`Element`].
 fn walk_directly(
     vm: &Vm<'_>,
-    collection: Value,
-    step: &mut dyn FnMut(Value) -> Result<Flow>,
+    Source { collection, arity }: Source,
+    step: &mut dyn FnMut(Value, usize) -> Result<Flow>,
 ) -> Result<bool> {
     match vm.type_of(collection)? {
         Type::Array | Type::Hash
@@ -150,18 +165,21 @@ fn walk_directly(
             vm.view(collection)?;
             let mut at = 0;
             while let Some(item) = vm.item(collection, at)?
-                && step(item)? == Flow::Next
+                && step(item, 1)? == Flow::Next
             {
                 at += 1;
             }
         }
-        Type::Hash => each_pair(vm, collection, &mut |key, value| step(vm.array([key, value])))?,
+        Type::Hash => {
+            let count = if arity > 1 { 2 } else { 1 };
+            each_pair(vm, collection, &mut |key, value| step(vm.array([key, value]), count))?;
+        }
         _ => {
             let Some(range) = vm.as_native::<Range>(collection)? else { return Ok(false) };
             let Some(numbers) = range.integers(vm)? else { return Ok(false) };
             for number in numbers {
                 vm.spend(1)?;
-                if step(number.into())? == Flow::Done {
+                if step(number.into(), 1)? == Flow::Done {
                     break;
                 }
             }
@@ -172,13 +190,17 @@ fn walk_directly(
 
 type Step = dyn Fn(&Vm<'_>, Element) -> Result<Flow>;
 
-fn walk_through_each(vm: &Vm<'_>, collection: Value, step: Box<Step>) -> Result<()> {
+fn walk_through_each(
+    vm: &Vm<'_>,
+    Source { collection, arity }: Source,
+    step: Box<Step>,
+) -> Result<()> {
     vm.view(collection)?;
     let end = vm.label();
     // The steps run within another method, but what they read counts for this one.
     let read = Rc::new(Cell::new(vm.read_so_far()));
     let read_by_steps = Rc::clone(&read);
-    let block = vm.native_proc(-1, move |vm, call| {
+    let block = vm.native_proc(arity, move |vm, call| {
         vm.note(read_by_steps.get());
         let flow = step(vm, Element::of(vm, call.arguments));
         read_by_steps.set(vm.read_so_far());

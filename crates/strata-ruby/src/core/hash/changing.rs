@@ -31,7 +31,9 @@ pub(super) const METHODS: &[Method] = &[
 ];
 
 fn delete(vm: &Vm<'_>, call: &Call<'_>) -> Result {
-    match (vm.remove(call.this, call.get(0))?, call.block) {
+    let removed = vm.remove(call.this, call.get(0))?;
+    vm.view(call.this)?;
+    match (removed, call.block) {
         (None, Some(block)) => vm.call_block(block, call.arguments),
         (removed, _) => Ok(removed.into()),
     }

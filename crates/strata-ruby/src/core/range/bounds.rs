@@ -108,6 +108,16 @@ fn include(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     if is_text && vm.type_of(value)? != Type::String {
         return Ok(false.into());
     }
+    // With bounds of one byte, even a reversed range has its end.
+    let is_byte = |bound| vm.text(bound).map(|it| matches!(it.bytes(), [0..0x80]));
+    if is_text
+        && !range.excludes_end
+        && is_byte(range.start)?
+        && is_byte(range.end)?
+        && vm.equal(cited(vm, value), range.end)?
+    {
+        return Ok(true.into());
+    }
     searching::include(vm, call)
 }
 

@@ -25,7 +25,7 @@ const METHODS: &[Method] = &[
     method("begin", 0..=0, |vm, call| Ok(receiver(vm, call)?.start)),
     method("end", 0..=0, |vm, call| Ok(receiver(vm, call)?.end)),
     method("exclude_end?", 0..=0, |vm, call| Ok(receiver(vm, call)?.excludes_end.into())),
-    method("initialize_copy", 1..=1, |vm, call| Ok(vm.freeze(call.this))),
+    method("initialize_copy", 1..=1, |_, call| Ok(call.this)),
     method("to_s inspect", 0..=0, text),
     method("== eql?", 1..=1, |vm, call| {
         equal_collections(vm, call, &|| {
