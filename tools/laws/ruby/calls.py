@@ -2,6 +2,7 @@
 """Makes random calls of each method in the inventory. As a program, it prints them for the tests of strata-ruby."""
 
 import argparse
+from itertools import islice
 from typing import NamedTuple
 
 from runners import HERE, ROOT
@@ -32,6 +33,28 @@ RECEIVERS = {
     "TrueClass": "true",
 }
 CORE = list(RECEIVERS)
+
+# Only Strata gets these.
+RECEIVERS |= {
+    "BasicObject": "«any»",
+    "Digest::Base": "Digest::MD5.new.update(«string»)",
+    "Digest::Instance": "Digest::SHA256.new.update(«string»)",
+    "Exception": "ArgumentError.new(«string»)",
+    "Gem::Requirement": 'Gem::Requirement.new("~> " + «version»)',
+    "Gem::Version": "Gem::Version.new(«version»)",
+    "IPAddr": "IPAddr.new(«address»)",
+    "Object": "«any»",
+    "OpenStruct": "OpenStruct.new(a: «scalar», b: «any»)",
+    "Pathname": "Pathname.new(«string»)",
+    "Proc": "«symbol».to_proc",
+    "URI::Generic": "URI.parse(«url»)",
+    "URI::HTTP": "URI.parse(«url»)",
+}
+
+# crates/strata-ruby/tests/it/laws/run.rs gives these variables their values.
+PLANTED = "string part numeral format address url version document count index float"
+PLANTS = {kind: f"@{kind}" for kind in PLANTED.split()} | {"word": "#{@string}"}
+
 RECEIVERS_BY_METHOD = {"String#%": "«format»"} | {f"String#{it}": "«numeral»" for it in ("to_i", "to_f", "hex", "oct")}
 
 # These print, call any other method, or leave something behind.
@@ -65,7 +88,9 @@ class Method(NamedTuple):
         for owners, names, signatures in SIGNATURES:
             if (owners == "*" or owner in owners.split()) and self.name in names.split():
                 return signatures.split(", ")
-        return ["-"]
+        if self.owner in CORE:
+            return ["-"]
+        return ["string", "string", "any", "string string"] if self.is_own else ["-", "-", "string", "self", "count"]
 
 
 def inventory() -> list[Method]:
@@ -87,6 +112,9 @@ def call(method: Method, signatures: list[str], values: Values, body: str) -> st
         if kind == "&":
             parameters, seen = chance.choice([("x", "x"), ("x, y", "[x, y]"), ("*x", "x")])
             block = f" {{ |{parameters}| got << {seen}.dup; break :many if got.size > 30; «{body}» }}"
+            # Strata can skip only a block that changes nothing.
+            if values.plants and chance.random() < 0.5:
+                block = f" {{ |{parameters}| «{body}» }}"
         elif kind == "<=>":
             # The order of the comparisons depends on the C library.
             block = chance.choice([" { |x, y| y <=> x }", " { |x, y| x.inspect <=> y.inspect }"])
@@ -112,11 +140,27 @@ def compared(subject: str, count: int, seed: int) -> list[tuple[str, str]]:
     return cases
 
 
+def planted(count: int, seed: int) -> list[str]:
+    """Returns calls of all methods, with variables in their receivers and arguments. They are not for real Ruby."""
+    codes = []
+    for method in inventory():
+        if method.is_own or method.owner in RECEIVERS:
+            values = Values(f"{seed} {method}", PLANTS)
+            signatures = method.signatures()
+            candidates = (call(method, signatures, values, "mapping") for _ in range(3 * count))
+            codes += islice((code for code in candidates if "@" in code), count)
+    return list(dict.fromkeys(codes))
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--count", type=int, default=5, help="calls of each method")
     parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--planted", action="store_true", help="plant variables, and include the libraries")
     options = parser.parse_args()
+    if options.planted:
+        print(*planted(options.count, options.seed), sep="\n")
+        return
     for subject in CORE:
         for _, code in compared(subject, options.count, options.seed):
             print(code)

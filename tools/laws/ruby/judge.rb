@@ -1,6 +1,6 @@
 # Checks outcomes of strata-ruby against real Ruby.
 #
-# Each line of the input is `[code, outcome]`, with an outcome of crates/strata-ruby/examples/evaluate.rs.
+# Each line of the input is `[code, outcome]`, with an outcome of crates/strata-ruby/examples/evaluate.
 # Each line of the output is `null` if Ruby agrees, and Ruby's own outcome otherwise.
 
 %w[

@@ -9,7 +9,7 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
 EVALUATE = ROOT / "target/debug/examples/evaluate"
 
-# crates/strata-ruby/examples/evaluate.rs describes the forms.
+# crates/strata-ruby/examples/evaluate describes the forms.
 Outcome = list[str | None]
 
 BATCH = 500

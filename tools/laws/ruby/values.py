@@ -62,6 +62,10 @@ GRAMMAR = {
     "enumerable": "«array»  «array»  «hash»  «hash»  («index»..«index»)  «set»  «enumerator»",
     "comparable": "«index»  «index»  «part»",
     "random": "Random.new(«integer»)",
+    "address": '"10.1.«digit».0/16"  "192.168.7.«digit»"  "fe80::«digit»"',
+    "url": '"https://a.example/b?c=«digit»"  "http://a.example/" + «part»',
+    "version": '"1.«digit»"  "«digit».0.b"',
+    "document": "«any».to_json  «string»",
     "class": "String  Integer  Numeric  Array  Hash  Comparable  Enumerable  NilClass",
     "matcher": "«class»  «regexp»  «range»  «scalar»",
     "operator": ":+  :+  :*  :-  :|",
@@ -72,8 +76,9 @@ GRAMMAR = {
     "chomp": "chomp: true",
     "seeded": "random: «random»",
     # The bodies of blocks, which see their first argument as `x`, and the list of their calls as `got`.
-    "mapping": "x  x  x.to_s  x.to_s.size  [x, got.size]  got.size.odd?  got.size > 2  got.size % 3  «scalar»",
-    "choice": "«mapping»  «mapping»  «mapping»  x == «key»  x.to_s < «part»  «class» === x  $~.to_a.inspect",
+    "mapping": "x  x  x.to_s  x.to_s.size  [x, «key»]  «scalar»",
+    "counting": "[x, got.size]  got.size.odd?  got.size > 2  got.size % 3",
+    "choice": "«mapping»  «mapping»  «counting»  x == «key»  x.to_s < «part»  «class» === x  $~.to_a.inspect",
 }
 FORMS = {kind: re.split(r"\s{2,}", forms.strip()) for kind, forms in GRAMMAR.items()}
 

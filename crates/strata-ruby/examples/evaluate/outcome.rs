@@ -1,9 +1,4 @@
-//! Runs snippets of Ruby, for comparisons with the real one.
-//!
-//! Each line of the input is a JSON string with code. Each line of the output is `["value", inspected]`,
-//! `["error", class, message]`, `["syntax", message]`, `["opaque", construct]` or `["limit", name]`.
-//! The message of an error is null if code cannot read it.
-#![expect(clippy::print_stdout, clippy::disallowed_methods, reason = "it is a program")]
+//! Runs one snippet. The tests use this too.
 
 use std::sync::Arc;
 
@@ -16,14 +11,11 @@ use strata_value::Origin;
 /// A smaller budget than the real one, so that an endless snippet ends soon in a debug build.
 const STEPS: u64 = 500_000;
 
-fn main() -> Result<(), Box<dyn std::error::Error>> {
-    for line in std::io::stdin().lines() {
-        println!("{}", outcome(&serde_json::from_str::<String>(&line?)?));
-    }
-    Ok(())
+pub(crate) fn outcome(code: &str) -> serde_json::Value {
+    outcome_within(code, STEPS)
 }
 
-fn outcome(code: &str) -> serde_json::Value {
+pub(crate) fn outcome_within(code: &str, steps: u64) -> serde_json::Value {
     let program = match Program::parse("(eval)".into(), code.into(), Form::Ruby, Origin::at(1)) {
         Ok(program) => Arc::new(program),
         Err(ParseError::Syntax { message, .. }) => return json!(["syntax", message]),
@@ -36,7 +28,7 @@ fn outcome(code: &str) -> serde_json::Value {
     let text = |value, method| vm.str(vm.send(value, method, &[])?).map(|it| it.to_string());
     let run = |()| vm.run(&program, vm.object(&OBJECT), &[]);
     match vm
-        .spend((MAX_STEPS - STEPS) as usize)
+        .spend((MAX_STEPS - steps) as usize)
         .and_then(run)
         .and_then(|value| text(value, "inspect"))
     {

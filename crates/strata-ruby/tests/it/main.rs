@@ -1,0 +1,10 @@
+//! Compares the interpreter with real Ruby, and tests what Ruby cannot judge: limits, secrets and opaque values.
+
+mod comparison;
+mod laws;
+mod limits;
+#[path = "../../examples/evaluate/outcome.rs"]
+mod outcome;
+mod properties;
+mod random;
+mod tools;
