@@ -191,7 +191,7 @@ fn try_convert(vm: &Vm<'_>, call: &Call<'_>) -> Result {
 fn bitwise(vm: &Vm<'_>, call: &Call<'_>, combine: fn(IBig, IBig) -> IBig) -> Result {
     let (one, other) = Number::pair(vm, call)?;
     if other.is_float() {
-        return vm.send(one.float().into(), call.word(), call.arguments);
+        return Err(vm.unsupported("the bits of a float"));
     }
     vm.big(combine(one.whole(vm)?, other.whole(vm)?))
 }

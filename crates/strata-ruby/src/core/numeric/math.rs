@@ -80,7 +80,7 @@ fn not_negative(ruby: &Ruby, call: &Call<'_>, at: usize) -> Result<f64> {
 }
 
 pub(crate) fn out_of_domain(ruby: &Ruby, function: &str) -> Stop {
-    ruby.error(&DOMAIN_ERROR, format!("Numerical argument is out of domain - \"{function}\""))
+    ruby.error_in_own_words(&DOMAIN_ERROR, format!("`{function}` of a negative number"))
 }
 
 fn zero(ruby: &Ruby, call: &Call<'_>) -> Result<f64> {

@@ -14,7 +14,7 @@ pub(super) use parse::{FUNCTIONS, OF_STRING, radix};
 
 use super::comparable::COMPARABLE;
 use super::{float, integer, random};
-use crate::{Builtin, Call, Method, OBJECT, Result, Ruby, Type, Value, Vm, method};
+use crate::{Builtin, Call, MANY, Method, OBJECT, Result, Ruby, Type, Value, Vm, method};
 
 pub(crate) static NUMERIC: Builtin = Builtin::class("Numeric", &OBJECT).includes(&[&COMPARABLE]);
 
@@ -57,7 +57,7 @@ pub(super) const METHODS: &[Method] = &[
     method("step", 0..=3, counting::step),
     method("coerce", 1..=1, coerce),
     method("+@ dup real conj conjugate", 0..=0, |_, call| Ok(call.this)),
-    method("clone", 0..=1, super::object::clone),
+    method("clone", 0..=MANY, super::object::clone),
     method("real?", 0..=0, |_, _| Ok(true.into())),
     method("imag imaginary", 0..=0, |_, _| Ok(0_i64.into())),
     method("rect rectangular", 0..=0, |vm, call| Ok(vm.array([call.this, 0_i64.into()]))),

@@ -11,7 +11,7 @@ use dashu_int::ops::{BitTest as _, DivRem as _};
 
 use super::Number;
 use crate::call::word;
-use crate::{Call, Result, Ruby, Type, Value, Vm};
+use crate::{Call, Result, Ruby, Stop, Type, Value, Version, Vm};
 
 /// With more decimal places, releases of Ruby differ.
 const MAX_PLACES: i32 = 14;
@@ -55,9 +55,7 @@ fn rounded(ruby: &Ruby, number: &Number, places: Option<Value>, mode: Mode) -> R
     let places = i32::from(i16::try_from(places).map_err(|_| too_many_places(ruby))?);
     let whole = match (number, mode) {
         (Number::Float(number), _) if places > 0 => {
-            return Ok(to_places(*number, places, mode)
-                .ok_or_else(|| too_many_places(ruby))?
-                .into());
+            return to_places(ruby, *number, places, mode).map(Value::from);
         }
         (_, Mode::HalfUp | Mode::HalfDown | Mode::HalfEven) if places < 0 => number.whole(ruby)?,
         (Number::Float(number), _) => Number::Float(to_whole(*number, mode)).whole(ruby)?,
@@ -75,7 +73,7 @@ fn rounded(ruby: &Ruby, number: &Number, places: Option<Value>, mode: Mode) -> R
     ruby.big(to_multiple(whole, zeros, mode))
 }
 
-fn too_many_places(ruby: &Ruby) -> crate::Stop {
+fn too_many_places(ruby: &Ruby) -> Stop {
     ruby.unsupported("rounding to so many places")
 }
 
@@ -103,20 +101,20 @@ fn to_whole(number: f64, mode: Mode) -> f64 {
     }
 }
 
-fn to_places(number: f64, places: i32, mode: Mode) -> Option<f64> {
+fn to_places(ruby: &Ruby, number: f64, places: i32, mode: Mode) -> Result<f64> {
     let magnitude = number.abs();
     // Ruby's bounds on the position of the first decimal digit. A digit has between 3 and 4 bits.
     let bits = (magnitude.to_bits() >> 52) as i32 - 1022;
     let (lowest, highest) =
         if bits > 0 { (bits / 4, bits / 3 + 1) } else { (bits / 3 - 1, bits / 4) };
     if number == 0.0 || places + lowest >= 17 {
-        return Some(number);
+        return Ok(number);
     }
     if places + highest < 0 && !matches!(mode, Mode::Up) {
-        return Some(0.0);
+        return Ok(0.0);
     }
     if places > MAX_PLACES {
-        return None;
+        return Err(too_many_places(ruby));
     }
     let scale = 10_f64.powi(places);
     let scaled = magnitude * scale;
@@ -130,5 +128,13 @@ fn to_places(number: f64, places: i32, mode: Mode) -> Option<f64> {
         Mode::HalfEven if unscaled(0.5) <= magnitude => units % 2.0,
         _ => 0.0,
     };
-    Some(unscaled(correction).copysign(number))
+    // Ruby 3.1 does not check a ceiling, so `1.1.ceil(2)` is 1.11. Some later releases do.
+    let is_ceiling = matches!((mode, number > 0.0), (Mode::Up, true) | (Mode::Down, false));
+    if correction == 0.0 || is_ceiling && ruby.options.version == Version::Ruby31 {
+        return Ok(unscaled(0.0).copysign(number));
+    }
+    if is_ceiling {
+        return Err(ruby.unsupported("a `ceil` on which releases of Ruby differ"));
+    }
+    Ok((units.copysign(number) + correction * number.signum()) / scale)
 }

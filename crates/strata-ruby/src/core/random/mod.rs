@@ -49,7 +49,7 @@ const DRAWING: &[Method] = &[
         vm.big(vm.native::<Random>(generator(vm, call.this)?)?.seed.clone())
     }),
     method("bytes", 1..=1, |vm, call| {
-        let count = size(vm, call.get(0))?;
+        let count = size(vm, vm.big(integer::read(vm, call.get(0))?)?)?;
         vm.check_bytes(count)?;
         let bytes = draw(vm, call.this, |it| it.bytes(count))?;
         Ok(vm.string(Text::new(bytes, Encoding::Binary)))
