@@ -15,12 +15,12 @@ pub fn ruby_float(n: f64, out: &mut String) {
     if n.is_infinite() {
         return out.push_str(if n > 0.0 { "Infinity" } else { "-Infinity" });
     }
-    let text = format!("{n:e}");
+    let text = with_even_tie(n, format!("{n:e}"), |places| format!("{n:.places$e}"));
     let (mantissa, exponent) = text.split_once('e').unwrap_or((&text, "0"));
     let exponent: i32 = exponent.parse().unwrap_or(0);
     let is_plain = (-4..15).contains(&exponent) || exponent > 0 && n.fract() != 0.0;
     let point = if is_plain {
-        let text = format!("{n}");
+        let text = with_even_tie(n, format!("{n}"), |places| format!("{n:.places$}"));
         out.push_str(&text);
         !text.contains('.')
     } else {
@@ -34,6 +34,16 @@ pub fn ruby_float(n: f64, out: &mut String) {
         let sign = if exponent < 0 { '-' } else { '+' };
         let _ = write!(out, "e{sign}{:02}", exponent.abs());
     }
+}
+
+/// If two shortest forms are equally near, Ruby takes the even one. Rust does that only for a given precision.
+fn with_even_tie(n: f64, shortest: String, to_places: impl Fn(usize) -> String) -> String {
+    if shortest.len() <= f64::DIGITS as usize {
+        return shortest;
+    }
+    let fraction = shortest.split_once('.').unwrap_or_default().1;
+    let even = to_places(fraction.bytes().take_while(u8::is_ascii_digit).count());
+    if even.parse() == Ok(n) { even } else { shortest }
 }
 
 /// Appends a double-quoted string like Ruby's `String#inspect`.

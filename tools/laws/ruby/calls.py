@@ -123,7 +123,9 @@ def call(method: Method, signatures: list[str], values: Values, body: str) -> st
         elif kind != "-":
             arguments.append("«any»" if chance.random() < 0.05 else f"«{kind}»")
     form = f"r = {receiver}; got = []; v = r.{method.name}({', '.join(arguments)}){block}"
-    return values.expand(form) + "; v = [:enum, v.take(9)] if Enumerator === v"
+    # The number of a loop's turns is a choice of branches, which a secret may make.
+    start = "first" if values.plants else "take(9)"
+    return f"{values.expand(form)}; v = [:enum, v.{start}] if Enumerator === v"
 
 
 def compared(subject: str, count: int, seed: int) -> list[tuple[str, str]]:

@@ -46,7 +46,7 @@ module Judge
   def self.run
     $VERBOSE = nil
     Encoding.default_external = 'UTF-8'
-    Process.setrlimit(:AS, 4 << 30) if RUBY_PLATFORM.include?('linux')
+    Process.setrlimit(:AS, [4 << 30, *Process.getrlimit(:AS)].min) if RUBY_PLATFORM.include?('linux')
     output = $stdout.dup
     output.sync = true
     $stdout.reopen(File::NULL)

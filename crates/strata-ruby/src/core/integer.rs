@@ -112,13 +112,13 @@ fn chr(vm: &Vm<'_>, call: &Call<'_>) -> Result {
 }
 
 fn digits(vm: &Vm<'_>, call: &Call<'_>) -> Result {
-    let base = call.optional(0).map_or(Ok(10.into()), |it| read(vm, it))?;
     let mut rest = read(vm, call.this)?;
-    if base <= IBig::ONE {
-        return Err(vm.error_in_own_words(&ARGUMENT_ERROR, format!("invalid radix {base}")));
-    }
     if rest < IBig::ZERO {
         return Err(vm.error(&numeric::DOMAIN_ERROR, "out of domain"));
+    }
+    let base = call.optional(0).map_or(Ok(10.into()), |it| read(vm, it))?;
+    if base <= IBig::ONE {
+        return Err(vm.error_in_own_words(&ARGUMENT_ERROR, format!("invalid radix {base}")));
     }
     let mut digits = Vec::new();
     while digits.is_empty() || !rest.is_zero() {

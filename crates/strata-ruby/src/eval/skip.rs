@@ -191,7 +191,9 @@ impl Vm<'_> {
         if may_match {
             self.caller()?.last_match.set(None);
         }
-        if matches!(call.word(), "to_s" | "inspect" | "join" | "to_json" | "to_yaml") {
+        // An opaque receiver may be a `Pathname`, whose `join` gives no string.
+        let joins = call.word() == "join" && matches!(self.type_of(call.this), Ok(Type::Array));
+        if joins || matches!(call.word(), "to_s" | "inspect" | "to_json" | "to_yaml") {
             return self.copy_string(value).map(Some);
         }
         Ok(Some(value))

@@ -191,7 +191,7 @@ fn catastrophic_patterns_stop() {
     assert_stop(
         "MAX_STEPS",
         100_000,
-        r"('a' * 60 + '!') =~ /^(a+)+\1$/
+        r"('a' * 60 + '!') =~ /^(a|aa)+\1$/
         ('a' * 60 + '!') =~ /^(a(?=.)|aa?)+$/",
     );
 }

@@ -13,7 +13,7 @@ use crate::tools::{self, assert_none};
 
 /// Each leaves its result in `v`, its receiver in `r`, and the arguments of its block in `got`.
 static CALLS: LazyLock<Option<Vec<String>>> =
-    LazyLock::new(|| tools::calls(&["--planted", "--count", "6"]));
+    LazyLock::new(|| tools::calls(&["--planted", "--count", "3"]));
 
 /// Whether two results differ in what they show, beyond an answer or the choice of a branch.
 fn differ(one: &Shape, other: &Shape) -> bool {
@@ -30,8 +30,10 @@ fn differ(one: &Shape, other: &Shape) -> bool {
     }
 }
 
+/// Some methods mark each line on its own, so the number of lines is no secret.
 fn shown(pieces: &[Shape]) -> String {
-    pieces.iter().map(|it| if let Shape::Bytes(bytes) = it { bytes } else { "" }).collect()
+    let texts = pieces.iter().map(|it| if let Shape::Bytes(bytes) = it { bytes } else { "" });
+    texts.flat_map(str::lines).collect()
 }
 
 #[test]

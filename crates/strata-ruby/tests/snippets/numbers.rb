@@ -18,6 +18,7 @@ Float::NAN.to_i
 (-300..300).map { |n| x = (n * 7) / 100.0; [x.floor(2), x.ceil(2), x.truncate(2)] }
 [5.015.round(2), 291.39999999999998.floor(4), 0.1.round(30), 1e20.round, 1e-9.round(2), -1e-9.round(2), 1234.5.ceil(-2), -1201.floor(-2)]
 [1e15, 1e16, 0.0001, 0.00001, -0.0, 0.1 + 0.2, 7.fdiv(2), 7.5.divmod(-2), 1 / 0.0]
+[1916425373349147.25, 1916425373349147.75, 2.0**-25, 2.0**-44, 5e-324, 1e23, Float::MAX]
 # Loops
 [3.times.to_a, 1.upto(3.5).to_a, 3.downto(1).to_a, 1.step(10, 4).to_a, 0.step(0.3, 0.1).to_a, 5.step(by: -2, to: 0).to_a, 1.step.first(2)]
 # Strings

@@ -52,7 +52,7 @@ pub(super) const METHODS: &[Method] = &[
     method("integer?", 0..=0, |vm, call| Ok((vm.type_of(call.this)? != Type::Float).into())),
     method("to_f", 0..=0, |vm, call| Ok(float_of(vm, call)?.into())),
     method("to_i to_int", 0..=0, |vm, call| vm.big(Number::of(vm, call.this)?.whole(vm)?)),
-    method("round", 0..=2, rounding::round),
+    method("round", 0..=MANY, rounding::round),
     method("floor ceil truncate", 0..=1, rounding::cut),
     method("step", 0..=3, counting::step),
     method("coerce", 1..=1, coerce),

@@ -16,7 +16,7 @@ pub(crate) const CANARY: &str = "qZ7x";
 
 /// Each instance variable has two variants. `tools/laws/ruby/calls.py` plants them.
 const STRINGS: [(&str, [&str; 2]); 8] = [
-    ("string", ["ab qZ7x,a\n", " Wb-k.é"]),
+    ("string", ["ab qZ7x,a\n", " Wb-k.é\n"]),
     ("part", ["a", "b"]),
     ("numeral", ["12.5", "7"]),
     ("format", ["a%s", "%5s"]),
