@@ -18,6 +18,7 @@ module Judge
   end
 
   def self.outcome(code)
+    TOPLEVEL_BINDING.eval('$~ = nil') # The copies of a binding share it.
     ['value', text(eval(code, TOPLEVEL_BINDING.dup).inspect)]
   rescue Exception => e
     ['error', e.class.name, text(e.respond_to?(:original_message) ? e.original_message : e.message)]
