@@ -2,6 +2,7 @@
 
 mod comparison;
 mod laws;
+mod libraries;
 mod limits;
 #[path = "../../examples/evaluate/outcome.rs"]
 mod outcome;

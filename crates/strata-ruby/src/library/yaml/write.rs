@@ -151,6 +151,8 @@ impl Writer<'_, '_> {
 
     fn element(&mut self, value: Value, outer: Trace) -> Result<()> {
         self.depth += 1;
+        // Pay for the indentation.
+        self.vm.spend(self.depth / 4)?;
         self.vm.nested(|| self.value(value, outer))?;
         self.depth -= 1;
         Ok(())
