@@ -37,16 +37,19 @@ CORE = list(RECEIVERS)
 # Only Strata gets these.
 RECEIVERS |= {
     "BasicObject": "«any»",
-    "Digest::Base": "Digest::MD5.new.update(«string»)",
-    "Digest::Instance": "Digest::SHA256.new.update(«string»)",
+    "Digest::MD5": "Digest::MD5.new.update(«string»)",
+    "Digest::SHA256": "Digest::SHA256.new.update(«string»)",
+    "ERB": "ERB.new(«string»)",
+    "Enumerator::ArithmeticSequence": "«index».step(9, «count»)",
     "Exception": "ArgumentError.new(«string»)",
     "Gem::Requirement": 'Gem::Requirement.new("~> " + «version»)',
     "Gem::Version": "Gem::Version.new(«version»)",
     "IPAddr": "IPAddr.new(«address»)",
     "Object": "«any»",
-    "OpenStruct": "OpenStruct.new(a: «scalar», b: «any»)",
+    "OpenSSL::Digest": 'OpenSSL::Digest.new("SHA1", «string»)',
     "Pathname": "Pathname.new(«string»)",
     "Proc": "«symbol».to_proc",
+    "StringIO": "StringIO.new(«string»)",
     "URI::Generic": "URI.parse(«url»)",
     "URI::HTTP": "URI.parse(«url»)",
 }

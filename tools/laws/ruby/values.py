@@ -62,6 +62,7 @@ GRAMMAR = {
     "enumerable": "«array»  «array»  «hash»  «hash»  («index»..«index»)  «set»  «enumerator»",
     "comparable": "«index»  «index»  «part»",
     "random": "Random.new(«integer»)",
+    "algorithm": '"MD5"  "SHA256"',
     "address": '"10.1.«digit».0/16"  "192.168.7.«digit»"  "fe80::«digit»"',
     "url": '"https://a.example/b?c=«digit»"  "http://a.example/" + «part»',
     "version": '"1.«digit»"  "«digit».0.b"',

@@ -1,6 +1,7 @@
 //! Lowers literals.
 
 use dashu_int::{IBig, UBig};
+use hashbrown::HashMap;
 use ruby_prism::{Node as Prism, NodeList};
 use strata_value::Key;
 
@@ -31,7 +32,7 @@ impl Lowering<'_> {
             as_source_line_node => Kind::Integer(it.location().start_line().into()),
             as_array_node => Kind::Array(self.nodes(&it.elements())),
             as_hash_node | as_keyword_hash_node => {
-                Kind::Hash(it.elements().iter().map(|it| self.pair(&it, span)).collect())
+                hash(it.elements().iter().map(|it| self.pair(&it, span)).collect())
             },
             as_splat_node => Kind::Splat(self.splatted(it.expression(), span).into()),
             as_range_node => Kind::Range {
@@ -75,6 +76,47 @@ impl Lowering<'_> {
     fn splatted(&mut self, operand: Option<Prism<'_>>, span: Span) -> Node {
         self.optional(operand).unwrap_or_else(|| unsupported("a splat without a name").at(span))
     }
+}
+
+/// Up to the first `**`, Ruby's parser drops a pair whose literal key comes again, and still evaluates its value.
+/// So `{a: f, b: 2, a: 3}` becomes `{(f; :b) => 2, a: 3}`, where `a` is last.
+fn hash(pairs: Vec<Pair>) -> Kind {
+    let mut is_dropped = vec![false; pairs.len()];
+    let mut positions = HashMap::new();
+    for (at, key) in pairs.iter().map_while(|it| it.key.as_ref()).enumerate() {
+        if let Some(earlier) = spelling(key).and_then(|it| positions.insert(it, at)) {
+            is_dropped[earlier] = true;
+        }
+    }
+    let mut kept = Vec::new();
+    let mut effects = Vec::new();
+    for (mut pair, is_dropped) in pairs.into_iter().zip(is_dropped) {
+        if is_dropped {
+            effects.push(pair.value);
+            continue;
+        }
+        if let Some(key) = pair.key.take_if(|_| !effects.is_empty()) {
+            let span = Span { start: effects[0].span.start, ..key.span };
+            effects.push(key);
+            pair.key = Some(Kind::Sequence(std::mem::take(&mut effects)).at(span));
+        }
+        kept.push(pair);
+    }
+    Kind::Hash(kept)
+}
+
+/// Returns a text that only equal literals share.
+fn spelling(literal: &Node) -> Option<String> {
+    Some(match &literal.kind {
+        Kind::Integer(number) => number.to_string(),
+        Kind::BigInteger(number) => format!("{number:#x}"),
+        Kind::Float(number) => format!("{number:e}"),
+        Kind::String { text, .. } => format!("'{text}"),
+        Kind::Bytes(bytes) => format!("{bytes:?}"),
+        Kind::Symbol(name) => format!(":{name}"),
+        Kind::Regexp { source, flags } => format!("/{flags}{}", spelling(source)?),
+        _ => return None,
+    })
 }
 
 fn string(bytes: &[u8], is_frozen: bool) -> Kind {
