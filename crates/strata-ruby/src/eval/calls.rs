@@ -126,7 +126,14 @@ impl Vm<'_> {
     pub(crate) fn invoke(&self, found: &Found, call: &Call<'_>) -> Result {
         match &found.body {
             Body::Builtin(method) => self.traced(|| {
-                self.check_arity(call.arguments.len(), &method.arity)?;
+                let given = call.arguments.len();
+                if given > 1 && method.arity == (0..=1) {
+                    // Some of Ruby's methods say "expected 1" here.
+                    let message =
+                        format!("wrong number of arguments (given {given}, expected 0..1)");
+                    return Err(self.error_in_own_words(&ARGUMENT_ERROR, message));
+                }
+                self.check_arity(given, &method.arity)?;
                 (method.run)(self, &Call { name: found.name, ..*call })
             }),
             Body::Lacking => Err(self.unsupported(self.method_name(call.this, found.name)?)),

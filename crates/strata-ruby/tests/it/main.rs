@@ -1,5 +1,6 @@
 //! Compares the interpreter with real Ruby, and tests what Ruby cannot judge: limits, secrets and opaque values.
 
+mod collections;
 mod comparison;
 mod laws;
 mod libraries;

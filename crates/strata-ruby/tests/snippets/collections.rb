@@ -78,3 +78,5 @@ s = Set[3, 1]; t = s.dup << 2; [s, t, t & [2, 3], s ^ [1, 5], s < t, {s => 1}[Se
 point = Struct.new(:x, :y) { def far? = x > 1 }; a = point.new(1); b = a.dup; b.x = 2; [a, b.far?, b.to_h, a == point[1, nil]]
 Struct.new(:x, keyword_init: true).new(x: 1).to_a
 Class.new(Struct.new(:x)) { def initialize = super(3) }.new.x
+[%w[a].grep(/a/), $~, Set['a'].any?(/a/), $~, Set['a'].grep(/(a)/) { $1 }, %w[a].grep(/(a)/) { $1 }]
+(-1..9).map { |n| asked = []; [(0..7).bsearch { |x| asked << x; n <=> x }, asked] }

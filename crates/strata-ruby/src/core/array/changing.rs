@@ -19,8 +19,8 @@ pub(super) const METHODS: &[Method] = &[
     method("insert", 1..=MANY, insert),
     method("[]=", 2..=3, assign),
     method("fill", 0..=MANY, fill),
-    method("pop", 0..=1, pop),
-    method("shift", 0..=1, shift),
+    method("pop", 0..=MANY, pop),
+    method("shift", 0..=MANY, shift),
     method("slice!", 1..=2, |vm, call| receiver(vm, call).and_then(|_| cut(vm, call))),
     method("delete_at", 1..=1, |vm, call| vm.integer(call.get(0)).and_then(|_| cut(vm, call))),
     method("delete", 1..=1, delete),
@@ -69,10 +69,7 @@ fn shrink(vm: &Vm<'_>, array: Value, kept: &[Value]) -> Result {
 }
 
 fn sort(vm: &Vm<'_>, call: &Call<'_>) -> Result {
-    if vm.items(receiver(vm, call)?)?.len() < 2 {
-        return Ok(call.this);
-    }
-    replace(vm, call.this, &ordering::sorted(vm, call)?)
+    replace(vm, receiver(vm, call)?, &ordering::sorted(vm, call)?)
 }
 
 /// Returns a position to write at.
@@ -176,6 +173,7 @@ fn put(vm: &Vm<'_>, array: Value, at: usize, value: Value) -> Result<()> {
 
 fn count_to_remove(vm: &Vm<'_>, call: &Call<'_>) -> Result<usize> {
     vm.check_unfrozen(call.this)?;
+    vm.check_arity(call.arguments.len(), &(0..=1))?;
     call.optional(0).map_or(Ok(1), |it| size(vm, it))
 }
 

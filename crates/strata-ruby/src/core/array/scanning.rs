@@ -14,7 +14,7 @@ pub(super) const METHODS: &[Method] = &[
     method("each", 0..=0, looping::each),
     method("each_index", 0..=0, each_index),
     method("reverse_each", 0..=0, reverse_each),
-    method("index find_index", 0..=1, find_index),
+    method("index", 0..=1, find_index),
     method("rindex", 0..=1, rindex),
     method("bsearch bsearch_index", 0..=0, bsearch),
     method("count", 0..=1, |vm, call| match (call.arguments, call.block) {
@@ -41,7 +41,7 @@ fn reverse_each(vm: &Vm<'_>, call: &Call<'_>) -> Result {
 }
 
 fn rindex(vm: &Vm<'_>, call: &Call<'_>) -> Result {
-    let Some(test) = Test::of(vm, call, Test::Equals) else {
+    let Some(test) = Test::of(vm, call) else {
         return enumerator::without_size(vm, call);
     };
     Ok(last_position(vm, call.this, &|item| test.holds(vm, Element::of(vm, &[item])))?.into())
@@ -67,23 +67,27 @@ fn bsearch(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     let Some(block) = call.block else { return enumerator::without_size(vm, call) };
     let item = |at: i64| vm.item(call.this, at.unsigned_abs() as usize).map(Value::from);
     let last = i64::from(vm.items(call.this)?.len() as u32) - 1;
-    match bisect(vm, 0..=last, &|at| vm.call_block(block, &[item(at)?]))? {
+    match bisect(vm, 0..=last, false, &|at| vm.call_block(block, &[item(at)?]))? {
         Some(at) if call.word() == "bsearch" => item(at),
         found => Ok(found.into()),
     }
 }
 
 /// Finds the first number for which `ask` gives true, or any for which it gives zero.
+///
+/// With `defers_last`, it tries the last number only after it has ruled out all others, as a range does.
 pub(crate) fn bisect(
     vm: &Vm<'_>,
     numbers: std::ops::RangeInclusive<i64>,
+    defers_last: bool,
     ask: &dyn Fn(i64) -> Result,
 ) -> Result<Option<i64>> {
     let mut low = i128::from(*numbers.start());
-    let mut high = i128::from(*numbers.end()) + 1;
+    let end = i128::from(*numbers.end()) + 1;
+    let mut high = end;
     let mut found = None;
     while low < high {
-        let middle = low + (high - low) / 2;
+        let middle = low + (high - low - i128::from(defers_last && high == end)) / 2;
         let answer = ask(middle as i64)?;
         let side = match vm.type_of(answer)? {
             Type::Bool if vm.is_true(answer)? => {

@@ -3,6 +3,7 @@
 use hashbrown::HashSet;
 
 use super::amount;
+use super::searching::Test;
 use super::walk::{Flow, elements, fold, gather, leading};
 use crate::core::enumerator;
 use crate::{Call, Method, Result, Type, Value, Vm, method};
@@ -33,24 +34,16 @@ pub(crate) fn select(vm: &Vm<'_>, call: &Call<'_>, wanted: bool) -> Result {
 }
 
 fn grep(vm: &Vm<'_>, call: &Call<'_>, wanted: bool) -> Result {
-    let pattern = call.get(0);
     let block = call.block;
-    // Without a block, `$~` stays as it is.
-    let is_quiet = block.is_none() && vm.is_a(pattern, &crate::core::regexp::REGEXP)?;
+    let test = Test::pattern(vm, call, block.is_some())?;
     let kept = gather(vm, call.this, move |vm, kept, element| {
-        let fits = if is_quiet && vm.type_of(element.value)? != Type::Object {
-            matches!(vm.type_of(element.value)?, Type::String | Type::Symbol)
-                && vm.is_true(vm.send(pattern, "match?", &[element.value])?)?
-        } else {
-            vm.fits(pattern, element.value)?
-        };
-        if fits == wanted {
+        if test.holds(vm, element)? == wanted {
             kept.push(block.map_or(Ok(element.value), |it| element.pass_whole(vm, it))?);
         }
         Ok(Flow::Next)
     })?;
     // The elements that fit a secret say what it is.
-    vm.note(pattern.trace);
+    vm.note(call.get(0).trace);
     Ok(vm.array(kept))
 }
 

@@ -3,7 +3,9 @@
 use super::walk::{Element, Flow, fold};
 use crate::core::comparable::cited;
 use crate::core::enumerator;
-use crate::{Call, MANY, Method, Result, Value, Vm, method};
+use crate::core::regexp::REGEXP;
+use crate::core::set::SET;
+use crate::{Call, Method, Result, Type, Value, Vm, method};
 
 pub(crate) const METHODS: &[Method] = &[
     ANY,
@@ -13,24 +15,19 @@ pub(crate) const METHODS: &[Method] = &[
     method("include? member?", 1..=1, include),
     method("count", 0..=1, count),
     method("find detect", 0..=1, find),
-    method("find_index", 0..=MANY, |vm, call| {
-        one_or_none(vm, call).and_then(|()| find_index(vm, call))
-    }),
+    method("find_index", 0..=1, find_index),
 ];
 
 pub(crate) const ANY: Method =
     method("any?", 0..=1, |vm, call| Ok((count_answers(vm, call, true, 1)? == 1).into()));
-
-/// Ruby's error names only the form with an argument.
-fn one_or_none(vm: &Vm<'_>, call: &Call<'_>) -> Result<()> {
-    vm.check_arity(call.arguments.len().max(1), &(1..=1))
-}
 
 /// What a call asks of each element.
 #[derive(Clone, Copy)]
 pub(crate) enum Test {
     Equals(Value),
     Fits(Value),
+    /// A regular expression that leaves `$~` as it is.
+    Matches(Value),
     Block(Value),
     IsTrue,
     Always,
@@ -38,21 +35,28 @@ pub(crate) enum Test {
 
 impl Test {
     /// An argument wins over a block.
-    pub(crate) fn of(
-        vm: &Vm<'_>,
-        call: &Call<'_>,
-        with_argument: fn(Value) -> Self,
-    ) -> Option<Self> {
+    pub(crate) fn of(vm: &Vm<'_>, call: &Call<'_>) -> Option<Self> {
         match call.optional(0) {
-            Some(argument) => Some(with_argument(cited(vm, argument))),
+            Some(argument) => Some(Self::Equals(cited(vm, argument))),
             None => call.block.map(Self::Block),
         }
+    }
+
+    /// Takes the argument as a pattern. `Set#each` is written in Ruby, so a match sets its `$~` and not the caller's.
+    pub(super) fn pattern(vm: &Vm<'_>, call: &Call<'_>, sets_match: bool) -> Result<Self> {
+        let pattern = cited(vm, call.get(0));
+        let is_quiet = vm.is_a(pattern, &REGEXP)? && (!sets_match || vm.is_a(call.this, &SET)?);
+        Ok(if is_quiet { Self::Matches(pattern) } else { Self::Fits(pattern) })
     }
 
     pub(crate) fn holds(self, vm: &Vm<'_>, element: Element) -> Result<bool> {
         match self {
             Self::Equals(value) => vm.equal(element.value, value),
-            Self::Fits(pattern) => vm.fits(pattern, element.value),
+            Self::Matches(pattern) if vm.type_of(element.value)? != Type::Object => {
+                let is_text = matches!(vm.type_of(element.value)?, Type::String | Type::Symbol);
+                Ok(is_text && vm.is_true(vm.send(pattern, "match?", &[element.value])?)?)
+            }
+            Self::Fits(pattern) | Self::Matches(pattern) => vm.fits(pattern, element.value),
             Self::Block(block) => vm.is_true(element.pass(vm, block)?),
             Self::IsTrue => vm.is_true(element.value),
             Self::Always => Ok(true),
@@ -69,7 +73,11 @@ impl Test {
 }
 
 fn count_answers(vm: &Vm<'_>, call: &Call<'_>, answer: bool, most: usize) -> Result<usize> {
-    Test::of(vm, call, Test::Fits).unwrap_or(Test::IsTrue).count(vm, call.this, answer, most)
+    let test = match call.arguments {
+        [] => call.block.map_or(Test::IsTrue, Test::Block),
+        _ => Test::pattern(vm, call, true)?,
+    };
+    test.count(vm, call.this, answer, most)
 }
 
 pub(crate) fn include(vm: &Vm<'_>, call: &Call<'_>) -> Result {
@@ -77,7 +85,7 @@ pub(crate) fn include(vm: &Vm<'_>, call: &Call<'_>) -> Result {
 }
 
 pub(crate) fn count(vm: &Vm<'_>, call: &Call<'_>) -> Result {
-    let test = Test::of(vm, call, Test::Equals).unwrap_or(Test::Always);
+    let test = Test::of(vm, call).unwrap_or(Test::Always);
     Ok(test.count(vm, call.this, true, usize::MAX)?.into())
 }
 
@@ -94,7 +102,7 @@ fn find(vm: &Vm<'_>, call: &Call<'_>) -> Result {
 }
 
 pub(crate) fn find_index(vm: &Vm<'_>, call: &Call<'_>) -> Result {
-    let Some(test) = Test::of(vm, call, Test::Equals) else {
+    let Some(test) = Test::of(vm, call) else {
         return enumerator::without_size(vm, call);
     };
     let (tried, is_found) =

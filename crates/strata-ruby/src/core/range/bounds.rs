@@ -218,12 +218,5 @@ fn bsearch(vm: &Vm<'_>, call: &Call<'_>) -> Result {
         return Err(vm.unsupported("`bsearch` for this kind of range"));
     };
     let Some(block) = call.block else { return enumerator::without_size(vm, call) };
-    let ask = |number: i64| vm.call_block(block, &[number.into()]);
-    // Unlike an array, a range tries its last number only after all others have failed.
-    let (first, last) = numbers.into_inner();
-    let found = if first < last { bisect(vm, first..=last - 1, &ask)? } else { None };
-    if found.is_none() && first <= last {
-        return Ok(bisect(vm, last..=last, &ask)?.into());
-    }
-    Ok(found.into())
+    Ok(bisect(vm, numbers, true, &|number| vm.call_block(block, &[number.into()]))?.into())
 }
