@@ -4,6 +4,7 @@ use std::borrow::Cow;
 
 use arcstr::ArcStr;
 use strata_puppet_types::{Groups, Type};
+use strata_ruby_text::matches::{self, Replacement};
 use strata_value::{Key, Value};
 
 use super::Flow::{Reads, Writes};
@@ -58,7 +59,7 @@ pub(super) fn search(
     call.evaluator.find_match(source, text, from, call.span)?.ok_or(Stop::Unsupported)
 }
 
-/// Lists matches from the left. As in Ruby, an empty one may follow another at once.
+/// Lists matches from the left.
 fn matches(
     call: &mut Call<'_, '_>,
     source: &str,
@@ -71,9 +72,7 @@ fn matches(
         && from <= text.len()
         && let Some(groups) = search(call, source, text, from)?
     {
-        let whole = groups[0].clone().unwrap_or_default();
-        let next_char = text[whole.end..].chars().next().map_or(1, char::len_utf8);
-        from = if whole.is_empty() { whole.end + next_char } else { whole.end };
+        from = matches::resume(text, &matches::whole(&groups));
         all.push(groups);
         check_count(all.len(), call.span)?;
     }
@@ -102,70 +101,33 @@ fn regsubst(call: &mut Call<'_, '_>, text: &str) -> Outcome<Value> {
     let mut result = String::with_capacity(text.len());
     let mut done = 0;
     for groups in matches(call, &source, text, if flags.contains('G') { usize::MAX } else { 1 })? {
-        let whole = groups[0].clone().unwrap_or_default();
+        let whole = matches::whole(&groups);
         result.push_str(&text[done..whole.start]);
         done = whole.end;
-        match call.view(2) {
-            View::Hash(map) => result.extend(map.get(Key::new(&text[whole])).map(ruby)),
-            _ => expand(call, &source, text, &groups, &mut result)?,
+        if let View::Hash(map) = call.view(2) {
+            result.extend(map.get(Key::new(&text[whole])).map(ruby));
+        } else {
+            let written = call.string(2)?;
+            let names = call.evaluator.pattern(&source, call.span)?.names();
+            let replacement = Replacement::new(written, names).ok_or(Stop::Unsupported)?;
+            for (literal, range) in replacement.parts(&groups, text.len()) {
+                result.extend([literal, &text[range]]);
+                check_length(result.len(), call.span)?;
+            }
         }
         check_length(result.len(), call.span)?;
     }
     Ok(Value::string(result + &text[done..]))
 }
 
-/// Appends the replacement, in which `\1` and `\k<name>` stand for groups.
-fn expand(
-    call: &mut Call<'_, '_>,
-    source: &str,
-    text: &str,
-    groups: &Groups,
-    out: &mut String,
-) -> Outcome<()> {
-    let group = |at: usize| groups.get(at).cloned().flatten().map_or("", |range| &text[range]);
-    let whole = groups[0].clone().unwrap_or_default();
-    let mut rest = call.string(2)?;
-    while let Some((before, after)) = rest.split_once('\\') {
-        out.push_str(before);
-        let (meaning, length) = match after.as_bytes() {
-            [digit @ b'0'..=b'9', ..] => (group(usize::from(digit - b'0')), 1),
-            [b'&', ..] => (group(0), 1),
-            [b'`', ..] => (&text[..whole.start], 1),
-            [b'\'', ..] => (&text[whole.end..], 1),
-            [b'\\', ..] => ("\\", 1),
-            [b'k', b'<', ..] => {
-                let (name, _) = after[2..].split_once('>').ok_or(Stop::Unsupported)?;
-                let at = call.evaluator.pattern(source, call.span)?.group_named(name);
-                (group(at.ok_or(Stop::Unsupported)?), name.len() + 3)
-            }
-            _ => ("\\", 0),
-        };
-        out.push_str(meaning);
-        check_length(out.len(), call.span)?;
-        rest = &after[length..];
-    }
-    out.push_str(rest);
-    Ok(())
-}
-
-/// Groups of the pattern are kept as elements, and empty elements at the end are dropped.
 fn split(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let text = call.string(0)?;
     let source = source(call)?;
-    let mut parts = Vec::new();
-    let mut start = 0;
-    for groups in matches(call, &source, text, usize::MAX)? {
-        let whole = groups[0].clone().unwrap_or_default();
-        if whole.is_empty() && (whole.start == start || whole.start == text.len()) {
-            continue;
-        }
-        parts.push(&text[start..whole.start]);
-        parts.extend(groups[1..].iter().flatten().map(|range| &text[range.clone()]));
-        start = whole.end;
-    }
-    parts.push(&text[start..]);
-    while parts.last() == Some(&"") {
-        parts.pop();
-    }
-    Ok(crate::value::array(parts.into_iter().map(Value::string)))
+    let mut count = 0;
+    let fields = matches::split(text, 0, |from| {
+        check_count(count, call.span)?;
+        count += 1;
+        search(call, &source, text, from)
+    })?;
+    Ok(crate::value::array(fields.into_iter().map(|field| Value::string(&text[field]))))
 }

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use md5::Md5;
 use sha1::Sha1;
 use sha2::{Digest, Sha256};
+use strata_ruby_text::{case, trim};
 use strata_value::Value;
 
 use super::Flow::Writes;
@@ -13,25 +14,27 @@ use crate::eval::stop::{Outcome, Stop};
 use crate::value::{self, View, flattened, key_value, text_of, view};
 
 pub(super) const ALL: &[Builtin] = &[
-    builtin("downcase", 1..=1, Writes, |call| changed(call, str::to_lowercase))
+    builtin("downcase", 1..=1, Writes, |call| changed(call, case::downcase))
         .mapping(Maps::ArraysAndHashes),
     builtin("upcase", 1..=1, Writes, |call| changed(call, str::to_uppercase))
         .mapping(Maps::ArraysAndHashes),
-    builtin("capitalize", 1..=1, Writes, |call| changed(call, capitalized)),
+    builtin("capitalize", 1..=1, Writes, |call| changed(call, case::capitalize)),
     builtin("camelcase", 1..=1, Writes, |call| {
-        changed(call, |it| it.split('_').map(capitalized).collect())
+        changed(call, |it| it.split('_').map(case::capitalize).collect())
     }),
     builtin("strip", 1..=1, Writes, |call| {
-        changed(call, |it| it.trim_matches(is_space).to_owned())
+        changed(call, |it| it[trim::strip(it.as_bytes())].to_owned())
     }),
     builtin("lstrip", 1..=1, Writes, |call| {
-        changed(call, |it| it.trim_start_matches(is_space).to_owned())
+        changed(call, |it| it[trim::lstrip(it.as_bytes())].to_owned())
     }),
     builtin("rstrip", 1..=1, Writes, |call| {
-        changed(call, |it| it.trim_end_matches(is_space).to_owned())
+        changed(call, |it| it[trim::rstrip(it.as_bytes())].to_owned())
     }),
-    builtin("chomp", 1..=1, Writes, |call| changed(call, chomped)),
-    builtin("chop", 1..=1, Writes, |call| changed(call, chopped)),
+    builtin("chomp", 1..=1, Writes, |call| {
+        changed(call, |it| it[trim::chomp(it.as_bytes())].to_owned())
+    }),
+    builtin("chop", 1..=1, Writes, |call| changed(call, |it| it[trim::chop(it)].to_owned())),
     builtin("sprintf", 1..=MANY, Writes, sprintf::sprintf),
     builtin("shellquote", 0..=MANY, Writes, shellquote),
     builtin("md5", 1..=1, Writes, digest::<Md5>),
@@ -62,20 +65,7 @@ pub(super) fn changed(call: &Call<'_, '_>, change: fn(&str) -> String) -> Outcom
 
 /// Ruby's whitespace.
 pub(super) fn is_space(char: char) -> bool {
-    matches!(char, '\0' | '\t'..='\r' | ' ')
-}
-
-fn capitalized(text: &str) -> String {
-    let (first, rest) = text.split_at(text.chars().next().map_or(0, char::len_utf8));
-    first.to_uppercase() + &rest.to_lowercase()
-}
-
-fn chomped(text: &str) -> String {
-    text.strip_suffix("\r\n").or_else(|| text.strip_suffix(['\n', '\r'])).unwrap_or(text).to_owned()
-}
-
-fn chopped(text: &str) -> String {
-    text.strip_suffix("\r\n").or_else(|| text.strip_suffix(|_| true)).unwrap_or(text).to_owned()
+    u8::try_from(char).is_ok_and(trim::is_blank)
 }
 
 fn shellquote(call: &mut Call<'_, '_>) -> Outcome<Value> {

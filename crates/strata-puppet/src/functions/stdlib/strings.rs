@@ -5,12 +5,13 @@ use std::net::IpAddr;
 use base64ct::{Base64, Base64Url, Encoding as _};
 use strata_ruby::escapes::{SAFE_IN_URI, percent_encode};
 use strata_ruby::{paths, shellwords};
+use strata_ruby_text::{Pattern, Selector, case};
 use strata_value::Value;
 
 use crate::eval::stop::{Outcome, Stop};
 use crate::functions::Flow::{Reads, Writes};
 use crate::functions::collections::distinct;
-use crate::functions::strings::{changed, escaped, is_space};
+use crate::functions::strings::{changed, is_space};
 use crate::functions::{Builtin, Call, builtin};
 use crate::value::text::ruby;
 use crate::value::{self, View, flattened, is_undef, key_value, text_of, view};
@@ -24,8 +25,8 @@ pub(super) const ALL: &[Builtin] = &[
     }),
     builtin("end_with", 2..=2, Reads, |call| has_affix(call, |text, affix| text.ends_with(affix))),
     builtin("squeeze", 1..=2, Writes, squeeze).legacy(),
-    builtin("swapcase", 1..=1, Writes, |call| changed(call, swapped)).legacy(),
-    builtin("regexpescape", 1..=1, Writes, |call| changed(call, as_pattern)).legacy(),
+    builtin("swapcase", 1..=1, Writes, |call| changed(call, case::swapcase)).legacy(),
+    builtin("regexpescape", 1..=1, Writes, |call| changed(call, Pattern::escape)).legacy(),
     builtin("uriescape", 1..=1, Writes, |call| {
         if call.evaluator.environment.layout.is_strict {
             return Err(call.error("does not work in Puppet 8"));
@@ -66,35 +67,13 @@ fn has_affix(call: &Call<'_, '_>, has: fn(&str, &str) -> bool) -> Outcome<Value>
 }
 
 fn squeeze(call: &mut Call<'_, '_>) -> Outcome<Value> {
-    let only = if call.has(1) { Some(call.string(1)?) } else { None };
-    // Ruby reads these as a range, a complement and an escape.
-    if only.is_some_and(|it| it.len() > 1 && it.contains(['-', '^', '\\'])) {
-        return Err(Stop::Unsupported);
-    }
-    let mut chars: Vec<_> = call.string(0).map_err(|_| Stop::Unsupported)?.chars().collect();
-    chars.dedup_by(|a, b| a == b && only.is_none_or(|only| only.contains(*a)));
-    Ok(Value::string(chars.into_iter().collect::<String>()))
-}
-
-fn swapped(text: &str) -> String {
-    let swap = |char: char| {
-        if char.is_lowercase() {
-            char.to_uppercase().to_string()
-        } else {
-            char.to_lowercase().to_string()
-        }
+    let only = if call.has(1) {
+        Some(Selector::new(call.string(1)?).ok_or(Stop::Unsupported)?)
+    } else {
+        None
     };
-    text.chars().map(swap).collect()
-}
-
-fn as_pattern(text: &str) -> String {
-    let escaped = escaped(text, |char| ".*?+^$|\\(){}[]-# ".contains(char));
-    escaped
-        .replace('\n', "\\n")
-        .replace('\t', "\\t")
-        .replace('\r', "\\r")
-        .replace('\x0c', "\\f")
-        .replace('\x0b', "\\v")
+    let text = call.string(0).map_err(|_| Stop::Unsupported)?;
+    Ok(Value::string(strata_ruby_text::squeeze(text, only.as_slice())))
 }
 
 fn unix2dos(call: &mut Call<'_, '_>) -> Outcome<Value> {
