@@ -31,6 +31,10 @@ impl Selector {
             if last < first {
                 return None;
             }
+            // Ruby 3.1 lists both ends of `a-a`.
+            if first == last && rest.len() < after.len() {
+                ranges.push(*first..=*last);
+            }
             ranges.push(*first..=*last);
         }
         Some(Self { ranges, is_negated: false })

@@ -7,7 +7,7 @@ mod template;
 
 pub use float::{float, integer_as_float};
 pub use integer::integer;
-pub use template::{Fault, Formatter, MAX_WIDTH, render};
+pub use template::{Fault, Formatter, render};
 
 /// How to write one value: `%[flags][width][.precision]letter`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

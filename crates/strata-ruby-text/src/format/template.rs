@@ -3,7 +3,7 @@
 use super::{Layout, Plus};
 
 /// The greatest width or precision.
-pub const MAX_WIDTH: usize = 10_000;
+const MAX_WIDTH: usize = 10_000;
 
 /// Why a format string has no result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -11,8 +11,8 @@ pub const MAX_WIDTH: usize = 10_000;
 pub enum Fault {
     /// Ruby raises an `ArgumentError`.
     Malformed,
-    /// A width or a precision exceeds [`MAX_WIDTH`].
-    TooWide,
+    /// A width or a precision is too great, or the releases of Ruby differ.
+    Unsupported,
 }
 
 /// The arguments and the output of one call of `format`.
@@ -102,6 +102,9 @@ impl<F: Formatter> Reader<'_, F> {
                     has_point = self.eat('.');
                     layout.precision = usize::try_from(self.size()?).ok();
                 }
+                '%' | '\n' | '\0' if value.is_some() => {
+                    return Err(self.formatter.fail(Fault::Unsupported));
+                }
                 _ => {
                     self.require("cspdiuxXobBfeEgGaA".contains(next))?;
                     self.eat(next);
@@ -124,7 +127,7 @@ impl<F: Formatter> Reader<'_, F> {
             if digits.is_empty() { 0 } else { digits.parse().unwrap_or(i64::MAX) }
         };
         if size.unsigned_abs() > MAX_WIDTH as u64 {
-            return Err(self.formatter.fail(Fault::TooWide));
+            return Err(self.formatter.fail(Fault::Unsupported));
         }
         Ok(size)
     }

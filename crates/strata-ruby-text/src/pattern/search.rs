@@ -7,6 +7,7 @@ use fancy_regex::RegexInput;
 
 use super::{BACKTRACK_LIMITS, Groups, Pattern, groups};
 use crate::case::folds_oddly;
+use crate::is_printable;
 use crate::matches::whole;
 
 /// A search gives up instead of paying more than this at once.
@@ -32,10 +33,15 @@ impl Pattern {
 }
 
 impl<'a> Search<'a> {
-    /// Returns `None` if the pattern ignores case in a way that only Ruby has, such as `ß` for `ss`.
+    /// Returns `None` if the engines may differ on a character of the string, as on `ß` for `/ss/i`.
     pub fn new(pattern: Pattern, text: &'a str) -> Option<Self> {
         let is_ascii = text.is_ascii();
-        let differs = pattern.traits().ignores_case && !is_ascii && text.contains(folds_oddly);
+        let traits = pattern.traits();
+        let is_disputed = |c| {
+            traits.ignores_case && folds_oddly(c)
+                || traits.has_properties && has_newer_properties(c)
+        };
+        let differs = !is_ascii && text.contains(is_disputed);
         (!differs).then_some(Self { pattern, text, is_ascii })
     }
 
@@ -99,4 +105,10 @@ impl<'a> Search<'a> {
         }
         Err(give_up())
     }
+}
+
+/// Whether Unicode has added a character, or made it alphabetic, since the version 13 of Ruby 3.1.
+fn has_newer_properties(c: char) -> bool {
+    c > '\u{ff}' && !is_printable(c)
+        || matches!(u32::from(c), 0x363..=0x36f | 0xc04 | 0xf82 | 0xf83 | 0x1dd3..=0x1de6 | 0x11080 | 0x11081)
 }

@@ -84,6 +84,7 @@ impl<'s> Translator<'s> {
 
     fn start_branch(&mut self) {
         self.reject_if(self.rest.starts_with(['*', '+', '?']));
+        self.doubt_if(matches!(self.rest.as_bytes(), [b'{', b',' | b'0'..=b'9', ..]));
     }
 
     fn next(&mut self) -> Option<char> {
@@ -209,6 +210,7 @@ impl<'s> Translator<'s> {
             && let Some(c) = self.next()
         {
             let starts_range = c == '-' && can_start && !self.rest.starts_with([']', '[']);
+            let is_first = self.out.ends_with(['[', '^']);
             let mut is_single = false;
             match c {
                 '[' if self.posix_class() => {}
@@ -231,6 +233,10 @@ impl<'s> Translator<'s> {
                     self.literal(c);
                 }
             }
+            // A range cannot end in a class.
+            self.doubt_if(
+                in_range && !is_single || c == '-' && !is_first && self.rest.starts_with("[:"),
+            );
             (can_start, in_range) = (is_single && !in_range, starts_range);
         }
         self.reject_if(depth > 0);

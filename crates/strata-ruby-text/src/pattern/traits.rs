@@ -1,6 +1,6 @@
 //! What can be said about a pattern without compiling it.
 
-use fancy_regex::{Expr, LookAround};
+use fancy_regex::{Assertion, Expr, LookAround};
 
 use super::syntax;
 
@@ -23,6 +23,8 @@ pub(super) struct Traits {
     pub(super) fidelity: Fidelity,
     pub(super) names: Vec<String>,
     pub(super) names_unicode: bool,
+    /// Whether it has a class such as `[[:alpha:]]`.
+    pub(super) has_properties: bool,
     pub(super) ignores_case: bool,
     /// Whether it has `\Z`, look-around or an atomic part, which may depend on text that no match includes.
     pub(super) peeks: bool,
@@ -41,7 +43,7 @@ impl Traits {
         }
         let (translated, mut traits) = syntax::survey(source);
         if let Ok(tree) = Expr::parse_tree(&translated) {
-            traits.size = traits.visit(&tree.expr, false);
+            traits.size = traits.visit(&tree.expr, &mut vec![false]);
         } else {
             traits.peeks = true;
             traits.lower(Fidelity::Doubtful);
@@ -56,34 +58,71 @@ impl Traits {
         }
     }
 
-    /// Returns the size. The parser has limited the depth.
-    fn visit(&mut self, expr: &Expr, mut is_behind: bool) -> usize {
+    /// Returns the size. `closed` says which groups have ended so far. The parser has limited the depth.
+    fn visit(&mut self, expr: &Expr, closed: &mut Vec<bool>) -> usize {
+        let number = closed.len();
         let mut copies = 1;
         match expr {
             Expr::Repeat { child, lo, hi, .. } => {
                 self.is_unbounded |= *hi == usize::MAX;
                 self.has_empty_loop |= *hi > 1 && may_be_empty(child);
-                // Ruby looks behind only by a fixed length.
-                if lo > hi || is_behind && lo != hi {
+                if lo > hi {
                     self.lower(Fidelity::Doubtful);
                 }
                 copies = if *hi == usize::MAX { *lo } else { *hi }.max(1);
             }
-            Expr::LookAround(_, kind) => {
+            Expr::LookAround(
+                child,
+                kind @ (LookAround::LookBehind | LookAround::LookBehindNeg),
+            ) => {
                 self.peeks = true;
-                is_behind |= matches!(kind, LookAround::LookBehind | LookAround::LookBehindNeg);
+                if !fits_behind(child, *kind == LookAround::LookBehind) {
+                    self.lower(Fidelity::Doubtful);
+                }
             }
-            Expr::AtomicGroup(_) => self.peeks = true,
+            Expr::LookAround(..) | Expr::AtomicGroup(_) => self.peeks = true,
+            Expr::Group(_) => closed.push(false),
+            Expr::Backref { group, .. } | Expr::SubroutineCall(group)
+                if closed.get(*group) != Some(&true) =>
+            {
+                self.lower(Fidelity::Doubtful);
+            }
             Expr::Delegate { inner, .. } if inner.contains(r"\p") || inner.contains(r"\P") => {
+                self.has_properties = true;
                 return 50;
             }
             _ => {}
         }
         let mut size = 1_usize;
         for child in expr.children_iter() {
-            size = size.saturating_add(self.visit(child, is_behind).saturating_mul(copies));
+            size = size.saturating_add(self.visit(child, closed).saturating_mul(copies));
+        }
+        if let Expr::Group(_) = expr {
+            closed[number] = true;
         }
         size
+    }
+}
+
+/// Ruby looks behind only by a fixed length, though each outermost alternative may have its own.
+fn fits_behind(expr: &Expr, may_capture: bool) -> bool {
+    match expr {
+        Expr::Alt(options) => options.iter().all(|it| fixed_length(it, may_capture).is_some()),
+        _ => fixed_length(expr, may_capture).is_some(),
+    }
+}
+
+fn fixed_length(expr: &Expr, may_capture: bool) -> Option<usize> {
+    let mut lengths = expr.children_iter().map(|it| fixed_length(it, may_capture));
+    match expr {
+        Expr::Any { .. } | Expr::Delegate { .. } => Some(1),
+        Expr::Literal { val, .. } => Some(val.chars().count()),
+        Expr::Assertion(kind) if *kind != Assertion::EndText => Some(0),
+        Expr::Group(_) if may_capture => lengths.next()?,
+        Expr::Repeat { lo, hi, .. } if lo == hi => lengths.next()??.checked_mul(*lo),
+        Expr::Concat(_) => lengths.try_fold(0, |sum, length| length?.checked_add(sum)),
+        Expr::Alt(_) => lengths.reduce(|one, other| if one == other { one } else { None })?,
+        _ => None,
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::comparable::COMPARABLE;
 use super::object::is_same;
-use super::string::encoding::Known;
+use super::string::encoding::{Known, narrowest};
 use crate::call::word;
 use crate::{Builtin, Call, MANY, OBJECT, Result, Ruby, Type, Value, View, Vm, method};
 
@@ -38,7 +38,7 @@ pub(super) fn name_of(ruby: &Ruby, value: Value) -> Result<Option<&'static str>>
 }
 
 fn string(ruby: &Ruby, symbol: Value) -> Result {
-    Ok(name_of(ruby, symbol)?.map(|name| ruby.string(name)).into())
+    Ok(name_of(ruby, symbol)?.map(|name| ruby.string(narrowest(name))).into())
 }
 
 fn of_name(vm: &Vm<'_>, call: &Call<'_>) -> Result {

@@ -38,16 +38,6 @@ impl Source {
         ruby.allocate(Type::String, Content::String(self.cut(ruby, range)))
     }
 
-    /// Makes an array of slices.
-    pub(crate) fn slices(&self, ruby: &Ruby, ranges: Vec<Range<usize>>) -> Result {
-        let mut slices = Vec::with_capacity(ranges.len());
-        for range in ranges {
-            ruby.spend(1)?;
-            slices.push(self.slice(ruby, range));
-        }
-        Ok(ruby.array(slices))
-    }
-
     /// Appends some bytes to another string.
     pub(crate) fn copy_to(&self, ruby: &Ruby, string: Value, range: Range<usize>) -> Result<()> {
         if range.is_empty() {

@@ -191,6 +191,7 @@ impl Ruby {
     }
 
     pub(super) fn append_rope(&self, string: Value, more: Rope, trace: Trace) -> Result<()> {
+        self.check_elements(more.strands.len())?;
         let length = self.write(string, Trace::NONE, |content| {
             let Content::String(rope) = content else { return None };
             Some(rope.push(more, trace, self))

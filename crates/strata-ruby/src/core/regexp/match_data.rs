@@ -83,9 +83,10 @@ impl Match {
         let name = ruby.valid(&name)?;
         match self.names().iter().zip(1..).find(|(it, _)| *it == name) {
             Some((_, number)) => Ok(number),
-            None => {
-                Err(ruby.error(&INDEX_ERROR, format!("undefined group name reference: {name}")))
-            }
+            None => Err(ruby.error_in_own_words(
+                &INDEX_ERROR,
+                format!("undefined group name reference: {name}"),
+            )),
         }
     }
 
@@ -152,6 +153,10 @@ fn index(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     {
         return one_group(vm, call.this, call.get(0));
     }
+    // Ruby 3.1 pads the result with nil, and later releases do not.
+    if has_count && vm.integer(call.get(0))? < 0 {
+        return Err(vm.unsupported("a slice of a match from its end"));
+    }
     vm.send(read(vm, call.this)?.strings(vm, 0)?, "[]", &call.arguments[..=usize::from(has_count)])
 }
 
@@ -191,6 +196,9 @@ fn about_group(vm: &Vm<'_>, call: &Call<'_>) -> Result {
 
 fn inspect(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     let found = read(vm, call.this)?;
+    if found.regexp.is_none() {
+        return Err(vm.unsupported("`inspect` of the match of a string"));
+    }
     let mut out = format!("#<MatchData {}", vm.shown(found.string(vm, 0))?);
     for (at, group) in vm.items(found.strings(vm, 1)?)?.iter().enumerate() {
         let label = found.names().get(at).cloned().unwrap_or_else(|| (at + 1).to_string());

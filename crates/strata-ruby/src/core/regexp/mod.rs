@@ -13,7 +13,7 @@ use strata_ruby_text::Pattern;
 pub(crate) use self::cache::Patterns;
 pub(super) use self::match_data::MATCH_DATA;
 pub(super) use self::matcher::Matcher;
-use super::string::encoding::Known;
+use super::string::encoding::{Known, narrowest};
 use super::string::position;
 use super::symbol::name_of;
 use crate::errors::TYPE_ERROR;
@@ -58,7 +58,11 @@ const METHODS: &[Method] = &[
         .into())
     }),
     method("initialize_copy", 1..=1, |_, call| Ok(call.this)),
-    method("source", 0..=0, |vm, call| Ok(vm.freeze(vm.string(this(vm, call)?.source.as_str())))),
+    method(
+        "source",
+        0..=0,
+        |vm, call| Ok(vm.freeze(vm.string(narrowest(&this(vm, call)?.source)))),
+    ),
     method("options", 0..=0, |vm, call| Ok(i64::from(this(vm, call)?.options()).into())),
     method("casefold?", 0..=0, |vm, call| Ok((this(vm, call)?.flags & IGNORE_CASE != 0).into())),
     method("fixed_encoding?", 0..=0, |vm, call| Ok(this(vm, call)?.is_fixed().into())),
@@ -147,7 +151,7 @@ fn is_regexp(ruby: &Ruby, value: Value) -> Result<bool> {
 
 /// Reads a string or a symbol.
 fn subject(ruby: &Ruby, value: Value) -> Result<Text> {
-    ruby.text(name_of(ruby, value)?.map_or(value, |name| ruby.string(name)))
+    ruby.text(name_of(ruby, value)?.map_or(value, |name| ruby.string(narrowest(name))))
 }
 
 fn new(vm: &Vm<'_>, call: &Call<'_>) -> Result {
@@ -166,7 +170,7 @@ fn new(vm: &Vm<'_>, call: &Call<'_>) -> Result {
 fn escape(ruby: &Ruby, value: Value) -> Result {
     let escaped = Pattern::escape(ruby.valid(&subject(ruby, value)?)?);
     ruby.check_bytes(escaped.len())?;
-    Ok(ruby.string(escaped))
+    Ok(ruby.string(narrowest(&escaped)))
 }
 
 fn union(vm: &Vm<'_>, call: &Call<'_>) -> Result {
@@ -177,6 +181,9 @@ fn union(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     for pattern in patterns {
         let option = match (is_regexp(vm, *pattern)?, patterns.len()) {
             (true, 1) => return Ok(*pattern),
+            (true, _) if vm.native::<Regexp>(*pattern)?.flags >= FIXED_ENCODING => {
+                return Err(vm.unsupported("a union of patterns with encodings"));
+            }
             (true, _) => vm.to_s(*pattern)?,
             (false, 1) => escape(vm, *pattern)?,
             // Only a lone argument may be a symbol.
@@ -214,6 +221,9 @@ fn search(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     }
     let data = matcher.publish(found.as_ref());
     match (name, call.block) {
+        ("=~", _) if this(vm, call)?.source.contains(r"\K") => {
+            Err(vm.unsupported(r"`=~` with `\K`"))
+        }
         ("=~", _) => Ok(found.map(|it| text.index_of(it.whole().start)).into()),
         ("===", _) => Ok(found.is_some().into()),
         (_, Some(block)) if found.is_some() => vm.call_block(block, &[data]),

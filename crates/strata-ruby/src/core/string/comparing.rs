@@ -4,10 +4,12 @@ use strata_ruby_text::case;
 use strata_value::Key;
 
 use super::glance;
+use crate::core::object;
 use crate::{Call, Method, Result, Ruby, Text, Type, Value, Vm, method};
 
 pub(super) const METHODS: &[Method] = &[
     method("== === eql?", 1..=1, equals),
+    method("equal?", 1..=1, is_identical),
     method("<=>", 1..=1, compare),
     method("casecmp casecmp?", 1..=1, compare_without_case),
     method("empty?", 0..=0, |vm, call| Ok(vm.is_empty_string(call.this)?.into())),
@@ -27,7 +29,7 @@ pub(crate) fn is_string(ruby: &Ruby, value: Value) -> Result<bool> {
 
 fn equals(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     if !is_string(vm, call.get(0))? {
-        return Ok(crate::core::object::answer(vm, call.this, false));
+        return Ok(object::answer(vm, call.this, false));
     }
     let other = vm.text(call.get(0))?;
     Ok(if other.size() == 0 {
@@ -36,6 +38,16 @@ fn equals(vm: &Vm<'_>, call: &Call<'_>) -> Result {
         glance(vm, call.this)? == other
     }
     .into())
+}
+
+/// Ruby shares some frozen strings that are equal, and Strata does not.
+fn is_identical(vm: &Vm<'_>, call: &Call<'_>) -> Result {
+    let other = call.get(0);
+    let is_same = object::is_same(vm, call.this, other)?;
+    if !is_same && vm.is_frozen(call.this) && vm.is_frozen(other) && vm.equal(call.this, other)? {
+        return Err(vm.unsupported("the identity of frozen strings"));
+    }
+    Ok(is_same.into())
 }
 
 fn compare(vm: &Vm<'_>, call: &Call<'_>) -> Result {
@@ -69,7 +81,7 @@ fn compare_without_case(vm: &Vm<'_>, call: &Call<'_>) -> Result {
 
 fn folded(ruby: &Ruby, text: &Text) -> Result<Vec<u8>> {
     if text.is_narrow() {
-        return Ok(text.bytes().to_ascii_lowercase());
+        return Ok(text.bytes().to_ascii_uppercase());
     }
     let text = super::letters::with_known_case(ruby, text)?;
     if text.contains('ı') {

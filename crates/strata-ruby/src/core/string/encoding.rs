@@ -95,15 +95,23 @@ impl Known {
     /// Gives a string this encoding.
     fn label(self, ruby: &Ruby, string: Value) -> Result {
         let bytes = ruby.source(string)?.text().bytes().to_vec();
-        // US-ASCII differs from UTF-8 in how it shows rare control characters.
-        let is_plain = |byte: &u8| matches!(byte, 0x07..=0x0d | b' '..=b'~');
         let text = match self {
             Self::Utf8 => Text::new(bytes, Encoding::Utf8).declared(),
             Self::Binary => Text::new(bytes, Encoding::Binary).declared(),
-            Self::Ascii if bytes.iter().all(is_plain) => Text::new(bytes, Encoding::Utf8),
+            Self::Ascii if bytes.is_ascii() => narrowest(&String::from_utf8_lossy(&bytes)),
             Self::Ascii => return Err(ruby.unsupported("this string in US-ASCII")),
         };
         ruby.relabel(string, text).map(|()| string)
+    }
+}
+
+/// For a string that Ruby makes in US-ASCII if it can. That shows rare control characters as a binary string does.
+pub(crate) fn narrowest(text: &str) -> Text {
+    let is_plain = |byte| matches!(byte, 0x07..=0x0d | 0x1b | b' '..=b'~');
+    if text.bytes().all(is_plain) || !text.is_ascii() {
+        text.into()
+    } else {
+        Text::new(text.into(), Encoding::Binary)
     }
 }
 

@@ -103,7 +103,7 @@ impl Formatter for Output<'_, '_> {
         if fault == Fault::Malformed {
             return self.vm.error_in_own_words(&ARGUMENT_ERROR, "malformed format string");
         }
-        self.vm.unsupported(format!("a width or a precision above {}", format::MAX_WIDTH))
+        self.vm.unsupported("this format")
     }
 }
 

@@ -23,7 +23,7 @@ pub(super) const METHODS: &[Method] = &[
         }
         _ => vm.send(call.get(0), "=~", &[call.this]),
     }),
-    method("match match?", 1..=2, match_pattern),
+    method("match match?", 0..=MANY, match_pattern),
     method("scan", 1..=1, scan),
 ];
 
@@ -102,20 +102,30 @@ fn index(vm: &Vm<'_>, call: &Call<'_>) -> Result {
 fn partition(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     let source = vm.source(call.this)?;
     let size = source.text().size();
-    if regexp::check_pattern(vm, call.get(0))?.is_some() {
+    let is_regexp = regexp::check_pattern(vm, call.get(0))?.is_some();
+    if is_regexp {
         vm.note(source.trace());
     }
     let (start, end) = if call.word() == "partition" { (0, size) } else { (size, 0) };
     let found = locate(vm, call, source.text(), start)?.unwrap_or(end..end);
-    source.slices(vm, vec![0..found.start, found.clone(), found.end..size])
+    let separator = if is_regexp || found.is_empty() {
+        source.slice(vm, found.clone())
+    } else {
+        vm.tainted(vm.copy_string(call.get(0))?, source.trace_of(vm, &found))
+    };
+    Ok(vm.array([source.slice(vm, 0..found.start), separator, source.slice(vm, found.end..size)]))
 }
 
 fn match_pattern(vm: &Vm<'_>, call: &Call<'_>) -> Result {
+    // `match` checks its pattern before it counts the other arguments.
+    if call.arguments.is_empty() || call.word() == "match?" {
+        vm.check_arity(call.arguments.len(), &(1..=2))?;
+    }
     let this = match regexp::check_pattern(vm, call.get(0))? {
         Some(_) => call.get(0),
         None => regexp::literal(vm, call.get(0), 0)?,
     };
-    vm.call(&Call { this, arguments: &[call.this, call.get(1)][..call.arguments.len()], ..*call })
+    vm.call(&Call { this, arguments: &[&[call.this], &call.arguments[1..]].concat(), ..*call })
 }
 
 fn scan(vm: &Vm<'_>, call: &Call<'_>) -> Result {

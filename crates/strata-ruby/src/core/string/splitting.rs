@@ -31,6 +31,12 @@ fn split(vm: &Vm<'_>, call: &Call<'_>) -> Result {
         || vm.is_nil(separator)?
         || vm.type_of(separator)? == Type::String && vm.text(separator)?.bytes() == b" ";
     let matcher = if splits_words { None } else { Some(Matcher::new(vm, separator, text)?) };
+    // Ruby resumes elsewhere after `\G` and `\K`, and ignores the flags of `/ /x`.
+    if let Some((pattern, flags)) = vm.as_regexp(separator)?
+        && (pattern.contains(r"\G") || pattern.contains(r"\K") || pattern == " " && flags != 0)
+    {
+        return Err(vm.unsupported("`split` with this regular expression"));
+    }
     let valid = vm.valid(text)?;
     // Whitespace at the start separates nothing.
     let indent = spaces(text, 0).filter(|it| splits_words && limit != 1 && it.start == 0);

@@ -11,8 +11,8 @@ pub(super) const METHODS: &[Method] = &[method("sub sub! gsub gsub!", 0..=crate:
 
 fn substitute(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     let is_global = begin_edit(vm, call)? == "gsub";
-    let least = if is_global || call.block.is_some() { 1 } else { 2 };
-    vm.check_arity(call.arguments.len(), &(least..=2))?;
+    let required = if is_global || call.block.is_some() { 1 } else { 2 };
+    vm.check_arity(call.arguments.len(), &(required..=2))?;
     let Some(with) = call.optional(1).or(call.block) else { return enumerator::of(vm, call) };
     let has_block = call.arguments.len() == 1;
     let (written, written_trace) = vm.reading(|| match vm.type_of(with)? {

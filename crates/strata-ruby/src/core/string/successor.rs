@@ -65,10 +65,14 @@ fn up_to(vm: &Vm<'_>, call: &Call<'_>) -> Result {
         }
         return Ok(call.this);
     }
-    let mut order = current.bytes().cmp(end.bytes());
-    if is_numeral(&current) && is_numeral(&end) {
-        order = current.size().cmp(&end.size()).then(order);
+    if let (Some(first), Some(last)) = (numeral(vm, &current)?, numeral(vm, &end)?) {
+        let width = current.size();
+        for number in (first..=last).filter(|it| !excludes_end || *it < last) {
+            vm.call_block(block, &[vm.string(format!("{number:0width$}"))])?;
+        }
+        return Ok(call.this);
     }
+    let order = current.bytes().cmp(end.bytes());
     let past_end = successor(vm, &end)?;
     while order.is_le() && current != past_end && !(excludes_end && current == end) {
         vm.call_block(block, &[vm.string(current.clone())])?;
@@ -80,7 +84,13 @@ fn up_to(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     Ok(call.this)
 }
 
-fn is_numeral(text: &Text) -> bool {
-    matches!(text.bytes(), [b'0'] | [b'1'..=b'9', ..])
-        && text.bytes().iter().all(u8::is_ascii_digit)
+/// Reads a string that has only digits.
+fn numeral(ruby: &Ruby, text: &Text) -> Result<Option<u64>> {
+    if !text.bytes().iter().all(u8::is_ascii_digit) {
+        return Ok(None);
+    }
+    if text.size() > 18 {
+        return Err(ruby.unsupported("counting with this many digits"));
+    }
+    Ok(ruby.valid(text)?.parse().ok())
 }
