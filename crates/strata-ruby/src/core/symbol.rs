@@ -50,5 +50,9 @@ fn inspect(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     vm.spend(name.len() / 2)?;
     let mut out = String::new();
     strata_ruby_text::inspect_symbol(name, &mut out);
+    // Ruby 3.1 takes some of these for setters, and omits the quotes.
+    if out.ends_with("=\"") {
+        return Err(vm.unsupported("`inspect` of this symbol"));
+    }
     Ok(vm.string(out))
 }

@@ -7,6 +7,7 @@ mod libraries;
 mod limits;
 #[path = "../../examples/evaluate/outcome.rs"]
 mod outcome;
+mod pieces;
 mod properties;
 mod random;
 mod tools;

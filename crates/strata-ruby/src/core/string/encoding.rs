@@ -6,8 +6,10 @@ use unicode_normalization::UnicodeNormalization as _;
 
 use super::{begin_edit, end_edit, glance, keywords, operand, positional};
 use crate::core::symbol::name_of;
+use crate::errors::ARGUMENT_ERROR;
 use crate::{
-    Builtin, Call, Encoding, MANY, Method, Native, OBJECT, Result, Ruby, Text, Value, Vm, method,
+    Builtin, Call, Encoding, MANY, Method, Native, OBJECT, Result, Ruby, Text, Type, Value, Vm,
+    method,
 };
 
 pub(super) static ENCODING: Builtin = Builtin::class("Encoding", &OBJECT)
@@ -184,9 +186,13 @@ fn encode(vm: &Vm<'_>, call: &Call<'_>) -> Result {
 fn scrub(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     let has_filler = !vm.is_nil(call.get(0))?;
     if has_filler && call.block.is_some() {
-        return Err(vm.error(&crate::errors::ARGUMENT_ERROR, "both of block and replacement given"));
+        return Err(vm.error(&ARGUMENT_ERROR, "both of block and replacement given"));
     }
     if !vm.source(call.this)?.text().is_broken() {
+        // Ruby checks the replacement unless it has already found the string valid.
+        if has_filler && vm.type_of(call.get(0))? != Type::String {
+            return Err(vm.unsupported("this replacement in `scrub`"));
+        }
         return if call.word() == "scrub" { vm.copy_string(call.this) } else { Ok(call.this) };
     }
     let text = vm.text(call.this)?;

@@ -33,6 +33,9 @@ fn change_case(vm: &Vm<'_>, call: &Call<'_>) -> Result {
         _ => return Err(vm.unsupported("this option for a change of case")),
     };
     let name = begin_edit(vm, call)?;
+    if text.size() == 0 && call.word() == "capitalize" {
+        return Ok(call.this);
+    }
     if !only_ascii {
         let change = match name {
             "upcase" => str::to_uppercase,

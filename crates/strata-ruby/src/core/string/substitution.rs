@@ -5,12 +5,16 @@ use strata_ruby_text::matches::Replacement;
 use super::{begin_edit, check_unchanged, end_edit};
 use crate::core::enumerator;
 use crate::core::regexp::Matcher;
-use crate::{Call, Method, Result, Type, Vm, method};
+use crate::{Call, MANY, Method, Result, Type, Vm, method};
 
-pub(super) const METHODS: &[Method] = &[method("sub sub! gsub gsub!", 0..=crate::MANY, substitute)];
+pub(super) const METHODS: &[Method] = &[method("sub sub! gsub gsub!", 0..=MANY, substitute)];
 
 fn substitute(vm: &Vm<'_>, call: &Call<'_>) -> Result {
-    let is_global = begin_edit(vm, call)? == "gsub";
+    let is_global = call.word().starts_with("gsub");
+    // `sub!` checks its arguments first.
+    if is_global {
+        begin_edit(vm, call)?;
+    }
     let required = if is_global || call.block.is_some() { 1 } else { 2 };
     vm.check_arity(call.arguments.len(), &(required..=2))?;
     let Some(with) = call.optional(1).or(call.block) else { return enumerator::of(vm, call) };
@@ -36,6 +40,7 @@ fn substitute(vm: &Vm<'_>, call: &Call<'_>) -> Result {
         None => None,
     };
 
+    begin_edit(vm, call)?;
     let out = vm.string(text.part(0..0));
     let mut done = 0;
     let mut last = None;
