@@ -15,16 +15,14 @@ impl Ruby {
     /// Looks only at the class itself.
     pub(crate) fn own_constant(&self, class: Class, name: Key) -> Result<Option<Value>> {
         if let Some(value) = self.definitions.borrow().constants.get(&(class, name)) {
-            return Ok(Some(*value));
+            return Ok(*value);
         }
         let Id::Builtin(builtin) = class.0 else { return Ok(None) };
         let value = match builtin.constants.iter().find(|it| it.0 == word(name)) {
             Some((_, make)) => Some(make(self)?),
             None => self.builtin_within(builtin, word(name)).map(Value::from),
         };
-        if let Some(value) = value {
-            self.definitions.borrow_mut().constants.insert((class, name), value);
-        }
+        self.definitions.borrow_mut().constants.insert((class, name), value);
         Ok(value)
     }
 
@@ -60,12 +58,30 @@ impl Ruby {
                 return Ok(Some(value));
             }
         }
-        if let Some(innermost) = nesting.last()
-            && let Some(value) = self.constant_in(*innermost, name)?
-        {
-            return Ok(Some(value));
+        if let Some(&innermost) = nesting.last() {
+            let found = self.constant_in(innermost, name)?;
+            let sees_top =
+                self.is_module(innermost) || self.ancestors(innermost).contains(&(&OBJECT).into());
+            // `::A` is lowered to `Object::A`.
+            if found.is_some() || !sees_top && word(name) != "Object" {
+                return Ok(found);
+            }
         }
         self.constant_in((&OBJECT).into(), name)
+    }
+
+    pub(crate) fn make_private(&self, class: Class, name: Key) -> Result<()> {
+        self.own_constant(class, name)?.ok_or_else(|| self.unknown_constant(class, name))?;
+        self.definitions.borrow_mut().private_constants.insert(name);
+        Ok(())
+    }
+
+    /// Fails if a name after `::` may be that of a private constant.
+    pub(crate) fn check_public(&self, name: Key) -> Result<()> {
+        if self.definitions.borrow().private_constants.contains(&name) {
+            return Err(self.unsupported(format!("the private constant `{name}`")));
+        }
+        Ok(())
     }
 
     pub(crate) fn unknown_constant(&self, class: Class, name: Key) -> Stop {
@@ -91,9 +107,11 @@ impl Ruby {
     /// A class without a name gets that of its first constant.
     pub(crate) fn set_constant(&self, class: Class, name: Key, value: Value) {
         let qualified = self.qualified(class, name);
+        let is_temporary = self.given_name(class).is_none() || self.has_temporary_name(class);
         let mut definitions = self.definitions.borrow_mut();
-        definitions.constants.insert((class, name), value);
+        definitions.constants.insert((class, name), Some(value));
         if let Some(written) = value.as_class().and_then(|it| definitions.classes.get_mut(&it)) {
+            written.has_temporary_name |= is_temporary && written.name.is_none();
             written.name.get_or_insert(qualified.into());
         }
     }

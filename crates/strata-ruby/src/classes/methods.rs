@@ -8,7 +8,7 @@ use strata_value::Key;
 use super::builtin::Index;
 use super::{Definitions, Owner};
 use crate::call::word;
-use crate::eval::Context;
+use crate::eval::{Context, Visibility};
 use crate::runtime::Id;
 use crate::syntax::Code;
 use crate::{Class, Method, Result, Ruby, Value};
@@ -24,7 +24,7 @@ pub(crate) struct Found {
     pub(crate) owner: Owner,
     /// That of the original, for an alias.
     pub(crate) name: Key,
-    pub(crate) is_private: bool,
+    pub(crate) visibility: Visibility,
 }
 
 #[derive(Clone)]
@@ -57,7 +57,8 @@ impl Definitions {
         }
         let entry = owner.index()?.entries.get(&name)?;
         let body = entry.method.map_or(Body::Lacking, Body::Builtin);
-        Some(Found { body, owner, name, is_private: entry.is_private })
+        let visibility = if entry.is_private { Visibility::Private } else { Visibility::Public };
+        Some(Found { body, owner, name, visibility })
     }
 }
 

@@ -45,11 +45,16 @@ pub(crate) struct Definitions {
     mixins: HashMap<Owner, Vec<Class>>,
     methods: HashMap<(Owner, Key), Found>,
     method_names: HashSet<Key>,
-    constants: HashMap<(Class, Key), Value>,
+    /// Also keeps the results of searches among the built-in ones.
+    constants: HashMap<(Class, Key), Option<Value>>,
+    /// In any class.
+    private_constants: HashSet<Key>,
 }
 
 struct WrittenClass {
     name: Option<ArcStr>,
+    /// Its name would have the address of an anonymous class.
+    has_temporary_name: bool,
     /// `None` for a module.
     parent: Option<Class>,
 }
@@ -95,7 +100,10 @@ impl Ruby {
             return Err(self.unsupported(format!("a subclass of `{}`", self.class_name(parent))));
         }
         let class = self.allocate_class();
-        self.definitions.borrow_mut().classes.insert(class, WrittenClass { name: None, parent });
+        self.definitions
+            .borrow_mut()
+            .classes
+            .insert(class, WrittenClass { name: None, has_temporary_name: false, parent });
         Ok(class)
     }
 
@@ -109,6 +117,11 @@ impl Ruby {
             Id::Builtin(builtin) => Some(builtin.name.into()),
             Id::Heap(_) => self.definitions.borrow().classes.get(&class)?.name.clone(),
         }
+    }
+
+    /// Whether Ruby's name for a class has an address.
+    pub(crate) fn has_temporary_name(&self, class: Class) -> bool {
+        self.definitions.borrow().classes.get(&class).is_some_and(|it| it.has_temporary_name)
     }
 
     pub(crate) fn parent(&self, class: Class) -> Option<Class> {

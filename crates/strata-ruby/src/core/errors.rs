@@ -169,8 +169,10 @@ pub(super) fn raise(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     }
     let exception = match call.arguments {
         [] => {
-            return Err(current
-                .map_or_else(|| vm.error(&RUNTIME_ERROR, "unhandled exception"), Stop::Raise));
+            return Err(current.map_or_else(
+                || vm.error_in_own_words(&RUNTIME_ERROR, "unhandled exception"),
+                Stop::Raise,
+            ));
         }
         [message] if vm.type_of(*message)? == Type::String => {
             vm.send((&RUNTIME_ERROR).into(), "new", &[*message])?

@@ -23,7 +23,11 @@ pub(super) static KERNEL: Builtin =
 const FUNCTIONS: &[Method] = &[
     method("raise fail", 0..=4, errors::raise),
     method("block_given?", 0..=0, |vm, _| Ok(vm.caller()?.block.is_some().into())),
-    method("__method__", 0..=0, |vm, _| Ok(vm.caller()?.method.map(|it| it.1).into())),
+    method("__method__", 0..=0, |vm, _| {
+        let (_, name) =
+            vm.caller()?.method.ok_or_else(|| vm.unsupported("`__method__` outside of a `def`"))?;
+        Ok(name.into())
+    }),
     method("loop", 0..=0, repeat),
     method("catch", 0..=1, |vm, call| {
         let tag = call.optional(0).unwrap_or_else(|| vm.object(&OBJECT));
@@ -31,8 +35,11 @@ const FUNCTIONS: &[Method] = &[
     }),
     method("throw", 1..=2, |vm, call| vm.throw(call.get(0), call.get(1))),
     method("String", 1..=1, |vm, call| {
-        let has_conversion = vm.has_written_method(call.get(0), "to_str");
-        vm.to_s(vm.send(call.get(0), if has_conversion { "to_str" } else { "to_s" }, &[])?)
+        if vm.has_written_method(call.get(0), "to_str") {
+            return Err(vm.unsupported("an implicit `to_str`"));
+        }
+        vm.type_of(call.get(0))?;
+        vm.to_s(call.get(0))
     }),
     method("Array", 1..=1, |vm, call| {
         for conversion in ["to_ary", "to_a"] {

@@ -6,7 +6,9 @@ use std::sync::Arc;
 use crate::call::word;
 use crate::eval::Context;
 use crate::syntax::{Form, Kind, ParseError};
-use crate::{Builtin, Call, Method, Native, OBJECT, Program, Result, Value, Vm, library, method};
+use crate::{
+    Builtin, Call, MANY, Method, Native, OBJECT, Program, Result, Value, Vm, library, method,
+};
 
 /// Parts of Ruby that Strata lacks. Loading one does nothing, and only its use is an obstacle.
 const UNUSED_LIBRARIES: &str = "English benchmark bigdecimal csv date etc fileutils find forwardable logger \
@@ -28,11 +30,26 @@ pub(super) const FUNCTIONS: &[Method] = &[
     method("eval", 1..=4, eval),
 ];
 
+/// Strata knows only the directories that code has added, so this is no array.
+pub(crate) static LOAD_PATH: Builtin = Builtin::class("$LOAD_PATH", &super::object::BASIC_OBJECT)
+    .methods(&[&[
+        method("<< push append unshift prepend concat uniq!", 0..=MANY, |vm, call| {
+            vm.send(added_directories(vm), call.word(), call.arguments).map(|_| call.this)
+        }),
+        method("include?", 1..=1, |vm, call| {
+            vm.send(added_directories(vm), "include?", call.arguments)
+        }),
+    ]]);
+
 static BINDING: Builtin = Builtin::class("Binding", &OBJECT);
 
 pub(crate) struct Binding(pub(crate) Rc<Context>);
 
 impl Native for Binding {}
+
+fn added_directories(vm: &Vm<'_>) -> Value {
+    vm.kept("load path", || vm.array([]))
+}
 
 fn directory(vm: &Vm<'_>) -> Result<String> {
     let path = vm.host().file_name(vm, &vm.caller()?.program)?;
@@ -48,7 +65,7 @@ fn require(vm: &Vm<'_>, name: &str) -> Result {
         return Ok(false.into());
     }
     let mut load_path = Vec::new();
-    for directory in vm.items(vm.load_path())?.iter() {
+    for directory in vm.items(added_directories(vm))?.iter() {
         load_path.push(vm.name(*directory)?.to_string());
     }
     let Some(program) = vm.host().require(vm, name, &load_path)? else { return Ok(false.into()) };
@@ -68,6 +85,9 @@ fn require(vm: &Vm<'_>, name: &str) -> Result {
 }
 
 fn eval(vm: &Vm<'_>, call: &Call<'_>) -> Result {
+    if call.arguments.len() > 2 || call.this.id() != vm.caller()?.this.id() {
+        return Err(vm.unsupported("this form of `eval`"));
+    }
     let context = if vm.is_nil(call.get(1))? {
         vm.caller()?
     } else {
@@ -101,6 +121,10 @@ pub(crate) fn run_text(vm: &Vm<'_>, source: Value, form: Form, context: &Context
     });
     if is_entangled {
         return Err(vm.unsupported("computed code that uses local variables of its caller"));
+    }
+    // A later text with the same binding would see them.
+    if form == Form::Ruby {
+        vm.note_perhaps_defined(&program.code.locals);
     }
     let mut inner = context.clone();
     inner.program = Arc::new(program);

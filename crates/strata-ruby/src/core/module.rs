@@ -34,7 +34,10 @@ const DEFINING: &[Method] = &[
     method("include", 1..=MANY, |vm, call| mix_in(vm, owner(vm, call)?, call, "included")),
     method("included extended", 1..=1, |_, _| Ok(Value::NIL)),
     method("attr attr_reader attr_writer attr_accessor", 0..=MANY, attributes),
-    method("public protected", 0..=MANY, |vm, call| {
+    method("protected", 0..=MANY, |vm, call| {
+        set_visibility(vm, owner(vm, call)?, call, Visibility::Protected)
+    }),
+    method("public", 0..=MANY, |vm, call| {
         set_visibility(vm, owner(vm, call)?, call, Visibility::Public)
     }),
     method("private", 0..=MANY, |vm, call| {
@@ -46,7 +49,12 @@ const DEFINING: &[Method] = &[
     method("private_class_method", 1..=MANY, |vm, call| {
         set_visibility(vm, vm.singleton_of(call.this)?, call, Visibility::Private)
     }),
-    method("private_constant", 0..=MANY, |_, call| Ok(call.this)),
+    method("private_constant", 0..=MANY, |vm, call| {
+        for name in call.arguments {
+            vm.make_private(vm.to_class(call.this)?, vm.name(*name)?)?;
+        }
+        Ok(call.this)
+    }),
     method("define_method", 1..=2, |vm, call| {
         let block = call.optional(1).map_or_else(|| block_of(vm, call), Ok)?;
         vm.add_method(
@@ -63,13 +71,7 @@ const DEFINING: &[Method] = &[
 ];
 
 const ASKING: &[Method] = &[
-    method("name", 0..=0, |vm, call| {
-        Ok(vm.given_name(vm.to_class(call.this)?).map(|it| vm.freeze(vm.string(it))).into())
-    }),
-    method("to_s inspect", 0..=0, |vm, call| match vm.given_name(vm.to_class(call.this)?) {
-        Some(name) => Ok(vm.string(name)),
-        None => Err(vm.unsupported("the name of an anonymous class")),
-    }),
+    method("name to_s inspect", 0..=0, name),
     method("==", 1..=1, |vm, call| Ok(super::object::is_same(vm, call.this, call.get(0))?.into())),
     method("===", 1..=1, |vm, call| Ok(vm.is_a(call.get(0), vm.to_class(call.this)?)?.into())),
     method("< <= > >=", 1..=1, compare),
@@ -83,7 +85,9 @@ const ASKING: &[Method] = &[
     }),
     method("method_defined?", 1..=1, |vm, call| {
         match vm.find_method_of(owner(vm, call)?, vm.name(call.get(0))?) {
-            Some(found) => Ok((!found.is_private).into()),
+            Some(found) => {
+                Ok(matches!(found.visibility, Visibility::Public | Visibility::Protected).into())
+            }
             None => Err(vm.unsupported("`method_defined?` for an unknown method")),
         }
     }),
@@ -108,6 +112,18 @@ pub(crate) fn new(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     let object = vm.object(class);
     vm.call(&Call { this: object, name: Key::new("initialize"), ..*call })?;
     Ok(object)
+}
+
+fn name(vm: &Vm<'_>, call: &Call<'_>) -> Result {
+    let class = vm.to_class(call.this)?;
+    match vm.given_name(class) {
+        None if call.word() == "name" => Ok(Value::NIL),
+        Some(name) if !vm.has_temporary_name(class) => {
+            let name = vm.string(name);
+            Ok(if call.word() == "name" { vm.freeze(name) } else { name })
+        }
+        _ => Err(vm.unsupported("the name of an anonymous class")),
+    }
 }
 
 fn anonymous(vm: &Vm<'_>, parent: Option<Class>, call: &Call<'_>) -> Result {
@@ -176,11 +192,7 @@ fn set_visibility(vm: &Vm<'_>, owner: Owner, call: &Call<'_>, visibility: Visibi
         if visibility == Visibility::ModuleFunction {
             vm.add_method(owner, name, found.body, visibility)?;
         } else {
-            vm.define(
-                owner,
-                name,
-                Found { is_private: visibility == Visibility::Private, ..found },
-            )?;
+            vm.define(owner, name, Found { visibility, ..found })?;
         }
     }
     Ok(names)
@@ -206,6 +218,7 @@ fn constant(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     let mut value = call.this;
     for name in word(vm.name(call.get(0))?).split("::").map(Key::new) {
         let class = vm.to_class(value)?;
+        vm.check_public(name)?;
         let found = if inherits {
             vm.constant_from(&[class], name)?
         } else {

@@ -12,11 +12,16 @@ use crate::{Builtin, Call, MANY, Method, Result, Ruby, Type, Value, Version, Vm,
 
 pub(super) static BASIC_OBJECT: Builtin = Builtin::module("BasicObject").open().methods(&[&[
     method("initialize", 0..=0, |_, _| Ok(Value::NIL)),
-    method("== equal?", 1..=1, |vm, call| Ok(is_same(vm, call.this, call.get(0))?.into())),
+    method("equal?", 1..=1, is_identical),
+    method("==", 1..=1, |vm, call| Ok(is_same(vm, call.this, call.get(0))?.into())),
     method("!", 0..=0, |vm, call| Ok(answer(vm, call.this, !vm.is_true(call.this)?))),
     method("!=", 1..=1, |vm, call| negated(vm, call, "==")),
     method("__send__", 1..=MANY, send),
-    method("instance_eval", 0..=3, |vm, call| {
+    method("instance_eval", 0..=MANY, |vm, call| {
+        if !call.arguments.is_empty() {
+            return Err(vm.unsupported("`instance_eval` with a string"));
+        }
+
         vm.instance_exec(call.this, block_of(vm, call)?, &[call.this])
     }),
     method("instance_exec", 0..=MANY, |vm, call| {
@@ -74,7 +79,7 @@ pub(super) const METHODS: &[Method] = &[
     method("frozen?", 0..=0, |vm, call| Ok(vm.is_frozen(call.this).into())),
     method("dup", 0..=0, |vm, call| dup(vm, call.this)),
     method("clone", 0..=1, clone),
-    method("initialize_copy", 1..=1, |_, call| Ok(call.this)),
+    method("initialize_copy", 1..=1, initialize_copy),
     method("send public_send", 1..=MANY, send),
     method("method", 1..=1, super::procs::bound_method),
     method("to_enum enum_for", 0..=MANY, |vm, call| {
@@ -129,6 +134,26 @@ pub(crate) fn is_same(ruby: &Ruby, one: Value, other: Value) -> Result<bool> {
         return Ok(false);
     }
     Ok(one.id().is_some() || ruby.hash_key(one)? == ruby.hash_key(other)?)
+}
+
+fn is_identical(vm: &Vm<'_>, call: &Call<'_>) -> Result {
+    let other = call.get(0);
+    if is_same(vm, call.this, other)? {
+        return Ok(true.into());
+    }
+    // Ruby shares some frozen objects, such as literals.
+    let are_frozen = [call.this, other].iter().all(|it| it.id().is_some() && vm.is_frozen(*it));
+    if are_frozen && vm.hash_key(call.this)? == vm.hash_key(other)? {
+        return Err(vm.unsupported("the identity of frozen objects"));
+    }
+    Ok(false.into())
+}
+
+fn initialize_copy(vm: &Vm<'_>, call: &Call<'_>) -> Result {
+    if vm.is_frozen(call.this) || vm.class_of(call.this)? != vm.class_of(call.get(0))? {
+        return Err(vm.unsupported("this call of `initialize_copy`"));
+    }
+    Ok(call.this)
 }
 
 fn old_integer(ruby: &Ruby) -> Result {

@@ -27,6 +27,9 @@ const CALLING: &[Method] = &[
     method(">> <<", 1..=1, |vm, call| {
         let (first, second) =
             if call.word() == ">>" { (call.this, call.get(0)) } else { (call.get(0), call.this) };
+        if !vm.native::<Proc>(first)?.is_lambda || !vm.native::<Proc>(second)?.is_lambda {
+            return Err(vm.unsupported("composing anything but lambdas"));
+        }
         Ok(vm.native_proc(-1, move |vm, call| {
             vm.send(
                 second,
@@ -49,7 +52,9 @@ pub(super) const FUNCTIONS: &[Method] = &[
 pub(super) fn bound_method(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     let this = call.this;
     let found = vm.find_method(this, vm.name(call.get(0))?)?;
-    let found = found.ok_or_else(|| vm.unsupported("`method` for an unknown method"))?;
+    let found = found
+        .filter(|it| it.name != "lambda".into())
+        .ok_or_else(|| vm.unsupported("`method` for this name"))?;
     let arity = match vm.code_of_method(this, found.name).map(|it| it.parameters.arity()) {
         Some(arity) if arity.start() == arity.end() => i64::from(*arity.start() as u32),
         _ => -1,

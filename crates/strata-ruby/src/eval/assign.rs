@@ -16,6 +16,11 @@ struct Accessor<'n> {
     arguments: Values,
 }
 
+/// Whether the time at which a target is evaluated can show.
+fn has_call(target: &Node) -> bool {
+    target.descendants().any(|it| matches!(it.kind, Kind::Call(_) | Kind::Sequence(_)))
+}
+
 impl Vm<'_> {
     pub(super) fn eval_assign(&self, target: &Node, value: &Node, frame: &Rc<Frame>) -> Result {
         if let Kind::Call(call) = &target.kind {
@@ -68,6 +73,8 @@ impl Vm<'_> {
         for target in targets {
             if let Kind::Call(call) = &target.kind {
                 accessors.push(self.accessor(call, frame)?);
+            } else if !matches!(target.kind, Kind::Local(_)) && has_call(target) {
+                return Err(self.unsupported("a method call among nested targets"));
             }
         }
         Ok(accessors)
@@ -115,6 +122,9 @@ impl Vm<'_> {
                 accessor = self.accessor(call, frame)?;
                 let Some(it) = &accessor else { return Ok(Value::NIL) };
                 self.dispatch(&Call::new(it.receiver, call.name, &it.arguments), call.is_on_self())?
+            }
+            (Kind::Constant { .. }, _) if has_call(target) => {
+                return Err(self.unsupported("this assignment"));
             }
             (Kind::Constant { parent, name }, Operator::Or) => {
                 self.find_constant(parent.as_deref(), *name, frame)?.1.into()

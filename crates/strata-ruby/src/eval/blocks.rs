@@ -117,7 +117,7 @@ impl Vm<'_> {
 
     /// Ruby's `instance_exec`.
     pub fn instance_exec(&self, this: Value, block: Value, arguments: &[Value]) -> Result {
-        let definee = this.id().map(Owner::Singleton);
+        let definee = Some(self.singleton_of(this)?);
         self.run_proc(
             &*self.native(block)?,
             &Call::new(this, *CALL, arguments),

@@ -7,12 +7,12 @@ use std::sync::Arc;
 use strata_value::Key;
 
 use super::expressions::Values;
-use super::{Context, Frame};
-use crate::classes::{Body, Found};
+use super::{Context, Frame, Visibility};
+use crate::classes::{Body, Found, Owner};
 use crate::errors::{ARGUMENT_ERROR, LOCAL_JUMP_ERROR, NAME_ERROR, NO_METHOD_ERROR};
 use crate::runtime::Trace;
 use crate::syntax::{self, Arguments, Block, Kind};
-use crate::{Call, MANY, Result, Ruby, Stop, Value, Vm};
+use crate::{Call, MANY, OBJECT, Result, Ruby, Stop, Value, Vm};
 
 impl syntax::Call {
     /// Whether it may reach a private method.
@@ -54,6 +54,10 @@ impl Vm<'_> {
         let call = Call { path: &node.path, ..Call::new(this, node.name, &[]) };
         self.with_arguments(&call, &node.arguments, frame, &|call| {
             self.place.set(frame.context.program.place(node.name_at));
+            // `lambda(&block)` differs between releases.
+            if matches!(node.arguments.block, Some(Block::Passed(_))) && call.word() == "lambda" {
+                return Err(self.unsupported("`lambda` without a literal block"));
+            }
             if node.is_word && self.find_method(this, call.name)?.is_none() {
                 return self.missing(call, true);
             }
@@ -111,7 +115,7 @@ impl Vm<'_> {
 
     pub(crate) fn dispatch(&self, call: &Call<'_>, sees_private: bool) -> Result {
         let result = match self.find_method(call.this, call.name) {
-            Ok(Some(found)) if sees_private || !found.is_private => self.invoke(&found, call),
+            Ok(Some(found)) if sees_private || self.may_call(&found)? => self.invoke(&found, call),
             Ok(_) => return self.missing(call, false),
             Err(stop) => Err(stop),
         };
@@ -120,6 +124,18 @@ impl Vm<'_> {
                 self.skip_call(call, &obstacle)?.ok_or(Stop::Opaque(obstacle))
             }
             result => result,
+        }
+    }
+
+    /// Whether the running code may call a method with a receiver.
+    pub(super) fn may_call(&self, found: &Found) -> Result<bool> {
+        match (found.visibility, found.owner) {
+            (Visibility::Public, _) => Ok(true),
+            (Visibility::Protected, Owner::Class(class)) => self.is_a(self.caller()?.this, class),
+            (Visibility::Protected, Owner::Singleton(_)) => {
+                Err(self.unsupported("a protected method of one object"))
+            }
+            _ => Ok(false),
         }
     }
 
@@ -172,6 +188,15 @@ impl Vm<'_> {
         if let Some(handler) = handler.filter(|it| !matches!(it.body, Body::Lacking)) {
             let arguments = [&[call.name.into()], call.arguments].concat();
             return self.invoke(&handler, &Call { arguments: &arguments, ..*call });
+        }
+        // At the top of a file, `self` passes these on to `Object`.
+        if matches!(
+            call.word(),
+            "include" | "public" | "private" | "define_method" | "using" | "ruby2_keywords"
+        ) && self.class_of(call.this)? == (&OBJECT).into()
+            && self.caller()?.this.id() == call.this.id()
+        {
+            return self.dispatch(&Call { this: (&OBJECT).into(), ..*call }, true);
         }
         self.confirm_missing(call.this, call.name)?;
         let name = call.name;

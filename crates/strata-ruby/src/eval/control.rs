@@ -6,13 +6,25 @@ use super::Frame;
 use crate::errors::{STANDARD_ERROR, TYPE_ERROR};
 use crate::runtime::Trace;
 use crate::stop::Target;
-use crate::syntax::{Begin, Jump, Node, Rescue, When};
+use crate::syntax::{Begin, Jump, Kind, Node, Rescue, When};
 use crate::{Result, Stop, Type, Value, Vm};
 
 const BREAK: Target = Target::Nearest(Jump::Break);
 const NEXT: Target = Target::Nearest(Jump::Next);
 
 impl Vm<'_> {
+    pub(super) fn sequence(&self, nodes: &[Node], frame: &Rc<Frame>) -> Result {
+        let Some((last, others)) = nodes.split_last() else { return Ok(Value::NIL) };
+        self.spend(others.len() / 4)?;
+        for node in others {
+            // Ruby drops one whose answer is unused.
+            if !matches!(node.kind, Kind::Defined(_)) {
+                self.eval(node, frame)?;
+            }
+        }
+        self.eval(last, frame)
+    }
+
     /// Runs the code that a test has chosen. The test explains its output and its value.
     pub(super) fn branch(&self, test: Value, node: &Node, frame: &Rc<Frame>) -> Result {
         let value = self.guarded(test.trace, || self.eval(node, frame))?;
@@ -117,7 +129,9 @@ impl Vm<'_> {
         if let Some(ensure) = &begin.ensure {
             // After an obstacle or a limit, a `return` in it would make up a result.
             match result {
-                Err(Stop::Raise(exception)) => self.handling(exception, ensure, frame)?,
+                Err(Stop::Raise(exception)) => {
+                    self.handling(exception, || self.eval(ensure, frame))?
+                }
                 Ok(_) | Err(Stop::Leap(_)) => self.eval(ensure, frame)?,
                 Err(_) => return result,
             };
@@ -136,22 +150,25 @@ impl Vm<'_> {
                 (Ok(_), Some(otherwise)) => return self.eval(otherwise, frame),
                 _ => return result,
             };
-            let Some(rescue) = self.rescue_for(exception, &begin.rescues, frame)? else {
+            let Some(rescue) =
+                self.handling(exception, || self.rescue_for(exception, &begin.rescues, frame))?
+            else {
                 return result;
             };
             if let Some(target) = &rescue.target {
                 self.assign(target, exception, frame)?;
             }
-            match self.handling(exception, &rescue.body, frame) {
+            match self.handling(exception, || self.eval(&rescue.body, frame)) {
                 Err(Stop::Leap(leap)) if leap.target == Target::Nearest(Jump::Retry) => {}
                 result => return result,
             }
         }
     }
 
-    fn handling(&self, exception: Value, node: &Node, frame: &Rc<Frame>) -> Result {
+    /// Sets `$!` meanwhile.
+    fn handling<T>(&self, exception: Value, run: impl FnOnce() -> T) -> T {
         let outer = self.state.exception.replace(Some(exception));
-        let result = self.eval(node, frame);
+        let result = run();
         self.state.exception.set(outer);
         result
     }

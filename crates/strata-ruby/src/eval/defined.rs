@@ -26,6 +26,11 @@ impl Vm<'_> {
             Kind::Assign { target, .. } if matches!(target.kind, Kind::Call(_)) => {
                 return Err(self.unsupported("this `defined?`"));
             }
+            Kind::Update { target, .. }
+                if matches!(target.kind, Kind::Constant { parent: Some(_), .. }) =>
+            {
+                return Err(self.unsupported("this `defined?`"));
+            }
             Kind::Assign { .. } | Kind::Update { .. } => ("assignment", true),
             Kind::InstanceVariable { name, path } => {
                 let value = self.instance_variable(context.this, *name, path)?;
@@ -77,6 +82,9 @@ impl Vm<'_> {
         if !self.are_defined(call.receiver.iter().chain(&call.arguments.values), frame)? {
             return Ok(false);
         }
-        self.has_method(self.receiver(call, frame)?.into(), call.name, call.receiver.is_none())
+        let receiver = self.receiver(call, frame)?.into();
+        let is_allowed =
+            self.find_method(receiver, call.name)?.map_or(Ok(false), |it| self.may_call(&it))?;
+        Ok(is_allowed || self.has_method(receiver, call.name, call.receiver.is_none())?)
     }
 }

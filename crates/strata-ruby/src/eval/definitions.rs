@@ -8,7 +8,7 @@ use strata_value::Key;
 use super::{Context, Frame, Visibility};
 use crate::call::word;
 use crate::classes::{Body, Found, Owner};
-use crate::errors::TYPE_ERROR;
+
 use crate::syntax::{Code, Kind, Node};
 use crate::{Class, OBJECT, Result, Value, Vm};
 
@@ -44,8 +44,16 @@ impl Vm<'_> {
         if let (Visibility::ModuleFunction, Owner::Class(module)) = (visibility, owner) {
             self.add_method(Owner::Singleton(module.0), name, body.clone(), Visibility::Public)?;
         }
-        let is_private = visibility != Visibility::Public || word(name) == "initialize";
-        self.define(owner, name, Found { body, owner, name, is_private })?;
+        let is_hook = matches!(
+            word(name),
+            "initialize"
+                | "initialize_copy"
+                | "initialize_clone"
+                | "initialize_dup"
+                | "respond_to_missing?"
+        );
+        let visibility = if is_hook { Visibility::Private } else { visibility };
+        self.define(owner, name, Found { body, owner, name, visibility })?;
         Ok(name.into())
     }
 
@@ -59,11 +67,10 @@ impl Vm<'_> {
     }
 
     pub(crate) fn singleton_of(&self, object: Value) -> Result<Owner> {
-        self.check_unfrozen(object)?;
-        object
-            .id()
-            .map(Owner::Singleton)
-            .ok_or_else(|| self.error(&TYPE_ERROR, "can't define singleton"))
+        match object.id() {
+            Some(id) if !self.is_frozen(object) => Ok(Owner::Singleton(id)),
+            _ => Err(self.unsupported("a method of one frozen object")),
+        }
     }
 
     pub(super) fn class(
@@ -91,6 +98,9 @@ impl Vm<'_> {
             return Err(self.unsupported("this name of a class"));
         };
         let namespace = self.namespace(outer.as_deref(), frame)?;
+        if outer.is_some() {
+            self.check_public(*name)?;
+        }
         if let Some(value) = self.own_constant(namespace, *name)? {
             let class = value.as_class().filter(|it| self.is_module(*it) == parent.is_none());
             return class.ok_or_else(|| self.unsupported(format!("redefining `{name}`")));
@@ -133,6 +143,9 @@ impl Vm<'_> {
     pub(super) fn namespace(&self, parent: Option<&Node>, frame: &Rc<Frame>) -> Result<Class> {
         match parent {
             Some(node) => self.to_class(self.eval(node, frame)?),
+            None if self.as_native::<Owner>(frame.context.this)?.is_some() => {
+                Err(self.unsupported("a constant of one object"))
+            }
             None => Ok(frame.context.nesting.last().copied().unwrap_or((&OBJECT).into())),
         }
     }
@@ -148,6 +161,7 @@ impl Vm<'_> {
             return Ok(((&OBJECT).into(), self.constant_from(&frame.context.nesting, name)?));
         }
         let class = self.namespace(parent, frame)?;
+        self.check_public(name)?;
         Ok((class, self.constant_in(class, name)?))
     }
 

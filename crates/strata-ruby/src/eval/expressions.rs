@@ -88,10 +88,7 @@ impl Vm<'_> {
             Kind::Super(arguments) => self.eval_super(arguments, frame),
             Kind::Yield(arguments) => self.eval_yield(arguments, frame),
 
-            Kind::Sequence(nodes) => {
-                self.spend(nodes.len() / 4)?;
-                nodes.iter().try_fold(Value::NIL, |_, node| self.eval(node, frame))
-            }
+            Kind::Sequence(nodes) => self.sequence(nodes, frame),
             Kind::And(left, right) => self.short_circuit(left, true, right, frame),
             Kind::Or(left, right) => self.short_circuit(left, false, right, frame),
             Kind::If { test, then, otherwise } => {

@@ -16,6 +16,7 @@ use crate::{Class, Program, Result, Ruby, Value};
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Visibility {
     Public,
+    Protected,
     Private,
     ModuleFunction,
 }

@@ -78,6 +78,10 @@ impl Ruby {
         self.state.rescues.get() > 0
     }
 
+    pub(crate) fn note_perhaps_defined(&self, names: &[Key]) {
+        self.state.perhaps_defined.borrow_mut().extend(names);
+    }
+
     /// Whether code that has not run to its end may have defined a method.
     pub fn may_be_defined(&self, name: Key) -> bool {
         self.state.perhaps_defined.borrow().contains(&name)
@@ -108,7 +112,7 @@ impl<'a> Vm<'a> {
         if let Err(Stop::Opaque(_)) = result {
             for node in code.body.descendants() {
                 if let Kind::Def { name, .. } = node.kind {
-                    self.state.perhaps_defined.borrow_mut().insert(name);
+                    self.note_perhaps_defined(&[name]);
                 }
             }
             self.spoil(context.this);

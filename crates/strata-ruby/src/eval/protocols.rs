@@ -4,6 +4,7 @@ use std::cmp::Ordering;
 
 use strata_value::Key;
 
+use super::Visibility;
 use super::expressions::Values;
 use crate::classes::Body;
 use crate::errors::{ARGUMENT_ERROR, RANGE_ERROR, TYPE_ERROR};
@@ -97,7 +98,7 @@ impl Vm<'_> {
 
     pub(crate) fn has_method(&self, value: Value, name: Key, sees_private: bool) -> Result<bool> {
         if let Some(found) = self.find_method(value, name)? {
-            return Ok(sees_private || !found.is_private);
+            return Ok(sees_private || found.visibility == Visibility::Public);
         }
         let hook = self.find_method(value, Key::new("respond_to_missing?"))?;
         if hook.is_some_and(|it| !matches!(it.body, Body::Lacking)) {
@@ -118,6 +119,9 @@ impl Vm<'_> {
             Type::Nil | Type::Hash if conversion == "to_a" => {}
             _ if self.is_written_name(Key::new(conversion)) => {}
             _ => return Ok(None),
+        }
+        if self.has_written_method(value, "respond_to?") {
+            return Err(self.unsupported("a conversion of an object with its own `respond_to?`"));
         }
         if self.find_method(value, Key::new(conversion))?.is_none() {
             if self.has_written_method(value, "method_missing")

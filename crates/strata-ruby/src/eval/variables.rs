@@ -93,10 +93,6 @@ impl Ruby {
         self.state.variables.borrow_mut().hidden.insert(name, value);
         value
     }
-
-    pub(crate) fn load_path(&self) -> Value {
-        self.kept("load path", || self.array([]))
-    }
 }
 
 impl Vm<'_> {
@@ -175,7 +171,7 @@ impl Vm<'_> {
             "$!" => Ok(self.state.exception.get().into()),
             "$/" => Ok(self.freeze(self.string("\n"))),
             "$," | "$;" => Ok(Value::NIL),
-            "$:" | "$LOAD_PATH" => Ok(self.load_path()),
+            "$:" | "$LOAD_PATH" => Ok(self.object(&crate::core::loading::LOAD_PATH)),
             "$stderr" | "$stdout" => Ok(crate::core::kernel::log(self)),
             _ => Ok(self.own_global(name)?.into()),
         }
