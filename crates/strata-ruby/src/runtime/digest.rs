@@ -16,6 +16,9 @@ use crate::{Class, Result, Ruby, Type, Value, View};
 /// It is random, so the author of a commit cannot search for a change that keeps a digest.
 static KEY: LazyLock<RandomState> = LazyLock::new(RandomState::new);
 
+/// A method with a harmless name changes their objects, such as `Set#merge`. So skipped code must not use or make one.
+const STATEFUL: [&str; 3] = ["Random", "Set", "StringIO"];
+
 #[derive(Default)]
 pub(super) struct Pins {
     digests: RefCell<HashMap<u32, (u64, Trace)>>,
@@ -79,6 +82,11 @@ impl Ruby {
             }
             // Skipped code may call `merge`, which changes a set.
             View::Object(class) if class == Class::from(&crate::core::set::SET) => {
+                return Err(refusal());
+            }
+            View::Object(class) | View::Class(class)
+                if STATEFUL.contains(&&*self.class_name(class)) =>
+            {
                 return Err(refusal());
             }
             View::Object(Class(Id::Builtin(_))) => self.parts_of(value)?.ok_or_else(refusal)?,

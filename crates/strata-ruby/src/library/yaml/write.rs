@@ -133,6 +133,8 @@ impl Writer<'_, '_> {
                 }
             }
             Ok(_) => return self.scalar(value, false, outer),
+            // It may have anchors too, which would renumber the others.
+            Err(stop) if value.is_opaque() && self.count > 0 => return Err(stop),
             Err(stop) => {
                 let format = format!("YAML {} {:?}", self.indentation, self.width);
                 let piece = opaque_piece(vm, stop, vm.tainted(value, outer), format)?;
