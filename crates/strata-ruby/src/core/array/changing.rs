@@ -21,7 +21,11 @@ pub(super) const METHODS: &[Method] = &[
     method("fill", 0..=MANY, fill),
     method("pop", 0..=MANY, pop),
     method("shift", 0..=MANY, shift),
-    method("slice!", 1..=2, |vm, call| receiver(vm, call).and_then(|_| cut(vm, call))),
+    method("slice!", 0..=MANY, |vm, call| {
+        vm.check_unfrozen(call.this)?;
+        vm.check_arity(call.arguments.len(), &(1..=2))?;
+        cut(vm, call)
+    }),
     method("delete_at", 1..=1, |vm, call| vm.integer(call.get(0)).and_then(|_| cut(vm, call))),
     method("delete", 1..=1, delete),
     method("select! filter! keep_if", 0..=0, |vm, call| filter(vm, call, true)),
@@ -122,6 +126,9 @@ fn fill(vm: &Vm<'_>, call: &Call<'_>) -> Result {
         vm.items(call.this)?.len(),
     )?;
     let length = vm.items(receiver(vm, call)?)?.len();
+    if positions.start > length && positions.start == positions.end {
+        return Err(vm.unsupported("an empty `fill` past the end"));
+    }
     if positions.is_empty() {
         return Ok(call.this);
     }

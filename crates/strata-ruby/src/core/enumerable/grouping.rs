@@ -2,6 +2,7 @@
 
 use std::mem::take;
 
+use super::searching::Test;
 use super::walk::{Flow, fold, gather};
 use crate::call::word;
 use crate::core::enumerator;
@@ -116,16 +117,23 @@ fn slice_between(vm: &Vm<'_>, call: &Call<'_>, cuts_if: bool) -> Result {
 }
 
 fn slice_at(vm: &Vm<'_>, call: &Call<'_>) -> Result {
-    // `===` calls a block.
-    let ((&[pattern], None) | (&[], Some(pattern))) = (call.arguments, call.block) else {
-        return Err(vm.error_in_own_words(&ARGUMENT_ERROR, "expected either a pattern or a block"));
+    let test = match (call.arguments, call.block) {
+        // `===` calls a block, with the element as one value.
+        ([], Some(block)) => Test::Fits(block),
+        ([pattern], None) if vm.is_nil(*pattern)? => return Err(vm.unsupported("slicing at nil")),
+        ([_], None) => Test::pattern(vm, call, true)?,
+        _ => {
+            return Err(
+                vm.error_in_own_words(&ARGUMENT_ERROR, "expected either a pattern or a block")
+            );
+        }
     };
-    vm.note(pattern.trace);
+    vm.note(call.get(0).trace);
     let this = call.this;
     let is_before = call.word() == "slice_before";
     Ok(enumerator::computed(vm, move |vm, output| {
         let mut rest = gather(vm, this, move |vm, group, element| {
-            let cuts = vm.fits(pattern, element.value)?;
+            let cuts = test.holds(vm, element)?;
             if cuts && is_before {
                 flush(vm, output, None, group)?;
             }

@@ -11,14 +11,14 @@ use crate::core::enumerable::walk::leading;
 use crate::core::enumerable::{amount, mapping, ordering, searching};
 use crate::core::enumerator;
 use crate::errors::{RANGE_ERROR, TYPE_ERROR};
-use crate::{Call, Method, Result, Type, Value, View, Vm, method};
+use crate::{Call, MANY, Method, Result, Type, Value, View, Vm, method};
 
 pub(super) const METHODS: &[Method] = &[
     method("===", 1..=1, |vm, call| Ok(receiver(vm, call)?.covers(vm, call.get(0))?.into())),
     method("cover?", 1..=1, cover),
     method("include? member?", 1..=1, include),
     method("first", 0..=1, first),
-    method("last", 0..=1, last),
+    method("last", 0..=MANY, last),
     method("min", 0..=1, min),
     method("max", 0..=1, max),
     method("minmax", 0..=0, |vm, call| match call.block {
@@ -137,6 +137,10 @@ fn last(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     let Some((first, count)) = range.first_and_count(vm)? else {
         return vm.send(mapping::to_a(vm, call)?, "last", call.arguments);
     };
+    // Ruby 3.1.2 has a bug for a range of one integer, and gives no element.
+    if count == IBig::ONE && !range.excludes_end || call.arguments.len() > 1 {
+        return Err(vm.unsupported("this form of `Range#last`"));
+    }
     if count == IBig::ZERO {
         return Ok(vm.array([]));
     }
