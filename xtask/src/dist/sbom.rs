@@ -119,6 +119,7 @@ impl Crates {
         };
         let mut parts = vec![format!(
             "Strata contains this software:\n\n\
+             Prism (MIT), Copyright 2022-present, Shopify Inc.\n\
              the Rust standard library (MIT OR Apache-2.0), Copyright The Rust Project Contributors\n{runtime}"
         )];
         let mut texts: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
