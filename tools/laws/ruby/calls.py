@@ -140,14 +140,14 @@ def compared(subject: str, count: int, seed: int) -> list[tuple[str, str]]:
         values = Values(f"{seed} {method}", {})
         signatures = method.signatures()
         after = {"Random": "r.rand", "Enumerator": "nil", "Enumerable": "r.to_a"}.get(method.owner, "r")
-        effects = f"[v.equal?(r) && !r.frozen? ? :self : v, {after}, got, $~]"
+        effects = f"[v.equal?(r) && !r.frozen? ? :self : v, {after}, got, $~.to_a, $`]"
         cases += [(str(method), f"{call(method, signatures, values, 'choice')}; {effects}") for _ in range(count)]
     return cases
 
 
 def planted(count: int, seed: int) -> list[str]:
     """Returns calls of all methods, with variables in their receivers and arguments. They are not for real Ruby."""
-    codes = []
+    codes: list[str] = []
     for method in inventory():
         if method.is_own or method.owner in RECEIVERS:
             values = Values(f"{seed} {method}", PLANTS)

@@ -78,7 +78,7 @@ pub(super) const METHODS: &[Method] = &[
     method("freeze", 0..=0, |vm, call| Ok(vm.freeze(call.this))),
     method("frozen?", 0..=0, |vm, call| Ok(vm.is_frozen(call.this).into())),
     method("dup", 0..=0, |vm, call| dup(vm, call.this)),
-    method("clone", 0..=1, clone),
+    method("clone", 0..=MANY, clone),
     method("initialize_copy", 1..=1, initialize_copy),
     method("send public_send", 1..=MANY, send),
     method("method", 1..=1, super::procs::bound_method),
@@ -95,9 +95,11 @@ pub(super) const METHODS: &[Method] = &[
     method("extend", 1..=MANY, |vm, call| {
         module::mix_in(vm, vm.singleton_of(call.this)?, call, "extended")
     }),
-    method("define_singleton_method", 1..=2, |vm, call| {
+    method("define_singleton_method", 0..=MANY, |vm, call| {
+        let owner = vm.singleton_of(call.this)?;
+        vm.check_arity(call.arguments.len(), &(1..=2))?;
         let body = Body::Block(block_of(vm, call)?);
-        vm.add_method(vm.singleton_of(call.this)?, vm.name(call.get(0))?, body, Visibility::Public)
+        vm.add_method(owner, vm.name(call.get(0))?, body, Visibility::Public)
     }),
     method("instance_variable_get", 1..=1, |vm, call| {
         Ok(vm.instance_variable(call.this, variable(vm, call)?, call.path)?.into())

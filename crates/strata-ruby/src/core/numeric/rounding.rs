@@ -26,6 +26,12 @@ enum Mode {
     HalfEven,
 }
 
+impl Mode {
+    fn is_ceiling(self, number: f64) -> bool {
+        matches!((self, number > 0.0), (Self::Up, true) | (Self::Down, false))
+    }
+}
+
 pub(super) fn round(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     let (positional, [half]) = vm.keywords(call, ["half"])?;
     vm.check_arity(positional.len(), &(0..=1))?;
@@ -66,8 +72,12 @@ fn rounded(ruby: &Ruby, number: &Number, places: Option<Value>, mode: Mode) -> R
     }
     let zeros = places.unsigned_abs() as usize;
     // Some releases give 0 for a unit that is far larger than the number.
-    if matches!(mode, Mode::Up) && zeros > whole.bit_len().max(64) * 3 / 10 {
+    if matches!(mode, Mode::Up) && zeros > whole.bit_len().max(62) * 3 / 10 {
         return Err(too_many_places(ruby));
+    }
+    // Ruby 3.1 raises a big integer by a unit even if it is a multiple already.
+    if mode.is_ceiling(number.float()) && whole.bit_len() >= 62 {
+        return Err(ruby.unsupported("`ceil` of a huge integer"));
     }
     ruby.spend(Number::cost(zeros * 4))?;
     ruby.big(to_multiple(whole, zeros, mode))
@@ -129,7 +139,7 @@ fn to_places(ruby: &Ruby, number: f64, places: i32, mode: Mode) -> Result<f64> {
         _ => 0.0,
     };
     // Ruby 3.1 does not check a ceiling, so `1.1.ceil(2)` is 1.11. Some later releases do.
-    let is_ceiling = matches!((mode, number > 0.0), (Mode::Up, true) | (Mode::Down, false));
+    let is_ceiling = mode.is_ceiling(number);
     if correction == 0.0 || is_ceiling && ruby.options.version == Version::Ruby31 {
         return Ok(unscaled(0.0).copysign(number));
     }
