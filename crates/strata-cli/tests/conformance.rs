@@ -61,8 +61,10 @@ fn real_modules(directory: &Path) -> Result<(), Failed> {
     let (suite, counts) = site::compare(&options)?;
     let has_all = counts.certain + counts.maybe == counts.resources;
     let is_certain = counts.certain * 100 >= counts.resources * 99;
+    // A known content is compared byte for byte.
+    let knows_contents = counts.contents > 0 && counts.opaque_contents == 0;
     assert!(
-        suite.failures.is_empty() && counts.hosts >= 10 && has_all && is_certain,
+        suite.failures.is_empty() && counts.hosts >= 10 && has_all && is_certain && knows_contents,
         "{}",
         suite.text()
     );

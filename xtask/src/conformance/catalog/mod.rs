@@ -29,6 +29,10 @@ pub(super) fn run(directory: &Path, suite: &mut Suite) -> Result<(), String> {
     let entries =
         fs::read_dir(directory).map_err(|error| format!("{}: {error}", directory.display()))?;
     let mut paths: Vec<_> = entries.flatten().map(|entry| entry.path()).collect();
+    // The vectors for templates and functions in Ruby are beside these.
+    if let Ok(of_ruby) = fs::read_dir(directory.with_file_name("ruby")) {
+        paths.extend(of_ruby.flatten().map(|entry| entry.path()));
+    }
     paths.retain(|path| {
         path.extension().is_some_and(|it| it == "jsonl") && !path.ends_with("changes.jsonl")
     });

@@ -32,6 +32,10 @@ pub struct Counts {
     pub attributes: usize,
     /// Those with an opaque part.
     pub opaque: usize,
+    /// The attributes named `content`.
+    pub contents: usize,
+    /// Those with an opaque part.
+    pub opaque_contents: usize,
     /// The hosts that fail in Puppet where Strata has named a possible error, or cannot see.
     pub unseen_errors: usize,
 }
@@ -242,6 +246,10 @@ impl<'c> Comparison<'c> {
             if prefix != "$" {
                 self.counts.attributes += 1;
                 self.counts.opaque += usize::from(is_opaque(own));
+                if name == "content" {
+                    self.counts.contents += 1;
+                    self.counts.opaque_contents += usize::from(is_opaque(own));
+                }
             }
             self.values(&format!("{prefix}{name}"), own, member(recorded, &name));
         }
@@ -336,11 +344,22 @@ fn reference(resource: &Value) -> String {
 
 impl fmt::Display for Counts {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { hosts, resources, certain, maybe, attributes, opaque, unseen_errors } = *self;
+        let Self {
+            hosts,
+            resources,
+            certain,
+            maybe,
+            attributes,
+            opaque,
+            contents,
+            opaque_contents,
+            unseen_errors,
+        } = *self;
         write!(
             f,
             "{hosts} hosts compile, with {resources} resources: {certain} certain, {maybe} maybe, {} in gaps; \
-             {opaque} of {attributes} attributes are opaque; {unseen_errors} more hosts fail only in Puppet",
+             {opaque} of {attributes} attributes and {opaque_contents} of {contents} contents are opaque; \
+             {unseen_errors} more hosts fail only in Puppet",
             resources - certain - maybe
         )
     }
