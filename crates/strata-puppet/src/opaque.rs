@@ -4,8 +4,8 @@
 //! identities mean equal values. Both are in its text, which has the mark [`UNKNOWN`]:
 //!
 //! ```text
-//! template('web/site.erb')            «web/site.erb is ERB #6f1c0a52d9e4b7a3»
-//! "# Managed.\n${template(…)}"        # Managed.\n«web/site.erb is ERB #6f1c0a52d9e4b7a3»
+//! generate('/bin/motd')               «Strata does not run `generate` #6f1c0a52d9e4b7a3»
+//! "# Managed.\n${generate(…)}"        # Managed.\n«Strata does not run `generate` #6f1c0a52d9e4b7a3»
 //! ```
 //!
 //! Two noncharacters of Unicode stand in the place of `«` and `»`, so that no real text looks opaque.

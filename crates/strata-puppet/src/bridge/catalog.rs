@@ -20,8 +20,10 @@ static ENVIRONMENT: Builtin = Builtin::class("Puppet::Node::Environment", &OBJEC
     .methods(&[&[hosted("name to_s", 0..=0), hosted("module", 1..=1)]]);
 static NODE: Builtin =
     Builtin::class("Puppet::Node", &OBJECT).methods(&[&[hosted("name environment", 0..=0)]]);
-static TAGS: Builtin = Builtin::class("Puppet::Util::TagSet", &OBJECT)
-    .methods(&[&[hosted("include? member?", 1..=1)]]);
+static TAGS: Builtin = Builtin::class("Puppet::Util::TagSet", &OBJECT).methods(&[&[
+    hosted("include? member?", 1..=1),
+    hosted("to_a each map collect sort join grep select any? size", 0..=1),
+]]);
 static SOURCE: Builtin = Builtin::class("Puppet::Resource::Type", &OBJECT)
     .methods(&[&[hosted("name type module_name", 0..=0)]]);
 pub(super) static MODULE: Builtin = Builtin::class("Puppet::Module", &OBJECT)
@@ -97,7 +99,7 @@ impl Session<'_, '_> {
                 let name = ruby.name(self.value_of(&name)?)?;
                 if call.word() == "name" { name.into() } else { ruby.string(name.to_string()) }
             }
-            (Part::Tags, _) => {
+            (Part::Tags, "include?" | "member?") => {
                 self.require_known(self.evaluator.resources.unseen.clone())?;
                 let tag = name_in(ruby, call.get(0))?;
                 let answer = self
@@ -106,6 +108,11 @@ impl Session<'_, '_> {
                     .ok_or_else(|| unsupported(ruby, call))?;
                 (tag == "settings" || answer && tag != "main" && !tag.contains(char::is_uppercase))
                     .into()
+            }
+            (Part::Tags, _) => {
+                let mut on_list = *call;
+                on_list.this = self.all_tags()?;
+                ruby.with(self).call(&on_list)?
             }
             (_, "topscope") => self.scope_object(TOP),
             (_, "catalog") => Part::Catalog.wrap(ruby),
@@ -152,6 +159,36 @@ impl Session<'_, '_> {
             }
         }
         Ok(self.ruby.array(names.into_iter().map(|it| self.ruby.string(it)).collect::<Vec<_>>()))
+    }
+
+    /// Lists the tags of the catalog, if they are only those that come from the names of its classes.
+    fn all_tags(&self) -> Result {
+        let evaluator = &*self.evaluator;
+        self.require_known(evaluator.resources.unseen.clone())?;
+        let refusal = || self.ruby.unsupported("this list of tags");
+        if !evaluator.host.classes().is_empty() {
+            return Err(refusal());
+        }
+        let mut tags = vec!["settings".to_owned(), "class".to_owned()];
+        for (id, resource) in evaluator.resources.all.iter().enumerate().skip(FIRST_DECLARED) {
+            self.ruby.spend(1)?;
+            if !resource.is_class() && !resource.is_node() || !self.exists(id)? {
+                continue;
+            }
+            let declarer = &evaluator.resources[evaluator.scopes.all[resource.scope].resource];
+            if !resource.tags.is_empty()
+                || !declarer.tags.is_empty()
+                || !declarer.is_class() && !declarer.is_node()
+            {
+                return Err(refusal());
+            }
+            let name = resource.title_text().to_lowercase();
+            let ty = if resource.is_node() { "node" } else { "class" };
+            tags.extend([ty, &name].into_iter().chain(name.split("::")).map(str::to_owned));
+        }
+        let mut seen = hashbrown::HashSet::new();
+        tags.retain(|it| seen.insert(it.clone()));
+        Ok(self.ruby.array(tags.into_iter().map(|it| self.ruby.string(it)).collect::<Vec<_>>()))
     }
 
     fn all_resources(&self) -> Result {
@@ -250,17 +287,12 @@ impl Session<'_, '_> {
                 Data::bool(resource.is_virtual)
             }
             "exported" | "exported?" => Data::bool(resource.is_exported),
-            "name" => Some(self.attribute(id, NAMES.name))
+            "name" => Some(self.evaluator.attribute_of(id, NAMES.name))
                 .filter(|it| !is_undef(it))
                 .unwrap_or_else(|| resource.title.clone()),
-            "[]" => {
-                let mut value =
-                    self.attribute(id, Key::new(&name_in(ruby, call.get(0))?.to_lowercase()));
-                if !resource.has_begun {
-                    self.evaluator.bridge.changes.separate(&mut value);
-                }
-                value
-            }
+            "[]" => self
+                .evaluator
+                .attribute_of(id, Key::new(&name_in(ruby, call.get(0))?.to_lowercase())),
             "tagged?" => Data::bool(
                 self.evaluator
                     .is_tagged(id, name_in(ruby, call.get(0))?)
@@ -269,16 +301,5 @@ impl Session<'_, '_> {
             _ => return Err(unsupported(ruby, call)),
         };
         self.value_of(&data)
-    }
-
-    /// `name` stands for the attribute that the title would set.
-    fn attribute(&self, id: ResourceId, name: Key) -> Data {
-        let value = self.evaluator.attribute_of(id, name);
-        match self.evaluator.resources[id].namevar() {
-            Some(namevar) if name == NAMES.name && is_undef(&value) => {
-                self.evaluator.attribute_of(id, namevar)
-            }
-            _ => value,
-        }
     }
 }

@@ -12,8 +12,7 @@
 //!
 //! | Puppet | Strata |
 //! | --- | --- |
-//! | builds new collections for a literal, a lookup, or a parameter of a class or a defined type | [copies](Changes::separate) them |
-//! | builds new collections for any other attribute | replaces only strings there |
+//! | builds new collections for a literal, a lookup, an attribute or a legacy function | [copies](Changes::separate) them |
 //! | shares strings everywhere, also with the cache of Hiera | also replaces them in later lookups |
 //! | freezes facts, keys and literals in single quotes, and copies them for a parameter | checks that after the change |
 
@@ -75,6 +74,11 @@ fn is_collection(data: &Data) -> bool {
     matches!(content(data), Kind::List(_) | Kind::Map(_))
 }
 
+/// Whether code may go on after it has tried to change a frozen value.
+pub(crate) fn may_notice_frozen(code: &str) -> bool {
+    code.contains("rescue") || code.contains("frozen?")
+}
+
 fn copy(data: &Data) -> Data {
     with_elements(data, &mut |_, element| copy(element))
 }
@@ -100,6 +104,25 @@ fn elements(data: &Data) -> impl Iterator<Item = &Data> {
 }
 
 impl Session<'_, '_> {
+    /// Like [`Self::value_of`], for code that may notice whether the value is frozen. That takes a search.
+    pub(super) fn perhaps_frozen(&mut self, data: &Data) -> Result {
+        let ruby = self.ruby;
+        let value = self.value_of(data)?;
+        if Address::of(data).is_none() {
+            return Ok(value);
+        }
+        ruby.spend(self.evaluator.resources.all.len() / 16)?;
+        if !self.evaluator.is_frozen(data) {
+            return Ok(value);
+        }
+        // The twin of a string may later serve a parameter.
+        Ok(ruby.freeze(if is_collection(data) {
+            value
+        } else {
+            ruby.with(self).send(value, "dup", &[])?
+        }))
+    }
+
     /// Gives a successor to each value whose twin has changed.
     pub(super) fn publish_changes(&mut self) -> Result<()> {
         let ruby = self.ruby;
@@ -166,45 +189,40 @@ impl Evaluator<'_> {
         }
     }
 
-    /// Returns a value of the host's data with the strings that Ruby has changed.
-    pub(crate) fn with_changed_strings(&mut self, data: Data) -> Data {
-        if self.bridge.changes.has_strings {
-            self.changed(&data, false).unwrap_or(data)
-        } else {
-            data
-        }
+    /// Returns a value of the host's data with new collections, and with the strings that Ruby has changed.
+    pub(crate) fn as_looked_up(&mut self, mut data: Data) -> Data {
+        self.bridge.changes.separate(&mut data);
+        if self.bridge.changes.has_strings { self.changed(&data).unwrap_or(data) } else { data }
     }
 
     /// Returns `None` if no part of the value has a successor.
+    #[inline]
     pub(super) fn as_changed(&mut self, data: &Data) -> Option<Data> {
-        if self.bridge.changes.successors.is_empty() { None } else { self.changed(data, true) }
+        let changes = &self.bridge.changes;
+        let may_have_changed =
+            !changes.successors.is_empty() && (changes.has_strings || is_collection(data));
+        if may_have_changed { self.changed(data) } else { None }
     }
 
-    /// Unless `is_shared`, Puppet has copies of the collections, and only the strings in them count.
-    fn changed(&mut self, data: &Data, is_shared: bool) -> Option<Data> {
+    fn changed(&mut self, data: &Data) -> Option<Data> {
         let is_string = !is_collection(data);
-        if is_string && !self.bridge.changes.has_strings {
-            return None;
-        }
         let address = self.address_of(data)?;
-        if is_shared || is_string {
-            let mut last = None;
-            let mut next = Some(address);
-            while let Some(successor) = next.and_then(|it| self.bridge.changes.successors.get(&it))
-            {
-                self.bridge.changes.unpaid += 1;
-                next = self.address_of(successor).filter(|it| Some(*it) != next);
-                last = Some(successor);
-            }
-            if let Some(last) = last.cloned() {
-                let last = if is_string { last } else { self.changed(&last, true).unwrap_or(last) };
-                return Some(last.marked(data.marks().without(opaque::UNKNOWN)));
-            }
+
+        let mut last = None;
+        let mut next = Some(address);
+        while let Some(successor) = next.and_then(|it| self.bridge.changes.successors.get(&it)) {
+            self.bridge.changes.unpaid += 1;
+            next = self.address_of(successor).filter(|it| Some(*it) != next);
+            last = Some(successor);
+        }
+        if let Some(last) = last.cloned() {
+            let last = if is_string { last } else { self.changed(&last).unwrap_or(last) };
+            return Some(last.marked(data.marks().without(opaque::UNKNOWN)));
         }
         let mut new_elements = HashMap::new();
         for (at, element) in elements(data).enumerate() {
             self.bridge.changes.unpaid += 1;
-            new_elements.extend(self.changed(element, is_shared).map(|it| (at, it)));
+            new_elements.extend(self.as_changed(element).map(|it| (at, it)));
         }
         if new_elements.is_empty() {
             return None;
@@ -212,14 +230,13 @@ impl Evaluator<'_> {
         let new = with_elements(data, &mut |at, old| {
             new_elements.remove(&at).unwrap_or_else(|| old.clone())
         });
-        if is_shared {
-            // It is still one object for all of its aliases, and for Ruby unless the change was uncertain.
-            self.add_successor(address, data.clone(), new.reveal(new.marks()));
-            if let Some(twin) = self.bridge.twins.objects.remove(&address)
-                && !opaque::is_in(&new)
-            {
-                self.bridge.twins.insert(&new.reveal(Marks::SENSITIVE), twin);
-            }
+
+        // It is still one object for all of its aliases, and for Ruby unless the change was uncertain.
+        self.add_successor(address, data.clone(), new.reveal(new.marks()));
+        if let Some(twin) = self.bridge.twins.objects.remove(&address)
+            && !opaque::is_in(&new)
+        {
+            self.bridge.twins.insert(&new.reveal(Marks::SENSITIVE), twin);
         }
         Some(new)
     }
@@ -329,17 +346,10 @@ impl Evaluator<'_> {
     }
 
     fn refresh_resource(&mut self, id: usize) {
-        // The variables of a body are the attributes of its resource.
-        let is_shared = self.resources[id].has_begun;
-        if !is_shared && !self.bridge.changes.has_strings {
-            return;
-        }
         let mut attributes = mem::take(&mut self.resources[id].attributes);
         for attribute in &mut attributes {
             self.bridge.changes.unpaid += 1;
-            if let Some(new) = self.changed(&attribute.value, is_shared) {
-                attribute.value = new;
-            }
+            self.refresh(&mut attribute.value, 0);
         }
         self.resources[id].attributes = attributes;
     }

@@ -227,7 +227,7 @@ impl Session<'_, '_> {
 
     fn takes_block(&self, ty: &str, block: Value) -> Result<bool> {
         match (passed_counts(ty), usize::try_from(self.ruby.block_arity(block)?)) {
-            (Some(counts), Ok(count)) => Ok(counts.contains(&count)),
+            (Some(counts), Ok(count)) => Ok(counts == (count..=count)),
             _ => Err(self.ruby.unsupported("this type of a lambda")),
         }
     }

@@ -21,13 +21,11 @@ pub(super) static SENSITIVE: Builtin =
         .lacking("hash");
 pub(super) static TYPE: Builtin = Builtin::class("Puppet::Pops::Types::PAnyType", &OBJECT)
     .methods(&[&[TO_S, EQUAL, hosted("instance?", 1..=1), hosted("class ===", 0..=1)]]);
-pub(super) static RESOURCE_TYPE: Builtin = Builtin::class(
-    "Puppet::Pops::Types::PResourceType",
-    &TYPE,
-)
-.methods(&[&[method("type_name title", 0..=0, part_of_reference)]]);
+pub(super) static RESOURCE_TYPE: Builtin =
+    Builtin::class("Puppet::Pops::Types::PResourceType", &TYPE)
+        .methods(&[&[method("type_name title", 0..=0, part_of_reference), CLASS]]);
 pub(super) static CLASS_TYPE: Builtin = Builtin::class("Puppet::Pops::Types::PClassType", &TYPE)
-    .methods(&[&[method("class_name", 0..=0, part_of_reference)]]);
+    .methods(&[&[method("class_name", 0..=0, part_of_reference), CLASS]]);
 /// A reference that has been a parameter.
 pub(super) static REFERENCE: Builtin = Builtin::class("Puppet::Resource", &OBJECT).methods(&[&[
     TO_S,
@@ -47,6 +45,8 @@ pub(super) static TYPE_PARSER: Builtin = Builtin::class("Puppet::Pops::Types::Ty
 
 /// These classes have no state, so each stands for its own objects.
 const ITSELF: Method = method("new singleton", 0..=0, |_, call| Ok(call.this));
+/// Other types have a class of their own that Strata lacks, so the host refuses their `class`.
+const CLASS: Method = method("class", 0..=0, |vm, call| Ok(vm.class_of(call.this)?.into()));
 const TO_S: Method = method("to_s", 0..=0, |vm, call| vm.send(inner(vm, call)?, "dup", &[]));
 const EQUAL: Method =
     method("== eql?", 1..=1, |vm, call| match vm.as_native::<Foreign>(call.get(0))? {

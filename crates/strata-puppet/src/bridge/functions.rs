@@ -6,7 +6,7 @@ use std::sync::Arc;
 use hashbrown::HashMap;
 use strata_diagnostics::Span;
 use strata_ruby::errors::{ARGUMENT_ERROR, NAME_ERROR};
-use strata_ruby::{Builtin, Call, Class, MANY, OBJECT, Result, Value, hosted, method};
+use strata_ruby::{Builtin, Call, Cause, Class, MANY, OBJECT, Result, Value, hosted, method};
 use strata_value::Key;
 
 use super::callbacks::Lambda;
@@ -55,6 +55,8 @@ pub(super) struct Functions {
     pub legacy: HashMap<Key, LegacyFunction>,
     /// For a function that keeps a state, this stands for its arguments so far.
     histories: HashMap<Key, Data>,
+    /// The functions that may or may not have changed a constant, each with the opaque value that decides.
+    doubts: HashMap<Key, Data>,
 }
 
 impl Evaluator<'_> {
@@ -70,14 +72,23 @@ impl Evaluator<'_> {
         let mut attempt = self.attempt(span, None, |session| {
             let ruby = session.ruby;
             let scope = session.scope_object(scope);
-            let mut arguments = session.values_of(arguments)?;
+            if let Some(doubt) = session.evaluator.bridge.functions.doubts.get(&script.name) {
+                return Err(ruby.obstacle(Cause::Input(doubt.clone())));
+            }
+            let convert = if script.may_notice_frozen && !script.is_legacy {
+                Session::perhaps_frozen
+            } else {
+                Session::value_of
+            };
+            let mut arguments =
+                arguments.iter().map(|it| convert(session, it)).collect::<Result<Vec<_>>>()?;
             let (this, result) = if script.is_legacy {
                 (scope, session.run_legacy(script, scope, &arguments))
             } else {
                 let this = session.function_object(script)?;
                 arguments.insert(0, scope);
                 let mut call = Call::new(this, Key::new("call"), &arguments);
-                call.block = lambda.as_ref().map(|it| session.block_for(it));
+                call.block = lambda.as_ref().map(|it| session.block_for(it)).transpose()?;
                 (this, ruby.with(session).call(&call))
             };
             if script.has_state && session.evaluator.conditions.current_doubt().is_some() {
@@ -86,14 +97,26 @@ impl Evaluator<'_> {
             session.data_of(result?)
         })?;
         if script.has_state {
-            let history = self.bridge.functions.histories.entry(script.name).or_insert(Data::NULL);
-            if let Err(unfinished) = &mut attempt {
-                unfinished.inputs.push(history.clone());
-            }
-            *history =
-                crate::opaque::string("", &arguments.iter().chain([&*history]).collect::<Vec<_>>());
+            self.note_state(script, arguments, &mut attempt);
         }
         Ok(attempt)
+    }
+
+    /// Makes later calls depend on this one.
+    fn note_state(&mut self, script: &Script, arguments: &[Data], attempt: &mut Attempt) {
+        let Functions { histories, doubts, .. } = &mut self.bridge.functions;
+        let history = histories.entry(script.name).or_insert(Data::NULL);
+        let mut doubt = self.conditions.current_doubt();
+        let inputs: Vec<_> = arguments.iter().chain(&doubt).chain([&*history]).collect();
+        let next = crate::opaque::string("", &inputs);
+        let before = std::mem::replace(history, next);
+        if let Err(unfinished) = attempt {
+            unfinished.inputs.push(before);
+            doubt = Some(unfinished.cause.clone());
+        }
+        if script.changes_constant {
+            doubts.extend(doubt.map(|it| (script.name, it)));
+        }
     }
 }
 

@@ -38,14 +38,17 @@ pub(super) struct ScopeHandle(pub ScopeId);
 
 impl Native for ScopeHandle {}
 
-/// Unlike `Kernel#fail`, it joins its arguments, and its default class is Puppet's.
+/// Unlike that of `Kernel#fail`, its default class is Puppet's.
 fn fail(vm: &Vm<'_>, call: &Call<'_>) -> Result {
-    let (class, words) = match call.arguments {
-        [class, words @ ..] if class.as_class().is_some() => (*class, words),
-        words => ((&ERROR).into(), words),
-    };
-    let message = vm.send(vm.array(words), "join", &[vm.string(" ")])?;
-    vm.send(call.this, "raise", &[class, message])
+    match *call.arguments {
+        [class, message, ..] if class.as_class().is_some() => {
+            vm.send(call.this, "raise", &[class, message])
+        }
+        [message, ..] if vm.type_of(message)? == Type::String => {
+            vm.send(call.this, "raise", &[(&ERROR).into(), message])
+        }
+        _ => Err(unsupported(vm, call)),
+    }
 }
 
 impl Session<'_, '_> {
@@ -160,7 +163,11 @@ impl Session<'_, '_> {
     }
 
     pub(super) fn value_of_variable(&mut self, name: Key, data: &Data) -> Result {
-        self.import(data, RESERVED.contains(&name))
+        let is_reserved = RESERVED.contains(&name);
+        if !is_reserved && self.template.is_some_and(|it| it.may_notice_frozen) {
+            return self.perhaps_frozen(data);
+        }
+        self.import(data, is_reserved)
     }
 
     /// A wholly opaque value may stand for undef, or for a variable that does not exist.
@@ -259,12 +266,25 @@ impl Session<'_, '_> {
         if is_recursive || scope == TOP {
             let facts = self.certain_variable(TOP, "facts")?.unwrap_or(Data::NULL);
             names.extend(facts.as_map().into_iter().flatten().map(|it| it.key));
-            names.extend(self.evaluator.host.variable_names().into_iter().map(Key::new));
-            names.extend(["environment", "trusted", "server_facts", "facts"].map(Key::new));
+            let last = [
+                "servername",
+                "serverip",
+                "serverversion",
+                "environment",
+                "trusted",
+                "server_facts",
+                "facts",
+            ];
+            let others =
+                self.evaluator.host.variable_names().into_iter().filter(|it| !last.contains(it));
+            names.extend(others.chain(last).map(Key::new));
         }
         let count = if is_recursive { usize::MAX } else { 1 };
         let scopes: Vec<_> = self.evaluator.scopes.outwards(scope).take(count).collect();
         for scope in scopes.into_iter().rev() {
+            // Puppet sets these before the parameters.
+            let first = ["module_name", "caller_module_name", "title", "name"].map(Key::new);
+            names.extend(first.into_iter().filter(|it| scope.own(*it).is_some()));
             names.extend(scope.variables.iter().chain(&scope.local.variables).map(|it| it.name));
         }
         self.ruby.spend(4 * names.len())?;

@@ -9,7 +9,7 @@ use super::resource_types::{ResourceType, TypeKind};
 use super::resources::{Attribute, Resource, title_of};
 
 use super::stop::{Outcome, Stop};
-use crate::ast::{Declaration, Setting};
+use crate::ast::{Declaration, Form, Setting};
 use crate::opaque;
 use crate::value::text::shown;
 use crate::value::{self, View, flat, secrecy, type_phrase, view};
@@ -219,7 +219,15 @@ impl Evaluator<'_> {
         let mut attributes =
             Attributes { known: Vec::with_capacity(settings.len() + 1), others: None };
         for setting in settings {
-            let value = self.eval(&setting.value)?;
+            let mut value = self.eval(&setting.value)?;
+            let is_new = match setting.value.kind {
+                Form::Literal(_) => true,
+                Form::Array(_) => value.depth() == 1,
+                _ => false,
+            };
+            if !is_new {
+                self.bridge.changes.separate(&mut value);
+            }
             let start = attributes.known.len();
             let Setting { is_append, span, .. } = *setting;
             if let Some(name) = setting.name {
@@ -239,6 +247,20 @@ impl Evaluator<'_> {
             }
         }
         Ok(attributes)
+    }
+
+    /// Like [`Self::declare`], for a function. Unlike the titles of one statement, its resources share no collection.
+    pub(crate) fn declare_copy(
+        &mut self,
+        statement: Statement<'_>,
+        title: &Value,
+        attributes: &Attributes,
+    ) -> Outcome<Value> {
+        let mut own = attributes.clone();
+        for attribute in &mut own.known {
+            self.bridge.changes.separate(&mut attribute.value);
+        }
+        self.declare(statement, title, own)
     }
 
     /// Takes the entries of a hash as attributes.

@@ -105,9 +105,7 @@ impl Evaluator<'_> {
                 && let [Expr { kind: Form::Variable(variable), .. }, source] = &**sides
             {
                 // No code reads the result, so the variable can take the value itself.
-                let changes = self.bridge.changes.count();
-                let mut value = self.eval(source)?;
-                self.refresh(&mut value, changes);
+                let value = self.assigned_value(source)?;
                 self.set_variable(variable.name, value, statement.span)?;
             } else {
                 self.eval(statement)?;
@@ -118,8 +116,17 @@ impl Evaluator<'_> {
 
     #[inline(never)]
     fn assignment(&mut self, [target, source]: &[Expr; 2], span: Span) -> Outcome<Value> {
-        let value = self.eval(source)?;
+        let value = self.assigned_value(source)?;
         self.assign(target, &value, span)?;
+        Ok(value)
+    }
+
+    /// Ruby in a later part of the expression may change an earlier one in place.
+    #[inline]
+    fn assigned_value(&mut self, source: &Expr) -> Outcome<Value> {
+        let changes = self.bridge.changes.count();
+        let mut value = self.eval(source)?;
+        self.refresh(&mut value, changes);
         Ok(value)
     }
 

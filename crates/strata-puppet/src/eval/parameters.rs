@@ -170,9 +170,6 @@ impl Evaluator<'_> {
 
     /// Sets `$title`, `$name`, and a variable for each attribute.
     fn bind_given(&mut self, id: ResourceId, definition: &Definition) {
-        for attribute in &mut self.resources[id].attributes {
-            self.bridge.changes.separate(&mut attribute.value);
-        }
         let resource = &self.resources[id];
         let scope = self.scopes.current_mut();
         let title =

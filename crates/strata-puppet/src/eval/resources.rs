@@ -227,15 +227,6 @@ impl Resource {
         &self.reference[start..self.reference.len() - 1]
     }
 
-    /// The attribute that the title stands for, if the type is not written in Puppet.
-    pub(crate) fn namevar(&self) -> Option<Key> {
-        match &self.ty.kind {
-            TypeKind::Core(core) => Some(core.namevar_key()),
-            TypeKind::Ruby(namevar) => *namevar,
-            TypeKind::Written(_) | TypeKind::Missing(_) => None,
-        }
-    }
-
     pub(crate) fn is_class(&self) -> bool {
         self.ty.name == NAMES.class
     }

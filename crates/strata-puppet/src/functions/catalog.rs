@@ -115,7 +115,7 @@ fn create_resources(call: &mut Call<'_, '_>) -> Outcome<Value> {
         let mut attributes = call.evaluator.attributes_in(&attributes, span)?;
         attributes.fill_from(&defaults);
         for title in flattened([&titles]) {
-            references.push(call.evaluator.declare(statement, &title, attributes.clone())?);
+            references.push(call.evaluator.declare_copy(statement, &title, &attributes)?);
         }
     }
     Ok(Value::list(references))

@@ -18,6 +18,7 @@ use strata_value::{Key, Origin, Value};
 use super::encoding::without_bom;
 use super::mentions::Mentions;
 use crate::bridge::Unfinished;
+use crate::bridge::changes::may_notice_frozen;
 use crate::environment::loader::module_of;
 use crate::environment::{Environment, Reads};
 use crate::eval::Evaluator;
@@ -33,6 +34,7 @@ pub(crate) struct ErbFile {
     pub origin: Origin,
     /// The methods, constants and variables that it defines for later templates too.
     pub lasting_names: Vec<Key>,
+    pub may_notice_frozen: bool,
     has_code: bool,
     mentions: OnceLock<Arc<Mentions>>,
 }
@@ -45,6 +47,7 @@ impl ErbFile {
             program,
             origin,
             lasting_names,
+            may_notice_frozen: may_notice_frozen(text),
             has_code: text.contains("<%"),
             mentions: OnceLock::new(),
         })

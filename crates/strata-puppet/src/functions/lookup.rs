@@ -96,7 +96,7 @@ impl Evaluator<'_> {
                 Lookup { key: Key::new(&key), merge: None, is_found, is_nested: true, is_certain };
             self.log.lookups.push((nested, self.conditions.current));
         }
-        let value = found.value.map(|value| self.with_changed_strings(value));
+        let value = found.value.map(|value| self.as_looked_up(value));
         Ok(value.map(|value| self.provenance.of_data(value, question.key)))
     }
 }
@@ -258,8 +258,7 @@ fn search(
         {
             lookup.key = Key::new(&shown(name));
         }
-        if let Some(mut found) = found {
-            call.evaluator.bridge.changes.separate(&mut found);
+        if let Some(found) = found {
             return Ok(Some(found.marked(secrecy(name.marks()))));
         }
     }

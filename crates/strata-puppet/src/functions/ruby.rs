@@ -9,12 +9,13 @@ use std::sync::{Arc, OnceLock};
 use strata_diagnostics::Span;
 use strata_files::escape_glob;
 use strata_ruby::changes_its_receiver;
-use strata_ruby::syntax::Kind;
+use strata_ruby::syntax::{Kind, Node};
 use strata_value::{Key, Origin, Value};
 
 use super::legacy;
 use super::mentions::{Mentions, Reach};
 use crate::ast::{Callable, Variable};
+use crate::bridge::changes::may_notice_frozen;
 use crate::environment::{Environment, Loaded, Reads};
 use crate::eval::Evaluator;
 use crate::eval::scopes::{ScopeId, TOP};
@@ -29,6 +30,8 @@ pub(crate) struct Script {
     pub is_legacy: bool,
     /// Whether it has variables that outlive a call.
     pub has_state: bool,
+    pub changes_constant: bool,
+    pub may_notice_frozen: bool,
     has_def: bool,
     changes_in_place: bool,
     /// The directory of its module, with a slash.
@@ -42,7 +45,9 @@ impl Script {
         let program = file.program(Language::Ruby);
         let mut script = Self {
             name,
+            may_notice_frozen: may_notice_frozen(file.text()),
             file,
+            changes_constant: false,
             is_legacy,
             has_state: false,
             has_def: false,
@@ -54,17 +59,33 @@ impl Script {
         for node in program.iter().flat_map(|it| it.code.body.descendants()) {
             match &node.kind {
                 Kind::InstanceVariable { .. } | Kind::ClassVariable(_) => script.has_state = true,
-                Kind::Assign { target, .. } | Kind::Update { target, .. } => {
-                    script.has_state |= matches!(target.kind, Kind::Global(_));
+                Kind::Assign { target, .. } | Kind::Update { target, .. } => match &target.kind {
+                    Kind::Global(_) => script.has_state = true,
+                    Kind::Call(call) => script.note_change(call.receiver.as_ref()),
+                    _ => {}
+                },
+                Kind::Symbol(name) if name.as_str().is_some_and(changes_its_receiver) => {
+                    script.note_change(None);
                 }
                 Kind::Def { .. } => script.has_def = true,
-                Kind::Call(call) => {
-                    script.changes_in_place |= call.name.as_str().is_some_and(changes_its_receiver);
+                Kind::Call(call) if call.name.as_str().is_some_and(changes_its_receiver) => {
+                    script.note_change(call.receiver.as_ref());
                 }
                 _ => {}
             }
         }
         script
+    }
+
+    fn note_change(&mut self, receiver: Option<&Node>) {
+        self.changes_in_place = true;
+        // A class has lower-case letters in its name.
+        if let Some(Kind::Constant { name, .. }) = receiver.map(|it| &it.kind)
+            && name.as_str().is_some_and(|it| !it.contains(char::is_lowercase))
+        {
+            self.changes_constant = true;
+            self.has_state = true;
+        }
     }
 
     /// What its text names. This has no identity, and so reads no other file.

@@ -18,8 +18,11 @@ const INPUTS: [&str; 7] = ["OWN", "PORT", "MESSAGE", "BODY", "KEY", "FILE", "COM
 const EVERYTHING: &str = "OWN PORT MESSAGE keys files";
 const ANY_CODE: &str = "OWN PORT MESSAGE code files";
 
+/// Ruby stops here, so only its text can say what the rest does.
+const OBSTACLE: &str = "$PROGRAM_NAME";
+
 /// A host whose only key is `k`.
-struct OneKey(String);
+pub(crate) struct OneKey(pub String);
 
 impl Host for OneKey {
     fn name(&self) -> &'static str {
@@ -35,7 +38,7 @@ impl Host for OneKey {
     }
 }
 
-fn environment(main: &str, files: &[(&str, &[u8])]) -> Environment {
+pub(crate) fn environment(main: &str, files: &[(&str, &[u8])]) -> Environment {
     let files: Memory = [("site.pp", main.as_bytes())].iter().chain(files).copied().collect();
     let mut layout = Layout::default();
     layout.directory = ".".into();
@@ -44,11 +47,11 @@ fn environment(main: &str, files: &[(&str, &[u8])]) -> Environment {
     Environment::new(layout, Arc::new(files), Arc::default())
 }
 
-fn compile(main: &str, files: &[(&str, &[u8])]) -> Result<Catalog, Diagnostics> {
+pub(crate) fn compile(main: &str, files: &[(&str, &[u8])]) -> Result<Catalog, Diagnostics> {
     environment(main, files).compile(&mut OneKey(String::new()))
 }
 
-fn result(catalog: &Catalog) -> Value {
+pub(crate) fn result(catalog: &Catalog) -> Value {
     catalog.variables.get("r".into()).unwrap().clone()
 }
 
@@ -98,7 +101,11 @@ fn a_template_reads_what_it_names_or_else_everything() {
         ("instance_eval(code)", ANY_CODE),
         ("scope.send(\"function_#{name}\", [])", ANY_CODE),
     ] {
-        let found = reads("template('m/t')", "modules/m/templates/t", &format!("<%= {ruby} %>"));
+        let found = reads(
+            "template('m/t')",
+            "modules/m/templates/t",
+            &format!("<% {OBSTACLE} %><%= {ruby} %>"),
+        );
         assert_eq!(found, expected, "{ruby}");
     }
 }
@@ -118,13 +125,18 @@ fn a_function_has_the_effects_of_those_that_it_calls() {
         ("Puppet.lookup(:global_scope)[name]", EVERYTHING),
         ("call_function(name)", ANY_CODE),
     ] {
-        assert_eq!(reads("f()", "modules/m/lib/puppet/functions/f.rb", ruby), expected, "{ruby}");
+        assert_eq!(
+            reads("f()", "modules/m/lib/puppet/functions/f.rb", &format!("{OBSTACLE}; {ruby}")),
+            expected,
+            "{ruby}"
+        );
     }
 }
 
 #[test]
 fn a_template_that_declares_leaves_a_gap() {
-    let code = r#"inline_template("<% scope.call_function('contain', ['db']) %>")"#;
+    let code =
+        r#"inline_template("<% scope.call_function('contain', ['db']) if Time.now.sunday? %>")"#;
     assert_eq!(compile(code, &[]).unwrap().gaps.len(), 1);
 }
 
@@ -173,7 +185,10 @@ fn a_comment_in_latin_1_fails_all_code_but_a_legacy_function() {
     let files = [
         ("modules/m/manifests/init.pp", &b"# \xe9\nclass m {}"[..]),
         ("modules/m/lib/puppet/functions/f.rb", b"# \xe9\n"),
-        ("modules/m/lib/puppet/parser/functions/g.rb", b"# \xe9\n"),
+        (
+            "modules/m/lib/puppet/parser/functions/g.rb",
+            b"# \xe9\nPuppet::Parser::Functions.newfunction(:g) { |_| }",
+        ),
     ];
     let Err(errors) = compile("include m", &files) else { panic!("it compiles") };
     assert_eq!(errors.iter().next().unwrap().code, "puppet-error");

@@ -86,7 +86,7 @@ fn ensure(
             is_discarded: false,
             span: call.span,
         };
-        let reference = call.evaluator.declare(statement, &title, attributes.clone())?;
+        let reference = call.evaluator.declare_copy(statement, &title, attributes)?;
         call.evaluator.join_with_candidates(&reference);
     }
     Ok(())

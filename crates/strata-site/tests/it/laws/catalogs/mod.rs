@@ -43,7 +43,7 @@ pub(crate) fn opaque_is_never_wrong(bytes: &[u8]) -> Result<bool, String> {
         }
     }
     files.retain(|(path, _)| path != programs::PASS);
-    files.push(("lib/puppet/functions/pass.rb".to_owned(), String::new()));
+    files.push(("lib/puppet/functions/pass.rb".to_owned(), "require 'a_gem'".to_owned()));
     let found = compiled(&files)
         .map_err(|error| format!("it fails only with an opaque function: {error}"))?;
     Comparison::new(&found, &exact, Tolerance::AnyOrder, &mut Counts::default())
