@@ -29,6 +29,7 @@ mod warnings;
 pub use backends::functions::{
     Call, DataDig, DataHash, FunctionError, Functions, LookupKeyFunction,
 };
+pub use backends::interpreted::{Interpreter, Reply, Request};
 pub use backends::unknown::UnknownLevel;
 #[doc(hidden)]
 #[expect(deprecated, reason = "the former path")]

@@ -9,7 +9,7 @@ use crate::facts::all_facts;
 use crate::lookup::dig::dig;
 use crate::lookup::dotted_key::{Part, Segment, has_special, split};
 use crate::main_manifest::Assignments;
-use crate::{Assignment, FactSource, MainManifest, UnknownFact};
+use crate::{Assignment, FactSource, Interpreter, MainManifest, UnknownFact};
 
 /// The variables that `%{…}` can read. Implement it to supply variables from your own data.
 pub trait Scope: Send + Sync {
@@ -55,6 +55,11 @@ pub trait Scope: Send + Sync {
 
     /// Returns what the main manifest does with the variable of a reference, if the host lacks it otherwise.
     fn assignment(&self, _reference: &str) -> Option<Assignment> {
+        None
+    }
+
+    /// Runs the site's own backends for this host, instead of [the tree's](crate::Tree::with_interpreter).
+    fn interpreter(&self) -> Option<&dyn Interpreter> {
         None
     }
 

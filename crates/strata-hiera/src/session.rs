@@ -95,6 +95,21 @@ impl Session {
         })
     }
 
+    /// Resolves the tokens in a value for an [interpreted](crate::Interpreter) function.
+    pub fn interpolate(
+        &mut self,
+        tree: &Tree,
+        scope: &dyn Scope,
+        value: &Value,
+    ) -> Result<Searched, Diagnostics> {
+        self.with_host(tree, scope, |host| {
+            let mut run = Invocation::default();
+            run.references = Some(Vec::new());
+            let value = host.interpolate_for_function(value, &mut run)?;
+            Ok(Searched { value: Some(value), references: run.references.unwrap_or_default() })
+        })
+    }
+
     /// Lists the references in the paths of the last lookup whose values are [`UNKNOWN`], such as `facts.os.name`.
     pub fn unknown_variables(&mut self) -> impl Iterator<Item = (&str, &Value)> {
         self.providers.unknown.get_mut().iter().map(|(name, value)| (name.as_str(), value))

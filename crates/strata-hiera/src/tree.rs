@@ -22,7 +22,9 @@ use crate::hierarchy::Layer;
 use crate::index::Reader;
 use crate::lookup_options::entries::{KeyOptions, Patterns};
 use crate::types::Aliases;
-use crate::{Dialect, Facts, Host, MainManifest, MapScope, Settings, Store, environment_name};
+use crate::{
+    Dialect, Facts, Host, Interpreter, MainManifest, MapScope, Settings, Store, environment_name,
+};
 
 /// The locations of a site's three layers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -46,6 +48,7 @@ pub struct Tree {
     pub(crate) dialect: Dialect,
     pub(crate) environment: Option<String>,
     pub(crate) functions: Functions,
+    pub(crate) interpreter: Option<Arc<dyn Interpreter>>,
     pub(crate) decrypt: Option<Arc<dyn Decrypt>>,
     /// Levels to treat as empty if Strata cannot run their functions.
     pub(crate) assumed_missing: BTreeSet<String>,
@@ -107,6 +110,7 @@ impl Tree {
             functions: Functions::new(),
             dialect: Dialect::default(),
             environment: None,
+            interpreter: None,
             decrypt: None,
             assumed_missing: BTreeSet::new(),
             datadir: None,
@@ -173,6 +177,13 @@ impl Tree {
     #[must_use]
     pub fn with_functions(mut self, functions: Functions) -> Self {
         self.functions = functions;
+        self
+    }
+
+    /// Lets hosts run the site's own backends. An [`index`](crate::index) does not, and neither does a [twin](Self::twin).
+    #[must_use]
+    pub fn with_interpreter(mut self, interpreter: Arc<dyn Interpreter>) -> Self {
+        self.interpreter = Some(interpreter);
         self
     }
 

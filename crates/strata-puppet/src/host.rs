@@ -1,7 +1,7 @@
 //! What the evaluator needs to know about a host and its data.
 
 use strata_diagnostics::Diagnostics;
-use strata_value::{Key, Map, Value};
+use strata_value::{Key, Map, Origin, Value};
 
 /// A host, with its facts and its Hiera data. Any value may be [opaque](crate::opaque), or marked [`SECRET`](crate::SECRET).
 pub trait Host {
@@ -48,6 +48,11 @@ pub trait Host {
         false
     }
 
+    /// Whether a text has a name whose value may be a secret.
+    fn may_name_secret(&self, _text: &str) -> bool {
+        false
+    }
+
     /// Returns an opaque value if data that is out of sight may have a key that the code cannot do without.
     fn unseen_value(&self, _key: &str) -> Option<Value> {
         None
@@ -73,11 +78,13 @@ pub struct Question<'q> {
     pub is_legacy: bool,
     /// The key again, if the last question was for another parameter of its class. No variable has changed since.
     pub sibling: Option<Key>,
+    /// A backend asks for this value with its tokens resolved. The key is then empty.
+    pub tokens: Option<&'q Value>,
 }
 
 impl<'q> Question<'q> {
     pub(crate) const fn plain(key: &'q str) -> Self {
-        Self { key, merge: None, is_legacy: false, sibling: None }
+        Self { key, merge: None, is_legacy: false, sibling: None, tokens: None }
     }
 }
 
@@ -88,6 +95,12 @@ pub trait Variables: Sync {
 
     /// Returns the class that asks, and its module. Hiera 3 has variables for them.
     fn caller(&self) -> (&str, &str);
+
+    /// Returns the reply of a level's function. With `None`, the lookup must stop with any error.
+    /// The evaluator then runs the function, and asks again.
+    fn backend_reply(&self, _call: BackendCall) -> Option<BackendReply> {
+        Some(BackendReply::Absent)
+    }
 }
 
 /// The result of [`Host::lookup`].
@@ -104,5 +117,62 @@ impl Found {
     /// Takes the fields.
     pub const fn new(value: Option<Value>, nested: Vec<(String, bool)>) -> Self {
         Self { value, nested }
+    }
+}
+
+/// A call of the function of a Hiera level.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct BackendCall {
+    /// The function's name.
+    pub function: Key,
+    /// The location of that name in `hiera.yaml`.
+    pub origin: Origin,
+    /// Calls with the same number share the cache of their `Puppet::LookupContext`.
+    pub context: u64,
+    /// A string for `lookup_key`, a list for `data_dig`, and `None` for `data_hash`.
+    pub key: Option<Value>,
+    /// The level's options, with `path` or `uri`.
+    pub options: Map,
+    /// The level's path among the environment's files.
+    pub path: Option<String>,
+    /// The module whose `hiera.yaml` has the level.
+    pub module: Option<String>,
+    /// Whether all the data at the path is secret.
+    pub is_secret: bool,
+}
+
+/// How a [`BackendCall`] has ended.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub enum BackendReply {
+    /// Only its leaves have marks. Its strings may have opaque parts.
+    Found(Value),
+    /// The function has called `not_found`.
+    Missing,
+    /// The function has met an obstacle. This opaque value has the reason.
+    Unfinished(Value),
+    /// The site has no Ruby for the function.
+    Absent,
+}
+
+impl BackendCall {
+    /// Makes a call of a `data_hash` function without options.
+    pub fn new(function: Key, origin: Origin, context: u64) -> Self {
+        Self {
+            function,
+            origin,
+            context,
+            key: None,
+            options: Map::default(),
+            path: None,
+            module: None,
+            is_secret: false,
+        }
+    }
+
+    /// The context does not count, because a nested lookup can make the host resolve its levels again.
+    pub(crate) fn is_like(&self, other: &Self) -> bool {
+        self.origin == other.origin && self.key == other.key && self.options == other.options
     }
 }

@@ -48,7 +48,7 @@ pub use environment::{Body, Declared, Environment, GlobalVariable, Layout};
 pub use flows::Inputs;
 pub use functions::clues;
 pub use functions::mentions::variables_set_by_ruby;
-pub use host::{Found, Host, Question, Variables};
+pub use host::{BackendCall, BackendReply, Found, Host, Question, Variables};
 pub use parsed::{ParsedFile, ParsedFiles};
 pub use pattern::{Part, Pattern};
 pub use quoting::add_source;

@@ -147,6 +147,16 @@ impl ParsedFile {
         crate::functions::mentions::variables_set(&self.text, || self.program(Language::Ruby))
     }
 
+    /// Lists the top-level facts and the other variables of a host that Ruby or ERB may read by name.
+    pub fn variables_read_by_ruby(&self, language: Language) -> Vec<String> {
+        crate::functions::mentions::Mentions::of_ruby(
+            &self.text,
+            &self.program(language),
+            strata_value::Value::NULL,
+        )
+        .names_of_host()
+    }
+
     /// The signatures of a manifest of `module`, after [`Signatures::compute_names`].
     pub fn manifest_signatures(
         &self,

@@ -37,6 +37,7 @@ impl Site {
             add_named_facts(text, &mut names);
         }
         names.extend(self.code.environment().unset_variables(self.code.definitions()));
+        names.extend(self.code.variables_read_by_ruby());
         for own in ["facts", "trusted"] {
             names.remove(own);
         }

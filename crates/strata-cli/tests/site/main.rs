@@ -2,6 +2,7 @@
 
 #![cfg(target_os = "linux")]
 
+mod backends;
 mod consumers;
 mod diff;
 mod explorer;

@@ -75,7 +75,7 @@ impl Host<'_> {
 }
 
 /// Nests a `data_dig` result so that digging with the key's segments finds it again.
-fn undig(value: Value, key: &LookupKey) -> Value {
+pub(super) fn undig(value: Value, key: &LookupKey) -> Value {
     key.segments().iter().rev().fold(value, |value, segment| match segment {
         Segment::Number(n) => {
             // Cap the allocation: no real list has a larger index.

@@ -4,6 +4,7 @@ mod call;
 pub(crate) mod data_file;
 mod eyaml;
 pub(crate) mod functions;
+pub(crate) mod interpreted;
 pub(crate) mod unknown;
 
 use std::sync::Arc;
@@ -13,6 +14,7 @@ use strata_value::Value;
 
 use crate::backends::data_file::{DataFile, rejected};
 use crate::backends::functions::{Backend, Format};
+use crate::backends::interpreted::Reply;
 use crate::config::Entry;
 use crate::error::{Kind, Outcome, error, span};
 use crate::hierarchy::locations::{Location, Target};
@@ -42,9 +44,13 @@ impl Host<'_> {
             Backend::DataHash(_) | Backend::LookupKey(_) | Backend::DataDig(_) => {
                 self.value_of_function(source, key, run)
             }
-            Backend::Unknown(unknown) => {
-                self.check_unknown(source, unknown, key, run).map(|()| None)
-            }
+            Backend::Unknown(unknown) => match self.interpret(source, unknown, key, run)? {
+                Reply::Found(value) => Ok(Some(value)),
+                Reply::Missing => Ok(None),
+                Reply::Unknown(reason) => {
+                    self.check_unknown(source, unknown, key, reason, run).map(|()| None)
+                }
+            },
         }
     }
 

@@ -161,7 +161,8 @@ impl Host<'_> {
     /// Returns the level's unknown backend, unless the level is known or assumed to be empty.
     fn unknown_in<'l>(&self, level: &'l Level) -> Option<&'l Unknown> {
         let Backend::Unknown(function) = &level.backend else { return None };
-        let has_location = level.locations.iter().any(|location| !self.lacks_file(location));
+        let has_location =
+            level.locations.iter().any(|it| it.hash.get().is_none() && !self.lacks_file(it));
         (has_location && !function.is_assumed_missing).then_some(&**function)
     }
 
@@ -171,6 +172,7 @@ impl Host<'_> {
         source: Source<'_>,
         unknown: &Unknown,
         key: &LookupKey,
+        reason: Option<String>,
         run: &Invocation<'_>,
     ) -> Outcome<()> {
         let Source { provider, level, location } = source;
@@ -190,10 +192,11 @@ impl Host<'_> {
             let note = format!("if this is a custom function, add `{}`", flag(&entry.name.text));
             return Err(typo.clone().note(note).into());
         }
+        let with_reason = |message| reason.into_iter().fold(message, Diagnostic::note);
         if key.root_text() == LOOKUP_OPTIONS {
             // Per-key backends usually hold secrets, not `lookup_options`.
             if entry.function.kind == FunctionKind::DataHash {
-                self.warn(UnknownLevel::CODE, || options_unknown(entry));
+                self.warn(UnknownLevel::CODE, || with_reason(options_unknown(entry)));
             }
             return Ok(());
         }
@@ -207,7 +210,7 @@ impl Host<'_> {
                 "if the level does not have the key, add `{}`",
                 self.flags_from(provider, level)
             ));
-        Err(run.with_chain(diagnostic).into())
+        Err(run.with_chain(with_reason(diagnostic)).into())
     }
 
     /// The options that skip this level and every unknown level below it.

@@ -8,6 +8,7 @@ use strata_value::Origin;
 use super::{Explanation, LevelReport, Outcome};
 use crate::backends::Source;
 use crate::backends::functions::{Backend, Format};
+use crate::backends::interpreted::Reply;
 use crate::hierarchy::locations::Target;
 use crate::hierarchy::{Layer, Level, Provider};
 use crate::host::Host;
@@ -118,11 +119,17 @@ impl Host<'_> {
             Backend::Eyaml => Format::Yaml,
             _ if self.lacks_file(location) => return Presence::Not(missing()),
             Backend::Unknown(unknown) => {
+                let reason = match self.interpret(source, unknown, key, run) {
+                    Ok(Reply::Found(value)) => return Presence::Here(value.origin()),
+                    Ok(Reply::Missing) => return Presence::Not(Outcome::NoSuchKey),
+                    Ok(Reply::Unknown(reason)) => reason,
+                    Err(diagnostics) => return Presence::Not(failed(&diagnostics)),
+                };
                 return Presence::Not(if unknown.is_assumed_missing {
                     Outcome::Failed("assumed missing".to_owned())
                 } else if unknown.may_have(key.root_text(), &level.options) {
                     let function = &provider.entry(level).function.name.text;
-                    Outcome::Failed(format!("cannot run `{function}`"))
+                    Outcome::Failed(reason.unwrap_or_else(|| format!("cannot run `{function}`")))
                 } else {
                     Outcome::NoSuchKey
                 });

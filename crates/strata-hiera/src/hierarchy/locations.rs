@@ -29,6 +29,8 @@ pub(crate) struct Location {
     pub hash: OnceCell<Outcome<Map>>,
     /// The values of a `lookup_key` or `data_dig` function, by key.
     pub values: RefCell<BTreeMap<ArcStr, Option<Value>>>,
+    /// See [`Request::context`](crate::Request::context).
+    pub context: OnceCell<u64>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,6 +51,7 @@ impl Location {
             file: OnceCell::new(),
             hash: OnceCell::new(),
             values: RefCell::default(),
+            context: OnceCell::new(),
         }
     }
 

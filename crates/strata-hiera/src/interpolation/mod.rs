@@ -83,6 +83,7 @@ impl Host<'_> {
                     None => value.clone(),
                 })
             }),
+            _ if run.is_for_function => self.interpolate_marked(value, run),
             _ => Ok(value.clone()),
         }
     }
@@ -226,7 +227,7 @@ fn is_same(a: &Value, b: &Value) -> bool {
         (ValueKind::String(a), ValueKind::String(b)) => a.as_ptr() == b.as_ptr(),
         (ValueKind::String(_) | ValueKind::List(_) | ValueKind::Map(_), _)
         | (_, ValueKind::String(_) | ValueKind::List(_) | ValueKind::Map(_)) => false,
-        // Interpolation never changes other kinds.
-        _ => a.origin() == b.origin(),
+        // Of the other kinds, interpolation changes only the marked values of a function.
+        _ => a.origin() == b.origin() && (!a.contains_marks() || a == b),
     }
 }

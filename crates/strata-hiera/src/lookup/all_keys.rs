@@ -7,6 +7,7 @@ use strata_value::Map;
 
 use crate::backends::Source;
 use crate::backends::functions::{Backend, Format};
+use crate::config::FunctionKind;
 use crate::error::{Kind, Outcome, code, span};
 use crate::hierarchy::{Layer, Level, Provider};
 use crate::host::Host;
@@ -87,7 +88,12 @@ impl Host<'_> {
                 });
                 return Ok(None);
             }
-            Backend::Unknown(_) => return Ok(None),
+            Backend::Unknown(unknown) => {
+                if provider.entry(level).function.kind == FunctionKind::DataHash {
+                    self.interpret(source, unknown, &LookupKey::root_only(""), run)?;
+                }
+                return location.hash.get().cloned().transpose();
+            }
         };
         Ok(self.file(location, format)?.map(|file| file.map.clone()))
     }

@@ -32,6 +32,8 @@ pub(crate) struct Invocation<'q> {
     pub has_unknown_strings: bool,
     /// Set while interpolating `hiera.yaml`, where lookups are not allowed.
     pub in_location: bool,
+    /// Set while interpolating a value of an [interpreted](crate::Interpreter) function.
+    pub is_for_function: bool,
     /// Whether an unknown variable leaves a gap in a path, which makes it a pattern. Otherwise its token stays.
     pub wants_gaps: bool,
     /// The current element of `mapped_paths`.

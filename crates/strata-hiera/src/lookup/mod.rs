@@ -44,7 +44,9 @@ impl Host<'_> {
         }
         let log = run.log.take();
         let earlier = run.references.as_ref().map_or(0, Vec::len);
+        let is_for_function = std::mem::take(&mut run.is_for_function);
         let found = self.search(key, None, asked_at, run);
+        run.is_for_function = is_for_function;
         run.log = log;
         let found = found.inspect_err(|errors| {
             if self.index.is_some() && !Unknown::caused(errors) {
@@ -56,6 +58,7 @@ impl Host<'_> {
             let at = if self.is_in_session { earlier } else { references.len() };
             references.insert(at, Reference { key: key.as_str().to_owned(), asked_at, found_at });
         }
+        let found = if is_for_function { found.map(|it| self.concealed(key, it)) } else { found };
         Ok(found.or_else(|| given(run.defaults)))
     }
 

@@ -46,6 +46,13 @@ fn below<'p>(path: &'p str, directory: &str) -> Option<&'p str> {
     }
 }
 
+/// Whether a path stays below its directory, and has no hidden part.
+fn is_plain(path: &str) -> bool {
+    !path::is_absolute(path)
+        && !path.contains('\\')
+        && !path.split('/').any(|it| it.starts_with('.'))
+}
+
 impl Session<'_, '_> {
     /// `__FILE__`
     pub(super) fn path_on_server(&mut self, program: &Program) -> Result {
@@ -75,12 +82,27 @@ impl Session<'_, '_> {
         self.ruby.string(format!("/{SERVER}/modules/{name}"))
     }
 
+    /// The option `path` of a backend.
+    pub(super) fn data_path_on_server(&self, path: &str) -> Result {
+        let environment = self.evaluator.environment;
+        let path = path::clean(path);
+        if let Some(rest) = environment.below_module_path(&path) {
+            return Ok(self.module_on_server(&rest));
+        }
+        match below(&path, &environment.layout.directory) {
+            Some(rest) if is_plain(rest) => Ok(self.ruby.string(format!("/{SERVER}/{rest}"))),
+            _ => Err(self.ruby.outside("a path outside the environment")),
+        }
+    }
+
     /// Returns the path in the site, if it is in a module or in the environment's `lib`.
     fn path_in_site(&mut self, given: &str) -> Option<String> {
         let environment = self.evaluator.environment;
         let given = path::clean(given);
+        let has_path = self.evaluator.bridge.backends.has_path();
+        let is_data = |rest: &str| has_path && is_plain(rest) && !rest.starts_with("modules/");
         let in_module = match below(&given, &format!("/{SERVER}")) {
-            Some(rest) if rest.starts_with("lib/") => {
+            Some(rest) if rest.starts_with("lib/") || is_data(rest) => {
                 return Some(path::join(&environment.layout.directory, rest));
             }
             Some(rest) => rest.strip_prefix("modules/")?.to_owned(),
@@ -116,6 +138,7 @@ impl Session<'_, '_> {
         let ruby = self.ruby;
         let path = self.path_in_site(path).ok_or_else(|| ruby.outside("reading a file"))?;
         let Some(file) = self.file_at(&path)? else { return Ok(None) };
+        self.evaluator.bridge.backends.note_read(&file);
         let content = ruby.string(Text::new(file.bytes().to_vec(), Encoding::Utf8));
         let content = ruby.at(content, Origin::at(file.source().base()));
         Ok(Some(if self.evaluator.host.is_secret(file.text()) {

@@ -3,6 +3,7 @@
 use strata_ruby::{Builtin, Call, MANY, Method, OBJECT, Result, Type, Value, Vm, hosted, method};
 use strata_value::Key;
 
+use super::backend::data_files;
 use super::{
     Session, catalog, errors, foreign, functions, legacy, name_in, scope, templates, unsupported,
 };
@@ -20,6 +21,10 @@ pub(super) static CLASSES: &[&Builtin] = &[
     &TYPES,
     &UTIL,
     &JSON,
+    &data_files::CONFIG,
+    &data_files::LOOKUP,
+    &data_files::YAML,
+    &data_files::YAML_ERROR,
     &catalog::MODULE,
     &catalog::RESOURCE,
     &errors::DEV_ERROR,
@@ -84,7 +89,7 @@ pub(super) const UTILITIES: &[Method] = &[
     method("deterministic_rand", 2..=2, |vm, call| vm.to_s(seeded_number(vm, call)?)),
 ];
 
-fn constant(vm: &Vm<'_>, name: &str) -> Result {
+pub(super) fn constant(vm: &Vm<'_>, name: &str) -> Result {
     vm.send((&OBJECT).into(), "const_get", &[Value::symbol(name)])
 }
 

@@ -12,6 +12,7 @@
 //!
 //! In this module, a `Value` is Ruby's and `Data` is Puppet's.
 
+mod backend;
 pub(crate) mod callbacks;
 mod catalog;
 pub(crate) mod changes;
@@ -51,6 +52,7 @@ pub(crate) struct Bridge {
     twins: values::Twins,
     pub changes: changes::Changes,
     functions: functions::Functions,
+    backends: backend::Backends,
     templates: templates::Templates,
     errors: errors::InFlight,
     scopes: HashMap<ScopeId, Value>,
@@ -133,6 +135,8 @@ impl strata_ruby::Host for Session<'_, '_> {
             self.call_on_scope(call)
         } else if is(&templates::TEMPLATE) {
             self.call_on_template(call)
+        } else if is(&backend::CONTEXT) {
+            self.call_on_context(call)
         } else if is(&callbacks::LAMBDA) {
             self.call_lambda(call)
         } else if is(&functions::DISPATCHER) || ruby.is_a(call.this, &functions::FUNCTION)? {

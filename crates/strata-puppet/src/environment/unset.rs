@@ -16,8 +16,11 @@ use hashbrown::HashSet;
 use strata_value::Key;
 
 use super::{Environment, Reads};
+use crate::Language;
 use crate::ast::{Callable, Definition, Expr, Form, Place};
 use crate::functions::Effect;
+use crate::functions::mentions::Mentions;
+use crate::ruby::parse_text;
 use crate::value::{View, view};
 
 /// Classes that inherit from each other would otherwise be followed forever.
@@ -88,8 +91,17 @@ impl Finder {
                 if let Some(block) = &call.block {
                     self.callable(block, &mut set.clone());
                 }
-                if call.name.as_str().and_then(Effect::of) == Some(Effect::Leaves) {
-                    *set = None;
+                match call.name.as_str().and_then(Effect::of) {
+                    Some(Effect::Leaves) => *set = None,
+                    Some(Effect::RendersText(Language::Erb)) => {
+                        for text in call.arguments.iter().filter_map(Expr::literal_text) {
+                            self.unset.extend(
+                                Mentions::of_erb(text, || parse_text(text, Language::Erb))
+                                    .names_of_host(),
+                            );
+                        }
+                    }
+                    _ => {}
                 }
             }
             Form::If(parts) => {

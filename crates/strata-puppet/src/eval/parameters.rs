@@ -135,6 +135,7 @@ impl Evaluator<'_> {
             };
             let question = Question {
                 sibling: (!is_first).then_some(*key),
+                tokens: None,
                 ..Question::plain(key.as_str().unwrap_or_default())
             };
             is_first = false;

@@ -1,6 +1,6 @@
 //! `lookup`, and the functions of Hiera 3.
 
-use strata_diagnostics::{Severity, Span};
+use strata_diagnostics::Span;
 use strata_value::{Entry, Key, Value};
 
 use super::Effect::LooksUp;
@@ -14,7 +14,7 @@ use crate::eval::Evaluator;
 use crate::eval::stop::{Outcome, Stop};
 use crate::value::text::shown;
 use crate::value::{UNDEF, View, flattened, is_undef, key_of, secrecy, text_of, view};
-use crate::{Question, Variables, opaque};
+use crate::{Question, opaque};
 
 pub(super) const ALL: &[Builtin] = &[
     builtin("lookup", 1..=4, Own, lookup).with(LooksUp(Full)),
@@ -40,22 +40,6 @@ struct Request<'r> {
     is_legacy: bool,
 }
 
-struct Extended<'e> {
-    extra: &'e [Entry],
-    scopes: &'e dyn Variables,
-}
-
-impl Variables for Extended<'_> {
-    fn get(&self, name: &str, is_top: bool) -> Option<Value> {
-        let extra = self.extra.iter().find(|entry| entry.key.as_str() == Some(name));
-        extra.map(|entry| entry.value.clone()).or_else(|| self.scopes.get(name, is_top))
-    }
-
-    fn caller(&self) -> (&str, &str) {
-        self.scopes.caller()
-    }
-}
-
 impl Evaluator<'_> {
     /// Asks the host's data, and notes the question.
     pub(crate) fn look_up(&mut self, question: Question<'_>, span: Span) -> Outcome<Option<Value>> {
@@ -63,7 +47,7 @@ impl Evaluator<'_> {
     }
 
     /// Like [`Self::look_up`], with variables that hide those of the scope.
-    fn look_up_with(
+    pub(crate) fn look_up_with(
         &mut self,
         question: Question<'_>,
         extra: &[Entry],
@@ -71,16 +55,9 @@ impl Evaluator<'_> {
     ) -> Outcome<Option<Value>> {
         const STEPS_OF_A_LOOKUP: usize = 50;
         self.spend(STEPS_OF_A_LOOKUP, span)?;
-        let found = self.host.lookup(question, &Extended { extra, scopes: &self.scopes }).map_err(
-            |errors| {
-                let first = errors.into_iter().find(|it| it.severity == Severity::Error);
-                let stop = first.map_or_else(
-                    || Stop::error(span, "the lookup fails"),
-                    |it| Stop::Error(it.into()),
-                );
-                stop.via(span, "looked up here")
-            },
-        )?;
+        let start = self.log.lookups.len();
+        let found =
+            self.ask_host(question, extra, span).map_err(|it| it.via(span, "looked up here"))?;
         // An opaque result does not even say whether the key exists.
         let is_certain = !found.value.as_ref().is_some_and(opaque::is_any);
         let own = Lookup {
@@ -90,7 +67,13 @@ impl Evaluator<'_> {
             is_nested: false,
             is_certain,
         };
-        self.log.lookups.push((own, self.conditions.current));
+        // Backends may have looked up other keys since the start.
+        for (inner, _) in &mut self.log.lookups[start..] {
+            inner.is_nested = true;
+        }
+        if question.tokens.is_none() {
+            self.log.lookups.insert(start, (own, self.conditions.current));
+        }
         for (key, is_found) in found.nested {
             let nested =
                 Lookup { key: Key::new(&key), merge: None, is_found, is_nested: true, is_certain };
@@ -248,7 +231,7 @@ fn search(
         let found = match given("override", name) {
             Some(value) => Some(value),
             None => call.evaluator.look_up_with(
-                Question { key, merge, is_legacy: request.is_legacy, sibling: None },
+                Question { merge, is_legacy: request.is_legacy, ..Question::plain(key) },
                 &extra,
                 call.span,
             )?,

@@ -107,7 +107,7 @@ impl Environment {
         }
     }
 
-    pub(super) fn script_of_api(
+    pub(crate) fn script_of_api(
         &self,
         name: Key,
         is_legacy: bool,
@@ -134,7 +134,7 @@ impl Environment {
 }
 
 impl Evaluator<'_> {
-    pub(super) fn mentions_of_script(&mut self, script: &Script) -> Arc<Mentions> {
+    pub(crate) fn mentions_of_script(&mut self, script: &Script) -> Arc<Mentions> {
         let environment = self.environment;
         let pattern = format!("{}lib/**/*.rb", escape_glob(&script.home));
         self.log.reads.insert(Key::new(&pattern));
@@ -263,7 +263,7 @@ impl Evaluator<'_> {
     pub(super) fn read_by_ruby(&mut self, key: &str) -> Value {
         // The merge is not known, and this one reads every level.
         let question = Question { merge: Some(&Value::string("deep")), ..Question::plain(key) };
-        let found = self.host.lookup(question, &self.scopes).ok().and_then(|it| it.value);
+        let found = self.ask_host(question, &[], Span::NONE).ok().and_then(|it| it.value);
         found.map_or(Value::NULL, |value| self.provenance.of_data(value, key))
     }
 

@@ -6,7 +6,7 @@
 //! | an opaque variable in a token | that part of the string |
 //! | an opaque variable in a path | each key that some file of that level has |
 //! | a file that a sample only may read | each key that it can change |
-//! | a level such as Vault | each key whose search reaches it |
+//! | a level whose function cannot finish, such as Vault | each key whose search reaches it |
 //! | a module that is not installed | each key of its namespace, unless the site sets a single value |
 
 use std::collections::BTreeSet;
@@ -17,23 +17,25 @@ use strata_diagnostics::Diagnostics;
 use strata_hiera::index::{AnyHost, Level, Place, Unknown};
 use strata_hiera::types::UNKNOWN;
 use strata_hiera::{
-    DECRYPTED, Dialect, Facts, Layer, LookupKey, MapScope, Scope, Searched, Segment, Session, Tree,
+    DECRYPTED, Dialect, Facts, Interpreter, Layer, LookupKey, MapScope, Scope, Searched, Segment,
+    Session, Tree,
 };
 use strata_puppet::{Found, Question, SECRET, Variables, opaque};
 use strata_value::{Key, Map, Value};
 
+use super::backends::CatalogInterpreter;
 use super::facts::HostFacts;
 use super::sample::{Doubts, Indexed, OTHER_DATA};
-use crate::Ciphertext;
 use crate::hierarchy::{absent, loose};
 use crate::secrets::marks::{has_leaf, replace_leaves};
 use crate::secrets::{SecretInputs, content};
+use crate::{Ciphertext, Site};
+
+const UNKNOWN_LEVEL: &str = "it may come from a level that Strata cannot read";
 
 /// A tree as Puppet's compiler reads it. All hosts share it.
 pub(crate) struct Data {
     tree: Tree,
-    /// The same tree without the levels that Strata cannot run.
-    known_levels: OnceLock<Tree>,
     missing_modules: BTreeSet<String>,
     has_version_3: bool,
     is_incomplete: OnceLock<bool>,
@@ -47,7 +49,7 @@ pub(super) struct HostData<'d> {
     /// `None` while the index is being built.
     indexed: Option<Indexed<'d>>,
     session: Session,
-    /// For [`Data::known_levels`].
+    /// For the searches that skip unknown levels.
     other_session: Session,
     /// The root keys that were found.
     pub found_keys: Vec<Key>,
@@ -57,6 +59,9 @@ pub(super) struct HostData<'d> {
     pub secret_inputs: SecretInputs,
     /// Whether a file that a sample only may read could have changed a result.
     pub is_in_doubt: bool,
+    /// See [`super::HostCatalog::has_unknown_level`].
+    pub has_unknown_level: bool,
+    has_run_backend: bool,
 }
 
 /// The variables that tokens see: those of the code, and then those of the host.
@@ -64,6 +69,7 @@ struct CallerScope<'s> {
     code: &'s dyn Variables,
     facts: &'s HostFacts,
     has_version_3: bool,
+    backends: CatalogInterpreter<'s>,
 }
 
 impl Data {
@@ -72,7 +78,6 @@ impl Data {
         let tree = tree.twin().with_dialect(dialect).with_decrypt(Arc::new(Ciphertext));
         let (global, _) = tree.levels(&Layer::Global).unwrap_or_default();
         Self {
-            known_levels: OnceLock::new(),
             missing_modules: crate::missing_modules(&tree),
             has_version_3: global.iter().any(|level| level.version() == 3),
             is_incomplete: OnceLock::new(),
@@ -83,11 +88,6 @@ impl Data {
 
     pub(super) fn scope(&self, facts: &Facts) -> MapScope {
         self.tree.scope(facts).without_code()
-    }
-
-    fn known_levels(&self) -> &Tree {
-        self.known_levels
-            .get_or_init(|| self.tree.twin().with_assumed_missing(self.tree.unknown_levels()))
     }
 
     fn choices_of(&self, variable: &str) -> Arc<[Map]> {
@@ -128,6 +128,8 @@ impl<'d> HostData<'d> {
             found_values: Vec::new(),
             secret_inputs: SecretInputs::default(),
             is_in_doubt: false,
+            has_unknown_level: false,
+            has_run_backend: false,
         }
     }
 
@@ -147,34 +149,25 @@ impl<'d> HostData<'d> {
 
     pub(super) fn lookup(
         &mut self,
-        mut asked: Question<'_>,
+        asked: Question<'_>,
         facts: &HostFacts,
         code: &dyn Variables,
     ) -> Result<Found, Diagnostics> {
         let data = self.data;
-        let scope = CallerScope { code, facts, has_version_3: data.has_version_3 };
-        let Searched { value, references, .. } =
-            match search(&mut self.session, &data.tree, &scope, asked) {
-                Ok(searched) => searched,
-                Err(errors) if Unknown::caused(&errors) => {
-                    // A change of the other levels must change the identity. Their session has not seen each sibling.
-                    asked.sibling = None;
-                    let known = search(&mut self.other_session, data.known_levels(), &scope, asked);
-                    let known = known.ok().map(|it| it.value.unwrap_or(Value::NULL));
-                    let is_unseen = known.is_none() || self.sample().is_some();
-                    let written =
-                        self.indexed.and_then(|it| it.inputs(asked, &scope, |_| is_unseen));
-                    let reason = if data.tree.unknown_levels().is_empty() {
-                        "it is converted from an opaque value, or has one in a key"
-                    } else {
-                        "it may come from a level that Strata cannot read"
-                    };
-                    let inputs = [Some(Value::string(asked.key)), known, written];
-                    let value = opaque::value(reason, &inputs.iter().flatten().collect::<Vec<_>>());
-                    return Ok(Found::new(Some(value), Vec::new()));
-                }
-                Err(errors) => return Err(errors),
-            };
+        let backends = CatalogInterpreter::new(code, self.site());
+        let mut scope = CallerScope { code, facts, has_version_3: data.has_version_3, backends };
+        let result = search(&mut self.session, &data.tree, &scope, asked);
+        let calls = scope.backends.calls();
+        self.has_run_backend |= calls.has_result;
+        self.has_unknown_level |=
+            calls.has_unknown || self.session.unknown_variables().next().is_some();
+        let Searched { value, references, .. } = match result {
+            Ok(searched) => searched,
+            Err(errors) if Unknown::caused(&errors) && !calls.is_waiting => {
+                return Ok(Found::new(Some(self.unknown_value(asked, scope)), Vec::new()));
+            }
+            Err(errors) => return Err(errors),
+        };
         let nested: Vec<_> =
             references.into_iter().map(|it| (it.key, it.found_at.is_some())).collect();
         let value = value
@@ -184,9 +177,49 @@ impl<'d> HostData<'d> {
             self.found_values.extend(keys.clone().map(|key| (Key::new(key), value.clone())));
         }
         let doubt = self.doubt(keys, value.as_ref());
-        let doubt =
+        let mut doubt =
             self.doubt_of_sample(asked, &scope, doubt.as_ref().or(value.as_ref())).or(doubt);
+        if self.has_run_backend {
+            // The index does not know the tokens in a function's values.
+            for (key, _) in &nested {
+                let mut inner = asked;
+                inner.key = key;
+                inner.merge = None;
+                doubt = self
+                    .doubt_of_sample(inner, &scope, doubt.as_ref().or(value.as_ref()))
+                    .or(doubt);
+            }
+        }
         Ok(Found::new(doubt.or(value), nested))
+    }
+
+    /// Stands for the result of a search that has met something unknown.
+    fn unknown_value(&mut self, mut asked: Question<'_>, mut scope: CallerScope<'_>) -> Value {
+        let tree = &self.data.tree;
+        let reason = match scope.backends.calls().causes.last().and_then(opaque::reason) {
+            Some(obstacle) => format!("{UNKNOWN_LEVEL}: {obstacle}"),
+            None if tree.unknown_levels().is_empty() => {
+                "it is converted from an opaque value, or has one in a key".to_owned()
+            }
+            None => UNKNOWN_LEVEL.to_owned(),
+        };
+        // A change of the other levels must change the identity. Their session has not seen each sibling.
+        asked.sibling = None;
+        scope.backends.skips_unknown = true;
+        let known = search(&mut self.other_session, tree, &scope, asked);
+        let known = known.ok().map(|it| it.value.unwrap_or(Value::NULL));
+        let is_unseen = known.is_none() || self.sample().is_some();
+        let written = self.indexed.and_then(|it| it.inputs(asked, &scope, |_| is_unseen));
+        let inputs = [Some(Value::string(asked.key)), asked.tokens.cloned(), known, written];
+        self.has_unknown_level = true;
+        opaque::value(
+            &reason,
+            &inputs.iter().flatten().chain(&scope.backends.calls().causes).collect::<Vec<_>>(),
+        )
+    }
+
+    pub(super) fn site(&self) -> Option<&'d Site> {
+        self.indexed.map(|it| it.site)
     }
 
     pub(super) fn sample(&self) -> Option<Indexed<'d>> {
@@ -295,6 +328,8 @@ fn search(
 ) -> Result<Searched, Diagnostics> {
     if let Some(key) = asked.sibling {
         session.lookup_sibling(tree, scope, key)
+    } else if let Some(value) = asked.tokens {
+        session.interpolate(tree, scope, value)
     } else if asked.is_legacy {
         session.legacy_lookup(tree, scope, asked.key, asked.merge)
     } else {
@@ -366,6 +401,10 @@ fn key_of(segment: &Segment) -> Option<Key> {
 }
 
 impl Scope for CallerScope<'_> {
+    fn interpreter(&self) -> Option<&dyn Interpreter> {
+        Some(&self.backends)
+    }
+
     fn variable(&self, name: &str) -> Option<Value> {
         self.get(name, &[], false)
     }

@@ -2,6 +2,7 @@
 //!
 //! [`strata_puppet`] evaluates the code. This module answers its questions from the facts and the tree.
 
+mod backends;
 pub(crate) mod concat;
 mod data;
 mod explain;
@@ -23,6 +24,7 @@ use strata_value::{Key, Map, Value};
 
 use crate::secrets::{SecretInputs, content};
 use crate::{Fleet, HostId, State, code, parallel};
+pub use backends::interpreter;
 pub(crate) use data::Data;
 use data::HostData;
 pub use explain::{Reason, Step};
@@ -50,6 +52,8 @@ pub struct HostCatalog {
     /// The root keys that lookups have found, also those in Ruby.
     found_keys: Vec<Key>,
     pub(crate) secret_inputs: SecretInputs,
+    /// Whether a function of a level has given no answer, or may have had other files.
+    pub(crate) has_unknown_level: bool,
 }
 
 impl HostCatalog {
@@ -166,6 +170,7 @@ impl Fleet {
             facts: target.facts.into_names(),
             sources: Arc::clone(site.sources()),
             found_keys: target.data.found_keys,
+            has_unknown_level: target.data.has_unknown_level,
             secret_inputs: target.data.secret_inputs,
         };
         Ok((catalog, target.data.is_in_doubt))
@@ -250,6 +255,11 @@ impl strata_puppet::Host for Target<'_> {
 
     fn is_secret(&self, content: &str) -> bool {
         content::is_secret(content)
+    }
+
+    fn may_name_secret(&self, text: &str) -> bool {
+        crate::secrets::suggests_secret(text)
+            || self.data.site().is_some_and(|it| it.names_secret_key(text))
     }
 
     /// A fresh clone lacks private and generated data. With real hosts, the user can be asked to add it.

@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 
 use strata_files::FileError;
 use strata_hiera::{Store, Tree};
-use strata_puppet::{Environment, ParsedFile, ParsedFiles};
+use strata_puppet::{Environment, Language, ParsedFile, ParsedFiles};
 
 use super::Code;
 use super::layout::Layout;
@@ -79,6 +79,23 @@ impl LazyCode {
     /// Reads the code now, on all cores. A first use in parallel work would have only one.
     pub(crate) fn read(&self) -> &Code {
         self.shared.code.get_or_init(|| Code::read(self, |_| true))
+    }
+
+    /// Lists the variables of a host that templates and functions in Ruby may read.
+    pub(crate) fn variables_read_by_ruby(&self) -> Vec<String> {
+        let mut names = Vec::new();
+        for file in &self.read().files {
+            let language = match file.place.language {
+                Some(language @ (Language::Erb | Language::Ruby)) => language,
+                // `template` takes a file with any extension.
+                None if file.place.directory == "templates" => Language::Erb,
+                _ => continue,
+            };
+            if let Ok(Some(parsed)) = self.file(&file.place.path, u64::MAX) {
+                names.extend(parsed.variables_read_by_ruby(language));
+            }
+        }
+        names
     }
 
     pub(crate) fn layout(&self) -> &Layout {

@@ -216,6 +216,14 @@ impl<'l> Ledger<'l> {
         0..self.hosts.len() as HostId
     }
 
+    /// Closes the paths that were left open only for one reason, which no longer holds.
+    pub(super) fn close_gap(&mut self, gap: Gap) {
+        for entry in self.paths.values_mut().filter(|it| it.gaps.contains(&gap)) {
+            entry.gaps.retain(|it| *it != gap);
+            entry.evidence = entry.evidence.max(Some(Evidence::Compared));
+        }
+    }
+
     /// Shows a changed path by another name than its path from the top of the repository.
     pub(super) fn rename(&mut self, path: &str, name: &str) {
         if let Some(entry) = self.paths.get_mut(path) {

@@ -174,6 +174,11 @@ impl<'t> TreeChanges<'t> {
             || self.add_unnamed_data(side, path, ledger);
         if is_input {
             self.names.add(file_name(path));
+            // From its own path, a function can find any data file.
+            if is_data(path) && side.site.interpreted_levels().any(|it| it.paths().next().is_some())
+            {
+                self.readers = None;
+            }
         } else if side.is_incidental(path, self.changes) {
             self.close_unread(path, Evidence::NoInput, ledger);
         } else if is_for_server(side.inside_home(path, self.changes)) {
@@ -331,6 +336,7 @@ impl<'t> TreeChanges<'t> {
             self.add_pending(side, path, gap);
         } else {
             ledger.leave_open(path, gap);
+            self.has_other_code |= side.site.interpreted_levels().next().is_some();
         }
     }
 

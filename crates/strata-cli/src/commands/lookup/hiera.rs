@@ -22,7 +22,7 @@ use crate::global::{Global, MessageFormat};
 pub(super) struct HieraSite {
     tree: Tree,
     /// Marks the secrets that a lookup does not know. A plain lookup prints them, as Puppet does.
-    judge: Option<Fleet>,
+    judge: Option<Arc<Fleet>>,
     pub merge: Option<Value>,
     has_own_merge: bool,
     vault: Option<Vault>,
@@ -45,7 +45,7 @@ impl HieraSite {
         global: Global,
     ) -> Result<Self, Diagnostics> {
         let is_plain = !args.blame && args.explain.is_none();
-        let judge = if is_plain { None } else { Some(workspace.fleet_of_one(host)?) };
+        let judge = if is_plain { None } else { Some(Arc::new(workspace.fleet_of_one(host)?)) };
         // `--blame` hides secrets, so it needs no key.
         let decrypt: Arc<dyn Decrypt> = if args.blame && !args.reveal {
             Arc::new(Ciphertext)
@@ -59,7 +59,7 @@ impl HieraSite {
         } else {
             None
         };
-        let merge = args.merge_option(judge.as_ref().or(code.as_ref()))?;
+        let merge = args.merge_option(judge.as_deref().or(code.as_ref()))?;
         let mut vault_paths = Vec::new();
         if args.explain.is_some() && !tree.unknown_levels().is_empty() {
             let without_key = tree.twin().with_decrypt(Arc::new(Ciphertext));
@@ -69,6 +69,8 @@ impl HieraSite {
         if let Some(vault) = &vault {
             tree = tree.with_functions(vault.functions());
         }
+        let interpreter = strata_site::catalog::interpreter(&tree, host, judge.clone());
+        let tree = tree.with_interpreter(interpreter);
         let is_for_people =
             !args.strict() && !global.verbose && global.message_format == MessageFormat::Full;
         let summary = (is_for_people && workspace.lacks_facts())
@@ -103,7 +105,7 @@ impl Subject for HieraHost<'_> {
     }
 
     fn fleet(&self) -> Option<&dyn AnyFleet> {
-        Some(self.site.judge.as_ref()?)
+        Some(self.site.judge.as_deref()?)
     }
 
     fn query(&self, keys: &[&str], query: &Query<'_>) -> Result<Option<Answer>, Diagnostics> {
@@ -157,7 +159,7 @@ impl Subject for HieraHost<'_> {
         let HieraSite { judge, vault, summary, .. } = self.site;
         let warnings = match summary {
             Some(summary) => {
-                summary.warnings(&self.host, judge.as_ref(), &self.site.missing_modules())
+                summary.warnings(&self.host, judge.as_deref(), &self.site.missing_modules())
             }
             None => self.host.take_warnings().into_diagnostics(),
         };

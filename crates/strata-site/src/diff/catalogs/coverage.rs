@@ -22,9 +22,24 @@ pub(super) struct Reads {
     has_unseen_reader: bool,
     /// Whether some host may read more: it has a blind spot, or no catalog on some side.
     pub is_partial: bool,
+    /// Whether a function of a level has left a question open, or unseen code may ask it more.
+    has_open_level: bool,
 }
 
 impl Reads {
+    pub(super) fn add_levels(&mut self, host: &HostCatalog) {
+        self.has_open_level |= host.has_unknown_level
+            || !host.catalog.blind_spots.is_empty()
+            || !host.catalog.missing_modules.is_empty();
+    }
+
+    /// Whether the catalogs show all that the site's own backends give to their hosts.
+    pub(super) fn covers_levels(&self, fleets: [&Fleet; 2]) -> bool {
+        !self.has_open_level
+            && !backend_files(fleets).is_empty()
+            && fleets.iter().all(|it| !it.has_samples() && has_all_variables(it))
+    }
+
     pub(super) fn add(&mut self, served: Vec<String>, catalogs: &[HostCatalog; 2]) {
         self.served.extend(served);
         for HostCatalog { catalog, .. } in catalogs {
@@ -34,6 +49,13 @@ impl Reads {
             self.is_partial |= catalog.blind_spots.iter().any(|it| it.range != Range::Keys);
         }
     }
+}
+
+/// Lists how the paths of the interpreted functions of levels end.
+fn backend_files(fleets: [&Fleet; 2]) -> Vec<String> {
+    let parts = fleets.into_iter().flat_map(|fleet| &fleet.parts);
+    let levels = parts.flat_map(|part| part.site.interpreted_levels());
+    levels.map(|it| format!("/functions/{}.rb", it.function().0.replace("::", "/"))).collect()
 }
 
 /// Accounts for the changed code, templates and served files.
@@ -52,16 +74,21 @@ pub(super) fn close_pending(
         read.extend(paths.map(|path| files.identity(path)));
     }
     let homes = fleets[1].trees().map(|it| it.layout().environment_directory(it.files()));
+    let covers_levels = reads.covers_levels(fleets);
+    let open_backends = if covers_levels { Vec::new() } else { backend_files(fleets) };
     let coverage = Coverage {
         has_unseen_reader: reads.has_unseen_reader,
-        has_unknown_level: fleets.iter().any(|it| !it.unknown_level_flags().is_empty()),
+        has_unknown_level: !covers_levels
+            && fleets.iter().any(|it| !it.unknown_level_flags().is_empty()),
         lacks_own_module: reads.missing_modules.iter().any(|it| !missing.is_public(it)),
         may_install_itself: missing.may_include_repository,
         own_files: homes.map(|it| strata_files::path::clean(&format!("{it}/files"))).collect(),
     };
     let has_variables = fleets.into_iter().all(has_all_variables);
     for (path, file) in &changes.pending {
-        let is_read = read.contains(*path) || file.name.ends_with("environment.conf");
+        let is_open_backend = open_backends.iter().any(|it| path.ends_with(it));
+        let is_read =
+            read.contains(*path) && !is_open_backend || file.name.ends_with("environment.conf");
         if file.gap == Gap::Variable && has_variables {
             ledger.close(path, Evidence::Compared);
         } else if !coverage.includes(file) || !is_read && coverage.may_be_read_unseen(file) {

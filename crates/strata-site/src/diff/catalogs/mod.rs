@@ -193,6 +193,10 @@ impl Sides<'_> {
                 found.gaps.remove(&Gap::Variable);
             }
         }
+        if extent == Extent::AllHosts && self.reads().covers_levels(self.fleets) {
+            found.unknown.clear();
+            ledger.close_gap(Gap::Level);
+        }
         // Two hosts of one site collect from the same others.
         if !std::ptr::eq(self.fleets[0], self.fleets[1]) {
             self.add_collectors(&mut tally, &outcomes, ledger);

@@ -93,6 +93,18 @@ impl Mentions {
         mentions
     }
 
+    /// Lists the variables that may come from the host. For `@facts['os']`, that is `os`.
+    pub(crate) fn names_of_host(&self) -> Vec<String> {
+        let mut names = Vec::new();
+        for variable in self.variables.iter().filter(|it| !matches!(it.place, Place::Class(_))) {
+            match variable.path.first() {
+                Some(fact) if word(variable.name) == "facts" => names.push(fact.to_string()),
+                _ => names.push(variable.name.to_string()),
+            }
+        }
+        names
+    }
+
     fn has_short_name(&self) -> bool {
         self.variables.iter().any(|it| it.place == Place::Nearest)
     }

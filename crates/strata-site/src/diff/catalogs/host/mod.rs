@@ -95,6 +95,7 @@ impl<'p> HostPair<'p> {
         let results = [OLD, NEW].map(|side| evaluate(sides.fleets[side], hosts[side]));
         for catalog in results.iter().flatten() {
             sides.secret_inputs.add(&catalog.secret_inputs);
+            sides.reads().add_levels(catalog);
         }
         let catalogs = match results {
             [Ok(old), Ok(new)] => [old, new],

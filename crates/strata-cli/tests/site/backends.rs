@@ -1,0 +1,82 @@
+//! A Hiera backend that the site writes in Ruby.
+
+use crate::Scratch;
+
+const SITE: &str = r#"rm -rf ./*; mkdir -p data facts manifests lib/puppet/functions
+echo '{}' | tee facts/web1.json >facts/web2.json
+cat >hiera.yaml <<'END'
+version: 5
+hierarchy:
+  - {name: own, lookup_key: rows, path: rows.yaml, options: {start: "www."}}
+  - {name: common, path: common.yaml}
+END
+cat >data/rows.yaml <<'END'
+url: "%{trusted.certname}.%{lookup('zone')}"
+dsn: "%{lookup('db::login')}"
+END
+printf 'zone: example\nport: 80\ndb::login: orchid\n' >data/common.yaml
+cat >manifests/site.pp <<'END'
+class db (Sensitive[String] $login) { }
+notify { 'n': message => lookup('url'), name => lookup('dsn') }
+END
+cat >lib/puppet/functions/rows.rb <<'END'
+Puppet::Functions.create_function(:rows) do
+  def rows(key, options, context)
+    return ENV['STORE'] if key == 'stored'
+    rows = context.cached_file_data(options['path']) { |text| YAML.safe_load(text) }
+    raise "not among #{rows}" if key == 'broken'
+    context.not_found unless rows.key?(key)
+    options['start'] + context.interpolate(rows[key])
+  end
+end
+END
+commit"#;
+
+/// Runs each script in the unchanged site, and expects its status and a part of its output.
+fn check(cases: &[(i32, &str, &str)]) {
+    let Some(site) = Scratch::with("git --version") else { return };
+    site.run(SITE);
+    for (status, script, wanted) in cases {
+        let text = site.expect(*status, &format!("git checkout -q .; {script}"));
+        assert!(text.contains(wanted) && !text.contains("orchid"), "{script}\n{text}");
+    }
+}
+
+#[test]
+fn a_lookup_is_unknown_only_for_the_keys_that_meet_an_obstacle() {
+    check(&[
+        (0, "strata lookup url --node web1", "www.web1.example"),
+        (0, "strata lookup port --node web1 --explain", "80"),
+        (1, "strata lookup stored --node web1", "rows.rb:3"),
+        (0, "strata lookup stored --node web1 --assume-missing own --default none", "none"),
+    ]);
+}
+
+#[test]
+fn secrets_stay_hidden() {
+    check(&[
+        (0, "strata lookup dsn --node web1 --explain", "(sensitive)"),
+        (0, "strata catalog --node web2", "www.web2.example"),
+        (2, "echo 'pw: orchid' >>data/rows.yaml; strata lookup broken --node web1", "rows.rb:5"),
+    ]);
+}
+
+#[test]
+fn each_input_reaches_the_hosts() {
+    check(&[
+        (
+            4,
+            "sed -i s/example/other/ data/common.yaml; strata diff",
+            "www.%{trusted.certname}.other",
+        ),
+        (4, "sed -i 's/}.%/}-%/' data/rows.yaml; strata diff", "www.%{trusted.certname}-example"),
+        (4, "sed -i s/www/ftp/ hiera.yaml; strata diff", "ftp.%{trusted.certname}.example"),
+        (
+            4,
+            "sed -i 's/] +/].upcase +/' lib/*/*/rows.rb; strata diff",
+            "WWW.%{trusted.certname}.example",
+        ),
+        (0, "echo 'idle: x' >>data/rows.yaml; strata diff", "no "),
+        (1, "sed -i s/stored/lookup_options/ lib/*/*/rows.rb; strata diff", "not compared"),
+    ]);
+}
