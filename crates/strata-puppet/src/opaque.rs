@@ -17,7 +17,7 @@ mod identity;
 use arcstr::ArcStr;
 pub use strata_puppet_types::UNKNOWN;
 use strata_puppet_types::code::OPAQUE;
-use strata_value::{CapsuleData, Kind, Marks, Value};
+use strata_value::{Capsule, CapsuleData, Kind, Marks, Value};
 
 use crate::value::text::built;
 use crate::value::{capsule, content, marks_in};
@@ -35,6 +35,11 @@ pub fn value(reason: &str, inputs: &[&Value]) -> Value {
 /// Like [`value`], for a string.
 pub fn string(reason: &str, inputs: &[&Value]) -> Value {
     Value::string(text(reason, identity::of(reason, "", inputs))).marked(marks(inputs))
+}
+
+/// Like [`value`], for a reason that names a line. The identity is that of the reason without it.
+pub(crate) fn placed(reason: &str, without_place: &str) -> Value {
+    of_any_type(text(reason, identity::of(without_place, "", &[]))).marked(UNKNOWN)
 }
 
 fn of_any_type(text: ArcStr) -> Value {
@@ -228,4 +233,19 @@ pub(crate) fn without_reasons(text: &str) -> String {
         bare.extend(text[part].rsplit('#').next());
     }
     bare + &text[end..]
+}
+
+/// Returns a value for `==` between two evaluations: its opaque parts have only their identities.
+pub fn comparable(value: &Value) -> Value {
+    let plain = match content(value) {
+        _ if !is_in(value) => return value.clone(),
+        Kind::String(text) => Value::string(without_reasons(text)),
+        Kind::Capsule(Capsule { type_name, data: CapsuleData::Text(text) }) => {
+            capsule(type_name, without_reasons(text))
+        }
+        Kind::List(list) => crate::value::array(list.iter().map(comparable)),
+        Kind::Map(map) => Value::map(map.map_values(|_, it| comparable(&it.value))),
+        _ => value.clone(),
+    };
+    plain.marked(value.marks())
 }

@@ -150,7 +150,9 @@ impl Reached<'_> {
         for change in &self.resources {
             by_cause.entry(change.edit.cause.as_deref()).or_default().push(change);
         }
-        let of_resources = |changes: Vec<&Change>| {
+        let of_resources = |mut changes: Vec<&Change>| {
+            // A long diff loses its last changes, and the lines of a file say the most.
+            changes.sort_by_key(|it| it.edit.excerpt.hunks.is_empty());
             let shown =
                 changes.into_iter().filter(|it| brief.is_verbose || !repeats_its_cause(&it.edit));
             lines::of_resources(&shown.collect::<Vec<_>>(), sides, brief)

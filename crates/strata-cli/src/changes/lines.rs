@@ -166,6 +166,9 @@ fn description(
         _ if values.is_empty() && !edit.excerpt.hunks.is_empty() => {
             format!("{attribute}: differs by host; on the first")
         }
+        _ if edit.doubt.is_some() && !edit.excerpt.hunks.is_empty() => {
+            format!("{attribute}: lines may change")
+        }
         _ if values.is_empty() && *is_per_host => format!("{attribute}: differs by host"),
         _ if values.is_empty() => format!("{attribute}: changed"),
         Kind::Added => format!("{attribute}: unset → {values}"),

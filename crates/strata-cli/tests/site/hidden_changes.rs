@@ -2,9 +2,9 @@
 
 use crate::Scratch;
 
-/// `put FILE TEXT` writes a file of the module `a`, and `ruby BODY` its function `a::f`.
+/// `put FILE TEXT` writes a file of the module `a`, and `ruby BODY` its function `a::f`, which the clock makes opaque.
 const TOOLS: &str = r#"put() { mkdir -p "$(dirname "site/a/$1")"; printf '%s\n' "$2" >"site/a/$1"; }
-    ruby() { put lib/puppet/functions/a/f.rb "Puppet::Functions.create_function(:'a::f') { def f; $1; end }"; }"#;
+    ruby() { put lib/puppet/functions/a/f.rb "Puppet::Functions.create_function(:'a::f') { def f(*); Time.now; $1; end }"; }"#;
 
 #[track_caller]
 fn check(main: &str, before: &str, change: &str, status: i32, wanted: &str) {

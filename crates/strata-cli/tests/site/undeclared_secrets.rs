@@ -236,6 +236,29 @@ END
 }
 
 #[test]
+fn a_line_that_becomes_secret_is_hidden_on_both_sides() {
+    passes(
+        r#"
+hiera_site
+put data/common.yaml '{}'
+put manifests/site.pp '$x = Sensitive(orchid).unwrap file { "/a": content => template("a/a.erb") }'
+while read -r form; do
+    put modules/a/templates/a.erb "$(printf 'pool\nport 1\nlogin orchid')"
+    commit
+    put modules/a/templates/a.erb "$(printf 'pool\n%b' "$form")"
+    commit
+    check_diff pool diff HEAD~1 HEAD
+    check_diff pool diff HEAD HEAD~1
+done <<'END'
+port 2\nlogin <%= @x %>
+port 1\nlogin = <%= @x %>
+word <%= @x.upcase %>\nport 1
+END
+"#,
+    );
+}
+
+#[test]
 fn invisible_characters_are_escaped() {
     passes(
         r#"

@@ -66,7 +66,7 @@ struct Session<'s, 'e> {
     /// The call in Puppet code.
     span: Span,
     template: Option<&'s Arc<ErbFile>>,
-    /// Stands for all that the template may read, once a part of it has needed the outside.
+    /// Stands for the skipped parts so far that may have changed the outside.
     identity: Option<Data>,
 }
 
@@ -80,6 +80,7 @@ impl<'e> Evaluator<'e> {
             options.version =
                 if self.environment.layout.is_strict { Version::Ruby32 } else { Version::Ruby31 };
             options.explains = self.provenance.is_kept();
+            options.identity = Some(crate::opaque::comparable);
             options.classes = library::CLASSES;
             Rc::new(Ruby::new(options))
         }))

@@ -30,17 +30,17 @@ impl Session<'_, '_> {
             ),
             None => "Ruby".to_owned(),
         };
-        let reason = match &obstacle.cause {
-            Cause::Input(data) => return data.clone(),
-            Cause::Outside(construct) => {
-                format!("{construct} at {} needs the Puppet server", place())
-            }
+        let reason = |place: &str| match &obstacle.cause {
+            Cause::Outside(construct) => format!("{construct} at {place} needs the Puppet server"),
             Cause::Unsupported(construct) => {
-                format!("Strata does not support {construct} at {}", place())
+                format!("Strata does not support {construct} at {place}")
             }
-            _ => format!("Strata cannot run {}", place()),
+            _ => format!("Strata cannot run {place}"),
         };
-        opaque::value(&reason, &[])
+        match &obstacle.cause {
+            Cause::Input(data) => data.clone(),
+            _ => opaque::placed(&reason(&place()), &reason("")),
+        }
     }
 
     /// Returns the value of skipped code, or `None` if that may do more than a value can say.
@@ -53,20 +53,22 @@ impl Session<'_, '_> {
             if !is_input && self.template.is_none() {
                 return None;
             }
-            if may_reach_out(node) {
+            if !is_input || may_reach_out(node) {
                 let mut reach = self.reach_of(program, node)?;
                 inputs.append(&mut reach.inputs);
+                // The outside has a state, which only the earlier such parts can have changed.
+                inputs.extend(self.identity.clone());
                 reached = Some(reach);
-            }
-            if !is_input {
-                inputs.push(self.identity_of_template(&inputs[0])?);
             }
         }
         self.ruby
             .spend(20 + inputs.iter().map(|it| it.content_len() as usize / 2).sum::<usize>())
             .ok()?;
         let part = opaque::derived("part of Ruby", &Vec::from_iter(&inputs));
+        let part =
+            self.evaluator.provenance.computed(part, self.span, inputs.iter().map(Data::origin));
         if let Some(reach) = reached {
+            self.identity = Some(part.clone().at(strata_value::Origin::NONE));
             self.evaluator.add_blind_spots(&reach, &part, self.span);
             if reach.visited.iter().any(|it| it.may_raise) {
                 self.evaluator.log.checks.push(part.clone());
@@ -107,23 +109,6 @@ impl Session<'_, '_> {
             reach.inputs.push(self.evaluator.whole_scope());
         }
         Some(reach)
-    }
-
-    /// The outside has a state that any part of the template may have changed.
-    fn identity_of_template(&mut self, cause: &Data) -> Option<Data> {
-        if self.identity.is_none() {
-            let reach = self.evaluator.reach(self.template?.mentions()).ok()?;
-            let identity = opaque::derived(
-                "template",
-                &[cause].into_iter().chain(&reach.inputs).collect::<Vec<_>>(),
-            );
-            self.ruby
-                .spend(reach.inputs.iter().map(|it| it.content_len() as usize / 16).sum())
-                .ok()?;
-            self.evaluator.add_blind_spots(&reach, &identity, self.span);
-            self.identity = Some(identity);
-        }
-        self.identity.clone()
     }
 }
 

@@ -122,7 +122,10 @@ impl Session<'_, '_> {
                 }
                 ruby.apart(|| ruby.hash(pairs))?
             }
-            Kind::String(text) => ruby.apart(|| self.import_string(data, text))?,
+            Kind::String(text) => {
+                self.evaluator.log.ruby_inputs.push(data.clone());
+                ruby.apart(|| self.import_string(data, text))?
+            }
             _ => Value::NIL,
         };
         ruby.watch(twin);
@@ -255,7 +258,7 @@ impl Session<'_, '_> {
         let mut bytes = Vec::with_capacity(known.bytes().len());
         let mut pieces = Vec::with_capacity(parts.len());
         let mut origins = Vec::new();
-        for part in parts {
+        for mut part in parts {
             let start = bytes.len();
             let mut is_secret = part.is_secret;
             bytes.extend_from_slice(&known.bytes()[part.range]);
@@ -266,6 +269,13 @@ impl Session<'_, '_> {
             }
             if is_secret {
                 marks |= SECRET;
+            }
+            if self.evaluator.provenance.is_kept() {
+                part.origins.extend(part.opaque.as_ref().map(Data::origin));
+                // A literal of a function has no origin, and must not get those of the whole string.
+                if part.origins.is_empty() {
+                    part.origins.push(Origin::at(self.span.start));
+                }
             }
             origins.extend(&part.origins);
             pieces.push(Piece { range: start..bytes.len(), is_secret, origins: part.origins });

@@ -9,7 +9,9 @@ use crate::value::{View, view};
 
 /// Whether two values differ. It is `None` if opaque parts decide. The order of keys does not count.
 pub fn differs(old: &Value, new: &Value) -> Option<bool> {
-    if same(old, new) {
+    if same(old, new)
+        || opaque::is_in(old) && same(&opaque::comparable(old), &opaque::comparable(new))
+    {
         return Some(false);
     }
     match (view(old), view(new)) {

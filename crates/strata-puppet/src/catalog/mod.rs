@@ -6,6 +6,7 @@ pub mod forms;
 
 use std::sync::Arc;
 
+use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostics, Span};
 use strata_value::{Key, Map, Origin, Value};
 
@@ -47,6 +48,8 @@ pub struct Catalog {
     pub unseen_paths: Vec<Value>,
     /// The arguments of `Sensitive(…)`, as they were before the call. Do not show them.
     pub concealed: Vec<Value>,
+    /// The strings that Ruby has got. Do not show them.
+    pub ruby_inputs: Vec<Value>,
     pub(crate) assumed_types: Vec<AssumedType>,
     /// The errors in branches that an opaque value chooses.
     pub possible_errors: Diagnostics,
@@ -195,11 +198,11 @@ impl Catalog {
 
     /// Lists the opaque values that must have another type than in an old catalog, each with that type's place.
     pub fn retyped(&self, old: &Self) -> Vec<(&Value, Span)> {
+        let old = old.types_by_value();
         let mut retyped = Vec::new();
         for new in &self.assumed_types {
-            let mut earlier =
-                old.assumed_types.iter().filter(|it| it.value == new.value).peekable();
-            if earlier.peek().is_some() && earlier.all(|it| it.ty.ty != new.ty.ty) {
+            let earlier = old.get(&opaque::comparable(&new.value));
+            if earlier.is_some_and(|all| all.iter().all(|it| it.ty != new.ty.ty)) {
                 retyped.push((&new.value, new.span));
             }
         }
@@ -208,8 +211,17 @@ impl Catalog {
 
     /// Like [`Self::retyped`], for the opaque values that need no type in an old catalog.
     pub fn newly_typed(&self, old: &Self) -> Vec<(&Value, Span)> {
-        let is_new = |new: &&AssumedType| old.assumed_types.iter().all(|it| it.value != new.value);
+        let old = old.types_by_value();
+        let is_new = |new: &&AssumedType| !old.contains_key(&opaque::comparable(&new.value));
         self.assumed_types.iter().filter(is_new).map(|it| (&it.value, it.span)).collect()
+    }
+
+    fn types_by_value(&self) -> HashMap<Value, Vec<&TypeInfo>> {
+        let mut all: HashMap<_, Vec<_>> = HashMap::new();
+        for assumed in &self.assumed_types {
+            all.entry(opaque::comparable(&assumed.value)).or_default().push(&*assumed.ty);
+        }
+        all
     }
 
     /// Replaces each variable, notice, title and parameter for which `change` has a new value.

@@ -158,6 +158,7 @@ impl Evaluator<'_> {
                 || !log.missing_modules.is_empty(),
             unseen_paths: log.unseen_paths,
             concealed: log.concealed,
+            ruby_inputs: log.ruby_inputs,
             assumed_types: log.assumed_types,
             possible_errors: log.possible_errors,
             failure_conditions,

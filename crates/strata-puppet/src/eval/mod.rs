@@ -117,6 +117,7 @@ pub(crate) struct Log {
     pub has_unseen_reader: bool,
     pub unseen_paths: Vec<Value>,
     pub concealed: Vec<Value>,
+    pub ruby_inputs: Vec<Value>,
     assumed_types: Vec<AssumedType>,
     /// The opaque results of operations that may fail.
     pub checks: Vec<Value>,

@@ -40,7 +40,7 @@ impl Digest {
             Kind::Bool(bool) => self.number(flags + 1, bool.into()),
             Kind::Int(number) => self.number(flags + 2, number.cast_unsigned()),
             Kind::Float(number) => self.number(flags + 3, number.to_bits()),
-            Kind::String(text) => self.bytes(flags + 4, text.as_bytes()),
+            Kind::String(text) => self.text(flags + 4, text, value),
             Kind::List(list) => {
                 self.number(flags + 5, list.len() as u64);
                 list.iter().for_each(|element| self.value(element));
@@ -55,12 +55,20 @@ impl Digest {
             Kind::Capsule(capsule) => {
                 self.bytes(flags + 7, capsule.type_name.as_bytes());
                 match &capsule.data {
-                    CapsuleData::Text(text) => self.bytes(0, text.as_bytes()),
+                    CapsuleData::Text(text) => self.text(0, text, value),
                     CapsuleData::Bytes(bytes) => self.bytes(0, bytes),
                 }
             }
             Kind::Big(_) => self.bytes(flags + 8, ruby(value).as_bytes()),
             _ => self.number(flags, 0),
+        }
+    }
+
+    fn text(&mut self, kind: u8, text: &str, value: &Value) {
+        if super::is(value) {
+            self.bytes(kind, super::without_reasons(text).as_bytes());
+        } else {
+            self.bytes(kind, text.as_bytes());
         }
     }
 

@@ -239,7 +239,7 @@ impl Vm<'_> {
             return Ok(None);
         };
 
-        let mut effects = Digest::of(self.opaque_data(value));
+        let mut effects = Digest::of(self.opaque_data(value).map(|it| self.opaque_identity(&it)));
         let mut next_effect = || {
             effects.add(0_u8);
             self.stand_in(obstacle, &effects, None, trace)

@@ -60,6 +60,10 @@ impl Ruby {
         Ok(digest)
     }
 
+    pub(crate) fn opaque_identity(&self, data: &crate::Data) -> crate::Data {
+        self.options.identity.map_or_else(|| data.clone(), |identity| identity(data))
+    }
+
     fn new_digest(&self, value: Value) -> Result<u64> {
         let mut digest = Digest::of(value.is_opaque());
         if value.is_opaque() || self.type_of(value)? == Type::String {
@@ -69,7 +73,7 @@ impl Ruby {
             for strand in &rope.strands {
                 self.note(strand.trace);
                 if let Some(data) = &strand.opaque {
-                    digest.add((strand.end, data));
+                    digest.add((strand.end, self.opaque_identity(data)));
                 }
             }
             return Ok(digest.finish());

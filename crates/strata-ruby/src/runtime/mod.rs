@@ -64,6 +64,8 @@ pub struct Options {
     pub explains: bool,
     /// The host's classes and modules.
     pub classes: &'static [&'static Builtin],
+    /// Returns the part of an opaque value that says whether it equals another. By default, that is all of it.
+    pub identity: Option<fn(&crate::Data) -> crate::Data>,
 }
 
 /// One run of Ruby, which may span many files and calls. Making one allocates nothing.

@@ -8,7 +8,7 @@ use strata_value::Value;
 
 use super::{Content, HostCatalog, Resource, Unlogged, concat, forms, reason_of};
 use crate::code::module_directories;
-use crate::secrets::content;
+use crate::secrets::{content, is_suspect_path};
 
 /// These types change a part of the file at their `path`.
 const EDITORS: [&str; 3] = ["File_line", "Ini_setting", "Ini_subsetting"];
@@ -119,6 +119,7 @@ impl HostCatalog {
         let (path, bytes) = first_served(tree, source)?;
         let text = String::from_utf8_lossy(&bytes);
         if Unlogged::new(&self.catalog).hides_content(resource)
+            || is_suspect_path(&path)
             || content::is_secret(&text)
             || self.secret_inputs.distinctive_texts().iter().any(|it| text.contains(it))
         {

@@ -1,7 +1,10 @@
 //! Where each line of a content comes from.
 
+use std::sync::OnceLock;
+
+use hashbrown::{HashMap, HashSet};
 use strata_puppet::catalog::{Cause, Line};
-use strata_value::{Origin, Value};
+use strata_value::{Key, Origin, Value};
 
 use super::{Content, HostCatalog, Reason};
 use crate::Location;
@@ -37,11 +40,11 @@ pub fn visible_line(line: &str) -> String {
 }
 
 impl ExplainedLine {
-    /// Lists the reasons that are worth a glance, each name once.
+    /// Lists the reasons that are worth a glance, each name once. A default counts only in the first place.
     ///
     /// A verbatim line has only the keys and facts that decide whether it is there, unless the line above has them too.
     pub fn main_reasons(&self, above: Option<&Self>) -> Vec<&Reason> {
-        let mut names = hashbrown::HashSet::new();
+        let mut names = HashSet::new();
         let mut main = Vec::new();
         for reason in &self.reasons {
             let name = match reason {
@@ -49,7 +52,7 @@ impl ExplainedLine {
                     continue;
                 }
                 Reason::Data(name, _) | Reason::Host(name) => name,
-                Reason::Default(name, _) if !self.is_verbatim => name,
+                Reason::Default(name, _) if !self.is_verbatim && main.is_empty() => name,
                 _ => continue,
             };
             if names.insert(name) {
@@ -66,7 +69,39 @@ pub(crate) fn has_lines(value: &Value) -> bool {
     if value.marks().is_empty() { has_break(value) } else { has_break(&value.unmark().0) }
 }
 
+/// Finds the key for a place in the data. An element that code moves to another collection keeps only its place.
+pub(super) struct WrittenKeys {
+    found: Vec<(Key, Value)>,
+    by_origin: OnceLock<HashMap<Origin, Key>>,
+}
+
+impl WrittenKeys {
+    pub(super) const fn new(found: Vec<(Key, Value)>) -> Self {
+        Self { found, by_origin: OnceLock::new() }
+    }
+
+    fn with_key(&self, cause: Cause) -> Cause {
+        let Cause::Code(origin) = cause else { return cause };
+        let keys = self.by_origin.get_or_init(|| {
+            let mut keys = HashMap::new();
+            for (key, value) in &self.found {
+                value.visit(&mut |_, part| {
+                    let names = part.as_map().into_iter().flatten().map(|it| it.key_origin);
+                    keys.extend(names.chain([part.origin()]).map(|it| (it, *key)));
+                });
+            }
+            keys
+        });
+        keys.get(&origin).map_or(cause, |key| Cause::Data(*key, origin))
+    }
+}
+
 impl HostCatalog {
+    /// Lists the results of all lookups, each with its key.
+    pub(crate) fn found_values(&self) -> &[(Key, Value)] {
+        &self.written_keys.found
+    }
+
     /// Returns the lines of a string that shows several.
     pub fn lines_of(&self, value: &Value) -> Option<Content> {
         if !has_lines(value) {
@@ -95,9 +130,10 @@ impl HostCatalog {
         // The last piece is usually the line break, which has only the conditions that all pieces share.
         let (others, last) = line.origins.split_at(line.last_piece);
         let own = others.iter().filter(|it| !last.contains(it));
-        let mut seen = hashbrown::HashSet::new();
+        let mut seen = HashSet::new();
         let mut reasons = Vec::new();
         for cause in own.chain(last).flat_map(|it| self.catalog.causes(*it)) {
+            let cause = self.written_keys.with_key(cause);
             if !matches!(cause, Cause::Code(_)) && seen.insert(cause) {
                 reasons.extend(self.reason(cause));
             }
@@ -113,7 +149,10 @@ impl HostCatalog {
         if let Some((path, line)) = line.copied_from {
             return Some((Location { file: path.to_string(), line }, true));
         }
-        let in_code = |origin: &Origin| match self.catalog.causes(*origin).first()? {
+        let in_code = |origin: &Origin| match self
+            .written_keys
+            .with_key(*self.catalog.causes(*origin).first()?)
+        {
             Cause::Code(place) => place.address(),
             _ => None,
         };

@@ -31,6 +31,7 @@ pub use explain::{Reason, Step};
 use facts::HostFacts;
 pub(crate) use facts::dotted;
 pub use finished::FinishedFile;
+use lines::WrittenKeys;
 pub(crate) use lines::has_lines;
 pub use lines::{ExplainedLine, visible_line};
 pub(crate) use sample::hides_classes;
@@ -51,6 +52,7 @@ pub struct HostCatalog {
     pub sources: Arc<SourceMap>,
     /// The root keys that lookups have found, also those in Ruby.
     found_keys: Vec<Key>,
+    written_keys: WrittenKeys,
     pub(crate) secret_inputs: SecretInputs,
     /// Whether a function of a level has given no answer, or may have had other files.
     pub(crate) has_unknown_level: bool,
@@ -171,6 +173,7 @@ impl Fleet {
             sources: Arc::clone(site.sources()),
             found_keys: target.data.found_keys,
             has_unknown_level: target.data.has_unknown_level,
+            written_keys: WrittenKeys::new(target.data.found_values),
             secret_inputs: target.data.secret_inputs,
         };
         Ok((catalog, target.data.is_in_doubt))

@@ -109,8 +109,10 @@ pub(super) fn may_show(catalog: &Catalog, inputs: &SecretInputs) -> bool {
     if inputs.is_empty() {
         return false;
     }
-    let mut shown = shown_text(values(catalog));
-    shown.extend(values(catalog).filter_map(|it| catalog.open_text(it)));
+    // Ruby may have changed the text, for example by encoding it.
+    let all = || values(catalog).chain(&catalog.ruby_inputs);
+    let mut shown = shown_text(all());
+    shown.extend(all().filter_map(|it| catalog.open_text(it)));
     inputs.texts().any(|text| shown.contains(text))
 }
 

@@ -34,6 +34,8 @@ pub(super) struct TreeChanges<'t> {
     pub readers: Option<BTreeSet<HostId>>,
     /// The files that only catalogs can close, by identity.
     pub pending: BTreeMap<&'t str, PendingFile>,
+    /// The files that code may read with `loadyaml` or the like, by identity.
+    pub loaded: BTreeSet<&'t str>,
     /// The files that no tree knows, by identity. Each has its path from its module or its environment.
     pub foreign: BTreeMap<&'t str, &'t Path>,
     /// The data that no host reads, and the files whose names say that they are for people or tools.
@@ -63,6 +65,7 @@ impl<'t> TreeChanges<'t> {
             changes: ledger.changes()?,
             readers: Some(BTreeSet::new()),
             pending: BTreeMap::new(),
+            loaded: BTreeSet::new(),
             foreign: BTreeMap::new(),
             unread: BTreeSet::new(),
             names: Names::default(),
@@ -91,6 +94,9 @@ impl<'t> TreeChanges<'t> {
     pub(super) fn close_without_catalogs(&self, ledger: &mut Ledger<'_>) {
         for (path, file) in &self.pending {
             ledger.leave_open(path, file.gap);
+        }
+        for path in &self.loaded {
+            ledger.leave_open(path, Gap::Loaded);
         }
         self.close_unnamed(ledger);
     }
@@ -159,7 +165,7 @@ impl<'t> TreeChanges<'t> {
         }
         ledger.rename(path, &side.name(path, self.changes));
         if is_data(path) && side.site.code.loads(path) {
-            ledger.leave_open(path, Gap::Loaded);
+            self.loaded.insert(path);
             self.has_other_code = true;
         }
         if side.is_run_by_server(path) {

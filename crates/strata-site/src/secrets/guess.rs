@@ -16,6 +16,10 @@ pub(crate) fn suggests_secret(text: &str) -> bool {
 
 /// Whether a file's name or directory says that it is for secrets.
 pub(crate) fn is_suspect_file(file: &DataFile) -> bool {
-    let mut parts = file.text.name().rsplit('/').take(2);
+    is_suspect_path(file.text.name())
+}
+
+pub(crate) fn is_suspect_path(path: &str) -> bool {
+    let mut parts = path.rsplit('/').take(2);
     parts.any(|part| part.contains("eyaml") || part.starts_with("secret"))
 }

@@ -20,7 +20,7 @@ use strata_value::{Map, Value};
 use super::Names;
 use super::filter::Filter;
 use super::marks::hidden_if;
-use super::texts::{is_distinctive, may_be_password};
+use super::texts::{is_distinctive, may_be_password, text_of};
 use crate::any_fleet::FleetKind;
 use crate::catalog::{HostCatalog, Reason};
 use crate::data_file::DataFile;
@@ -29,7 +29,7 @@ use crate::keys::IndexedKey;
 use crate::layered::LayeredFleet;
 use crate::question::Question;
 use crate::records::SENSITIVE;
-use crate::{AnyFleet, Fleet, HostId, Site, parallel};
+use crate::{AnyFleet, Fleet, HostId, Location, Site, parallel};
 
 /// Prepares a diff for publishing. Add both of its sides, and then call [`Self::hide`].
 ///
@@ -88,8 +88,21 @@ impl<'n> PublishingFilter<'n> {
     }
 
     fn in_catalog(&self, host: &HostCatalog) -> Vec<String> {
+        let mut hidden_places = HashSet::new();
+        for (key, value) in host.found_values() {
+            let mut hidden = Vec::new();
+            self.filter.collect(&self.filter.root(&key.to_string()), value, &mut hidden);
+            for (_, leaf) in value.leaves() {
+                if text_of(leaf).is_some_and(|it| hidden.contains(&it)) {
+                    hidden_places.extend(
+                        leaf.origin().address().and_then(|it| Location::at(it, &host.sources)),
+                    );
+                }
+            }
+        }
         let has_secret_name = |reason: &Reason| match reason {
-            Reason::Data(path, _) | Reason::Host(path) => {
+            Reason::Data(_, Some(place)) => hidden_places.contains(place),
+            Reason::Default(path, _) | Reason::Host(path) => {
                 path.split('.').any(|name| self.filter.verdict(name, path) == Some(true))
             }
             _ => false,

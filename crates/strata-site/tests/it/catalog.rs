@@ -12,7 +12,10 @@ use crate::laws::catalogs::{never_panics, opaque_is_never_wrong, programs};
 use crate::{Files, hosts, tree};
 
 const HOST: &Files<'_> = &[("facts/web1.example.com", "{role: web, os: {family: Debian}}")];
-const RUBY: (&str, &str) = ("lib/puppet/functions/ruby.rb", "");
+const RUBY: (&str, &str) = (
+    "lib/puppet/functions/ruby.rb",
+    "Puppet::Functions.create_function(:ruby) { def ruby(*); ENV['A']; end }",
+);
 
 fn compile(code: &str, more: &Files<'_>) -> Result<HostCatalog, String> {
     let tree = tree(&[&[("manifests/site.pp", code), RUBY], more].concat());
@@ -194,10 +197,13 @@ fn data_that_strata_lacks_is_opaque() {
         ("data/common.yaml", "{a: 1, b: 1, c: 'x-%{tier}'}"),
     ];
     let code = "$tier = ruby() $r = lookup('a') + 1";
-    assert_eq!(result(code, &files), "«`ruby` is Ruby»");
+    assert_eq!(
+        result(code, &files),
+        "«`ENV` at lib/puppet/functions/ruby.rb:1 needs the Puppet server»"
+    );
     assert_eq!(
         result("$tier = ruby() $r = [lookup('b'), lookup('c')]", &files),
-        "[1, \"x-«`ruby` is Ruby»\"]"
+        "[1, \"x-«`ENV` at lib/puppet/functions/ruby.rb:1 needs the Puppet server»\"]"
     );
 
     let eyaml = level("{name: E, lookup_key: eyaml_lookup_key, path: e.yaml}");

@@ -6,6 +6,7 @@
 
 mod data;
 mod errors;
+mod rendered;
 mod run;
 mod site;
 mod tree;
@@ -28,7 +29,12 @@ pub(crate) fn trials() -> Vec<Trial> {
         Trial::test("secrets: a successful run", || property(6, without_error)),
         Trial::test("secrets: --reveal shows the planted secrets", || property(1, revealed)),
     ];
-    errors.chain(others).chain(data::trials()).chain(site::trials()).collect()
+    errors
+        .chain(others)
+        .chain(data::trials())
+        .chain(site::trials())
+        .chain(rendered::trials())
+        .collect()
 }
 
 /// The random inputs of one case.

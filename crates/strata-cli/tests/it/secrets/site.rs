@@ -166,16 +166,24 @@ impl Site {
     }
 }
 
-fn check(site: &Site) -> Result<(), TestCaseError> {
-    let tree = Tree::of(site.files(1).into_iter());
+/// Commits the files of revision 1, and leaves those of revision 2 in the working tree.
+pub(super) fn changed_tree(
+    files: impl Fn(u32) -> BTreeMap<&'static str, String>,
+) -> Result<Tree, TestCaseError> {
+    let tree = Tree::of(files(1).into_iter());
     let commit =
         "git init -q; git add -A; git -c user.name=a -c user.email=a@example.com commit -qm a";
     prop_assert!(
         Command::new("sh").args(["-ec", commit]).current_dir(tree.path()).status()?.success()
     );
-    for (name, text) in site.files(2) {
+    for (name, text) in files(2) {
         fs::write(tree.path().join(name), text)?;
     }
+    Ok(tree)
+}
+
+fn check(site: &Site) -> Result<(), TestCaseError> {
+    let tree = changed_tree(|revision| site.files(revision))?;
     for command in COMMANDS {
         let run = Run::plain(&tree, &command.split(' ').collect::<Vec<_>>(), &[]);
         prop_assert!(!run.output.contains(PLANTED), "{command}:\n{}", run.output);

@@ -1,15 +1,19 @@
 //! Decides which changed files a comparison of catalogs speaks for.
 
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::path::Path;
 
 use hashbrown::HashSet;
+use strata_files::escape_glob;
 use strata_hiera::Tree;
 use strata_puppet::catalog::Range;
+use strata_puppet::limits::MAX_FILE_BYTES;
 
 use super::missing::MissingModules;
 use crate::Fleet;
 use crate::catalog::HostCatalog;
+use crate::code::module_directories;
 use crate::diff::tree_changes::{PendingFile, TreeChanges};
 use crate::diff::{Evidence, Gap, Ledger};
 
@@ -84,14 +88,31 @@ pub(super) fn close_pending(
         may_install_itself: missing.may_include_repository,
         own_files: homes.map(|it| strata_files::path::clean(&format!("{it}/files"))).collect(),
     };
+    for path in &changes.loaded {
+        // Ruby that has not run may load it for another host.
+        if read.contains(*path) && !reads.has_unseen_reader {
+            ledger.close(path, Evidence::Compared);
+        } else {
+            ledger.leave_open(path, Gap::Loaded);
+        }
+    }
+    let libraries = LazyCell::new(|| libraries(fleets));
     let has_variables = fleets.into_iter().all(has_all_variables);
     for (path, file) in &changes.pending {
         let is_open_backend = open_backends.iter().any(|it| path.ends_with(it));
         let is_read =
             read.contains(*path) && !is_open_backend || file.name.ends_with("environment.conf");
+        let is_covered = if is_read {
+            coverage.includes(file)
+                || file.gap == Gap::Code
+                    && open_backends.is_empty()
+                    && libraries.as_ref().is_some_and(|it| is_helper(&file.name, it))
+        } else {
+            coverage.includes(file) && !coverage.may_be_read_unseen(file)
+        };
         if file.gap == Gap::Variable && has_variables {
             ledger.close(path, Evidence::Compared);
-        } else if !coverage.includes(file) || !is_read && coverage.may_be_read_unseen(file) {
+        } else if !is_covered {
             ledger.leave_open(path, file.gap);
         } else if is_own_module(fleets[1]) {
             ledger.leave_open(path, Gap::OtherUses);
@@ -175,6 +196,47 @@ fn is_compiled(path: &str) -> bool {
         || ["/lib/puppet/functions/", "/lib/puppet/parser/functions/"]
             .iter()
             .any(|it| path_in_lib.contains(it))
+}
+
+/// Lists the path and the text of all Ruby of modules but their functions. It is `None` if some cannot be read.
+fn libraries(fleets: [&Fleet; 2]) -> Option<BTreeSet<(String, String)>> {
+    let mut all = BTreeSet::new();
+    for tree in fleets.iter().flat_map(|fleet| fleet.trees()) {
+        let files = tree.files();
+        for module in module_directories(tree).values() {
+            let paths = files.glob(&format!("{}/lib/**/*.rb", escape_glob(module))).ok()?;
+            for path in paths.iter().filter(|it| !is_compiled(it)) {
+                let bytes = files.read(path, MAX_FILE_BYTES).ok()??.into_vec();
+                all.insert((files.display(path), String::from_utf8_lossy(&bytes).into_owned()));
+            }
+        }
+    }
+    Some(all)
+}
+
+/// Whether a file in `lib` serves only functions: no fact, type or provider loads it, not even through other files.
+fn is_helper(path: &str, libraries: &BTreeSet<(String, String)>) -> bool {
+    let mut others: Vec<_> = libraries.iter().map(|(name, text)| (&**name, &**text)).collect();
+    let mut pending = vec![path];
+    while let Some(path) = pending.pop() {
+        let rooted = format!("/{path}");
+        let Some((home, inside)) = rooted.rsplit_once("/lib/") else { return false };
+        let is_plugin = inside.starts_with("puppet/") && !inside.starts_with("puppet/util/");
+        if is_plugin || inside.starts_with("facter/") {
+            return false;
+        }
+        let stem = Path::new(path).file_stem().and_then(|it| it.to_str()).unwrap_or_default();
+        let module = home.rsplit('/').next().unwrap_or_default();
+        let may_load = |(name, text): &mut (&str, &str)| {
+            // Its own module may compute the name.
+            if format!("/{name}").contains(&format!("/{module}/lib/")) {
+                return [stem, "Dir[", "Dir.glob"].iter().any(|it| text.contains(it));
+            }
+            text.contains(inside.trim_end_matches(".rb"))
+        };
+        pending.extend(others.extract_if(.., may_load).map(|(name, _)| name));
+    }
+    true
 }
 
 fn has_directory(path: &str, name: &str) -> bool {

@@ -215,7 +215,7 @@ impl Sides<'_> {
         if extent == Extent::KeysOnly {
             return files.close_without_catalogs(ledger);
         }
-        if !files.pending.is_empty() {
+        if !files.pending.is_empty() || !files.loaded.is_empty() {
             coverage::close_pending(files, self.fleets, &self.reads(), &self.missing, ledger);
         }
         if extent == Extent::AllHosts && !reach.has_unknown_reader {

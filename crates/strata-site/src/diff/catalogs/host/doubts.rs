@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use hashbrown::HashSet;
 use strata_diagnostics::Span;
-use strata_puppet::catalog::{BlindSpot, Range, differs};
+use strata_puppet::catalog::{BlindSpot, Range};
+use strata_puppet::opaque::comparable;
 use strata_value::{Key, Value};
 
 use super::{HostPair, NEW, OLD, Place, change};
@@ -24,9 +25,11 @@ impl HostPair<'_> {
     /// Adds the places that may declare more, if they now get other inputs.
     pub(super) fn add_gaps(&mut self) {
         for side in [NEW, OLD] {
-            let others = &self.catalogs[1 - side].catalog.gaps;
+            let identity = |cause: &Value| comparable(cause).unmark().0;
+            let others = self.catalogs[1 - side].catalog.gaps.iter();
+            let others: HashSet<_> = others.map(|it| identity(&it.cause)).collect();
             for gap in &self.catalogs[side].catalog.gaps {
-                if others.iter().all(|other| differs(&other.cause, &gap.cause) != Some(false)) {
+                if !others.contains(&identity(&gap.cause)) {
                     let cause = self.causes.of_value(self.catalogs[side], &gap.cause);
                     self.push_doubt(reason_of(&gap.cause), cause, self.place(side, gap.span));
                 }
@@ -71,9 +74,12 @@ impl HostPair<'_> {
         if !self.changes.is_empty() || old == new {
             return;
         }
-        let [in_old, in_new] = [old, new].map(|all| all.iter().collect::<HashSet<_>>());
-        let added = new.iter().find(|it| !in_old.contains(it));
-        if let Some(condition) = added.or_else(|| old.iter().find(|it| !in_new.contains(it))) {
+        let [in_old, in_new] =
+            [old, new].map(|all| all.iter().map(comparable).collect::<HashSet<_>>());
+        let added = new.iter().find(|it| !in_old.contains(&comparable(it)));
+        if let Some(condition) =
+            added.or_else(|| old.iter().find(|it| !in_new.contains(&comparable(it))))
+        {
             let doubt = format!("it may start or stop failing: {}", reason_of(condition));
             self.push_doubt(doubt, self.causes.only_key(), (NEW, None));
         }
@@ -98,7 +104,7 @@ impl HostPair<'_> {
             let key = Key::new(name);
             let [before, after] = self.catalogs.map(|HostCatalog { catalog, .. }| {
                 let overruled = catalog.overruled.iter().filter(|it| it.0 == key).map(|it| &it.1);
-                overruled.chain(catalog.variables.get(key)).collect::<Vec<_>>()
+                overruled.chain(catalog.variables.get(key)).map(comparable).collect::<Vec<_>>()
             });
             if before != after {
                 let doubt =

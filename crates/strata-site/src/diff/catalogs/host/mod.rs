@@ -9,6 +9,7 @@ use std::sync::Arc;
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::{Diagnostics, Span};
 use strata_puppet::catalog::{differs, forms};
+use strata_puppet::opaque::comparable;
 use strata_value::{Key, Value};
 
 use super::causes::Causes;
@@ -155,7 +156,7 @@ impl<'p> HostPair<'p> {
 
     fn add_resources(&mut self) {
         let [old, new] = self.catalogs.map(|it| &it.catalog.resources);
-        let name = |resource: &Resource| (resource.ty, resource.title.unmark().0);
+        let name = |resource: &Resource| (resource.ty, comparable(&resource.title).unmark().0);
         // Packages of different providers may share a name.
         let mut unmatched: HashMap<_, VecDeque<&Resource>> = HashMap::new();
         let same_start = old.iter().zip(new).take_while(|(a, b)| name(a) == name(b)).count();
