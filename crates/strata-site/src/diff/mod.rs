@@ -162,7 +162,7 @@ pub enum Role {
     Own,
     /// It is that of a fragment, or of a defined type that passes a text on. The edit of the file says it better.
     Repeated,
-    /// It is that of the `File` which the agent makes of fragments. The catalog has no such resource.
+    /// It is that of the file which the agent makes of fragments. No resource of the catalog has that content.
     Assembled,
 }
 

@@ -63,7 +63,7 @@ impl HostPair<'_> {
         if old.doubts != new.doubts {
             return;
         }
-        let reference = format!("File[{}]", new.path);
+        let reference = format!("Concat[{}]", new.path);
         let contents = [&old.content, &new.content];
         let Some(edit) = attributes::of_contents(&reference, Key::new("content"), contents) else {
             return;

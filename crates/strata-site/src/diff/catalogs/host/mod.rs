@@ -125,8 +125,8 @@ impl<'p> HostPair<'p> {
             served: Vec::new(),
         };
         pair.add_resources();
-        pair.add_assembled_files();
         pair.mark_passed_texts();
+        pair.add_assembled_files();
         pair.add_gaps();
         pair.add_possible_errors();
         pair.add_unseen_reads();
