@@ -219,6 +219,9 @@ impl Evaluator<'_> {
             let last = if is_string { last } else { self.changed(&last).unwrap_or(last) };
             return Some(last.marked(data.marks().without(opaque::UNKNOWN)));
         }
+        if data.depth() <= 1 && !self.bridge.changes.has_strings {
+            return None;
+        }
         let mut new_elements = HashMap::new();
         for (at, element) in elements(data).enumerate() {
             self.bridge.changes.unpaid += 1;
@@ -331,7 +334,7 @@ impl Evaluator<'_> {
         self.known.facts = of_host;
 
         let unpaid = mem::take(&mut self.bridge.changes.unpaid);
-        self.spend((unpaid + self.resources.all.len()) / 4, span)
+        self.spend(unpaid / 2 + self.resources.all.len(), span)
     }
 
     pub(crate) fn refresh_scope(&mut self, id: ScopeId) {
@@ -346,6 +349,11 @@ impl Evaluator<'_> {
     }
 
     fn refresh_resource(&mut self, id: usize) {
+        if !self.bridge.changes.has_strings
+            && !self.resources[id].attributes.iter().any(|it| is_collection(&it.value))
+        {
+            return;
+        }
         let mut attributes = mem::take(&mut self.resources[id].attributes);
         for attribute in &mut attributes {
             self.bridge.changes.unpaid += 1;
@@ -406,6 +414,6 @@ impl Evaluator<'_> {
     fn contains(&self, outer: &Data, inner: &Data) -> bool {
         let pointer = |data| Address::of(data).map(|it| it.pointer);
         pointer(outer) == pointer(inner) && self.address_of(outer) == self.address_of(inner)
-            || elements(outer).any(|it| self.contains(it, inner))
+            || outer.depth() > inner.depth() && elements(outer).any(|it| self.contains(it, inner))
     }
 }

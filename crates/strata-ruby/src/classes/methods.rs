@@ -137,15 +137,13 @@ impl Ruby {
         let mut definitions = self.definitions.borrow_mut();
         definitions.methods.insert((owner, name), method);
         definitions.method_names.insert(name);
+        definitions.note_owner(owner);
         Ok(())
     }
 
     /// Whether an object has methods of its own.
     pub(crate) fn has_singleton(&self, value: Value) -> bool {
-        let Some(owner) = value.id().map(Owner::Singleton) else { return false };
-        let definitions = self.definitions.borrow();
-        definitions.mixins.contains_key(&owner)
-            || definitions.methods.keys().any(|it| it.0 == owner)
+        value.id().is_some_and(|id| self.definitions.borrow().singletons.contains(&id))
     }
 
     /// Returns the code of a method that `def` has given a value.

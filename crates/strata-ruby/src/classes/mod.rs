@@ -45,6 +45,8 @@ pub(crate) struct Definitions {
     mixins: HashMap<Owner, Vec<Class>>,
     methods: HashMap<(Owner, Key), Found>,
     method_names: HashSet<Key>,
+    /// The objects that have methods or modules of their own.
+    singletons: HashSet<Id>,
     /// Also keeps the results of searches among the built-in ones.
     constants: HashMap<(Class, Key), Option<Value>>,
     /// In any class.
@@ -60,6 +62,12 @@ struct WrittenClass {
 }
 
 impl Definitions {
+    fn note_owner(&mut self, owner: Owner) {
+        if let Owner::Singleton(id) = owner {
+            self.singletons.insert(id);
+        }
+    }
+
     fn parent(&self, class: Class) -> Option<Class> {
         match class.0 {
             Id::Builtin(builtin) => builtin.parent.map(Class::from),
@@ -168,7 +176,10 @@ impl Ruby {
         let class = self.class_of(value)?;
         let definitions = self.definitions.borrow();
         let mut visit = |owner| visit(&definitions, owner);
-        let own = value.id().and_then(|id| definitions.search(Owner::Singleton(id), &mut visit));
+        let id = value
+            .id()
+            .filter(|id| value.as_class().is_some() || definitions.singletons.contains(id));
+        let own = id.and_then(|id| definitions.search(Owner::Singleton(id), &mut visit));
         Ok(own.or_else(|| definitions.search(Owner::Class(class), &mut visit)))
     }
 
@@ -189,6 +200,7 @@ impl Ruby {
         if count > MAX_ANCESTORS {
             return Err(self.unsupported("so many modules in one class"));
         }
+        definitions.note_owner(owner);
         definitions.mixins.entry(owner).or_default().splice(..0, added);
         self.spend(definitions.mixins.len())
     }
