@@ -154,21 +154,13 @@ impl<'e> Session<'_, 'e> {
         Some(self.exception_for(stop, class))
     }
 
-    pub(super) fn block_for(&mut self, lambda: &Rc<Lambda>) -> Result {
+    pub(super) fn block_for(&self, lambda: &Rc<Lambda>) -> Value {
         let parameters = lambda.code.parameters();
         let required = parameters.iter().filter(|it| it.default.is_none() && !it.is_rest).count();
         let arity = i64::from(required as u32);
         let handle = self.ruby.wrap(&LAMBDA, LambdaHandle(Rc::downgrade(lambda)));
         let arity = if required == parameters.len() { arity } else { -arity - 1 };
-        let block =
-            self.ruby.native_proc(arity, move |vm, call| vm.send(handle, "call", call.arguments));
-
-        let count = parameters.len();
-        let name = [Value::symbol("parameter_count")];
-        let mut definition = Call::new(block, Key::new("define_singleton_method"), &name);
-        definition.block = Some(self.ruby.native_proc(0, move |_, _| Ok(count.into())));
-        self.ruby.with(self).call(&definition)?;
-        Ok(block)
+        self.ruby.native_proc(arity, move |vm, call| vm.send(handle, "call", call.arguments))
     }
 
     pub(super) fn call_lambda(&mut self, call: &Call<'_>) -> Result {

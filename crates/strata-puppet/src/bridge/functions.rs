@@ -88,7 +88,7 @@ impl Evaluator<'_> {
                 let this = session.function_object(script)?;
                 arguments.insert(0, scope);
                 let mut call = Call::new(this, Key::new("call"), &arguments);
-                call.block = lambda.as_ref().map(|it| session.block_for(it)).transpose()?;
+                call.block = lambda.as_ref().map(|it| session.block_for(it));
                 (this, ruby.with(session).call(&call))
             };
             if script.has_state && session.evaluator.conditions.current_doubt().is_some() {
