@@ -1,6 +1,6 @@
-//! Reads and evaluates Puppet code, without Ruby.
+//! Reads and evaluates Puppet code, with its templates and functions in Ruby.
 //!
-//! [`Environment::compile`] gives the [`Catalog`] of a host. What only Ruby or a server can compute
+//! [`Environment::compile`] gives the [`Catalog`] of a host. What only a server can compute
 //! is [`opaque`]. [`read`] finds the signatures and data lookups of one file, without evaluating it:
 //!
 //! ```

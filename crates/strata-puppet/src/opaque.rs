@@ -1,4 +1,4 @@
-//! Values that only Ruby or a server can compute.
+//! Values that only a server can compute.
 //!
 //! An opaque value has a reason, and an identity that is made of all that it was computed from. Equal
 //! identities mean equal values. Both are in its text, which has the mark [`UNKNOWN`]:

@@ -129,7 +129,7 @@ pub(super) fn of_resources(changes: &[&Change], sides: Sides, brief: Brief<'_>) 
             && at > 0
             && texts(edit).is_some_and(|it| texts(&changes[at - 1].edit) == Some(it))
         {
-            details = vec![Line::detail("the same lines")];
+            details = vec![Line::detail("as above")];
         }
         all.push([line].into_iter().chain(details).collect());
     }

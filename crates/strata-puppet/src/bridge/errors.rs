@@ -19,6 +19,8 @@ pub(super) static PREFORMATTED_ERROR: Builtin = error("Puppet::PreformattedError
 pub(super) static TYPE_ASSERTION_ERROR: Builtin =
     error("Puppet::Pops::Types::TypeAssertionError", &ERROR);
 
+const HIDDEN: &str = "(sensitive)";
+
 /// The stops that are on their way through the other language.
 #[derive(Default)]
 pub(super) struct InFlight {
@@ -91,6 +93,14 @@ impl Session<'_, '_> {
         }
         let report = ruby.with(self).report(exception);
         match report.and_then(|(message, place)| Ok((self.shown(message)?, place))) {
+            Ok((message, place)) if message == HIDDEN => {
+                let class =
+                    ruby.class_of(exception).map(|it| ruby.class_name(it)).unwrap_or_default();
+                PuppetStop::error(
+                    span_at(place),
+                    format!("Ruby raises {class}, whose message has a secret"),
+                )
+            }
             Ok((message, place)) => PuppetStop::error(span_at(place), message),
             Err(Stop::Limit(name, _)) => limit(name, self.span),
             Err(_) => PuppetStop::error(self.span, "Ruby raises an exception"),
@@ -99,7 +109,6 @@ impl Session<'_, '_> {
 
     /// Writes a message without its secrets.
     fn shown(&self, message: Value) -> Result<String> {
-        const HIDDEN: &str = "(sensitive)";
         let (text, pieces) = self.ruby.pieces(message)?;
         let mut shown = String::new();
         for piece in pieces {

@@ -124,6 +124,11 @@ impl<'n> Survey<'n> {
             Kind::Symbol(name) => require(ruby.only_computes(*name))?,
             Kind::Call(call) => {
                 require(ruby.only_computes(call.name))?;
+                let names_method = matches!(word(call.name), "inject" | "reduce")
+                    && call.arguments.block.is_none();
+                require(
+                    !names_method || matches!(call.arguments.values.last()?.kind, Kind::Symbol(_)),
+                )?;
                 require(
                     !matches!(&call.arguments.block, Some(Block::Passed(it)) if !matches!(it.kind, Kind::Symbol(_))),
                 )?;
@@ -172,6 +177,10 @@ impl Vm<'_> {
         let is_plain =
             call.block.is_none() && call.this.as_class().is_none() && self.only_computes(call.name);
         if !is_plain || self.state.rescues.get() > 0 || !matches!(obstacle.cause, Cause::Input(_)) {
+            return Ok(None);
+        }
+        // Their argument names another method.
+        if matches!(call.word(), "inject" | "reduce") {
             return Ok(None);
         }
         let mut digest = Digest::of((call.name, call.has_keywords));

@@ -80,7 +80,12 @@ fn parse_script(
     let parsed = with_stack(script, || ruby_prism::parse_with_options(script.as_bytes(), &options));
 
     let mut lowering = Lowering::new(map, parsed.frozen_string_literals());
-    match parsed.errors().next() {
+    // The end of a template says nothing. Where Prism only guesses how to go on, a later
+    // error names what is open, such as an `if` without `end`.
+    let mut causes = parsed.errors().filter(|it| {
+        map.is_none() || !String::from_utf8_lossy(it.message()).contains(", assuming")
+    });
+    match causes.next().or(parsed.errors().next()) {
         Some(_) if !is_utf8 => return Err(ParseError::Unsupported(OTHER_ENCODING)),
         Some(error) => return Err(refusal(&error, lowering.span(&error.location()))),
         None => {}
@@ -99,7 +104,7 @@ fn parse_script(
 
 /// Runs Prism with the most stack that it can need for a script. Only the pages that it touches take memory.
 ///
-/// Each byte may open an expression, until Prism gives up at 10,000 levels. Its smaller recursions,
+/// Each byte may open an expression, until Prism gives up at 10,000 levels or fewer. Its smaller recursions,
 /// such as that over the `&&`s of a condition, have no such end.
 fn with_stack<T>(script: &str, run: impl FnOnce() -> T) -> T {
     let bytes = (128 << 10) + script.len().min(10_000) * 4096 + script.len() * 256;
