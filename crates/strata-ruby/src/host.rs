@@ -47,6 +47,16 @@ pub trait Host {
         Err(ruby.outside("reading a file"))
     }
 
+    /// Returns the path for which a string with opaque pieces stands, if [`Self::read`] understands it.
+    fn path_behind(&mut self, _: &Ruby, _string: Value) -> Result<Option<Value>> {
+        Ok(None)
+    }
+
+    /// Whether the host may supply one collection where real Ruby would get two equal ones.
+    fn shares_copies(&self) -> bool {
+        false
+    }
+
     /// Returns the value of `__FILE__`.
     fn file_name(&mut self, ruby: &Ruby, program: &Program) -> Result {
         Ok(ruby.string(program.path.clone()))

@@ -8,7 +8,8 @@ use crate::ast::{DefinitionKind, Variable};
 use crate::eval::collectors::reference_text;
 use crate::eval::resources::{FIRST_DECLARED, MAIN, NAMES, ResourceId};
 use crate::eval::scopes::{ScopeId, TOP};
-use crate::value::{is_undef, reference};
+use crate::opaque;
+use crate::value::{View, array, flattened, is_undef, reference, view};
 
 static COMPILER: Builtin = Builtin::class("Puppet::Parser::Compiler", &OBJECT).methods(&[&[
     hosted("topscope catalog environment node resources", 0..=0),
@@ -31,7 +32,10 @@ pub(super) static MODULE: Builtin = Builtin::class("Puppet::Module", &OBJECT)
     .class_methods(&[&[hosted("find", 1..=2)]]);
 pub(super) static RESOURCE: Builtin =
     Builtin::class("Puppet::Parser::Resource", &super::foreign::REFERENCE).methods(&[&[
-        hosted("type title name ref to_s virtual virtual? exported exported? class?", 0..=0),
+        hosted(
+            "type title name ref to_s virtual virtual? exported exported? class? to_hash",
+            0..=0,
+        ),
         hosted("[] == tagged?", 1..=1),
     ]]);
 
@@ -129,7 +133,7 @@ impl Session<'_, '_> {
         })
     }
 
-    fn require_known(&self, doubt: Option<Data>) -> Result<()> {
+    pub(super) fn require_known(&self, doubt: Option<Data>) -> Result<()> {
         doubt.map_or(Ok(()), |it| Err(self.ruby.obstacle(Cause::Input(it))))
     }
 
@@ -273,11 +277,46 @@ impl Session<'_, '_> {
         }
     }
 
+    /// Returns the name and the defined attributes of a class or an instance.
+    fn hash_of_resource(&mut self, id: ResourceId) -> Result {
+        let ruby = self.ruby;
+        let resource = &self.evaluator.resources[id];
+        self.require_known(resource.others.clone())?;
+        let defaults =
+            self.evaluator.scopes.defaults(resource.scope).filter(|it| it.0 == resource.ty.name);
+        let sources: hashbrown::HashSet<_> = defaults.map(|it| it.1.source).collect();
+        if sources.len() > 1 {
+            return Err(ruby.unsupported("the order of defaults from several scopes"));
+        }
+        let (title, attributes) = (resource.title.clone(), resource.attributes.clone());
+        let mut pairs = vec![(NAMES.name.into(), self.value_of(&title)?)];
+        for attribute in attributes.iter().filter(|it| !is_undef(&it.value)) {
+            let mut data = reference::as_passed(&attribute.value);
+            // If it is undef, its key is absent.
+            self.require_known(opaque::is_any(&data).then(|| data.clone()))?;
+            if matches!(
+                attribute.name.as_str(),
+                Some("before" | "require" | "notify" | "subscribe")
+            ) && matches!(view(&data), View::Array(_))
+            {
+                self.require_known(
+                    opaque::is_in(&data).then(|| opaque::derived("flatten", &[&data])),
+                )?;
+                data = array(flattened([&data]).into_iter().filter(|it| !is_undef(it)));
+            }
+            pairs.push((attribute.name.into(), self.value_of(&data)?));
+        }
+        ruby.hash(pairs)
+    }
+
     fn call_on_resource(&mut self, id: ResourceId, call: &Call<'_>) -> Result {
         let ruby = self.ruby;
         let resource = &self.evaluator.resources[id];
         let data = match call.word() {
             "type" => return Ok(ruby.string(resource.ty.name.to_string())),
+            "to_hash" if resource.definition().is_some() && !resource.is_node() => {
+                return self.hash_of_resource(id);
+            }
             "title" => resource.title.clone(),
             "ref" | "to_s" => {
                 Data::string(resource.reference.as_str()).marked(resource.title.marks())

@@ -57,12 +57,17 @@ impl Changes {
         &self.overwritten[count..]
     }
 
+    /// Whether values may have one address although Puppet has copied them.
+    pub(super) const fn shares_copies(&self) -> bool {
+        self.copied_elements > MAX_COPIED_ELEMENTS
+    }
+
     /// Makes a value share no collection with any other.
     #[inline]
     pub(crate) fn separate(&mut self, data: &mut Data) {
         if is_collection(data) {
             self.copied_elements += 1 + data.content_len() as usize;
-            if self.copied_elements <= MAX_COPIED_ELEMENTS {
+            if !self.shares_copies() {
                 *data = copy(data);
             }
         }
@@ -128,6 +133,7 @@ impl Session<'_, '_> {
         let ruby = self.ruby;
         let mut changed = Vec::new();
         for object in ruby.take_changed() {
+            self.note_change_in_caches(object);
             let twins = &mut self.evaluator.bridge.twins;
             if let Some(old) = object.address().and_then(|it| twins.data.remove(&it)) {
                 Address::of(&old).and_then(|it| twins.objects.remove(&it));
@@ -301,7 +307,7 @@ impl Evaluator<'_> {
             if !is_collection(&old) && old == new {
                 continue;
             }
-            if is_collection(&old) && self.bridge.changes.copied_elements > MAX_COPIED_ELEMENTS {
+            if is_collection(&old) && self.bridge.changes.shares_copies() {
                 new = opaque::derived("change", &[&ambiguity(), &old, &new]);
             } else if let Some(doubt) = &doubt {
                 new = opaque::derived("change", &[doubt, &old, &new]);

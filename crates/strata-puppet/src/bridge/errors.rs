@@ -119,7 +119,7 @@ impl Session<'_, '_> {
                 None => shown.push_str(&String::from_utf8_lossy(&text.bytes()[piece.range])),
             }
         }
-        Ok(shown.trim_end().replace(super::files::SERVER, "…"))
+        Ok(shown.trim_end().replace(super::server_paths::SERVER, "…"))
     }
 
     /// `base` is the address of the text, if it is in a file.

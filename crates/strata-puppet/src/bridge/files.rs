@@ -1,7 +1,4 @@
 //! The files that Ruby loads or reads.
-//!
-//! Strata does not know where the server keeps its code. Ruby gets paths below a made-up directory, so it can go from
-//! `__FILE__` to a helper or to another file of a module. A string that leaves Ruby with that directory is opaque.
 
 use std::sync::Arc;
 
@@ -10,13 +7,11 @@ use strata_ruby::{Encoding, Program, Result, Text, Value};
 use strata_value::{Key, Origin};
 
 use super::Session;
+use super::server_paths::{self, SERVER, SERVER_PATH};
 use crate::environment::Environment;
+use crate::eval::Evaluator;
 use crate::ruby::has_stray_bytes;
 use crate::{Language, ParsedFile, opaque};
-
-/// The name of the made-up directory, which has `modules` and the environment's `lib`.
-pub(super) const SERVER: &str = "strata0server0directory";
-pub(super) const SERVER_PATH: &str = "it has a path on the Puppet server";
 
 impl Environment {
     /// Returns `web/templates/a.erb` for a path in the module `web`.
@@ -53,6 +48,35 @@ fn is_plain(path: &str) -> bool {
         && !path.split('/').any(|it| it.starts_with('.'))
 }
 
+impl Evaluator<'_> {
+    /// Returns the path in the site, if it is in a module or in the environment's `lib`.
+    pub(crate) fn path_in_site(&mut self, given: &str) -> Option<String> {
+        let environment = self.environment;
+        let given = path::clean(given);
+        let has_path = self.bridge.backends.has_path();
+        let is_data = |rest: &str| has_path && is_plain(rest) && !rest.starts_with("modules/");
+        let in_module = match below(&given, &format!("/{SERVER}")) {
+            Some(rest) if rest.starts_with("lib/") || is_data(rest) => {
+                return Some(path::join(&environment.layout.directory, rest));
+            }
+            Some(rest) => rest.strip_prefix("modules/")?.to_owned(),
+            // `find_file` and `find_template` give paths in the site.
+            None => {
+                ["files", "templates"]
+                    .iter()
+                    .find_map(|it| environment.name_in_module(it, &given))?;
+                environment.below_module_path(&given)?
+            }
+        };
+        let (module, rest) = in_module.split_once('/')?;
+        // A checkout has hidden files that a server lacks, such as the credentials in `.git`.
+        if rest.starts_with('.') || rest.contains('\\') {
+            return None;
+        }
+        Some(path::join(&environment.module(module, &mut self.log.reads)?, rest))
+    }
+}
+
 impl Session<'_, '_> {
     /// `__FILE__`
     pub(super) fn path_on_server(&mut self, program: &Program) -> Result {
@@ -79,7 +103,7 @@ impl Session<'_, '_> {
     }
 
     pub(super) fn module_on_server(&self, name: &str) -> Value {
-        self.ruby.string(format!("/{SERVER}/modules/{name}"))
+        self.ruby.string(server_paths::in_modules(name))
     }
 
     /// The option `path` of a backend.
@@ -93,33 +117,6 @@ impl Session<'_, '_> {
             Some(rest) if is_plain(rest) => Ok(self.ruby.string(format!("/{SERVER}/{rest}"))),
             _ => Err(self.ruby.outside("a path outside the environment")),
         }
-    }
-
-    /// Returns the path in the site, if it is in a module or in the environment's `lib`.
-    fn path_in_site(&mut self, given: &str) -> Option<String> {
-        let environment = self.evaluator.environment;
-        let given = path::clean(given);
-        let has_path = self.evaluator.bridge.backends.has_path();
-        let is_data = |rest: &str| has_path && is_plain(rest) && !rest.starts_with("modules/");
-        let in_module = match below(&given, &format!("/{SERVER}")) {
-            Some(rest) if rest.starts_with("lib/") || is_data(rest) => {
-                return Some(path::join(&environment.layout.directory, rest));
-            }
-            Some(rest) => rest.strip_prefix("modules/")?.to_owned(),
-            // `find_file` and `find_template` give paths in the site.
-            None => {
-                ["files", "templates"]
-                    .iter()
-                    .find_map(|it| environment.name_in_module(it, &given))?;
-                environment.below_module_path(&given)?
-            }
-        };
-        let (module, rest) = in_module.split_once('/')?;
-        // A checkout has hidden files that a server lacks, such as the credentials in `.git`.
-        if rest.starts_with('.') || rest.contains('\\') {
-            return None;
-        }
-        Some(path::join(&environment.module(module, &mut self.evaluator.log.reads)?, rest))
     }
 
     fn file_at(&mut self, path: &str) -> Result<Option<Arc<ParsedFile>>> {
@@ -136,7 +133,8 @@ impl Session<'_, '_> {
 
     pub(super) fn content_of(&mut self, path: &str) -> Result<Option<Value>> {
         let ruby = self.ruby;
-        let path = self.path_in_site(path).ok_or_else(|| ruby.outside("reading a file"))?;
+        let path =
+            self.evaluator.path_in_site(path).ok_or_else(|| ruby.outside("reading a file"))?;
         let Some(file) = self.file_at(&path)? else { return Ok(None) };
         self.evaluator.bridge.backends.note_read(&file);
         let content = ruby.string(Text::new(file.bytes().to_vec(), Encoding::Utf8));
@@ -157,10 +155,12 @@ impl Session<'_, '_> {
         let file = format!("{name}.rb");
         let mut paths = Vec::new();
         if path::is_absolute(name) {
-            paths.extend(self.path_in_site(&file));
+            paths.extend(self.evaluator.path_in_site(&file));
         } else if !name.contains("..") {
             paths.extend(
-                load_path.iter().filter_map(|it| self.path_in_site(&format!("{it}/{file}"))),
+                load_path
+                    .iter()
+                    .filter_map(|it| self.evaluator.path_in_site(&format!("{it}/{file}"))),
             );
             paths.extend(
                 self.evaluator

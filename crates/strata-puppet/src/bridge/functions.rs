@@ -6,7 +6,7 @@ use std::sync::Arc;
 use hashbrown::HashMap;
 use strata_diagnostics::Span;
 use strata_ruby::errors::{ARGUMENT_ERROR, NAME_ERROR};
-use strata_ruby::{Builtin, Call, Cause, Class, MANY, OBJECT, Result, Value, hosted, method};
+use strata_ruby::{Builtin, Call, Class, MANY, OBJECT, Result, Value, hosted, method};
 use strata_value::Key;
 
 use super::callbacks::Lambda;
@@ -48,11 +48,13 @@ pub(super) static DISPATCHER: Builtin =
 static LOADER: Builtin = Builtin::class("Puppet::Pops::Loader::RubyFunctionInstantiator", &OBJECT);
 
 #[derive(Default)]
-pub(super) struct Functions {
+pub(crate) struct Functions {
     interfaces: HashMap<Class, Rc<Interface>>,
     /// Each function has one object, which keeps its state between calls.
     objects: HashMap<Key, Value>,
-    pub legacy: HashMap<Key, LegacyFunction>,
+    pub(super) legacy: HashMap<Key, LegacyFunction>,
+    /// The legacy functions that the file of another one has defined.
+    pub siblings: HashMap<Key, Arc<Script>>,
     /// For a function that keeps a state, this stands for its arguments so far.
     histories: HashMap<Key, Data>,
     /// The functions that may or may not have changed a constant, each with the opaque value that decides.
@@ -72,8 +74,9 @@ impl Evaluator<'_> {
         let mut attempt = self.attempt(span, None, |session| {
             let ruby = session.ruby;
             let scope = session.scope_object(scope);
-            if let Some(doubt) = session.evaluator.bridge.functions.doubts.get(&script.name) {
-                return Err(ruby.obstacle(Cause::Input(doubt.clone())));
+            session.require_known_state(script)?;
+            if let Some(data) = session.load_data(script, arguments)? {
+                return Ok(data);
             }
             let convert = if script.may_notice_frozen && !script.is_legacy {
                 Session::perhaps_frozen
@@ -91,9 +94,7 @@ impl Evaluator<'_> {
                 call.block = lambda.as_ref().map(|it| session.block_for(it));
                 (this, ruby.with(session).call(&call))
             };
-            if script.has_state && session.evaluator.conditions.current_doubt().is_some() {
-                ruby.spoil(this);
-            }
+            session.forget_uncertain_state(script, this);
             session.data_of(result?)
         })?;
         if script.has_state {
@@ -103,7 +104,12 @@ impl Evaluator<'_> {
     }
 
     /// Makes later calls depend on this one.
-    fn note_state(&mut self, script: &Script, arguments: &[Data], attempt: &mut Attempt) {
+    pub(super) fn note_state(
+        &mut self,
+        script: &Script,
+        arguments: &[Data],
+        attempt: &mut Attempt,
+    ) {
         let Functions { histories, doubts, .. } = &mut self.bridge.functions;
         let history = histories.entry(script.name).or_insert(Data::NULL);
         let mut doubt = self.conditions.current_doubt();
@@ -121,6 +127,17 @@ impl Evaluator<'_> {
 }
 
 impl Session<'_, '_> {
+    pub(super) fn require_known_state(&self, script: &Script) -> Result<()> {
+        self.require_known(self.evaluator.bridge.functions.doubts.get(&script.name).cloned())
+    }
+
+    /// Ends a call, which under an opaque condition may not have happened.
+    pub(super) fn forget_uncertain_state(&self, script: &Script, this: Value) {
+        if script.has_state && self.evaluator.conditions.current_doubt().is_some() {
+            self.ruby.spoil(this);
+        }
+    }
+
     /// Runs the file of a function, and returns its last value.
     pub(super) fn load(&mut self, script: &Script) -> Result {
         let program = self.program_of(&script.file)?;

@@ -1,5 +1,8 @@
 //! The functions that `newfunction` makes, and the methods `function_NAME` of a scope.
 
+use std::sync::Arc;
+
+use hashbrown::HashSet;
 use strata_ruby::errors::{ARGUMENT_ERROR, NO_METHOD_ERROR};
 use strata_ruby::{Builtin, Call, OBJECT, Result, Ruby, Type, Value, View, hosted, method};
 use strata_value::Key;
@@ -116,6 +119,29 @@ impl Session<'_, '_> {
         ruby.hash([])
     }
 
+    /// Runs the file of a function once, and notes the other functions that it defines.
+    fn load_legacy(&mut self, script: &Script) -> Result<()> {
+        let functions = &mut self.evaluator.bridge.functions;
+        // A function's own file wins.
+        if functions
+            .siblings
+            .get(&script.name)
+            .is_some_and(|it| !Arc::ptr_eq(&it.file, &script.file))
+        {
+            functions.siblings.remove(&script.name);
+        } else if functions.legacy.contains_key(&script.name) {
+            return Ok(());
+        }
+        let earlier: HashSet<_> = functions.legacy.keys().copied().chain([script.name]).collect();
+        let loaded = self.load(script);
+        let functions = &mut self.evaluator.bridge.functions;
+        for name in functions.legacy.keys().filter(|it| !earlier.contains(*it)) {
+            self.ruby.spend(script.file.text().len() / 8)?;
+            functions.siblings.insert(*name, Arc::new(script.sibling(*name)));
+        }
+        loaded.map(drop)
+    }
+
     pub(super) fn run_legacy(
         &mut self,
         script: &Script,
@@ -123,9 +149,7 @@ impl Session<'_, '_> {
         arguments: &[Value],
     ) -> Result {
         let ruby = self.ruby;
-        if !self.evaluator.bridge.functions.legacy.contains_key(&script.name) {
-            self.load(script)?;
-        }
+        self.load_legacy(script)?;
         let function = self.evaluator.bridge.functions.legacy.get(&script.name);
         let LegacyFunction { body, arity, has_result } =
             *function.ok_or_else(|| misnamed(ruby, script))?;

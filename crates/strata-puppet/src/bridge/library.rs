@@ -5,7 +5,8 @@ use strata_value::Key;
 
 use super::backend::data_files;
 use super::{
-    Session, catalog, errors, foreign, functions, legacy, name_in, scope, templates, unsupported,
+    Session, catalog, errors, foreign, functions, legacy, loaders, name_in, scope, templates,
+    unsupported,
 };
 use crate::ast::Variable;
 use crate::eval::scopes::TOP;
@@ -46,6 +47,8 @@ pub(super) static CLASSES: &[&Builtin] = &[
     &functions::FUNCTIONS,
     &functions::INTERNAL_FUNCTION,
     &legacy::FUNCTIONS,
+    &loaders::FILES,
+    &loaders::FILE_SYSTEM,
     &scope::SCOPE,
     &templates::TEMPLATE,
 ];

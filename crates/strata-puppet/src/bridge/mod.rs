@@ -23,8 +23,10 @@ mod foreign;
 mod functions;
 mod legacy;
 mod library;
+mod loaders;
 mod obstacles;
 mod scope;
+pub(crate) mod server_paths;
 mod templates;
 mod values;
 pub(crate) mod writers;
@@ -51,7 +53,7 @@ pub(crate) struct Bridge {
     ruby: Option<Rc<Ruby>>,
     twins: values::Twins,
     pub changes: changes::Changes,
-    functions: functions::Functions,
+    pub functions: functions::Functions,
     backends: backend::Backends,
     templates: templates::Templates,
     errors: errors::InFlight,
@@ -174,6 +176,14 @@ impl strata_ruby::Host for Session<'_, '_> {
 
     fn read(&mut self, _: &Ruby, path: &str) -> Result<Option<Value>> {
         self.content_of(path)
+    }
+
+    fn path_behind(&mut self, ruby: &Ruby, string: Value) -> Result<Option<Value>> {
+        Ok(server_paths::made_up(&self.text_of(string)?).map(|it| ruby.string(it)))
+    }
+
+    fn shares_copies(&self) -> bool {
+        self.evaluator.bridge.changes.shares_copies()
     }
 
     fn file_name(&mut self, _: &Ruby, program: &Program) -> Result {

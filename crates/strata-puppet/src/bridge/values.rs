@@ -10,7 +10,7 @@ use strata_ruby::{Result, Type, Value, View};
 use strata_value::{BigNumber, Kind, Marks, Origin};
 
 use super::foreign::Foreign;
-use super::{Data, Session, files};
+use super::{Data, Session, server_paths};
 use crate::texts::Piece;
 use crate::value::{self, View as DataView, content, key_value, view};
 use crate::{SECRET, opaque};
@@ -222,8 +222,10 @@ impl Session<'_, '_> {
         };
         // A collection can have one element many times, and so be far larger than the work that has made it.
         ruby.check_elements(data.content_len() as usize)?;
-        // All empty strings have one address.
-        if value::text_of(&data).is_none_or(|it| !it.is_empty()) {
+        // All empty strings have one address. A path must come back as opaque as it has left.
+        if value::text_of(&data).is_none_or(|it| !it.is_empty())
+            && !(opaque::is(&data) && server_paths::made_up(&data).is_some())
+        {
             ruby.watch(value);
             self.evaluator.bridge.twins.insert(&data, value);
         }
@@ -261,7 +263,13 @@ impl Session<'_, '_> {
         for mut part in parts {
             let start = bytes.len();
             let mut is_secret = part.is_secret;
-            bytes.extend_from_slice(&known.bytes()[part.range]);
+            let written = &known.bytes()[part.range];
+            if let Some(text) = server_paths::hidden(written) {
+                marks |= UNKNOWN;
+                bytes.extend_from_slice(text.as_bytes());
+            } else {
+                bytes.extend_from_slice(written);
+            }
             if let Some(unknown) = &part.opaque {
                 marks |= UNKNOWN;
                 is_secret |= unknown.marks().contains(SECRET);
@@ -284,7 +292,7 @@ impl Session<'_, '_> {
             opaque::string(reason, &[&Data::string(bytes.escape_ascii().to_string()).marked(marks)])
         };
         let data = match str::from_utf8(&bytes) {
-            Ok(text) if text.contains(files::SERVER) => unknown(files::SERVER_PATH),
+            Ok(text) if text.contains(server_paths::SERVER) => unknown(server_paths::SERVER_PATH),
             Ok(text) if known.valid().is_some() => {
                 let data = Data::string(text).marked(marks);
                 self.evaluator.texts.record(&data, pieces);

@@ -235,7 +235,7 @@ impl Resource {
         self.definition().is_some_and(|it| matches!(it.kind, DefinitionKind::Node(_)))
     }
 
-    pub(super) fn definition(&self) -> Option<&Definition> {
+    pub(crate) fn definition(&self) -> Option<&Definition> {
         if let TypeKind::Written(definition) = &self.ty.kind { Some(definition) } else { None }
     }
 

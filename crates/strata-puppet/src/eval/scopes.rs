@@ -135,7 +135,7 @@ impl Scopes {
     }
 
     /// Lists the defaults that a scope sees, each with its type. The nearest ones come first.
-    pub(super) fn defaults(&self, start: ScopeId) -> impl Iterator<Item = &(Key, Attribute)> {
+    pub(crate) fn defaults(&self, start: ScopeId) -> impl Iterator<Item = &(Key, Attribute)> {
         self.upwards(start).flat_map(|scope| &scope.defaults)
     }
 

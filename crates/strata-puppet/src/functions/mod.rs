@@ -348,7 +348,12 @@ impl Evaluator<'_> {
         if let Some(script) = self.environment.script(key, &mut self.log.reads)? {
             return Ok(Some(Callee::Script(script)));
         }
-        Ok(self.unseen_function(name))
+        // It comes with the server's connection to PuppetDB, and is in no module.
+        if name == "puppetdb_query" {
+            let text = Some(opaque::value("`puppetdb_query` needs PuppetDB", &[]));
+            return Ok(Some(Callee::Opaque(Arc::new(Mentions { text, ..Mentions::default() }))));
+        }
+        Ok(self.function_without_file(key))
     }
 
     /// Finds the function of a module that Ruby calls as `scope.function_NAME`.
@@ -361,11 +366,15 @@ impl Evaluator<'_> {
         if self.environment.script(key, &mut self.log.reads)?.is_some() {
             return Ok(None);
         }
-        Ok(builtin.or_else(|| self.unseen_function(name)))
+        Ok(builtin.or_else(|| self.function_without_file(key)))
     }
 
-    /// Stands for a function that a missing module may have.
-    fn unseen_function(&mut self, name: &str) -> Option<Callee> {
+    /// Finds a function that the file of another has defined, or stands for one that a missing module may have.
+    fn function_without_file(&mut self, key: Key) -> Option<Callee> {
+        if let Some(script) = self.bridge.functions.siblings.get(&key) {
+            return Some(Callee::Script(Arc::clone(script)));
+        }
+        let name = key.as_str().unwrap_or_default();
         let code = if name.contains("::") {
             self.missing_module(name)
         } else {

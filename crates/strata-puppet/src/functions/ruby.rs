@@ -77,6 +77,15 @@ impl Script {
         script
     }
 
+    /// Returns another function that this file defines with `newfunction`.
+    pub(crate) fn sibling(&self, name: Key) -> Self {
+        Self::new(name, Arc::clone(&self.file), true, &self.home)
+    }
+
+    pub(crate) fn is_of_stdlib(&self) -> bool {
+        self.home.ends_with("/stdlib/")
+    }
+
     fn note_change(&mut self, receiver: Option<&Node>) {
         self.changes_in_place = true;
         // A class has lower-case letters in its name.

@@ -13,7 +13,7 @@ use super::encoding::{RawFile, without_bom};
 use super::erb::ErbFile;
 use super::{Builtin, Call, MANY, builtin};
 use crate::ast::Callable;
-use crate::bridge::Unfinished;
+use crate::bridge::{Unfinished, server_paths};
 use crate::eval::Evaluator;
 use crate::eval::budget::check_length;
 use crate::eval::stop::{Outcome, Stop};
@@ -32,6 +32,7 @@ pub(super) const ALL: &[Builtin] = &[
         .with(ReadsFile(Plain("files"))),
     builtin("find_template", 1..=MANY, Names, |call| find(call, "templates"))
         .with(ReadsFile(Plain("templates"))),
+    builtin("module_directory", 0..=MANY, Names, module_directory),
 ];
 
 /// What a name such as `web/site.conf` leads to.
@@ -44,6 +45,10 @@ pub(super) enum Source {
 }
 
 fn source(call: &mut Call<'_, '_>, kind: &str, name: &Value) -> Outcome<Source> {
+    if let Some(path) = server_paths::made_up(name).and_then(|it| call.evaluator.path_in_site(&it))
+    {
+        return call.evaluator.source_at(&path::clean(&path));
+    }
     match view(name) {
         View::String(text) if !name.marks().contains(SECRET) => {
             call.evaluator.source(kind, name, text)
@@ -83,15 +88,20 @@ impl Evaluator<'_> {
         let Some(path) = environment.module_path_of(kind, name, &mut self.log.reads) else {
             return Ok(Source::Missing);
         };
-        let error = match environment.text(&path, &mut self.log.reads) {
+        self.source_at(&path)
+    }
+
+    fn source_at(&mut self, path: &str) -> Outcome<Source> {
+        let environment = self.environment;
+        let error = match environment.text(path, &mut self.log.reads) {
             Ok(file) => return Ok(file.map_or(Source::Missing, Source::File)),
             Err(error) => error,
         };
         // If the file can be read, the error was about its encoding.
-        let Ok(Some(file)) = environment.file(&path) else {
+        let Ok(Some(file)) = environment.file(path) else {
             return Err(error.into());
         };
-        let name = environment.files.display(&path);
+        let name = environment.files.display(path);
         Ok(Source::NotUtf8(RawFile { name, bytes: file.bytes().to_vec() }))
     }
 }
@@ -161,11 +171,28 @@ fn find(call: &mut Call<'_, '_>, kind: &str) -> Outcome<Value> {
     Ok(Value::NULL)
 }
 
+fn module_directory(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    for name in flattened(call.arguments) {
+        let name = text_of(&name).ok_or_else(|| call.error("expects the names of modules"))?;
+        let evaluator = &mut *call.evaluator;
+        if let Some(cause) = evaluator.missing_module(name) {
+            return Ok(opaque::derived_string(call.name, &[&cause]));
+        }
+        if let Some(directory) = evaluator.environment.module(name, &mut evaluator.log.reads) {
+            evaluator.log.reads.insert(Key::new(&directory));
+            return Ok(server_paths::of_module(name));
+        }
+    }
+    Ok(Value::NULL)
+}
+
 fn epp(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let name = call.get(0);
     let mut found = source(call, "templates", name)?;
-    if let (Source::Missing, Some(text)) = (&found, text_of(name)) {
-        found = source(call, "templates", &Value::string(format!("{text}.epp")))?;
+    if let Source::Missing = found {
+        let mut longer = Text::of(name);
+        longer.text.push_str(".epp");
+        found = source(call, "templates", &longer.into_value())?;
     }
     let file = match found {
         Source::File(file) => file,

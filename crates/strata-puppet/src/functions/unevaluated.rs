@@ -14,7 +14,6 @@ pub(super) const CORE: &[Builtin] = &[
     named("generate").with(RunsProgram),
     named("hocon_data"),
     named("json_data"),
-    named("module_directory"),
     named("scanf"),
     named("strftime"),
     named("tree_each"),

@@ -3,10 +3,12 @@
 use hashbrown::HashMap;
 use strata_value::{BigNumber, Capsule, CapsuleData, Entry, Key, Kind, Origin};
 
+use crate::core::regexp::from_slashes;
 use crate::{Call, Data, Result, Ruby, Stop, Table, Value, Vm};
 
 /// Turns parsed data into objects.
 #[derive(Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(super) struct Import<'a> {
     pub(super) symbolizes_names: bool,
     pub(super) freezes: bool,
@@ -16,6 +18,8 @@ pub(super) struct Import<'a> {
     pub(super) shared: Option<HashMap<Identity, Value>>,
     /// Whether the source has had a symbol.
     pub(super) has_symbols: bool,
+    /// Whether each symbol that starts with a slash stands for a regular expression.
+    pub(super) has_regexps: bool,
 }
 
 /// An alias shares the memory of its anchor. An empty value has no memory of its own, but keeps its origin within the alias.
@@ -62,6 +66,9 @@ impl Import<'_> {
             Kind::Float(number) => number.into(),
             Kind::String(text) => ruby.string(text.clone()),
             Kind::Capsule(Capsule { type_name: "symbol", data: CapsuleData::Text(name) }) => {
+                if self.has_regexps && name.starts_with('/') {
+                    return from_slashes(ruby, name);
+                }
                 self.has_symbols = true;
                 Value::symbol(name)
             }

@@ -9,7 +9,7 @@ use crate::call::word;
 use crate::core::kernel::IO;
 use crate::core::object::before_3_2;
 use crate::errors::{ARGUMENT_ERROR, STANDARD_ERROR};
-use crate::{Builtin, Call, MANY, Method, Result, Str, Type, Value, Vm, method};
+use crate::{Builtin, Call, MANY, Method, Result, Stop, Str, Type, Value, Vm, method};
 
 pub(super) static ALL: &[&Builtin] =
     &[&FILE, &IO, &ERRNO, &SYSTEM_CALL_ERROR, &ENOENT, &EACCES, &EEXIST, &EISDIR, &ENOTDIR, &EPERM];
@@ -93,7 +93,14 @@ pub(super) fn outside(vm: &Vm<'_>, call: &Call<'_>) -> Result {
 /// Reads a string or a `Pathname`.
 pub(super) fn path(vm: &Vm<'_>, value: Value) -> Result<Str> {
     let converts = vm.type_of(value)? == Type::Object && vm.responds_to(value, "to_path")?;
-    let path = parsed_str(vm, if converts { vm.send(value, "to_path", &[])? } else { value })?;
+    let string = if converts { vm.send(value, "to_path", &[])? } else { value };
+    let path = match parsed_str(vm, string) {
+        Err(stop @ Stop::Opaque(_)) if vm.type_of(string)? == Type::String => {
+            let known = vm.host().path_behind(vm, string)?;
+            vm.str(known.ok_or(stop)?)?
+        }
+        path => path?,
+    };
     if path.contains('\0') {
         return Err(vm.error_in_own_words(&ARGUMENT_ERROR, "a path must not contain a null byte"));
     }

@@ -1,7 +1,8 @@
 //! `Puppet::LookupContext`, the last argument of a backend.
 
-use strata_ruby::{Builtin, Call, Native, OBJECT, Result, Ruby, Stop, Value, Vm, hosted, method};
-use strata_value::Key;
+use strata_ruby::{
+    Builtin, Call, Cause, Native, OBJECT, Result, Ruby, Stop, Value, hosted, method,
+};
 
 use crate::ast::Variable;
 use crate::bridge::{Data, Session, unsupported};
@@ -16,62 +17,36 @@ pub(in crate::bridge) static CONTEXT: Builtin = Builtin::class("Puppet::LookupCo
         // Puppet runs the block only for its own explanations.
         method("explain", 0..=0, |_, _| Ok(Value::NIL)),
         method("module_name", 0..=0, |vm, call| Ok(vm.native::<Context>(call.this)?.module)),
-        method("cache", 2..=2, |vm, call| on_cache(vm, call, "store")),
-        method("cache_all", 1..=1, |vm, call| on_cache(vm, call, "merge!").map(|_| Value::NIL)),
-        method("cache_has_key", 1..=1, |vm, call| on_cache(vm, call, "key?")),
-        method("cached_value", 1..=1, |vm, call| on_cache(vm, call, "[]")),
-        method("cached_entries", 0..=0, cached_entries),
-        hosted("interpolate cached_file_data", 1..=1),
-        hosted("environment_name", 0..=0),
+        hosted("cache", 2..=2),
+        hosted("cache_all cache_has_key cached_value cached_file_data interpolate", 1..=1),
+        hosted("cached_entries environment_name", 0..=0),
     ]]);
 
 struct Context {
-    cache: Value,
+    /// See [`BackendCall::context`].
+    number: u64,
     module: Value,
 }
 
 impl Native for Context {}
 
-pub(super) fn new(ruby: &Ruby, call: &BackendCall, cache: Value) -> Value {
+pub(super) fn new(ruby: &Ruby, call: &BackendCall) -> Value {
     let module = call.module.as_deref().map_or(Value::NIL, |it| ruby.string(it));
-    ruby.wrap(&CONTEXT, Context { cache, module })
-}
-
-fn on_cache(vm: &Vm<'_>, call: &Call<'_>, method: &str) -> Result {
-    match vm.send(vm.native::<Context>(call.this)?.cache, method, call.arguments) {
-        Err(Stop::Raise(_)) => Err(unsupported(vm, call)),
-        result => result,
-    }
-}
-
-fn cached_entries(vm: &Vm<'_>, call: &Call<'_>) -> Result {
-    let mut each = Call::new(vm.native::<Context>(call.this)?.cache, Key::new("each"), &[]);
-    each.block = call.block;
-    let entries = vm.call(&each)?;
-    if call.block.is_none() {
-        return Ok(entries);
-    }
-    // Puppet never ends this iteration, so some versions of Ruby refuse a new key afterwards.
-    vm.freeze(each.this);
-    Ok(Value::NIL)
+    ruby.wrap(&CONTEXT, Context { number: call.context, module })
 }
 
 impl Session<'_, '_> {
-    pub(super) fn cache_of(&mut self, call: &BackendCall) -> Result {
-        let empty = self.ruby.hash([])?;
-        Ok(*self.evaluator.bridge.backends.caches.entry(call.context).or_insert(empty))
-    }
-
     pub(in crate::bridge) fn call_on_context(&mut self, call: &Call<'_>) -> Result {
         match call.word() {
             "interpolate" => self.interpolate(call),
             "cached_file_data" => self.cached_file_data(call),
-            _ => {
+            "environment_name" => {
                 let name = self.variable(TOP, Variable::named("::environment"), &[]);
                 let name =
                     self.value_of(&name.ok_or_else(|| self.ruby.outside("`environment_name`"))?)?;
                 self.ruby.with(self).send(name, "to_sym", &[])
             }
+            _ => self.call_on_cache(self.ruby.native::<Context>(call.this)?.number, call),
         }
     }
 
@@ -95,15 +70,18 @@ impl Session<'_, '_> {
         let ruby = self.ruby;
         let path = ruby.str(call.get(0))?.to_string();
         if let Some(known) = self.evaluator.bridge.backends.file_data.get(&path) {
-            return Ok(*known);
+            return known.clone().map_err(|cause| ruby.obstacle(Cause::Input(cause)));
         }
         let vm = ruby.with(self);
-        let mut data =
+        let text =
             vm.send(crate::bridge::library::constant(&vm, "File")?, "read", call.arguments)?;
-        if let Some(block) = call.block {
-            data = vm.call_block(block, &[data])?;
-        }
-        self.evaluator.bridge.backends.file_data.insert(path, data);
-        Ok(data)
+        let result = call.block.map_or(Ok(text), |block| vm.call_block(block, &[text]));
+        let kept = match &result {
+            Ok(data) => Ok(*data),
+            Err(Stop::Opaque(obstacle)) => Err(self.cause_of(obstacle)),
+            Err(_) => return result,
+        };
+        self.evaluator.bridge.backends.file_data.insert(path, kept);
+        result
     }
 }

@@ -9,6 +9,7 @@
 //!               ─► the host has both replies, and merges
 //! ```
 
+mod cache;
 mod context;
 pub(super) mod data_files;
 mod results;
@@ -37,10 +38,10 @@ pub(super) use context::CONTEXT;
 pub(super) struct Backends {
     /// The reply to each call of a function that is absent, or whose file does not load.
     unusable: HashMap<Key, BackendReply>,
-    /// The hash behind `context.cache`, by [`BackendCall::context`].
-    caches: HashMap<u64, Value>,
-    /// The results of `cached_file_data`, by path.
-    file_data: HashMap<String, Value>,
+    /// By [`BackendCall::context`].
+    caches: HashMap<u64, cache::Cache>,
+    /// The results of `cached_file_data`, by path. An obstacle is kept too, so that no file is parsed for each key.
+    file_data: HashMap<String, std::result::Result<Value, Data>>,
     /// The files that backends have read.
     files: Vec<Arc<ParsedFile>>,
     running: Vec<Frame>,
@@ -182,12 +183,18 @@ impl Evaluator<'_> {
             Ok(found.unwrap_or(Data::NULL))
         });
         let inputs = self.bridge.backends.running.pop().map(|it| it.inputs).unwrap_or_default();
-        match attempt.map_err(|stop| self.without_secrets(stop, call))? {
+        let mut attempt = attempt.map_err(|stop| self.without_secrets(stop, call))?;
+        if script.has_state {
+            self.note_state(&script, call.key.as_slice(), &mut attempt);
+        }
+        match attempt {
             Ok(data) if is_found => {
                 results::reply(call, &data, self.log.lookups.len() > lookups_before)
             }
             Ok(_) => Ok(BackendReply::Missing),
             Err(unfinished) => {
+                let cache = self.bridge.backends.caches.entry(call.context).or_default();
+                cache.note_obstacle(&script, call, &unfinished.cause);
                 let inputs = [vec![unfinished.cause], unfinished.inputs, inputs].concat();
                 self.unfinished_backend(&script, call, inputs).map(BackendReply::Unfinished)
             }
@@ -242,6 +249,7 @@ impl Session<'_, '_> {
     /// Returns `None` after `not_found`.
     fn run_backend(&mut self, script: &Script, call: &BackendCall) -> Result<Option<Data>> {
         let ruby = self.ruby;
+        self.require_known_state(script)?;
         let function = self.function_object(script)?;
         let mut options = Vec::new();
         for option in &call.options {
@@ -256,18 +264,14 @@ impl Session<'_, '_> {
         let mut arguments = vec![self.scope_object(self.evaluator.scopes.current)];
         arguments.extend(self.values_of(call.key.as_slice())?);
         arguments.push(ruby.hash(options)?);
-        let cache = self.cache_of(call)?;
-        arguments.push(context::new(ruby, call, cache));
+        arguments.push(context::new(ruby, call));
 
         let mut found = None;
         let ended = ruby.catch(Value::symbol(context::NOT_FOUND), || {
             found = Some(ruby.with(self).send(function, "call", &arguments)?);
             Ok(Value::NIL)
         });
-        if matches!(ended, Err(strata_ruby::Stop::Opaque(_))) {
-            // The call may have filled its cache by half. The next one must not take that for all.
-            self.evaluator.bridge.backends.caches.remove(&call.context);
-        }
+        self.forget_uncertain_state(script, function);
         ended?;
         found.map(|it| self.data_of(it)).transpose()
     }

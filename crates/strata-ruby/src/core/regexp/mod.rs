@@ -13,6 +13,7 @@ use strata_ruby_text::Pattern;
 pub(crate) use self::cache::Patterns;
 pub(super) use self::match_data::MATCH_DATA;
 pub(super) use self::matcher::Matcher;
+pub(crate) use self::spelling::from_slashes;
 use super::string::encoding::{Known, narrowest};
 use super::string::position;
 use super::symbol::name_of;

@@ -17,6 +17,18 @@ pub(super) fn letters(flags: u8) -> String {
     LETTERS.iter().filter(|(_, flag)| flags & flag != 0).map(|(letter, _)| letter).collect()
 }
 
+/// Reads the form `/source/flags`.
+pub(crate) fn from_slashes(ruby: &Ruby, text: &str) -> Result {
+    let refusal = || ruby.unsupported("this form of a regular expression");
+    let (source, letters) =
+        text.strip_prefix('/').and_then(|it| it.rsplit_once('/')).ok_or_else(refusal)?;
+    let mut flags = 0;
+    for letter in letters.trim_end_matches('\n').chars() {
+        flags |= LETTERS.iter().find(|it| it.0 == letter).ok_or_else(refusal)?.1;
+    }
+    super::compile(ruby, source.into(), flags)
+}
+
 fn inspect(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     let regexp = this(vm, call)?;
     let encoding = if regexp.flags & NO_ENCODING == 0 { "" } else { "n" };
@@ -25,7 +37,9 @@ fn inspect(vm: &Vm<'_>, call: &Call<'_>) -> Result {
 
 fn to_s(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     let regexp = this(vm, call)?;
-    vm.spend(regexp.source.len())?;
+    if regexp.source.starts_with("(?") {
+        vm.spend(regexp.source.len())?;
+    }
     let (source, flags) =
         unwrapped(&regexp.source, regexp.flags).unwrap_or((&regexp.source, regexp.flags));
     let options = format!("{}-{}", letters(flags), letters(!flags));

@@ -5,6 +5,7 @@ use strata_codec::yaml::{self, Flavor, WrittenForm};
 use strata_diagnostics::SourceMap;
 
 use super::{BAD_ALIAS, DISALLOWED_CLASS, SYNTAX_ERROR};
+use crate::core::regexp::REGEXP;
 use crate::core::symbol::SYMBOL;
 use crate::library::data::Import;
 use crate::library::options::{options, parsed_str, unknown_option};
@@ -15,9 +16,12 @@ use crate::{Call, Result, Value, Vm};
 const TAGS: [&str; 10] =
     ["!ruby", "!binary", "!omap", "!set", "!str:", "!map:", "!seq:", "!<", "! ':", "! \":"];
 
+const REGEXP_TAG: &str = "!ruby/regexp";
+
 /// What a call accepts.
 struct Rules {
     allows_symbols: bool,
+    allows_regexps: bool,
     allows_aliases: bool,
     /// The result for a text without a document.
     fallback: Value,
@@ -35,7 +39,10 @@ pub(super) fn load(vm: &Vm<'_>, source: Value, call: &Call<'_>) -> Result {
     }
     // Merges copy entries, so aliases may take more time than the text has paid for.
     let nodes = (1000 + 8 * text.len()).min(MAX_ELEMENTS) as u32;
-    let file = SourceMap::default().add_private("", (*text).into());
+    let readable =
+        with_regexps_as_symbols(&text).ok_or_else(|| vm.unsupported("this tag in YAML"))?;
+    import.has_regexps = *readable != *text;
+    let file = SourceMap::default().add_private("", readable.into());
     let document = yaml::read(&file, Flavor::Psych, &Limits { nodes, ..Limits::default() })
         .map_err(|errors| match errors.iter().next().map(|it| it.code) {
             Some("yaml-syntax" | "yaml-tab") => {
@@ -64,7 +71,36 @@ pub(super) fn load(vm: &Vm<'_>, source: Value, call: &Call<'_>) -> Result {
     if import.has_symbols && !rules.allows_symbols {
         return Err(vm.error(&DISALLOWED_CLASS, "Tried to load unspecified class: Symbol"));
     }
+    if import.has_regexps && !rules.allows_regexps {
+        return Err(vm.error(&DISALLOWED_CLASS, "Tried to load unspecified class: Regexp"));
+    }
     Ok(value)
+}
+
+/// The reader has no regular expressions, so `!ruby/regexp /a/` goes through it as `!ruby/symbol /a/`, which is as long.
+/// Returns `None` if that could be mistaken for a real symbol.
+fn with_regexps_as_symbols(text: &str) -> Option<String> {
+    let mut readable = text.to_owned();
+    if !text.contains(REGEXP_TAG) {
+        return Some(readable);
+    }
+    let mut symbols =
+        text.split([' ', '\t', '\n', '[', '{', ',']).filter_map(|it| it.strip_prefix(':'));
+    if symbols.any(|it| it.starts_with(['/', '"', '\''])) {
+        return None;
+    }
+    for (at, node) in yaml::layout(text)?.iter().enumerate() {
+        if at > 0 && node.parent.is_none() {
+            break;
+        }
+        if node.tag.as_deref() == Some(REGEXP_TAG) {
+            let WrittenForm::Scalar(value) = &node.form else { return None };
+            value.as_str().filter(|it| it.starts_with('/'))?;
+            let start = text.get(..node.value.start)?.rfind(REGEXP_TAG)?;
+            readable.replace_range(start..start + REGEXP_TAG.len(), "!ruby/symbol");
+        }
+    }
+    Some(readable)
 }
 
 fn rules(vm: &Vm<'_>, call: &Call<'_>, import: &mut Import<'_>) -> Result<Rules> {
@@ -75,6 +111,7 @@ fn rules(vm: &Vm<'_>, call: &Call<'_>, import: &mut Import<'_>) -> Result<Rules>
     let is_unsafe = call.word().starts_with("unsafe");
     let mut rules = Rules {
         allows_symbols: !call.word().starts_with("safe"),
+        allows_regexps: is_unsafe,
         allows_aliases: is_unsafe,
         fallback: if is_unsafe { false.into() } else { Value::NIL },
     };
@@ -90,7 +127,9 @@ fn rules(vm: &Vm<'_>, call: &Call<'_>, import: &mut Import<'_>) -> Result<Rules>
                 rules.allows_symbols = false;
                 for class in vm.items(value)?.iter() {
                     vm.spend(1)?;
-                    rules.allows_symbols |= *vm.str(vm.to_s(*class)?)? == *SYMBOL.name;
+                    let name = vm.str(vm.to_s(*class)?)?;
+                    rules.allows_symbols |= *name == *SYMBOL.name;
+                    rules.allows_regexps |= *name == *REGEXP.name;
                 }
             }
             _ => return Err(unknown_option(vm)),
@@ -101,7 +140,7 @@ fn rules(vm: &Vm<'_>, call: &Call<'_>, import: &mut Import<'_>) -> Result<Rules>
 
 /// Looks for aliases in the first document. Returns `None` if the parsed data cannot tell which objects Ruby makes.
 fn has_aliases(text: &str) -> Option<bool> {
-    if TAGS.iter().any(|tag| text.contains(tag)) {
+    if text.split(REGEXP_TAG).any(|part| TAGS.iter().any(|tag| part.contains(tag))) {
         return None;
     }
     if !text.contains('*') || !text.contains('&') {

@@ -38,6 +38,9 @@ pub(in crate::library) fn dump(vm: &Vm<'_>, value: Value, given: Value) -> Resul
         pieces: Vec::new(),
     };
     vm.reading(|| writer.number(value)).0?;
+    if writer.count > 0 && vm.host().shares_copies() {
+        return Err(vm.unsupported("an anchor in YAML after so much data"));
+    }
     writer.value(value, Trace::NONE)?;
     writer.finish()
 }
