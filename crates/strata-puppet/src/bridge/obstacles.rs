@@ -56,19 +56,21 @@ impl Session<'_, '_> {
             if !is_input || may_reach_out(node) {
                 let mut reach = self.reach_of(program, node)?;
                 inputs.append(&mut reach.inputs);
-                // The outside has a state, which only the earlier such parts can have changed.
-                inputs.extend(self.identity.clone());
                 reached = Some(reach);
             }
         }
+        // The outside has a state, and so has an object from there, such as a `StringScanner`.
+        inputs.extend(self.identity.clone());
         self.ruby
             .spend(20 + inputs.iter().map(|it| it.content_len() as usize / 2).sum::<usize>())
             .ok()?;
         let part = opaque::derived("part of Ruby", &Vec::from_iter(&inputs));
         let part =
             self.evaluator.provenance.computed(part, self.span, inputs.iter().map(Data::origin));
-        if let Some(reach) = reached {
+        if reached.is_some() || self.identity.is_some() {
             self.identity = Some(part.clone().at(strata_value::Origin::NONE));
+        }
+        if let Some(reach) = reached {
             self.evaluator.add_blind_spots(&reach, &part, self.span);
             if reach.visited.iter().any(|it| it.may_raise) {
                 self.evaluator.log.checks.push(part.clone());

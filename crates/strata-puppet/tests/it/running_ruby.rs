@@ -92,6 +92,21 @@ fn an_opaque_result_depends_on_what_ruby_has_overwritten_or_kept() {
 }
 
 #[test]
+fn an_object_of_a_gem_may_keep_and_change_what_it_gets() {
+    for template in [
+        "<% table = Table.new; table.add_row(@x) %><%= table.string %>",
+        "<% table = Table.new; table.add_row(@x) %><%= table %>",
+        "<% table = Table.new; [@x].each { |it| table.first.add_cell(it) } %><%= table %>",
+        "<% text = ''; Table.new(@x).write(text) %><%= text %>",
+        "<% scanner = StringScanner.new('ab'); scanner.scan(@x) %><%= scanner.scan(/./) %>",
+    ] {
+        assert!(rendered("$x = 'a'", template) != rendered("$x = 'b'", template), "{template}");
+    }
+    let dated = rendered("", "a <%= Time.now.strftime('%Y') %> z");
+    assert_eq!(opaque::filled(dated.unmark().0.as_str().unwrap(), "?"), "a ? z");
+}
+
+#[test]
 fn a_value_that_contains_itself_is_opaque() {
     assert!(opaque::is_any(&called("$r = [1] $outer = [$r] f($outer)", "x[0] << x << x; 1")));
 }

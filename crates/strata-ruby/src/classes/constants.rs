@@ -26,9 +26,13 @@ impl Ruby {
         Ok(value)
     }
 
-    fn builtin_within(&self, outer: &Builtin, name: &str) -> Option<&'static Builtin> {
+    pub(super) fn builtins(&self) -> impl Iterator<Item = &'static Builtin> {
         let lists = core::ALL.iter().chain(library::ALL).copied().chain([self.options.classes]);
-        lists.flatten().copied().find(|it| match it.name.strip_suffix(name) {
+        lists.flatten().copied()
+    }
+
+    fn builtin_within(&self, outer: &Builtin, name: &str) -> Option<&'static Builtin> {
+        self.builtins().find(|it| match it.name.strip_suffix(name) {
             Some("") => *outer == OBJECT,
             Some(prefix) => prefix.strip_suffix("::") == Some(outer.name),
             None => false,

@@ -119,6 +119,12 @@ impl Ruby {
         self.definitions.borrow().method_names.contains(&name)
     }
 
+    /// Whether Strata implements a public method of this name for the objects of any class.
+    pub(crate) fn is_built_in_name(&self, name: Key) -> bool {
+        let mut entries = self.builtins().filter_map(|it| it.index(false).entries.get(&name));
+        entries.any(|it| it.method.is_some() && !it.is_private)
+    }
+
     pub(crate) fn define(&self, owner: Owner, name: Key, method: Found) -> Result<()> {
         // Built-in methods call each other directly, so they would not notice.
         let replaces =

@@ -124,6 +124,10 @@ impl<'n> Survey<'n> {
             Kind::Symbol(name) => require(ruby.only_computes(*name))?,
             Kind::Call(call) => {
                 require(ruby.only_computes(call.name))?;
+                require(
+                    ruby.is_built_in_name(call.name)
+                        || !may_change_variable(node, call.receiver.as_ref()),
+                )?;
                 let names_method = matches!(word(call.name), "inject" | "reduce")
                     && call.arguments.block.is_none();
                 require(
@@ -170,12 +174,26 @@ impl<'n> Survey<'n> {
     }
 }
 
+/// For a method that Strata does not know. It may belong to an object of a gem, and change that object or an
+/// argument, as `document.write(text)` does. Calls such as `Resolv.getname(address)` and `scope.f(x)` go to the host.
+fn may_change_variable(call: &Node, receiver: Option<&Node>) -> bool {
+    match receiver.map(|it| &it.kind) {
+        None | Some(Kind::Constant { .. }) => false,
+        Some(Kind::Call(inner)) if inner.is_word => false,
+        _ => call
+            .descendants()
+            .any(|it| matches!(it.kind, Kind::Local(_) | Kind::InstanceVariable { .. })),
+    }
+}
+
 impl Vm<'_> {
     /// Skips one method that has met an opaque value in plain data.
     #[cold]
     pub(crate) fn skip_call(&self, call: &Call<'_>, obstacle: &Obstacle) -> Result<Option<Value>> {
-        let is_plain =
-            call.block.is_none() && call.this.as_class().is_none() && self.only_computes(call.name);
+        let is_plain = call.block.is_none()
+            && call.this.as_class().is_none()
+            && self.only_computes(call.name)
+            && self.is_built_in_name(call.name);
         if !is_plain || self.state.rescues.get() > 0 || !matches!(obstacle.cause, Cause::Input(_)) {
             return Ok(None);
         }
