@@ -66,9 +66,8 @@ pub(crate) fn as_passed(value: &Value) -> Value {
     }
     let passed = match view(value) {
         View::Reference(text) => capsule(PASSED_REFERENCE, text.clone()),
-        View::Array(list) if list.iter().any(|it| text_of(it).is_some()) => {
-            array(list.iter().map(as_passed))
-        }
+        View::Array(list) => array(list.iter().map(as_passed)),
+        View::Hash(map) => Value::map(map.map_values(|_, entry| as_passed(&entry.value))),
         _ => return value.clone(),
     };
     passed.marked(value.marks()).at(value.origin())
