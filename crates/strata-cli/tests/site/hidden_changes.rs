@@ -108,7 +108,7 @@ fn an_unread_file_is_not_compared_if_something_may_read_it() {
         "notify { 'n': message => lookup('k') }",
         level,
         "ruby 2",
-        1,
+        4,
         "not compared: changed Puppet code",
     );
 }

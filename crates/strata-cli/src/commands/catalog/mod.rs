@@ -41,7 +41,7 @@ pub(crate) struct Args {
     ///
     /// It comes from `content`, from a `source` in a module, or from the fragments of `concat`. If a part
     /// is secret or unknown, the rest is printed and the status is 1. `--explain` adds each line's origins.
-    #[arg(long, value_name = "PATH", conflicts_with = "resources")]
+    #[arg(long, value_name = "FILE", conflicts_with = "resources")]
     file: Option<String>,
     /// Show why each resource is there, with its values' origins
     #[arg(long)]
