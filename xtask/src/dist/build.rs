@@ -8,7 +8,8 @@ use serde_json::Value as Json;
 
 use super::archive::File;
 use super::sbom::Crates;
-use super::{Contents, ROOT, Result, System, Target, cargo, list, name, output, read};
+use super::{Contents, ROOT, Result, System, Target, cannot, cargo, list, name, output, read};
+use crate::sha256;
 
 /// Where each shell looks for completions. PowerShell looks nowhere.
 const COMPLETIONS: [(&str, &str); 4] = [
@@ -25,7 +26,7 @@ pub(super) fn require_tools(target: Target) -> Result<()> {
     if !Path::new(&library).exists() {
         return Err(format!("Rust lacks the target; run `rustup target add {triple}`").into());
     }
-    let has_compiler = env::var_os(format!("CC_{}", triple.replace('-', "_"))).is_some();
+    let has_compiler = chosen_compiler(target).is_some();
     let mut tools = Vec::new();
     match target.system {
         System::Linux => tools.extend([("dpkg-deb", "dpkg"), ("rpmbuild", "rpm")]),
@@ -114,6 +115,10 @@ fn link_flags(target: Target) -> Result<Vec<String>> {
         System::Windows => arguments.push("-Wl,--no-insert-timestamp".to_owned()),
         System::MacOs => {}
     }
+    if target.system == System::Linux && !target.is_arm {
+        arguments.push(memory_functions(target)?.display().to_string());
+        arguments.extend(["memcpy", "memmove", "memcmp", "bcmp"].map(|it| format!("--wrap={it}")));
+    }
     // For Arm, rustc gives a static program a fixed address. These are the arguments and the startup
     // files that it uses for x86-64.
     if target.system == System::Linux && target.is_arm {
@@ -128,6 +133,27 @@ fn link_flags(target: Target) -> Result<Vec<String>> {
     }
     flags.extend(arguments.iter().map(|argument| format!("-Clink-arg={argument}")));
     Ok(flags)
+}
+
+/// Compiles `memory.c`. The object is named after its source, because Cargo links again only for a changed flag.
+fn memory_functions(target: Target) -> Result<PathBuf> {
+    let source = Path::new(ROOT).join("xtask/src/dist/memory.c");
+    let directory = Path::new(ROOT).join("target");
+    std::fs::create_dir_all(&directory).map_err(cannot("create", &directory))?;
+    // A flag with the path of the clone could make the program depend on it.
+    let object = PathBuf::from(format!("target/memory-{}.o", sha256(&read(&source)?)));
+    let compiler = chosen_compiler(target).unwrap_or_else(|| "musl-gcc".to_owned());
+    let mut words = compiler.split_whitespace();
+    let mut compile = Command::new(words.next().unwrap_or_default());
+    // Without the last, the compiler turns a loop that copies into a call of `memcpy`.
+    compile.args(words).args(["-c", "-O2", "-fPIC", "-ffreestanding"]);
+    output(compile.arg(source).arg("-o").arg(&object).current_dir(ROOT))?;
+    Ok(object)
+}
+
+/// The command that the `cc` crate takes from the environment.
+fn chosen_compiler(target: Target) -> Option<String> {
+    env::var(format!("CC_{}", target.triple().replace('-', "_"))).ok()
 }
 
 /// Runs a build, with `flags` for the program itself.
