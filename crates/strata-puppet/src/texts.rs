@@ -10,6 +10,7 @@ use std::ops::Range;
 
 use arcstr::ArcStr;
 use hashbrown::HashMap;
+use memchr::memmem::Finder;
 use strata_value::{Kind, Marks, Origin, Value};
 
 use crate::catalog::forms;
@@ -131,14 +132,14 @@ impl Texts {
     }
 
     /// Returns a copy of a string in which each of some texts is a secret piece, if it shows any.
-    pub(crate) fn with_hidden(&mut self, string: &Value, secrets: &[&str]) -> Option<Value> {
+    pub(crate) fn with_hidden(&mut self, string: &Value, secrets: &[Finder<'_>]) -> Option<Value> {
         let Kind::String(text) = content(string) else { return None };
-        let found = secrets.iter().flat_map(|secret| text.match_indices(secret));
-        let mut found = found.peekable();
-        found.peek()?;
+        secrets.iter().find_map(|secret| secret.find(text.as_bytes()))?;
         let mut is_hidden = vec![false; text.len()];
-        for (at, secret) in found {
-            is_hidden[at..at + secret.len()].fill(true);
+        for secret in secrets {
+            for at in secret.find_iter(text.as_bytes()) {
+                is_hidden[at..at + secret.needle().len()].fill(true);
+            }
         }
         for part in opaque::parts(text) {
             is_hidden[part].fill(false);

@@ -128,6 +128,10 @@ impl Map {
             into.extend(deep.map(|v| std::mem::replace(v, Value::NULL)));
         });
     }
+
+    pub(crate) fn owners(&self) -> usize {
+        ThinArc::strong_count(&self.0)
+    }
 }
 
 impl Drop for Map {

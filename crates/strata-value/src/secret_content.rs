@@ -27,7 +27,7 @@ pub fn is_secret_key(entry: &Entry) -> bool {
 /// Whether a value is a list in which one member starts a private key, and others go on with it.
 pub fn is_key_in_lines(value: &Value) -> bool {
     let leaves_key_open = |text: &str| {
-        text.contains("-----")
+        may_have_key(text)
             && private_keys(text).last().is_some_and(|at| !text[*at..].contains("-----END "))
     };
     let Some([lines @ .., _]) = value.as_seq().map(|list| &list[..]) else { return false };
@@ -39,28 +39,33 @@ pub fn is_secret(text: &str) -> bool {
     may_have_secret(text) && !secrets_in(text).is_empty()
 }
 
-/// A quick test before [`is_secret`]. Each kind of secret has `[`, `@`, `=` or `-----`, and most strings have none.
+/// A quick test before [`is_secret`]. Each kind of secret has `[`, `@`, `=` or `-BEGIN `, and most strings have none.
 pub fn may_have_secret(text: &str) -> bool {
     let bytes = text.as_bytes();
     // Most strings are short words and paths, for which `memchr` takes longer to start than to search.
     if bytes.len() < "-----BEGIN OpenVPN".len() {
         return bytes.iter().any(|byte| matches!(byte, b'[' | b'@' | b'='));
     }
-    memchr::memchr3(b'[', b'@', b'=', bytes).is_some() || text.contains("-----")
+    memchr::memchr3(b'[', b'@', b'=', bytes).is_some() || may_have_key(text)
+}
+
+/// `contains` is slow for a run of equal bytes, such as the dashes.
+fn may_have_key(text: &str) -> bool {
+    text.contains("-BEGIN ")
 }
 
 /// Returns the offsets at which secrets start.
 pub fn secrets_in(text: &str) -> Vec<usize> {
     let mut starts = Vec::new();
-    let has = |byte| memchr::memchr(byte, text.as_bytes()).is_some();
-    if has(b'[') {
+    // `contains` is many times faster than `match_indices`.
+    if text.contains(ENCRYPTED) || text.contains("DEC") {
         starts.extend(text.match_indices(ENCRYPTED).map(|(at, _)| at));
         starts.extend(plaintext_blocks(text));
     }
-    if text.contains("-----") {
+    if may_have_key(text) {
         starts.extend(private_keys(text));
     }
-    if has(b'@') || has(b'=') {
+    if text.contains("://") {
         for (at, _) in text.match_indices("://") {
             let (scheme, url) = url_at(text, at);
             if password_in(url).is_some() || has_token_as_user(scheme, url) {

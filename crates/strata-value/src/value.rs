@@ -365,6 +365,12 @@ impl Value {
         self.summary().values()
     }
 
+    /// Counts the values that share the memory of an unmarked list or map, this one included.
+    #[doc(hidden)]
+    pub fn owners(&self) -> Option<usize> {
+        self.as_seq().map(Seq::owners).or_else(|| self.as_map().map(Map::owners))
+    }
+
     /// The maximum depth that readers accept.
     pub const MAX_DEPTH: u32 = 200;
 

@@ -41,6 +41,8 @@ pub(crate) struct Changes {
     successors: HashMap<Address, Data>,
     /// The values that have or had a successor. This keeps their addresses from being used again.
     overwritten: Vec<Data>,
+    /// The unmarked collections among the successors.
+    owned: HashSet<Address>,
     has_strings: bool,
     copied_elements: usize,
     /// The elements that were searched, but not yet paid for.
@@ -55,6 +57,16 @@ impl Changes {
 
     pub(super) fn overwritten_since(&self, count: usize) -> &[Data] {
         &self.overwritten[count..]
+    }
+
+    /// Whether anything but these tables still has a value that was overwritten since `count`.
+    ///
+    /// Most templates change only a variable of their own scope. Counting owners spares them a search of the catalog.
+    fn may_be_in_use(&self, count: usize) -> bool {
+        self.overwritten_since(count).iter().any(|old| {
+            let is_successor = Address::of(old).is_some_and(|it| self.owned.contains(&it));
+            old.owners() != Some(1 + usize::from(is_successor))
+        })
     }
 
     /// Whether values may have one address although Puppet has copied them.
@@ -254,7 +266,14 @@ impl Evaluator<'_> {
         let changes = &mut self.bridge.changes;
         changes.unpaid += 16 * elements(&new).count();
         changes.has_strings |= !is_collection(&old);
-        changes.successors.insert(address, new);
+        if new.owners().is_some() {
+            changes.owned.extend(Address::of(&new));
+        }
+        if let Some(replaced) =
+            changes.successors.insert(address, new).as_ref().and_then(Address::of)
+        {
+            changes.owned.remove(&replaced);
+        }
         changes.overwritten.push(old);
     }
 
@@ -301,6 +320,7 @@ impl Evaluator<'_> {
     fn overwrite(&mut self, pairs: Vec<(Data, Data)>, span: Span) -> Outcome<()> {
         let doubt = self.conditions.current_doubt();
         let ambiguity = || opaque::value("Ruby changes a value in place that may be this one", &[]);
+        let count_before = self.bridge.changes.count();
         let mut literals = Vec::new();
         for (old, mut new) in pairs {
             let Some(address) = self.address_of(&old) else { continue };
@@ -324,23 +344,28 @@ impl Evaluator<'_> {
         let own = self.scopes.current;
         self.refresh_scope(own);
         self.refresh_resource(self.scopes.all[own].resource);
-        self.bridge.changes.successors.extend(literals.iter().cloned());
+        if self.bridge.changes.may_be_in_use(count_before) {
+            self.bridge.changes.successors.extend(literals.iter().cloned());
+            self.refresh_all();
+            for (address, _) in literals {
+                self.bridge.changes.successors.remove(&address);
+            }
+            // A node classifier's variables are not frozen.
+            let mut of_host = mem::take(&mut self.known.facts);
+            of_host.values_mut().flatten().for_each(|it| self.refresh(it, 0));
+            self.known.facts = of_host;
+        }
+        let unpaid = mem::take(&mut self.bridge.changes.unpaid);
+        self.spend(unpaid / 2 + self.resources.all.len(), span)
+    }
+
+    fn refresh_all(&mut self) {
         for scope in 0..self.scopes.all.len() {
             self.refresh_scope(scope);
         }
         for resource in 0..self.resources.all.len() {
             self.refresh_resource(resource);
         }
-        for (address, _) in literals {
-            self.bridge.changes.successors.remove(&address);
-        }
-        // A node classifier's variables are not frozen.
-        let mut of_host = mem::take(&mut self.known.facts);
-        of_host.values_mut().flatten().for_each(|it| self.refresh(it, 0));
-        self.known.facts = of_host;
-
-        let unpaid = mem::take(&mut self.bridge.changes.unpaid);
-        self.spend(unpaid / 2 + self.resources.all.len(), span)
     }
 
     pub(crate) fn refresh_scope(&mut self, id: ScopeId) {

@@ -62,7 +62,7 @@ impl Session<'_, '_> {
         // The outside has a state, and so has an object from there, such as a `StringScanner`.
         inputs.extend(self.identity.clone());
         self.ruby
-            .spend(20 + inputs.iter().map(|it| it.content_len() as usize / 2).sum::<usize>())
+            .spend(80 + inputs.iter().map(|it| it.content_len() as usize / 2).sum::<usize>())
             .ok()?;
         let part = opaque::derived("part of Ruby", &Vec::from_iter(&inputs));
         let part =

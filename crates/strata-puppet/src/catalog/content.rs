@@ -1,5 +1,6 @@
 //! A text as lines that can be shown: each secret piece is `(sensitive)`, and each opaque one is `«reason»`.
 
+use memchr::memmem::Finder;
 use strata_value::{Key, Kind, Origin, Value};
 
 use super::Catalog;
@@ -183,14 +184,18 @@ impl Catalog {
 
     /// Makes some texts secret wherever they occur in the attributes that `is_wanted` selects.
     pub fn hide_texts(&mut self, secrets: &[&str], is_wanted: impl Fn(Key, &Value) -> bool) {
+        let secrets: Vec<_> = secrets.iter().map(Finder::new).collect();
         for resource in &mut self.resources {
-            if !resource.parameters.iter().any(|it| is_wanted(it.key, &it.value)) {
-                continue;
+            for at in 0..resource.parameters.len() {
+                let entry = &resource.parameters.entries()[at];
+                if is_wanted(entry.key, &entry.value)
+                    && let Some(hidden) = self.texts.with_hidden(&entry.value, &secrets)
+                {
+                    resource.parameters = resource.parameters.map_values(|position, it| {
+                        if position == at { hidden.clone() } else { it.value.clone() }
+                    });
+                }
             }
-            resource.parameters = resource.parameters.map_values(|_, it| {
-                let secrets = if is_wanted(it.key, &it.value) { secrets } else { &[] };
-                self.texts.with_hidden(&it.value, secrets).unwrap_or_else(|| it.value.clone())
-            });
         }
     }
 }

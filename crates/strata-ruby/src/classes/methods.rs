@@ -64,7 +64,16 @@ impl Definitions {
 
 impl Ruby {
     pub(crate) fn find_method(&self, value: Value, name: Key) -> Result<Option<Found>> {
-        self.search_owners(value, |definitions, owner| definitions.method(owner, name))
+        if value.as_class().is_some() || self.has_singleton(value) {
+            return self.search_owners(value, |definitions, owner| definitions.method(owner, name));
+        }
+        let class = self.class_of(value)?;
+        if let Some(found) = self.definitions.borrow().found.get(&(class, name)) {
+            return Ok(found.clone());
+        }
+        let found = self.find_method_of(Owner::Class(class), name);
+        self.definitions.borrow_mut().found.insert((class, name), found.clone());
+        Ok(found)
     }
 
     /// Finds the method that `super` calls.
@@ -143,7 +152,7 @@ impl Ruby {
         let mut definitions = self.definitions.borrow_mut();
         definitions.methods.insert((owner, name), method);
         definitions.method_names.insert(name);
-        definitions.note_owner(owner);
+        definitions.note_change(owner);
         Ok(())
     }
 

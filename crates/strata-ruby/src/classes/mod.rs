@@ -44,6 +44,8 @@ pub(crate) struct Definitions {
     /// In the order of the search, with the modules that they include.
     mixins: HashMap<Owner, Vec<Class>>,
     methods: HashMap<(Owner, Key), Found>,
+    /// The results of searches for the objects of a class, since the last change of the two above.
+    found: HashMap<(Class, Key), Option<Found>>,
     method_names: HashSet<Key>,
     /// The objects that have methods or modules of their own.
     singletons: HashSet<Id>,
@@ -62,7 +64,8 @@ struct WrittenClass {
 }
 
 impl Definitions {
-    fn note_owner(&mut self, owner: Owner) {
+    fn note_change(&mut self, owner: Owner) {
+        self.found = HashMap::new();
         if let Owner::Singleton(id) = owner {
             self.singletons.insert(id);
         }
@@ -107,6 +110,7 @@ impl Ruby {
         {
             return Err(self.unsupported(format!("a subclass of `{}`", self.class_name(parent))));
         }
+        self.spend(32)?;
         let class = self.allocate_class();
         self.definitions
             .borrow_mut()
@@ -200,7 +204,7 @@ impl Ruby {
         if count > MAX_ANCESTORS {
             return Err(self.unsupported("so many modules in one class"));
         }
-        definitions.note_owner(owner);
+        definitions.note_change(owner);
         definitions.mixins.entry(owner).or_default().splice(..0, added);
         self.spend(definitions.mixins.len())
     }

@@ -4,20 +4,30 @@ use std::ops::RangeInclusive;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use arcstr::ArcStr;
 use strata_value::Key;
 
 use super::expressions::Values;
 use super::{Context, Frame, Visibility};
+use crate::call::word;
 use crate::classes::{Body, Found, Owner};
 use crate::errors::{ARGUMENT_ERROR, LOCAL_JUMP_ERROR, NAME_ERROR, NO_METHOD_ERROR};
 use crate::runtime::Trace;
-use crate::syntax::{self, Arguments, Block, Kind};
+use crate::syntax::{self, Arguments, Block, Kind, Node};
 use crate::{Call, MANY, OBJECT, Result, Ruby, Stop, Value, Vm};
 
 impl syntax::Call {
     /// Whether it may reach a private method.
     pub(super) fn is_on_self(&self) -> bool {
         self.receiver.as_ref().is_none_or(|it| matches!(it.kind, Kind::This))
+    }
+
+    /// Returns the string of `receiver['key']`, which is a third of all calls in templates.
+    fn literal_index(&self) -> Option<&ArcStr> {
+        let [Node { kind: Kind::String { text, .. }, .. }] = &self.arguments.values[..] else {
+            return None;
+        };
+        (self.arguments.block.is_none() && word(self.name) == "[]").then_some(text)
     }
 }
 
@@ -51,6 +61,11 @@ impl Vm<'_> {
 
     pub(super) fn eval_call(&self, node: &syntax::Call, frame: &Rc<Frame>) -> Result {
         let Some(this) = self.receiver(node, frame)? else { return Ok(Value::NIL) };
+        if let Some(key) = node.literal_index()
+            && let Some(value) = self.plain_entry(this, key)
+        {
+            return Ok(value);
+        }
         let call = Call { path: &node.path, ..Call::new(this, node.name, &[]) };
         self.with_arguments(&call, &node.arguments, frame, &|call| {
             self.place.set(frame.context.program.place(node.name_at));
@@ -93,6 +108,9 @@ impl Vm<'_> {
         frame: &Rc<Frame>,
         run: &dyn Fn(&Call<'_>) -> Result,
     ) -> Result {
+        if nodes.values.is_empty() && nodes.block.is_none() {
+            return run(call);
+        }
         let mut values = self.eval_list(&nodes.values, frame)?;
         let mut has_keywords = nodes.has_keywords;
         // `**{}` passes nothing.

@@ -15,14 +15,18 @@ use crate::{Encoding, Result, Stop, Text, Value, Vm};
 pub(super) type Values = SmallVec<[Value; 4]>;
 
 impl Vm<'_> {
+    #[inline]
     pub(super) fn eval(&self, node: &Node, frame: &Rc<Frame>) -> Result {
         // These need neither a place nor a deeper level.
         match &node.kind {
-            Kind::Nil => return Ok(Value::NIL),
-            Kind::Integer(number) => return Ok((*number).into()),
-            Kind::Local(local) => return Ok(frame.local(*local).get()),
-            _ => {}
+            Kind::Nil => Ok(Value::NIL),
+            Kind::Local(local) => Ok(frame.local(*local).get()),
+            _ => self.eval_or_skip(node, frame),
         }
+    }
+
+    #[inline(never)]
+    fn eval_or_skip(&self, node: &Node, frame: &Rc<Frame>) -> Result {
         self.place.set(frame.context.program.place(node.span.start));
         let assignments = self.state.assignments.get();
         match self.nested(|| self.eval_kind(node, frame)) {

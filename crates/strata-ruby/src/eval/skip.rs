@@ -31,8 +31,8 @@ const CHANGING: &str = "<< append clear compare_by_identity concat deep_merge de
 const REACHING: &str = "__send__ add add? alias_method attr_accessor attr_reader attr_writer binding block_given? \
     class_eval const_get const_set define_method define_singleton_method eval extend freeze include instance_eval \
     instance_exec instance_variable_defined? instance_variable_get instance_variable_set instance_variables lambda \
-    last_match load method module_eval next proc public_send rand require require_relative reset rewind sample send \
-    shuffle srand subtract tally throw to_proc to_set";
+    last_match load method module_eval next print printf proc public_send puts rand require require_relative reset \
+    rewind sample send shuffle srand subtract tally throw to_proc to_set write";
 
 /// Whether a method of this name changes a string, an array or a hash.
 pub fn changes_its_receiver(name: &str) -> bool {

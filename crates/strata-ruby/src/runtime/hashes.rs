@@ -3,12 +3,14 @@
 use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 use std::rc::Rc;
 
+use arcstr::ArcStr;
 use dashu_int::IBig;
 use hashbrown::DefaultHashBuilder;
 use indexmap::IndexMap;
 use strata_value::Key;
 
 use super::heap::Content;
+use super::strings::BYTES_PER_STEP;
 use super::{Id, Visit};
 use crate::errors::RUNTIME_ERROR;
 use crate::{Class, Result, Ruby, Text, Type, Value, View};
@@ -79,6 +81,21 @@ impl Ruby {
             View::Hash(table) => Ok(table),
             _ => Err(self.no_conversion(value, "Hash", "to_hash")),
         }
+    }
+
+    /// Does `Hash#[]` without making an object for the key. Returns `None` if other code may decide the result.
+    pub(crate) fn plain_entry(&self, hash: Value, key: &ArcStr) -> Option<Value> {
+        let heap = self.heap.borrow();
+        let Content::Hash(table) = &heap.slots[hash.address()? as usize].content else {
+            return None;
+        };
+        if table.default_proc.is_some() || self.has_singleton(hash) {
+            return None;
+        }
+        self.charge(1 + key.len() / BYTES_PER_STEP);
+        let found = table.entries.get(&HashKey::String(key.clone().into())).map(|pair| pair.1);
+        let read = self.join(hash.trace, self.written_trace(hash));
+        Some(self.tainted(found.or(table.default).into(), read))
     }
 
     /// Reads and changes a hash. `change` must not use the run.

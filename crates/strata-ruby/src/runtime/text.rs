@@ -7,6 +7,8 @@ use std::rc::Rc;
 
 use arcstr::ArcStr;
 
+const FIRST_CAPACITY: usize = 64;
+
 /// The encodings that Strata has. US-ASCII counts as UTF-8.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -153,6 +155,13 @@ impl Text {
         {
             own.push_str(more);
             return Some(more.len());
+        }
+        if let (Some(own), Some(more)) = (self.valid(), more.valid()) {
+            // A string that grows once mostly grows again.
+            let mut joined = String::with_capacity((own.len() + more.len()).max(FIRST_CAPACITY));
+            joined.extend([&**own, &**more]);
+            self.bytes = Bytes::Valid(Str(Buffer::Own(Rc::new(joined))));
+            return Some(self.size());
         }
         // Invalid UTF-8 is read again, because more bytes may complete it.
         if let (Bytes::Raw(own), Encoding::Binary) = (&mut self.bytes, self.encoding)

@@ -141,7 +141,7 @@ impl ConcealedLeaf {
         if is_equal && origin != Origin::NONE && written_at(origin) == written_at(self.origin) {
             return Some(Evidence::SameOrigin);
         }
-        if self.has_known_secret || !self.text.contains(text) || !may_be_password(text) {
+        if self.has_known_secret || !may_be_password(text) || !self.text.contains(text) {
             return None;
         }
         Some(if is_equal { Evidence::SameText } else { Evidence::PartOfText })

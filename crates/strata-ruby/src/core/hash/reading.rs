@@ -68,7 +68,9 @@ fn find(vm: &Vm<'_>, hash: Value, key: Value) -> Result<Option<Value>> {
 fn get(vm: &Vm<'_>, hash: Value, key: Value) -> Result {
     match find(vm, hash, key)? {
         Some(value) => Ok(value),
-        None if vm.has_written_method(hash, "default") => vm.send(hash, "default", &[key]),
+        None if vm.has_singleton(hash) && vm.has_written_method(hash, "default") => {
+            vm.send(hash, "default", &[key])
+        }
         None => super::default_for(vm, hash, key),
     }
 }

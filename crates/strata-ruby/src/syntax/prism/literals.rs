@@ -121,7 +121,7 @@ fn spelling(literal: &Node) -> Option<String> {
 
 fn string(bytes: &[u8], is_frozen: bool) -> Kind {
     match str::from_utf8(bytes) {
-        Ok(text) => Kind::String { text: text.into(), is_frozen },
+        Ok(text) => Kind::String { text: shared_text(text), is_frozen },
         Err(_) => Kind::Bytes(bytes.to_vec()),
     }
 }
@@ -158,4 +158,15 @@ fn integer(value: &ruby_prism::Integer<'_>) -> Kind {
     let magnitude = IBig::from(UBig::from_le_bytes(&bytes));
     let number = if is_negative { -magnitude } else { magnitude };
     i64::try_from(&number).map_or(Kind::BigInteger(number), Kind::Integer)
+}
+
+/// Interns a short literal. All threads run one tree, and would otherwise contend for the count of its references.
+fn shared_text(text: &str) -> arcstr::ArcStr {
+    const MAX_INTERNED_BYTES: usize = 64;
+    if text.len() <= MAX_INTERNED_BYTES
+        && let strata_value::Kind::String(interned) = Key::new(text).to_value().kind()
+    {
+        return interned.clone();
+    }
+    text.into()
 }
