@@ -1,6 +1,7 @@
 //! The output of a node classifier ("Classifying nodes" in Puppet's manual).
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Span};
+use strata_codec::yaml;
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span};
 use strata_value::{Key, Map, Value};
 
 /// The members of a classifier's output, and those that `puppet node find` adds.
@@ -16,6 +17,8 @@ const MEMBERS: [&str; 10] = [
     "expiration",
     "ipaddress",
 ];
+
+const AS_YAML: &str = "as_yaml";
 
 /// What a classifier says about one host.
 #[derive(Clone, Default)]
@@ -37,6 +40,21 @@ impl Classification {
 
     /// The member that has [`Self::dropped_parameters`].
     pub const DROPPED: &str = "dropped_parameters";
+
+    /// Prepares an output to be saved as JSON. If some key is not a string, a further member has all of it as YAML.
+    pub fn for_json(members: Map) -> Value {
+        let mut pairs: Vec<_> = members.iter().map(|it| (it.key, it.value.clone())).collect();
+        let output = Value::map(members);
+        let mut has_other_key = false;
+        output.visit(&mut |_, part| {
+            has_other_key |=
+                part.as_map().is_some_and(|map| map.iter().any(|it| !it.key.is_text()));
+        });
+        if has_other_key {
+            pairs.push((Key::new(AS_YAML), Value::string(yaml::write(&output))));
+        }
+        Value::map(Map::from_iter(pairs))
+    }
 
     /// Reads the map that a classifier prints.
     pub fn of_output(members: &Map) -> Result<Self, Diagnostics> {
@@ -65,7 +83,8 @@ impl Classification {
     }
 
     fn of(members: &Map) -> Result<Self, Diagnostics> {
-        let member = |name| members.get(Key::new(name)).filter(|value| !value.is_null());
+        let members = with_exact_keys(members)?;
+        let member = |name| members.get(Key::new(name)).filter(|value| !is_falsy(value));
         let mut classification = Self::default();
         if let Some(parameters) = member("parameters") {
             let map = parameters
@@ -88,6 +107,25 @@ impl Classification {
     }
 }
 
+/// Reverses [`Classification::for_json`].
+fn with_exact_keys(members: &Map) -> Result<Map, Diagnostics> {
+    let Some(text) = members.get(Key::new(AS_YAML)).and_then(Value::as_str) else {
+        return Ok(members.clone());
+    };
+    let file = SourceFile::without_place("", text.into());
+    let exact = crate::read_document(&file, yaml::Flavor::PsychObjects)?.value;
+    Ok(Map::new(members.iter().chain(exact.as_map().into_iter().flatten()).cloned().collect()))
+}
+
+fn is_falsy(value: &Value) -> bool {
+    value.is_null() || value.as_bool() == Some(false)
+}
+
+/// Whether Puppet takes a value for "no parameters" (`evaluate_node_classes` in its compiler).
+fn is_empty(value: &Value) -> bool {
+    is_falsy(value) || value.as_str() == Some("") || value.as_seq().is_some_and(|it| it.is_empty())
+}
+
 /// Reads a list of names, or a map from each name to its parameters.
 fn classes_in(classes: &Value) -> Result<Map, Diagnostics> {
     let mut all = Vec::new();
@@ -104,7 +142,7 @@ fn classes_in(classes: &Value) -> Result<Map, Diagnostics> {
             for class in map {
                 let parameters = match class.value.as_map() {
                     Some(parameters) => Value::map(without_colons(parameters)),
-                    None if class.value.is_null() => Value::NULL,
+                    None if is_empty(&class.value) => Value::NULL,
                     None => {
                         return Err(wrong("the parameters of a class must be a map", &class.value));
                     }

@@ -127,6 +127,6 @@ fn in_use(
         ("environment", classification.environment.as_deref().map_or(Value::NULL, Value::string)),
     ];
     let members: Map = members.into_iter().map(|(name, it)| (Key::new(name), it)).collect();
-    json::write(&Value::map(members), &json::Options::default())
+    json::write(&Classification::for_json(members), &json::Options::default())
         .map_err(|_| "its output has a value that JSON cannot hold".to_owned())
 }

@@ -142,24 +142,47 @@ impl Forge<'_> {
         let Ok(Address::Http(address)) = Address::parse(&url) else {
             return Err(failure(format!("`{shown}` is not a web address"), "check `forge`"));
         };
+        let is_own = url.strip_prefix(self.base).is_some_and(|rest| rest.starts_with('/'));
+        let authorization = self.authorization.filter(|_| is_own);
         let failed = |error: DownloadError| {
-            let help = match &error {
-                #[cfg(feature = "http")]
-                DownloadError::Http(strata_sources::HttpFailure::NotFound) => {
-                    "check the owner, the name and the version".to_owned()
-                }
-                DownloadError::Write(_) => "install this module by other means".to_owned(),
-                _ => error.help(),
-            };
+            let help = help_for(&error, authorization.is_some())
+                .map_or_else(|| error.help(), str::to_owned);
             failure(format!("`{shown}`: {}", error.message()), help)
         };
         let mut download = Download::new(address);
-        let is_own = url.strip_prefix(self.base).is_some_and(|rest| rest.starts_with('/'));
-        if let Some(authorization) = self.authorization.filter(|_| is_own) {
+        if let Some(authorization) = authorization {
             download.set_header("authorization", authorization).map_err(failed)?;
         }
         let mut body = Bounded::new(MAX_DOWNLOAD_BYTES);
         download.write_to(&mut body, &self.job.servers.http).map_err(failed)?;
         Ok(body.bytes)
     }
+}
+
+/// Returns `None` if the advice for any download holds.
+#[cfg_attr(not(feature = "http"), expect(unused_variables, reason = "only HTTP sends a token"))]
+fn help_for(error: &DownloadError, has_token: bool) -> Option<&'static str> {
+    Some(match error {
+        DownloadError::Write(_) => "install this module by other means",
+        #[cfg(feature = "http")]
+        DownloadError::Http(failure) => {
+            use strata_sources::HttpFailure::{
+                CredentialsMissing, CredentialsRefused, Forbidden, NotFound, Status,
+            };
+            match failure {
+                NotFound => "check the owner, the name and the version",
+                CredentialsMissing | CredentialsRefused | Forbidden if has_token => {
+                    "check that `STRATA_FORGE_AUTHORIZATION` is `Bearer TOKEN`, and that the token may read this module"
+                }
+                CredentialsMissing | Forbidden => {
+                    "name this Forge with `--forge`, and set `STRATA_FORGE_AUTHORIZATION` to `Bearer TOKEN`"
+                }
+                Status(status) if status.as_u16() == 429 => {
+                    "the Forge limits requests; wait and fetch again, which keeps the modules so far"
+                }
+                _ => return None,
+            }
+        }
+        _ => return None,
+    })
 }

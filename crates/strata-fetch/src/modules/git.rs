@@ -43,11 +43,13 @@ pub(super) fn fetch(
     let mut names = match reference {
         Reference::Named(name) => vec![name.clone()],
         Reference::ControlBranch => Vec::from_iter(control_branch(job.home)),
+        // r10k 3 tries `master` first, but r10k 4 has no such default.
+        _ if fallback.is_some() => Vec::new(),
         _ => vec!["master".to_owned()],
     };
     names.extend(fallback.map(str::to_owned));
-    if *reference == Reference::Default {
-        // r10k stops without `master`, while g10k takes the default branch.
+    if *reference == Reference::Default && fallback.is_none() {
+        // r10k 3 stops without `master`, while g10k takes the default branch.
         names.push("HEAD".to_owned());
     }
     let remote = Remote::new(job, url);
@@ -163,11 +165,30 @@ impl<'r> Remote<'r> {
             return Ok(String::from_utf8_lossy(&output.stdout).trim().to_owned());
         }
         let errors = String::from_utf8_lossy(&output.stderr);
-        let why = errors.lines().find(|it| !it.trim().is_empty()).unwrap_or("it gives no reason");
         let url = strata_diagnostics::redact_url(&self.url);
-        let message = format!("git fails for `{url}`: {}", why.trim_start_matches("fatal: "));
+        let message = format!("git fails for `{url}`: {}", reason_in(&errors));
         Err(failure(one_line(&message), "check that `git ls-remote` works for this address"))
     }
+}
+
+/// Returns git's first fatal message with the lines just above it. SSH and servers give their reason there, after any banner.
+fn reason_in(errors: &str) -> String {
+    const MAX_LINES: usize = 3;
+    let mut lines = Vec::new();
+    for line in errors.lines().map(str::trim) {
+        let fatal = line.strip_prefix("fatal: ");
+        let words = line.trim_start_matches("remote:").to_ascii_lowercase();
+        if words.contains(char::is_alphabetic) && !words.starts_with("warning:") {
+            lines.push(fatal.unwrap_or(line).trim_end_matches('.'));
+        }
+        if fatal.is_some() {
+            break;
+        }
+    }
+    if lines.is_empty() {
+        return "it gives no reason".to_owned();
+    }
+    lines[lines.len().saturating_sub(MAX_LINES)..].join("; ")
 }
 
 /// See `GIT_CONFIG_COUNT` in git-config(1). The user's own settings there stay.

@@ -153,6 +153,24 @@ fn only_the_forge_that_the_user_names_gets_the_token() {
 }
 
 #[test]
+fn a_refusal_of_the_forge_says_what_to_do() {
+    for (status, has_token, wanted) in [
+        (401, false, "with `--forge`"),
+        (403, false, "with `--forge`"),
+        (401, true, "the token may read"),
+        (403, true, "the token may read"),
+        (429, false, "wait and fetch again"),
+    ] {
+        let mut site = Site::new();
+        site.forge.answer("/v3/releases", status, String::new());
+        site.servers.forge = Some(site.forge.url.clone());
+        site.servers.forge_authorization = has_token.then(|| "Bearer orchid".to_owned());
+        let error = format!("{:?}", site.fetch(EXACT).unwrap_err());
+        assert!(error.contains(wanted) && !error.contains("orchid"), "{error}");
+    }
+}
+
+#[test]
 fn tags_and_commits_are_pinned_and_branches_move() {
     let site = Site::new();
     let first = site.commit("1");

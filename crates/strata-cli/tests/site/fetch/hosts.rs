@@ -236,3 +236,13 @@ fn a_checkout_cannot_name_the_server() {
         "cannot choose the server",
     );
 }
+
+#[test]
+fn it_asks_for_a_fact_that_only_a_template_reads() {
+    let site = Scratch::new();
+    let server = Server::with(200, HOSTS);
+    site.run(SITE);
+    site.run("mkdir -p site/m/templates; echo '<%= @cabinet %>' >site/m/templates/t.erb");
+    site.run(&server.fetch(""));
+    assert!(server.request().contains("cabinet"));
+}
