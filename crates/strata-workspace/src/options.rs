@@ -129,6 +129,7 @@ impl TreeOptions {
             self.project = Some((project.clone(), home.to_owned()));
             return Ok(self);
         }
+        let has_option = self.names_tree();
         if self.config.is_none() && self.environmentpath.is_none() && self.codedir.is_none() {
             self.datadir = self.datadir.or_else(|| site.datadir.clone());
             self.config = site.existing("config", site.config.as_deref())?;
@@ -150,6 +151,9 @@ impl TreeOptions {
                 found.add_to(&mut self);
             }
             self.search = Some(search);
+        } else if has_option && let Some(found) = Found::around(&self) {
+            found.add_to(&mut self);
+            self.search = Some(Ok(found));
         }
         Ok(self)
     }

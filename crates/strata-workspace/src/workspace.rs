@@ -109,6 +109,18 @@ impl Workspace {
         Ok(())
     }
 
+    /// After [`Self::prefer_one_host`], selects all hosts if nothing names or describes one.
+    pub fn fall_back_to_all_hosts(&mut self) {
+        let options = &mut self.options;
+        let has_host = options.select.is_given()
+            || options.like.is_some()
+            || options.has_overrides()
+            || options.facts.as_deref().is_some_and(|it| !is_fleet(it) || only_host(it).is_some());
+        if !has_host {
+            options.select.names.push("*".to_owned());
+        }
+    }
+
     /// The options, with the defaults from the site file.
     pub fn options(&self) -> &Options {
         &self.options

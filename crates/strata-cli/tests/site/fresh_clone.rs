@@ -284,3 +284,11 @@ fn a_change_of_a_module_is_never_all_clear() {
     scratch.run("commit; echo 'lookup_options: {web::tls: {merge: deep}}' >>data/common.yaml");
     scratch.says(1, "strata diff", "through its other classes: `lookup_options`");
 }
+
+#[test]
+fn the_hierarchy_for_production_is_taken_and_named() {
+    let scratch = Scratch::new();
+    scratch.run(IN_SUBFOLDER);
+    scratch.run("cp -R puppet pre-prod; cp -R puppet prod");
+    scratch.says(0, "strata lookup --all", "using `prod/hiera.yaml` (not `pre-prod/hiera.yaml`");
+}

@@ -36,6 +36,7 @@ pub(super) struct Candidate {
     /// A file, or a directory of environments.
     pub path: PathBuf,
     pub is_for_tests: bool,
+    pub is_for_production: bool,
 }
 
 impl Candidate {
@@ -63,8 +64,9 @@ pub(super) fn below(top: &Path) -> Vec<Candidate> {
             break;
         }
         let has = |wanted: &str| listing.iter().any(|(name, _)| name == wanted);
-        let is_own_layer =
-            depth > 0 && (has("manifests") || has("metadata.json")) && is_module(&directory);
+        let is_own_layer = depth > 0
+            && ["manifests", "metadata.json", "hiera.yaml"].into_iter().any(has)
+            && is_module(&directory);
         let is_in_module = is_in_module || is_own_layer;
         for (name, kind) in &listing {
             let path = relative.join(name);
@@ -85,7 +87,9 @@ pub(super) fn below(top: &Path) -> Vec<Candidate> {
                 false
             };
             if is_candidate {
-                all.push(Candidate { path: top.join(path), is_for_tests });
+                let is_for_production =
+                    has_word(&path, &["production", "prod"]) && !has_word(&path, &["non", "pre"]);
+                all.push(Candidate { path: top.join(path), is_for_tests, is_for_production });
             }
         }
     }
@@ -98,15 +102,21 @@ pub(super) fn is_module(directory: &Path) -> bool {
     let has = |name| directory.join(name).exists();
     let parent = directory.parent().and_then(Path::file_name).unwrap_or_default().to_string_lossy();
     let is_among_modules = parent.contains("modules") || parent == "site" || parent == "dist";
+    let has_only_data =
+        || has("hiera.yaml") && (parent.contains("modules") || has("../../hiera.yaml"));
     !has("environment.conf")
         && (has("manifests/init.pp")
-            || has("manifests") && is_among_modules
+            || is_among_modules && (has("manifests") || has_only_data())
             || has("metadata.json") && !has("manifests/site.pp"))
 }
 
 pub(super) fn has_test_word(path: &Path) -> bool {
+    has_word(path, &TEST_WORDS)
+}
+
+fn has_word(path: &Path, words: &[&str]) -> bool {
     let text = path.to_string_lossy().to_lowercase();
-    text.split(|it: char| !it.is_ascii_alphanumeric()).any(|word| TEST_WORDS.contains(&word))
+    text.split(|it: char| !it.is_ascii_alphanumeric()).any(|word| words.contains(&word))
 }
 
 /// Such as `hiera.yaml`, `hiera_aws.yml` and `hiera/production.yaml`.

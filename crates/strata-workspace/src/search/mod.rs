@@ -49,6 +49,8 @@ pub(crate) struct Found {
     /// The hierarchies that were passed over.
     others: Vec<PathBuf>,
     is_for_tests: bool,
+    /// Whether an option has named the hierarchy.
+    is_named: bool,
 }
 
 impl Found {
@@ -66,6 +68,30 @@ impl Found {
             parts::complete(&mut found, directory);
         }
         Ok(found)
+    }
+
+    /// Finds the parts around a hierarchy that an option names, if that has its data only on a server.
+    pub(crate) fn around(options: &TreeOptions) -> Option<Self> {
+        let TreeOptions { directory, config, global_config, .. } = options;
+        let is_only_hierarchy = match (config, global_config) {
+            (Some(file), None) => file.is_file(),
+            (None, Some(_)) => !directory.join("hiera.yaml").is_file(),
+            _ => false,
+        };
+        let others =
+            [&options.datadir, &options.environmentpath, &options.confdir, &options.codedir];
+        if !is_only_hierarchy || others.iter().any(|it| it.is_some()) {
+            return None;
+        }
+        settings::find(directory, ".git")?;
+        let mut found = Self {
+            config: config.clone(),
+            global_config: global_config.clone(),
+            is_named: true,
+            ..Self::default()
+        };
+        parts::complete(&mut found, directory);
+        found.datadir.is_some().then_some(found)
     }
 
     /// Sets the options that are not given.
@@ -113,7 +139,8 @@ impl Found {
         if is_plain && self.datadir.is_none() && self.more_modules.is_empty() {
             return None;
         }
-        let message = format!("using {}; `strata init` saves this", self.description());
+        let advice = if self.is_named { "" } else { "; `strata init` saves this" };
+        let message = format!("using {}{advice}", self.description());
         Some(Diagnostic::info("site-found", message))
     }
 
@@ -220,7 +247,7 @@ fn among_candidates(directory: &Path, top: &Path) -> Result<Found, Diagnostics> 
         ([], ..) => return Err(nothing_in(directory)),
         ([only], ..) => only,
         (_, [only], _) | (.., [only]) => *only,
-        _ => return Err(several(&all)),
+        _ => for_production(&own).ok_or_else(|| several(&all))?,
     };
     let parent = chosen.path.parent().unwrap_or(top);
     let found = match Found::in_directory(parent) {
@@ -229,6 +256,11 @@ fn among_candidates(directory: &Path, top: &Path) -> Result<Found, Diagnostics> 
     };
     let others = all.iter().filter(|it| it.path != chosen.path).map(|it| it.path.clone());
     Ok(Found { others: others.collect(), is_for_tests: chosen.is_for_tests, ..found })
+}
+
+fn for_production<'c>(candidates: &[&'c Candidate]) -> Option<&'c Candidate> {
+    let named: Vec<_> = candidates.iter().filter(|it| it.is_for_production).collect();
+    if let [only] = named[..] { Some(only) } else { None }
 }
 
 fn nothing_in(directory: &Path) -> Diagnostics {

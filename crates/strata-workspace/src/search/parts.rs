@@ -26,6 +26,9 @@ pub(super) fn complete(found: &mut Found, directory: &Path) {
     }
     let root = PathBuf::from(tree.layout().environment_directory(tree.files()));
     found.datadir = datadir(&tree, &root);
+    if found.is_named && found.datadir.is_none() {
+        return;
+    }
 
     let usual = &tree.layout().module_path;
     let is_own = |path: &String| !is_absolute(path) || real(path).starts_with(real(&root));

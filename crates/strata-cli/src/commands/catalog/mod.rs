@@ -31,7 +31,7 @@ use select::ResourceGlob;
 ///
 /// Evaluates the code and its templates, and applies nothing. A value that only a server can compute
 /// is shown as «the reason», and a resource that depends on one as `maybe`. It needs no private key, and
-/// shows no secret. With several hosts, it prints one line for each.
+/// shows no secret. With several hosts, or without `--node`, it prints one line for each.
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// Show only these resources, for example `Service`, `'File[/etc/nginx/*]'` or `file.motd`
@@ -77,6 +77,9 @@ pub(crate) fn run(
     // Freeing a large site takes time, and the program is about to end.
     let mut workspace = ManuallyDrop::new(Workspace::with_settings(site.clone(), options)?);
     workspace.prefer_one_host()?;
+    if args.file.is_none() {
+        workspace.fall_back_to_all_hosts();
+    }
     let (fleet, warnings) =
         match report.while_asking(&workspace, "reading the site", || open(&workspace)) {
             Ok(opened) => opened,
