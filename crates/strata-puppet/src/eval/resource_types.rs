@@ -55,7 +55,7 @@ fn keys(names: &str) -> Vec<Key> {
 }
 
 /// Puppet's packages have these as modules, outside the module path.
-const VENDORED: &str = "augeas cron host mount scheduled_task selboolean selmodule ssh_authorized_key \
+const VENDORED: &str = "augeas cron host mailalias mount scheduled_task selboolean selmodule ssh_authorized_key \
     sshkey yumrepo zfs zone zpool";
 
 const fn named(name: &'static str, attributes: &'static str) -> CoreType {

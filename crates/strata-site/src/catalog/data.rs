@@ -26,7 +26,7 @@ use strata_value::{Key, Map, Value};
 use super::backends::CatalogInterpreter;
 use super::facts::HostFacts;
 use super::sample::{Doubts, Indexed, OTHER_DATA};
-use crate::hierarchy::{absent, loose};
+use crate::hierarchy::{Absent, absent, loose};
 use crate::secrets::marks::{has_leaf, replace_leaves};
 use crate::secrets::{SecretInputs, content};
 use crate::{Ciphertext, Site};
@@ -38,7 +38,7 @@ pub(crate) struct Data {
     tree: Tree,
     missing_modules: BTreeSet<String>,
     has_version_3: bool,
-    is_incomplete: OnceLock<bool>,
+    absent: OnceLock<Vec<Absent>>,
     /// For a variable, the content of all files that it can choose.
     choices: Mutex<HashMap<String, Arc<[Map]>>>,
 }
@@ -80,7 +80,7 @@ impl Data {
         Self {
             missing_modules: crate::missing_modules(&tree),
             has_version_3: global.iter().any(|level| level.version() == 3),
-            is_incomplete: OnceLock::new(),
+            absent: OnceLock::new(),
             choices: Mutex::default(),
             tree,
         }
@@ -138,13 +138,15 @@ impl<'d> HostData<'d> {
     }
 
     /// Whether a level reads [data that is not there](absent).
-    pub(super) fn lacks_data(&self) -> bool {
+    pub(super) fn lacks_data(&self, is_sample: bool) -> bool {
         let tree = &self.data.tree;
-        *self.data.is_incomplete.get_or_init(|| {
+        let missing = self.data.absent.get_or_init(|| {
             let layers = [Layer::Global, Layer::Environment];
-            let mut levels = layers.iter().flat_map(|it| tree.levels(it).unwrap_or_default().0);
-            levels.any(|level| !absent(tree, &level).is_empty())
-        })
+            let levels = layers.iter().flat_map(|it| tree.levels(it).unwrap_or_default().0);
+            levels.flat_map(|level| absent(tree, &level)).collect()
+        });
+        // A file that was merely never written must not hide a missing key of a real host.
+        missing.iter().any(|it| is_sample || it.is_kept_apart(tree))
     }
 
     pub(super) fn lookup(

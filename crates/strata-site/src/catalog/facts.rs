@@ -13,6 +13,9 @@ use crate::secrets::marks::{has_leaf, replace_leaves};
 /// The variables that describe the server, besides its environment.
 const OF_SERVER: [&str; 3] = ["servername", "serverip", "serverversion"];
 
+/// Every agent sends these, but `facter` alone does not print them.
+const OF_AGENT: [&str; 3] = ["clientversion", "clientnoop", "puppetversion"];
+
 pub(super) struct HostFacts {
     scope: MapScope,
     /// The answers so far, by the variable and then by the path.
@@ -68,6 +71,13 @@ impl HostFacts {
         let text = name.as_str()?;
         let segments: Vec<_> = path.iter().map(|key| Segment::Name(*key)).collect();
         let given = self.scope.variable_along(text, &segments);
+        if let ("facts", [fact, ..], Some(facts)) =
+            (text, path, given.as_ref().and_then(Value::as_map))
+            && facts.get(*fact).is_none()
+            && let Some(unknown) = self.of_agent(*fact)
+        {
+            return Some(Value::map(Map::from_iter([(*fact, unknown)])));
+        }
         match (text, given) {
             ("trusted", Some(given)) => Some(of_certificate(&given)),
             ("server_facts", given) => Some(self.server_facts(given.as_ref())),
@@ -87,8 +97,17 @@ impl HostFacts {
                 // The server turns each null in the facts into an empty string.
                 Some(replace_leaves(&given, |leaf| leaf.is_null().then(|| Value::string(""))))
             }
-            (_, given) => given,
+            (_, given) => given.or_else(|| self.of_agent(name)),
         }
+    }
+
+    fn of_agent(&self, name: Key) -> Option<Value> {
+        let name = name.as_str().filter(|it| OF_AGENT.contains(it))?;
+        let make = if name == "clientnoop" { opaque::value } else { opaque::string };
+        Some(make(
+            &format!("the facts lack `{name}`, which the agent adds"),
+            &[&Value::string(self.certname())],
+        ))
     }
 
     /// A variable of the same name may hide a fact.

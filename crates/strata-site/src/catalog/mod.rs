@@ -265,10 +265,11 @@ impl strata_puppet::Host for Target<'_> {
             || self.data.site().is_some_and(|it| it.names_secret_key(text))
     }
 
-    /// A fresh clone lacks private and generated data. With real hosts, the user can be asked to add it.
+    /// A checkout lacks private and generated data.
     fn unseen_value(&self, key: &str) -> Option<Value> {
         let reason = "it may come from data that the checkout lacks";
-        (self.is_sample() && self.data.lacks_data())
+        self.data
+            .lacks_data(self.is_sample())
             .then(|| strata_puppet::opaque::value(reason, &[&Value::string(key)]))
     }
 

@@ -1,15 +1,15 @@
 //! Data that hosts read but the checkout lacks: secrets from another repository, or generated files.
 //!
 //! Most missing files are simply missing, such as that of a host without settings of its own. These
-//! three count as unknown data instead:
+//! count as unknown data instead:
 //!
 //! * a `datadir`;
-//! * a directory whose name suggests secrets;
+//! * a directory whose name suggests secrets, or whose path is absolute;
 //! * a file whose path has no variables, other than the boilerplate `common.yaml`.
 
 use strata_diagnostics::Span;
 use strata_files::Entries;
-use strata_files::path::is_absolute;
+use strata_files::path::{clean, is_absolute};
 use strata_hiera::Tree;
 use strata_hiera::index::{AnyHost, Level, Place, Section};
 
@@ -21,6 +21,17 @@ pub(crate) struct Absent {
     pub span: Span,
     /// Its position among the level's locations, or `None` for the whole `datadir`.
     pub position: Option<usize>,
+}
+
+impl Absent {
+    /// Whether the server surely has it although the checkout does not: it is outside the environment, or named as private.
+    pub(crate) fn is_kept_apart(&self, tree: &Tree) -> bool {
+        let home = clean(&tree.layout().environment_directory(tree.files()));
+        let path = clean(&self.path);
+        let inside =
+            if home == "." { Some(&*path) } else { path.strip_prefix(&format!("{home}/")) };
+        inside.is_none_or(|it| is_absolute(it) || it.starts_with("../") || is_private(it))
+    }
 }
 
 pub(crate) fn absent(tree: &Tree, level: &Level) -> Vec<Absent> {
@@ -45,6 +56,13 @@ pub(crate) fn absent(tree: &Tree, level: &Level) -> Vec<Absent> {
     let mut all = Vec::new();
     for (at, (template, span)) in level.paths().enumerate() {
         let position = Some(if places.is_empty() { 0 } else { at });
+        if is_absolute(template)
+            && is_empty(tree, fixed_directory(template))
+            && template.contains(['%', '*', '{'])
+        {
+            all.push(Absent { path: fixed_directory(template).to_owned(), span, position });
+            continue;
+        }
         if !has_tokens && let Some(name) = private_directory(template) {
             let directory = format!("{datadir}/{name}");
             if is_empty(tree, &directory) {
@@ -83,5 +101,9 @@ fn fixed_directory(path: &str) -> &str {
 /// Returns the first directory of a path, if its name suggests secrets.
 fn private_directory(template: &str) -> Option<&str> {
     let first = fixed_directory(template).split('/').next()?;
-    PRIVATE.iter().any(|word| first.to_lowercase().contains(word)).then_some(first)
+    is_private(first).then_some(first)
+}
+
+fn is_private(path: &str) -> bool {
+    PRIVATE.iter().any(|word| path.to_lowercase().contains(word))
 }
