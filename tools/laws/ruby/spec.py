@@ -49,7 +49,7 @@ def has_version(bounds: str) -> bool:
 
 
 def guard(head: str) -> bool | None:
-    """Whether a guard holds for Ruby 3.1 on 64-bit Linux, or `None` if the line is no guard."""
+    """Whether a guard holds for Ruby 3.1 on 64-bit Linux, or `None` if the line is not a guard."""
     if not (found := re.match(r"([a-z_!]+)(.*) do\b", head)):
         return None
     name, arguments = found.groups()

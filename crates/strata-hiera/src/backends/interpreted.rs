@@ -219,7 +219,7 @@ impl Host<'_> {
     }
 }
 
-/// The options are no secret, even if their file has one.
+/// The options are not secret, even if their file has one.
 fn readable(key: &LookupKey, value: Value) -> Value {
     if key.root_text() == LOOKUP_OPTIONS { value.unmark_deep().0 } else { value }
 }

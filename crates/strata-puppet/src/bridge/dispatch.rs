@@ -240,7 +240,7 @@ impl Session<'_, '_> {
         assumes: bool,
     ) -> Result<Fit> {
         let ruby = self.ruby;
-        // An object such as a `Puppet::LookupContext` is no value of Strata.
+        // An object such as a `Puppet::LookupContext` is not a value of Strata.
         let is_object = matches!(ruby.type_of(value), Ok(Type::Object))
             && ruby.apart(|| ruby.as_native::<Foreign>(value))?.is_none();
         if ty == "Any" || is_object && ruby.class_name(ruby.class_of(value)?) == ty {

@@ -82,7 +82,7 @@ static JSON: Builtin =
         }
     })]]);
 
-/// The server's log is no part of a catalog.
+/// The server's log is not part of a catalog.
 pub(super) const LOGGING: &[Method] =
     &[method("debug info notice warning err alert emerg crit", 0..=MANY, |_, _| Ok(Value::NIL))];
 

@@ -200,7 +200,7 @@ fn unsupported(ruby: &Ruby, call: &Call<'_>) -> Stop {
     ruby.unsupported(format!("this call of `{}`", call.word()))
 }
 
-/// Reads a string or a symbol that is no secret.
+/// Reads a string or a symbol that is not a secret.
 fn name_in(ruby: &Ruby, value: Value) -> Result<&'static str> {
     Ok(ruby.name(value)?.as_str().unwrap_or_default())
 }

@@ -19,7 +19,7 @@ use crate::{SECRET, opaque};
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) struct Address {
     pub pointer: usize,
-    /// Tells apart the interned strings with one text.
+    /// Distinguishes the interned strings with one text.
     pub origin: Origin,
 }
 

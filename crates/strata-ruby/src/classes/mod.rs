@@ -164,7 +164,7 @@ impl Ruby {
         all
     }
 
-    /// Ruby's `is_a?`. That is no read.
+    /// Ruby's `is_a?`. That does not count as a read.
     pub fn is_a(&self, value: Value, class: impl Into<Class>) -> Result<bool> {
         let wanted = Owner::Class(class.into());
         Ok(self.search_owners(value, |_, owner| (owner == wanted).then_some(()))?.is_some())

@@ -69,7 +69,7 @@ const FUNCTIONS: &[Method] = &[
     ),
 ];
 
-/// What these print goes to a log, and is no part of any result.
+/// Their output goes to a log, and is not part of any result.
 const PRINTING: &[Method] = &[method("puts print warn", 0..=MANY, |vm, call| {
     for argument in call.arguments {
         if !argument.is_opaque() && vm.type_of(*argument)? == Type::Object {

@@ -30,7 +30,7 @@ pub(super) const FUNCTIONS: &[Method] = &[
     method("eval", 1..=4, eval),
 ];
 
-/// Strata knows only the directories that code has added, so this is no array.
+/// Strata knows only the directories that code has added, so this is not an array.
 pub(crate) static LOAD_PATH: Builtin = Builtin::class("$LOAD_PATH", &super::object::BASIC_OBJECT)
     .methods(&[&[
         method("<< push append unshift prepend concat uniq!", 0..=MANY, |vm, call| {

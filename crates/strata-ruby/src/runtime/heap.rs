@@ -113,7 +113,7 @@ impl Ruby {
         self.obstacle(Cause::Input(self.opaque_data(value).unwrap_or(Data::NULL)))
     }
 
-    /// Whether a condition takes a value as true. That is no read.
+    /// Whether a condition takes a value as true. That does not count as a read.
     #[inline]
     pub fn is_true(&self, value: Value) -> Result<bool> {
         match value.repr {
@@ -123,7 +123,7 @@ impl Ruby {
         }
     }
 
-    /// Whether a value is nil. That is no read.
+    /// Whether a value is nil. That does not count as a read.
     #[inline]
     pub fn is_nil(&self, value: Value) -> Result<bool> {
         Ok(self.type_of(value)? == Type::Nil)

@@ -4,7 +4,7 @@
 //! "user = app\npassword = #{password}\n".lines   # only the password is a secret
 //! ```
 //!
-//! The place of a cut is like the choice of a branch, and is no secret. But whatever stands for
+//! The place of a cut is like the choice of a branch, and is not a secret. But whatever stands for
 //! the bytes that a method has matched must get [their trace](Source::trace_of).
 
 use std::ops::Range;

@@ -1,6 +1,6 @@
 //! Strings, which remember the pieces that they were joined from.
 //!
-//! Appending is no read. So `"#{user}:#{password}"` has one secret piece, and an opaque value is a piece
+//! Appending does not count as a read. So `"#{user}:#{password}"` has one secret piece, and an opaque value is a piece
 //! without bytes. Any method that looks at the bytes reads all pieces.
 
 use std::ops::Range;
@@ -212,7 +212,7 @@ impl Ruby {
         Ok(copy)
     }
 
-    /// Returns the known bytes of a string, and pieces that cover them. That is no read: the caller passes on the marks.
+    /// Returns the known bytes of a string, and pieces that cover them. That does not count as a read: the caller passes on the marks.
     pub fn pieces(&self, string: Value) -> Result<(Text, Vec<Piece>)> {
         let mut rope = self.rope(string)?;
         rope.cover(rope.text.bytes().len());
@@ -228,7 +228,7 @@ impl Ruby {
         Ok((rope.text, pieces))
     }
 
-    /// Counts the bytes of a string, apart from its opaque pieces. That is no read.
+    /// Counts the bytes of a string, apart from its opaque pieces. That does not count as a read.
     pub(crate) fn known_length(&self, string: Value) -> usize {
         let heap = self.heap.borrow();
         match string.address().map(|it| &heap.slots[it as usize].content) {

@@ -4,7 +4,7 @@
 //! method gets them: its result, the arguments of its block, its error, and an object that it changes.
 //!
 //! ```ruby
-//! [user, password].first    # reads only the array, so the result is no secret
+//! [user, password].first    # reads only the array, so the result is not a secret
 //! password.split(':')       # reads a secret, so the array is one
 //! password.split(':').first # reads that array, so the element is one too
 //! ```

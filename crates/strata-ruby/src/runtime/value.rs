@@ -25,7 +25,7 @@ pub(super) enum Repr {
     Opaque(u32),
 }
 
-/// The kind of a value, which is no secret.
+/// The kind of a value, which is not a secret.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(missing_docs, reason = "they are the names of Ruby's classes")]
 #[non_exhaustive]

@@ -30,7 +30,7 @@ fn differ(one: &Shape, other: &Shape) -> bool {
     }
 }
 
-/// Some methods mark each line on its own, so the number of lines is no secret.
+/// Some methods mark each line on its own, so the number of lines is not a secret.
 fn shown(pieces: &[Shape]) -> String {
     let texts = pieces.iter().map(|it| if let Shape::Bytes(bytes) = it { bytes } else { "" });
     texts.flat_map(str::lines).collect()

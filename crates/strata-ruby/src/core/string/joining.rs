@@ -107,7 +107,7 @@ fn repeat(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     Ok(product)
 }
 
-/// The padding tells the length, so this reads the string.
+/// The padding reveals the length, so this reads the string.
 fn justify(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     let text = counted(vm, call.this)?;
     let width = usize::try_from(vm.integer(call.get(0))?).unwrap_or(0);

@@ -14,7 +14,7 @@ use crate::{Call, MANY, Method, Result, Ruby, Text, Type, Vm, method};
 pub(super) const METHODS: &[Method] =
     &[method("split", 0..=2, split), method("lines each_line", 0..=MANY, lines)];
 
-/// A cut within a secret tells what the secret has there, so it reads it. Line breaks are exempt.
+/// A cut within a secret reveals what the secret has there, so it reads it. Line breaks are exempt.
 fn note_cut(ruby: &Ruby, source: &Source, separator: Range<usize>) {
     let trace = source.trace_of(ruby, &separator);
     if trace.is_secret() && !matches!(&source.text().bytes()[separator], b"\n" | b"\r\n") {

@@ -104,7 +104,7 @@ fn number(ruby: &Ruby, bytes: &[u8], kind: Number, is_big_endian: bool) -> Resul
     }
 }
 
-/// The lenient form skips whatever is no digit, and ends at a `=` that can be padding.
+/// The lenient form skips whatever is not a digit, and ends at a `=` that can be padding.
 fn base64(ruby: &Ruby, text: &[u8], is_strict: bool) -> Result<Vec<u8>> {
     let invalid = |_| ruby.error(&ARGUMENT_ERROR, "invalid base64");
     if is_strict {
