@@ -65,15 +65,17 @@ fn reason_in(value: &Value) -> Option<&str> {
         Kind::Map(map) => return map.iter().find_map(|entry| reason_in(&entry.value)),
         _ => return None,
     };
-    // The usual text is nothing but one opaque part.
-    if let Some(marker) = text.strip_prefix(OPEN).and_then(|it| it.strip_suffix(CLOSE))
-        && marker.is_ascii()
-        && let Some(reason) =
-            marker[..marker.len().saturating_sub(IDENTITY_DIGITS)].strip_suffix(" #")
-    {
+    if let Some((reason, _)) = only_part(text) {
         return Some(reason);
     }
     pieces(text).find_map(|(_, reason)| reason)
+}
+
+/// Returns the reason and the identity of the usual text, which is nothing but one opaque part.
+fn only_part(text: &str) -> Option<(&str, &str)> {
+    let marker = text.strip_prefix(OPEN)?.strip_suffix(CLOSE).filter(|it| it.is_ascii())?;
+    let (reason, identity) = marker.split_at(marker.len().saturating_sub(IDENTITY_DIGITS));
+    Some((reason.strip_suffix(" #")?, identity))
 }
 
 /// Whether nothing is known about a value's content. A known list may still have opaque elements.
@@ -225,6 +227,12 @@ pub(crate) fn parts(text: &str) -> impl Iterator<Item = std::ops::Range<usize>> 
 /// Keeps only the identity of each opaque part. A reason may name a line, which moves while the value stays.
 pub(crate) fn without_reasons(text: &str) -> String {
     let mut bare = String::with_capacity(text.len());
+    if let Some((_, identity)) = only_part(text) {
+        bare.push(OPEN);
+        bare.push_str(identity);
+        bare.push(CLOSE);
+        return bare;
+    }
     let mut end = 0;
     for part in parts(text) {
         bare.push_str(&text[end..part.start]);

@@ -26,7 +26,7 @@ pub mod syntax;
 
 pub use call::Call;
 pub use classes::{Builtin, Class, MANY, Method, hosted, method};
-pub use eval::{Vm, changes_its_receiver};
+pub use eval::{Isolation, Vm, changes_its_receiver};
 pub use host::{Alone, Host, Program, Skipped};
 pub use library::{escapes, paths, shellwords};
 pub use runtime::{

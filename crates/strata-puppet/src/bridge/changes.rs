@@ -443,8 +443,11 @@ impl Evaluator<'_> {
     }
 
     fn contains(&self, outer: &Data, inner: &Data) -> bool {
+        if outer.depth() > inner.depth() {
+            return elements(outer)
+                .any(|it| it.depth() >= inner.depth() && self.contains(it, inner));
+        }
         let pointer = |data| Address::of(data).map(|it| it.pointer);
         pointer(outer) == pointer(inner) && self.address_of(outer) == self.address_of(inner)
-            || outer.depth() > inner.depth() && elements(outer).any(|it| self.contains(it, inner))
     }
 }

@@ -25,6 +25,7 @@ mod legacy;
 mod library;
 mod loaders;
 mod obstacles;
+pub(crate) mod renderings;
 mod scope;
 pub(crate) mod server_paths;
 mod templates;
@@ -70,6 +71,8 @@ struct Session<'s, 'e> {
     template: Option<&'s Arc<ErbFile>>,
     /// Stands for the skipped parts so far that may have changed the outside.
     identity: Option<Data>,
+    /// `None` unless other hosts may reuse the result.
+    recording: Option<renderings::Recording>,
 }
 
 /// The result of Ruby that has not failed.
@@ -97,7 +100,14 @@ impl<'e> Evaluator<'e> {
     ) -> Outcome<Attempt> {
         let ruby = self.ruby();
         let changes_before = self.bridge.changes.count();
-        let mut session = Session { evaluator: self, ruby: &ruby, span, template, identity: None };
+        let mut session = Session {
+            evaluator: self,
+            ruby: &ruby,
+            span,
+            template,
+            identity: None,
+            recording: None,
+        };
         // The reads of this session are none of the method that has called back into Puppet.
         ruby.apart(|| {
             let result = run(&mut session);
@@ -125,6 +135,7 @@ impl<'e> Evaluator<'e> {
 
 impl strata_ruby::Host for Session<'_, '_> {
     fn call(&mut self, ruby: &Ruby, call: &Call<'_>) -> Result {
+        self.record_call(call);
         if call.word() == "_" {
             // No translations are installed.
             return Ok(call.get(0));
@@ -187,10 +198,12 @@ impl strata_ruby::Host for Session<'_, '_> {
     }
 
     fn file_name(&mut self, _: &Ruby, program: &Program) -> Result {
+        self.recording = None;
         self.path_on_server(program)
     }
 
     fn stand_in(&mut self, _: &Ruby, skipped: &Skipped<'_>) -> Option<Data> {
+        self.recording = None;
         self.opaque_part(skipped)
     }
 }

@@ -10,6 +10,7 @@ use strata_value::Key;
 use super::catalog::Part;
 use super::errors::{ERROR, PARSE_ERROR};
 use super::library::LOGGING;
+use super::renderings::Read;
 use super::{Data, Session, name_in, unsupported};
 use crate::ast::{Place, Variable};
 use crate::eval::outline::undeclared;
@@ -182,17 +183,24 @@ impl Session<'_, '_> {
         Ok(self.certain_variable(scope, name)?.is_some_and(|it| !is_undef(&it)).into())
     }
 
+    pub(super) fn is_pending(&self, scope: ScopeId, variable: &Variable) -> bool {
+        variable.place == Place::Nearest
+            && self.evaluator.scopes.all[scope].is_pending(variable.name)
+    }
+
     fn look_up_variable(&mut self, scope: ScopeId, call: &Call<'_>) -> Result {
         let ruby = self.ruby;
         let written = self.variable_name(call)?;
         let variable = Variable::named(written);
         let name = variable.name;
-        if variable.place == Place::Nearest && self.evaluator.scopes.all[scope].is_pending(name) {
+        if self.is_pending(scope, &variable) {
             return Err(ruby.unsupported("a parameter that has no value yet"));
         }
         if let Some(data) = self.variable(scope, variable, call.path) {
+            self.record(|| Read::Scope(written, call.path.into()), Some(&data));
             return self.value_of_variable(name, &data);
         }
+        self.recording = None;
         if is_built_in(written) {
             return Ok(Value::NIL);
         }

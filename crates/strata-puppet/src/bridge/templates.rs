@@ -9,6 +9,7 @@ use strata_value::Key;
 
 use super::catalog::Part;
 use super::library::{LOGGING, UTILITIES};
+use super::renderings::Read;
 use super::{Attempt, Data, Session, name_in, unsupported};
 use crate::ast::{Place, Variable};
 use crate::eval::Evaluator;
@@ -59,25 +60,11 @@ impl Evaluator<'_> {
         }
         let rendering =
             Rendering { scope: self.scopes.current, assignments: templates.hidden.len() };
-        self.attempt(span, Some(template), |session| {
-            let ruby = session.ruby;
-            let program = template
-                .program
-                .as_ref()
-                .map_err(|it| session.unparsed(it, template.origin.address()))?;
-            let this = ruby.wrap(&TEMPLATE, rendering);
-            let output = ruby.with(session).run(program, this, &[(&TEMPLATE).into()])?;
-            if !template.lasting_names.is_empty()
-                && session.evaluator.conditions.current_doubt().is_some()
-            {
-                ruby.spoil(this);
+        self.attempt(span, Some(template), |session| match &template.renderings {
+            Some(renderings) => {
+                session.render_once(renderings, |it| it.render(template, rendering))
             }
-            // After a `return`, the result is its value.
-            if ruby.type_of(output)? == Type::String {
-                return session.text_of(output);
-            }
-            let joined = ruby.with(session).send(ruby.array([output]), "join", &[])?;
-            session.text_of(joined)
+            None => session.render(template, rendering),
         })
     }
 
@@ -92,6 +79,24 @@ impl Evaluator<'_> {
 }
 
 impl Session<'_, '_> {
+    fn render(&mut self, template: &ErbFile, rendering: Rendering) -> Result<Data> {
+        let ruby = self.ruby;
+        let program =
+            template.program.as_ref().map_err(|it| self.unparsed(it, template.origin.address()))?;
+        let this = ruby.wrap(&TEMPLATE, rendering);
+        let output = ruby.with(self).run(program, this, &[(&TEMPLATE).into()])?;
+        if !template.lasting_names.is_empty() && self.evaluator.conditions.current_doubt().is_some()
+        {
+            ruby.spoil(this);
+        }
+        // After a `return`, the result is its value.
+        if ruby.type_of(output)? == Type::String {
+            return self.text_of(output);
+        }
+        let joined = ruby.with(self).send(ruby.array([output]), "join", &[])?;
+        self.text_of(joined)
+    }
+
     pub(super) fn call_on_template(&mut self, call: &Call<'_>) -> Result {
         let ruby = self.ruby;
         let scope = ruby.native::<Rendering>(call.this)?.scope;
@@ -117,23 +122,33 @@ impl Session<'_, '_> {
         let found = if let Some((_, before)) = newer.iter().find(|it| it.0 == name) {
             before.clone()
         } else {
-            let scope = self.evaluator.scopes.seen_by_template(rendering.scope, name);
-            let plain =
-                |name| Variable { name, place: Place::Nearest, path: Box::default(), id: name };
-            match self.variable(scope, plain(name), path) {
-                None if name.as_str() == Some("__scope__") => {
-                    return Ok(Some(self.scope_object(rendering.scope)));
-                }
-                None if name.as_str() == Some("__file__") => {
-                    return self
-                        .call_on_template(&Call::new(object, Key::new("file"), &[]))
-                        .map(Some);
-                }
-                None => self.real_name(name).and_then(|it| self.variable(scope, plain(it), path)),
-                found => found,
-            }
+            self.visible_variable(rendering.scope, name, path)
         };
-        found.filter(|it| !is_undef(it)).map(|it| self.value_of_variable(name, &it)).transpose()
+        self.record(|| Read::Instance(name, path.into()), found.as_ref());
+        match (found, name.as_str()) {
+            (None, Some("__scope__")) => Ok(Some(self.scope_object(rendering.scope))),
+            (None, Some("__file__")) => {
+                self.recording = None;
+                self.call_on_template(&Call::new(object, Key::new("file"), &[])).map(Some)
+            }
+            (Some(data), _) if !is_undef(&data) => self.value_of_variable(name, &data).map(Some),
+            _ => Ok(None),
+        }
+    }
+
+    /// Finds the variable behind `@name`.
+    pub(super) fn visible_variable(
+        &mut self,
+        scope: ScopeId,
+        name: Key,
+        path: &[Key],
+    ) -> Option<Data> {
+        let scope = self.evaluator.scopes.seen_by_template(scope, name);
+        let plain = |name| Variable { name, place: Place::Nearest, path: Box::default(), id: name };
+        match self.variable(scope, plain(name), path) {
+            None => self.real_name(name).and_then(|it| self.variable(scope, plain(it), path)),
+            found => found,
+        }
     }
 
     fn real_name(&mut self, name: Key) -> Option<Key> {

@@ -19,6 +19,7 @@ use super::encoding::without_bom;
 use super::mentions::Mentions;
 use crate::bridge::Unfinished;
 use crate::bridge::changes::may_notice_frozen;
+use crate::bridge::renderings::Renderings;
 use crate::environment::loader::module_of;
 use crate::environment::{Environment, Reads};
 use crate::eval::Evaluator;
@@ -35,6 +36,8 @@ pub(crate) struct ErbFile {
     /// The methods, constants and variables that it defines for later templates too.
     pub lasting_names: Vec<Key>,
     pub may_notice_frozen: bool,
+    /// `None` if each host must run it.
+    pub renderings: Option<Renderings>,
     has_code: bool,
     mentions: OnceLock<Arc<Mentions>>,
 }
@@ -44,6 +47,7 @@ impl ErbFile {
         let lasting_names = program.as_deref().map(lasting_names).unwrap_or_default();
         Arc::new(Self {
             text: text.into(),
+            renderings: program.as_deref().ok().and_then(Renderings::of),
             program,
             origin,
             lasting_names,

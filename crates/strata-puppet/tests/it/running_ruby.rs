@@ -107,6 +107,46 @@ fn an_object_of_a_gem_may_keep_and_change_what_it_gets() {
 }
 
 #[test]
+fn a_second_rendering_is_what_a_first_one_would_be() {
+    let ruby = |code: &str| format!("inline_template('<% {code} %>')");
+    let nothing = String::new;
+    for (template, first, between, second, wanted) in [
+        ("@x", "1", nothing(), "1", "1"),
+        ("@x", "1", nothing(), "1.0", "1.0"),
+        ("@x.inspect", "1", nothing(), "'1'", "\"1\""),
+        ("@x.inspect", "''", nothing(), "undef", "nil"),
+        ("@x.size", "[[1], 2]", nothing(), "[[1, 2]]", "1"),
+        ("scope['x'].keys.join", "{a => 1, b => 1}", nothing(), "{b => 1, a => 1}", "ba"),
+        ("@x ? @y : 0", "false", "$y = 2".to_owned(), "true", "2"),
+        ("has_variable?('y')", "1", "$y = 2".to_owned(), "1", "true"),
+        ("scope.exist?('y')", "1", "$y = 2".to_owned(), "1", "true"),
+        ("@x[0].equal?(@x[1])", "[[], []]", "$y = []".to_owned(), "[$y, $y]", "true"),
+        ("@x['k']", "{}", format!("$y = {{}} {}", ruby("@y.default = 2")), "$y", "2"),
+        ("format('a')", "1", ruby("def format(x) 2 end"), "1", "2"),
+        ("Hash", "1", ruby("Hash = 2"), "1", "2"),
+        ("@x.nil?", "1", ruby("Integer.class_eval { def nil?() 2 end }"), "1", "2"),
+    ] {
+        let render = |value| format!("with({value}) |$x| {{ template('m/t') }}");
+        let main = format!("{}\n{between}\n$r = {}", render(first), render(second));
+        let text = format!("<%= {template} %>");
+        let catalog = compile(&main, &[(TEMPLATE, text.as_bytes())]).unwrap();
+        assert_eq!(result(&catalog).as_str(), Some(wanted), "{template}");
+    }
+}
+
+#[test]
+fn a_second_rendering_keeps_its_secrets_and_its_changes() {
+    let twice = |values: &str, body: &str, template: &str| {
+        let main = format!("$r = {values}.map |$x| {{ {body} }}[1]");
+        result(&compile(&main, &[(TEMPLATE, template.as_bytes())]).unwrap())
+    };
+    let text = twice("['a', Sensitive('a').unwrap]", "template('m/t')", "<%= @x %>");
+    assert!(text.marks().contains(SECRET));
+    let sorted = twice("[[2, 1], [2, 1]]", "template('m/t') $x.join", "<% @x.sort! %>");
+    assert_eq!(sorted.as_str(), Some("12"));
+}
+
+#[test]
 fn a_value_that_contains_itself_is_opaque() {
     assert!(opaque::is_any(&called("$r = [1] $outer = [$r] f($outer)", "x[0] << x << x; 1")));
 }

@@ -114,6 +114,7 @@ impl Ruby {
         let is_temporary = self.given_name(class).is_none() || self.has_temporary_name(class);
         let mut definitions = self.definitions.borrow_mut();
         definitions.constants.insert((class, name), Some(value));
+        definitions.constant_names.insert(name);
         if let Some(written) = value.as_class().and_then(|it| definitions.classes.get_mut(&it)) {
             written.has_temporary_name |= is_temporary && written.name.is_none();
             written.name.get_or_insert(qualified.into());

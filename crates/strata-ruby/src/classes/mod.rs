@@ -51,6 +51,9 @@ pub(crate) struct Definitions {
     singletons: HashSet<Id>,
     /// Also keeps the results of searches among the built-in ones.
     constants: HashMap<(Class, Key), Option<Value>>,
+    constant_names: HashSet<Key>,
+    /// The built-in classes and the plain objects that code has given methods or modules.
+    extended: HashSet<Owner>,
     /// In any class.
     private_constants: HashSet<Key>,
 }
@@ -69,6 +72,19 @@ impl Definitions {
         if let Owner::Singleton(id) = owner {
             self.singletons.insert(id);
         }
+        let (Owner::Class(Class(id)) | Owner::Singleton(id)) = owner;
+        if !self.classes.contains_key(&Class(id)) {
+            self.extended.insert(owner);
+        }
+    }
+
+    pub(crate) fn extends_other_than(&self, class: &'static Builtin) -> bool {
+        self.extended.iter().any(|it| *it != Owner::Class(class.into()))
+    }
+
+    /// Whether code has defined a method or a constant of this name anywhere.
+    pub(crate) fn has_name(&self, name: Key) -> bool {
+        self.method_names.contains(&name) || self.constant_names.contains(&name)
     }
 
     fn parent(&self, class: Class) -> Option<Class> {

@@ -8,6 +8,7 @@ mod defined;
 mod definitions;
 mod expressions;
 mod frame;
+mod isolation;
 mod parameters;
 mod protocols;
 mod skip;
@@ -23,6 +24,7 @@ use strata_value::Key;
 
 pub(crate) use blocks::{Proc, ProcBody};
 pub(crate) use frame::{Context, Frame, Visibility};
+pub use isolation::Isolation;
 pub use skip::changes_its_receiver;
 
 use crate::classes::Owner;

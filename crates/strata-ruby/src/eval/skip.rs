@@ -40,10 +40,13 @@ pub fn changes_its_receiver(name: &str) -> bool {
     name.ends_with(['!', '=']) && !is_operator || CHANGING.split(' ').any(|it| it == name)
 }
 
+pub(super) fn is_reaching(name: Key) -> bool {
+    REACHING.split(' ').any(|it| it == word(name))
+}
+
 impl Ruby {
     fn only_computes(&self, name: Key) -> bool {
-        let is_reaching = REACHING.split(' ').any(|it| it == word(name));
-        !is_reaching
+        !is_reaching(name)
             && !changes_its_receiver(word(name))
             && !self.is_written_name(name)
             && !self.may_be_defined(name)

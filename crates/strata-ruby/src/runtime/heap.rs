@@ -1,5 +1,6 @@
 //! The arena, with the one way to read an object and the one way to change it.
 
+use std::cell::Cell;
 use std::rc::Rc;
 
 use dashu_int::IBig;
@@ -21,6 +22,8 @@ const ALLOCATION: usize = 2;
 pub(super) struct Heap {
     pub(super) slots: Vec<Slot>,
     changed: Vec<Value>,
+    attempted_changes: Cell<usize>,
+    has_watched_default: bool,
 }
 
 pub(super) struct Slot {
@@ -172,8 +175,23 @@ impl Ruby {
     /// Asks to hear of the next change of an object, through [`Self::take_changed`].
     pub fn watch(&self, value: Value) {
         if let Some(address) = value.address() {
-            self.heap.borrow_mut().slots[address as usize].is_watched = true;
+            let heap = &mut *self.heap.borrow_mut();
+            let slot = &mut heap.slots[address as usize];
+            slot.is_watched = true;
+            if let Content::Hash(table) = &slot.content {
+                heap.has_watched_default |= table.default.or(table.default_proc).is_some();
+            }
         }
+    }
+
+    /// Whether the host has a hash with a default, which its own values cannot show.
+    pub(crate) fn has_watched_default(&self) -> bool {
+        self.heap.borrow().has_watched_default
+    }
+
+    /// Counts the calls that may have changed a watched object, also those that had nothing to change.
+    pub fn attempted_changes(&self) -> usize {
+        self.heap.borrow().attempted_changes.get()
     }
 
     /// Lists the watched objects that code may have changed in place. They are no longer watched.
@@ -183,10 +201,15 @@ impl Ruby {
 
     /// Raises if a value is frozen. Ruby checks that even if a method has nothing to change.
     pub(crate) fn check_unfrozen(&self, value: Value) -> Result<()> {
-        let class = self.class_of(value)?;
+        self.type_of(value)?;
         if !self.is_frozen(value) {
+            let heap = self.heap.borrow();
+            if value.address().is_some_and(|it| heap.slots[it as usize].is_watched) {
+                heap.attempted_changes.update(|count| count + 1);
+            }
             return Ok(());
         }
+        let class = self.class_of(value)?;
         let message = format!("can't modify frozen {}", self.class_name(class));
         Err(self.error_in_own_words(&FROZEN_ERROR, message))
     }

@@ -94,8 +94,11 @@ impl Concealed {
         if self.0.is_empty() {
             return found;
         }
+        // Hardly any input is part of a secret, so one search rules most of them out.
+        let all: String = self.0.iter().map(|it| it.text.as_str()).collect();
+        let is_part = |leaf: &Value| scalar_text(leaf).is_some_and(|text| all.contains(&*text));
         let mut leaves = Vec::new();
-        for (key, value) in inputs {
+        for (key, value) in inputs.filter(|(_, value)| has_leaf(value, &is_part)) {
             for (path, leaf) in value.leaves() {
                 leaves.extend(scalar_text(leaf).map(|text| (key, path, text, leaf.origin())));
             }
