@@ -41,7 +41,7 @@ def main(program: Path) -> None:
 
     print("/* Written by tools/start_order.py. A name that no longer exists is ignored. */")
     print("SECTIONS { .text.start : {")
-    print("*libc.a:*(.text .text.*) *mimalloc*(.text .text.*)")
+    print("*libc.a:*(.text .text.*) *mimalloc*(.text .text.*) *memory-*.o(.text)")
     for name in order:
         print(f"*(.text*.{name})")
     print("} } INSERT BEFORE .text;")

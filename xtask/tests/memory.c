@@ -9,6 +9,8 @@
 #define __real_memmove memmove
 #include "../src/dist/memory.c"
 
+void *__real_mi_wmalloc_small(size_t words) { return words == 1 ? calloc(1, sizeof(void *)) : NULL; }
+
 enum { PAGE = 4096 };
 
 /* Any access just outside this page ends the program. */
@@ -29,6 +31,8 @@ static void check_comparisons(unsigned char *left, const unsigned char *right, s
 }
 
 int main(void) {
+    assert(__wrap_mi_wmalloc_small(1) != NULL && __wrap_mi_wmalloc_small(2) == NULL);
+
     char *from = fenced_page(), *to = fenced_page(), *expected = fenced_page();
     for (size_t size = 0; size < LONG + 2 * SHORT; size++) {
         for (size_t at = 0; at < PAGE; at++) from[at] = rand();

@@ -117,7 +117,10 @@ fn link_flags(target: Target) -> Result<Vec<String>> {
     }
     if target.system == System::Linux && !target.is_arm {
         arguments.push(memory_functions(target)?.display().to_string());
-        arguments.extend(["memcpy", "memmove", "memcmp", "bcmp"].map(|it| format!("--wrap={it}")));
+        arguments.extend(
+            ["memcpy", "memmove", "memcmp", "bcmp", "mi_wmalloc_small"]
+                .map(|it| format!("--wrap={it}")),
+        );
     }
     // For Arm, rustc gives a static program a fixed address. These are the arguments and the startup
     // files that it uses for x86-64.

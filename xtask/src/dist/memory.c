@@ -1,4 +1,4 @@
-/* Copies and comparisons for the packaged program on x86-64.
+/* Copies, comparisons and small allocations for the packaged program on x86-64.
  *
  * musl copies with `rep movs`, which is slow to start, and compares byte by byte. Most strings in a
  * catalog are short, so those calls took a large part of its time. The linker's `--wrap` sends
@@ -13,6 +13,7 @@
 
 void *__real_memcpy(void *to, const void *from, size_t size);
 void *__real_memmove(void *to, const void *from, size_t size);
+void *__real_mi_wmalloc_small(size_t words);
 
 #define UNALIGNED __attribute__((aligned(1), may_alias))
 typedef uint16_t Bytes2 UNALIGNED;
@@ -81,3 +82,11 @@ int __wrap_memcmp(const unsigned char *left, const unsigned char *right, size_t 
 }
 
 int __wrap_bcmp(const unsigned char *, const unsigned char *, size_t) __attribute__((alias("__wrap_memcmp")));
+
+/* mimalloc's free blocks are a list, and a new block still starts with the address of the next one.
+ * Loading that early spares the next call a cache miss. A prefetch of any other address is harmless. */
+void *__wrap_mi_wmalloc_small(size_t words) {
+    void **block = __real_mi_wmalloc_small(words);
+    if (block != NULL) __builtin_prefetch(*block, 1);
+    return block;
+}
