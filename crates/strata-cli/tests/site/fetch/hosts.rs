@@ -242,7 +242,7 @@ fn it_asks_for_a_fact_that_only_a_template_reads() {
     let site = Scratch::new();
     let server = Server::with(200, HOSTS);
     site.run(SITE);
-    site.run("mkdir -p site/m/templates; echo '<%= @cabinet %>' >site/m/templates/t.erb");
+    site.run("mkdir -p modules/m/templates; echo '<%= @cabinet %>' >modules/m/templates/t.erb");
     site.run(&server.fetch(""));
     assert!(server.request().contains("cabinet"));
 }
