@@ -9,7 +9,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use strata_codec::yaml::Flavor;
-use strata_diagnostics::{Diagnostics, SourceFile};
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceFile, count};
 use strata_facts::Classification;
 use strata_value::{Key, Map, Value, json};
 
@@ -19,13 +19,25 @@ use crate::{Result, failure, workers};
 const TIME_LIMIT: Duration = Duration::from_secs(30);
 const MAX_OUTPUT_BYTES: u64 = 16 << 20;
 
-/// Adds the output to each host, with only the parameters in `variables`. Returns the names of the others.
+/// What [`classify`] has left out.
+#[derive(Default)]
+pub(super) struct LeftOut {
+    /// The parameters that the site does not read.
+    pub parameters: BTreeSet<String>,
+    /// A warning that names the hosts which the classifier rejects.
+    pub hosts: Option<Diagnostic>,
+}
+
+/// Adds the output to each host, with only the parameters in `variables`.
+///
+/// Puppet gives no catalog to a host that the classifier rejects, so it is removed. If that happens to most hosts,
+/// the classifier itself is broken.
 pub(super) fn classify(
     command: &str,
-    rows: &mut [Row],
+    rows: &mut Vec<Row>,
     variables: &BTreeSet<String>,
     progress: &(dyn Fn(String) + Sync),
-) -> Result<BTreeSet<String>> {
+) -> Result<LeftOut> {
     let words: Vec<_> = command.split_whitespace().collect();
     let Some((program, arguments)) = words.split_first() else {
         return Err(failure("the classifier is empty", "pass its command, as in `external_nodes`"));
@@ -37,39 +49,59 @@ pub(super) fn classify(
         if has_failed.load(Ordering::Relaxed) {
             return None;
         }
-        let result = run(program, arguments, &row.name).and_then(read);
+        let result =
+            run(program, arguments, &row.name).map(|(status, output)| read(status, output));
         has_failed.fetch_or(result.is_err(), Ordering::Relaxed);
         let finished = 1 + finished.fetch_add(1, Ordering::Relaxed);
         progress(format!("classifying: {finished}/{} hosts", rows.len()));
         Some(result)
     });
-    let mut dropped = BTreeSet::new();
+    // Its arguments and its messages may have a password.
+    let error = |host: &str, why: &str| {
+        let message = format!("the classifier `{program}` fails for `{host}`: {why}");
+        failure(message, "run it with the name of that host to see why")
+    };
+    let mut left_out = LeftOut::default();
+    let mut rejected = Vec::new();
     for (row, result) in rows.iter_mut().zip(results) {
         let Some(result) = result else { continue };
-        let json = result.and_then(|it| in_use(&it, variables, &mut dropped)).map_err(|why| {
-            // Its arguments and its messages may have a password.
-            let message = format!("the classifier `{program}` fails for `{}`: {why}", row.name);
-            failure(message, "run it with the name of that host to see why")
-        })?;
-        row.classification = Some(json);
+        match result.map_err(|why| error(&row.name, &why))? {
+            Ok(classification) => {
+                let json = in_use(&classification, variables, &mut left_out.parameters);
+                row.classification = Some(json.map_err(|why| error(&row.name, &why))?);
+            }
+            Err(why) => rejected.push((row.name.clone(), why)),
+        }
     }
-    Ok(dropped)
+    if let Some((host, why)) = rejected.first() {
+        if 2 * rejected.len() > rows.len() {
+            return Err(error(host, why));
+        }
+        let names: Vec<_> = rejected.iter().map(|(name, _)| name.as_str()).collect();
+        let note =
+            format!("Strata leaves out {}: {}", count(names.len(), "host"), names.join(", "));
+        left_out.hosts =
+            Some(Diagnostic { severity: Severity::Warning, ..*error(host, why) }.note(note));
+        rows.retain(|row| row.classification.is_some());
+    }
+    Ok(left_out)
 }
 
-fn run(program: &str, arguments: &[&str], host: &str) -> std::result::Result<Vec<u8>, String> {
+/// Fails if the classifier gives no answer at all.
+fn run(
+    program: &str,
+    arguments: &[&str],
+    host: &str,
+) -> std::result::Result<(ExitStatus, Vec<u8>), String> {
     let mut command = Command::new(program);
     command.args(arguments).arg(host);
     command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());
     let mut child = command.spawn().map_err(|error| format!("it does not start: {error}"))?;
-    match output_in_time(&mut child) {
-        Ok((status, output)) if status.success() => Ok(output),
-        Ok((status, _)) => Err(format!("it ends with {status}")),
-        Err(error) => {
-            // It may have ended already.
-            let _ = child.kill().and_then(|()| child.wait());
-            Err(error.to_string())
-        }
-    }
+    output_in_time(&mut child).map_err(|error| {
+        // It may have ended already.
+        let _ = child.kill().and_then(|()| child.wait());
+        error.to_string()
+    })
 }
 
 fn output_in_time(child: &mut Child) -> io::Result<(ExitStatus, Vec<u8>)> {
@@ -95,7 +127,10 @@ fn output_in_time(child: &mut Child) -> io::Result<(ExitStatus, Vec<u8>)> {
     Err(too_slow())
 }
 
-fn read(output: Vec<u8>) -> std::result::Result<Classification, String> {
+fn read(status: ExitStatus, output: Vec<u8>) -> std::result::Result<Classification, String> {
+    if !status.success() {
+        return Err(format!("it ends with {status}"));
+    }
     // The message of a syntax error may quote the text.
     let invalid = |_| "its output is neither YAML nor JSON".to_owned();
     let text = strata_codec::decode("", output).map_err(|_| "its output is not UTF-8")?;

@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 pub use settings::PuppetDb;
+use strata_diagnostics::Diagnostic;
 use strata_sources::Options;
 
 use crate::cache::{Header, Row};
@@ -39,6 +40,7 @@ pub struct Hosts {
     header: Header,
     rows: Vec<Row>,
     url: String,
+    warning: Option<Diagnostic>,
 }
 
 /// Asks for all hosts, and tells `progress` what it is doing. It writes nothing.
@@ -54,17 +56,24 @@ pub fn fetch(
         header.facts = Some(variables.clone());
     }
     let (url, mut rows) = inventory::fetch(server, header.facts.as_ref(), request, progress)?;
+    let mut warning = None;
     if let Some(command) = &request.classifier {
-        let dropped = classifier::classify(command, &mut rows, &variables, progress)?;
-        header.dropped_parameters = Some(dropped);
+        let left_out = classifier::classify(command, &mut rows, &variables, progress)?;
+        header.dropped_parameters = Some(left_out.parameters);
+        warning = left_out.hosts;
     }
-    Ok(Hosts { header, rows, url })
+    Ok(Hosts { header, rows, url, warning })
 }
 
 impl Hosts {
     /// How many there are.
     pub fn count(&self) -> usize {
         self.rows.len()
+    }
+
+    /// Names the hosts that are left out because the classifier rejects them.
+    pub const fn warning(&self) -> Option<&Diagnostic> {
+        self.warning.as_ref()
     }
 
     /// The server that has answered, without credentials.

@@ -160,8 +160,7 @@ impl Modules {
             let is_commit = text.len() >= 40 && text.bytes().all(|it| it.is_ascii_hexdigit());
             is_commit.then(|| text[..ABBREVIATED].to_ascii_lowercase())
         };
-        // r10k leaves the `HEAD` of a module detached.
-        let installed = commit(text_of(files, &format!("{place}/.git/HEAD"))?.trim())?;
+        let installed = commit(&checked_out(files, &place)?)?;
         let pinned = if let Reference::Named(name) = reference { commit(name) } else { None };
         let fetched = || Some(self.cache.as_ref()?.module(&module.source, home)?.version);
         Some((installed, pinned.or_else(fetched)?))
@@ -284,6 +283,19 @@ fn exact_version(module: &Module) -> Option<&str> {
         Source::Forge { release: Release::Exact(version), .. } => Some(version),
         _ => None,
     }
+}
+
+/// Reads the commit of a clone. r10k leaves its `HEAD` detached, but a user's own is on a branch.
+fn checked_out(files: &dyn Files, place: &str) -> Option<String> {
+    let read =
+        |name: &str| Some(text_of(files, &format!("{place}/.git/{name}"))?.trim().to_owned());
+    let head = read("HEAD")?;
+    let Some(branch) = head.strip_prefix("ref: ") else { return Some(head) };
+    if let Some(commit) = read(branch) {
+        return Some(commit);
+    }
+    let packed = read("packed-refs")?;
+    packed.lines().find_map(|line| line.strip_suffix(branch)?.strip_suffix(' ')).map(str::to_owned)
 }
 
 fn installed_version(files: &dyn Files, place: &str) -> Option<String> {

@@ -74,6 +74,9 @@ pub(super) fn fetch(context: &Context<'_>) -> Result<Ending, Failure> {
         Ok(found) => found,
         Err(error) => return Ok(failed(error)),
     };
+    if let Some(warning) = found.warning() {
+        context.show(warning.clone());
+    }
     let facts = if request.wants_all_facts { "all facts" } else { "the facts that the site reads" };
     let summary =
         format!("fetched {} from {}, with {facts}", count(found.count(), "host"), found.url());

@@ -86,6 +86,12 @@ pub(crate) fn run(
     if args.part != Some(Part::Modules) {
         endings.push(hosts::fetch(&context)?);
     }
+    // Fetching the hosts shows all warnings about the site.
+    let has_only_modules =
+        matches!(endings[..], [Ending::Done(_)] | [Ending::Done(_), Ending::NothingToAsk(_)]);
+    if args.part != Some(Part::Hosts) && has_only_modules {
+        modules::warn_of_other_versions(&context)?;
+    }
     let has_asked = endings.iter().any(|it| matches!(it, Ending::Done(_)));
     let mut status = if has_asked { Status::Success } else { Status::Invalid };
     for ending in endings {

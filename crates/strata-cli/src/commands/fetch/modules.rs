@@ -94,6 +94,16 @@ pub(super) fn fetch(context: &Context<'_>) -> Result<Ending, Failure> {
     Ok(Ending::Done(if has_failed { Status::Operational } else { Status::Success }))
 }
 
+/// Warns of the installed modules that hide the fetched ones. The commit of a tag is known only after the fetch.
+pub(super) fn warn_of_other_versions(context: &Context<'_>) -> Result<(), Failure> {
+    for report in context.workspace()?.take_warnings() {
+        for warning in report.diagnostics().iter().filter(|it| it.code == "site-module-version") {
+            context.show(warning.clone());
+        }
+    }
+    Ok(())
+}
+
 /// Warns of the modules in the directory of `--out-dir` that are not listed. They may be the user's own, so they stay.
 fn left_over(out: &Path, listed: &Dependencies) -> Option<Diagnostic> {
     let entries = fs::read_dir(out).ok()?.flatten().filter(|it| it.path().is_dir());

@@ -217,6 +217,16 @@ END"#,
 }
 
 #[test]
+fn a_host_that_the_classifier_rejects_is_left_out() {
+    let site = fetched_site();
+    site.run("echo 'test $1 != db1.example.com && echo classes: []' >~/node.sh");
+    let fetch = Server::with(200, HOSTS).fetch("--classifier \"sh $HOME/node.sh\"");
+    site.says(0, &fetch, "Strata leaves out 1 host: db1.example.com");
+    let hosts = site.run("strata hosts");
+    assert!(hosts.contains("web1") && !hosts.contains("db1"), "{hosts}");
+}
+
+#[test]
 fn a_secret_parameter_from_a_classifier_stays_hidden() {
     let site = fetched_site();
     site.run(

@@ -92,6 +92,7 @@ fn a_diff_shows_what_an_upgrade_changes() {
     // An installed module wins, except where a diff needs two versions.
     site.run("mkdir modules; cp -R ~/build/example-clock-1.0.0 modules/clock");
     site.says(0, "zone", "`modules/clock` is 1.0.0, not 2.0.0");
+    site.says(0, "strata fetch modules", "`modules/clock` is 1.0.0, not 2.0.0");
     site.says(0, "zone", "\"zone-1.0.0\"");
     site.says(0, upgrade, "File[/etc/clock]");
 
@@ -326,6 +327,9 @@ fn an_installed_module_of_another_version_gets_a_warning_without_any_fetch() {
     assert!(!site.run(lookup).contains("differs"));
     let pinned = format!("echo \"mod 'own', git: 'x', commit: '{}'\" >>Puppetfile", "b".repeat(40));
     site.says(0, &format!("{pinned}; {lookup}"), "`modules/own` is aaaaaaa, not bbbbbbb");
+    for on_branch in ["rm -r .git; touch a; commit", "git pack-refs --all"] {
+        site.says(0, &format!("(cd modules/own; {on_branch}); {lookup}"), ", not bbbbbbb");
+    }
     site.says(
         0,
         &format!("sed -i s/1.0.0/2.0.0/ Puppetfile; {lookup}"),
