@@ -142,6 +142,19 @@ describe("strata serve", { concurrency: 3 }, () => {
     assert.match(await (await fetch(`${site.url}/compare/revisions`)).text(), /no longer managed/);
   });
 
+  onSite("a comparison leads with failures, and ends with its notes", async (site) => {
+    const code = (port) => `file { '/a': content => "[a]\\nport ${port}\\n" } ~> service { 'a': }\n`;
+    site.write("manifests/extra.pp", code(80));
+    site.commit("Add a file");
+    site.write("manifests/extra.pp", `${code(443)}if $trusted['certname'] =~ /^db01[.]/ { fail('not here') }\n`);
+    site.write("data/unread.yaml", "a: 1\n");
+    await site.serve();
+    const page = await (await fetch(`${site.url}/compare/revisions`)).text();
+    assert.match(page.replace(/<[^>]*>/g, ""), /not here.*refreshes Service\[a\].*\+ port 443.*no host reads/s);
+    const [, group, hosts] = page.match(/group=(\d+)">(\d+) hosts/);
+    assert.equal((await api(site, `/hosts?group=${group}`)).total, Number(hosts));
+  });
+
   onSite("every way of changing the site is followed", async (site) => {
     const [data, outside] = [`${site.root}/data`, `${site.home}/outside/role.yaml`];
     await site.serve();

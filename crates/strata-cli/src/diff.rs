@@ -25,15 +25,10 @@ pub(crate) fn formatted(name: &str, old: &str, new: &str, color: bool) -> String
     unified(name, "formatted", [old, new], steps.collect(), color)
 }
 
-/// Finds the steps between the [`lines`] of two texts.
-pub(crate) fn steps(old: &str, new: &str) -> Vec<DiffOp> {
-    steps_between(&lines(old), &lines(new))
-}
-
-/// Finds the steps between two lists of lines. As in git, the search takes nearly linear time, and so
+/// Finds the steps between the [`lines`] of two texts. As in git, the search takes nearly linear time, and so
 /// may miss the fewest steps if very many lines change.
-pub(crate) fn steps_between(old: &[&str], new: &[&str]) -> Vec<DiffOp> {
-    capture_diff_slices(Algorithm::Myers, old, new)
+pub(crate) fn steps(old: &str, new: &str) -> Vec<DiffOp> {
+    capture_diff_slices(Algorithm::Myers, &lines(old), &lines(new))
 }
 
 /// Shows the steps between the [`lines`] of an old and a new text.

@@ -83,6 +83,20 @@ impl Report {
         let _ = io::stderr().lock().write_all(text.as_bytes());
     }
 
+    /// Shows messages of one line each, without any style. `needs_gap` asks for a blank line above them.
+    pub(crate) fn show_lines(&self, lines: &[String], needs_gap: bool) {
+        if lines.is_empty() {
+            return;
+        }
+        self.begun.set(true);
+        let mut text = format!("{}{}\n", if needs_gap { "\n" } else { "" }, lines.join("\n"));
+        if let Some(columns) = terminal::message_columns() {
+            text = terminal::wrapped(&text, columns);
+        }
+        // Nothing can be done if standard error is gone.
+        let _ = io::stderr().lock().write_all(text.as_bytes());
+    }
+
     fn fitted(&self, mut messages: Diagnostics, sources: &SourceMap, columns: usize) -> String {
         let mut look = Look::default();
         look.color = self.color;
@@ -99,15 +113,29 @@ impl Report {
         activity: &str,
         ask: impl FnOnce() -> T,
     ) -> T {
+        let result = self.with_progress(workspace, activity, ask);
+        self.show_warnings(workspace);
+        result
+    }
+
+    /// Like [`Self::while_asking`], but the workspace keeps its warnings.
+    pub(crate) fn with_progress<T>(
+        &self,
+        workspace: &Workspace,
+        activity: &str,
+        ask: impl FnOnce() -> T,
+    ) -> T {
         let status = || match workspace.facts_progress() {
             Some((finished, all)) => format!("reading facts: {finished}/{all} files"),
             None => activity.to_owned(),
         };
-        let result = self.progress.during(status, ask);
+        self.progress.during(status, ask)
+    }
+
+    pub(crate) fn show_warnings(&self, workspace: &Workspace) {
         for warnings in workspace.take_warnings() {
             self.show(warnings.diagnostics(), warnings.sources());
         }
-        result
     }
 
     /// Does `work`. If that takes long, a terminal shows what `status` says meanwhile.

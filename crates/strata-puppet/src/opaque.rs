@@ -42,6 +42,11 @@ pub(crate) fn placed(reason: &str, without_place: &str) -> Value {
     of_any_type(text(reason, identity::of(without_place, "", &[]))).marked(UNKNOWN)
 }
 
+/// Returns the reason of all values that a missing module would compute.
+pub fn not_installed(module: &str) -> String {
+    format!("the module `{module}` is not installed")
+}
+
 fn of_any_type(text: ArcStr) -> Value {
     capsule(OPAQUE, text)
 }

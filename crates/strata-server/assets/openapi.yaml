@@ -65,7 +65,12 @@ paths:
   /api/hosts/{host}/catalog:
     get:
       summary: Show a host's classes and resources
-      parameters: [*host, *q, *page, *limit]
+      parameters:
+        - *host
+        - {name: facts, in: query, schema: {type: string}, description: "Facts to add to those of the host, such as `role=web`, separated by spaces."}
+        - *q
+        - *page
+        - *limit
       responses:
         "200": {description: "All classes, and one page of resources.", content: {application/json: {schema: {$ref: "#/components/schemas/Catalog"}}}}
         default: *error
@@ -465,6 +470,9 @@ components:
         new_locations: *locations
         sensitive: {type: boolean}
         per_host: {type: boolean}
+        templates: {type: array, items: {type: string}, description: The templates that write the changed lines.}
+        refreshes: {type: array, items: {type: string}, description: The services and commands that the change refreshes.}
+        may_refresh: {type: array, items: {type: string}, description: "Those that it refreshes only on some hosts, or under a condition."}
         cause: {type: string, description: The changed key that makes a resource change.}
         reason: {type: string, description: Why the change of a resource is not certain.}
         excerpt: {type: boolean, description: "`old` and `new` have only the lines that differ."}

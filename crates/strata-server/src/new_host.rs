@@ -19,16 +19,41 @@ use crate::snapshot::Snapshot;
 use crate::{Address, Checkout, Route, lock};
 
 const LIKE: &str = "like:";
+/// Spaces separate the words of a description, so this one stands for those in a model such as `any host`.
+const FIXED_SPACE: &str = "\u{a0}";
 const MAX_BYTES: usize = 500;
 
 /// Returns the name that the form describes, unless it is empty.
 pub(crate) fn name_in_form(address: &Address) -> Option<String> {
-    let model = address.get("model").map(|it| format!("{LIKE}{}", samples::label(it)));
+    let model = address.get("model").map(like);
     let words: Vec<_> = [address.get("name"), model.as_deref(), address.get("facts")]
         .into_iter()
         .flatten()
         .collect();
     (!words.is_empty()).then(|| words.join(" "))
+}
+
+fn like(model: &str) -> String {
+    format!("{LIKE}{}", samples::label(model).replace(' ', FIXED_SPACE))
+}
+
+/// Turns the address of a catalog with `facts` into that of a new host, which has them besides the old one's.
+pub(crate) fn with_added_facts(site: &Snapshot, address: &Address) -> Address {
+    let (Route::Catalog(name), Some(facts)) = (&address.route, address.get("facts")) else {
+        return address.clone();
+    };
+    let (name, environment) =
+        moved(site, name).map_or((name.as_str(), None), |(name, to)| (name, Some(to)));
+    let mut description = match site.meant_host(name).map(|host| samples::label(site.name(host))) {
+        // With its name, it keeps its node definition and its own data.
+        Some(own) if plain(own).is_ok() => format!("{own} {} {facts}", like(own)),
+        Some(own) => format!("{} {facts}", like(own)),
+        None => format!("{name} {facts}"),
+    };
+    if let Some(environment) = environment {
+        description.extend(["@", environment]);
+    }
+    address.carry(Route::Catalog(description), &["q", "page", "limit"])
 }
 
 /// Whether a name describes a new host.
@@ -112,10 +137,10 @@ pub(crate) fn parse(description: &str) -> Result<NewHost, Problem> {
     }
     let mut new = NewHost::default();
     // Samples have commas between their facts, and a model may be a sample.
-    let words = description.split_whitespace();
+    let words = description.split_ascii_whitespace();
     for word in words.flat_map(|word| word.split(move |c| c == ',' && !word.starts_with(LIKE))) {
         if let Some(model) = word.strip_prefix(LIKE) {
-            new.like = Some(model.to_owned());
+            new.like = Some(model.replace(FIXED_SPACE, " "));
         } else if let Some((name, value)) = word.split_once('=') {
             // A name stays in memory permanently, and one that no file has changes nothing.
             if name.split('.').any(|part| Key::known(part).is_none()) {

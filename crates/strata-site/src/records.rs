@@ -104,6 +104,15 @@ pub fn change(change: &Change) -> Vec<Field> {
         diff::Role::Repeated => fields.push(("repeated", Value::bool(true))),
         diff::Role::Assembled => fields.push(("assembled", Value::bool(true))),
     }
+    for (name, items) in [
+        ("templates", &change.templates),
+        ("refreshes", &change.refreshes.certain),
+        ("may_refresh", &change.refreshes.possible),
+    ] {
+        if !items.is_empty() {
+            fields.push((name, list(items.iter().map(Value::string))));
+        }
+    }
     if change.is_per_host {
         fields.push(("per_host", Value::bool(true)));
     }

@@ -2,28 +2,35 @@
 
 use std::collections::BTreeSet;
 
-use similar::{ChangeTag, DiffOp};
-use strata_site::diff::{Change, Diff, Edit, Excerpt, Kind, WHOLE_HOST};
+use strata_site::diff::outline::{Item, SharedDoubt};
+use strata_site::diff::{Change, Diff, Edit, Kind, Refreshes, WHOLE_HOST};
 use strata_site::records::SENSITIVE;
-use strata_value::Value;
 
 use super::Sides;
 use crate::output::brief::{Brief, aligned, count, painted};
 use crate::report::one_line;
 
-/// The most changed lines to show of one string, unless `--verbose` is given.
-const MAX_LINES: usize = 10;
+/// The most services and commands to name for one change, unless `--verbose` is given.
+const MAX_REFRESHED: usize = 4;
 
-/// The same for a file, with the context.
+/// Likewise, the most lines of one text, with the context.
 const MAX_ROWS: usize = 24;
+
+/// The same, if only opaque pieces may change. One line with its context shows what they are.
+const MAX_OPAQUE_ROWS: usize = 3;
+
+/// The characters for the names that share a doubt, where no terminal limits them.
+const SUBJECTS_IN_PIPE: usize = 200;
 
 /// For a resource that leaves the configuration. Its sign is `~`, because `-` reads as a removal.
 const UNMANAGED: &str = "no longer managed";
 
 pub(super) struct Line {
     sign: char,
-    /// It is indented once under its cause, and once as a line of a file.
-    depth: usize,
+    /// Whether it is under its cause.
+    is_indented: bool,
+    /// Whether it is a line of a changed text.
+    is_of_text: bool,
     body: String,
     locations: String,
 }
@@ -34,13 +41,39 @@ impl Line {
         Self::new('~', one_line(key), String::new())
     }
 
+    /// A key whose changes an earlier section shows.
+    pub(super) fn of_repeated(key: &str) -> Self {
+        Self::new('~', format!("{}  as above", one_line(key)), String::new())
+    }
+
+    pub(super) fn of_doubt(doubt: &SharedDoubt<'_>, brief: Brief<'_>) -> Self {
+        let columns = crate::terminal::columns().unwrap_or(SUBJECTS_IN_PIPE);
+        let mut parts = vec![doubt.subjects(columns), doubt.explanation()];
+        parts.retain(|part| !part.is_empty());
+        let locations: BTreeSet<_> = doubt.vague.iter().flat_map(|it| &it.new_locations).collect();
+        Self::new('?', one_line(&parts.join(": ")), brief.first_locations(locations, 1))
+    }
+
+    /// Counts what is left out.
+    pub(super) fn more(number: usize, noun: &str) -> Self {
+        Self::detail(format!("… and {}", count(number, noun)))
+    }
+
+    pub(super) const fn is_indented(&self) -> bool {
+        self.is_indented
+    }
+
+    fn indent(&self) -> String {
+        " ".repeat(2 * usize::from(self.is_indented) + 4 * usize::from(self.is_of_text))
+    }
+
     const fn new(sign: char, body: String, locations: String) -> Self {
-        Self { sign, depth: 0, body, locations }
+        Self { sign, is_indented: false, is_of_text: false, body, locations }
     }
 
     /// For Markdown, where only a sign in the first column gets a colour.
     pub(super) fn with_sign_first(&self) -> String {
-        let indent = "    ".repeat(self.depth);
+        let indent = self.indent();
         format!("{} {indent}{}  {}", self.sign, self.body, self.locations).trim_end().to_owned()
     }
 
@@ -52,92 +85,136 @@ impl Line {
             '!' => "1;31",
             _ => "",
         };
+        let indent = self.indent();
+        if self.is_of_text {
+            let text = format!("{}{}", self.sign, self.body);
+            return format!("{indent}{}", painted(&text, style, color)).trim_end().to_owned();
+        }
         let start = painted(&self.sign.to_string(), style, color);
-        let indent = "    ".repeat(self.depth);
         let line =
             format!("{indent}{start} {}  {}", self.body, painted(&self.locations, "2", color));
         line.trim_end().to_owned()
     }
 
-    pub(super) fn detail(body: &str) -> Self {
-        Self::new(' ', format!("  {body}"), String::new())
+    const fn detail(body: String) -> Self {
+        Self::new(' ', body, String::new())
     }
 }
 
 /// Returns the lines of each change. Members of a list that are written together share a line.
-pub(super) fn of_changes(changes: &[Change], sides: Sides, brief: Brief<'_>) -> Vec<Vec<Line>> {
+pub(super) fn of_changes(items: &[Item<'_>], sides: Sides, brief: Brief<'_>) -> Vec<Vec<Line>> {
     let is_together = |a: &Change, b: &Change| {
         matches!(a.edit.kind, Kind::MemberAdded | Kind::MemberRemoved)
             && (a.edit.kind, &a.edit.path) == (b.edit.kind, &b.edit.path)
             && (&a.old_locations, &a.new_locations) == (&b.old_locations, &b.new_locations)
     };
-    let runs: Vec<_> = changes.chunk_by(is_together).collect();
-    let row = |run: &&[Change]| {
-        let values: Vec<_> = run.iter().map(|change| values(&change.edit, brief)).collect();
-        let edit = &run[0].edit;
-        let values = match (values.join(", "), &edit.doubt) {
+    let runs: Vec<_> = items.chunk_by(|a, b| is_together(a.change, b.change)).collect();
+    let mut rows = Vec::new();
+    for (at, run) in runs.iter().enumerate() {
+        let edit = &run[0].change.edit;
+        let values: Vec<_> = run.iter().map(|it| values(&it.change.edit, brief)).collect();
+        let values = values.join(", ");
+        let is_blank = values.is_empty() && !edit.has_lines();
+        let values = match run[0].doubt() {
             _ if sides.unmanages(edit) => UNMANAGED.to_owned(),
-            (values, Some(doubt)) if values.is_empty() => {
-                format!("may differ: {}", one_line(doubt))
-            }
-            (values, Some(_)) => values + " (not certain)",
-            (values, None) if values.is_empty() && edit.kind == Kind::Changed => {
-                "changed".to_owned()
-            }
-            (values, None) => values,
+            Some(doubt) if is_blank => format!("may differ: {}", one_line(&doubt)),
+            _ if edit.doubt.is_some() => format!("{values} (not certain)").trim_start().to_owned(),
+            _ if is_blank && edit.kind == Kind::Changed => "changed".to_owned(),
+            _ => values,
         };
-        [subject(edit), values, locations(&run[0], brief)]
-    };
-    let lines = |(run, [subject, values, locations]): (&&[Change], [String; 3])| {
-        let sign = if sides.unmanages(&run[0].edit) { '~' } else { sign(run[0].edit.kind) };
-        let line = Line::new(sign, format!("{subject}  {values}"), locations);
-        [line].into_iter().chain(details(&run[0].edit, brief)).collect()
-    };
-    runs.iter().zip(aligned(runs.iter().map(row).collect())).map(lines).collect()
-}
-
-/// Returns the lines of each change of a resource.
-pub(super) fn of_resources(changes: &[&Change], sides: Sides, brief: Brief<'_>) -> Vec<Vec<Line>> {
+        let neighbors =
+            runs[at.saturating_sub(1)..].iter().take(3).map(|it| it[0].change.edit.path.as_str());
+        rows.push([
+            subject(&brief.name_among(&edit.path, neighbors), edit.kind),
+            values,
+            locations(run[0].change, brief),
+        ]);
+    }
     let mut all = Vec::new();
-    for (at, change) in changes.iter().enumerate() {
-        let edit = &change.edit;
-        let attribute = attribute(edit);
-        let sign = match edit.kind {
-            _ if edit.doubt.is_some() => '?',
-            _ if attribute.is_some() || sides.unmanages(edit) => '~',
-            kind => sign(kind),
-        };
-        let mut parts = Vec::new();
-        if edit.key != WHOLE_HOST {
-            parts.push(brief.cut(&one_line(&edit.key)));
-        }
-        let values = values(edit, brief);
-        let doubt = edit.doubt.as_deref().map(|doubt| brief.cut(&one_line(doubt)));
-        match (attribute, doubt) {
-            (Some(attribute), Some(doubt))
-                if values.is_empty() && edit.excerpt.hunks.is_empty() || is_secret(edit) =>
-            {
-                parts.push(format!("{attribute}: {doubt}"));
-            }
-            (_, doubt) => {
-                parts.extend(description(change, sides, &values).into_iter().chain(doubt));
-            }
-        }
-        let line = Line::new(sign, parts.join("  "), locations(change, brief));
-        let mut details = details(edit, brief);
-        if details.len() > 1
-            && at > 0
-            && texts(edit).is_some_and(|it| texts(&changes[at - 1].edit) == Some(it))
-        {
-            details = vec![Line::detail("as above")];
-        }
-        all.push([line].into_iter().chain(details).collect());
+    for (run, [subject, values, locations]) in runs.iter().zip(aligned(rows)) {
+        let edit = &run[0].change.edit;
+        let sign = if sides.unmanages(edit) { '~' } else { sign(edit.kind) };
+        let body = if values.is_empty() { subject } else { format!("{subject}  {values}") };
+        let mut lines = vec![Line::new(sign, body, locations)];
+        lines.extend(details(edit, brief));
+        all.push(lines);
     }
     all
 }
 
+/// Returns the lines of each change of a resource.
+pub(super) fn of_resources(items: &[Item<'_>], sides: Sides, brief: Brief<'_>) -> Vec<Vec<Line>> {
+    let mut all = Vec::new();
+    for (at, item) in items.iter().enumerate() {
+        let Change { edit, refreshes, .. } = item.change;
+        let above = items[..at].last().map(|it| &it.change.edit);
+        let below = items.get(at + 1).map(|it| it.change);
+        let neighbors = above.into_iter().chain(below.map(|it| &it.edit)).map(|it| it.key.as_str());
+        let name = one_line(&brief.name_among(&edit.key, neighbors));
+        let mut lines = vec![of_resource(*item, name, sides, brief)];
+        if edit.is_excerpt
+            && above.is_some_and(|it| (&it.old, &it.new) == (&edit.old, &edit.new))
+            && edit.has_lines()
+        {
+            lines.push(Line::detail("as above".to_owned()));
+        } else {
+            lines.extend(details(edit, brief));
+        }
+        if below.is_none_or(|it| it.edit.key != edit.key || it.refreshes != *refreshes) {
+            lines.extend(of_refreshes(refreshes, brief));
+        }
+        all.push(lines);
+    }
+    all
+}
+
+fn of_resource(item: Item<'_>, name: String, sides: Sides, brief: Brief<'_>) -> Line {
+    let edit = &item.change.edit;
+    let attribute = attribute(edit);
+    let sign = match edit.kind {
+        _ if edit.doubt.is_some() => '?',
+        _ if attribute.is_some() || sides.unmanages(edit) => '~',
+        kind => sign(kind),
+    };
+    let mut parts = Vec::new();
+    if edit.key != WHOLE_HOST {
+        parts.push(name);
+    }
+    let values = values(edit, brief);
+    match (attribute, item.doubt().map(|doubt| one_line(&doubt))) {
+        (Some(attribute), Some(doubt))
+            if values.is_empty() && !edit.has_lines() || is_secret(edit) =>
+        {
+            parts.push(format!("{attribute}: {doubt}"));
+        }
+        (_, doubt) => {
+            parts.extend(description(item.change, sides, &values).into_iter().chain(doubt));
+        }
+    }
+    let mut places: Vec<_> = item.change.templates.iter().map(|it| one_line(it)).collect();
+    if places.is_empty() || brief.is_verbose {
+        places.push(locations(item.change, brief));
+    }
+    places.retain(|place| !place.is_empty());
+    Line::new(sign, parts.join("  "), places.join(", "))
+}
+
+fn of_refreshes(refreshes: &Refreshes, brief: Brief<'_>) -> Vec<Line> {
+    let mut lines = Vec::new();
+    for (verb, names) in refreshes.by_verb() {
+        let mut names: Vec<_> = names.iter().map(|it| brief.cut(&one_line(it))).collect();
+        // A restart matters most.
+        names.sort_by_key(|it| !it.starts_with("Service["));
+        let rest = names.split_off(brief.at_most(MAX_REFRESHED).min(names.len()));
+        let more =
+            if rest.is_empty() { String::new() } else { format!(" and {} more", rest.len()) };
+        lines.push(Line::detail(format!("{verb} {}{more}", names.join(", "))));
+    }
+    lines
+}
+
 pub(super) fn indented(lines: Vec<Line>) -> Vec<Line> {
-    lines.into_iter().map(|line| Line { depth: line.depth + 1, ..line }).collect()
+    lines.into_iter().map(|line| Line { is_indented: true, ..line }).collect()
 }
 
 fn attribute(edit: &Edit) -> Option<String> {
@@ -162,13 +239,18 @@ fn description(
             _ => None,
         };
     };
+    if edit.has_lines() {
+        return match edit.kind {
+            Kind::Added => Some(format!("{attribute}: new")),
+            Kind::Removed => Some(format!("{attribute}: no longer set")),
+            _ if edit.new.value().is_none() => {
+                Some(format!("{attribute}: differs by host; on the first"))
+            }
+            _ if matches!(attribute.as_str(), "content" | "source") => None,
+            _ => Some(attribute),
+        };
+    }
     Some(match edit.kind {
-        _ if values.is_empty() && !edit.excerpt.hunks.is_empty() => {
-            format!("{attribute}: differs by host; on the first")
-        }
-        _ if edit.doubt.is_some() && !edit.excerpt.hunks.is_empty() => {
-            format!("{attribute}: lines may change")
-        }
         _ if values.is_empty() && *is_per_host => format!("{attribute}: differs by host"),
         _ if values.is_empty() => format!("{attribute}: changed"),
         Kind::Added => format!("{attribute}: unset → {values}"),
@@ -212,9 +294,9 @@ const fn sign(kind: Kind) -> char {
     }
 }
 
-fn subject(edit: &Edit) -> String {
-    let is_member = matches!(edit.kind, Kind::MemberAdded | Kind::MemberRemoved);
-    name(&edit.path, edit.kind) + if is_member { "[]" } else { "" }
+fn subject(path: &str, kind: Kind) -> String {
+    let is_member = matches!(kind, Kind::MemberAdded | Kind::MemberRemoved);
+    name(path, kind) + if is_member { "[]" } else { "" }
 }
 
 fn name(path: &str, kind: Kind) -> String {
@@ -235,7 +317,7 @@ fn values(edit: &Edit, brief: Brief<'_>) -> String {
         (Kind::Recovers, _, Some(new)) => format!("no longer fails → {}", brief.value(new)),
         (Kind::Reordered, ..) => "order changed".to_owned(),
         (_, Some(_), Some(_)) if is_secret(edit) => format!("{SENSITIVE} changed"),
-        (_, Some(_), Some(_)) if texts(edit).is_some() => "lines changed".to_owned(),
+        _ if edit.has_lines() => String::new(),
         (_, Some(old), Some(new)) => brief.pair([old, new]).join(" → "),
         (_, old, new) => old.or(new).map(|value| brief.value(value)).unwrap_or_default(),
     }
@@ -261,34 +343,13 @@ fn locations(
 /// Returns the help of an error, or the changed lines of a string.
 fn details(edit: &Edit, brief: Brief<'_>) -> Vec<Line> {
     if let Some(hint) = edit.new.error().and_then(|error| error.hint.as_ref()) {
-        return vec![Line::detail(&format!("help: {}", one_line(hint)))];
+        return vec![Line::detail(format!("help: {}", one_line(hint)))];
     }
-    if !edit.excerpt.hunks.is_empty() {
-        return of_excerpt(&edit.excerpt, brief);
-    }
-    let Some([old, new]) = texts(edit) else { return Vec::new() };
-    let steps = if edit.is_excerpt {
-        vec![DiffOp::Replace { old_index: 0, old_len: old.len(), new_index: 0, new_len: new.len() }]
-    } else {
-        crate::diff::steps_between(&old, &new)
-    };
-    let all = steps.iter().flat_map(|step| step.iter_changes(&old, &new));
-    let mut changes = all.filter(|change| change.tag() != ChangeTag::Equal);
-    let mut shown = Vec::new();
-    for change in changes.by_ref().take(brief.at_most(MAX_LINES)) {
-        let line = brief.value(&Value::string(change.value()));
-        shown.push(Line::detail(&format!("{} {line}", change.tag())));
-    }
-    let more = changes.count();
-    if more > 0 {
-        shown.push(Line::detail(&format!("… and {more} more")));
-    }
-    shown
-}
-
-fn of_excerpt(excerpt: &Excerpt, brief: Brief<'_>) -> Vec<Line> {
+    let Some(excerpt) = edit.lines() else { return Vec::new() };
     let rows = excerpt.rows();
-    let (shown, rest) = rows.split_at(brief.at_most(MAX_ROWS).min(rows.len()));
+    let is_opaque = edit.doubt.is_some() && excerpt.hunks.iter().all(|it| it.lost == it.gained);
+    let most = if is_opaque { MAX_OPAQUE_ROWS } else { MAX_ROWS };
+    let (shown, rest) = rows.split_at(brief.at_most(most).min(rows.len()));
     let runs: Vec<_> = shown.chunk_by(|a, b| a.0 == b.0).collect();
     let mut lines = Vec::new();
     for (at, run) in runs.iter().enumerate() {
@@ -299,21 +360,16 @@ fn of_excerpt(excerpt: &Excerpt, brief: Brief<'_>) -> Vec<Line> {
         };
         for (position, (sign, text)) in run.iter().enumerate() {
             let other = other_side.and_then(|it| it.get(position)).map_or("", |it| &it.1);
-            let [text, _] = brief.pair_of_texts([text, other]);
-            lines.push(Line { depth: 1, ..Line::new(*sign, text, String::new()) });
+            let [mut text, _] = brief.pair_of_texts([text, other]);
+            if *sign == '\\' {
+                text.insert(0, ' ');
+            }
+            lines.push(Line { is_of_text: true, ..Line::new(*sign, text, String::new()) });
         }
     }
     let more = rest.iter().filter(|(sign, _)| matches!(sign, '-' | '+' | '~')).count();
     if more > 0 {
-        lines.push(Line::detail(&format!("… and {}", count(more, "more changed line"))));
+        lines.push(Line::more(more, "more changed line"));
     }
     lines
-}
-
-/// Returns the lines of both values if they are texts, such as the content of a file.
-fn texts(edit: &Edit) -> Option<[Vec<&str>; 2]> {
-    let texts = [edit.old.value()?.as_str()?, edit.new.value()?.as_str()?];
-    let lines = texts.map(crate::diff::lines);
-    let has_several = edit.is_excerpt || lines.iter().any(|lines| lines.len() > 1);
-    has_several.then_some(lines)
 }

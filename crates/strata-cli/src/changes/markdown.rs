@@ -5,7 +5,9 @@
 
 use std::fmt::Write as _;
 
-use super::{Changes, Heading, Section};
+use strata_site::diff::outline::{FittedNotes, Note};
+
+use super::sections::{Heading, Section};
 use crate::output::brief::count;
 use crate::output::junit::escape;
 use crate::report::one_line;
@@ -14,17 +16,19 @@ const END: &str = "```\n\n</details>\n";
 
 /// Returns at most `limit` characters. Whole changes are left out to fit, and counted.
 pub(super) fn comment(
-    changes: &Changes<'_>,
-    sections: impl Iterator<Item = Section>,
+    headline: &str,
+    sections: Vec<Section>,
+    notes: Vec<Note>,
     limit: usize,
 ) -> String {
-    let mut out = format!("**{}**\n", plain(&changes.headline()));
+    let mut out = format!("**{}**\n", plain(headline));
     let mut room = limit.saturating_sub(length(&out) + length(&rest(u32::MAX as usize)));
     let mut fits = |text: &str| room.checked_sub(length(text)).map(|left| room = left).is_some();
-    let notes = notes(changes);
+    let notes = closing(notes);
     let notes = if fits(&notes) { notes } else { String::new() };
     let mut left_out = 0;
-    for Section { heading, changes } in sections {
+    for (at, Section { heading, mut changes, doubts }) in sections.into_iter().enumerate() {
+        changes.extend(doubts.into_iter().map(|line| vec![line]));
         let summary = heading.map_or_else(
             || count(changes.len(), "change"),
             |Heading { hosts, names }| {
@@ -35,7 +39,9 @@ pub(super) fn comment(
                 )
             },
         );
-        let start = format!("\n<details><summary>{summary}</summary>\n\n```diff\n");
+        // The first section has the answer, which must not need a click.
+        let state = if at == 0 { " open" } else { "" };
+        let start = format!("\n<details{state}><summary>{summary}</summary>\n\n```diff\n");
         let mut block = String::new();
         for lines in &changes {
             let text: String = lines.iter().map(|line| line.with_sign_first() + "\n").collect();
@@ -60,13 +66,24 @@ fn rest(changes: usize) -> String {
     format!("\n{} left out; the text format shows all.\n", count(changes, "more change"))
 }
 
-fn notes(changes: &Changes<'_>) -> String {
-    let mut text = String::new();
-    for line in super::catalogs::no_effect(changes.diff).into_iter().chain(changes.possible()) {
-        let _ = writeln!(text, "{line}");
+fn closing(notes: Vec<Note>) -> String {
+    let FittedNotes { shown, rest, .. } = FittedNotes::new(notes, |_| 1);
+    if rest.is_empty() {
+        return block_of(&shown);
     }
-    for note in &changes.notes {
-        let _ = writeln!(text, "note: {}", one_line(&note.message));
+    let summary = count(rest.len(), "more note");
+    format!(
+        "{}\n<details><summary>{summary}</summary>\n{}\n</details>\n",
+        block_of(&shown),
+        block_of(&rest)
+    )
+}
+
+fn block_of(notes: &[Note]) -> String {
+    let mut text = String::new();
+    for note in notes {
+        let start = if note.diagnostic.is_some() { "note: " } else { "" };
+        let _ = writeln!(text, "{start}{}", one_line(&note.text));
     }
     if text.is_empty() { text } else { format!("\n```text\n{text}```\n") }
 }

@@ -1,24 +1,27 @@
 //! Prints the result of `strata diff` and `strata bundle diff`.
 
-mod catalogs;
+mod hosts;
 mod json;
 mod lines;
 mod markdown;
+mod notes;
 mod screen;
+mod sections;
 
 use std::collections::BTreeSet;
 use std::io::{self, Write};
 
 use clap::ValueEnum;
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_site::HostId;
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_site::diff::outline::{Note, Topic};
 use strata_site::diff::{Diff, Edit, Kind, Verdict};
 
 use crate::global::Global;
-use crate::output::brief::{Brief, count, first_of, host_noun, painted};
+use crate::output::brief::{Brief, count, host_noun, painted};
 use crate::report::{Failure, Report, Status, one_line};
 use crate::terminal::{self, Lines};
-use lines::Line;
+use notes::Closing;
+use sections::{Heading, Section};
 
 /// GitHub takes 65,536 characters in a comment. The rest is for the text around the diff.
 const DEFAULT_LIMIT: usize = 60_000;
@@ -53,8 +56,10 @@ pub(crate) struct Changes<'a> {
     /// The names of the two sides, if they are one pair rather than many hosts.
     pub(crate) pair: Option<[&'a str; 2]>,
     pub(crate) sides: Sides,
-    /// Things that were not compared.
+    /// What the command has to say besides the notes of the diff.
     pub(crate) notes: Vec<Diagnostic>,
+    /// The messages from reading the inputs. They are never part of a comment.
+    pub(crate) warnings: Vec<strata_diagnostics::Report>,
 }
 
 /// What a diff compares. That decides what it means if only the old side has a resource.
@@ -76,25 +81,6 @@ impl Sides {
             Self::Bundles => edit.drops_resource(),
             Self::Hosts | Self::Stacks => false,
         }
-    }
-}
-
-/// A heading and its lines.
-struct Section {
-    heading: Option<Heading>,
-    /// The lines of each change.
-    changes: Vec<Vec<Line>>,
-}
-
-struct Heading {
-    /// Their number, and any remark.
-    hosts: String,
-    names: String,
-}
-
-impl Heading {
-    fn new(hosts: &[HostId], remark: &str, brief: Brief<'_>) -> Self {
-        Self { hosts: count(hosts.len(), "host") + remark, names: brief.hosts(hosts) }
     }
 }
 
@@ -128,25 +114,44 @@ impl Changes<'_> {
             Verdict::Incomplete => Status::Operational,
             _ => Status::Found,
         };
-        let sections =
-            || self.sections(options.stat, Brief { names: self.names, is_verbose: global.verbose });
-        let lines = Lines::wrapped_if(options.format == Format::Text);
-        let status = terminal::show(status, global, lines, |out| match options.format {
-            Format::Text => self.text(sections(), options.stat, global, out),
-            Format::Markdown => {
-                let limit = options.limit.unwrap_or(DEFAULT_LIMIT);
-                out.write_all(markdown::comment(self, sections(), limit).as_bytes())
-            }
-            Format::Json => json::write(self, options.stat, out),
-        })?;
-        for note in &self.notes {
-            report.show(&note.clone().into(), &SourceMap::default());
+        let mut notes: Vec<_> = self.notes.iter().cloned().map(Note::from).collect();
+        notes.extend(self.diff.closing_notes());
+        let is_for_people = options.format != Format::Json;
+        let mut sections = Vec::new();
+        if is_for_people {
+            sections = self
+                .sections(options.stat, Brief { names: self.names, is_verbose: global.verbose });
         }
+        let is_text = options.format == Format::Text;
+        if is_text
+            && self.diff.has_catalogs
+            && !global.verbose
+            && !options.stat
+            && let Some(text) = screen::shorten(&mut sections)
+        {
+            notes.insert(0, Note::new(Topic::Omission, text));
+        }
+        let closing = Closing::new(notes.clone(), &self.warnings, is_for_people, global);
+        let status =
+            terminal::show(status, global, Lines::wrapped_if(is_text), |out| {
+                match options.format {
+                    Format::Text => self.text(&sections, &closing.lines, global, out),
+                    Format::Markdown => {
+                        let limit = options.limit.unwrap_or(DEFAULT_LIMIT);
+                        out.write_all(
+                            markdown::comment(&self.headline(), sections, notes, limit).as_bytes(),
+                        )
+                    }
+                    Format::Json => json::write(self, options.stat, out),
+                }
+            })?;
+        closing.show_messages(report);
         Ok(status)
     }
 
     fn headline(&self) -> String {
-        let Diff { hosts, changed, may_change, groups, resources, gaps, .. } = self.diff;
+        let Diff { hosts, groups, resources, gaps, .. } = self.diff;
+        let [certain, may_change] = self.diff.affected_hosts();
         let mut unknown = match self.diff.unknown.len() {
             0 => String::new(),
             keys => format!("; {} may differ", count(keys, "unknown value")),
@@ -157,17 +162,17 @@ impl Changes<'_> {
         }
         let Some([old, new]) = self.pair.map(|names| names.map(one_line)) else {
             let compared = if self.diff.has_catalogs { "catalogs" } else { "data" };
-            let may = if *may_change > 0 { format!(", {may_change} may") } else { String::new() };
+            let may = if may_change > 0 { format!(", {may_change} may") } else { String::new() };
             let noun = host_noun(self.diff.has_samples);
             let all = count(*hosts, noun);
-            return match changed {
-                0 if *may_change > 0 => format!("{may_change} of {all} may change{unknown}"),
+            return match certain {
+                0 if may_change > 0 => format!("{may_change} of {all} may change{unknown}"),
                 0 if !self.diff.is_conclusive() => {
                     format!("hosts may change: no difference in the {compared} of {all}{unknown}")
                 }
                 0 => format!("no {noun} changes ({hosts} compared){unknown}"),
                 1 => format!("1 of {all} changes{may}{unknown}"),
-                _ => format!("{changed} of {all} change{may}{unknown}"),
+                _ => format!("{certain} of {all} change{may}{unknown}"),
             };
         };
         if self.diff.has_samples {
@@ -181,83 +186,26 @@ impl Changes<'_> {
         }
     }
 
-    fn sections<'s>(
-        &'s self,
-        is_stat: bool,
-        brief: Brief<'s>,
-    ) -> Box<dyn Iterator<Item = Section> + 's> {
-        if is_stat && !(self.diff.groups.is_empty() && self.diff.resources.is_empty()) {
-            let changes = lines::of_keys(self.diff, self.sides, self.pair.is_none());
-            return Box::new([Section { heading: None, changes }].into_iter());
-        }
-        if self.diff.has_catalogs {
-            let sections = catalogs::sections(self.diff, self.sides, brief).into_iter();
-            let is_pair = self.pair.is_some();
-            return Box::new(
-                sections.map(move |it| if is_pair { Section { heading: None, ..it } } else { it }),
-            );
-        }
-        Box::new(self.diff.groups.iter().map(move |group| Section {
-            heading: self.pair.is_none().then(|| {
-                let is_doubtful = group.changes.iter().all(|it| it.edit.doubt.is_some());
-                Heading::new(&group.hosts, if is_doubtful { " may change" } else { "" }, brief)
-            }),
-            changes: lines::of_changes(&group.changes, self.sides, brief),
-        }))
-    }
-
     fn text(
         &self,
-        sections: impl Iterator<Item = Section>,
-        is_stat: bool,
+        sections: &[Section],
+        last_lines: &[String],
         global: Global,
         out: &mut dyn Write,
     ) -> io::Result<()> {
         let color = global.colors(&io::stdout());
         writeln!(out, "{}", painted(&self.headline(), "1", color))?;
-        let mut last_lines = Vec::new();
-        if !self.diff.has_catalogs || global.verbose {
-            write_sections(sections, color, out)?;
-        } else {
-            let mut sections: Vec<_> = sections.collect();
-            last_lines.extend(if is_stat { None } else { screen::shorten(&mut sections) });
-            write_sections(sections.into_iter(), color, out)?;
-            last_lines.extend(catalogs::no_effect(self.diff));
-        }
-        last_lines.extend(self.possible());
-        if last_lines.is_empty() { Ok(()) } else { writeln!(out, "\n{}", last_lines.join("\n")) }
-    }
-
-    /// Returns the line for the samples that only may read a change.
-    fn possible(&self) -> Option<String> {
-        let possible = &self.diff.possible;
-        let samples: BTreeSet<_> = possible.values().flatten().collect();
-        if samples.is_empty() {
-            return None;
-        }
-        Some(format!(
-            "{} may change for {}, depending on unknown variables",
-            first_of(possible.keys()),
-            count(samples.len(), "sample")
-        ))
-    }
-}
-
-fn write_sections(
-    sections: impl Iterator<Item = Section>,
-    color: bool,
-    out: &mut dyn Write,
-) -> io::Result<()> {
-    for (at, Section { heading, changes }) in sections.enumerate() {
-        if at == 0 {
+        if !sections.is_empty() {
             writeln!(out)?;
         }
-        if let Some(Heading { hosts, names }) = heading {
-            writeln!(out, "{}  {names}", painted(&hosts, "1", color))?;
+        for Section { heading, changes, doubts } in sections {
+            if let Some(Heading { hosts, names }) = heading {
+                writeln!(out, "{}  {names}", painted(hosts, "1", color))?;
+            }
+            for line in changes.iter().flatten().chain(doubts) {
+                writeln!(out, "  {}", line.text(color))?;
+            }
         }
-        for line in changes.iter().flatten() {
-            writeln!(out, "  {}", line.text(color))?;
-        }
+        if last_lines.is_empty() { Ok(()) } else { writeln!(out, "\n{}", last_lines.join("\n")) }
     }
-    Ok(())
 }

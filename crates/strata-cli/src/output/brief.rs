@@ -64,20 +64,52 @@ impl Brief<'_> {
         self.pair_of_texts([&a, &b])
     }
 
+    /// If the difference would not fit, it leaves out the middle of the shared start. The first words name a setting.
     pub(crate) fn pair_of_texts(self, [a, b]: [&str; 2]) -> [String; 2] {
-        const CONTEXT: usize = 20;
-        let same = a.chars().zip(b.chars()).take_while(|(a, b)| a == b).count();
-        let skipped =
-            if self.is_verbose || same < value_width() - CONTEXT { 0 } else { same - CONTEXT };
-        let start = if skipped == 0 { "" } else { "…" };
+        let width = value_width();
+        let kept = width / 4;
+        let same = shared(a.chars(), b.chars());
+        let longest = a.chars().count().max(b.chars().count());
+        let end_of_difference = same.max(longest - shared(a.chars().rev(), b.chars().rev()));
+        // The ellipsis takes one column, and a little of the shared end shows that the difference is over.
+        let excess = longest.min(end_of_difference + kept / 2).saturating_sub(width);
+        let skipped = (excess + 1).min(same.saturating_sub(2 * kept));
         [a, b].map(|text| {
-            self.cut(&start.chars().chain(text.chars().skip(skipped)).collect::<String>())
+            if self.is_verbose || excess == 0 || skipped < 2 {
+                return self.cut(text);
+            }
+            let rest = text.chars().skip(kept + skipped);
+            self.cut(&text.chars().take(kept).chain(['…']).chain(rest).collect::<String>())
         })
     }
 
+    /// Shortens a name where it agrees with the most similar of some others. Without one, it keeps both ends.
+    pub(crate) fn name_among<'o>(
+        self,
+        name: &str,
+        others: impl Iterator<Item = &'o str>,
+    ) -> String {
+        // A name is indented less than a line of a text.
+        if name.chars().count() <= value_width() + 10 {
+            return name.to_owned();
+        }
+        let likeness = |other: &&str| shared(name.chars(), other.chars());
+        let similar = others.filter(|it| *it != name && likeness(it) > value_width() / 4);
+        let [short, _] = self.pair_of_texts([name, similar.max_by_key(likeness).unwrap_or(name)]);
+        short
+    }
+
     pub(crate) fn locations<'l>(self, all: impl IntoIterator<Item = &'l Location>) -> String {
+        self.first_locations(all, MAX_LOCATIONS)
+    }
+
+    pub(crate) fn first_locations<'l>(
+        self,
+        all: impl IntoIterator<Item = &'l Location>,
+        most: usize,
+    ) -> String {
         let mut all = all.into_iter();
-        let shown = all.by_ref().take(self.at_most(MAX_LOCATIONS));
+        let shown = all.by_ref().take(self.at_most(most));
         let shown = shown.map(|it| one_line(&it.to_string())).collect::<Vec<_>>().join(", ");
         match all.count() {
             0 => shown,
@@ -100,6 +132,11 @@ impl Brief<'_> {
             None => text.to_owned(),
         }
     }
+}
+
+/// Counts the characters up to the first difference.
+fn shared(a: impl Iterator<Item = char>, b: impl Iterator<Item = char>) -> usize {
+    a.zip(b).take_while(|(a, b)| a == b).count()
 }
 
 pub(crate) const fn host_noun(are_samples: bool) -> &'static str {

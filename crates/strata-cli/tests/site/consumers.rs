@@ -83,7 +83,8 @@ PATH=$HOME/bin:$PATH"#;
 fn act_posts_the_diff_and_annotates_the_tests() {
     let Some(site) = Scratch::with(&format!("{HAS_ACT}; command -v jq")) else { return };
     site.run(
-        r#"strata init; commit; sed -i 's/timezone: .*/timezone: Mars/' data/common.yaml; commit
+        r#"sed -i 's/{}/{ notify { $timezone: } }/' site*/profile/manifests/base.pp
+        strata init; commit; sed -i 's/timezone: .*/timezone: Mars/' data/common.yaml; commit
         echo '[{"id": 1, "user": {"login": "github-actions[bot]"}, "body": "Coverage"}]' >../comments.json"#,
     );
     let log = site.expect(1, &format!("{GH}; {}", act("github-diff.yaml")));
@@ -145,7 +146,7 @@ fn cmark_finds_no_markup_in_names_and_values() {
             html.contains("&lt;img src=x&gt;") && !html.contains("<img") && !html.contains("<em>"),
             "{html}"
         );
-        assert_eq!(html.matches("<details>").count(), html.matches("</details>").count());
+        assert_eq!(html.matches("<details").count(), html.matches("</details>").count());
     }
 }
 

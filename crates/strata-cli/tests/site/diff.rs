@@ -177,7 +177,7 @@ fn a_comment_keeps_to_its_limit_and_counts_the_rest() {
     for limit in [0, 20, 100, 400, 1000, 1500] {
         let text = site.expect(4, &format!("strata diff --format markdown --limit {limit}"));
         assert!(text.chars().count() <= limit, "{text}");
-        assert_eq!(text.matches("<details>").count(), text.matches("</details>").count());
+        assert_eq!(text.matches("<details").count(), text.matches("</details>").count());
         let rest = format!("\n{} more changes left out", 11 - text.matches("~ workers").count());
         assert!(limit < 100 || text.contains(&rest), "{text}");
     }

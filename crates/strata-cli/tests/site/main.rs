@@ -15,6 +15,7 @@ mod laws;
 mod layered;
 mod output;
 mod refusals;
+mod review;
 mod since;
 mod start;
 mod undeclared_secrets;

@@ -247,8 +247,8 @@ while read -r form; do
     commit
     put modules/a/templates/a.erb "$(printf 'pool\n%b' "$form")"
     commit
-    check_diff pool diff HEAD~1 HEAD
-    check_diff pool diff HEAD HEAD~1
+    check_diff port diff HEAD~1 HEAD
+    check_diff port diff HEAD HEAD~1
 done <<'END'
 port 2\nlogin <%= @x %>
 port 1\nlogin = <%= @x %>

@@ -226,7 +226,7 @@ impl<'e> Evaluator<'e> {
             return None;
         }
         self.log.missing_modules.insert(module.to_owned());
-        let reason = format!("the module `{module}` is not installed");
+        let reason = crate::opaque::not_installed(module);
         Some(crate::opaque::value(&reason, &[&Value::string(name)]))
     }
 

@@ -8,7 +8,7 @@ use strata_site::{Fleet, HostId, Location, State};
 use strata_value::{Key, Value};
 
 use super::paging::Paging;
-use super::{Context, View, rendered};
+use super::{Context, View, empty_catalog, rendered};
 use crate::Route;
 use crate::html::{self, Page, count, thousands};
 use crate::problem::Problem;
@@ -120,12 +120,14 @@ impl View for CatalogView<'_> {
                     h1 { (name) }
                     p.sub { "Puppet cannot compile this host · " (keys) }
                     @if let Some(error) = state.error() { (html::error(site, error)) }
+                    (empty_catalog::facts_form(self.context, self.host, &[]))
                 };
                 return Page::new(title, main);
             }
         };
         let main = html! {
             (heading(self.context, name, self.paging.total, catalog.catalog.resources.len()))
+            (empty_catalog::explanation(self.context, self.host, catalog))
             @if !self.shown.is_empty() {
                 table.stacked.keys.resources { @for resource in self.resources(catalog) { (self.resource(catalog, resource)) } }
             }
@@ -165,7 +167,7 @@ pub(super) fn heading(context: Context<'_>, host: &str, found: usize, all: usize
             @if found < all { (thousands(found)) " of " }
             (count(all, "resource")) " · " a href=(Route::Host(host.into())) { "keys" }
         }
-        (html::filter(context.address, &[("q", "Filter the resources")]))
+        @if all > 0 { (html::filter(context.address, &[("q", "Filter the resources")])) }
     }
 }
 

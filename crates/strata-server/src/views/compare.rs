@@ -1,24 +1,25 @@
 //! Two hosts or two revisions, side by side.
 
-use std::ops::Range;
 use std::sync::Arc;
 
 use maud::{Markup, html};
-use strata_site::diff::{Change, Diff, Edit, Group, Role, WHOLE_HOST};
+use strata_site::diff::outline::{FittedNotes, Item, SharedDoubt};
+use strata_site::diff::{Change, Diff, Edit, Group, WHOLE_HOST};
 use strata_site::records::{self, list, number, record};
 use strata_site::{HostId, State};
 use strata_value::Value;
 
 use super::compare_cells::{self, UNMANAGED, is_of_member};
 use super::compare_form::form;
+use super::compare_rows::{self, Row};
 use super::facts::{fact, fact_name};
 use super::paging::{ITEMS, Paging};
 use super::selection::{HostSet, host_page};
 use super::{Context, View};
-use crate::Route;
 use crate::csv::{Cell, Table};
 use crate::html::{self, Page, count, thousands};
 use crate::problem::Problem;
+use crate::{Address, Route};
 
 const HEAD: &str = "HEAD";
 
@@ -28,7 +29,7 @@ pub(super) struct Comparison<'c> {
     hosts: Option<[HostId; 2]>,
     /// `None` until both hosts are named.
     diff: Option<Arc<Diff>>,
-    /// The changes of this page.
+    /// The changes of this page of the API. A page for people has the rows of the outline instead.
     shown: Vec<Position>,
     paging: Paging,
 }
@@ -41,11 +42,11 @@ pub(super) enum Part {
     NoEffect,
 }
 
-/// Where the changes of one row are in a diff. In the API, each change is a row.
+/// Where a change is in a diff.
 #[derive(Clone)]
 struct Position {
     group: usize,
-    changes: Range<usize>,
+    change: usize,
 }
 
 impl<'c> Comparison<'c> {
@@ -73,18 +74,19 @@ impl<'c> Comparison<'c> {
         diff: Option<Arc<Diff>>,
     ) -> Result<Self, Problem> {
         let words = context.words();
+        if !context.is_api() {
+            let sections = diff.as_deref().map(compare_rows::sections).unwrap_or_default();
+            let paging = Paging::new(context, compare_rows::rows(&sections, &words).len(), ITEMS)?;
+            drop(sections);
+            return Ok(Self { context, hosts, diff, shown: Vec::new(), paging });
+        }
         let groups = diff.as_deref().map(all_groups).unwrap_or_default();
         let mut found = Vec::new();
         for (group, (_, members)) in groups.iter().enumerate() {
-            let mut start = 0;
-            for row in members.changes.chunk_by(|a, b| !context.is_api() && share_row(a, b)) {
-                let edit = &row[0].edit;
-                let is_repeated = edit.role == Role::Repeated && !context.is_api();
-                // A change of the whole host concerns every key, so no filter hides it.
-                if edit.key == WHOLE_HOST || words.matches(&edit.key) && !is_repeated {
-                    found.push(Position { group, changes: start..start + row.len() });
+            for (at, change) in members.changes.iter().enumerate() {
+                if compare_rows::matches(change, &words) {
+                    found.push(Position { group, change: at });
                 }
-                start += row.len();
             }
         }
         let paging = Paging::new(context, found.len(), ITEMS)?;
@@ -94,18 +96,20 @@ impl<'c> Comparison<'c> {
     /// Lists the groups of this page, each with its changes.
     fn groups(&self) -> Vec<(Part, HostSet<'_>, Vec<&Change>)> {
         let Some(diff) = &self.diff else { return Vec::new() };
-        let all_hosts = self.context.address.carry(Route::Hosts, &["from", "to"]);
         let all = all_groups(diff);
         let mut groups = Vec::new();
         for run in self.shown.chunk_by(|a, b| a.group == b.group) {
             let (part, group) = all[run[0].group];
-            // Addresses count from 1.
-            let list = all_hosts.clone().with("group", run[0].group + 1);
-            let changes =
-                run.iter().flat_map(|position| &group.changes[position.changes.clone()]).collect();
+            let list = self.list_of_group(run[0].group);
+            let changes = run.iter().map(|position| &group.changes[position.change]).collect();
             groups.push((part, HostSet { hosts: &group.hosts, list }, changes));
         }
         groups
+    }
+
+    /// Addresses count from 1.
+    fn list_of_group(&self, position: usize) -> Address {
+        self.context.address.carry(Route::Hosts, &["from", "to"]).with("group", position + 1)
     }
 
     /// The headings of the two sides.
@@ -120,26 +124,23 @@ impl<'c> Comparison<'c> {
     }
 
     fn summary(&self, diff: &Diff) -> Markup {
+        let [changed, may_change] = diff.affected_hosts();
         html! {
             p.verdict {
-                @match (self.hosts, diff.changed) {
+                @match (self.hosts, changed) {
                     (Some(_), _) if self.paging.total == 0 && !diff.is_conclusive() => "the hosts may differ",
                     (Some(_), _) if self.paging.total == 0 => "no differences",
                     (Some(_), _) => (count(self.paging.total, "difference")),
                     (None, 0) if !self.context.site().has_facts() && !diff.has_samples => "hosts may change: no difference for a host without facts",
-                    (None, 0) if diff.may_change > 0 => { (thousands(diff.may_change)) " of " (count(diff.hosts, "host")) " may change" }
+                    (None, 0) if may_change > 0 => { (thousands(may_change)) " of " (count(diff.hosts, "host")) " may change" }
                     (None, 0) if !diff.is_conclusive() => { "hosts may change: no difference in their " (if diff.has_catalogs { "catalogs" } else { "data" }) }
                     (None, 0) => { "no host changes " span.soft { "(" (thousands(diff.hosts)) " compared)" } }
                     (None, hosts) => { (thousands(hosts)) " of " (count(diff.hosts, "host")) @if hosts == 1 { " changes" } @else { " change" } }
                 }
-                @if diff.changed > 0 && diff.may_change > 0 { ", " (thousands(diff.may_change)) " may" }
+                @if changed > 0 && may_change > 0 { ", " (thousands(may_change)) " may" }
                 @if !diff.unknown.is_empty() { span.soft { " · cannot compare " (count(diff.unknown.len(), "key")) " whose value is unknown" } }
                 @if self.paging.total > 0 { span.soft { " · " (self.context.csv_link()) } }
             }
-            @if !diff.possible.is_empty() {
-                p.soft { "Depending on their unknown variables, more samples may get other values of " (count(diff.possible.len(), "key")) "." }
-            }
-            @for note in diff.notes() { p.soft { (note.message) } }
         }
     }
 
@@ -169,7 +170,8 @@ impl<'c> Comparison<'c> {
     }
 
     /// Shows the changes of one row. `example` is a host that has them.
-    fn row(&self, changes: &[&Change], example: HostId) -> Markup {
+    fn row(&self, items: &[Item<'_>], example: HostId) -> Markup {
+        let changes: Vec<_> = items.iter().map(|it| it.change).collect();
         let site = self.context.site();
         let edit = &changes[0].edit;
         let is_current = [self.hosts.is_some(), self.context.get("to").is_none()];
@@ -191,19 +193,51 @@ impl<'c> Comparison<'c> {
                     }
                     @if is_of_member(edit) { code.soft { "[]" } }
                     @if let Some(key) = &edit.cause { div.soft { "because of " code { (html::wrapping(key)) } } }
-                    @if let Some(doubt) = &edit.doubt { div.soft { "may change: " (html::prose(doubt)) } }
+                    @if let Some(doubt) = items[0].doubt() { div.soft { "may change: " (html::prose(&doubt)) } }
+                    @else if edit.doubt.is_some() { div.soft { "may change" } }
+                    @for (verb, names) in changes[0].refreshes.by_verb() {
+                        div.soft { (verb) @for name in names { " " code { (html::wrapping(name)) } } }
+                    }
                 }
-                (compare_cells::cells(site, changes, self.names(), is_current, self.unmanages(edit)))
+                (compare_cells::cells(site, &changes, self.names(), is_current, self.unmanages(edit)))
             }
         }
     }
 }
 
-/// The members that one list gains and loses share a row.
-fn share_row(Change { edit: a, .. }: &Change, Change { edit: b, .. }: &Change) -> bool {
-    is_of_member(a)
-        && is_of_member(b)
-        && (&a.path, &a.cause, &a.doubt) == (&b.path, &b.cause, &b.doubt)
+fn shared_doubt(doubt: &SharedDoubt<'_>) -> Markup {
+    html! {
+        tr {
+            td colspan="3" {
+                "not certain: " (html::prose(&doubt.explanation()))
+                @if !doubt.vague.is_empty() {
+                    details {
+                        summary.soft { (count(doubt.vague.len(), "change")) " without values" }
+                        @for change in doubt.vague.iter().take(ITEMS) {
+                            div {
+                                @if change.edit.key == WHOLE_HOST { "the host" } @else { code { (html::wrapping(&change.edit.path)) } }
+                                (html::locations(None, change.new_locations.union(&change.old_locations)))
+                            }
+                        }
+                        @if doubt.vague.len() > ITEMS { p.soft { "The CSV file has the rest." } }
+                    }
+                }
+            }
+        }
+    }
+}
+
+fn notes(diff: &Diff) -> Markup {
+    let FittedNotes { shown, rest, .. } = FittedNotes::new(diff.closing_notes(), |_| 1);
+    html! {
+        @for note in &shown { p.soft { (html::prose(&note.text)) } }
+        @if !rest.is_empty() {
+            details {
+                summary.soft { (count(rest.len(), "more note")) }
+                @for note in &rest { p.soft { (html::prose(&note.text)) } }
+            }
+        }
+    }
 }
 
 impl View for Comparison<'_> {
@@ -211,25 +245,38 @@ impl View for Comparison<'_> {
         let site = self.context.site();
         let page = form(self.context);
         let Some(diff) = &self.diff else { return page };
+        let sections = compare_rows::sections(diff);
+        let rows = compare_rows::rows(&sections, &self.context.words());
+        let groups = all_groups(diff).len();
         let main = html! {
             (page.main)
             (self.summary(diff))
-            @for (part, set, changes) in self.groups() {
+            @for run in rows[self.paging.range()].chunk_by(|a, b| self.hosts.is_some() || a.0 == b.0) {
+                @let section = &sections[run[0].0];
+                @let set = HostSet { hosts: &section.hosts, list: self.list_of_group(groups + run[0].0) };
                 @if self.hosts.is_none() {
                     h2.group {
                         (set.link(site, host_page)) " " (set.examples(site, host_page))
-                        @if part == Part::NoEffect { span.soft { " · no effect" } }
+                        @if let Some(remark) = section.outlook.remark() { span.soft { " · " (remark) } }
                     }
                 }
                 table.stacked.changes {
-                    thead { tr { th { (if part == Part::Resources { "Resource" } else { "Key" }) } @for name in self.names() { th { (name) } } } }
+                    thead { tr { th { (if diff.has_catalogs { "Key or resource" } else { "Key" }) } @for name in self.names() { th { (name) } } } }
                     @if let Some(hosts) = self.hosts {
                         @if self.context.get("q").is_none() { tbody { (self.facts(hosts)) } }
                     }
-                    tbody { @for row in changes.chunk_by(|a, b| share_row(a, b)) { (self.row(row, set.hosts[0])) } }
+                    tbody {
+                        @for (_, row) in run {
+                            @match row {
+                                Row::Changes(items) => (self.row(items, set.hosts[0])),
+                                Row::Doubt(doubt) => (shared_doubt(doubt)),
+                            }
+                        }
+                    }
                 }
             }
             (self.paging.links(self.context.address))
+            (notes(diff))
         };
         Page { title: self.names().join(" and "), main, ..page }
     }
@@ -312,7 +359,16 @@ impl View for Comparison<'_> {
     }
 }
 
-/// Lists the groups in the order of the page, by which an address names one.
+/// Finds the hosts that an address names by a number. The sections of the page count after the groups of the API.
+pub(super) fn hosts_of_group(diff: &Diff, number: usize) -> Option<Vec<HostId>> {
+    let groups = all_groups(diff);
+    match groups.get(number - 1) {
+        Some((_, group)) => Some(group.hosts.clone()),
+        None => Some(compare_rows::sections(diff).get(number - 1 - groups.len())?.hosts.to_vec()),
+    }
+}
+
+/// Lists the groups in the order of the API.
 pub(super) fn all_groups(diff: &Diff) -> Vec<(Part, &Group)> {
     let parts = [
         (Part::Keys, &diff.groups),

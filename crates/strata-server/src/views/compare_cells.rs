@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashSet};
 
 use maud::{Markup, html};
-use strata_site::diff::{Change, Edit, Kind};
+use strata_site::diff::{Change, Edit, Excerpt, Kind};
 use strata_site::{Location, State};
 use strata_value::Value;
 
@@ -44,8 +44,8 @@ pub(super) fn cells(
     is_current: [bool; 2],
     is_unmanaged: bool,
 ) -> Markup {
-    if !changes[0].edit.excerpt.hunks.is_empty() {
-        return excerpt(is_current[1].then_some(site), changes[0]);
+    if let Some(lines) = changes[0].edit.lines() {
+        return excerpt(is_current[1].then_some(site), changes[0], &lines);
     }
     let old = Side::new(changes, names[0], false);
     let mut new = Side::new(changes, names[1], true);
@@ -62,11 +62,17 @@ pub(super) fn cells(
 }
 
 /// Shows the changed lines of a file across both columns.
-fn excerpt(site: Option<&Snapshot>, change: &Change) -> Markup {
-    let rows = change.edit.excerpt.rows();
+fn excerpt(site: Option<&Snapshot>, change: &Change, lines: &Excerpt) -> Markup {
+    let rows = lines.rows();
+    let edit = &change.edit;
     html! {
         td colspan="2" {
-            @if !change.edit.is_excerpt { p.soft { "differs by host; on the first:" } }
+            @match edit.kind {
+                Kind::Added => p.soft { "new:" },
+                Kind::Removed => p.soft { "no longer set:" },
+                _ if edit.new.value().is_none() => p.soft { "differs by host; on the first:" },
+                _ => {}
+            }
             pre.excerpt {
                 @for (sign, text) in rows.iter().take(FOLDED_LINES) {
                     @match sign {
@@ -79,7 +85,9 @@ fn excerpt(site: Option<&Snapshot>, change: &Change) -> Markup {
                 }
                 @if rows.len() > FOLDED_LINES { "… and " (count(rows.len() - FOLDED_LINES, "more line")) }
             }
+            @for path in &change.templates { div.soft { code { (html::wrapping(path)) } } }
             (html::locations(site, &change.new_locations))
+            @if change.new_locations.is_empty() { (html::locations(None, &change.old_locations)) }
         }
     }
 }

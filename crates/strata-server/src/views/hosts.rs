@@ -185,12 +185,12 @@ fn changed(context: Context<'_>) -> Result<Option<Vec<HostId>>, Problem> {
         return Ok(None);
     }
     let diff = super::compare::revisions(context)?;
-    let mut groups = super::compare::all_groups(&diff);
-    match context.address.number("group", usize::MAX)? {
+    if let Some(number) = context.address.number("group", usize::MAX)? {
         // The group may be gone after a change, which leaves the list empty.
-        Some(number) => groups = groups.get(number - 1..number).unwrap_or_default().to_vec(),
-        None => groups.retain(|(part, _)| *part != Part::NoEffect),
+        return Ok(Some(super::compare::hosts_of_group(&diff, number).unwrap_or_default()));
     }
+    let mut groups = super::compare::all_groups(&diff);
+    groups.retain(|(part, _)| *part != Part::NoEffect);
     let mut hosts: Vec<_> = groups.iter().flat_map(|(_, group)| &group.hosts).copied().collect();
     hosts.sort_unstable();
     Ok(Some(hosts))

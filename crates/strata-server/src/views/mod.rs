@@ -4,6 +4,8 @@ mod catalog;
 mod compare;
 mod compare_cells;
 mod compare_form;
+mod compare_rows;
+mod empty_catalog;
 mod environments;
 mod facts;
 mod file;
@@ -67,6 +69,7 @@ trait View {
 }
 
 pub(crate) fn page(edition: &Edition, address: &Address) -> Result<Page, Problem> {
+    let address = &new_host::with_added_facts(&edition.site, address);
     let edition = &new_host::edition_for(edition, address)?;
     Ok(view(Context { edition, address, form: Form::Page })?.page())
 }
@@ -77,6 +80,10 @@ pub(crate) fn failed(edition: &Edition, address: &Address, problem: &Problem) ->
     let form = match &context.address.route {
         Route::Hosts => hosts::form(context, &html! {}),
         Route::Values(key) if context.site().has_key(key) => values::form(context, key, &html! {}),
+        Route::Catalog(host) if context.get("facts").is_some() => {
+            let form = crate::html::filter(address, &[("facts", "Add facts")]);
+            Page::new(host, html! { h1 { (host) } (form) })
+        }
         Route::NewHost => new_host_form::form(context),
         Route::CompareHosts | Route::CompareRevisions => compare_form::form(context),
         _ => return Page::of_problem(problem),
@@ -85,6 +92,7 @@ pub(crate) fn failed(edition: &Edition, address: &Address, problem: &Problem) ->
 }
 
 pub(crate) fn json(edition: &Edition, address: &Address) -> Result<Value, Problem> {
+    let address = &new_host::with_added_facts(&edition.site, address);
     let edition = &new_host::edition_for(edition, address)?;
     Ok(view(Context { edition, address, form: Form::Json })?.json())
 }

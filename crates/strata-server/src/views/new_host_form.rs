@@ -76,7 +76,7 @@ pub(super) fn form(context: Context<'_>) -> Page {
 }
 
 /// Lists the facts that choose files and that have few values, such as roles, each with those values.
-fn known_values(site: &Snapshot) -> BTreeMap<&str, BTreeSet<String>> {
+pub(super) fn known_values(site: &Snapshot) -> BTreeMap<&str, BTreeSet<String>> {
     const MAX_VALUES: usize = 60;
     let mut all = BTreeMap::new();
     for variable in site.fleet.variables() {

@@ -58,3 +58,19 @@ fn a_parameter_without_data_has_its_default() {
     assert_eq!(answer["missing"], true);
     assert_eq!(answer["parameter"]["default"], "80");
 }
+
+#[test]
+fn an_empty_catalog_says_why_and_takes_a_fact() {
+    let explorer = explorer(&[
+        ("facts/web1", "role: web"),
+        ("manifests/site.pp", "node web1 { if $facts['tier'] == 'gold' { package { 'gold': } } }"),
+    ]);
+    let page = get(&explorer, "/hosts/web1/catalog").body().to_owned();
+    for part in ["node web1", "<code>tier</code>, which this host lacks", r#"name="facts""#] {
+        assert!(page.contains(part), "{part}: {page}");
+    }
+    let answer = api(&explorer, 200, "/hosts/web1/catalog?facts=tier=gold");
+    assert_eq!(answer["resources"][0]["title"], "gold");
+    let refused = get(&explorer, "/hosts/web1/catalog?facts=tier=../a");
+    assert!(refused.status() == 400 && refused.body().contains(r#"name="facts""#));
+}

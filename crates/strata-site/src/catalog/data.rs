@@ -314,7 +314,7 @@ impl<'d> HostData<'d> {
                 && let Some((module, _)) = key.split_once("::")
                 && data.missing_modules.contains(module)
             {
-                let reason = format!("the module `{module}` is not installed");
+                let reason = opaque::not_installed(module);
                 return Some(opaque::value(&reason, &[&Value::string(key), found]));
             }
         }

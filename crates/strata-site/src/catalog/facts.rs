@@ -53,6 +53,21 @@ impl HostFacts {
         answer
     }
 
+    /// Lists the reason and the name of each variable that was read, and about which nothing is known.
+    pub(super) fn unknown(&self) -> Vec<(String, String)> {
+        let read = self.read.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut unknown = Vec::new();
+        for (name, answers) in &*read {
+            for (path, answer) in answers {
+                if let Some(value) = answer.as_ref().filter(|it| opaque::is_any(it)) {
+                    unknown.push((super::reason_of(value), dotted(*name, path)));
+                }
+            }
+        }
+        unknown.sort_unstable();
+        unknown
+    }
+
     pub(super) fn into_names(self) -> Vec<String> {
         let read = self.read.into_inner().unwrap_or_else(PoisonError::into_inner);
         let mut names = Vec::new();

@@ -48,6 +48,8 @@ pub struct HostCatalog {
     pub catalog: Catalog,
     /// The variables of the host that were read or looked for, such as `facts.os.family`. They are sorted.
     pub facts: Vec<String>,
+    /// Those of them that are opaque: the reason of each, and its name.
+    pub(crate) unknown_facts: Vec<(String, String)>,
     /// The files that its locations refer to.
     pub sources: Arc<SourceMap>,
     /// The root keys that lookups have found, also those in Ruby.
@@ -169,6 +171,7 @@ impl Fleet {
         mark_secrets(&mut catalog, &target.data.found_values, &mut target.data.secret_inputs);
         let catalog = HostCatalog {
             catalog,
+            unknown_facts: target.facts.unknown(),
             facts: target.facts.into_names(),
             sources: Arc::clone(site.sources()),
             found_keys: target.data.found_keys,

@@ -9,6 +9,7 @@ use hashbrown::{HashMap, HashSet};
 use similar::{Algorithm, DiffTag, capture_diff_slices};
 use strata_puppet::catalog::{Content, Line};
 
+use super::{Edit, Kind};
 use crate::catalog::visible_line;
 
 /// The unchanged lines on each side of a change.
@@ -22,6 +23,8 @@ const HIDDEN_LINE: &str = "(sensitive)\n";
 pub struct Excerpt {
     /// In the order of the text.
     pub hunks: Vec<Hunk>,
+    /// Whether the inputs of each line are unknown. A publication then judges the changed lines together, and shows no others.
+    pub(crate) has_untraced_lines: bool,
 }
 
 /// One run of changed lines. Each line has its line break, and no secret.
@@ -38,9 +41,81 @@ pub struct Hunk {
     pub gained: Vec<String>,
     /// The unchanged lines below.
     pub after: Vec<String>,
+    /// The position of the change among the new lines of the first host.
+    pub(super) start: usize,
+}
+
+impl Edit {
+    /// If the values are texts, returns their changed lines with one line of context.
+    pub fn lines(&self) -> Option<Excerpt> {
+        if !self.excerpt.hunks.is_empty() {
+            return Some(self.excerpt.clone().narrowed());
+        }
+        let texts = self.texts()?;
+        if self.is_excerpt {
+            let [lost, gained] =
+                texts.map(|it| it.split_inclusive('\n').map(str::to_owned).collect());
+            return Some(Excerpt {
+                hunks: vec![Hunk { lost, gained, ..Hunk::default() }],
+                ..Excerpt::default()
+            });
+        }
+        Some(Excerpt::of_strings(texts).narrowed())
+    }
+
+    /// Whether it has [lines](Self::lines).
+    pub fn has_lines(&self) -> bool {
+        !self.excerpt.hunks.is_empty() || self.texts().is_some()
+    }
+
+    /// Returns the values if they are strings, and one has a line break. A value that is not set is empty.
+    fn texts(&self) -> Option<[&str; 2]> {
+        let [old, new] = [&self.old, &self.new].map(|it| it.value()?.as_str());
+        let texts = match self.kind {
+            Kind::Changed => [old?, new?],
+            Kind::Added => ["", new?],
+            Kind::Removed => [old?, ""],
+            _ => return None,
+        };
+        (self.is_excerpt || texts[0] != texts[1] && texts.iter().any(|it| it.contains('\n')))
+            .then_some(texts)
+    }
 }
 
 impl Excerpt {
+    /// Compares two texts that have no secrets.
+    pub(super) fn of_strings(texts: [&str; 2]) -> Self {
+        let contents = texts.map(|text| {
+            let mut content = Content::default();
+            content.push_plain(text, None);
+            content
+        });
+        Self::between(contents.each_ref()).0
+    }
+
+    /// Keeps one line of context on each side of a change.
+    fn narrowed(mut self) -> Self {
+        // Two lines of context and the mark of a gap would take as much room.
+        const MAX_BETWEEN: usize = 3;
+        let mut lines_above = None;
+        for hunk in &mut self.hunks {
+            hunk.is_adjacent &=
+                lines_above.is_some_and(|it: usize| it + hunk.before.len() <= MAX_BETWEEN);
+            lines_above = Some(hunk.after.len());
+        }
+        let mut is_continued = false;
+        for hunk in self.hunks.iter_mut().rev() {
+            if !is_continued {
+                hunk.after.truncate(1);
+            }
+            if !hunk.is_adjacent {
+                hunk.before.drain(..hunk.before.len().saturating_sub(1));
+            }
+            is_continued = hunk.is_adjacent;
+        }
+        self
+    }
+
     /// Also returns the reason of an opaque piece in a changed line.
     pub(super) fn between(contents: [&Content; 2]) -> (Self, Option<String>) {
         let [old, new] = contents.map(|it| &it.lines);
@@ -80,13 +155,17 @@ impl Excerpt {
             end = next.min(range.end + CONTEXT);
             hunks.push(Hunk {
                 is_adjacent,
+                start: range.start,
                 before: context(new.get(start..range.start).unwrap_or_default()),
                 lost: changed(&old[step.old_range()], hides_lost),
                 gained: changed(&new[range.clone()], hides_gained),
                 after: context(new.get(range.end..end).unwrap_or_default()),
             });
         }
-        (Self { hunks }, gained.iter().chain(&lost).find_map(|it| it.doubt.clone()))
+        (
+            Self { hunks, has_untraced_lines: false },
+            gained.iter().chain(&lost).find_map(|it| it.doubt.clone()),
+        )
     }
 
     /// Lays the lines out for people. The sign is `-`, `+` or a space, `…` for a gap, and `\` for a remark.
@@ -134,7 +213,8 @@ impl Excerpt {
     pub(super) fn intersect(&mut self, other: &Self) {
         let shape = |it: &Hunk| (it.lost.len(), it.gained.len());
         if !self.hunks.iter().map(shape).eq(other.hunks.iter().map(shape)) {
-            let mut all = Hunk::default();
+            let start = self.hunks.first().map_or(0, |it| it.start);
+            let mut all = Hunk { start, ..Hunk::default() };
             for hunk in self.hunks.drain(..) {
                 all.lost.extend(hunk.lost);
                 all.gained.extend(hunk.gained);

@@ -67,6 +67,15 @@ pub(super) fn without_values(tally: Tally) -> Tally {
     replaced(all, templates, &is_common)
 }
 
+/// Puts a host's name back in place of its tokens.
+pub(super) fn with_own_name(text: &str, name: &str) -> String {
+    let mut text = text.to_owned();
+    for (variable, value) in own_names(name) {
+        text = text.replace(&format!("%{{{variable}}}"), &value);
+    }
+    text
+}
+
 fn own_names(name: &str) -> Vec<Variable<'static>> {
     let short = name.split('.').next().unwrap_or(name);
     vec![("trusted.certname", name.to_owned()), ("trusted.hostname", short.to_owned())]

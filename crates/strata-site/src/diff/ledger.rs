@@ -27,7 +27,7 @@ use hashbrown::HashSet;
 use strata_files::Changes;
 use strata_files::path::PathExt as _;
 
-use super::{Change, Diff, Gap, Gaps, Group, Groups, Kind};
+use super::{Change, Diff, Effect, Gap, Gaps, Group, Groups, Kind};
 use crate::HostId;
 use crate::secrets::SecretInputs;
 
@@ -198,6 +198,7 @@ impl<'l> Ledger<'l> {
             gaps: found.gaps,
             unread: BTreeSet::new(),
             secret_inputs: SecretInputs::default(),
+            certainty: Vec::new(),
         };
         found.moved_secrets.hide_in(&mut diff);
         found.secret_inputs.hide_in(&mut diff);
@@ -298,14 +299,25 @@ impl<'l> Ledger<'l> {
 
     /// Counts the hosts that change, and those that may.
     fn count_hosts(&self, diff: &mut Diff) {
-        // For each host, whether its change is certain, if it has any.
+        let certainty = self.certainty(diff, |_| Effect::Direct);
+        diff.changed = certainty.iter().filter(|it| **it == Some(true)).count();
+        diff.may_change = certainty.iter().filter(|it| **it == Some(false)).count();
+        diff.certainty = self.certainty(diff, |change| change.effect);
+    }
+
+    /// Says for each host whether its change is certain, if it has any.
+    fn certainty(&self, diff: &Diff, effect_of: fn(&Change) -> Effect) -> Vec<Option<bool>> {
         let mut certainty = vec![None; self.hosts.len()];
         let mut add = |host: HostId, is_certain: bool| {
             let known = &mut certainty[host as usize];
             *known = Some(is_certain).max(*known);
         };
         for group in &diff.resources {
-            let is_certain = group.is_certain();
+            let is_certain = match group.changes.iter().map(effect_of).max() {
+                Some(Effect::Direct) => group.is_certain(),
+                Some(Effect::Possible) => false,
+                Some(Effect::Inert) | None => continue,
+            };
             for host in &group.hosts {
                 add(*host, is_certain);
             }
@@ -328,8 +340,7 @@ impl<'l> Ledger<'l> {
         for host in diff.possible.values().flatten() {
             add(*host, false);
         }
-        diff.changed = certainty.iter().filter(|it| **it == Some(true)).count();
-        diff.may_change = certainty.iter().filter(|it| **it == Some(false)).count();
+        certainty
     }
 
     fn add_open_entries(self, diff: &mut Diff) {

@@ -24,8 +24,11 @@ mod inputs;
 mod layered;
 mod ledger;
 mod names;
+pub mod outline;
+mod refreshes;
 mod side;
 mod sites;
+mod subject;
 mod tally;
 mod tree_changes;
 mod unchanged;
@@ -49,6 +52,7 @@ pub(crate) use gaps::listed;
 pub use gaps::{Gap, Gaps};
 pub use layered::ChangedFiles;
 pub use ledger::{Differences, Evidence, Ledger, is_document};
+pub use refreshes::Refreshes;
 use tally::{Tallied, Tally};
 pub(crate) use unchanged::is_same_order;
 
@@ -84,6 +88,8 @@ pub struct Diff {
     pub unread: BTreeSet<String>,
     /// For a publication, which searches for their texts more strictly.
     pub(crate) secret_inputs: SecretInputs,
+    /// For each host that has a change which is not [inert](Effect::Inert), whether one is certain.
+    certainty: Vec<Option<bool>>,
 }
 
 /// The answer of a [`Diff`] to the question whether anything changes.
@@ -120,6 +126,39 @@ pub struct Change {
     pub new_locations: BTreeSet<Location>,
     /// Whether tokens such as `%{trusted.certname}` in the edit stand for each host's own value.
     pub is_per_host: bool,
+    /// For a resource, the services and commands that the change refreshes.
+    pub refreshes: Refreshes,
+    /// For a text in a Puppet catalog, the templates that write the changed lines on the first host.
+    pub templates: BTreeSet<String>,
+    /// The cause of the edit's doubt, if a fetch would remove it.
+    pub(crate) missing_input: Option<MissingInput>,
+    effect: Effect,
+}
+
+/// What the change of a resource does to a host by itself.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Effect {
+    /// It is a class parameter, and all that follows from it is a change of its own.
+    Inert,
+    /// It is a class parameter, which code that Strata has not seen may read.
+    Possible,
+    Direct,
+}
+
+/// Something that `strata fetch` can bring, by its name.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum MissingInput {
+    Module(String),
+    Fact(String),
+}
+
+impl MissingInput {
+    const fn command(&self) -> &'static str {
+        match self {
+            Self::Module(_) => "strata fetch modules",
+            Self::Fact(_) => "strata fetch hosts",
+        }
+    }
 }
 
 /// One difference between two values.
@@ -146,7 +185,7 @@ pub struct Edit {
     pub doubt: Option<String>,
     /// Whether the values are only those lines of two texts that differ.
     pub is_excerpt: bool,
-    /// For a text in a Puppet catalog, those lines with their context. If the values are left out because they
+    /// For a text in a catalog, those lines with their context. If the values are left out because they
     /// differ by host, these are the lines of the first host.
     pub excerpt: Excerpt,
     /// How it relates to the other edits of its hosts.
@@ -301,6 +340,7 @@ impl Diff {
         }
         // Any attribute may be computed from such a key.
         for change in self.resources.iter_mut().flat_map(|group| &mut group.changes) {
+            change.refreshes.hide(|_| has_hidden);
             if has_hidden && change.edit.shows_data() {
                 change.edit.hide_values();
             }
@@ -360,15 +400,24 @@ impl Group {
 }
 
 impl Change {
+    fn new(edit: Edit) -> Self {
+        Self {
+            edit,
+            old_locations: BTreeSet::new(),
+            new_locations: BTreeSet::new(),
+            is_per_host: false,
+            refreshes: Refreshes::default(),
+            templates: BTreeSet::new(),
+            missing_input: None,
+            effect: Effect::Direct,
+        }
+    }
+
     /// Returns a change without values that may happen at `path`, which starts with the root key.
     pub fn doubtful(key: &str, path: &str, reason: &str, location: Option<Location>) -> Self {
         let whole = Edit::whole(key, Kind::Changed, State::Missing, State::Missing);
-        Self {
-            edit: Edit { path: path.to_owned(), doubt: Some(reason.to_owned()), ..whole },
-            old_locations: BTreeSet::new(),
-            new_locations: BTreeSet::from_iter(location),
-            is_per_host: false,
-        }
+        let edit = Edit { path: path.to_owned(), doubt: Some(reason.to_owned()), ..whole };
+        Self { new_locations: BTreeSet::from_iter(location), ..Self::new(edit) }
     }
 
     /// Like [`Edit::between`], with the locations of the values in the old and the new sources.

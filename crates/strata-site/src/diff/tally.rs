@@ -48,7 +48,7 @@ impl Tally {
                 edit.old = State::Missing;
                 edit.new = State::Missing;
             }
-            let change = Change { edit, old_locations, new_locations, is_per_host: false };
+            let change = Change { old_locations, new_locations, ..Change::new(edit) };
             self.merge(Tallied::new(hosts.to_vec(), change, at));
         }
     }
@@ -61,6 +61,10 @@ impl Tally {
         known.hosts.extend(more.hosts);
         known.change.old_locations.extend(more.change.old_locations);
         known.change.new_locations.extend(more.change.new_locations);
+        known.change.refreshes.merge(more.change.refreshes);
+        known.change.effect = known.change.effect.max(more.change.effect);
+        known.change.missing_input =
+            known.change.missing_input.take().max(more.change.missing_input);
         if more.rank < known.rank {
             // Equal maps may list their keys in another order. Show the order of the first host.
             std::mem::swap(&mut known.change.edit, &mut more.change.edit);

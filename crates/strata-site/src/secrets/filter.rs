@@ -9,7 +9,7 @@ use strata_value::{Entry, Key, Map, Value};
 use super::marks::{hidden_if, redacted};
 use super::texts::{TextSearch, text_of};
 use super::{Names, SecretInputs, content, lines};
-use crate::diff::{self, Diff, Edit, Excerpt};
+use crate::diff::{self, Diff, Edit, Excerpt, MissingInput};
 use crate::records::SENSITIVE;
 use crate::{Error, State};
 
@@ -42,7 +42,8 @@ impl Filter<'_> {
         let search_in_lines = LazyCell::new(|| TextSearch::new(&with_lines));
         for edit in diff.edits_mut() {
             let place = self.place_of(edit);
-            if place.is_secret || edit.excerpt.hunks.is_empty() {
+            let is_untraced = self.names.is_some() && edit.excerpt.has_untraced_lines;
+            if place.is_secret || is_untraced || edit.excerpt.hunks.is_empty() {
                 self.hide_values(edit, &place, &search);
             } else {
                 edit.excerpt.hide(|line, above| {
@@ -52,6 +53,15 @@ impl Filter<'_> {
                 edit.take_lines();
             }
             Self::hide_path(edit, &search);
+        }
+        for change in diff.resources.iter_mut().flat_map(|group| &mut group.changes) {
+            change.refreshes.hide(|name| {
+                search.finds(name) || self.names.is_some_and(|it| it.is_assigned_in(name))
+            });
+            change.templates.retain(|path| !search.finds(path));
+            change.missing_input.take_if(
+                |(MissingInput::Module(name) | MissingInput::Fact(name))| search.finds(name),
+            );
         }
     }
 

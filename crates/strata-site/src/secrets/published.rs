@@ -65,12 +65,15 @@ impl<'n> PublishingFilter<'n> {
         }
     }
 
-    /// Collects what code has put into the changed contents of one side from values with secret names.
+    /// Collects what code has put into the changed contents and the refreshed commands of one side from values with secret names.
     ///
     /// The data does not have the default of `$password`, nor that which a template makes of a password.
     pub fn add_contents(&mut self, fleet: &Fleet, diff: &Diff) {
-        let is_of_content =
-            |it: &Change| !it.edit.excerpt.hunks.is_empty() || it.edit.path.ends_with(".content");
+        let is_of_content = |it: &Change| {
+            !it.edit.excerpt.hunks.is_empty()
+                || it.edit.path.ends_with(".content")
+                || !it.refreshes.by_verb().is_empty()
+        };
         // The hosts of a group share their lines, so one speaks for all.
         let groups = diff.resources.iter().filter(|it| it.changes.iter().any(is_of_content));
         let mut hosts: Vec<_> = groups.map(|it| it.hosts[0]).collect();

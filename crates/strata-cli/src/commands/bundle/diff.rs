@@ -51,8 +51,15 @@ pub(super) fn run(
     let names: Vec<_> = hosts.iter().map(|(name, _)| name.as_str()).collect();
     let [old_name, new_name] = sides.map(input::name);
     let pair = if sides[0].is_dir() { None } else { Some([old_name.as_str(), new_name.as_str()]) };
-    Changes { diff: &diff, names: &names, pair, sides: Sides::Bundles, notes: Vec::new() }
-        .print(format, global, report)
+    Changes {
+        diff: &diff,
+        names: &names,
+        pair,
+        sides: Sides::Bundles,
+        notes: Vec::new(),
+        warnings: Vec::new(),
+    }
+    .print(format, global, report)
 }
 
 /// `visit` sees the entries of each bundle.

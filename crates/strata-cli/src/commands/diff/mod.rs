@@ -80,10 +80,13 @@ pub(crate) fn run(
         }
         Ok(comparison)
     };
-    let comparison = match report.while_asking(workspace, "comparing", compare) {
+    let comparison = match report.with_progress(workspace, "comparing", compare) {
         // Freeing a large site takes time, and the program is about to end.
         Ok(comparison) => ManuallyDrop::new(comparison),
-        Err(errors) => return Ok(report.errors(&errors, workspace.sources())),
+        Err(errors) => {
+            report.show_warnings(workspace);
+            return Ok(report.errors(&errors, workspace.sources()));
+        }
     };
     let Comparison { diff, fleets, pair, .. } = &*comparison;
     if global.verbose {
@@ -95,7 +98,8 @@ pub(crate) fn run(
     let names = pair.map_or_else(|| fleets[1].names(), |[_, new]| vec![new]);
     let notes = args.notes(&comparison);
     let sides = if pair.is_some() { Sides::Hosts } else { Sides::Sites };
-    Changes { diff, names: &names, pair, sides, notes }.print(args.format, global, report)
+    let warnings = workspace.take_warnings();
+    Changes { diff, names: &names, pair, sides, notes, warnings }.print(args.format, global, report)
 }
 
 impl Args {
@@ -114,7 +118,6 @@ impl Args {
             let message = format!("cannot compare {}", count(diff.unknown.len(), "key"));
             notes.push(fleet::unknown(message, &[&**old, &**new]));
         }
-        notes.extend(diff.notes());
         notes
     }
 }

@@ -40,7 +40,7 @@ pub(super) fn run(
             Err(errors) => return Ok(report.errors(&errors, &sources)),
         };
     report.list_files(global.verbose, &sources);
-    let mut notes = diff.notes();
+    let mut notes = Vec::new();
     if diff.verdict() == Verdict::Clear && !changed_code.is_empty() {
         notes.push(no_effect(&changed_code));
     }
@@ -50,10 +50,9 @@ pub(super) fn run(
         pair: Some([&old, &new]),
         sides: Sides::Stacks,
         notes,
+        warnings: vec![strata_diagnostics::Report::new(messages, &sources)],
     };
-    let status = changes.print(args.format, global, report)?;
-    report.show(&messages, &sources);
-    Ok(status)
+    changes.print(args.format, global, report)
 }
 
 fn compare(

@@ -34,7 +34,9 @@ pub(in crate::diff) fn edits(resource: &str, name: Key, values: [Option<&Value>;
     if let (Some(old), Some(new)) = (old.as_str(), new.as_str())
         && [old, new].iter().any(|text| text.trim_end().contains('\n'))
     {
-        return vec![Edit { path, excerpt: Excerpt::default(), ..of_lines(resource, [old, new]) }];
+        let mut edit = Edit { path, ..of_lines(resource, [old, new]) };
+        edit.excerpt.has_untraced_lines = true;
+        return vec![edit];
     }
     let states =
         [old, new].map(|it| State::Value(Value::map(Map::from_iter([(name, it.clone())]))));
@@ -73,12 +75,7 @@ pub(super) fn of_contents(resource: &str, name: Key, contents: [&Content; 2]) ->
 }
 
 fn of_lines(resource: &str, texts: [&str; 2]) -> Edit {
-    let contents = texts.map(|text| {
-        let mut content = Content::default();
-        content.push_plain(text, None);
-        content
-    });
-    of_excerpt(resource, Excerpt::between(contents.each_ref()).0)
+    of_excerpt(resource, Excerpt::of_strings(texts))
 }
 
 /// The values are only the lines that differ, so that hosts with different texts share the edit.

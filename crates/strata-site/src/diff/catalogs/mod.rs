@@ -17,6 +17,8 @@ mod missing;
 mod order;
 mod reach;
 mod served;
+mod subscriptions;
+mod templates;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -201,7 +203,9 @@ impl Sides<'_> {
         if !std::ptr::eq(self.fleets[0], self.fleets[1]) {
             self.add_collectors(&mut tally, &outcomes, ledger);
         }
-        found.resources = Some(groups_of_resources(tally, names));
+        let mut resources = groups_of_resources(tally, names);
+        templates::add_templates(self.fleets[1], pairs, &mut resources);
+        found.resources = Some(resources);
         extent
     }
 

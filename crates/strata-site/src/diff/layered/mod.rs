@@ -5,6 +5,7 @@
 
 mod files;
 mod resources;
+mod subscriptions;
 
 use std::collections::BTreeSet;
 

@@ -14,7 +14,7 @@ use strata_diagnostics::Span;
 use strata_manifest::Step;
 use strata_value::Key;
 
-use super::Sides;
+use super::{Sides, subscriptions};
 use crate::data_file::span;
 use crate::diff::catalogs::attributes;
 use crate::diff::compare::keys_of_both;
@@ -183,6 +183,7 @@ impl Catalogs<'_> {
         for resource in old.iter().filter(|it| old_by_id.contains_key(it.id.as_str())) {
             self.add_one_sided(OLD, resource);
         }
+        subscriptions::add_refreshes(&new, &mut self.changes);
     }
 
     fn add_one_sided(&mut self, side: usize, resource: &CompiledResource) {
@@ -302,10 +303,10 @@ fn changed_inputs([old, new]: &[Vec<Step>; 2]) -> Vec<Key> {
 }
 
 fn change(edit: Edit, cause: Option<Key>, [old, new]: [Option<crate::Location>; 2]) -> Change {
+    let edit = Edit { cause: cause.map(|key| key.to_string()), is_of_resource: true, ..edit };
     Change {
-        edit: Edit { cause: cause.map(|key| key.to_string()), is_of_resource: true, ..edit },
         old_locations: BTreeSet::from_iter(old),
         new_locations: BTreeSet::from_iter(new),
-        is_per_host: false,
+        ..Change::new(edit)
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use hashbrown::HashSet;
 use strata_diagnostics::Span;
 use strata_puppet::catalog::{BlindSpot, Range};
-use strata_puppet::opaque::comparable;
+use strata_puppet::opaque::{comparable, not_installed};
 use strata_value::{Key, Value};
 
 use super::{HostPair, NEW, OLD, Place, change};
@@ -151,6 +151,7 @@ impl HostPair<'_> {
             };
             let doubt = format!("this may {verb}: {}", reason_of(&spot.cause));
             self.push_doubt(doubt, None, self.place(side, spot.span));
+            self.set_missing_input(&reason_of(&spot.cause));
         } else if catalog.missing_modules.is_empty() {
             keys.clear();
         } else {
@@ -162,11 +163,7 @@ impl HostPair<'_> {
             keys.retain(|key| key.split_once("::").is_some_and(|(module, _)| lacks(module)));
             for key in &keys {
                 let module = key.split("::").next().unwrap_or_default();
-                self.push_doubt(
-                    format!("the module `{module}` is not installed"),
-                    Some(key),
-                    (NEW, None),
-                );
+                self.push_doubt(not_installed(module), Some(key), (NEW, None));
             }
         }
         keys.into_iter().map(str::to_owned).collect()

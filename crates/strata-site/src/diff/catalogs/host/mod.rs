@@ -2,6 +2,7 @@
 
 mod contents;
 mod doubts;
+mod effects;
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -139,6 +140,7 @@ impl<'p> HostPair<'p> {
             keys.extend(read_keys.iter().map(|key| (*key).to_owned()));
         }
         keys.extend(pair.add_blind_spots(changed_keys));
+        pair.add_effects();
         let HostPair { changes, changed_exports, served, .. } = pair;
         if sides.has_other_code {
             sides.reads().add(served, &catalogs);
@@ -359,7 +361,7 @@ fn change(edit: Edit, cause: Option<&str>, (side, location): Place) -> Change {
     locations[side].extend(location);
     let [old_locations, new_locations] = locations;
     let edit = Edit { cause: cause.map(str::to_owned), is_of_resource: true, ..edit };
-    Change { edit, old_locations, new_locations, is_per_host: false }
+    Change { old_locations, new_locations, ..Change::new(edit) }
 }
 
 /// An opaque value may be undef, and so the same as none.
