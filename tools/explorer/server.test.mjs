@@ -149,6 +149,8 @@ describe("strata serve", { concurrency: 3 }, () => {
     site.write("manifests/extra.pp", `${code(443)}if $trusted['certname'] =~ /^db01[.]/ { fail('not here') }\n`);
     site.write("data/unread.yaml", "a: 1\n");
     await site.serve();
+    // Unlike the page, the API waits for the comparison.
+    await api(site, "/compare/revisions");
     const page = await (await fetch(`${site.url}/compare/revisions`)).text();
     assert.match(page.replace(/<[^>]*>/g, ""), /not here.*refreshes Service\[a\].*\+ port 443.*no host reads/s);
     const [, group, hosts] = page.match(/group=(\d+)">(\d+) hosts/);

@@ -48,7 +48,8 @@ pub(crate) fn with_added_facts(site: &Snapshot, address: &Address) -> Address {
         // With its name, it keeps its node definition and its own data.
         Some(own) if plain(own).is_ok() => format!("{own} {} {facts}", like(own)),
         Some(own) => format!("{} {facts}", like(own)),
-        None => format!("{name} {facts}"),
+        None if is_description(name) => format!("{name} {facts}"),
+        None => return address.clone(),
     };
     if let Some(environment) = environment {
         description.extend(["@", environment]);

@@ -85,7 +85,7 @@ impl Line {
             '!' => "1;31",
             _ => "",
         };
-        let indent = self.indent();
+        let indent = format!("  {}", self.indent());
         if self.is_of_text {
             let text = format!("{}{}", self.sign, self.body);
             return format!("{indent}{}", painted(&text, style, color)).trim_end().to_owned();

@@ -203,7 +203,7 @@ impl Changes<'_> {
                 writeln!(out, "{}  {names}", painted(hosts, "1", color))?;
             }
             for line in changes.iter().flatten().chain(doubts) {
-                writeln!(out, "  {}", line.text(color))?;
+                writeln!(out, "{}", line.text(color))?;
             }
         }
         if last_lines.is_empty() { Ok(()) } else { writeln!(out, "\n{}", last_lines.join("\n")) }

@@ -63,7 +63,7 @@ fn a_refresh_follows_containers_and_chains() {
          File['conf'] -> service { 'only_ordered': }
          File['conf'] ~> service { 'off': ensure => stopped }
          exec { '/bin/reload': subscribe => File['/conf'] } ~> service { 'chained': }
-         if $who == 'a' { service { 'some': subscribe => Part['x'] } }",
+         if $who == 'a' { service { 'some': subscribe => 'Class[inner]' } }",
         "",
     );
     let lines = "refreshes Service[chained], Service[contained], Exec[/bin/reload]\n      may refresh Service[some]\n";

@@ -71,6 +71,7 @@ fn an_empty_catalog_says_why_and_takes_a_fact() {
     }
     let answer = api(&explorer, 200, "/hosts/web1/catalog?facts=tier=gold");
     assert_eq!(answer["resources"][0]["title"], "gold");
+    api(&explorer, 404, "/hosts/web2/catalog?facts=tier=gold");
     let refused = get(&explorer, "/hosts/web1/catalog?facts=tier=../a");
     assert!(refused.status() == 400 && refused.body().contains(r#"name="facts""#));
 }

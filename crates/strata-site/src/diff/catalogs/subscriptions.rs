@@ -11,7 +11,7 @@ const REFRESHABLE: [&str; 3] = ["Exec", "Mount", "Service"];
 
 struct Subscriptions {
     graph: RefreshGraph,
-    /// By each reference that names a resource.
+    /// By each [`normalized`] reference that names a resource.
     positions: HashMap<String, usize>,
 }
 
@@ -34,11 +34,13 @@ impl Subscriptions {
         let applied = || catalog.resources.iter().enumerate().filter(|(_, it)| it.is_collected);
         // Secret titles all look the same.
         for (at, resource) in applied().filter(|(_, it)| !forms::has_secret(&it.title)) {
-            all.positions.insert(resource.reference(), at);
+            all.positions.insert(normalized(&resource.reference()), at);
             let has_path = matches!(resource.ty, "File" | concat::FILE);
             for attribute in [if has_path { "path" } else { "name" }, "alias"] {
                 for name in strings(resource.parameter(attribute)) {
-                    all.positions.entry(format!("{}[{name}]", resource.ty)).or_insert(at);
+                    all.positions
+                        .entry(normalized(&format!("{}[{name}]", resource.ty)))
+                        .or_insert(at);
                 }
             }
         }
@@ -85,7 +87,7 @@ impl Subscriptions {
     }
 
     fn find(&self, reference: &str) -> Option<usize> {
-        self.positions.get(reference).copied()
+        self.positions.get(&normalized(reference)).copied()
     }
 
     fn find_all<'v>(&self, references: impl IntoIterator<Item = &'v Value>) -> Vec<usize> {
@@ -105,6 +107,17 @@ impl Subscriptions {
             || resource.ty == "Class" && !is_unseen(catalog, resource);
         let is_new_anchor = resource.ty == "Anchor" && edit.kind == Kind::Added;
         (!is_container && !is_new_anchor && !is_set(resource, "noop", &["true"])).then_some(at)
+    }
+}
+
+/// A reference that is written as a string keeps its spelling, as in `'Class[::ntp]'` or `'File[/etc/]'`.
+fn normalized(reference: &str) -> String {
+    let (ty, title) = reference.split_once('[').unwrap_or((reference, ""));
+    let title = title.strip_suffix(']').unwrap_or(title);
+    match ty.to_lowercase().as_str() {
+        "class" => format!("class[{}]", title.trim_start_matches("::").to_lowercase()),
+        "file" => format!("file[{}]", title.trim_end_matches('/')),
+        ty => format!("{ty}[{title}]"),
     }
 }
 
