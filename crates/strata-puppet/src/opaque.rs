@@ -76,6 +76,16 @@ fn reason_in(value: &Value) -> Option<&str> {
     pieces(text).find_map(|(_, reason)| reason)
 }
 
+/// Returns the reason of a value that has no known part, and is not a secret.
+pub(crate) fn sole_reason(value: &Value) -> Option<&str> {
+    let (Kind::String(text)
+    | Kind::Capsule(Capsule { type_name: OPAQUE, data: CapsuleData::Text(text) })) = content(value)
+    else {
+        return None;
+    };
+    if value.marks() == UNKNOWN { Some(only_part(text)?.0) } else { None }
+}
+
 /// Returns the reason and the identity of the usual text, which is nothing but one opaque part.
 fn only_part(text: &str) -> Option<(&str, &str)> {
     let marker = text.strip_prefix(OPEN)?.strip_suffix(CLOSE).filter(|it| it.is_ascii())?;

@@ -68,6 +68,9 @@ impl<'e> Session<'_, 'e> {
             it.call_function(name, &arguments, lambda.as_ref(), span)
         });
         self.evaluator.bridge.blocks.truncate(lent_before);
+        if let (Callee::Script(_), Ok(data)) = (&callee, &result) {
+            self.record_result(name, &arguments, data);
+        }
         match result? {
             // The block may not have run.
             data if block.is_some() && opaque::is(&data) => {
@@ -93,8 +96,13 @@ impl<'e> Session<'_, 'e> {
         let condition = self.evaluator.conditions.current;
         let tests_before = self.evaluator.conditions.count();
         let lookups_before = self.evaluator.log.lookups.len();
+        let scopes_before = self.evaluator.scopes.all.len();
         let outcome =
             ruby.with_large_stack(|| self.evaluator.in_scope(scope, |it| it.nested(span, run)));
+        // A class may have redefined what the rest of this Ruby uses.
+        if self.evaluator.scopes.all.len() > scopes_before {
+            self.evaluator.stop_recording();
+        }
         let data = outcome.map_err(|stop| {
             let lookups = &self.evaluator.log.lookups[lookups_before..];
             let lacks_key = !lookups.is_empty() && lookups.iter().all(|it| !it.0.is_found);

@@ -43,8 +43,8 @@ pub(crate) struct Changes {
     overwritten: Vec<Data>,
     /// The unmarked collections among the successors.
     owned: HashSet<Address>,
-    has_strings: bool,
-    copied_elements: usize,
+    pub(super) has_strings: bool,
+    pub copied_elements: usize,
     /// The elements that were searched, but not yet paid for.
     unpaid: usize,
 }
@@ -215,7 +215,7 @@ impl Evaluator<'_> {
 
     /// Returns `None` if no part of the value has a successor.
     #[inline]
-    pub(super) fn as_changed(&mut self, data: &Data) -> Option<Data> {
+    pub(crate) fn as_changed(&mut self, data: &Data) -> Option<Data> {
         let changes = &self.bridge.changes;
         let may_have_changed =
             !changes.successors.is_empty() && (changes.has_strings || is_collection(data));
@@ -345,6 +345,10 @@ impl Evaluator<'_> {
         self.refresh_scope(own);
         self.refresh_resource(self.scopes.all[own].resource);
         if self.bridge.changes.may_be_in_use(count_before) {
+            let overwritten = self.bridge.changes.overwritten_since(count_before);
+            if self.replay.has_played() && overwritten.iter().any(|it| self.may_have_double(it)) {
+                self.replay.start_over();
+            }
             self.bridge.changes.successors.extend(literals.iter().cloned());
             self.refresh_all();
             for (address, _) in literals {
@@ -386,9 +390,12 @@ impl Evaluator<'_> {
             return;
         }
         let mut attributes = mem::take(&mut self.resources[id].attributes);
-        for attribute in &mut attributes {
+        for at in 0..attributes.len() {
             self.bridge.changes.unpaid += 1;
-            self.refresh(&mut attribute.value, 0);
+            // Only a write makes a copy of shared attributes.
+            if let Some(new) = self.as_changed(&attributes[at].value) {
+                attributes[at].value = new;
+            }
         }
         self.resources[id].attributes = attributes;
     }
@@ -404,9 +411,22 @@ impl Evaluator<'_> {
     }
 
     fn is_frozen(&self, data: &Data) -> bool {
-        let mut bodies = self.resources.all.iter().filter(|it| it.has_begun);
-        (self.is_frozen_literal(data) || self.is_in_fact(data))
-            && !bodies.any(|body| body.attributes.iter().any(|it| self.contains(&it.value, data)))
+        let bodies = self.resources.all.iter().filter(|it| it.has_begun);
+        let mut parameters = bodies.flat_map(|body| body.attributes.iter()).map(|it| &it.value);
+        let is_literal = self.is_frozen_literal(data);
+        if !is_literal && !self.is_in_fact(data)
+            || parameters.clone().any(|it| self.contains(it, data))
+        {
+            return false;
+        }
+        // After a replay, a parameter has another host's copy of the fact.
+        if !is_literal
+            && self.replay.has_played()
+            && parameters.any(|it| it.leaves().any(|(_, leaf)| leaf == data))
+        {
+            self.replay.start_over();
+        }
+        true
     }
 
     fn is_interned_or_literal(&self, data: &Data) -> bool {
@@ -442,7 +462,7 @@ impl Evaluator<'_> {
         })
     }
 
-    fn contains(&self, outer: &Data, inner: &Data) -> bool {
+    pub(crate) fn contains(&self, outer: &Data, inner: &Data) -> bool {
         if outer.depth() > inner.depth() {
             return elements(outer)
                 .any(|it| it.depth() >= inner.depth() && self.contains(it, inner));

@@ -17,7 +17,7 @@ use super::{Attempt, Data, Session, name_in, unsupported};
 use crate::ast::Callable;
 use crate::eval::Evaluator;
 use crate::eval::scopes::TOP;
-use crate::eval::stop::Outcome;
+use crate::eval::stop::{Outcome, Stop};
 use crate::functions::ruby::Script;
 
 pub(super) static FUNCTIONS: Builtin =
@@ -69,6 +69,7 @@ impl Evaluator<'_> {
         block: Option<&Arc<Callable>>,
         span: Span,
     ) -> Outcome<Attempt> {
+        self.note_ruby(script.isolation.as_ref());
         let scope = self.scopes.current;
         let lambda = block.map(|code| Rc::new(Lambda { code: Arc::clone(code), scope }));
         let mut attempt = self.attempt(span, None, |session| {
@@ -101,6 +102,16 @@ impl Evaluator<'_> {
             self.note_state(script, arguments, &mut attempt);
         }
         Ok(attempt)
+    }
+
+    /// Runs the file of a function, unless that has happened.
+    pub(crate) fn load_function(&mut self, script: &Script, span: Span) -> Outcome<()> {
+        if self.bridge.functions.objects.contains_key(&script.name) {
+            return Ok(());
+        }
+        let attempt =
+            self.attempt(span, None, |it| it.function_object(script).map(|_| Data::NULL))?;
+        attempt.map(drop).map_err(|_| Stop::Unsupported)
     }
 
     /// Makes later calls depend on this one.

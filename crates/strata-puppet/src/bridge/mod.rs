@@ -38,7 +38,7 @@ use std::sync::Arc;
 use hashbrown::HashMap;
 use strata_diagnostics::Span;
 use strata_ruby::{
-    Builtin, Call, Class, Options, Program, Result, Ruby, Skipped, Stop, Value, Version,
+    Builtin, Call, Class, Isolation, Options, Program, Result, Ruby, Skipped, Stop, Value, Version,
 };
 use strata_value::{Key, Origin, Value as Data};
 
@@ -47,6 +47,22 @@ use crate::eval::scopes::ScopeId;
 use crate::eval::stop::Outcome;
 use crate::functions::erb::ErbFile;
 pub(crate) use obstacles::Unfinished;
+
+/// The hosted methods whose reads and effects the [recording of a body](crate::eval::replay) sees.
+const RECORDED_METHODS: [&str; 12] = [
+    "[]",
+    "[]=",
+    "call",
+    "call_function",
+    "create_function",
+    "dispatch",
+    "exist?",
+    "include?",
+    "lookupvar",
+    "method_missing",
+    "scope",
+    "setvar",
+];
 
 /// What an evaluation knows about its Ruby. It allocates nothing until some runs.
 #[derive(Default)]
@@ -77,6 +93,20 @@ struct Session<'s, 'e> {
 
 /// The result of Ruby that has not failed.
 pub(crate) type Attempt = std::result::Result<Data, Unfinished>;
+
+impl Bridge {
+    /// See [`Ruby::isolates`].
+    pub(crate) fn isolates(&self, isolation: &Isolation) -> bool {
+        self.ruby.as_ref().is_none_or(|ruby| ruby.isolates(isolation, &templates::TEMPLATE))
+    }
+
+    /// Whether a result so far may depend on which of several equal values are one object.
+    pub(crate) fn has_seen_addresses(&self) -> bool {
+        self.changes.has_strings
+            || self.changes.shares_copies()
+            || self.ruby.as_ref().is_some_and(|ruby| ruby.has_compared_objects())
+    }
+}
 
 impl<'e> Evaluator<'e> {
     fn ruby(&mut self) -> Rc<Ruby> {
@@ -125,7 +155,7 @@ impl<'e> Evaluator<'e> {
     }
 
     /// Runs code in another scope, which keeps the variables of its lambdas.
-    fn in_scope<T>(&mut self, scope: ScopeId, run: impl FnOnce(&mut Self) -> T) -> T {
+    pub(crate) fn in_scope<T>(&mut self, scope: ScopeId, run: impl FnOnce(&mut Self) -> T) -> T {
         let caller = std::mem::replace(&mut self.scopes.current, scope);
         let result = run(self);
         self.scopes.current = caller;
@@ -136,6 +166,9 @@ impl<'e> Evaluator<'e> {
 impl strata_ruby::Host for Session<'_, '_> {
     fn call(&mut self, ruby: &Ruby, call: &Call<'_>) -> Result {
         self.record_call(call);
+        if self.evaluator.replay.is_recording() && !RECORDED_METHODS.contains(&call.word()) {
+            self.evaluator.stop_recording();
+        }
         if call.word() == "_" {
             // No translations are installed.
             return Ok(call.get(0));
@@ -199,11 +232,13 @@ impl strata_ruby::Host for Session<'_, '_> {
 
     fn file_name(&mut self, _: &Ruby, program: &Program) -> Result {
         self.recording = None;
+        self.evaluator.stop_recording();
         self.path_on_server(program)
     }
 
     fn stand_in(&mut self, _: &Ruby, skipped: &Skipped<'_>) -> Option<Data> {
         self.recording = None;
+        self.evaluator.stop_recording();
         self.opaque_part(skipped)
     }
 }

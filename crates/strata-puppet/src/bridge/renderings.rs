@@ -8,10 +8,10 @@
 //! ```
 //!
 //! A host that follows the tree reads exactly the variables that a run would. If a value has no branch, the template
-//! runs and adds one. A run adds nothing if it reads a secret or an opaque value, calls a function other than `versioncmp`,
-//! or is not [isolated](strata_ruby::Program::isolation).
+//! runs and adds one. A run adds nothing if it reads a secret or an opaque value, is not [isolated](strata_ruby::Program::isolation),
+//! or calls a function other than `versioncmp` and the isolated ones in Ruby.
 
-use std::sync::{PoisonError, RwLock};
+use std::sync::{Arc, PoisonError, RwLock};
 
 use hashbrown::HashMap;
 use strata_ruby::{Call, Isolation, Program, Result};
@@ -20,6 +20,7 @@ use strata_value::{Capsule, CapsuleData, Key, Kind, Origin};
 use super::templates::TEMPLATE;
 use super::{Data, Session, name_in};
 use crate::ast::Variable;
+use crate::eval::variables::{path_into_facts, pruned};
 use crate::functions::Callee;
 
 /// The tree of one template stops growing at about this size.
@@ -33,7 +34,7 @@ const MAX_READS: usize = 256;
 const ROOT: usize = 0;
 
 pub(crate) struct Renderings {
-    isolation: Isolation,
+    pub(super) isolation: Arc<Isolation>,
     tree: RwLock<Tree>,
 }
 
@@ -59,6 +60,8 @@ pub(super) enum Read {
     Scope(&'static str, Box<[Key]>),
     /// Whether `versioncmp` is the built-in function, whose result depends only on its arguments.
     VersionFunction,
+    /// A function in Ruby that only computes. Each host calls it, because that also loads it and reads its files.
+    Call(Key, Box<[Data]>),
 }
 
 /// The distinct reads of a run so far. An unset variable counts as undef.
@@ -66,7 +69,10 @@ pub(super) type Recording = Vec<(Read, Data)>;
 
 impl Renderings {
     pub(crate) fn of(program: &Program) -> Option<Self> {
-        Some(Self { isolation: program.isolation(&["scope"])?, tree: RwLock::default() })
+        Some(Self {
+            isolation: Arc::new(program.isolation_with_helpers(&["scope"])?),
+            tree: RwLock::default(),
+        })
     }
 }
 
@@ -112,12 +118,13 @@ impl Session<'_, '_> {
         }
     }
 
-    /// Ends the recording, unless a call only reads a variable of the template's scope or compares versions.
+    /// Ends the recording, unless a call only reads a variable of the template's scope or computes a value.
     pub(super) fn record_call(&mut self, call: &Call<'_>) {
         if self.recording.is_none() {
             return;
         }
-        let function = || self.ruby.apart(|| name_in(self.ruby, call.get(0))).ok();
+        let ruby = self.ruby;
+        let function = || ruby.apart(|| name_in(ruby, call.get(0))).ok();
         match call.word() {
             "scope" | "[]" | "lookupvar" => {}
             "method_missing" | "call_function"
@@ -126,8 +133,34 @@ impl Session<'_, '_> {
             {
                 self.record(|| Read::VersionFunction, Some(&Data::bool(true)));
             }
+            "call_function"
+                if call.block.is_none()
+                    && function().is_some_and(|it| {
+                        !it.starts_with(':') && self.only_computes(Key::new(it))
+                    }) => {}
             _ => self.recording = None,
         }
+    }
+
+    /// Notes the result of a call that [`Self::record_call`] has accepted.
+    pub(super) fn record_result(&mut self, function: Key, arguments: &[Data], result: &Data) {
+        // A host that leaves the tree makes the call twice, and one with an opaque result has effects.
+        if result.contains_marks()
+            || arguments.iter().any(|it| it.depth() > 0 || it.contains_marks())
+        {
+            self.recording = None;
+        }
+        self.record(|| Read::Call(function, arguments.into()), Some(result));
+    }
+
+    fn only_computes(&mut self, function: Key) -> bool {
+        let Ok(Some(Callee::Script(script))) = self.evaluator.function(function) else {
+            return false;
+        };
+        script
+            .isolation
+            .as_ref()
+            .is_some_and(|it| !it.uses("call_function") && self.evaluator.bridge.isolates(it))
     }
 
     fn has_built_in_versioncmp(&mut self) -> bool {
@@ -142,9 +175,16 @@ impl Session<'_, '_> {
             let value = match tree.nodes.get(at)? {
                 Node::End(text) => return Some(text),
                 Node::Read(Read::Instance(name, path)) => {
-                    self.visible_variable(scope, *name, path).unwrap_or(Data::NULL)
+                    let value = self.visible_variable(scope, *name, path).unwrap_or(Data::NULL);
+                    pruned(&value, path_into_facts(*name, path))
                 }
                 Node::Read(Read::VersionFunction) => Data::bool(self.has_built_in_versioncmp()),
+                Node::Read(Read::Call(function, arguments)) => {
+                    if !self.only_computes(*function) {
+                        return None;
+                    }
+                    self.evaluator.call_function(*function, arguments, None, self.span).ok()?
+                }
                 Node::Read(Read::Scope(written, path)) => {
                     let variable = Variable::named(written);
                     if self.is_pending(scope, &variable) {
@@ -167,7 +207,10 @@ impl Tree {
     /// Stops at a value that cannot label a branch. The nodes up to there are still right.
     fn add(&mut self, reads: Recording, text: &str) -> Option<()> {
         let mut branch = Vec::new();
-        for (read, value) in reads {
+        for (read, mut value) in reads {
+            if let Read::Instance(name, path) = &read {
+                value = pruned(&value, path_into_facts(*name, path));
+            }
             let at = self.node_after(&branch, Node::Read(read));
             write_branch(&mut branch, at, &value)?;
         }

@@ -104,7 +104,12 @@ impl Session<'_, '_> {
             "resource" => Part::Resource(scope.resource).wrap(ruby),
             "source" => Part::Source(id).wrap(ruby),
             "find_global_scope" => self.scope_object(scope.global),
-            "parent" => scope.parent.map(|it| self.scope_object(it)).into(),
+            "parent" => {
+                if self.evaluator.replay.is_including {
+                    self.evaluator.replay.start_over();
+                }
+                scope.parent.map(|it| self.scope_object(it)).into()
+            }
             "parent_module_name" => scope.parent.map(|it| self.module_name(it)).into(),
             _ => return Err(unsupported(ruby, call)),
         })
@@ -143,6 +148,7 @@ impl Session<'_, '_> {
     ) -> Option<Data> {
         self.evaluator.in_scope(scope, |evaluator| {
             if variable.place == Place::Nearest
+                && !evaluator.replay.is_recording()
                 && let Some(binding) = evaluator.scopes.nearest(variable.name)
             {
                 return Some(binding.value.clone());
@@ -267,6 +273,8 @@ impl Session<'_, '_> {
         scope: ScopeId,
         is_recursive: bool,
     ) -> Result<Vec<(Key, Data)>> {
+        self.evaluator.stop_recording();
+
         if self.evaluator.outline.is_some() {
             return Err(self.ruby.obstacle(Cause::Input(undeclared(Key::new("scope")))));
         }

@@ -42,6 +42,7 @@ pub(super) struct Templates {
     renamed: Option<Vec<(Key, Key)>>,
 }
 
+#[derive(Clone, Copy)]
 struct Rendering {
     scope: ScopeId,
     /// Later entries of [`Templates::hidden`] are newer than the instance variables.
@@ -52,6 +53,11 @@ impl Native for Rendering {}
 
 impl Evaluator<'_> {
     pub(crate) fn run_template(&mut self, template: &Arc<ErbFile>, span: Span) -> Outcome<Attempt> {
+        self.note_ruby(template.renderings.as_ref().map(|it| &it.isolation));
+        if !template.lasting_names.is_empty() {
+            self.stop_recording();
+        }
+
         let templates = &mut self.bridge.templates;
         if !template.lasting_names.is_empty()
             && !templates.lasting.iter().any(|it| Arc::ptr_eq(it, template))
@@ -62,9 +68,18 @@ impl Evaluator<'_> {
             Rendering { scope: self.scopes.current, assignments: templates.hidden.len() };
         self.attempt(span, Some(template), |session| match &template.renderings {
             Some(renderings) => {
+                session.define_helpers(template, rendering)?;
                 session.render_once(renderings, |it| it.render(template, rendering))
             }
             None => session.render(template, rendering),
+        })
+    }
+
+    /// See [`Templates::renamed`].
+    pub(crate) fn renamed_facts(&mut self) -> &[(Key, Key)] {
+        self.bridge.templates.renamed.get_or_insert_with(|| {
+            let odd = self.host.variable_names().into_iter().filter(|it| !it.bytes().all(is_word));
+            odd.map(|it| (instance_name(it), Key::new(it))).collect()
         })
     }
 
@@ -79,6 +94,18 @@ impl Evaluator<'_> {
 }
 
 impl Session<'_, '_> {
+    /// A shared text takes the place of a run, but later templates may call the methods that the run defines.
+    fn define_helpers(&mut self, template: &ErbFile, rendering: Rendering) -> Result<()> {
+        let ruby = self.ruby;
+        match &template.program {
+            Ok(program) if !template.lasting_names.is_empty() => {
+                let this = ruby.wrap(&TEMPLATE, rendering);
+                ruby.with(self).define_helpers(program, this, (&TEMPLATE).into())
+            }
+            _ => Ok(()),
+        }
+    }
+
     fn render(&mut self, template: &ErbFile, rendering: Rendering) -> Result<Data> {
         let ruby = self.ruby;
         let program =
@@ -155,13 +182,8 @@ impl Session<'_, '_> {
         if !name.as_str()?.contains('_') {
             return None;
         }
-        let evaluator = &mut *self.evaluator;
-        let renamed = evaluator.bridge.templates.renamed.get_or_insert_with(|| {
-            let odd =
-                evaluator.host.variable_names().into_iter().filter(|it| !it.bytes().all(is_word));
-            odd.map(|it| (instance_name(it), Key::new(it))).collect()
-        });
-        renamed.iter().find(|it| it.0 == name).map(|it| it.1)
+        self.evaluator.note_renamed_facts();
+        self.evaluator.renamed_facts().iter().find(|it| it.0 == name).map(|it| it.1)
     }
 
     pub(super) fn variables_of_template(&mut self, object: Value) -> Result<Vec<Key>> {

@@ -101,6 +101,10 @@ impl Session<'_, '_> {
         if let Some(twin) =
             Address::of(data).and_then(|it| self.evaluator.bridge.twins.objects.get(&it))
         {
+            // A host that replays this may not have given the value to Ruby before.
+            if self.evaluator.replay.is_recording() {
+                self.evaluator.log.ruby_inputs.push(data.clone());
+            }
             return Ok(*twin);
         }
         let twin = match content(data) {

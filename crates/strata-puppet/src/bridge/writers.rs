@@ -23,6 +23,9 @@ impl Evaluator<'_> {
         options: &[(&str, Data)],
         span: Span,
     ) -> Outcome<Attempt> {
+        // YAML shows which collections are one object.
+        self.stop_recording();
+
         self.attempt(span, None, |session| {
             let ruby = session.ruby;
             let mut pairs = Vec::new();

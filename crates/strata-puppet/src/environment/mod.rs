@@ -19,6 +19,7 @@ use strata_value::Key;
 
 use crate::ast::{Callable, Definition, Manifest};
 use crate::eval::Evaluator;
+use crate::eval::replay::Recordings;
 use crate::eval::resource_types::ResourceType;
 use crate::eval::sizes::Sizes;
 use crate::functions::erb::ErbFile;
@@ -105,6 +106,7 @@ pub struct Environment {
     assigned: OnceLock<Assigned>,
     selections: Cache<Arc<Selection>>,
     ahead: Ahead,
+    pub(crate) recordings: Recordings,
     /// The largest of the catalogs so far.
     pub(crate) sizes: Mutex<Sizes>,
 }
@@ -155,6 +157,7 @@ impl Environment {
             assigned: OnceLock::new(),
             selections: Cache::default(),
             ahead: Ahead::default(),
+            recordings: Recordings::default(),
             sizes: Mutex::default(),
         }
     }
@@ -167,6 +170,17 @@ impl Environment {
     /// Evaluates the code for one host. It fails where Puppet is certain to fail.
     pub fn compile(&self, host: &mut dyn Host) -> Result<Catalog, Diagnostics> {
         Evaluator::new(self, host, false).compile()
+    }
+
+    /// Like [`Self::compile`], and faster for many hosts, which share the instances of defined types that have the same inputs.
+    ///
+    /// Rarely, it finds out too late that they cannot, and returns `None`. Then call [`Self::compile`] with a host
+    /// that has not been asked anything yet. All hosts must agree on [`Host::is_secret`].
+    pub fn compile_with_replays(
+        &self,
+        host: &mut dyn Host,
+    ) -> Option<Result<Catalog, Diagnostics>> {
+        Evaluator::new(self, host, false).compile_with_replays()
     }
 
     /// Like [`Self::compile`], and keeps what [`Catalog::causes`] needs.

@@ -153,6 +153,7 @@ impl Evaluator<'_> {
             Ok(value) => value,
             // A host that has left earlier does not reach this error.
             Err(error @ Stop::Error(_)) => {
+                self.stop_recording();
                 self.log.possible_errors.push_once(error.into_diagnostic());
                 Value::NULL
             }
@@ -193,6 +194,7 @@ impl Evaluator<'_> {
     /// Notes that no host that compiles is under a condition, because it leads to an error.
     fn rule_out(&mut self, id: ConditionId, error: Stop) {
         self.conditions.fail(id);
+        self.stop_recording();
         self.log.possible_errors.push_once(error.into_diagnostic());
     }
 

@@ -21,6 +21,9 @@ use crate::value::{self, View, flat, reference, type_phrase, view};
 impl Evaluator<'_> {
     /// Runs `include`. Returns each class that is not opaque.
     pub(crate) fn include(&mut self, names: &[Value], span: Span) -> Outcome<Vec<ResourceId>> {
+        if self.replay.is_recording() && !self.are_settled(names, span) {
+            return self.include_between_stretches(names, span);
+        }
         let mut classes = Vec::new();
         if self.note_classes(names, span) {
             return Ok(classes);
@@ -48,6 +51,16 @@ impl Evaluator<'_> {
         Ok(classes)
     }
 
+    /// Whether an `include` of these classes changes nothing.
+    fn are_settled(&self, names: &[Value], span: Span) -> bool {
+        value::flattened(names).iter().all(|name| {
+            let Ok(key) = class_name(name, span) else { return false };
+            let class =
+                self.find_resource(&reference::text("Class", key.as_str().unwrap_or_default()));
+            class.is_some_and(|id| self.resources[id].is_settled_class())
+        })
+    }
+
     /// Runs `class { 'name': … }`.
     pub(super) fn declare_class(
         &mut self,
@@ -55,6 +68,8 @@ impl Evaluator<'_> {
         attributes: Attributes,
         span: Span,
     ) -> Outcome<Value> {
+        self.stop_recording();
+
         if opaque::is(title) {
             let has_arguments = !attributes.is_empty();
             let values = value::array(attributes.into_values());
@@ -116,7 +131,7 @@ impl Evaluator<'_> {
         let attributes = attributes.unwrap_or_default();
         let mut class = Resource {
             has_arguments: !attributes.is_empty(),
-            attributes: attributes.known,
+            attributes: attributes.known.into(),
             others: attributes.others,
             ..Resource::new(
                 ty,
@@ -199,25 +214,25 @@ impl Evaluator<'_> {
         if inherited.is_none() && self.resources[id].is_class() {
             self.note_inherited_defaults(id, scope);
         }
-        let is_instance = definition.kind == DefinitionKind::Define;
-        if is_instance {
-            self.scopes.begin_instance(scope);
-        }
         let caller = mem::replace(&mut self.scopes.current, scope);
-        let result = self.bind_parameters(id, definition).and_then(|()| {
-            self.check_stage(id)?;
-            self.until(Exit::Return, |this| this.eval(&definition.code.body))
-        });
-        if is_instance {
-            self.scopes.end_instance(scope);
+        let result = if definition.kind == DefinitionKind::Define {
+            self.run_instance(id, definition)
         } else {
-            self.scopes.current_mut().close();
-        }
+            self.run_code(id, definition)
+        };
+        self.scopes.current_mut().close();
         self.scopes.current = caller;
         match result {
             Err(exit @ Stop::Exit(..)) => Err(Stop::Error(exit.into_diagnostic().into())),
             other => other.map(drop),
         }
+    }
+
+    /// The current scope is the new one of the resource.
+    pub(super) fn run_code(&mut self, id: ResourceId, definition: &Definition) -> Outcome<Value> {
+        self.bind_parameters(id, definition)?;
+        self.check_stage(id)?;
+        self.until(Exit::Return, |this| this.eval(&definition.code.body))
     }
 
     /// A class runs in the stage of the one that declares it, unless it names its own.

@@ -198,7 +198,7 @@ impl Evaluator<'_> {
         }
         let source = self.scopes.current().source;
         let mut resource = Resource::new(ty, title, self.scopes.current, source, statement.span);
-        resource.attributes = attributes.known;
+        resource.attributes = attributes.known.into();
         resource.others = attributes.others;
         resource.is_virtual = statement.is_virtual;
         resource.is_exported = statement.is_exported;

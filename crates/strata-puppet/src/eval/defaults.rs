@@ -32,6 +32,7 @@ impl Evaluator<'_> {
         settings: &[Setting],
         span: Span,
     ) -> Outcome<()> {
+        self.stop_recording_outside_body();
         let View::Type(name) = view(ty) else {
             return Err(Stop::error(span, "expected a resource type"));
         };

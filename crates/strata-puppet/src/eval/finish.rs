@@ -299,6 +299,15 @@ fn as_references(value: Value) -> Value {
 
 /// Moves the attributes out, as a catalog has them. `entries` is empty, and only lends its memory.
 fn take_parameters(resource: &mut Resource, entries: &mut Vec<Entry>) -> Map {
+    if let Some(shared) = resource.attributes.shared() {
+        let make = || parameters_of(resource, resource.attributes.to_vec(), entries);
+        return shared.parameters.get_or_init(make).clone();
+    }
+    let attributes = mem::take(&mut *resource.attributes);
+    parameters_of(resource, attributes, entries)
+}
+
+fn parameters_of(resource: &Resource, attributes: Vec<Attribute>, entries: &mut Vec<Entry>) -> Map {
     let namevar = match &resource.ty.kind {
         TypeKind::Core(core) => core.namevar_key(),
         TypeKind::Ruby(Some(namevar)) => *namevar,
@@ -313,7 +322,7 @@ fn take_parameters(resource: &mut Resource, entries: &mut Vec<Entry>) -> Map {
         }
     }
     let (own_name, relationships) = (NAMES.name, *RELATIONSHIPS);
-    for Attribute { name, mut value, span, .. } in mem::take(&mut resource.attributes) {
+    for Attribute { name, mut value, span, .. } in attributes {
         if is_undef(&value) {
             continue;
         }

@@ -8,6 +8,7 @@
 
 pub(crate) mod access;
 pub(crate) mod arithmetic;
+mod attribute_list;
 mod branches;
 pub(crate) mod budget;
 pub(crate) mod calls;
@@ -26,6 +27,7 @@ mod overrides;
 mod parameters;
 pub(crate) mod provenance;
 mod relationships;
+pub(crate) mod replay;
 pub(crate) mod resource_types;
 pub(crate) mod resources;
 pub(crate) mod scopes;
@@ -61,6 +63,7 @@ use outline::Outline;
 use overrides::Override;
 use provenance::Provenance;
 use relationships::Relationship;
+use replay::Replay;
 use resource_types::ResourceType;
 use resources::{ResourceId, Resources};
 use scopes::Scopes;
@@ -82,6 +85,7 @@ pub(crate) struct Evaluator<'e> {
     pub provenance: Provenance,
     pub texts: Texts,
     pub bridge: Bridge,
+    pub replay: Replay,
     waiting: Waiting,
     unseen_classes: Vec<UnseenClass>,
     pub log: Log,
@@ -165,6 +169,7 @@ impl<'e> Evaluator<'e> {
             provenance: Provenance::new(explains),
             texts: Texts::new(explains),
             bridge: Bridge::default(),
+            replay: Replay::default(),
             waiting: Waiting::default(),
             unseen_classes: Vec::new(),
             log: Log::default(),
@@ -176,7 +181,12 @@ impl<'e> Evaluator<'e> {
     }
 
     pub(crate) fn compile(mut self) -> Result<Catalog, Diagnostics> {
-        match self.run() {
+        let outcome = self.run();
+        self.into_result(outcome)
+    }
+
+    fn into_result(self, outcome: Outcome<()>) -> Result<Catalog, Diagnostics> {
+        match outcome {
             Ok(()) => {
                 self.note_sizes();
                 Ok(self.into_catalog())
@@ -225,6 +235,7 @@ impl<'e> Evaluator<'e> {
         if !self.environment.is_missing(module, &mut self.log.reads) {
             return None;
         }
+        self.stop_recording();
         self.log.missing_modules.insert(module.to_owned());
         let reason = crate::opaque::not_installed(module);
         Some(crate::opaque::value(&reason, &[&Value::string(name)]))

@@ -45,6 +45,7 @@ impl Evaluator<'_> {
             self.add_default_settings(&targets, settings, span)?;
             return Ok(targets);
         }
+        self.stop_recording();
         let attributes = self.attributes(settings)?;
         let change = Change {
             attributes,

@@ -29,7 +29,7 @@ impl Evaluator<'_> {
         definition: &Definition,
     ) -> Outcome<()> {
         let parameters = definition.code.parameters();
-        let caller = self.scopes.current().parent.and_then(|parent| self.scopes.all[parent].module);
+        let caller = self.scopes.caller_module();
         let scope = self.scopes.current_mut();
         scope.add_parameters(definition);
         for (name, module) in MODULE_NAMES.iter().zip([definition.module, caller]) {

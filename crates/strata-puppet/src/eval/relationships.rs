@@ -17,11 +17,12 @@ use crate::value::text::shown;
 use crate::value::{self, View, flat, flattened, is_undef, reference, type_phrase, view};
 
 /// One arrow between two references or collectors.
+#[derive(Clone)]
 pub(super) struct Relationship {
-    first: Value,
-    second: Value,
+    pub first: Value,
+    pub second: Value,
     notifies: bool,
-    condition: ConditionId,
+    pub condition: ConditionId,
     span: Span,
 }
 
@@ -68,7 +69,9 @@ impl Evaluator<'_> {
         let mut operands = Vec::new();
         for value in flat(&self.eval(expr)?).iter() {
             let operand = match view(value) {
-                View::Reference(_) | View::Opaque | View::Other(COLLECTOR, _) => {
+                View::Reference(_) | View::Opaque => Some(value.clone()),
+                View::Other(COLLECTOR, _) => {
+                    self.stop_recording();
                     Some(value.clone())
                 }
                 View::String(text) => reference::parts(text).map(|(ty, title)| {

@@ -11,6 +11,7 @@ use strata_diagnostics::Span;
 use strata_value::{Key, Marks, Origin, Value};
 
 use super::Evaluator;
+use super::attribute_list::AttributeList;
 use super::collectors::reference_text;
 use super::conditions::{ALWAYS, ConditionId};
 use super::resource_types::{CoreType, ResourceType, STAGE, TypeKind};
@@ -69,12 +70,13 @@ pub(crate) struct Resources {
 }
 
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
+#[derive(Clone)]
 pub(crate) struct Resource {
     pub ty: ResourceType,
     /// A string, which may be opaque.
     pub title: Value,
     pub reference: ArcStr,
-    pub attributes: Vec<Attribute>,
+    pub attributes: AttributeList,
     /// An opaque hash of further attributes.
     pub others: Option<Value>,
     /// Where it is declared.
@@ -145,7 +147,7 @@ impl Resources {
     }
 
     #[inline]
-    fn push(&mut self, resource: Resource) -> ResourceId {
+    pub(super) fn push(&mut self, resource: Resource) -> ResourceId {
         let id = self.all.len();
         self.by_reference.insert(resource.reference.clone(), id);
         self.by_type.entry(resource.ty.name).or_default().push(id);
@@ -154,6 +156,25 @@ impl Resources {
         }
         self.all.push(resource);
         id
+    }
+
+    pub(super) fn add_aliases(
+        &mut self,
+        id: ResourceId,
+        aliases: impl IntoIterator<Item = ArcStr>,
+    ) {
+        for alias in aliases {
+            self.by_reference.insert(alias, id);
+        }
+    }
+
+    /// See [`Evaluator::may_exist`].
+    pub(super) fn cause_of_unseen(&self, reference: &str) -> Option<&Value> {
+        if self.open_types.is_empty() && self.unseen.is_none() {
+            return None;
+        }
+        let (ty, _) = reference::parts(reference)?;
+        self.open_types.get(&Key::new(ty)).or(self.unseen.as_ref())
     }
 
     pub(super) fn last_span(&self) -> Span {
@@ -192,7 +213,7 @@ impl Resource {
             ty,
             title,
             reference,
-            attributes: Vec::new(),
+            attributes: AttributeList::default(),
             others: None,
             scope,
             source,
@@ -229,6 +250,11 @@ impl Resource {
 
     pub(crate) fn is_class(&self) -> bool {
         self.ty.name == NAMES.class
+    }
+
+    /// Whether this is a class that a further `include` leaves as it is.
+    pub(super) fn is_settled_class(&self) -> bool {
+        self.is_class() && self.has_begun && self.title.origin() != Origin::NONE
     }
 
     pub(crate) fn is_node(&self) -> bool {
@@ -298,7 +324,7 @@ impl Resource {
     }
 
     /// Lists the further references that lead to this resource, and that no other may have.
-    fn aliases(&self) -> SmallVec<[ArcStr; 2]> {
+    pub(super) fn aliases(&self) -> SmallVec<[ArcStr; 2]> {
         let ty = self.ty.name.as_str().unwrap_or_default();
         let mut aliases = SmallVec::new();
         let mut add = |title: &str| {
@@ -341,14 +367,19 @@ impl Evaluator<'_> {
         let id = by_reference.get(reference).or_else(|| {
             let (ty, title) = reference.ends_with("/]").then(|| reference::parts(reference))??;
             by_reference.get(reference::text(ty, plain_title(ty, title)).as_str())
-        })?;
-        self.conditions.is_possible(self.resources[*id].condition).then_some(*id)
+        });
+        let found =
+            id.copied().filter(|id| self.conditions.is_possible(self.resources[*id].condition));
+        if self.replay.is_recording() {
+            self.note_search(reference, found);
+        }
+        found
     }
 
     /// Returns an opaque value as the reason, if a resource that was not found may still exist.
     pub(crate) fn may_exist(&self, reference: &str) -> Option<Value> {
-        let (ty, _) = reference::parts(reference)?;
-        self.resources.open_types.get(&Key::new(ty)).or(self.resources.unseen.as_ref()).cloned()
+        self.note_search_for_unseen(reference);
+        self.resources.cause_of_unseen(reference).cloned()
     }
 
     /// Lists the resources that a reference may name although the texts differ, because a title is opaque.
@@ -372,6 +403,7 @@ impl Evaluator<'_> {
         let Some(id) = reference::text_of(reference).and_then(|it| self.find_resource(it)) else {
             return;
         };
+        self.note_search_for_unseen(&self.resources[id].reference);
         if opaque::is(reference)
             || !self.resources.open_types.contains_key(&self.resources[id].ty.name)
         {
@@ -387,12 +419,14 @@ impl Evaluator<'_> {
     /// Reads an attribute, as code sees it now.
     pub(crate) fn attribute_of(&self, id: ResourceId, name: Key) -> Value {
         let resource = &self.resources[id];
-        match (resource.value(name), &resource.others) {
+        let value = match (resource.value(name), &resource.others) {
             (Some(value), _) => value.clone(),
             (None, _) if name == NAMES.title => resource.title.clone(),
             (None, Some(others)) => opaque::derived("[]", &[others, &name.to_value()]),
             (None, None) => Value::NULL,
-        }
+        };
+        self.note_attribute(id, name, &value);
+        value
     }
 
     /// Adds a resource with the defaults of its scope. An earlier one that is uncertain is joined with it instead.
@@ -415,13 +449,17 @@ impl Evaluator<'_> {
             resource.declared_tags = resource.tags.len();
         }
         if let Some(earlier) = self.find_resource(&resource.reference) {
+            self.stop_recording();
             let is_same_title = self.resources[earlier].reference == resource.reference;
             if is_same_title || self.conditions.holds(self.resources[earlier].condition) {
                 return self.declare_again(earlier, resource);
             }
         }
         let aliases = resource.aliases();
-        for earlier in aliases.iter().filter_map(|alias| self.find_resource(alias)) {
+        for alias in &aliases {
+            let Some(earlier) = self.find_resource(alias) else { continue };
+            self.stop_recording();
+
             if self.conditions.holds(self.resources[earlier].condition)
                 && !differ_in_provider(&self.resources[earlier], &resource)
             {
@@ -434,9 +472,7 @@ impl Evaluator<'_> {
         }
         resource.condition = self.conditions.join();
         let id = self.resources.push(resource);
-        for alias in aliases {
-            self.resources.by_reference.insert(alias, id);
-        }
+        self.resources.add_aliases(id, aliases);
         Ok(id)
     }
 

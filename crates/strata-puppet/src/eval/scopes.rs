@@ -124,6 +124,11 @@ impl Scopes {
         self.spare = (mem::take(variables), mem::take(positions));
     }
 
+    /// Returns the module of the code that has declared the current body.
+    pub(super) fn caller_module(&self) -> Option<Key> {
+        self.all[self.current().parent?].module
+    }
+
     /// Lists a scope and its outer ones.
     pub(crate) fn outwards(&self, start: ScopeId) -> impl Iterator<Item = &Scope> {
         std::iter::successors(Some(&self.all[start]), |scope| Some(&self.all[scope.outer?]))

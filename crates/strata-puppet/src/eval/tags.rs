@@ -15,6 +15,7 @@ use crate::value::text::{Text, is_lower_case, shown};
 use crate::value::{compare, flat, is_undef, text_of};
 
 /// The text is in lower case.
+#[derive(Clone)]
 pub(crate) enum Tag {
     Certain(ArcStr),
     /// It was added under an opaque condition.

@@ -3,7 +3,7 @@
 use std::sync::LazyLock;
 
 use strata_diagnostics::Span;
-use strata_value::{Key, Value};
+use strata_value::{Key, Map, Value};
 
 use super::Evaluator;
 use super::scopes::TOP;
@@ -16,6 +16,17 @@ use crate::value::{View, secrecy, type_phrase, view};
 pub(crate) static RESERVED: LazyLock<[Key; 3]> =
     LazyLock::new(|| ["facts", "trusted", "server_facts"].map(Key::new));
 
+/// For `$facts['os']`, a host may give all of its facts. Hosts that share a result must agree only along this path.
+pub(crate) fn path_into_facts(name: Key, path: &[Key]) -> &[Key] {
+    if RESERVED.contains(&name) { path } else { &[] }
+}
+
+/// Leaves out the entries beside a path.
+pub(crate) fn pruned(value: &Value, path: &[Key]) -> Value {
+    let (Some(map), [key, rest @ ..]) = (value.as_map(), path) else { return value.clone() };
+    Value::map(Map::from_iter(map.get(*key).map(|inner| (*key, pruned(inner, rest)))))
+}
+
 impl Evaluator<'_> {
     /// Returns a literal or a variable of the current scope without a copy. It is `None` for all else.
     #[expect(clippy::inline_always, reason = "the call costs more than the usual case")]
@@ -23,7 +34,10 @@ impl Evaluator<'_> {
     pub(super) fn at_hand<'v>(&'v self, expr: &'v Expr) -> Option<&'v Value> {
         match &expr.kind {
             Form::Literal(value) => Some(value),
-            Form::Variable(Variable { name, place: Place::Nearest, .. }) => {
+            // A recording must see the variables that a function reads in the top scope.
+            Form::Variable(Variable { name, place: Place::Nearest, .. })
+                if !self.replay.is_recording() =>
+            {
                 Some(&self.scopes.current().find(*name)?.value)
             }
             _ => None,
@@ -49,6 +63,15 @@ impl Evaluator<'_> {
 
     /// Returns `None` if the variable is certain to be unset.
     pub(crate) fn find_variable(&mut self, variable: &Variable) -> Option<Value> {
+        let found = self.search_variable(variable);
+        if self.replay.is_recording() {
+            self.note_variable(variable, found.as_ref());
+        }
+        found
+    }
+
+    #[inline]
+    fn search_variable(&mut self, variable: &Variable) -> Option<Value> {
         let binding = match variable.place {
             Place::Nearest => self.scopes.nearest(variable.name),
             Place::Top => self.scopes.all[TOP].own(variable.name),
@@ -109,7 +132,11 @@ impl Evaluator<'_> {
     }
 
     #[inline(never)]
-    pub(super) fn match_group(&self, number: usize) -> Value {
+    pub(super) fn match_group(&mut self, number: usize) -> Value {
+        if self.scopes.current().local.groups.is_none() {
+            self.stop_recording();
+        }
+        self.stop_recording_outside_body();
         let mut scopes = self.scopes.outwards(self.scopes.current);
         let Some(groups) = scopes.find_map(|scope| scope.local.groups.as_ref()) else {
             return Value::NULL;
@@ -139,7 +166,7 @@ impl Evaluator<'_> {
 
     /// Returns the value for one of the `count` targets in `[$a, $b] = …`.
     fn part_for(
-        &self,
+        &mut self,
         target: &Expr,
         at: usize,
         count: usize,
@@ -156,7 +183,8 @@ impl Evaluator<'_> {
             (View::Hash(map), Some(name)) => map.get(name).cloned(),
             (View::Reference(text), Some(name)) if text.starts_with("Class[") => {
                 let class = text["Class[".len()..text.len() - 1].to_ascii_lowercase();
-                self.class_variable(Key::new(&class), name)
+                let place = Place::Class(Key::new(&class));
+                self.find_variable(&Variable { name, place, path: Box::default(), id: name })
             }
             (View::Array(list), _) if list.len() == count => Some(list[at].clone()),
             (View::Array(list), _) => {

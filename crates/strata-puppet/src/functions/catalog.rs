@@ -76,6 +76,7 @@ fn contain(call: &mut Call<'_, '_>) -> Outcome<Value> {
 }
 
 fn require(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    call.evaluator.stop_recording_outside_body();
     let unknown: Vec<_> = flattened(call.arguments).into_iter().filter(opaque::is).collect();
     let own = call.evaluator.scopes.current().resource;
     if !unknown.is_empty() {

@@ -120,6 +120,44 @@ impl Builtin {
         Self { is_legacy: true, ..self }
     }
 
+    /// Whether a [recording](crate::eval::replay) sees all that the function reads and does.
+    fn can_be_recorded(&self) -> bool {
+        match self.effect {
+            Effect::Pure
+            | Effect::JoinsLists
+            | Effect::Digs
+            | Effect::DigsDotted
+            | Effect::ParsesData
+            | Effect::Leaves
+            | Effect::CallsByName
+            | Effect::ReadsVariable
+            | Effect::ReadsNamedFact
+            | Effect::ReadsFacts(_)
+            | Effect::TestsDefinition
+            | Effect::RendersText(_)
+            | Effect::ReadsFile(FileUse::Rendered(_) | FileUse::Metadata)
+            | Effect::DeclaresTitles
+            | Effect::DeclaresHash => true,
+            // The others with these effects use tags, containers or the disk.
+            Effect::Includes
+            | Effect::ReadsCatalog
+            | Effect::ChangesCatalog
+            | Effect::ReadsFile(FileUse::Plain(_)) => matches!(
+                self.name,
+                "include"
+                    | "require"
+                    | "defined_with_params"
+                    | "getparam"
+                    | "ensure_packages"
+                    | "file"
+            ),
+            Effect::LooksUp(_)
+            | Effect::TestsFunction
+            | Effect::LoadsData
+            | Effect::RunsProgram => false,
+        }
+    }
+
     fn may_return_collection(&self, argument: &Value) -> bool {
         match view(argument) {
             View::Array(_) => true,
@@ -279,6 +317,9 @@ impl Evaluator<'_> {
         span: Span,
     ) -> Outcome<Value> {
         let Builtin { name, arity, flow, run, .. } = builtin;
+        if self.replay.is_recording() && !builtin.can_be_recorded() {
+            self.stop_recording();
+        }
         if !arity.contains(&arguments.len()) {
             return Err(Stop::error(
                 span,

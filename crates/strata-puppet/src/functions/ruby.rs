@@ -8,8 +8,8 @@ use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::Span;
 use strata_files::escape_glob;
-use strata_ruby::changes_its_receiver;
-use strata_ruby::syntax::{Kind, Node};
+use strata_ruby::syntax::{Block, Kind, Node};
+use strata_ruby::{Isolation, Program, changes_its_receiver};
 use strata_value::{Key, Origin, Value};
 
 use super::legacy;
@@ -32,6 +32,8 @@ pub(crate) struct Script {
     pub has_state: bool,
     pub changes_constant: bool,
     pub may_notice_frozen: bool,
+    /// `None` if a result may depend on more than the arguments and the functions that it calls.
+    pub isolation: Option<Arc<Isolation>>,
     has_def: bool,
     changes_in_place: bool,
     /// The directory of its module, with a slash.
@@ -50,6 +52,7 @@ impl Script {
             changes_constant: false,
             is_legacy,
             has_state: false,
+            isolation: program.as_deref().ok().and_then(isolation_of).map(Arc::new),
             has_def: false,
             changes_in_place: false,
             home: home.to_owned(),
@@ -105,6 +108,23 @@ impl Script {
     fn read(&self, identity: Value) -> Mentions {
         Mentions::of_ruby(self.file.text(), &self.file.program(Language::Ruby), identity)
     }
+}
+
+/// Accepts a file that has only `create_function`, with only dispatches and methods in it.
+fn isolation_of(program: &Program) -> Option<Isolation> {
+    let Kind::Call(call) = &program.code.body.kind else { return None };
+    let (Some("create_function"), [_], Some(Block::Written(class))) =
+        (call.name.as_str(), &call.arguments.values[..], &call.arguments.block)
+    else {
+        return None;
+    };
+    let statements = match &class.body.kind {
+        Kind::Sequence(statements) => statements,
+        _ => std::slice::from_ref(&class.body),
+    };
+    let is_dispatch = |node: &Node| matches!(&node.kind, Kind::Call(call) if call.name.as_str() == Some("dispatch"));
+    let methods: Vec<_> = statements.iter().filter(|it| !is_dispatch(it)).collect();
+    Isolation::of_methods(&methods, &["call_function"])
 }
 
 impl Environment {
@@ -278,6 +298,8 @@ impl Evaluator<'_> {
 
     /// Returns all variables that the running code can see, with all facts.
     pub(crate) fn whole_scope(&mut self) -> Value {
+        self.stop_recording();
+
         value::array([self.variables_from(self.scopes.current), self.host.identity_of_facts()])
     }
 

@@ -37,6 +37,7 @@ fn new(call: &mut Call<'_, '_>) -> Outcome<Value> {
         (Type::Foreign(name), [function, rest @ ..])
             if name == "Deferred" && !matches!(view(function), View::Hash(_)) =>
         {
+            call.evaluator.stop_recording();
             call.evaluator.log.has_unseen_reader = true;
             let arguments = rest.first().cloned().unwrap_or_else(|| value::array([]));
             value::hash([

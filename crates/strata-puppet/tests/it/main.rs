@@ -7,6 +7,7 @@ mod errors;
 mod laws;
 mod lookups;
 mod properties;
+mod replays;
 mod running_ruby;
 
 use strata_diagnostics::SourceFile;

@@ -135,6 +135,35 @@ fn a_second_rendering_is_what_a_first_one_would_be() {
 }
 
 #[test]
+fn a_second_rendering_defines_its_methods_again() {
+    let main = "template('m/t') inline_template('<% def g() 2 end %>')
+        $r = [template('m/t'), inline_template('<%= g %>')].join";
+    for (template, wanted) in [
+        ("a<% def g() 1 end %><%= g %>", "a11"),
+        ("<%= defined?(g) %><% def g() 1 end %>", "method1"),
+    ] {
+        let catalog = compile(main, &[(TEMPLATE, template.as_bytes())]).unwrap();
+        assert_eq!(result(&catalog).as_str(), Some(wanted), "{template}");
+    }
+}
+
+#[test]
+fn a_second_rendering_gets_the_results_of_its_functions() {
+    let main = "$r = [1, 1, 2].map |$x| { template('m/t') }.join";
+    let template = b"<%= scope.call_function('f', [@x]) %>";
+    for (body, wanted, notices) in [
+        ("x + 1", "223", 0),
+        ("@sum = (@sum || 0) + x", "124", 0),
+        ("call_function('notice', x); x", "112", 3),
+    ] {
+        let catalog =
+            compile(main, &[(TEMPLATE, template), (FUNCTION, function(body).as_bytes())]).unwrap();
+        assert_eq!(result(&catalog).as_str(), Some(wanted), "{body}");
+        assert_eq!(catalog.notices.len(), notices, "{body}");
+    }
+}
+
+#[test]
 fn a_second_rendering_keeps_its_secrets_and_its_changes() {
     let twice = |values: &str, body: &str, template: &str| {
         let main = format!("$r = {values}.map |$x| {{ {body} }}[1]");

@@ -140,6 +140,9 @@ pub(crate) fn is_same(ruby: &Ruby, one: Value, other: Value) -> Result<bool> {
 
 fn is_identical(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     let other = call.get(0);
+    if call.this.address().is_some() && other.address().is_some() {
+        vm.has_compared_objects.set(true);
+    }
     if is_same(vm, call.this, other)? {
         return Ok(true.into());
     }

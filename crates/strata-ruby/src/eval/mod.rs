@@ -106,6 +106,17 @@ impl<'a> Vm<'a> {
         self.run_in(context)
     }
 
+    /// Runs only the [helpers](Program::isolation_with_helpers) of a template, in the class of its `self`.
+    pub fn define_helpers(&self, program: &Arc<Program>, this: Value, class: Class) -> Result<()> {
+        let context =
+            Context::new(Arc::clone(program), this, [class][..].into(), Owner::Class(class));
+        let frame = Frame::new(&program.code, Rc::new(context), None, self.label());
+        for helper in program.helpers() {
+            self.enter(&frame, || self.eval(helper, &frame))?;
+        }
+        Ok(())
+    }
+
     pub(crate) fn run_in(&self, context: Context) -> Result {
         let context = Rc::new(context);
         let code = &context.program.code;

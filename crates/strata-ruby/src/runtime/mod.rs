@@ -77,6 +77,7 @@ pub struct Ruby {
     pub(crate) patterns: Patterns,
     /// The last call that has begun.
     pub(crate) place: Cell<Origin>,
+    pub(crate) has_compared_objects: Cell<bool>,
     heap: RefCell<heap::Heap>,
     traces: trace::Traces,
     pins: digest::Pins,

@@ -87,13 +87,13 @@ impl Fleet {
     pub fn catalog(&self, host: HostId) -> Result<HostCatalog, Diagnostics> {
         match self.place(host).0.site.take_compiled() {
             Some(compiled) => Ok(compiled),
-            None => self.evaluate(host, Environment::compile),
+            None => self.evaluate(host, Environment::compile_with_replays),
         }
     }
 
     /// Like [`Self::catalog`], and keeps all that [`HostCatalog::reasons`] needs.
     pub fn explained_catalog(&self, host: HostId) -> Result<HostCatalog, Diagnostics> {
-        self.evaluate(host, Environment::explain)
+        self.evaluate(host, |environment, target| Some(environment.explain(target)))
     }
 
     /// Like [`Self::explained_catalog`], with the first error as a [`State::Failed`].
@@ -167,6 +167,10 @@ impl Fleet {
                 run(environment, &mut target)
             })
         };
+        let Some(result) = result else {
+            let plain: Run = |environment, target| Some(environment.compile(target));
+            return self.evaluate_once(host, plain, doubts, target.data.secret_inputs);
+        };
         let mut catalog = result.map_err(|errors| self.with_tokens_hidden(errors))?;
         mark_secrets(&mut catalog, &target.data.found_values, &mut target.data.secret_inputs);
         let catalog = HostCatalog {
@@ -183,7 +187,8 @@ impl Fleet {
     }
 }
 
-type Run = fn(&Environment, &mut dyn strata_puppet::Host) -> Result<Catalog, Diagnostics>;
+/// `None` asks for an evaluation without replays.
+type Run = fn(&Environment, &mut dyn strata_puppet::Host) -> Option<Result<Catalog, Diagnostics>>;
 
 /// Says why a value is opaque, such as the condition of a resource or the cause of a gap.
 pub fn reason_of(value: &Value) -> String {

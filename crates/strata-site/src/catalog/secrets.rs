@@ -169,6 +169,10 @@ impl Copies {
 
 fn mark(catalog: &mut Catalog, is_secret: impl Fn(&Value) -> bool) {
     catalog.change_values(|value| {
+        // Many parameters are flags, which are never secrets.
+        if value.as_bool().is_some() {
+            return None;
+        }
         if value.depth() == 0 {
             return is_secret(value).then(|| value.clone().marked(SECRET));
         }

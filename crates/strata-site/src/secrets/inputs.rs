@@ -96,7 +96,10 @@ impl Concealed {
         }
         // Hardly any input is part of a secret, so one search rules most of them out.
         let all: String = self.0.iter().map(|it| it.text.as_str()).collect();
-        let is_part = |leaf: &Value| scalar_text(leaf).is_some_and(|text| all.contains(&*text));
+        let pairs = BytePairs::of(&all);
+        let is_part = |leaf: &Value| {
+            scalar_text(leaf).is_some_and(|text| pairs.may_contain(&text) && all.contains(&*text))
+        };
         let mut leaves = Vec::new();
         for (key, value) in inputs.filter(|(_, value)| has_leaf(value, &is_part)) {
             for (path, leaf) in value.leaves() {
@@ -130,6 +133,25 @@ impl Concealed {
             }
         }
         found
+    }
+}
+
+/// The pairs of neighbouring bytes in a text, by their low bits. Testing a few is faster than starting a search.
+struct BytePairs([u64; 64]);
+
+impl BytePairs {
+    fn of(text: &str) -> Self {
+        let mut followers = [0; 64];
+        for pair in text.as_bytes().windows(2) {
+            followers[usize::from(pair[0] % 64)] |= 1 << (pair[1] % 64);
+        }
+        Self(followers)
+    }
+
+    fn may_contain(&self, part: &str) -> bool {
+        part.as_bytes()
+            .windows(2)
+            .all(|pair| self.0[usize::from(pair[0] % 64)] & (1 << (pair[1] % 64)) != 0)
     }
 }
 

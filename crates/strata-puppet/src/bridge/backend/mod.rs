@@ -127,6 +127,7 @@ impl Evaluator<'_> {
         span: Span,
     ) -> Outcome<Found> {
         const STEPS_OF_A_REPLY: usize = 50;
+        self.stop_recording();
         let mut replies = Vec::new();
         loop {
             let unusable = &self.bridge.backends.unusable;

@@ -206,6 +206,8 @@ fn literal(expr: &Expr) -> Option<&str> {
 
 impl Evaluator<'_> {
     pub(crate) fn reach(&mut self, first: &Arc<Mentions>) -> Outcome<Reach> {
+        self.stop_recording();
+
         let inputs = Vec::with_capacity(first.variables.len() + 1);
         let mut reach = Reach { inputs, visited: smallvec![Arc::clone(first)] };
         let mut at = 0;
@@ -340,7 +342,7 @@ impl Evaluator<'_> {
         for resource in &self.resources.all {
             all.push(resource.as_value());
             all.extend(resource.others.clone());
-            for attribute in &resource.attributes {
+            for attribute in resource.attributes.iter() {
                 all.extend([attribute.name.to_value(), attribute.value.clone()]);
             }
         }

@@ -66,6 +66,7 @@ impl Evaluator<'_> {
         arguments: &[Value],
         span: Span,
     ) -> Outcome<Option<Value>> {
+        self.stop_recording();
         let reads = &mut self.log.reads;
         let script = if is_method {
             self.environment.script_of_api(name, true, reads)?

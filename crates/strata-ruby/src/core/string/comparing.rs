@@ -43,6 +43,9 @@ fn equals(vm: &Vm<'_>, call: &Call<'_>) -> Result {
 /// Ruby shares some frozen strings that are equal, and Strata does not.
 fn is_identical(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     let other = call.get(0);
+    if call.this.address().is_some() && other.address().is_some() {
+        vm.has_compared_objects.set(true);
+    }
     let is_same = object::is_same(vm, call.this, other)?;
     if !is_same && vm.is_frozen(call.this) && vm.is_frozen(other) && vm.equal(call.this, other)? {
         return Err(vm.unsupported("the identity of frozen strings"));
