@@ -34,6 +34,7 @@ use crate::diff::Diff;
 #[derive(Default)]
 pub(crate) struct Concealed(Vec<ConcealedLeaf>);
 
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct ConcealedLeaf {
     text: String,
     origin: Origin,
@@ -94,23 +95,31 @@ impl Concealed {
         if self.0.is_empty() {
             return found;
         }
+        let secrets: BTreeSet<_> = self.0.iter().collect();
         // Hardly any input is part of a secret, so one search rules most of them out.
-        let all: String = self.0.iter().map(|it| it.text.as_str()).collect();
+        let all: String = secrets.iter().map(|it| it.text.as_str()).collect();
         let pairs = BytePairs::of(&all);
         let is_part = |leaf: &Value| {
             scalar_text(leaf).is_some_and(|text| pairs.may_contain(&text) && all.contains(&*text))
         };
-        let mut leaves = Vec::new();
+        // A large map may be passed to many resources, so the searches run once for each distinct text.
+        let mut leaves: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for (key, value) in inputs.filter(|(_, value)| has_leaf(value, &is_part)) {
             for (path, leaf) in value.leaves() {
-                leaves.extend(scalar_text(leaf).map(|text| (key, path, text, leaf.origin())));
+                if let Some(text) = scalar_text(leaf).filter(|it| pairs.may_contain(it)) {
+                    leaves.entry(text).or_default().push((key, path, leaf.origin()));
+                }
             }
         }
-        for secret in &self.0 {
+        leaves.retain(|text, _| all.contains(&**text));
+        let mut shown = BTreeMap::new();
+        for secret in secrets {
             let mut candidates = Vec::new();
-            for leaf @ (_, _, text, origin) in &leaves {
-                if let Some(evidence) = secret.evidence(text, *origin, &written_at) {
-                    candidates.push((evidence, leaf));
+            for (text, places) in leaves.iter().filter(|(text, _)| secret.may_come_from(text)) {
+                for (key, path, origin) in places {
+                    if let Some(evidence) = secret.evidence(text, *origin, &written_at) {
+                        candidates.push((evidence, (key, path, text, origin)));
+                    }
                 }
             }
             // An argument in code may itself be computed from the data, so it does not end the search.
@@ -123,7 +132,7 @@ impl Concealed {
             for (evidence, (key, path, text, origin)) in candidates {
                 let is_source = match evidence {
                     _ if Some(evidence) < best => false,
-                    Evidence::PartOfText => !is_shown(text),
+                    Evidence::PartOfText => !*shown.entry(text).or_insert_with(|| is_shown(text)),
                     // A rendered template that is passed on is marked already, and too long to search for.
                     _ => key.is_some() || is_one_line,
                 };
@@ -156,6 +165,11 @@ impl BytePairs {
 }
 
 impl ConcealedLeaf {
+    fn may_come_from(&self, text: &str) -> bool {
+        self.text == text || !self.has_known_secret && self.text.contains(text)
+    }
+
+    /// The secret must be one that [may come from](Self::may_come_from) the text.
     fn evidence(
         &self,
         text: &str,
@@ -166,7 +180,7 @@ impl ConcealedLeaf {
         if is_equal && origin != Origin::NONE && written_at(origin) == written_at(self.origin) {
             return Some(Evidence::SameOrigin);
         }
-        if self.has_known_secret || !may_be_password(text) || !self.text.contains(text) {
+        if self.has_known_secret || !may_be_password(text) {
             return None;
         }
         Some(if is_equal { Evidence::SameText } else { Evidence::PartOfText })
