@@ -18,6 +18,11 @@ pub trait Host {
         false
     }
 
+    /// Whether it is a sample with made-up facts. Its catalog then [goes on after an error](crate::Catalog::tolerated_errors).
+    fn is_typical(&self) -> bool {
+        false
+    }
+
     /// Returns a top-scope variable that no code sets, such as a fact, `facts`, `trusted` or `environment`.
     ///
     /// The caller only follows `path` into the value, so the maps on the way may lack their other entries.
@@ -111,12 +116,14 @@ pub struct Found {
     pub value: Option<Value>,
     /// The keys that tokens in the data looked up, each with whether it was found.
     pub nested: Vec<(String, bool)>,
+    /// For an opaque value, a list of all that it may be chosen or merged from, if that is known.
+    pub bound: Option<Value>,
 }
 
 impl Found {
     /// Takes the fields.
     pub const fn new(value: Option<Value>, nested: Vec<(String, bool)>) -> Self {
-        Self { value, nested }
+        Self { value, nested, bound: None }
     }
 }
 

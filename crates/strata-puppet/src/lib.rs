@@ -44,7 +44,7 @@ mod value;
 use strata_diagnostics::{Diagnostics, SourceFile};
 
 pub use catalog::Catalog;
-pub use environment::{Body, Declared, Environment, GlobalVariable, Layout};
+pub use environment::{Body, Declared, Environment, GlobalVariable, Layout, Passage};
 pub use flows::Inputs;
 pub use functions::clues;
 pub use functions::mentions::variables_set_by_ruby;

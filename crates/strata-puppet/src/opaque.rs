@@ -12,6 +12,7 @@
 //! Interpolation then needs no rule of its own, and `==` on values compares identities. A value that is
 //! certain to be a string is one. Any other is a capsule with such a text.
 
+pub(crate) mod bounds;
 mod identity;
 
 use arcstr::ArcStr;

@@ -292,8 +292,10 @@ impl Session<'_, '_> {
         let mut pairs = vec![(NAMES.name.into(), self.value_of(&title)?)];
         for attribute in attributes.iter().filter(|it| !is_undef(&it.value)) {
             let mut data = reference::as_passed(&attribute.value);
-            // If it is undef, its key is absent.
-            self.require_known(opaque::is_any(&data).then(|| data.clone()))?;
+            // If it is undef, its key is absent. A typical host is taken to have a value.
+            if opaque::is_any(&data) && !self.evaluator.host.is_typical() {
+                self.require_known(Some(data.clone()))?;
+            }
             if matches!(
                 attribute.name.as_str(),
                 Some("before" | "require" | "notify" | "subscribe")

@@ -6,7 +6,7 @@ pub mod forms;
 
 use std::sync::Arc;
 
-use hashbrown::HashMap;
+use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::{Diagnostics, Span};
 use strata_value::{Key, Map, Origin, Value};
 
@@ -14,7 +14,7 @@ use crate::environment::types::TypeInfo;
 pub use crate::eval::provenance::Cause;
 use crate::eval::provenance::Provenance;
 use crate::eval::resources::plain_title;
-use crate::opaque;
+use crate::opaque::{self, bounds::Bounds};
 use crate::texts::Texts;
 use crate::value::text::Text;
 use crate::value::{flattened, reference};
@@ -55,6 +55,11 @@ pub struct Catalog {
     pub possible_errors: Diagnostics,
     /// For each of those branches, an opaque value with the identity of its condition. Opaque checks follow.
     pub failure_conditions: Vec<Value>,
+    /// The errors of a [typical](crate::Host::is_typical) host. Each has cut one statement short.
+    pub tolerated_errors: Diagnostics,
+    /// The bodies that a typical host has run.
+    pub(crate) entered: HashSet<Span>,
+    pub(crate) bounds: Bounds,
     /// The paths of the code, templates and files that were read or looked for, sorted. Some are globs.
     pub files: Vec<&'static str>,
     /// The modules that the code has asked for, but that are not installed. Any key of theirs may be read.
@@ -145,6 +150,14 @@ pub struct BlindSpot {
     pub range: Range,
     /// The call or the declaration.
     pub span: Span,
+    /// How the name of the key or the file can start, if that bounds all that the place reads.
+    pub starts: Option<Vec<String>>,
+}
+
+impl BlindSpot {
+    pub(crate) const fn new(cause: Value, range: Range, span: Span) -> Self {
+        Self { cause, range, span, starts: None }
+    }
 }
 
 /// What a [`BlindSpot`] may lead to.
@@ -177,6 +190,16 @@ impl Catalog {
         self.provenance.causes(origin)
     }
 
+    /// Whether a [typical](crate::Host::is_typical) host has run a passage.
+    pub fn has_run(&self, passage: &crate::Passage) -> bool {
+        passage.body.is_none_or(|body| self.entered.contains(&body))
+    }
+
+    /// Lists all that a value can be, or can have in its arrays. A part that nothing bounds stays opaque.
+    pub fn possible_values(&self, value: &Value) -> Vec<Value> {
+        self.bounds.leaves(value)
+    }
+
     /// Whether a resource that is not listed may be there all the same, behind a gap or an opaque title.
     pub fn may_have(&self, reference: &str) -> bool {
         let Some((ty, title)) = reference::parts(reference) else { return false };
@@ -192,7 +215,7 @@ impl Catalog {
 
     /// Notes that any code may run at a place, and declare anything. `cause` is an opaque value.
     pub fn add_unseen_code(&mut self, cause: Value, span: Span) {
-        self.blind_spots.push(BlindSpot { cause: cause.clone(), range: Range::Code, span });
+        self.blind_spots.push(BlindSpot::new(cause.clone(), Range::Code, span));
         self.gaps.push(Gap { cause, is_exported: false, collects: None, span, inside: None });
     }
 

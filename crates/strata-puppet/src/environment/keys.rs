@@ -43,7 +43,7 @@ impl Host for AnyHost<'_> {
 
     fn lookup(&mut self, asked: Question<'_>, _: &dyn Variables) -> Result<Found, Diagnostics> {
         let value = opaque::value("it depends on the data", &[&Value::string(asked.key)]);
-        Ok(Found { value: Some(value), nested: Vec::new() })
+        Ok(Found::new(Some(value), Vec::new()))
     }
 }
 

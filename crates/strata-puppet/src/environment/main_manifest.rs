@@ -1,6 +1,6 @@
 //! The main manifest: the code that every host runs first, and the node definitions.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use hashbrown::HashMap;
 use strata_diagnostics::Diagnostic;
@@ -22,6 +22,8 @@ pub(crate) struct MainManifest {
     pub nodes: Vec<(NodeMatch, Arc<Definition>)>,
     /// The position in `nodes` by the name that Puppet files each under.
     pub node_names: HashMap<String, usize>,
+    /// For each of `nodes`, how a name must start to match it.
+    pub starts: OnceLock<Vec<String>>,
     pub reads: Reads,
 }
 

@@ -98,6 +98,16 @@ impl Environment {
         self.assigned().names.contains(&name) || self.main().is_err()
     }
 
+    /// Lists the variables of those assignments, in any order.
+    pub fn global_variables(&self) -> impl Iterator<Item = Key> {
+        self.assigned().names.iter().copied()
+    }
+
+    /// Whether a node definition has such an assignment.
+    pub fn may_set_in_node(&self, name: Key) -> bool {
+        self.assigned().of_nodes.contains(&name)
+    }
+
     /// Whether such an assignment may depend on a lookup.
     pub fn may_set_from_data(&self) -> bool {
         self.assigned().reads_data
@@ -228,6 +238,18 @@ impl Environment {
             }
         }
         declared
+    }
+
+    /// Lists the names that the main manifest may declare as classes for a host. They may be opaque.
+    pub fn first_classes(&self, host: &mut dyn Host) -> Vec<Value> {
+        let mut evaluator = Evaluator::in_outline(self, host, Outline::default());
+        // After an error, the result has the classes before it.
+        if let Ok(main) = self.main()
+            && let Ok(node) = evaluator.choose_node(main)
+        {
+            let _ = self.outline_main(&mut evaluator, node.known().map(|it| it.position));
+        }
+        evaluator.outline.into_iter().flat_map(|it| it.classes).map(|(name, ..)| name).collect()
     }
 
     fn outline_main(&self, evaluator: &mut Evaluator<'_>, node: Option<usize>) -> Outcome<()> {

@@ -114,7 +114,7 @@ impl Evaluator<'_> {
                 self.rule_out(id, Stop::Error(error));
                 Ok(())
             }
-            other => other,
+            other => other.or_else(|stop| self.tolerate(stop).map(drop)),
         }
     }
 
@@ -238,7 +238,8 @@ impl Evaluator<'_> {
         let second = second.unwrap_or(&outer);
         // A wholly opaque value may come from an inner test that did not set the variable.
         let is_certain = is_in_both && !opaque::is_any(first) && !opaque::is_any(second);
-        self.scopes.current_mut().bind(name, opaque::either(cause, first, second), is_certain);
+        let value = self.log.bounds.either(cause, first, second);
+        self.scopes.current_mut().bind(name, value, is_certain);
     }
 
     fn join_output(&mut self, cause: &Value, first: &Branch, second: &Branch) {
@@ -257,7 +258,7 @@ impl Evaluator<'_> {
     ) -> Outcome<Value> {
         match (first, second) {
             // Both run to their ends.
-            (Ok(first), Ok(second)) => Ok(opaque::either(cause, &first, &second)),
+            (Ok(first), Ok(second)) => Ok(self.log.bounds.either(cause, &first, &second)),
             // Both leave in the same way, so the exit is certain.
             (Err(Stop::Exit(kind, first)), Err(Stop::Exit(other, second))) if kind == other => {
                 let (first, span) = *first;

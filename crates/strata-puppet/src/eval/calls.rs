@@ -53,7 +53,7 @@ impl Evaluator<'_> {
     ) -> Outcome<Value> {
         self.in_frame(|this| {
             this.bind_in_order(block, arguments, span)?;
-            let result = this.until(Exit::Next, |this| this.eval(&block.body))?;
+            let result = this.until(Exit::Next, |this| this.enter(&block.body))?;
             this.check_result(block, result)
         })
     }
@@ -67,8 +67,11 @@ impl Evaluator<'_> {
         self.in_bare_scope(TOP, |this| {
             this.in_frame(|this| {
                 this.bind_in_order(function, arguments, span)?;
-                let result = this.until(Exit::Return, |this| this.eval(&function.body))?;
-                this.check_result(function, result)
+                // `return` leaves past Puppet's check of the result.
+                this.until(Exit::Return, |this| {
+                    let result = this.enter(&function.body)?;
+                    this.check_result(function, result)
+                })
             })
         })
     }

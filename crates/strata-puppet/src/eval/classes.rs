@@ -28,15 +28,22 @@ impl Evaluator<'_> {
         if self.note_classes(names, span) {
             return Ok(classes);
         }
+        let mut unseen = Vec::new();
         // All are declared before the first one runs.
         for argument in names {
             for name in flat(argument).iter() {
                 let name = self.provenance.part_of(name.clone(), argument);
                 if opaque::is(&name) {
-                    self.add_unseen_class(&name, name.clone(), false, span);
+                    unseen.extend(self.add_unseen_class(&name, name.clone(), false, span));
                     continue;
                 }
-                let class = self.add_class(&name, None, span)?;
+                let class = match self.add_class(&name, None, span) {
+                    Ok(class) => class,
+                    Err(stop) => {
+                        self.tolerate(stop)?;
+                        continue;
+                    }
+                };
                 // An explanation says where the first declaration has the name from.
                 let title = &mut self.resources[class].title;
                 if title.origin() == Origin::NONE {
@@ -48,6 +55,7 @@ impl Evaluator<'_> {
         for class in &classes {
             self.run_body(*class).map_err(|stop| stop.via(span, "included here"))?;
         }
+        self.include_perhaps(unseen, span)?;
         Ok(classes)
     }
 
@@ -74,7 +82,8 @@ impl Evaluator<'_> {
             let has_arguments = !attributes.is_empty();
             let values = value::array(attributes.into_values());
             let result = opaque::derived("class", &[title, &values]);
-            self.add_unseen_class(title, result.clone(), has_arguments, span);
+            let names = self.add_unseen_class(title, result.clone(), has_arguments, span);
+            self.include_perhaps(names, span)?;
             return Ok(result);
         }
         let class = self.add_class(title, Some(attributes), span)?;
@@ -111,7 +120,10 @@ impl Evaluator<'_> {
         let kind = match self.definition(key)? {
             Some(class) if class.kind == DefinitionKind::Class => TypeKind::Written(class),
             other => match self.missing_module(text) {
-                Some(cause) if other.is_none() => TypeKind::Missing(cause),
+                Some(cause) if other.is_none() => {
+                    self.note_unlisted("class", &shown(name), span);
+                    TypeKind::Missing(cause)
+                }
                 _ => {
                     let message = format!("cannot find the class `{}`", shown(name));
                     return Err(
@@ -232,7 +244,7 @@ impl Evaluator<'_> {
     pub(super) fn run_code(&mut self, id: ResourceId, definition: &Definition) -> Outcome<Value> {
         self.bind_parameters(id, definition)?;
         self.check_stage(id)?;
-        self.until(Exit::Return, |this| this.eval(&definition.code.body))
+        self.until(Exit::Return, |this| this.enter_definition(&definition.code))
     }
 
     /// A class runs in the stage of the one that declares it, unless it names its own.

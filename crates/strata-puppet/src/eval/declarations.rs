@@ -195,6 +195,11 @@ impl Evaluator<'_> {
     ) -> Outcome<Value> {
         if let TypeKind::Missing(cause) = &ty.kind {
             self.add_wide_gap(cause.clone(), statement.span);
+            self.note_unlisted(
+                "resource type",
+                ty.name.as_str().unwrap_or_default(),
+                statement.span,
+            );
         }
         let source = self.scopes.current().source;
         let mut resource = Resource::new(ty, title, self.scopes.current, source, statement.span);

@@ -9,6 +9,7 @@ use strata_value::{Origin, Value};
 
 use super::Evaluator;
 use super::budget::{BYTES_OF_A_STEP, bounded, check_length};
+use super::resource_types::TypeKind;
 use super::stop::{Outcome, Stop};
 use crate::ast::{Expr, Form, Operator, WrittenType};
 use crate::environment::types::TypeInfo;
@@ -322,19 +323,19 @@ impl Evaluator<'_> {
             let value = self.test(test)?;
             self.provenance.tested(&value, test.span);
             match truth(&value) {
-                Some(true) => return self.eval(block),
+                Some(true) => return self.enter(block),
                 Some(false) => parts = rest,
                 None => {
                     return self.either(
                         &value,
                         test.span,
-                        &mut |this| this.eval(block),
+                        &mut |this| this.enter(block),
                         &mut |this| this.nested(test.span, |this| this.conditional(rest)),
                     );
                 }
             }
         }
-        self.block(parts)
+        parts.first().map_or(Ok(Value::NULL), |block| self.enter(block))
     }
 
     /// A test and the groups of its match hold until the end of its statement.
@@ -404,8 +405,11 @@ impl Evaluator<'_> {
             return Err(error.clone().into());
         }
         for name in &ty.other_names {
-            if name != "Node" && self.resource_type(name)?.is_none() {
-                return Err(Stop::error(span, format!("unknown type `{name}`")));
+            match self.resource_type(name)?.map(|it| it.kind) {
+                _ if name == "Node" => {}
+                None => return Err(Stop::error(span, format!("unknown type `{name}`"))),
+                Some(TypeKind::Missing(_)) => self.note_unlisted("type", name, span),
+                Some(_) => {}
             }
         }
         self.known.checked_types.insert(Arc::as_ptr(ty).addr());

@@ -271,7 +271,7 @@ impl Evaluator<'_> {
                 };
                 for value in values {
                     match self.matches(subject, value, option.span)? {
-                        Some(true) => return self.eval(&arm.result),
+                        Some(true) => return self.enter(&arm.result),
                         Some(false) => {}
                         None => undecided.push(value.clone()),
                     }
@@ -282,7 +282,7 @@ impl Evaluator<'_> {
                 return self.either(
                     &cause,
                     span,
-                    &mut |this| this.eval(&arm.result),
+                    &mut |this| this.enter(&arm.result),
                     &mut |this| {
                         this.nested(span, |this| {
                             this.choose_from(subject, choice, at + 1, must_match, span)
@@ -292,7 +292,7 @@ impl Evaluator<'_> {
             }
         }
         match choice.arms.iter().find(|arm| arm.options.iter().any(is_default)) {
-            Some(arm) => self.eval(&arm.result),
+            Some(arm) => self.enter(&arm.result),
             None if must_match => {
                 Err(Stop::error(span, "no option of the selector matches").hint("add a `default`"))
             }

@@ -34,6 +34,7 @@ pub(crate) mod scopes;
 pub(crate) mod sizes;
 pub(crate) mod stop;
 pub(crate) mod tags;
+mod typical;
 mod unseen_classes;
 pub(crate) mod variables;
 
@@ -48,12 +49,14 @@ use strata_value::{Key, Origin, Value};
 
 use crate::ast::Definition;
 use crate::bridge::Bridge;
-use crate::catalog::{AssumedType, BlindSpot, Gap, Lookup, Range};
+use crate::catalog::{AssumedType, BlindSpot, Gap, Lookup, Range, forms};
 use crate::environment::Reads;
 use crate::environment::loader::module_of;
 use crate::environment::types::TypeInfo;
 use crate::functions::Callee;
 use crate::limits::MAX_ROUNDS;
+use crate::opaque::UNKNOWN;
+use crate::opaque::bounds::Bounds;
 use crate::texts::Texts;
 use crate::value::text::Text;
 use crate::{Catalog, Environment, Host};
@@ -92,7 +95,9 @@ pub(crate) struct Evaluator<'e> {
     pub known: Known,
     /// Is set if the code is to declare nothing.
     pub outline: Option<Outline>,
+    /// Whether the host is a sample that stands for many.
     is_sample: bool,
+    is_typical: bool,
     steps: u64,
     nesting: u32,
 }
@@ -127,6 +132,9 @@ pub(crate) struct Log {
     pub checks: Vec<Value>,
     blind_spots: Vec<BlindSpot>,
     possible_errors: Diagnostics,
+    tolerated_errors: Diagnostics,
+    entered: HashSet<Span>,
+    pub bounds: Bounds,
     pub reads: Reads,
     /// Those outside classes, defined types and lambdas.
     pub assignments: Vec<(Key, Span)>,
@@ -158,7 +166,8 @@ impl<'e> Evaluator<'e> {
     ) -> Self {
         Self {
             environment,
-            is_sample: host.is_sample(),
+            is_sample: host.is_sample() && !host.is_typical(),
+            is_typical: host.is_typical(),
             host,
             scopes: Scopes::new(),
             resources: Resources::new(),
@@ -213,12 +222,12 @@ impl<'e> Evaluator<'e> {
         self.reserve();
         self.log.reads.extend(&main.reads);
         self.run_statements(main.statements())?;
-        self.run_node(main)?;
+        self.run_node(main).or_else(|stop| self.tolerate(stop).map(drop))?;
         self.declare_classified()?;
         for _ in 0..=MAX_ROUNDS {
             let has_collected = self.run_collections()?;
             if !self.run_new_bodies()? && !has_collected {
-                return self.finish();
+                return self.finish().or_else(|stop| self.tolerate(stop).map(drop));
             }
         }
         let message =
@@ -228,11 +237,11 @@ impl<'e> Evaluator<'e> {
 
     /// Returns an opaque value with the reason, if a name or a path belongs to a module that is not installed.
     pub(crate) fn missing_module(&mut self, name: &str) -> Option<Value> {
-        if !self.environment.layout.lacks_modules() {
+        if !self.environment.layout.lacks_modules() && !self.is_sample && !self.is_typical {
             return None;
         }
         let module = module_of(name);
-        if !self.environment.is_missing(module, &mut self.log.reads) {
+        if !self.environment.is_missing(module, &mut self.log.reads) && !self.is_unlisted(module) {
             return None;
         }
         self.stop_recording();
@@ -248,17 +257,26 @@ impl<'e> Evaluator<'e> {
 
     /// Notes a place that may read any key.
     pub(crate) fn add_unseen_lookup(&mut self, cause: Value, span: Span) {
-        self.log.blind_spots.push(BlindSpot { cause, range: Range::Keys, span });
+        self.log.blind_spots.push(BlindSpot::new(cause, Range::Keys, span));
     }
 
     /// Notes a place that may read any template or file.
     pub(crate) fn add_unseen_file(&mut self, cause: Value, span: Span) {
-        self.log.blind_spots.push(BlindSpot { cause, range: Range::Files, span });
+        self.log.blind_spots.push(BlindSpot::new(cause, Range::Files, span));
     }
 
     /// Notes a place that may run any code of the site.
     pub(crate) fn add_unseen_code(&mut self, cause: Value, span: Span) {
-        self.log.blind_spots.push(BlindSpot { cause, range: Range::Code, span });
+        self.log.blind_spots.push(BlindSpot::new(cause, Range::Code, span));
+    }
+
+    /// Notes that the latest blind spot can only lead to what this opaque value names.
+    pub(crate) fn narrow_blind_spot(&mut self, name: &Value) {
+        // The start of a secret name counts as empty.
+        let start = |it: &Value| forms::known_start(&it.reveal(UNKNOWN)).to_owned();
+        if let Some(spot) = self.log.blind_spots.last_mut() {
+            spot.starts = Some(self.log.bounds.leaves(name).iter().map(start).collect());
+        }
     }
 
     fn push_gap(&mut self, gap: Gap) {

@@ -67,15 +67,23 @@ impl Evaluator<'_> {
                 return Ok(());
             }
         };
-        let statements = main.nodes[node.position].1.code.statements();
+        let code = &main.nodes[node.position].1.code;
+        self.note_entry(&code.body);
         self.enter_node(main, node)?;
-        self.run_statements(statements)?;
+        self.run_statements(code.statements())?;
         self.scopes.current_mut().local.groups = None;
         Ok(())
     }
 
     pub(crate) fn choose_node(&mut self, main: &MainManifest) -> Outcome<NodeChoice> {
-        let written = |wanted: &str| main.nodes.iter().position(|(it, _)| it.to_string() == wanted);
+        let written = |wanted: &str| {
+            main.nodes.iter().position(|(it, _)| match it {
+                NodeMatch::Regex(source) => {
+                    wanted.strip_prefix('/').and_then(|it| it.strip_suffix('/')) == Some(source)
+                }
+                _ => *it == NodeMatch::Default && wanted == "default",
+            })
+        };
         let position = match self.host.node() {
             None if main.nodes.is_empty() => return Ok(NodeChoice::None),
             None => written("default").filter(|_| main.nodes.len() == 1),
@@ -126,8 +134,12 @@ impl Evaluator<'_> {
         if let Some(at) = main.node_names.get(name) {
             return Ok(Some(ChosenNode { position: *at, groups: None }));
         }
+        let starts = main
+            .starts
+            .get_or_init(|| main.nodes.iter().map(|(it, _)| self.start_of(it)).collect());
         for (at, (pattern, definition)) in main.nodes.iter().enumerate() {
             if let NodeMatch::Regex(source) = pattern
+                && name.starts_with(&starts[at])
                 && let Some(Some(groups)) = self.find_match(source, name, 0, definition.span)?
             {
                 return Ok(Some(ChosenNode {
@@ -137,6 +149,21 @@ impl Evaluator<'_> {
             }
         }
         Ok(None)
+    }
+
+    /// Returns what each name starts with that matches a pattern: `web` for `/^web\d/`. That spares most searches.
+    fn start_of(&self, node: &NodeMatch) -> String {
+        let NodeMatch::Regex(source) = node else { return String::new() };
+        // An invalid pattern must get its error, and an alternative may start in another way.
+        let is_plain =
+            !source.contains('|') && self.environment.reader.pattern(source).check().is_ok();
+        let Some(rest) = source.strip_prefix('^').filter(|_| is_plain) else {
+            return String::new();
+        };
+        let length =
+            rest.bytes().take_while(|it| it.is_ascii_alphanumeric() || *it == b'-').count();
+        let is_last_optional = rest[length..].starts_with(['?', '*', '{', '(']);
+        rest[..length.saturating_sub(usize::from(is_last_optional))].to_owned()
     }
 
     /// These classes run with the first round of defined types, those with parameters first.
@@ -158,8 +185,9 @@ impl Evaluator<'_> {
             let attributes = attributes
                 .map(|it| if key.as_str() == Some(&name) { it } else { Attributes::default() });
             let declared = self.add_class(&key.to_value(), attributes, Span::NONE);
-            declared
-                .map_err(|stop| stop.with(|error| error.note("the node classifier declares it")))?;
+            if let Err(stop) = declared {
+                self.tolerate(stop.with(|error| error.note("the node classifier declares it")))?;
+            }
         }
         Ok(())
     }

@@ -83,7 +83,7 @@ impl<'e> Evaluator<'e> {
     ) -> Outcome<()> {
         let run = |this: &mut Self| {
             for statement in statements {
-                this.eval(statement)?;
+                this.run_statement(statement)?;
             }
             Ok(Value::NULL)
         };

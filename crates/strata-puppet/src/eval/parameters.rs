@@ -63,8 +63,10 @@ impl Evaluator<'_> {
         self.check_names(id, definition, given)?;
         let span = self.resources[id].span;
         for (at, is_literal) in unchecked {
-            self.check_parameter(at, &parameters[at], is_literal, span)
-                .map_err(|stop| self.about(id, stop))?;
+            if let Err(stop) = self.check_parameter(at, &parameters[at], is_literal, span) {
+                let value = self.tolerate(self.about(id, stop))?;
+                self.scopes.current_mut().set_parameter(at, value);
+            }
         }
         Ok(())
     }
@@ -82,7 +84,10 @@ impl Evaluator<'_> {
                 self.spend(1, default.span)?;
                 (self.provenance.of_default(value.clone(), parameter.name, default.span), true)
             }
-            _ => (self.or_default(parameter, given.cloned())?.unwrap_or(Value::NULL), false),
+            _ => match self.or_default(parameter, given.cloned()) {
+                Ok(value) => (value.unwrap_or(Value::NULL), false),
+                Err(stop) => (self.tolerate(stop)?, false),
+            },
         };
         self.bridge.changes.separate(&mut value);
         if !value::is_undef(&value) {

@@ -210,11 +210,13 @@ impl Evaluator<'_> {
     }
 
     fn missing_type(&mut self, name: &str) -> Option<TypeKind> {
-        if let Some(cause) = self.missing_module(name) {
-            return Some(TypeKind::Missing(cause));
-        }
         // Any missing module may have a type in Ruby.
         let may_be_ruby = is_plain(name) && self.environment.layout.lacks_modules();
+        if !(may_be_ruby && self.is_unlisted(name))
+            && let Some(cause) = self.missing_module(name)
+        {
+            return Some(TypeKind::Missing(cause));
+        }
         may_be_ruby.then_some(TypeKind::Ruby(Some(NAMES.name)))
     }
 

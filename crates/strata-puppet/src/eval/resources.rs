@@ -21,7 +21,7 @@ use super::tags::Tag;
 use super::unseen_classes::Declarer;
 use crate::ast::{Definition, DefinitionKind};
 use crate::limits::MAX_RESOURCES;
-use crate::opaque;
+use crate::opaque::{self, bounds::Bounds};
 use crate::value::text::{Text, as_text, shown};
 use crate::value::{self, flat, reference, text_of};
 
@@ -301,7 +301,13 @@ impl Resource {
     }
 
     /// Makes each attribute the opaque choice between its own value and another. Returns whether any differs.
-    fn join(&mut self, cause: &Value, attributes: &[Attribute], others: Option<Value>) -> bool {
+    fn join(
+        &mut self,
+        cause: &Value,
+        attributes: &[Attribute],
+        others: Option<Value>,
+        bounds: &mut Bounds,
+    ) -> bool {
         let other = |name: Key| attributes.iter().find(|it| it.name == name).map(|it| &it.value);
         let only_own = self.attributes.iter().filter(|it| other(it.name).is_none());
         let names: Vec<_> = attributes.iter().chain(only_own).map(|it| it.name).collect();
@@ -310,7 +316,7 @@ impl Resource {
             let [own, other] =
                 [self.value(name), other(name)].map(|it| it.cloned().unwrap_or(Value::NULL));
             differs |= own != other;
-            self.set_value(name, opaque::either(cause, &own, &other));
+            self.set_value(name, bounds.either(cause, &own, &other));
         }
         self.others = self.others.take().or(others);
         differs
@@ -412,7 +418,7 @@ impl Evaluator<'_> {
         for (other, cause) in self.candidates(reference) {
             let Resource { attributes, others, .. } = &self.resources[other];
             let (attributes, others) = (attributes.clone(), others.clone());
-            self.resources[id].join(&cause, &attributes, others);
+            self.resources[id].join(&cause, &attributes, others, &mut self.log.bounds);
         }
     }
 
@@ -492,7 +498,7 @@ impl Evaluator<'_> {
             return Err(duplicate(earlier, &new));
         }
         let cause = self.conditions.cause(earlier.condition).clone();
-        let differs = earlier.join(&cause, &new.attributes, new.others);
+        let differs = earlier.join(&cause, &new.attributes, new.others, &mut self.log.bounds);
         earlier.is_virtual &= new.is_virtual;
         let condition = earlier.condition;
         let has_arguments = earlier.has_arguments || new.has_arguments || !earlier.is_class();

@@ -16,6 +16,7 @@ use super::Evaluator;
 use super::conditions::ALWAYS;
 use super::resources::{Resource, ResourceId};
 use super::scopes::{Defaults, ScopeId};
+use super::stop::Outcome;
 use crate::opaque;
 use crate::value::reference;
 use crate::value::text::Text;
@@ -39,21 +40,46 @@ pub(crate) struct Declarer {
 }
 
 impl Evaluator<'_> {
+    /// Returns the classes that the name can stand for, if it is bounded, each with the value that decides on it.
     pub(super) fn add_unseen_class(
         &mut self,
         name: &Value,
         cause: Value,
         has_arguments: bool,
         span: Span,
-    ) {
+    ) -> Vec<(Value, Value)> {
+        let mut possible = Vec::new();
+        let leaves = self.log.bounds.leaves(name);
+        if !has_arguments && leaves.iter().all(|it| it.as_str().is_some()) {
+            for leaf in leaves {
+                let decision = opaque::derived("in", &[&cause, &leaf]);
+                possible.push((leaf, decision));
+            }
+        } else {
+            self.add_unseen_code(cause.clone(), span);
+        }
         let name = Text::of(name).text.trim_start_matches("::").to_lowercase();
         self.add_wide_gap(cause.clone(), span);
-        self.add_unseen_code(cause.clone(), span);
         self.unseen_classes.push(UnseenClass {
             name,
             declarer: self.declarer(cause),
             has_arguments,
         });
+        possible
+    }
+
+    /// Takes the result of [`Self::add_unseen_class`].
+    pub(super) fn include_perhaps(
+        &mut self,
+        classes: Vec<(Value, Value)>,
+        span: Span,
+    ) -> Outcome<()> {
+        for (name, decision) in classes {
+            self.perhaps(&decision, span, &mut |this| {
+                this.include(std::slice::from_ref(&name), span).map(|_| Value::NULL)
+            })?;
+        }
+        Ok(())
     }
 
     /// Gives a new class what it gets if an opaque name has already meant it.

@@ -79,6 +79,10 @@ impl Evaluator<'_> {
         };
         match binding {
             Some(binding) => Some(binding.value.clone()),
+            None if self.is_typical && variable.place == Place::Nearest => {
+                let value = self.host_variable(variable)?;
+                (!opaque::is_any(&value) || !self.sets_somewhere(variable.name)).then_some(value)
+            }
             None => self.host_variable(variable),
         }
     }

@@ -112,6 +112,12 @@ pub(super) fn opaque_round(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let all = Value::list(call.arguments.to_vec());
     let element = |at| opaque::derived("element", &[&all, &integer(at)]);
     let arguments: Vec<_> = (0..block.parameters().len()).map(element).collect();
+    if let ("each", [only]) = (call.name, &arguments[..])
+        && opaque::is_any(call.get(0))
+    {
+        let subject = call.get(0);
+        call.evaluator.log.bounds.add(only, &[subject]);
+    }
     let span = call.span;
     let result = call.evaluator.perhaps(&element(0), span, &mut |evaluator| {
         evaluator.until(Exit::Break, |it| it.call_block(block, &arguments, span))

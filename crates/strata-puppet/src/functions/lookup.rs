@@ -79,6 +79,9 @@ impl Evaluator<'_> {
                 Lookup { key: Key::new(&key), merge: None, is_found, is_nested: true, is_certain };
             self.log.lookups.push((nested, self.conditions.current));
         }
+        if let (Some(value), Some(bound)) = (&found.value, &found.bound) {
+            self.log.bounds.add(value, &[bound]);
+        }
         let value = found.value.map(|value| self.as_looked_up(value));
         Ok(value.map(|value| self.provenance.of_data(value, question.key)))
     }
@@ -168,7 +171,9 @@ fn answer(call: &mut Call<'_, '_>, request: &Request<'_>) -> Outcome<Value> {
         return Err(Stop::Unsupported);
     }
     if [request.names, request.merge].into_iter().any(opaque::is_in) {
-        return unseen(call, opaque::derived("lookup", &[request.names, request.merge]));
+        let result = unseen(call, opaque::derived("lookup", &[request.names, request.merge]));
+        call.evaluator.narrow_blind_spot(request.names);
+        return result;
     }
     let ty = match view(request.ty) {
         View::Type(text) => Some(call.evaluator.type_named(text, call.span)?),
@@ -182,7 +187,13 @@ fn answer(call: &mut Call<'_, '_>, request: &Request<'_>) -> Outcome<Value> {
     let names = flattened([request.names]);
     let value = match (search(call, request, &names)?, request.default, call.block) {
         (Some(found), Some(default), _) if opaque::is_any(&found) => {
-            opaque::derived("default", &[&found, default])
+            let value = opaque::derived("default", &[&found, default]);
+            call.evaluator.log.bounds.add(&value, &[&found, default]);
+            value
+        }
+        // The lambda gives the value if no level has the key, so the data does not bound it.
+        (Some(found), _, Some(_)) if opaque::is_any(&found) => {
+            opaque::derived("default", &[&found])
         }
         (Some(found), ..) => found,
         (None, _, Some(_)) => call.yield_to(std::slice::from_ref(request.names))?,
@@ -192,8 +203,8 @@ fn answer(call: &mut Call<'_, '_>, request: &Request<'_>) -> Outcome<Value> {
                 return Ok(unseen);
             }
             let message = format!("no level has the key `{}`", shown(request.names));
-            return Err(
-                Stop::error(call.span, message).hint("set it in the data, or pass a default")
+            return call.evaluator.tolerate(
+                Stop::error(call.span, message).hint("set it in the data, or pass a default"),
             );
         }
     };

@@ -61,6 +61,10 @@ fn source(call: &mut Call<'_, '_>, kind: &str, name: &Value) -> Outcome<Source> 
             }
             let content = opaque::derived_string(kind, &Vec::from_iter(&inputs));
             call.evaluator.add_unseen_file(content.clone(), call.span);
+            // A template may read more.
+            if kind == "files" {
+                call.evaluator.narrow_blind_spot(name);
+            }
             call.evaluator.log.unseen_paths.push(name.clone());
             Ok(Source::Unseen(content))
         }

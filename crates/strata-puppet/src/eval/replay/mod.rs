@@ -109,7 +109,7 @@ impl Evaluator<'_> {
     /// Returns `None` if the host must start over.
     pub(crate) fn compile_with_replays(mut self) -> Option<Result<Catalog, Diagnostics>> {
         let recordings = &self.environment.recordings;
-        self.replay.is_enabled = !self.is_sample && recordings.admit_host();
+        self.replay.is_enabled = !self.host.is_sample() && recordings.admit_host();
         let outcome = self.run();
         // A replay cannot name the place at which a limit is reached.
         if self.bridge.has_seen_addresses() || matches!(outcome, Err(Stop::Fatal(_))) {
@@ -117,7 +117,6 @@ impl Evaluator<'_> {
         }
         if self.replay.must_start_over.get() {
             recordings.note_start_over();
-
             return None;
         }
         Some(self.into_result(outcome))

@@ -242,6 +242,11 @@ impl Evaluator<'_> {
             possible_errors: _,
             // This is set before any instance runs.
             node_block: _,
+            // Only samples have these, and they record nothing.
+            tolerated_errors: _,
+            entered: _,
+            // A recording has no opaque value.
+            bounds: _,
         } = &self.log;
         let lengths = [
             collections.len(),

@@ -95,9 +95,10 @@ impl Evaluator<'_> {
         *self.known.stdlib_version.get_or_insert_with(|| {
             let environment = self.environment;
             let Some(directory) = environment.module("stdlib", &mut self.log.reads) else {
-                return environment
-                    .is_missing("stdlib", &mut self.log.reads)
-                    .then_some(USUAL_VERSION);
+                // Nearly every server has it, so a sample does not fail without it.
+                return (self.host.is_sample()
+                    || environment.is_missing("stdlib", &mut self.log.reads))
+                .then_some(USUAL_VERSION);
             };
             let path = format!("{directory}/metadata.json");
             let file = environment.text(&path, &mut self.log.reads).ok().flatten();
