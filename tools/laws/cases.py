@@ -35,7 +35,7 @@ def write(path: Path, text: str) -> None:
     path.write_text(text)
 
 
-def check(law: Callable[[random.Random, Path], list[str]], needed: list[str]) -> None:
+def check(law: Callable[[random.Random, Path], list[str]], needed: list[str]) -> Counter[str]:
     """The law names what happened in its case. Each of `needed` must happen, or the cases prove too little."""
     parser = argparse.ArgumentParser()
     parser.add_argument("--first", type=int, default=1)
@@ -53,3 +53,4 @@ def check(law: Callable[[random.Random, Path], list[str]], needed: list[str]) ->
     missing = [name for name in needed if not events[name]]
     if missing and options.count > 1:
         sys.exit(f"no case had: {', '.join(missing)}")
+    return events

@@ -11,6 +11,7 @@ import json
 import random
 import re
 import shutil
+import sys
 import tempfile
 from dataclasses import dataclass
 from pathlib import Path
@@ -23,6 +24,9 @@ RECORDER = SITE.parents[2] / "conformance/catalog/record.rb"
 MODULES = Path("/usr/share/puppet/modules")
 HOSTS_PER_CASE = 3
 WHOLE_HOST = "*"
+
+# Of the hosts and resources that a diff names, fewer than this share may stay the same.
+MAX_NEEDLESS = 0.02
 
 # The resources of a host by their references, or None if it does not compile.
 Catalog = dict[str, Any] | None
@@ -161,9 +165,16 @@ def law(rng: random.Random, scratch: Path) -> list[str]:
         require(not missed or WHOLE_HOST in named - certain, f"{change}: on {host}, {missed} are not named")
         wrong = [name for name in certain if not any(is_named(resource, {name}) for resource in changed)]
         require(not wrong, f"{change}: on {host}, {wrong} do not change")
+        for name in named:
+            is_needed = bool(changed) if name == WHOLE_HOST else any(is_named(it, {name}) for it in changed)
+            events.append("resources that change" if is_needed else "resources named in doubt")
         events.append("hosts that change" if changed else "hosts named in doubt" if named else "hosts that stay")
     return events
 
 
 if __name__ == "__main__":
-    check(law, ["data", "body", "hosts that change", "hosts that stay"])
+    counts = check(law, ["data", "body", "hosts that change", "hosts that stay"])
+    for noun in ["hosts", "resources"]:
+        needless = counts[f"{noun} named in doubt"]
+        if needless and needless >= MAX_NEEDLESS * (needless + counts[f"{noun} that change"]):
+            sys.exit(f"too many {noun} are named without changing")

@@ -475,6 +475,8 @@ components:
         may_refresh: {type: array, items: {type: string}, description: "Those that it refreshes only on some hosts, or under a condition."}
         cause: {type: string, description: The changed key that makes a resource change.}
         reason: {type: string, description: Why the change of a resource is not certain.}
+        certain: {type: boolean, description: "It is there, and false, if the change has `assumes`."}
+        assumes: {type: array, items: {type: string}, description: What the change of a sample rests on.}
         excerpt: {type: boolean, description: "`old` and `new` have only the lines that differ."}
         hunks:
           type: array
@@ -497,6 +499,10 @@ components:
           description: As in `strata diff --format json`. It is there only if something was not compared.
           items: {type: object, required: [reason, items], properties: {reason: *string, items: *strings}}
         unread: *strings
+        remainders:
+          type: array
+          description: What no host shows of the change, as in `strata diff --format json`.
+          items: {type: object, required: [kind, title, subject, changes], properties: {kind: *string, title: *string, subject: *string, changes: *changes}}
         hosts: *integer
         changed: {type: integer, description: "The hosts that change, whatever `q` is."}
         may_change: {type: integer, description: "The further hosts that may change. Only a comparison of catalogs or of samples has this, and only the first has `resources` and `no_effect`."}

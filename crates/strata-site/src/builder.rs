@@ -47,12 +47,14 @@ impl Builder {
     ///
     /// It leaves out the libraries that the catalog does not use, so it cannot answer for other keys.
     pub fn fleet_for_catalog(&self, tree: Tree, host: Facts) -> Fleet {
+        // The values of a sample depend on the index, so it needs the data of all modules.
+        if host.is_sample() {
+            return self.fleet_of_one(tree, host);
+        }
         let code = self.code_of(&tree);
         let hosts: Arc<[Facts]> = [host.clone()].into();
         let index = |code: &LazyCode, modules: &BTreeSet<String>| {
-            // The values of a sample depend on the index, so it needs the data of all modules.
-            let modules = if host.is_sample() { None } else { Some(modules) };
-            site_of_fleet(tree.twin(), &[&host], code.clone(), Reach::OwnFiles, modules)
+            site_of_fleet(tree.twin(), &[&host], code.clone(), Reach::OwnFiles, Some(modules))
         };
         let fleet_of = |site| Fleet::of_sites(&hosts, vec![(site, vec![0].into())]);
 
@@ -74,8 +76,8 @@ impl Builder {
             }
             modules.extend(sharing);
         };
-        // The found keys lack a classifier's parameters, and those of a sample's other evaluation.
-        let are_all_keys = host.classes().is_empty() && !host.is_sample();
+        // The found keys lack a classifier's parameters.
+        let are_all_keys = host.classes().is_empty();
         if are_all_keys && site.secrets().agrees_with(trial.secrets(), compiled.found_keys()) {
             site.compiled = Mutex::new(Some(compiled));
         }

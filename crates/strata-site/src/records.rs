@@ -113,10 +113,32 @@ pub fn change(change: &Change) -> Vec<Field> {
             fields.push((name, list(items.iter().map(Value::string))));
         }
     }
+    if let Some(field) = assumes(&change.assumes) {
+        fields.extend([("certain", Value::bool(false)), field]);
+    }
     if change.is_per_host {
         fields.push(("per_host", Value::bool(true)));
     }
     fields
+}
+
+/// Returns `assumes` for the result of a typical host, if it has any assumption.
+pub fn assumes(all: &BTreeSet<crate::samples::Assumption>) -> Option<Field> {
+    (!all.is_empty()).then(|| ("assumes", list(all.iter().map(|it| Value::string(it.to_string())))))
+}
+
+fn remainder(remainder: &diff::Remainder) -> Value {
+    let kind = match remainder.kind {
+        diff::RemainderKind::Trial(_) => "trial",
+        diff::RemainderKind::Unreached => "unreached",
+        diff::RemainderKind::Text => "text",
+    };
+    record([
+        ("kind", Value::string(kind)),
+        ("title", Value::string(remainder.title())),
+        ("subject", Value::string(&remainder.subject)),
+        ("changes", list(remainder.changes.iter().map(change).map(record))),
+    ])
 }
 
 fn hunk(hunk: &diff::Hunk) -> Value {
@@ -210,6 +232,9 @@ pub fn omissions(diff: &Diff) -> Vec<Field> {
             record([("reason", Value::string(gap.name())), ("items", strings(items))])
         });
         fields.push(("not_compared", list(gaps)));
+    }
+    if !diff.remainders.is_empty() {
+        fields.push(("remainders", list(diff.remainders.iter().map(remainder))));
     }
     if !diff.unread.is_empty() {
         fields.push(("unread", strings(&diff.unread)));

@@ -24,6 +24,8 @@ pub struct Site {
     pub(crate) tree: Tree,
     pub(crate) code: LazyCode,
     pub(crate) hosts: Arc<Hosts>,
+    /// Whether they are the typical hosts of samples, which read no open file.
+    pub(crate) is_typical: bool,
     pub(crate) hierarchy: Hierarchy,
     pub(crate) keys: Keys,
     pub(crate) verdicts: Verdicts,
@@ -133,6 +135,7 @@ impl Site {
             tree,
             code,
             hosts,
+            is_typical: false,
             hierarchy,
             keys,
             verdicts,

@@ -223,10 +223,12 @@ impl Checkout {
 
     fn fleet_of(&self, version: &Version) -> Result<Fleet, Report> {
         let hosts = if self.hosts.is_empty() { &[Facts::default()].into() } else { &self.hosts };
-        if self.environments.is_empty() {
-            return Ok(version.builder.fleet(self.tree(version, None)?, hosts));
-        }
-        version.builder.fleet_of_environments(hosts, |name| self.tree(version, Some(name)))
+        let fleet = if self.environments.is_empty() {
+            version.builder.fleet(self.tree(version, None)?, hosts)
+        } else {
+            version.builder.fleet_of_environments(hosts, |name| self.tree(version, Some(name)))?
+        };
+        Ok(fleet.with_systems(self.options.as_ref().map_or(&[], |it| &it.systems)))
     }
 }
 

@@ -53,6 +53,8 @@ pub struct TreeOptions {
     pub cache: Option<Cache>,
     /// From the site file, which may name levels that only some revisions have.
     pub(crate) assume_missing_of_site: Vec<String>,
+    /// From the site file: the systems that samples run.
+    pub(crate) systems: Vec<strata_site::samples::System>,
     /// Where the user works, and where a tree is by default.
     pub(crate) directory: PathBuf,
     /// The manifest or the document that takes the place of a tree, with the directory of its site file.
@@ -139,6 +141,7 @@ impl TreeOptions {
         if self.global_config.is_none() && self.confdir.is_none() {
             self.global_config = site.existing("global-config", site.global_config.as_deref())?;
         }
+        self.systems.clone_from(&site.systems);
         self.assume_missing_of_site.clone_from(&site.assume_missing);
         self.environment = self.environment.or_else(|| site.environment.clone());
         self.modulepath = self.modulepath.or_else(|| site.modulepath.clone());

@@ -47,7 +47,7 @@ impl Comparison<dyn AnyFleet> {
 }
 
 pub(crate) fn publish(diff: &mut Diff, fleets: [&dyn AnyFleet; 2], settings: &Settings) {
-    if diff.is_empty() {
+    if diff.is_empty() && diff.remainders.is_empty() {
         return;
     }
     let mut filter = PublishingFilter::new(settings.secret_names());
@@ -295,7 +295,7 @@ impl TreeRevisions<'_> {
                 ledger.add_gap(Gap::Puppetfile, line);
             }
         }
-        let diff = fleets[0].diff_in(&fleets[1], ledger, is_wanted);
+        let diff = fleets[0].review(&fleets[1], ledger, is_wanted);
 
         // If git failed, files only seemed missing or broken.
         if let Some(failure) = revisions.iter().find_map(|revision| revision.failure()) {

@@ -48,10 +48,11 @@ impl Version {
         options: &TreeOptions,
         hosts: &Arc<[Facts]>,
     ) -> Result<Fleet, Diagnostics> {
-        if options.has_several_trees() {
-            self.builder.fleet_of_environments(hosts, |name| self.tree(options, Some(name)))
+        let fleet = if options.has_several_trees() {
+            self.builder.fleet_of_environments(hosts, |name| self.tree(options, Some(name)))?
         } else {
-            Ok(self.builder.fleet(self.tree(options, None)?, hosts))
-        }
+            self.builder.fleet(self.tree(options, None)?, hosts)
+        };
+        Ok(fleet.with_systems(&options.systems))
     }
 }

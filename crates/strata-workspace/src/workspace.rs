@@ -186,7 +186,8 @@ impl Workspace {
 
     /// Like [`Self::fleet_of_one`], but [only for the host's catalog](strata_site::Builder::fleet_for_catalog).
     pub fn fleet_for_catalog(&self, host: &Facts) -> Result<Fleet, Diagnostics> {
-        Ok(self.version.builder.fleet_for_catalog(self.quiet_tree(host)?, host.clone()))
+        let fleet = self.version.builder.fleet_for_catalog(self.quiet_tree(host)?, host.clone());
+        Ok(fleet.with_systems(&self.options.tree.systems))
     }
 
     /// Returns the selected hosts with their trees. If the site has no facts, they are [samples](strata_site::samples).

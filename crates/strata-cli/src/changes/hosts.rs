@@ -92,7 +92,7 @@ fn joined(families: &[Family<'_>]) -> String {
 
 impl<'n> Family<'n> {
     fn of(name: &'n str, shared_domain: Option<&str>) -> Self {
-        let (start, rest) = name.split_at(name.find('=').map_or(0, |at| at + 1));
+        let (start, rest) = name.split_at(name.rfind(['=', ':']).map_or(0, |at| at + 1));
         let domain = domain_of(name).map_or("", |own| shared_domain.unwrap_or(own));
         let (middle, end) = rest.split_at(rest.len() - domain.len());
         Self { frame: [start, end], middles: vec![middle] }

@@ -73,6 +73,9 @@ fn write_groups(
         if group.changes.iter().any(|it| it.edit.is_of_resource()) {
             write!(out, r#""certain":{},"#, group.is_certain())?;
         }
+        if let Some((name, value)) = records::assumes(&group.changes[0].assumes) {
+            write!(out, r#""{name}":{},"#, json(&value))?;
+        }
         let changes =
             json(&list(group.changes.iter().filter(is_wanted).map(records::change).map(record)));
         write!(out, r#""changes":{changes}}}"#)?;

@@ -32,6 +32,10 @@ pub(super) fn comment(
         let summary = heading.map_or_else(
             || count(changes.len(), "change"),
             |Heading { hosts, names }| {
+                let hosts = escape(hosts.trim_end_matches(':'));
+                if names.is_empty() {
+                    return format!("{hosts}, {}", count(changes.len(), "change"));
+                }
                 format!(
                     "{hosts}, {}: <code>{}</code>",
                     count(changes.len(), "change"),

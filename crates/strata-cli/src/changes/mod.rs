@@ -14,7 +14,7 @@ use std::io::{self, Write};
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_site::diff::outline::{Note, Topic};
-use strata_site::diff::{Diff, Edit, Kind, Verdict};
+use strata_site::diff::{Diff, Edit, Kind, RemainderKind, Verdict};
 
 use crate::global::Global;
 use crate::output::brief::{Brief, count, host_noun, painted};
@@ -167,6 +167,9 @@ impl Changes<'_> {
             let all = count(*hosts, noun);
             return match certain {
                 0 if may_change > 0 => format!("{may_change} of {all} may change{unknown}"),
+                0 if self.diff.remainders.iter().any(|it| it.kind != RemainderKind::Text) => {
+                    format!("hosts may change: the change is out of the reach of {all}{unknown}")
+                }
                 0 if !self.diff.is_conclusive() => {
                     format!("hosts may change: no difference in the {compared} of {all}{unknown}")
                 }
@@ -200,7 +203,9 @@ impl Changes<'_> {
         }
         for Section { heading, changes, doubts } in sections {
             if let Some(Heading { hosts, names }) = heading {
-                writeln!(out, "{}  {names}", painted(hosts, "1", color))?;
+                // A title with a colon goes on as a sentence.
+                let gap = if hosts.ends_with(':') { " " } else { "  " };
+                writeln!(out, "{}", [&painted(hosts, "1", color), gap, names].concat().trim_end())?;
             }
             for line in changes.iter().flatten().chain(doubts) {
                 writeln!(out, "{}", line.text(color))?;

@@ -8,6 +8,7 @@ use strata_site::diff::outline::{self, Entry, Item};
 use super::lines::{self, Line};
 use super::{Changes, Sides, hosts};
 use crate::output::brief::{Brief, count, width};
+use crate::report::one_line;
 
 /// The other changes of a key follow its resources, which say more.
 pub(super) const KEYS_ABOVE_RESOURCES: usize = 2;
@@ -43,7 +44,10 @@ impl Changes<'_> {
             outline.sections.append(&mut outline.idle_keys);
         }
         let share_heading = |a: &outline::Section<'_>, b: &outline::Section<'_>| {
-            self.pair.is_some() || a.hosts == b.hosts && a.outlook.remark() == b.outlook.remark()
+            self.pair.is_some()
+                || a.remainder.is_none()
+                    && a.hosts == b.hosts
+                    && a.outlook.remark() == b.outlook.remark()
         };
         let mut sections = Vec::new();
         let mut shown = ShownKeys::default();
@@ -114,13 +118,21 @@ impl<'d> ShownKeys<'d> {
 
 impl Heading {
     fn new(section: &outline::Section<'_>, brief: Brief<'_>) -> Self {
+        if let Some(remainder) = section.remainder {
+            return Self {
+                hosts: one_line(remainder.title()),
+                names: one_line(&remainder.subject),
+            };
+        }
         let mut hosts = count(section.hosts.len(), "host");
         if let Some(remark) = section.outlook.remark() {
             hosts = format!("{hosts} {remark}");
         }
         // The first line says if the hosts are samples.
         let names = section.hosts.iter().map(|host| brief.names[*host as usize]);
-        let names: Vec<_> = names.map(strata_site::samples::label).collect();
+        let mut names: Vec<_> = names.map(strata_site::samples::label).collect();
+        // The name of a host says more than a role, and that more than a pattern or several variables.
+        names.sort_by_key(|it| (it.contains([' ', ',']), it.contains(['=', ':'])));
         Self { names: hosts::shortened(&names, width().saturating_sub(hosts.len() + 2)), hosts }
     }
 }

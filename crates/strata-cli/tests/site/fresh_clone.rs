@@ -89,7 +89,7 @@ fn a_diff_has_the_samples_of_both_sides() {
     scratch.run(DEPLOYED);
     let text = scratch
         .expect(4, "mv hieradata/roles/web.yaml hieradata/roles/proxy.yaml; strata diff --quiet");
-    assert!(text.starts_with("2 of 3 sample hosts change, 1 may\n"), "{text}");
+    assert!(text.starts_with("2 of 3 sample hosts change\n"), "{text}");
     assert!(text.contains("role=web\n  ~ profile::port  443 → 80"), "{text}");
     assert!(text.contains("role=proxy\n  ~ profile::port  80 → 443"), "{text}");
     assert!(text.contains("`profile::port` may change for 1 sample"), "{text}");

@@ -27,6 +27,11 @@ fn a_diff_names_each_resource_that_changes_in_puppet() {
 }
 
 #[test]
+fn a_sample_changes_as_in_puppet_and_hides_no_other_host() {
+    law(&format!("git --version; command -v puppet; {OFFLINE} true"), OFFLINE, "samples.py", 3);
+}
+
+#[test]
 fn every_kind_of_diff_earns_its_all_clear() {
     let probe = format!("git --version; command -v puppet; command -v tofu; {OFFLINE} true");
     law(&probe, OFFLINE, "verdict.py", 12);

@@ -18,6 +18,7 @@ mod refusals;
 mod review;
 mod since;
 mod start;
+mod typical;
 mod undeclared_secrets;
 
 use std::env;

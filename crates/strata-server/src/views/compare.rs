@@ -254,7 +254,9 @@ impl View for Comparison<'_> {
             @for run in rows[self.paging.range()].chunk_by(|a, b| self.hosts.is_some() || a.0 == b.0) {
                 @let section = &sections[run[0].0];
                 @let set = HostSet { hosts: &section.hosts, list: self.list_of_group(groups + run[0].0) };
-                @if self.hosts.is_none() {
+                @if let Some(remainder) = section.remainder {
+                    h2.group { (html::prose(remainder.title())) " " span.soft { (html::prose(&remainder.subject)) } }
+                } @else if self.hosts.is_none() {
                     h2.group {
                         (set.link(site, host_page)) " " (set.examples(site, host_page))
                         @if let Some(remark) = section.outlook.remark() { span.soft { " · " (remark) } }
@@ -268,7 +270,7 @@ impl View for Comparison<'_> {
                     tbody {
                         @for (_, row) in run {
                             @match row {
-                                Row::Changes(items) => (self.row(items, set.hosts[0])),
+                                Row::Changes(items) => (self.row(items, set.hosts.first().copied().unwrap_or_default())),
                                 Row::Doubt(doubt) => (shared_doubt(doubt)),
                             }
                         }
@@ -297,7 +299,12 @@ impl View for Comparison<'_> {
                 list(groups.map(|(_, set, changes)| {
                     let mut fields = vec![("hosts", set.record(self.context.site()))];
                     if wanted == Part::Resources {
-                        fields.push(("certain", Value::bool(changes[0].edit.doubt.is_none())));
+                        fields.push((
+                            "certain",
+                            Value::bool(
+                                changes[0].edit.doubt.is_none() && changes[0].assumes.is_empty(),
+                            ),
+                        ));
                     }
                     fields.push(("changes", change_records(changes)));
                     record(fields)

@@ -31,6 +31,7 @@ use crate::secrets::marks::{has_leaf, replace_leaves};
 use crate::secrets::{SecretInputs, content};
 use crate::{Ciphertext, Site};
 
+pub(super) const ABSENT_DATA: &str = "it may come from data that the checkout lacks";
 const UNKNOWN_LEVEL: &str = "it may come from a level that Strata cannot read";
 
 /// A tree as Puppet's compiler reads it. All hosts share it.
@@ -44,6 +45,7 @@ pub(crate) struct Data {
 }
 
 /// The lookups of one host.
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct HostData<'d> {
     data: &'d Data,
     /// `None` while the index is being built.
@@ -62,6 +64,8 @@ pub(super) struct HostData<'d> {
     /// See [`super::HostCatalog::has_unknown_level`].
     pub has_unknown_level: bool,
     has_run_backend: bool,
+    /// Whether the host takes nothing from the files and levels that it cannot see.
+    pub is_typical: bool,
 }
 
 /// The variables that tokens see: those of the code, and then those of the host.
@@ -130,6 +134,7 @@ impl<'d> HostData<'d> {
             is_in_doubt: false,
             has_unknown_level: false,
             has_run_backend: false,
+            is_typical: indexed.is_some_and(|it| it.site.is_typical),
         }
     }
 
@@ -158,11 +163,18 @@ impl<'d> HostData<'d> {
         let data = self.data;
         let backends = CatalogInterpreter::new(code, self.site());
         let mut scope = CallerScope { code, facts, has_version_3: data.has_version_3, backends };
-        let result = search(&mut self.session, &data.tree, &scope, asked);
+        let mut result = search(&mut self.session, &data.tree, &scope, asked);
+        if self.is_typical
+            && !scope.backends.calls().is_waiting
+            && result.as_ref().is_err_and(Unknown::caused)
+        {
+            self.has_unknown_level = true;
+            result = self.search_known_levels(asked, &mut scope);
+        }
         let calls = scope.backends.calls();
         self.has_run_backend |= calls.has_result;
-        self.has_unknown_level |=
-            calls.has_unknown || self.session.unknown_variables().next().is_some();
+        self.has_unknown_level |= calls.has_unknown
+            || !self.is_typical && self.session.unknown_variables().next().is_some();
         let Searched { value, references, .. } = match result {
             Ok(searched) => searched,
             Err(errors) if Unknown::caused(&errors) && !calls.is_waiting => {
@@ -174,11 +186,17 @@ impl<'d> HostData<'d> {
             references.into_iter().map(|it| (it.key, it.found_at.is_some())).collect();
         let value = value
             .map(|value| self.marked(asked.sibling.unwrap_or_else(|| root_of(asked.key)), &value));
+        let lacks_nested = self.is_typical
+            && nested.iter().any(|(_, is_found)| !is_found)
+            && self.lacks_data(true);
+        let value = if lacks_nested { value.as_ref().map(with_empty_opaque) } else { value };
         let keys = [asked.key].into_iter().chain(nested.iter().map(|(key, _)| key.as_str()));
         if let Some(value) = &value {
             self.found_values.extend(keys.clone().map(|key| (Key::new(key), value.clone())));
         }
-        let doubt = self.doubt(keys, value.as_ref());
+        let (doubt, bound) = self.doubt(keys, value.as_ref()).unzip();
+        // A token or another file of a sample could bring more.
+        let bound = bound.flatten().filter(|_| nested.is_empty() && !facts.scope().is_sample());
         let mut doubt =
             self.doubt_of_sample(asked, &scope, doubt.as_ref().or(value.as_ref())).or(doubt);
         if self.has_run_backend {
@@ -192,11 +210,24 @@ impl<'d> HostData<'d> {
                     .or(doubt);
             }
         }
-        Ok(Found::new(doubt.or(value), nested))
+        let mut found = Found::new(doubt.or(value), nested);
+        found.bound = bound;
+        Ok(found)
+    }
+
+    fn search_known_levels(
+        &mut self,
+        mut asked: Question<'_>,
+        scope: &mut CallerScope<'_>,
+    ) -> Result<Searched, Diagnostics> {
+        // This session has not seen each sibling.
+        asked.sibling = None;
+        scope.backends.skips_unknown = true;
+        search(&mut self.other_session, &self.data.tree, scope, asked)
     }
 
     /// Stands for the result of a search that has met something unknown.
-    fn unknown_value(&mut self, mut asked: Question<'_>, mut scope: CallerScope<'_>) -> Value {
+    fn unknown_value(&mut self, asked: Question<'_>, mut scope: CallerScope<'_>) -> Value {
         let tree = &self.data.tree;
         let reason = match scope.backends.calls().causes.last().and_then(opaque::reason) {
             Some(obstacle) => format!("{UNKNOWN_LEVEL}: {obstacle}"),
@@ -205,10 +236,8 @@ impl<'d> HostData<'d> {
             }
             None => UNKNOWN_LEVEL.to_owned(),
         };
-        // A change of the other levels must change the identity. Their session has not seen each sibling.
-        asked.sibling = None;
-        scope.backends.skips_unknown = true;
-        let known = search(&mut self.other_session, tree, &scope, asked);
+        // A change of the other levels must change the identity.
+        let known = self.search_known_levels(asked, &mut scope);
         let known = known.ok().map(|it| it.value.unwrap_or(Value::NULL));
         let is_unseen = known.is_none() || self.sample().is_some();
         let written = self.indexed.and_then(|it| it.inputs(asked, &scope, |_| is_unseen));
@@ -235,7 +264,9 @@ impl<'d> HostData<'d> {
         scope: &dyn Scope,
         value: Option<&Value>,
     ) -> Option<Value> {
-        let sample = self.sample().filter(|it| it.doubts == Doubts::Opaque || value.is_none())?;
+        let sample = self
+            .sample()
+            .filter(|it| !self.is_typical && (it.doubts == Doubts::Opaque || value.is_none()))?;
         let inputs = sample.inputs(asked, scope, |it| it.depends_on_open_files(sample.host))?;
         self.is_in_doubt = true;
         Some(opaque::value(OTHER_DATA, &[value.unwrap_or(&Value::NULL), &inputs]))
@@ -282,14 +313,17 @@ impl<'d> HostData<'d> {
     }
 
     /// Returns an opaque value if files that the search has not read may have one of the keys.
+    /// It comes with its [bound](Found::bound), if it has one.
     fn doubt<'k>(
         &mut self,
         keys: impl Iterator<Item = &'k str>,
         value: Option<&Value>,
-    ) -> Option<Value> {
+    ) -> Option<(Value, Option<Value>)> {
         let data = self.data;
-        let unseen_choices = self.unseen_choices();
-        if unseen_choices.is_empty() && data.missing_modules.is_empty() {
+        let unseen_choices = if self.is_typical { Vec::new() } else { self.unseen_choices() };
+        if unseen_choices.is_empty() && data.missing_modules.is_empty()
+            || self.is_typical && value.is_some()
+        {
             return None;
         }
         let is_single = value.is_some_and(|it| {
@@ -306,7 +340,8 @@ impl<'d> HostData<'d> {
                 if !others.is_empty() {
                     let others = Value::list(others);
                     let reason = opaque::reason(variable).unwrap_or_default();
-                    return Some(opaque::value(&reason, &[variable, found, &others]));
+                    let bound = self.bound(key, found, &unseen_choices);
+                    return Some((opaque::value(&reason, &[variable, found, &others]), bound));
                 }
             }
             if !is_single
@@ -315,10 +350,29 @@ impl<'d> HostData<'d> {
                 && data.missing_modules.contains(module)
             {
                 let reason = opaque::not_installed(module);
-                return Some(opaque::value(&reason, &[&Value::string(key), found]));
+                return Some((opaque::value(&reason, &[&Value::string(key), found]), None));
             }
         }
         None
+    }
+
+    /// Lists all values of a key in the files of the site, if they are plain names or lists of them.
+    fn bound(&self, key: &str, found: &Value, variables: &[(String, Value)]) -> Option<Value> {
+        let site = self.site()?;
+        let root = root_of(key);
+        let is_all_seen = root.as_str() == Some(key)
+            && self.data.tree.unknown_levels().is_empty()
+            && !self.lacks_data(false)
+            && !self.data.missing_modules.contains(strata_puppet::loading::module_of(key));
+        // A file that the host may read can ask for a merge, so the values below the found one count too.
+        let mut all = vec![found.clone()];
+        all.extend(site.definitions(&site.key(root)).map(|it| it.entry.value.clone()));
+        for (name, _) in variables {
+            all.extend(self.data.choices_of(name).iter().filter_map(|it| it.get(root).cloned()));
+        }
+        let all = self.with_secrets_marked(root, Value::list(all));
+        let is_computed = |it: &Value| it.as_str().is_some_and(|it| it.contains(['%', '[']));
+        (is_all_seen && !has_leaf(&all, &is_computed)).then_some(all)
     }
 }
 
@@ -344,6 +398,13 @@ pub(super) fn root_of(key: &str) -> Key {
         return Key::new(key);
     }
     LookupKey::parse(key, Dialect::Puppet7).map_or_else(|_| Key::new(key), |key| key.root())
+}
+
+/// An alias of a missing key gives an empty string, but the server may have that key.
+fn with_empty_opaque(value: &Value) -> Value {
+    replace_leaves(value, |leaf| {
+        (leaf.as_str() == Some("")).then(|| opaque::value(ABSENT_DATA, &[]))
+    })
 }
 
 fn with_encrypted_opaque(value: &Value) -> Value {

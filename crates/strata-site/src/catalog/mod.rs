@@ -12,9 +12,11 @@ mod lines;
 pub(crate) mod record;
 mod sample;
 mod secrets;
+mod typical;
 mod unlogged;
 mod variables;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostics, SourceMap};
@@ -22,6 +24,7 @@ use strata_hiera::{Dialect, MapScope, Tree};
 use strata_puppet::{Environment, Found, Layout, ParsedFiles, Question, Variables};
 use strata_value::{Key, Map, Value};
 
+use crate::samples::Assumption;
 use crate::secrets::{SecretInputs, content};
 use crate::{Fleet, HostId, State, code, parallel};
 pub use backends::interpreter;
@@ -50,6 +53,8 @@ pub struct HostCatalog {
     pub facts: Vec<String>,
     /// Those of them that are opaque: the reason of each, and its name.
     pub(crate) unknown_facts: Vec<(String, String)>,
+    /// What the catalog of a [typical host](Fleet::typical_catalog) rests on.
+    pub assumptions: BTreeSet<Assumption>,
     /// The files that its locations refer to.
     pub sources: Arc<SourceMap>,
     /// The root keys that lookups have found, also those in Ruby.
@@ -96,9 +101,9 @@ impl Fleet {
         self.evaluate(host, |environment, target| Some(environment.explain(target)))
     }
 
-    /// Like [`Self::explained_catalog`], with the first error as a [`State::Failed`].
+    /// Like [`Self::typical_catalog`], explained, and with the first error as a [`State::Failed`].
     pub fn catalog_or_failure(&self, host: HostId) -> Result<HostCatalog, State> {
-        self.explained_catalog(host)
+        self.typical_catalog(host, true)
             .map_err(|errors| State::failed(&errors, self.tree(host).sources()))
     }
 
@@ -173,7 +178,8 @@ impl Fleet {
         };
         let mut catalog = result.map_err(|errors| self.with_tokens_hidden(errors))?;
         mark_secrets(&mut catalog, &target.data.found_values, &mut target.data.secret_inputs);
-        let catalog = HostCatalog {
+        let mut catalog = HostCatalog {
+            assumptions: BTreeSet::new(),
             catalog,
             unknown_facts: target.facts.unknown(),
             facts: target.facts.into_names(),
@@ -183,6 +189,9 @@ impl Fleet {
             written_keys: WrittenKeys::new(target.data.found_values),
             secret_inputs: target.data.secret_inputs,
         };
+        if site.is_typical {
+            self.add_assumptions(host, &mut catalog);
+        }
         Ok((catalog, target.data.is_in_doubt))
     }
 }
@@ -232,6 +241,10 @@ impl strata_puppet::Host for Target<'_> {
         self.facts.scope().is_sample()
     }
 
+    fn is_typical(&self) -> bool {
+        self.data.is_typical
+    }
+
     fn variable(&self, name: Key, path: &[Key]) -> Option<Value> {
         let value = self.facts.get(name, path)?;
         Some(self.data.sample().and_then(|it| it.untyped(name, path, &value)).unwrap_or(value))
@@ -275,10 +288,9 @@ impl strata_puppet::Host for Target<'_> {
 
     /// A checkout lacks private and generated data.
     fn unseen_value(&self, key: &str) -> Option<Value> {
-        let reason = "it may come from data that the checkout lacks";
         self.data
             .lacks_data(self.is_sample())
-            .then(|| strata_puppet::opaque::value(reason, &[&Value::string(key)]))
+            .then(|| strata_puppet::opaque::value(data::ABSENT_DATA, &[&Value::string(key)]))
     }
 
     fn lookup(&mut self, asked: Question<'_>, code: &dyn Variables) -> Result<Found, Diagnostics> {

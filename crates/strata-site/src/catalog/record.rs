@@ -55,6 +55,7 @@ impl HostCatalog {
             ("possible_errors", list(errors)),
             ("read", record(read)),
         ]);
+        fields.extend(crate::records::assumes(&self.assumptions));
         fields
     }
 

@@ -17,7 +17,7 @@ pub(crate) struct CodeFile {
     pub found: Arc<Signatures>,
     pub errors: Vec<Diagnostic>,
     /// `None` if the file was not read, or is Puppet code with an error.
-    pub(super) source: Option<Arc<SourceFile>>,
+    pub source: Option<Arc<SourceFile>>,
     pub(super) unparsed: Option<Unparsed>,
     /// Top-scope variables that the file may set besides its assignments.
     pub(super) variables: Vec<String>,

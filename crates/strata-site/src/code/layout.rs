@@ -182,7 +182,7 @@ impl Place {
         self.name.is_none() && self.directory == "manifests"
     }
 
-    pub(super) fn module(&self) -> Option<&str> {
+    pub(crate) fn module(&self) -> Option<&str> {
         self.name.as_deref().map(loading::module_of)
     }
 

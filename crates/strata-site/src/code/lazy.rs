@@ -98,6 +98,20 @@ impl LazyCode {
         names
     }
 
+    /// Lists the text of each manifest that does not look like part of a library.
+    pub(crate) fn own_manifests(&self) -> Vec<&str> {
+        let libraries =
+            self.layout().roots.iter().filter(|it| it.is_like_library(self.tree().files()));
+        let libraries: BTreeSet<_> = libraries.map(super::layout::Module::name).collect();
+        let mut texts = Vec::new();
+        for file in self.read().files.iter().filter(|it| it.place.directory == "manifests") {
+            if file.place.module().is_none_or(|it| !libraries.contains(it)) {
+                texts.extend(file.source.as_ref().map(|it| &**it.text()));
+            }
+        }
+        texts
+    }
+
     pub(crate) fn layout(&self) -> &Layout {
         self.shared.layout.get_or_init(|| Layout::find(self.tree()))
     }

@@ -13,6 +13,7 @@ mod sensitive;
 mod sensitive_types;
 pub(crate) mod settings;
 mod unseen;
+mod uses;
 
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
@@ -34,6 +35,7 @@ pub(crate) use lazy::LazyCode;
 pub(crate) use modules::{CLASSES, class_names, is_module_name};
 use modules::{Declared, Modules};
 pub(crate) use unseen::Unseen;
+pub(crate) use uses::Uses;
 
 /// A file, and a position in one of its lists.
 type Position = (usize, usize);
@@ -89,6 +91,12 @@ impl Code {
 
     pub(crate) fn class(&self, name: &str) -> Option<&Definition> {
         self.classes.get(name).map(|&(file, at)| &self.files[file].found.classes[at])
+    }
+
+    /// Whether a class exists, or its file has an error.
+    pub(crate) fn may_define(&self, class: &str) -> bool {
+        let is_its_file = |id: &usize| self.files[*id].place.name.as_deref() == Some(class);
+        self.classes.contains_key(class) || self.unparsed.iter().any(is_its_file)
     }
 
     /// Lists the names of the classes that start with a prefix, in alphabetical order.

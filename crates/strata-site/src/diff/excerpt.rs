@@ -93,6 +93,16 @@ impl Excerpt {
         Self::between(contents.each_ref()).0
     }
 
+    /// Keeps some hunks, by their position among the new lines.
+    pub(super) fn retain(&mut self, is_wanted: impl Fn(usize) -> bool) {
+        let mut has_previous = true;
+        self.hunks.retain_mut(|hunk| {
+            hunk.is_adjacent &= has_previous;
+            has_previous = is_wanted(hunk.start);
+            has_previous
+        });
+    }
+
     /// Keeps one line of context on each side of a change.
     fn narrowed(mut self) -> Self {
         // Two lines of context and the mark of a gap would take as much room.

@@ -61,6 +61,12 @@ pub enum Gap {
     OtherFile,
     /// Hosts that may differ in something that the diff does not show.
     OtherHost,
+    /// Changed files with lines that no typical host runs.
+    Unreached,
+    /// Samples of a large site that were not evaluated.
+    Skipped,
+    /// The hosts that differ from the typical ones, and whose classes are unknown.
+    Untypical,
 }
 
 /// The files, keys or modules of each kind of gap.
@@ -94,6 +100,9 @@ impl Gap {
             Self::ByteOrderMark => "byte-order-mark",
             Self::OtherFile => "other-file",
             Self::OtherHost => "other-host",
+            Self::Unreached => "unreached",
+            Self::Skipped => "skipped-samples",
+            Self::Untypical => "untypical-hosts",
         }
     }
 
@@ -176,12 +185,23 @@ impl Gap {
                 "files with a byte order mark, which makes Puppet fail or lose their keys",
                 "save them as UTF-8 without one; hosts then get the keys that were lost",
             ),
+            Self::Unreached => ("changed lines that no sample runs", BY_HAND),
+            Self::Skipped => ("to save time, the catalogs of", "choose some with `--node`"),
+            Self::Untypical => {
+                ("other classes than the typical ones, for", "run `strata fetch hosts`")
+            }
             Self::Failing => (
                 "the catalogs of hosts that fail on both sides",
                 "`strata catalog --node HOST` shows why",
             ),
         };
-        let message = format!("not compared: {subject}: {}", listed(items));
+        let message = match self {
+            Self::Skipped | Self::Untypical => format!(
+                "not compared: {subject} {}",
+                strata_diagnostics::count(items.len(), "sample")
+            ),
+            _ => format!("not compared: {subject}: {}", listed(items)),
+        };
         Diagnostic::info("diff-not-compared", message).hint(hint)
     }
 }

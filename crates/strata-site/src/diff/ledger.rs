@@ -27,11 +27,13 @@ use hashbrown::HashSet;
 use strata_files::Changes;
 use strata_files::path::PathExt as _;
 
-use super::{Change, Diff, Effect, Gap, Gaps, Group, Groups, Kind};
+use super::{Change, Diff, Effect, Gap, Gaps, Group, Groups, Kind, Remainder};
 use crate::HostId;
+use crate::samples::Assumption;
 use crate::secrets::SecretInputs;
 
 /// The changed paths and the hosts of one comparison, and how far it has accounted for them.
+#[derive(Clone)]
 pub struct Ledger<'l> {
     changes: Option<&'l Changes>,
     /// By identity.
@@ -60,6 +62,7 @@ pub struct Differences {
     pub(super) groups: Vec<Group>,
     /// `None` unless catalogs were compared.
     pub(super) resources: Option<Vec<Group>>,
+    pub(super) remainders: Vec<Remainder>,
     pub(super) has_samples: bool,
     pub(super) possible: BTreeMap<String, Vec<HostId>>,
     pub(super) unknown: BTreeSet<String>,
@@ -71,6 +74,7 @@ pub struct Differences {
     pub(super) moved_secrets: SecretInputs,
 }
 
+#[derive(Clone)]
 struct PathEntry {
     /// The path as the user knows it.
     name: String,
@@ -79,10 +83,15 @@ struct PathEntry {
     gaps: Vec<Gap>,
 }
 
+#[derive(Clone, Default)]
 struct HostEntry<'l> {
     name: &'l str,
     evidence: Option<HostEvidence>,
     gap: Option<Gap>,
+    /// For a sample that the change may reach, what its changed keys rest on.
+    of_keys: BTreeSet<Assumption>,
+    /// Likewise for its catalogs.
+    of_catalogs: BTreeSet<Assumption>,
 }
 
 /// Why a host needs no further look.
@@ -125,7 +134,7 @@ impl<'l> Ledger<'l> {
 
     /// Opens the ledger of two states that are not revisions, such as two hosts or two bundles.
     pub fn of_hosts(hosts: &[&'l str]) -> Self {
-        let hosts = hosts.iter().map(|name| HostEntry { name, evidence: None, gap: None });
+        let hosts = hosts.iter().map(|name| HostEntry { name, ..HostEntry::default() });
         Self { changes: None, paths: BTreeMap::new(), hosts: hosts.collect(), gaps: Gaps::new() }
     }
 
@@ -199,11 +208,14 @@ impl<'l> Ledger<'l> {
             unread: BTreeSet::new(),
             secret_inputs: SecretInputs::default(),
             certainty: Vec::new(),
+            remainders: found.remainders,
+            has_typical_hosts: false,
         };
         found.moved_secrets.hide_in(&mut diff);
         found.secret_inputs.hide_in(&mut diff);
         diff.secret_inputs = found.secret_inputs;
         self.count_hosts(&mut diff);
+        self.add_assumptions(&mut diff);
         self.add_open_entries(&mut diff);
         diff
     }
@@ -225,6 +237,14 @@ impl<'l> Ledger<'l> {
         }
     }
 
+    /// Closes a path as compared, unless it is open for another reason than these.
+    pub(super) fn close_despite(&mut self, path: &str, gaps: &[Gap]) {
+        if let Some(entry) = self.paths.get_mut(path) {
+            entry.gaps.retain(|it| !gaps.contains(it));
+            entry.evidence = Some(Evidence::Compared);
+        }
+    }
+
     /// Shows a changed path by another name than its path from the top of the repository.
     pub(super) fn rename(&mut self, path: &str, name: &str) {
         if let Some(entry) = self.paths.get_mut(path) {
@@ -239,6 +259,35 @@ impl<'l> Ledger<'l> {
     /// Says why a host was not compared in full. None of its keys is then without effect.
     pub(super) fn leave_host_open(&mut self, host: HostId, gap: Gap) {
         self.hosts[host as usize].gap = Some(gap);
+    }
+
+    pub(super) fn assume_for_keys(&mut self, host: HostId, assumptions: BTreeSet<Assumption>) {
+        self.hosts[host as usize].of_keys = assumptions;
+    }
+
+    pub(super) fn assume_for_catalogs(&mut self, host: HostId, assumptions: BTreeSet<Assumption>) {
+        self.hosts[host as usize].of_catalogs = assumptions;
+    }
+
+    /// Whether a changed path was left open for one of these reasons.
+    pub(super) fn has_gap(&self, path: &str, gaps: &[Gap]) -> bool {
+        self.paths.get(path).is_some_and(|entry| entry.gaps.iter().any(|it| gaps.contains(it)))
+    }
+
+    fn add_assumptions(&self, diff: &mut Diff) {
+        let of_catalogs =
+            diff.resources.iter_mut().chain(&mut diff.no_effect).map(|it| (it, false));
+        for (group, is_of_keys) in diff.groups.iter_mut().map(|it| (it, true)).chain(of_catalogs) {
+            let mut all = BTreeSet::new();
+            for host in group.hosts.iter().map(|it| &self.hosts[*it as usize]) {
+                all.extend(
+                    if is_of_keys { &host.of_keys } else { &host.of_catalogs }.iter().cloned(),
+                );
+            }
+            for change in &mut group.changes {
+                change.assumes.clone_from(&all);
+            }
+        }
     }
 
     /// Whether two revisions differ only in what no host can notice.
@@ -270,7 +319,7 @@ impl<'l> Ledger<'l> {
         }
     }
 
-    fn is_idle(&self, host: HostId, key: &str) -> bool {
+    pub(super) fn is_idle(&self, host: HostId, key: &str) -> bool {
         match &self.hosts[host as usize] {
             HostEntry {
                 evidence: Some(HostEvidence::Catalogs { idle_keys }), gap: None, ..
@@ -299,7 +348,13 @@ impl<'l> Ledger<'l> {
 
     /// Counts the hosts that change, and those that may.
     fn count_hosts(&self, diff: &mut Diff) {
-        let certainty = self.certainty(diff, |_| Effect::Direct);
+        let mut certainty = self.certainty(diff, |_| Effect::Direct);
+        for (certainty, host) in certainty.iter_mut().zip(&self.hosts) {
+            let has_assumption = !host.of_keys.is_empty() || !host.of_catalogs.is_empty();
+            if has_assumption || host.gap == Some(Gap::Skipped) {
+                *certainty = Some(false);
+            }
+        }
         diff.changed = certainty.iter().filter(|it| **it == Some(true)).count();
         diff.may_change = certainty.iter().filter(|it| **it == Some(false)).count();
         diff.certainty = self.certainty(diff, |change| change.effect);
@@ -352,7 +407,7 @@ impl<'l> Ledger<'l> {
                 add(*gap, item);
             }
         }
-        for HostEntry { name, evidence, gap } in self.hosts {
+        for HostEntry { name, evidence, gap, .. } in self.hosts {
             match (gap, evidence) {
                 (Some(gap), _) => add(gap, name),
                 (None, None) => add(Gap::OtherHost, name),

@@ -26,6 +26,8 @@ mod ledger;
 mod names;
 pub mod outline;
 mod refreshes;
+mod remainder;
+mod review;
 mod side;
 mod sites;
 mod subject;
@@ -43,6 +45,7 @@ use strata_value::{Map, Value};
 
 #[cfg(doc)]
 use crate::Fleet;
+use crate::samples::Assumption;
 use crate::secrets::marks::{hidden_if, redacted};
 use crate::secrets::{SecretInputs, content, with_copies_marked};
 use crate::{HostId, Location, State, parallel};
@@ -53,6 +56,7 @@ pub use gaps::{Gap, Gaps};
 pub use layered::ChangedFiles;
 pub use ledger::{Differences, Evidence, Ledger, is_document};
 pub use refreshes::Refreshes;
+pub use remainder::{Remainder, RemainderKind};
 use tally::{Tallied, Tally};
 pub(crate) use unchanged::is_same_order;
 
@@ -86,6 +90,10 @@ pub struct Diff {
     pub gaps: Gaps,
     /// The files that differ between two revisions, but that no host reads.
     pub unread: BTreeSet<String>,
+    /// What no host shows of the change.
+    pub remainders: Vec<Remainder>,
+    /// Whether each sample is shown by a typical host.
+    pub(crate) has_typical_hosts: bool,
     /// For a publication, which searches for their texts more strictly.
     pub(crate) secret_inputs: SecretInputs,
     /// For each host that has a change which is not [inert](Effect::Inert), whether one is certain.
@@ -133,6 +141,12 @@ pub struct Change {
     /// The cause of the edit's doubt, if a fetch would remove it.
     pub(crate) missing_input: Option<MissingInput>,
     effect: Effect,
+    /// For samples, what the change rests on. Other hosts that fit them may not have it.
+    pub assumes: BTreeSet<Assumption>,
+    /// Whether it is the doubt of a place that may read or run anything.
+    is_of_blind_spot: bool,
+    /// Whether it is a new error of a typical host.
+    may_break: bool,
 }
 
 /// What the change of a resource does to a host by itself.
@@ -292,6 +306,7 @@ impl Diff {
         self.groups.is_empty()
             && self.resources.is_empty()
             && self.no_effect.is_empty()
+            && !self.remainders.iter().any(Remainder::is_trial)
             && self.possible.is_empty()
     }
 
@@ -305,12 +320,18 @@ impl Diff {
         let mut changes = self.groups.iter().flat_map(|group| &group.changes);
         self.is_complete()
             && self.possible.is_empty()
+            && !self.remainders.iter().any(Remainder::is_trial)
             && changes.all(|it| it.edit.kind != Kind::StillFails)
     }
 
-    /// Explains [`Self::gaps`] and [`Self::unread`].
+    /// Explains [`Self::gaps`] and [`Self::unread`]. Unreached lines have their [remainders](Self::remainders) instead.
     pub fn notes(&self) -> Vec<Diagnostic> {
-        let mut notes: Vec<_> = self.gaps.iter().map(|(gap, items)| gap.note(items)).collect();
+        let mut notes: Vec<_> = self
+            .gaps
+            .iter()
+            .filter(|it| *it.0 != Gap::Unreached)
+            .map(|(gap, items)| gap.note(items))
+            .collect();
         if !self.unread.is_empty() {
             let count = self.unread.len();
             let files = if count == 1 { "file" } else { "files" };
@@ -325,9 +346,10 @@ impl Diff {
     /// Hides the changes of more root keys, such as those that became secret after both revisions.
     pub fn hide(&mut self, is_secret: impl Fn(&str) -> bool) {
         let mut has_hidden = false;
-        for group in self.groups.iter_mut().chain(&mut self.no_effect) {
+        let of_groups = self.groups.iter_mut().chain(&mut self.no_effect).map(|it| &mut it.changes);
+        for changes in of_groups.chain(self.remainders.iter_mut().map(|it| &mut it.changes)) {
             let mut hidden_keys = BTreeSet::new();
-            group.changes.retain_mut(|change| {
+            changes.retain_mut(|change| {
                 let edit = &mut change.edit;
                 if !edit.shows_data() || !is_secret(&edit.key) {
                     return true;
@@ -339,7 +361,7 @@ impl Diff {
             });
         }
         // Any attribute may be computed from such a key.
-        for change in self.resources.iter_mut().flat_map(|group| &mut group.changes) {
+        for change in self.changes_mut().filter(|it| it.edit.is_of_resource) {
             change.refreshes.hide(|_| has_hidden);
             if has_hidden && change.edit.shows_data() {
                 change.edit.hide_values();
@@ -347,9 +369,14 @@ impl Diff {
         }
     }
 
-    pub(crate) fn edits_mut(&mut self) -> impl Iterator<Item = &mut Edit> {
+    pub(crate) fn changes_mut(&mut self) -> impl Iterator<Item = &mut Change> {
         let groups = self.groups.iter_mut().chain(&mut self.resources).chain(&mut self.no_effect);
-        groups.flat_map(|group| &mut group.changes).map(|change| &mut change.edit)
+        let of_remainders = self.remainders.iter_mut().flat_map(|it| &mut it.changes);
+        groups.flat_map(|group| &mut group.changes).chain(of_remainders)
+    }
+
+    pub(crate) fn edits_mut(&mut self) -> impl Iterator<Item = &mut Edit> {
+        self.changes_mut().map(|change| &mut change.edit)
     }
 
     /// Counts the hosts that each root key changes for, by the kind of change. Edits inside a value
@@ -388,9 +415,9 @@ impl Diff {
 }
 
 impl Group {
-    /// Whether its changes happen whatever the opaque values are.
+    /// Whether its changes happen whatever the opaque values are, and without any assumption.
     pub fn is_certain(&self) -> bool {
-        self.changes.iter().all(|it| it.edit.doubt.is_none())
+        self.changes.iter().all(|it| it.edit.doubt.is_none() && it.assumes.is_empty())
     }
 
     /// Whether its hosts start or stop failing.
@@ -409,6 +436,9 @@ impl Change {
             refreshes: Refreshes::default(),
             templates: BTreeSet::new(),
             missing_input: None,
+            assumes: BTreeSet::new(),
+            is_of_blind_spot: false,
+            may_break: false,
             effect: Effect::Direct,
         }
     }

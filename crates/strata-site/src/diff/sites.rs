@@ -12,7 +12,9 @@ use super::inputs::HostInputs;
 use super::tally::Tally;
 use super::tree_changes::TreeChanges;
 use super::unchanged::{SitePair, is_same_order};
-use super::{Diff, Differences, Edit, Gap, Gaps, Groups, Ledger, WHOLE_HOST, fold, hiding};
+use super::{
+    Diff, Differences, Edit, Gap, Gaps, Groups, Ledger, WHOLE_HOST, fold, hiding, remainder,
+};
 use crate::fleet::Part;
 use crate::hierarchy::Failure;
 use crate::question::Question;
@@ -71,16 +73,30 @@ impl Fleet {
     pub fn diff_in(
         &self,
         new: &Self,
-        mut ledger: Ledger<'_>,
+        ledger: Ledger<'_>,
         is_wanted: Option<&dyn Fn(&str) -> bool>,
     ) -> Diff {
+        self.compare(new, ledger, is_wanted, None)
+    }
+
+    /// If the hosts are typical ones, `samples` are the fleets that they stand for.
+    pub(super) fn compare(
+        &self,
+        new: &Self,
+        mut ledger: Ledger<'_>,
+        is_wanted: Option<&dyn Fn(&str) -> bool>,
+        samples: Option<[&Self; 2]>,
+    ) -> Diff {
         if is_wanted.is_none() && (self.has_catalogs() || new.has_catalogs()) {
-            let found = self.compare_catalogs(new, &mut ledger);
+            let found = self.compare_catalogs(new, samples, &mut ledger);
             return ledger.settle(found);
         }
-        let found = self.diff_keys(new, is_wanted.unwrap_or(&|_| true), Merges::OfOptions);
+        let mut found = self.diff_keys(new, is_wanted.unwrap_or(&|_| true), Merges::OfOptions);
         if let Some(files) = TreeChanges::sort([self, new], &mut ledger) {
             files.close_without_catalogs(&mut ledger);
+            if is_wanted.is_none() {
+                remainder::add_texts(&files, &ledger, &mut found);
+            }
         }
         for host in ledger.host_ids() {
             ledger.close_host(host);
@@ -129,7 +145,7 @@ impl Fleet {
             read_code();
         }
 
-        let names = new.names();
+        let names = new.certnames();
         let omissions = parallel::map(&touched, |key| {
             let (tally, omissions) = compare_key(key, &pairs, new, &names);
             groups.add(tally);

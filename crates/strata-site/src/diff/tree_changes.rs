@@ -28,8 +28,10 @@ use crate::{Fleet, HostId};
 
 /// The changed files of two fleets, as far as lookups alone cannot close them.
 pub(super) struct TreeChanges<'t> {
-    fleets: [&'t Fleet; 2],
-    changes: &'t Changes,
+    pub fleets: [&'t Fleet; 2],
+    pub changes: &'t Changes,
+    /// The data files that a level can name, by identity, each as the user knows it.
+    pub data: BTreeMap<&'t str, String>,
     /// The hosts that read a data file whose content has changed. `None` if any host may.
     pub readers: Option<BTreeSet<HostId>>,
     /// The files that only catalogs can close, by identity.
@@ -64,6 +66,7 @@ impl<'t> TreeChanges<'t> {
             fleets,
             changes: ledger.changes()?,
             readers: Some(BTreeSet::new()),
+            data: BTreeMap::new(),
             pending: BTreeMap::new(),
             loaded: BTreeSet::new(),
             foreign: BTreeMap::new(),
@@ -180,8 +183,11 @@ impl<'t> TreeChanges<'t> {
             || self.add_unnamed_data(side, path, ledger);
         if is_input {
             self.names.add(file_name(path));
-            // From its own path, a function can find any data file.
-            if is_data(path) && side.site.interpreted_levels().any(|it| it.paths().next().is_some())
+            // From its own path, a function can find any data file. For an example, the usual readers are enough.
+            let has_readers = side.site.is_typical && self.data.contains_key(path);
+            if !has_readers
+                && is_data(path)
+                && side.site.interpreted_levels().any(|it| it.paths().next().is_some())
             {
                 self.readers = None;
             }
@@ -210,12 +216,14 @@ impl<'t> TreeChanges<'t> {
         let Some(&id) = side.files.get(path) else {
             let gap = side.gap_of_unnamed(path).filter(|_| !is_document(Path::new(path)));
             if let Some(gap) = gap {
+                self.data.insert(path, side.name(path, self.changes));
                 self.add_gap_of_level(side, path, gap, ledger);
             }
             return gap.is_some();
         };
         let file = &hierarchy.files[id];
         ledger.rename(path, file.text.name());
+        self.data.insert(path, file.text.name().to_owned());
         match side.gap_of(&hierarchy.levels[hierarchy.named_by[id]]) {
             Some(gap) => self.add_gap_of_level(side, path, gap, ledger),
             None if !file.is_read => self.close_unread(path, Evidence::Unread, ledger),
@@ -361,7 +369,7 @@ impl<'t> TreeChanges<'t> {
         self.has_other_files = true;
     }
 
-    fn is_linked(&self, path: &str) -> bool {
+    pub(super) fn is_linked(&self, path: &str) -> bool {
         self.changes.links.iter().any(|(_, target)| Path::new(path).starts_with(target))
     }
 
@@ -384,7 +392,7 @@ impl<'t> TreeChanges<'t> {
     }
 
     /// Reads a file on both sides. A side has `None` if the file is missing, unreadable or not UTF-8.
-    fn texts(&self, path: &str) -> [Option<String>; 2] {
+    pub(super) fn texts(&self, path: &str) -> [Option<String>; 2] {
         self.fleets.map(|fleet| {
             let contents = fleet.trees().next()?.files().read(path, u64::MAX).ok()??;
             String::from_utf8(contents.into_vec()).ok()
@@ -405,7 +413,12 @@ impl<'t> TreeChanges<'t> {
             return;
         }
         for (part, id) in parts.into_iter().zip(ids).filter(|(_, id)| id.is_some()) {
-            let sources = part.site.hierarchy.sources.iter().filter(|it| it.file == id);
+            let sources = part
+                .site
+                .hierarchy
+                .sources
+                .iter()
+                .filter(|it| it.file == id && (it.slot.is_certain || !part.site.is_typical));
             readers.extend(sources.flat_map(|source| part.in_fleet(&source.hosts)));
         }
     }

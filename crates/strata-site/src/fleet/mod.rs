@@ -19,6 +19,7 @@ use strata_hiera::index::{Level, Section};
 use strata_hiera::{Facts, LookupKey, Store, Tree};
 
 use crate::question::Question;
+use crate::samples::{System, TypicalHost};
 use crate::select::host_name;
 use crate::{Builder, HostId, Site};
 pub use calls::{Call, merging_call};
@@ -54,6 +55,12 @@ pub struct Fleet {
     pub(crate) parts: Vec<Part>,
     /// For each host, its part and its id there.
     pub(crate) places: Vec<(usize, HostId)>,
+    /// Those that the site file names for samples.
+    pub(crate) systems: Vec<System>,
+    /// See [`Self::typical`].
+    pub(crate) twin: OnceLock<Box<Self>>,
+    /// It is empty unless this is such a twin.
+    pub(crate) typical_hosts: Arc<[TypicalHost]>,
 }
 
 /// The hosts that read one tree, usually those of one environment. Its site numbers them from 0.
@@ -89,7 +96,7 @@ impl Fleet {
             let site = part.site.with_files_read_again(paths, files, store);
             sites.push((site, Arc::clone(&part.ids)));
         }
-        Self::of_sites(&self.facts, sites)
+        Self::of_sites(&self.facts, sites).with_systems(&self.systems)
     }
 
     /// The hosts, in the order given. A [`HostId`] is a position in this list.
@@ -182,7 +189,14 @@ impl Fleet {
             }
             parts.push(Part { site, ids, missing_modules: OnceLock::new() });
         }
-        Self { facts: Arc::clone(hosts), parts, places }
+        Self {
+            facts: Arc::clone(hosts),
+            parts,
+            places,
+            systems: Vec::new(),
+            twin: OnceLock::new(),
+            typical_hosts: Arc::default(),
+        }
     }
 }
 

@@ -40,7 +40,7 @@ impl Fleet {
             let old_ids = old_ids(old_hosts, &new_hosts);
             sites.push((part.site.with_hosts(&new_hosts, &old_ids, files, store)?, ids.into()));
         }
-        Some(Self::of_sites(hosts, sites))
+        Some(Self::of_sites(hosts, sites).with_systems(&self.systems))
     }
 }
 

@@ -29,6 +29,7 @@ impl<'s> Question<'s> {
     /// Whether the hosts that fit a sample may get other results than it does.
     pub(crate) fn is_in_doubt(&self, host: HostId) -> bool {
         self.site.hosts.are_samples
+            && !self.site.is_typical
             && (self.depends_on_open_files(host) || self.has_unknown_tokens(host))
     }
 

@@ -68,6 +68,23 @@ pub(super) fn with_value(map: &Map, path: &[Key], value: Value) -> Map {
     map.iter().map(|entry| (entry.key, entry.value.clone())).chain([(*first, value)]).collect()
 }
 
+/// Follows a name with dots.
+pub(super) fn value_at<'m>(map: &'m Map, name: &str) -> Option<&'m Value> {
+    let path = steps(name);
+    path[1..].iter().try_fold(map.get(path[0])?, |outer, key| outer.as_map()?.get(*key))
+}
+
+/// Merges two maps at all depths. `top` wins.
+pub(super) fn merged(base: &Map, top: &Map) -> Map {
+    let top = top.map_values(|_, entry| {
+        match (base.get(entry.key).and_then(Value::as_map), entry.value.as_map()) {
+            (Some(base), Some(top)) => Value::map(merged(base, top)),
+            _ => entry.value.clone(),
+        }
+    });
+    base.iter().chain(&top).map(|entry| (entry.key, entry.value.clone())).collect()
+}
+
 /// Whether two maps have different values at a path that both have.
 pub(super) fn differ(one: &Map, other: &Map) -> bool {
     one.iter().any(|entry| {

@@ -5,28 +5,36 @@
 //! | `nodes/web1.example.com.yaml`, or `node 'web1.example.com'` | `web1.example.com` |
 //! | `roles/db.yaml` | `role=db` |
 //! | `node /^web\d+/` | `node /^web\d+/` |
+//! | the class `role::mail`, if no other sample has it | `role::mail` |
 //! | `spec/factsets/CentOS-7.json` | `CentOS-7` |
 //! | Debian 12 in `metadata.json` | `os.name=Debian,os.release.major=12` |
 //!
 //! A sample has the variables that its name implies, and all others are unknown. It stands for every host
 //! that *fits*: one that has those variables. Samples overlap, and each host fits at least one, because each
 //! runs some node definition. A site without node definitions gets the sample `any host`.
+//!
+//! Catalogs and diffs show one *typical* host for each sample, which makes [assumptions](Assumption).
 
 mod known;
+mod onceover;
 mod paths;
+mod roles;
 mod systems;
+mod typical;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use hashbrown::HashSet;
-use strata_files::{escape_glob, path};
+use strata_files::path;
 use strata_hiera::{Facts, Tree};
 use strata_puppet::{Environment, NodeMatch};
 use strata_value::{Key, Map, Value};
 
 use crate::DEFAULT_ENVIRONMENT;
 use known::KnownFacts;
+pub(crate) use typical::TypicalHost;
+pub use typical::{Assumption, System};
 
 /// Ends the name of a sample that could be taken for a real host.
 const SUFFIX: &str = " (sample)";
@@ -60,7 +68,9 @@ pub fn of_trees(trees: &[Tree]) -> Vec<Sample> {
         let lazy_code = crate::code::LazyCode::of(&tree);
         let code = lazy_code.environment();
         let mut samples = of_nodes(code);
-        samples.extend(paths::matches(&tree).iter().map(|it| Sample::of_variables(it, code)));
+        let files = paths::matches(&tree);
+        samples.extend(files.values().map(|it| Sample::of_variables(it, code)));
+        samples.extend(of_roles(&tree, code, files.values().flatten()));
         samples.extend(of_fact_sets(&tree, &code.layout().directory));
         let systems = systems::supported(&tree, &code.layout().directory);
         samples.extend(systems.iter().map(|it| Sample::of_variables(it, code)));
@@ -276,22 +286,26 @@ fn of_nodes(code: &Environment) -> Vec<Sample> {
     samples
 }
 
-/// Reads the facts with which Onceover compiles the roles. They lack the site's own facts, and a real name.
+/// Makes a sample for each role class that has neither a node definition nor a data file.
+///
+/// It knows no variable. Only its typical host has the class, so a version without the class does not fail.
+fn of_roles<'a>(
+    tree: &Tree,
+    code: &Environment,
+    of_files: impl Iterator<Item = &'a paths::Assignment>,
+) -> Vec<Sample> {
+    let with_data: Vec<_> = of_files.filter(|it| roles::is_variable(&it.variable)).collect();
+    let mut all = roles::of_tree(tree, code);
+    all.retain(|role| role.node.is_none() && !with_data.iter().any(|it| role.is_named(&it.text)));
+    all.into_iter().map(|role| Sample { label: role.class, ..Sample::default() }).collect()
+}
+
+/// Onceover's fact sets lack the site's own facts, and a real name.
 fn of_fact_sets(tree: &Tree, directory: &str) -> Vec<Sample> {
-    const MAX_BYTES: u64 = 4 << 20;
-    let pattern = path::join(&escape_glob(directory), "spec/factsets/*.json");
     let mut samples = Vec::new();
-    for path in tree.files().glob(&pattern).unwrap_or_default() {
-        // One that cannot be read adds no sample, and the other samples cover its hosts.
-        let Ok(Some(bytes)) = tree.files().read(&path, MAX_BYTES) else { continue };
-        let Ok(facts) = Facts::parse(&String::from_utf8_lossy(&bytes)) else { continue };
-        let name = path.rsplit('/').next().unwrap_or_default().trim_end_matches(".json");
-        let mut sample = Sample { label: name.to_owned(), needs_suffix: true, ..Sample::default() };
-        for entry in facts
-            .values
-            .iter()
-            .filter(|it| !matches!(it.key.as_str(), Some("clientcert" | "trusted")))
-        {
+    for (label, facts) in onceover::fact_sets(tree, directory) {
+        let mut sample = Sample { label, needs_suffix: true, ..Sample::default() };
+        for entry in &facts {
             sample.facts.set_at(&[entry.key], entry.value.clone());
         }
         samples.push(sample);

@@ -13,7 +13,7 @@ use strata_hiera::{Layer, Tree};
 use strata_value::Value;
 
 use super::{is_environment, is_of_name, short_name, systems};
-use crate::hierarchy::loose;
+use crate::hierarchy::{is_data, loose};
 
 /// Bounds the search for a match, which can try each split of a name.
 const MAX_STEPS: usize = 10_000;
@@ -24,7 +24,7 @@ pub(super) struct Assignment {
     pub variable: String,
     pub text: String,
     /// Whether the variable is the list of `mapped_paths`, and the text its only element.
-    is_list: bool,
+    pub is_list: bool,
 }
 
 /// A path of a level that has variables.
@@ -58,7 +58,7 @@ impl Assignment {
 }
 
 /// Returns the variables that make a host read each data file. Modules and files that all hosts read are left out.
-pub(super) fn matches(tree: &Tree) -> Vec<Vec<Assignment>> {
+pub(super) fn matches(tree: &Tree) -> BTreeMap<String, Vec<Assignment>> {
     let mut fixed = HashSet::new();
     let mut templates = Vec::new();
     for layer in [Layer::Global, Layer::Environment] {
@@ -86,7 +86,11 @@ pub(super) fn matches(tree: &Tree) -> Vec<Vec<Assignment>> {
                 is_environment(short_name(&it.variable))
                     && tree.environment().is_some_and(|own| own != it.text)
             };
-            if found.iter().any(is_of_other_environment) {
+            // The path of a custom function may be a directory, such as `%{site}`. What lies in it is no value.
+            let is_inside = |it: &Assignment| {
+                path.ends_with(&it.text) && (is_data(&it.text) || it.text.contains('/'))
+            };
+            if found.iter().any(|it| is_of_other_environment(it) || is_inside(it)) {
                 continue;
             }
             let is_plausible =
@@ -104,7 +108,7 @@ pub(super) fn matches(tree: &Tree) -> Vec<Vec<Assignment>> {
             }
         }
     }
-    best.into_values().map(|(_, found)| found).collect()
+    best.into_iter().map(|(path, (_, found))| (path, found)).collect()
 }
 
 /// Lists the variables of each path that has any, with those of the `datadir` first.

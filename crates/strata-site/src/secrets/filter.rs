@@ -54,7 +54,10 @@ impl Filter<'_> {
             }
             Self::hide_path(edit, &search);
         }
-        for change in diff.resources.iter_mut().flat_map(|group| &mut group.changes) {
+        for remainder in diff.remainders.iter_mut().filter(|it| search.finds(&it.subject)) {
+            SENSITIVE.clone_into(&mut remainder.subject);
+        }
+        for change in diff.changes_mut() {
             change.refreshes.hide(|name| {
                 search.finds(name) || self.names.is_some_and(|it| it.is_assigned_in(name))
             });

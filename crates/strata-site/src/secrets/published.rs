@@ -69,6 +69,7 @@ impl<'n> PublishingFilter<'n> {
     ///
     /// The data does not have the default of `$password`, nor that which a template makes of a password.
     pub fn add_contents(&mut self, fleet: &Fleet, diff: &Diff) {
+        let fleet = if diff.has_typical_hosts { fleet.typical().unwrap_or(fleet) } else { fleet };
         let is_of_content = |it: &Change| {
             !it.edit.excerpt.hunks.is_empty()
                 || it.edit.path.ends_with(".content")

@@ -36,6 +36,7 @@ pub struct Settings {
     pub(crate) classified: Option<PathBuf>,
     pub(crate) dialect: Option<Dialect>,
     pub(crate) assume_missing: Vec<String>,
+    pub(crate) systems: Vec<strata_site::samples::System>,
     /// `filter` under `[puppetdb]`.
     pub(crate) host_filter: Option<String>,
     /// `facts` under `[puppetdb]`.

@@ -8,6 +8,7 @@ use strata_files::path::{PathExt as _, join, split_list};
 use strata_hiera::Dialect;
 use strata_site::layered::Project;
 use strata_site::lint::{self, Rule};
+use strata_site::samples::System;
 use strata_site::secrets::Names;
 use toml_span::value::Key;
 use toml_span::{ErrorKind, Span, Value};
@@ -32,6 +33,7 @@ const SITE_SETTINGS: &[&str] = &[
     "classified",
     "dialect",
     "assume-missing",
+    "systems",
 ];
 
 const DIALECTS: [(&str, Dialect); 3] =
@@ -143,11 +145,27 @@ impl Reader<'_> {
                 "facts" => site.facts = self.path(value),
                 "classified" => site.classified = self.path(value),
                 "assume-missing" => site.assume_missing = self.owned_strings(value),
+                "systems" => site.systems = self.systems(value),
                 "dialect" => site.dialect = self.dialect(value),
                 _ => self.unknown_setting(key, SITE_SETTINGS),
             }
         }
         site
+    }
+
+    fn systems(&mut self, value: &Value<'_>) -> Vec<System> {
+        let mut systems = Vec::new();
+        for (text, span) in self.strings(value) {
+            match System::parse(text) {
+                Some(system) => systems.push(system),
+                None => self.error(
+                    span,
+                    "there are no typical facts for this system",
+                    "write a name such as `Debian 13`, `Rocky 9`, `macOS 15` or `Windows 2022`",
+                ),
+            }
+        }
+        systems
     }
 
     fn project(&mut self, table: &Value<'_>) -> Option<Project> {

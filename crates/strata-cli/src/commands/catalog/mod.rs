@@ -90,7 +90,7 @@ pub(crate) fn run(
     let is_summary = workspace.options().select.is_broad();
     let command = Command { args, global, fleet: &**fleet, names: fleet.names(), is_summary };
     if let Some(fleet) = fleet.hiera() {
-        fleet.prepare_catalogs();
+        fleet.prepare_typical_catalogs();
     }
 
     if let Some(path) = &args.file {
@@ -135,7 +135,7 @@ fn open(workspace: &Workspace) -> Result<(Arc<dyn AnyFleet>, Diagnostics), Diagn
     if host.is_sample() {
         let note = Diagnostic::info(
             "site-no-facts",
-            "the host is a sample, so its other facts are opaque",
+            "the host is a sample, so it has typical facts, and custom ones are opaque",
         );
         warnings.push(
             note.hint(
@@ -186,7 +186,7 @@ impl Command<'_> {
     }
 
     fn compile(&self, fleet: &Fleet, host: HostId) -> Result<HostCatalog, Diagnostics> {
-        if self.args.explain { fleet.explained_catalog(host) } else { fleet.catalog(host) }
+        fleet.typical_catalog(host, self.args.explain)
     }
 
     fn of_puppet(&self, fleet: &Fleet, host: HostId) -> Result<Shown, Diagnostics> {

@@ -6,6 +6,7 @@ use strata_diagnostics::Span;
 use strata_hiera::Tree;
 use strata_site::Location;
 use strata_site::catalog::{Content, HostCatalog, Reason, Resource, forms, reason_of};
+use strata_site::samples::Assumption;
 use strata_value::Value;
 
 use super::listing::Listing;
@@ -89,7 +90,13 @@ impl<'c> Page<'c> {
         let errors = catalog.possible_errors.iter().map(|error| {
             (error.primary.as_ref().map_or(Span::NONE, |label| label.span), error.message.clone())
         });
-        self.places("An opaque value decides whether the host fails here:", errors);
+        let assumptions = &self.compiled.assumptions;
+        if assumptions.is_empty() {
+            return self.places("An opaque value decides whether the host fails here:", errors);
+        }
+        self.places("A real host may fail here:", errors);
+        let assumptions = one_line(&Assumption::summary(assumptions));
+        self.text.extend(["\nThe sample assumes ", &assumptions, ".\n"]);
     }
 
     /// Writes resources that the user has named, with their texts and their files as lines.

@@ -19,6 +19,7 @@ use crate::diff::{Evidence, Gap, Ledger};
 
 /// The files that the catalogs of both sides have read.
 #[derive(Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct Reads {
     paths: HashSet<&'static str>,
     served: BTreeSet<String>,
@@ -26,25 +27,27 @@ pub(super) struct Reads {
     has_unseen_reader: bool,
     /// Whether some host may read more: it has a blind spot, or no catalog on some side.
     pub is_partial: bool,
+    /// Whether some host starts failing, which explains why it does not reach the changed lines.
+    pub has_failure: bool,
     /// Whether a function of a level has left a question open, or unseen code may ask it more.
     has_open_level: bool,
 }
 
 impl Reads {
-    pub(super) fn add_levels(&mut self, host: &HostCatalog) {
-        self.has_open_level |= host.has_unknown_level
-            || !host.catalog.blind_spots.is_empty()
-            || !host.catalog.missing_modules.is_empty();
+    pub(super) fn add_levels(&mut self, host: &HostCatalog, is_typical: bool) {
+        let may_ask_more =
+            !host.catalog.blind_spots.is_empty() || !host.catalog.missing_modules.is_empty();
+        self.has_open_level |= host.has_unknown_level || may_ask_more && !is_typical;
     }
 
     /// Whether the catalogs show all that the site's own backends give to their hosts.
     pub(super) fn covers_levels(&self, fleets: [&Fleet; 2]) -> bool {
         !self.has_open_level
             && !backend_files(fleets).is_empty()
-            && fleets.iter().all(|it| !it.has_samples() && has_all_variables(it))
+            && fleets.iter().all(|it| it.is_typical() || !it.has_samples() && has_all_variables(it))
     }
 
-    pub(super) fn add(&mut self, served: Vec<String>, catalogs: &[HostCatalog; 2]) {
+    pub(super) fn add(&mut self, served: Vec<String>, catalogs: [&HostCatalog; 2]) {
         self.served.extend(served);
         for HostCatalog { catalog, .. } in catalogs {
             self.paths.extend(&catalog.files);
@@ -189,7 +192,7 @@ impl Coverage {
 }
 
 /// Whether a file of code runs only in the compiler. Facts, types and providers run on the host.
-fn is_compiled(path: &str) -> bool {
+pub(super) fn is_compiled(path: &str) -> bool {
     let path_in_lib = format!("/{path}");
     Path::new(path).extension().is_some_and(|it| it == "pp")
         || Path::new(path).ends_with("environment.conf")

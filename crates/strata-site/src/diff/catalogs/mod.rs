@@ -19,6 +19,7 @@ mod reach;
 mod served;
 mod subscriptions;
 mod templates;
+mod typical;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -32,13 +33,14 @@ use super::names::Names;
 use super::sites::Merges;
 use super::tally::{Tallied, Tally};
 use super::tree_changes::TreeChanges;
-use super::{Diff, Differences, Evidence, Gap, Group, Ledger, groups_of_resources};
+use super::{Diff, Differences, Evidence, Gap, Group, Ledger, groups_of_resources, remainder};
 use crate::{Fleet, HostId, parallel};
 use coverage::Reads;
 use host::{HostOutcome, HostPair};
 use missing::MissingModules;
 use reach::Reach;
 use served::ServedFiles;
+use typical::Examples;
 
 /// What the hosts of one comparison share.
 struct Sides<'f> {
@@ -55,6 +57,10 @@ struct Sides<'f> {
     has_reordered_nodes: bool,
     reads: Mutex<Reads>,
     secret_inputs: SharedInputs,
+    /// Is set if the hosts are typical ones, and revisions are compared.
+    examples: Option<&'f Examples<'f>>,
+    /// The fleets that typical hosts stand for.
+    samples: Option<[&'f Fleet; 2]>,
 }
 
 /// Says for which of the evaluated hosts the catalogs speak.
@@ -83,22 +89,18 @@ impl Fleet {
         self.diff_in(new, ledger, None)
     }
 
-    pub(super) fn compare_catalogs(&self, new: &Self, ledger: &mut Ledger<'_>) -> Differences {
+    pub(super) fn compare_catalogs(
+        &self,
+        new: &Self,
+        samples: Option<[&Self; 2]>,
+        ledger: &mut Ledger<'_>,
+    ) -> Differences {
         let fleets = [self, new];
         let mut found = self.diff_keys(new, &|_| true, Merges::OfCode);
         let files = TreeChanges::sort(fleets, ledger);
         let files = files.as_ref();
-        let sides = Sides {
-            fleets,
-            served: ServedFiles::new(fleets, ledger.changes()),
-            has_other_code: files.is_none_or(|it| it.has_other_code),
-            has_other_files: files.is_none_or(|it| it.has_other_files),
-            changed_names: files.map(|it| &it.names),
-            missing: MissingModules::of(fleets),
-            has_reordered_nodes: new.has_samples() && reach::has_reordered_nodes(fleets),
-            reads: Mutex::default(),
-            secret_inputs: SharedInputs::default(),
-        };
+        let examples = if new.is_typical() { files.map(Examples::new) } else { None };
+        let sides = Sides { samples, ..Sides::new(fleets, files, examples.as_ref()) };
 
         let reach = Reach::of(fleets, &found, files);
         let mut pairs = Vec::new();
@@ -109,9 +111,16 @@ impl Fleet {
                 ledger.close_host_with(id, HostEvidence::Unreached);
             }
         }
-        let extent = sides.add_catalogs(&pairs, &new.names(), &mut found, ledger);
+        let extent = sides.add_catalogs(&pairs, &new.certnames(), &mut found, ledger);
         if let Some(files) = files {
             sides.close_files(files, extent, &reach, ledger);
+            let has_failure = sides.reads().has_failure;
+            if let Some(examples) = &examples
+                && !has_failure
+            {
+                examples.add_remainders(&mut found, ledger);
+            }
+            remainder::add_texts(files, ledger, &mut found);
         }
         if coverage::is_own_module(new) && coverage::has_other_options(fleets) {
             ledger.add_gap(Gap::OtherUses, "lookup_options");
@@ -129,15 +138,9 @@ impl Fleet {
         let fleets = [self, self];
         let has_other_code = self.places[hosts[0] as usize].0 != self.places[hosts[1] as usize].0;
         let sides = Sides {
-            fleets,
-            served: ServedFiles::new(fleets, None),
             has_other_code,
             has_other_files: has_other_code,
-            changed_names: None,
-            missing: MissingModules::of(fleets),
-            has_reordered_nodes: false,
-            reads: Mutex::default(),
-            secret_inputs: SharedInputs::default(),
+            ..Sides::new(fleets, None, None)
         };
         let names = [self.names()[hosts[1] as usize]];
         let mut ledger = Ledger::of_hosts(&names);
@@ -152,7 +155,37 @@ impl Fleet {
     }
 }
 
-impl Sides<'_> {
+impl<'f> Sides<'f> {
+    /// `files` is `None` unless revisions are compared.
+    fn new(
+        fleets: [&'f Fleet; 2],
+        files: Option<&'f TreeChanges<'f>>,
+        examples: Option<&'f Examples<'f>>,
+    ) -> Self {
+        Self {
+            fleets,
+            served: ServedFiles::new(fleets, files.map(|it| it.changes)),
+            has_other_code: files.is_none_or(|it| it.has_other_code),
+            has_other_files: files.is_none_or(|it| it.has_other_files),
+            changed_names: files.map(|it| &it.names),
+            missing: MissingModules::of(fleets),
+            has_reordered_nodes: fleets[1].has_samples() && reach::has_reordered_nodes(fleets),
+            reads: Mutex::default(),
+            secret_inputs: SharedInputs::default(),
+            examples,
+            samples: None,
+        }
+    }
+
+    fn are_typical(&self) -> bool {
+        self.fleets[1].is_typical()
+    }
+
+    /// Whether each host stands for all that fit it.
+    fn are_samples(&self) -> bool {
+        self.fleets[1].has_samples() && !self.are_typical()
+    }
+
     fn reads(&self) -> MutexGuard<'_, Reads> {
         self.reads.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -171,7 +204,11 @@ impl Sides<'_> {
             }
         }
         let changed_keys = ChangedKeys::new(&found.groups, &found.possible, names.len());
-        let (outcomes, mut tally) = self.compare_all(pairs, &changed_keys);
+        let mut tally = Tally::default();
+        let outcomes = match self.examples {
+            Some(examples) => examples.compare(self, pairs, &changed_keys, &mut tally, ledger),
+            None => self.compare_all(pairs, &changed_keys, &mut tally),
+        };
         found.secret_inputs = self.secret_inputs.take();
         let extent = close_hosts(&outcomes, ledger);
 
@@ -236,8 +273,9 @@ impl Sides<'_> {
         &self,
         pairs: &[(HostId, [HostId; 2])],
         changed_keys: &ChangedKeys<'_>,
-    ) -> (BTreeMap<HostId, HostOutcome>, Tally) {
-        let tally = Mutex::new(Tally::default());
+        tally: &mut Tally,
+    ) -> BTreeMap<HostId, HostOutcome> {
+        let tally = Mutex::new(tally);
         let outcomes = parallel::map_deep(pairs, |(id, hosts)| {
             let (outcome, mut changes) = HostPair::compare(self, *hosts, &changed_keys.of(*id));
             // The sample that reads the changed file for certain shows what it does.
@@ -253,7 +291,7 @@ impl Sides<'_> {
             }
             (*id, outcome)
         });
-        (outcomes.into_iter().collect(), tally.into_inner().unwrap_or_else(PoisonError::into_inner))
+        outcomes.into_iter().collect()
     }
 
     /// If an exported resource changes, so may each host that collects its type.
@@ -270,13 +308,18 @@ impl Sides<'_> {
         }
         let fleet = self.fleets[1];
         let hosts: Vec<_> = (0..fleet.hosts().len() as HostId).collect();
+        let skips_others =
+            self.examples.is_some_and(|it| !it.has_room_for(hosts.len() - outcomes.len()));
         let collectors = parallel::map_deep(&hosts, |id| match outcomes.get(id) {
             Some(HostOutcome::NoCatalog) => Some(Vec::new()),
             Some(outcome) => outcome.compared().map(|it| it.collectors.clone()),
+            None if skips_others => Some(Vec::new()),
             None => fleet.catalog(*id).ok().map(|it| host::collectors(&it)),
         });
         for (id, collectors) in hosts.into_iter().zip(collectors) {
-            if collectors.is_none() {
+            if skips_others && !outcomes.contains_key(&id) {
+                ledger.leave_host_open(id, Gap::Skipped);
+            } else if collectors.is_none() {
                 ledger.leave_host_open(id, Gap::Failing);
             }
             for collector in collectors.into_iter().flatten() {
@@ -334,6 +377,7 @@ fn close_hosts(outcomes: &BTreeMap<HostId, HostOutcome>, ledger: &mut Ledger<'_>
             HostOutcome::Compared(compared) => {
                 let idle_keys = Arc::clone(&compared.idle_keys);
                 ledger.close_host_with(*id, HostEvidence::Catalogs { idle_keys });
+                ledger.assume_for_catalogs(*id, compared.assumptions.clone());
                 for module in &compared.missing_readers {
                     ledger.add_gap(Gap::Module, module);
                 }

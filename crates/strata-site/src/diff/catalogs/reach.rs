@@ -34,7 +34,9 @@ impl Reach {
         let mut reach = Self { hosts: readers.clone(), has_unknown_reader: false };
         reach.hosts.extend(found.groups.iter().flat_map(|group| &group.hosts));
         reach.hosts.extend(found.possible.values().flatten());
-        if !files.foreign.is_empty() {
+        if fleets[1].is_typical() && all.len() > super::typical::FEW_SAMPLES {
+            reach.has_unknown_reader = true;
+        } else if !files.foreign.is_empty() {
             let others: Vec<_> = all.filter(|id| !reach.hosts.contains(id)).collect();
             reach.add_readers(fleets, &others, &files.names);
         }

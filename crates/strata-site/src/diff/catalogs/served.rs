@@ -64,6 +64,12 @@ impl<'f> ServedFiles<'f> {
         starts.any(|start| paths.iter().any(|path| may_name(start, path)))
     }
 
+    /// Whether a name for `file` that starts so may lead to a changed file.
+    pub(super) fn may_have_changed(&self, start: &str) -> bool {
+        let is_in_module = start.find('/').is_some_and(|at| at > 0) && !start.contains("..");
+        !is_in_module || self.may_name_changed(&Value::string(format!("puppet:///modules/{start}")))
+    }
+
     /// Compares what two resources get through their attribute `source`.
     pub(super) fn compare(
         &self,

@@ -23,7 +23,7 @@ pub(super) fn add_templates(fleet: &Fleet, pairs: &[(HostId, [HostId; 2])], grou
             }
         }
     }
-    let names = fleet.names();
+    let names = fleet.certnames();
     let pairs: Vec<_> = pairs.iter().filter(|(id, _)| wanted.contains_key(id)).collect();
     let found = parallel::map_deep(&pairs, |(id, [_, host])| {
         let mut found = Vec::new();

@@ -13,7 +13,7 @@ use std::borrow::Cow;
 pub use doubts::SharedDoubt;
 pub use notes::{FittedNotes, Note, Topic};
 
-use super::{Change, Diff, Kind};
+use super::{Change, Diff, Kind, Remainder};
 use crate::HostId;
 
 /// The changes of a diff, the most important first.
@@ -32,6 +32,8 @@ pub struct Outline<'d> {
 pub struct Section<'d> {
     /// What happens to the hosts.
     pub outlook: Outlook,
+    /// If it is set, the section has its changes, and no hosts.
+    pub remainder: Option<&'d Remainder>,
     /// In ascending order.
     pub hosts: Cow<'d, [HostId]>,
     /// The most telling first.
@@ -46,6 +48,8 @@ pub struct Section<'d> {
 pub enum Outlook {
     /// A catalog or a lookup starts failing.
     Breaks,
+    /// A typical host starts failing, perhaps only because of its assumptions.
+    MayBreak,
     /// They change.
     Changes,
     /// They may change.
@@ -118,6 +122,7 @@ impl Outlook {
     pub const fn remark(self) -> Option<&'static str> {
         match self {
             Self::Breaks | Self::Changes => None,
+            Self::MayBreak => Some("may break"),
             Self::MayChange => Some("may change"),
             Self::NoEffect => Some("without effect"),
         }
@@ -126,7 +131,7 @@ impl Outlook {
 
 impl<'d> Section<'d> {
     const fn new(outlook: Outlook, hosts: Cow<'d, [HostId]>) -> Self {
-        Self { outlook, hosts, entries: Vec::new(), doubts: Vec::new() }
+        Self { outlook, remainder: None, hosts, entries: Vec::new(), doubts: Vec::new() }
     }
 
     /// Among the sections with resources, the number of hosts matters more than the kind of change.
@@ -154,11 +159,10 @@ impl Item<'_> {
 }
 
 impl Weight {
-    fn of(Change { edit, .. }: &Change) -> Self {
-        let has_values =
-            edit.old.value().is_some() || edit.new.value().is_some() || edit.has_lines();
+    fn of(Change { edit, may_break, .. }: &Change) -> Self {
         match edit.kind {
-            Kind::Changed if edit.doubt.is_some() && !has_values => Self::Vague,
+            _ if *may_break => Self::Failure,
+            _ if edit.is_vague() => Self::Vague,
             _ if !edit.is_of_resource() => Self::Key,
             Kind::Fails | Kind::Recovers => Self::Failure,
             _ if edit.class().is_some() || edit.is_of_metaparameter() => Self::Structure,

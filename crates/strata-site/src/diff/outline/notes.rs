@@ -6,6 +6,7 @@ use strata_diagnostics::{Diagnostic, Severity, count, one_line};
 
 use crate::HostId;
 use crate::diff::{Diff, listed};
+use crate::samples::Assumption;
 
 const MAX_LINES: usize = 5;
 
@@ -51,7 +52,16 @@ impl Diff {
     /// Lists all that the sections of an [outline](Self::outline) do not say.
     pub fn closing_notes(&self) -> Vec<Note> {
         let mut notes: Vec<_> = self.notes().into_iter().map(Note::from).collect();
-        if !self.possible.is_empty() {
+        let groups = self.groups.iter().chain(&self.resources).chain(&self.no_effect);
+        let assumptions: BTreeSet<_> =
+            groups.flat_map(|it| it.changes[0].assumes.iter().cloned()).collect();
+        if !assumptions.is_empty() {
+            let text = format!(
+                "Samples assume {}, so real hosts may differ. Run `strata fetch hosts` for exact answers.",
+                Assumption::summary(&assumptions)
+            );
+            notes.push(Note::new(Topic::Samples, text));
+        } else if !self.possible.is_empty() {
             let samples: BTreeSet<_> = self.possible.values().flatten().collect();
             let keys = listed(&self.possible.keys().cloned().collect());
             let samples = count(samples.len(), "sample");
@@ -114,6 +124,10 @@ impl FittedNotes {
     /// Keeps as many notes as fit, and spends the rest of the room on their help. `height` counts the lines of a text.
     pub fn new(mut notes: Vec<Note>, height: impl Fn(&str) -> usize) -> Self {
         notes.sort_by_key(|it| it.topic);
+        // The assumptions say that the hosts are samples.
+        if notes.iter().any(|it| it.topic == Topic::Samples && it.diagnostic.is_none()) {
+            notes.retain(|it| it.topic != Topic::Samples || it.diagnostic.is_none());
+        }
         let mut room = MAX_LINES;
         if notes.iter().map(|it| height(&it.text)).sum::<usize>() > room {
             room -= 1;

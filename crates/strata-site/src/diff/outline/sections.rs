@@ -10,9 +10,9 @@ use std::collections::BTreeMap;
 use hashbrown::{HashMap, HashSet};
 
 use super::doubts::SharedDoubts;
-use super::{Entry, Outlook, Section, Weight};
+use super::{Entry, Item, Outlook, Section, Weight};
 use crate::HostId;
-use crate::diff::{Change, Diff, Effect, Gap, Kind, Role};
+use crate::diff::{Change, Diff, Effect, Gap, Kind, Remainder, Role};
 
 type Hosts<'d> = Cow<'d, [HostId]>;
 
@@ -74,8 +74,9 @@ fn outlooks(diff: &Diff) -> Vec<Outlook> {
     outlooks
 }
 
-const fn own_outlook(Change { edit, .. }: &Change) -> Outlook {
+const fn own_outlook(Change { edit, may_break, .. }: &Change) -> Outlook {
     match edit.kind {
+        _ if *may_break => Outlook::MayBreak,
         _ if edit.doubt.is_some() => Outlook::MayChange,
         Kind::StillFails => Outlook::MayChange,
         Kind::Fails => Outlook::Breaks,
@@ -184,6 +185,24 @@ impl<'d> Builder<'d> {
             section.entries.sort_by_cached_key(|it| (it.weight(), it.cause.is_none(), it.cause));
         }
         sections.sort_by_cached_key(|it| (it.outlook, it.weight(), Reverse(it.hosts.len())));
+        // The changed text says more than a doubt without values.
+        let says_more = |it: &&Section<'_>| {
+            it.outlook < Outlook::MayChange
+                || it.outlook == Outlook::MayChange && it.weight() < Weight::Vague
+        };
+        let at = sections.iter().take_while(says_more).count();
+        sections.splice(at..at, self.diff.remainders.iter().map(of_remainder));
         sections
+    }
+}
+
+fn of_remainder(remainder: &Remainder) -> Section<'_> {
+    let items = remainder.changes.iter().map(|change| Item { change, shares_doubt: false });
+    let (mut resources, keys): (Vec<_>, _) = items.partition(|it| it.change.edit.is_of_resource());
+    resources.sort_by_key(|it| Weight::of(it.change));
+    Section {
+        remainder: Some(remainder),
+        entries: vec![Entry { cause: None, keys, resources }],
+        ..Section::new(Outlook::MayChange, Cow::default())
     }
 }

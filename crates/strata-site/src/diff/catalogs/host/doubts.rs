@@ -22,8 +22,25 @@ pub(crate) struct Collector {
 }
 
 impl HostPair<'_> {
+    /// Adds all but the blind spots.
+    pub(super) fn add_doubts(&mut self) {
+        // An example needs no caveats beside its changes.
+        if !self.sides.are_typical()
+            || self.changes.iter().all(|it| it.edit.is_vague() || it.edit.parameter_key().is_some())
+        {
+            self.add_gaps();
+            self.add_possible_errors();
+        }
+        self.add_tolerated_errors();
+        self.add_unseen_reads();
+        self.add_other_node();
+        self.add_other_variables();
+        self.add_new_types();
+        self.add_failure_conditions();
+    }
+
     /// Adds the places that may declare more, if they now get other inputs.
-    pub(super) fn add_gaps(&mut self) {
+    fn add_gaps(&mut self) {
         for side in [NEW, OLD] {
             let identity = |cause: &Value| comparable(cause).unmark().0;
             let others = self.catalogs[1 - side].catalog.gaps.iter();
@@ -37,7 +54,7 @@ impl HostPair<'_> {
         }
     }
 
-    pub(super) fn add_possible_errors(&mut self) {
+    fn add_possible_errors(&mut self) {
         for (value, span) in self.catalogs[NEW].catalog.retyped(&self.catalogs[OLD].catalog) {
             self.add_type(value, span);
         }
@@ -46,7 +63,7 @@ impl HostPair<'_> {
             for error in &self.catalogs[side].catalog.possible_errors {
                 if others.iter().all(|other| other.message != error.message) {
                     let span = error.primary.as_ref().map_or(Span::NONE, |it| it.span);
-                    let doubt = format!("it may {verb} failing: {}", error.message);
+                    let doubt = super::errors::doubt_of(verb, error);
                     self.push_doubt(doubt, self.causes.only_key(), self.place(side, span));
                 }
             }
@@ -54,7 +71,7 @@ impl HostPair<'_> {
     }
 
     /// An opaque value may need a type for the first time. It is usually new itself, and then the host has a line already.
-    pub(super) fn add_new_types(&mut self) {
+    fn add_new_types(&mut self) {
         if self.changes.is_empty() {
             let [old, new] = self.catalogs.map(|it| &it.catalog);
             for (value, span) in new.newly_typed(old) {
@@ -69,7 +86,7 @@ impl HostPair<'_> {
     }
 
     /// The same error may now have another condition. That is worth a line only if the host has no other.
-    pub(super) fn add_failure_conditions(&mut self) {
+    fn add_failure_conditions(&mut self) {
         let [old, new] = self.catalogs.map(|it| &it.catalog.failure_conditions);
         if !self.changes.is_empty() || old == new {
             return;
@@ -85,7 +102,7 @@ impl HostPair<'_> {
         }
     }
 
-    pub(super) fn add_other_node(&mut self) {
+    fn add_other_node(&mut self) {
         let node = self.sides.fleets[NEW].hosts()[self.hosts[NEW] as usize].node();
         if self.sides.has_reordered_nodes && node.is_some_and(|it| it.starts_with('/')) {
             let doubt = "the node definitions are in another order, so a host may run another one";
@@ -94,9 +111,9 @@ impl HostPair<'_> {
     }
 
     /// If the main manifest computes a variable of the hierarchy in another way, a host may move to another sample.
-    pub(super) fn add_other_variables(&mut self) {
+    fn add_other_variables(&mut self) {
         let [old, new] = self.sides.fleets;
-        if !new.has_samples() || std::ptr::eq(old, new) {
+        if !self.sides.are_samples() || std::ptr::eq(old, new) {
             return;
         }
         let roots = new.variables().into_iter().filter_map(|it| it.split('.').next());
@@ -114,7 +131,7 @@ impl HostPair<'_> {
         }
     }
 
-    pub(super) fn add_unseen_reads(&mut self) {
+    fn add_unseen_reads(&mut self) {
         let Some(names) = self.sides.changed_names else { return };
         for name in reach::read_unseen(self.catalogs[NEW], names) {
             self.push_doubt(
@@ -131,12 +148,21 @@ impl HostPair<'_> {
         let mut keys: Vec<_> = changed_keys.iter().copied().collect();
         keys.sort_unstable();
         let site = &self.sides.fleets[NEW].place(self.hosts[NEW]).0.site;
-        let matters = |spot: &&BlindSpot| match spot.range {
-            Range::Files => {
+        let matters = |spot: &&BlindSpot| match (spot.range, &spot.starts) {
+            (Range::Keys, Some(starts)) => {
+                keys.iter().any(|key| starts.iter().any(|it| may_name(it, key)))
+            }
+            (_, Some(starts)) => {
+                self.sides.has_other_files
+                    && starts.iter().any(|it| self.sides.served.may_have_changed(it))
+            }
+            // If no typical host reaches the change, the diff says that instead.
+            _ if self.sides.are_typical() => false,
+            (Range::Files, None) => {
                 self.sides.has_other_files
                     || keys.iter().any(|key| site.code.is_read_outside_classes(key))
             }
-            Range::Keys => !keys.is_empty(),
+            (Range::Keys, None) => !keys.is_empty(),
             _ => !keys.is_empty() || self.sides.has_other_code,
         };
         let widest = |side: usize| {
@@ -150,7 +176,7 @@ impl HostPair<'_> {
                 _ => "run any code",
             };
             let doubt = format!("this may {verb}: {}", reason_of(&spot.cause));
-            self.push_doubt(doubt, None, self.place(side, spot.span));
+            self.push_doubt(doubt, None, self.place(side, spot.span)).is_of_blind_spot = true;
             self.set_missing_input(&reason_of(&spot.cause));
         } else if catalog.missing_modules.is_empty() {
             keys.clear();
@@ -158,7 +184,8 @@ impl HostPair<'_> {
             // A missing module may also use the other missing ones.
             let lacks = |module: &str| {
                 catalog.missing_modules.iter().any(|it| it == module)
-                    || site.code.environment().layout().missing_modules.contains(module)
+                    || !self.sides.are_typical()
+                        && site.code.environment().layout().missing_modules.contains(module)
             };
             keys.retain(|key| key.split_once("::").is_some_and(|(module, _)| lacks(module)));
             for key in &keys {
@@ -169,10 +196,26 @@ impl HostPair<'_> {
         keys.into_iter().map(str::to_owned).collect()
     }
 
-    fn push_doubt(&mut self, doubt: String, cause: Option<&str>, place: Place) {
-        let edit = Edit::whole(WHOLE_HOST, Kind::Changed, State::Missing, State::Missing);
-        self.changes.push(change(Edit { doubt: Some(doubt), ..edit }, cause, place));
+    pub(super) fn push_doubt(
+        &mut self,
+        doubt: String,
+        cause: Option<&str>,
+        place: Place,
+    ) -> &mut Change {
+        let at = self.changes.len();
+        self.changes.push(change(doubt_of_host(doubt, None).edit, cause, place));
+        &mut self.changes[at]
     }
+}
+
+/// Whether a key for `lookup` that starts so may be a root key, or dig into it.
+fn may_name(start: &str, root: &str) -> bool {
+    start.contains(['\'', '"']) || root.starts_with(start) || start.split('.').next() == Some(root)
+}
+
+pub(crate) fn doubt_of_host(doubt: String, cause: Option<&str>) -> Change {
+    let edit = Edit::whole(WHOLE_HOST, Kind::Changed, State::Missing, State::Missing);
+    change(Edit { doubt: Some(doubt), ..edit }, cause, (NEW, None))
 }
 
 pub(crate) fn collectors(catalog: &HostCatalog) -> Vec<Collector> {

@@ -3,6 +3,7 @@
 mod contents;
 mod doubts;
 mod effects;
+pub(super) mod errors;
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -19,8 +20,9 @@ use super::{Sides, attributes, order, reach, served};
 use crate::catalog::{HostCatalog, Resource, Unlogged, reason_of};
 use crate::diff::compare::keys_of_both;
 use crate::diff::{Change, Edit, Kind, WHOLE_HOST};
+use crate::samples::Assumption;
 use crate::{Fleet, HostId, Location, State};
-pub(super) use doubts::{Collector, collectors};
+pub(super) use doubts::{Collector, collectors, doubt_of_host};
 
 const OLD: usize = 0;
 const NEW: usize = 1;
@@ -45,6 +47,9 @@ pub(super) struct Compared {
     /// The types of its exported resources that change.
     pub changed_exports: HashSet<&'static str>,
     pub collectors: Vec<Collector>,
+    /// Of a typical host, the changed root keys that its code reads or may read, and what its catalogs rest on.
+    pub read_keys: Vec<String>,
+    pub assumptions: BTreeSet<Assumption>,
 }
 
 pub(super) struct HostPair<'p> {
@@ -94,10 +99,18 @@ impl<'p> HostPair<'p> {
         let is_all = !sides.has_other_code && hosts[OLD] == hosts[NEW];
         let explains = Causes::new(changed_keys, is_all).need_explanation();
         let evaluate = if explains { Fleet::explained_catalog } else { Fleet::catalog };
-        let results = [OLD, NEW].map(|side| evaluate(sides.fleets[side], hosts[side]));
+        let new = evaluate(sides.fleets[NEW], hosts[NEW]);
+        let is_untouched =
+            |new| sides.examples.is_some_and(|it| it.leaves_alone(new, changed_keys));
+        let old = if new.as_ref().is_ok_and(is_untouched) {
+            &new
+        } else {
+            &evaluate(sides.fleets[OLD], hosts[OLD])
+        };
+        let results = [old.as_ref(), new.as_ref()];
         for catalog in results.iter().flatten() {
             sides.secret_inputs.add(&catalog.secret_inputs);
-            sides.reads().add_levels(catalog);
+            sides.reads().add_levels(catalog, sides.are_typical());
         }
         let catalogs = match results {
             [Ok(old), Ok(new)] => [old, new],
@@ -105,21 +118,46 @@ impl<'p> HostPair<'p> {
                 sides.reads().is_partial = true;
                 return (HostOutcome::StillFails, Vec::new());
             }
-            results => return of_failure(sides, hosts, &results.map(Result::err), changed_keys),
+            results => {
+                return of_failure(
+                    sides,
+                    hosts,
+                    &results.map(|it| it.err().cloned()),
+                    changed_keys,
+                );
+            }
         };
-        if catalogs.iter().all(reach::is_empty) {
+        if let Some(examples) = sides.examples {
+            examples.note(sides.fleets[NEW], hosts[NEW], catalogs);
+        }
+        if let Some(errors) = errors::certain_errors(sides, hosts, catalogs) {
+            return of_failure(sides, hosts, &errors, changed_keys);
+        }
+        Self::compare_catalogs(sides, hosts, catalogs, changed_keys, is_all)
+    }
+
+    /// `is_all` says whether nothing but the keys has changed.
+    fn compare_catalogs(
+        sides: &Sides<'_>,
+        hosts: [HostId; 2],
+        catalogs: [&HostCatalog; 2],
+        changed_keys: &HashSet<&str>,
+        is_all: bool,
+    ) -> (HostOutcome, Vec<Change>) {
+        let is_empty = catalogs.into_iter().all(reach::is_empty);
+        if is_empty && !sides.are_typical() {
             return (HostOutcome::NoCatalog, Vec::new());
         }
         let mut read_keys = HashSet::new();
         if !changed_keys.is_empty() {
-            let read = catalogs.iter().flat_map(HostCatalog::root_keys);
+            let read = catalogs.into_iter().flat_map(HostCatalog::root_keys);
             read_keys.extend(read.filter_map(|key| changed_keys.get(key).copied()));
         }
 
         let mut pair = HostPair {
             sides,
             hosts,
-            catalogs: catalogs.each_ref(),
+            catalogs,
             causes: Causes::new(&read_keys, is_all),
             changes: Vec::new(),
             changed_exports: HashSet::new(),
@@ -128,13 +166,7 @@ impl<'p> HostPair<'p> {
         pair.add_resources();
         pair.mark_passed_texts();
         pair.add_assembled_files();
-        pair.add_gaps();
-        pair.add_possible_errors();
-        pair.add_unseen_reads();
-        pair.add_other_node();
-        pair.add_other_variables();
-        pair.add_new_types();
-        pair.add_failure_conditions();
+        pair.add_doubts();
         let mut keys = HashSet::new();
         if !pair.changes.is_empty() {
             keys.extend(read_keys.iter().map(|key| (*key).to_owned()));
@@ -143,16 +175,30 @@ impl<'p> HostPair<'p> {
         pair.add_effects();
         let HostPair { changes, changed_exports, served, .. } = pair;
         if sides.has_other_code {
-            sides.reads().add(served, &catalogs);
+            sides.reads().add(served, catalogs);
         }
         let mut compared = Compared {
             has_effective_key: !keys.is_empty(),
             changed_exports,
-            collectors: collectors(&catalogs[NEW]),
+            collectors: collectors(catalogs[NEW]),
             ..Compared::default()
         };
+        if sides.are_typical() {
+            compared
+                .read_keys
+                .extend(read_keys.iter().map(ToString::to_string).chain(keys.iter().cloned()));
+            compared
+                .assumptions
+                .extend(catalogs.iter().flat_map(|it| it.assumptions.iter().cloned()));
+            if is_empty || catalogs.into_iter().any(crate::catalog::hides_classes) {
+                compared.assumptions.insert(Assumption::Classes);
+            }
+        }
         let others = changed_keys.iter().copied().filter(|key| !keys.contains(*key));
-        compared.set_idle_keys(others, &catalogs[NEW].catalog.missing_modules, &sides.missing);
+        // For typical hosts, a missing module is suspected only if nothing else reads the key.
+        let lacked: &[_] =
+            if sides.are_typical() { &[] } else { &catalogs[NEW].catalog.missing_modules };
+        compared.set_idle_keys(others, lacked, &sides.missing);
         (HostOutcome::Compared(compared), changes)
     }
 
@@ -214,10 +260,7 @@ impl<'p> HostPair<'p> {
         }
         // Most samples have a gap, and the resource may have come from there.
         let other = &self.catalogs[1 - side].catalog;
-        if doubt.is_none()
-            && self.sides.fleets[NEW].has_samples()
-            && other.may_have(&resource.reference())
-        {
+        if doubt.is_none() && self.sides.are_samples() && other.may_have(&resource.reference()) {
             let gap = other.gaps.first().map(|gap| reason_of(&gap.cause));
             doubt = Some(gap.unwrap_or_else(|| "an opaque title may be the same".to_owned()));
         }
@@ -307,7 +350,10 @@ impl<'p> HostPair<'p> {
         let mut doubt = new.condition.as_ref().map(reason_of);
         if forms::is_opaque(source)
             && self.sides.has_other_code
-            && self.sides.served.may_name_changed(source)
+            && self
+                .sides
+                .served
+                .may_name_changed(&Value::list(self.catalogs[NEW].catalog.possible_values(source)))
         {
             self.sides.reads().is_partial = true;
             doubt = Some(format!("its source may be a changed file: {}", reason_of(source)));
@@ -382,6 +428,7 @@ fn of_failure(
     });
     sides.reads().is_partial = true;
     let kind = if errors[NEW].is_some() { Kind::Fails } else { Kind::Recovers };
+    sides.reads().has_failure |= kind == Kind::Fails;
     let has_effective_key = !changed_keys.is_empty();
     let change = change(Edit::whole(WHOLE_HOST, kind, old, new), None, (NEW, None));
     (HostOutcome::Compared(Compared { has_effective_key, ..Compared::default() }), vec![change])

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use strata_hiera::files::Memory;
 use strata_hiera::{Dialect, Facts, LookupKey, Scope as _, Tree};
 use strata_site::catalog::main_manifest;
-use strata_site::diff::{Diff, Edit, Group, Kind};
+use strata_site::diff::{Diff, Edit, Group, Kind, Ledger, Verdict};
 use strata_site::{Fleet, HostId, samples};
 
 const HIERA: &str = "
@@ -177,6 +177,19 @@ pub(crate) fn diffs_hold_for_all_that_fit(choices: &[u8]) {
     let of_catalogs = old.diff_catalogs(&new, None);
     let hosts = change.fleets(&real_hosts());
     let truth = hosts[0].diff_catalogs(&hosts[1], None);
+    // Typical hosts may miss a change, but then the review is not clear.
+    let mut changes = strata_hiera::files::Changes::default();
+    let paths: BTreeSet<_> = change.0.iter().flat_map(BTreeMap::keys).collect();
+    changes.changed = paths
+        .into_iter()
+        .filter(|it| change.0[0].get(*it) != change.0[1].get(*it))
+        .cloned()
+        .collect();
+    let review = old.review(&new, Ledger::of_changes(&changes, &new.names()), None);
+    assert!(
+        truth.resources.is_empty() || review.verdict() != Verdict::Clear,
+        "a false all-clear in {change:#?}"
+    );
     // The code that sets `tier` is not compared with the keys alone.
     let tiers = change.0.each_ref().map(|files| files["manifests/site.pp"].lines().next());
 

@@ -1,0 +1,241 @@
+//! The typical hosts of samples, and what a diff does about the lines that they do not reach.
+
+use crate::Scratch;
+
+const LEVELS: &str = "{version: 5, hierarchy: [{name: A, paths: ['nodes/%{facts.networking.hostname}.yaml', \
+    'racks/%{facts.rack}.yaml', 'roles/%{facts.role}.yaml', common.yaml]}]}";
+
+/// Commits a site without facts.
+fn site(files: &[(&str, &str)]) -> Scratch {
+    let site = Scratch::new();
+    let mut script = "rm -rf ~/control/*\n".to_owned();
+    for (path, text) in [("hiera.yaml", LEVELS), ("data/common.yaml", "a: 1")].iter().chain(files) {
+        script.extend([
+            "mkdir -p $(dirname ",
+            path,
+            "); cat >",
+            path,
+            " <<'END'\n",
+            text,
+            "\nEND\n",
+        ]);
+    }
+    site.run(&(script + "commit"));
+    site
+}
+
+fn queue(body: &str, more: &[(&str, &str)]) -> Scratch {
+    let class = format!("class queue ($slots = 1) {{\n{body}\n}}");
+    let files = [
+        ("manifests/site.pp", "node /^batch\\d\\.fra\\./ { include queue }\nnode default { }"),
+        ("modules/queue/manifests/init.pp", class.as_str()),
+    ];
+    site(&[&files, more].concat())
+}
+
+const EDIT: &str = "git grep -l old | xargs sed -i s/old/new/; strata diff";
+
+#[test]
+fn a_change_is_definite_and_states_its_assumptions() {
+    let site = queue(
+        r#"notify { 'a': message => "${slots} ${facts['os']['name']} ${trusted['certname']}" }"#,
+        &[
+            ("data/nodes/batch1.yaml", "queue::slots: old"),
+            ("data/racks/a.yaml", "queue::slots: 9"),
+        ],
+    );
+    let text = site.expect(4, EDIT);
+    assert!(text.starts_with("1 of 4 sample hosts changes\n\n1 host  batch1\n"), "{text}");
+    assert!(text.contains(r#""new Debian batch1.fra.example.com""#), "{text}");
+    assert!(text.contains("Samples assume Debian 12 and no `rack` or `role`"), "{text}");
+    let query = "strata diff --quiet --format json | jq -c '[.changed, .may_change, (.resources[0] | .certain, .assumes[0])]'";
+    assert_eq!(site.run(query), "[0,4,false,\"Debian 12\"]\n");
+}
+
+#[test]
+fn the_repository_the_site_file_or_onceover_chooses_the_system() {
+    let class = "class role::db { notify { 'a': message => \"on ${operatingsystem} ${facts['os']['release']['major']}\" } }";
+    let set = r#"{"name": "a", "values": {"operatingsystem": "SLES", "os": {"name": "SLES", "release": {"major": "12"}}}}"#;
+    let matrix = "{classes: ['/^role::/'], node_groups: {all: [CentOS-7.0-64]}, test_matrix: [all: {classes: all_classes}]}";
+    for (file, system) in [
+        (("manifests/site.pp", "# Most hosts run jammy."), "Ubuntu 22.04"),
+        (("strata.toml", "site.systems = ['FreeBSD 13']"), "FreeBSD 13"),
+        (("spec/factsets/own.json", set), "SLES 12"),
+        (("spec/onceover.yaml", matrix), "CentOS 7"),
+    ] {
+        let site = site(&[("modules/role/manifests/db.pp", class), file]);
+        site.says(0, "strata catalog --node role::db Notify", &format!("on {system}"));
+    }
+    site(&[("strata.toml", "site.systems = ['Plan 9']")]).says(
+        2,
+        "strata hosts",
+        "no typical facts",
+    );
+}
+
+#[test]
+fn roles_are_paired_by_variables_names_and_data() {
+    let site = site(&[
+        ("modules/role/manifests/db.pp", "class role::db { package { 'old': } }"),
+        ("modules/role/manifests/mail.pp", "class role::mail { }"),
+        ("data/roles/db.yaml", "b: 1"),
+        ("data/nodes/db7.yaml", "b: 2"),
+        ("data/nodes/dbus1.yaml", "b: 3"),
+        ("data/nodes/oak.yaml", "role: db"),
+    ]);
+    site.says(4, EDIT, "3 of 6 sample hosts change\n\n3 hosts  db7, oak, role=db\n");
+    site.says(0, "git checkout -q .; strata catalog", "role::mail  1 class");
+}
+
+#[test]
+fn a_wider_pattern_shows_the_host_that_it_gains() {
+    let site = site(&[(
+        "manifests/site.pp",
+        "node /^db[12]/ { notify { $hostname: } }\nnode default { }",
+    )]);
+    site.says(4, "sed -i s/12/123/ manifests/site.pp; strata diff", "+ Notify[db3]");
+}
+
+#[test]
+fn another_system_is_tried_for_a_line() {
+    let body = "$name_of_package = $facts['os']['family'] ? { 'Suse' => 'old', default => 'a' }\npackage { $name_of_package: }";
+    let site = queue(body, &[("strata.toml", "site.systems = ['Debian']")]);
+    site.says(4, EDIT, "on SLES 15  node /^batch");
+    site.says(4, "strata diff --format markdown", "+ Package[new]");
+}
+
+#[test]
+fn a_class_is_tried_on_its_own() {
+    let gpu = ("modules/queue/manifests/gpu.pp", "class queue::gpu { package { 'old': } }");
+    let site = queue("if $slots > 8 { include queue::gpu }", &[gpu]);
+    let heading = "`queue::gpu` on its own  not reached by any sample, declared by `queue` if `$slots > 8`\n  + Package[new]";
+    site.says(4, EDIT, heading);
+}
+
+#[test]
+fn an_unreached_line_is_shown_with_the_way_to_it() {
+    let site = queue("if $slots > 8 {\n  package { 'old': }\n}", &[]);
+    site.says(
+        1,
+        EDIT,
+        "not reached by any sample: `queue` (modules/queue/manifests/init.pp:3), if `$slots > 8`",
+    );
+    site.says(1, "strata diff", "+  package { 'new': }");
+
+    let template = ("modules/queue/templates/a.erb", "<% if @slots > 8 -%>\nold line\n<% end -%>");
+    queue("file { '/a': content => template('queue/a.erb') }", &[template]).says(
+        1,
+        EDIT,
+        "+new line",
+    );
+}
+
+#[test]
+fn an_unreached_line_shows_no_secret() {
+    let file = ("modules/queue/files/a", "old-orchid");
+    for (body, more) in [
+        ("$password = 'old-orchid'", &[][..]),
+        ("$a = 'old-orchid'\n$b = Sensitive($a)", &[]),
+        ("$url = 'https://ann:old-orchid@example.com'", &[]),
+        ("file { '/a': source => 'puppet:///modules/queue/a', show_diff => false }", &[file]),
+    ] {
+        let site = queue(&format!("if $slots > 8 {{\n{body}\n}}"), more);
+        let text = site.expect(1, &format!("{EDIT} --verbose"));
+        assert!(text.contains("not reached") && !text.contains("orchid"), "{text}");
+    }
+}
+
+#[test]
+fn only_all_hosts_that_fit_earn_an_all_clear() {
+    let site = queue(
+        "$old = 8\nnotify { 'a': message => $facts['processors']['count'] > $old }",
+        &[("manifests/site.pp", "include queue")],
+    );
+    site.says(0, EDIT, "no sample host changes");
+    site.says(
+        4,
+        "sed -i s/8/9/ modules/queue/manifests/init.pp; strata diff",
+        "`facts.processors.count` is unknown",
+    );
+}
+
+#[test]
+fn an_error_that_rests_on_an_assumption_is_no_failure() {
+    let site = queue("package { 'old': }\n# here", &[]);
+    let edit = |code| {
+        format!(
+            "git checkout -q .; sed -i 's/# here/{code}/' modules/queue/manifests/init.pp; strata diff"
+        )
+    };
+    site.says(4, &edit("fail(no)"), "starts failing: no");
+    site.says(4, &edit("if $is_virtual { fail(no) }"), "may break");
+    // The rest of the catalog is still an example.
+    site.says(4, &format!("commit; {EDIT}"), "+ Package[new]");
+}
+
+#[test]
+fn a_module_that_nothing_lists_fails_no_sample() {
+    let site = queue("include ntp\nfirewall { 'a': }\nensure_packages('old')", &[]);
+    site.says(0, "strata catalog --node 'node /*' Package", "Package[old]");
+    site.says(4, EDIT, "+ Package[new]");
+}
+
+#[test]
+fn a_doubt_of_a_real_host_needs_a_path_from_the_change() {
+    let site = site(&[
+        ("facts/a.yaml", "role: a"),
+        ("manifests/site.pp", "$name_of = generate('/bin/a') ? { 'x' => 'one', default => 'two' }
+            include \"app::${name_of}\"
+            file { '/a': source => \"puppet:///modules/app/${name_of}\", content => file(\"app/${name_of}\") }
+            notify { 'a': message => lookup(\"app::${name_of}\") }"),
+        ("modules/app/manifests/one.pp", "class app::one { package { 'first': } }"),
+        ("modules/app/manifests/two.pp", "class app::two { }"),
+        ("modules/app/manifests/three.pp", "class app::three { package { 'old': } }"),
+        ("modules/app/files/two", "second"),
+    ]);
+    site.says(0, EDIT, "no host changes");
+    let text = site.expect(4, "echo 'b: 1' >>data/common.yaml; strata diff");
+    assert!(text.contains("no effect: `b`") && !text.contains('?'), "{text}");
+    site.says(
+        4,
+        "sed -i s/first/other/ modules/app/manifests/one.pp; strata diff",
+        "? Package[other]",
+    );
+    site.says(4, "echo more >>modules/app/files/two; strata diff", "File[/a]");
+    site.says(4, "echo 'app::two: 1' >>data/common.yaml; strata diff", "this may read any key");
+}
+
+#[test]
+fn the_class_lists_in_the_data_bound_an_opaque_one() {
+    let site = site(&[
+        ("hiera.yaml", "{version: 5, hierarchy: [{name: A, path: 'zones/%{::zone}.yaml'}]}"),
+        ("facts/a.yaml", "role: a"),
+        (
+            "manifests/site.pp",
+            "$zone = generate('/bin/zone')\nlookup('classes', Array, 'unique', []).each |$it| { include $it }",
+        ),
+        ("data/zones/a.yaml", "classes: [app]"),
+        ("modules/app/manifests/init.pp", "class app { package { 'first': } }"),
+        ("modules/app/manifests/other.pp", "class app::other { package { 'old': } }"),
+    ]);
+    site.says(0, EDIT, "no host changes");
+    site.says(
+        4,
+        "sed -i s/first/second/ modules/app/manifests/init.pp; strata diff",
+        "? Package[second]",
+    );
+}
+
+#[test]
+fn a_large_site_evaluates_the_nearest_samples_and_says_so() {
+    let site = queue(
+        "1000.each |$it| { notify { \"${it}\": } }",
+        &[("modules/db/manifests/init.pp", "class db { package { 'old': } }")],
+    );
+    site.run(
+        "for i in $(seq 200); do echo \"node a$i { include queue }\"; done >>manifests/site.pp
+        echo 'node z { include queue, db }' >>manifests/site.pp; commit",
+    );
+    let text = site.expect(4, EDIT);
+    assert!(text.contains("1 host  z\n") && text.contains("the catalogs of 202 samples"), "{text}");
+}

@@ -1,0 +1,53 @@
+//! Compares the errors of a typical host. One that may come from its assumptions is only a doubt.
+
+use strata_diagnostics::{Diagnostic, Diagnostics, Span};
+
+use super::{HostPair, NEW, OLD, Sides};
+use crate::HostId;
+use crate::catalog::HostCatalog;
+use crate::diff::Kind;
+use crate::samples::Assumption;
+
+/// Returns the error of each side, if the sample starts or stops failing whatever its other facts are.
+pub(super) fn certain_errors(
+    sides: &Sides<'_>,
+    hosts: [HostId; 2],
+    catalogs: [&HostCatalog; 2],
+) -> Option<[Option<Diagnostics>; 2]> {
+    let (side, error) =
+        [NEW, OLD].into_iter().find_map(|side| Some((side, own_error(catalogs, side)?)))?;
+    // Any host fails that has a class with a syntax error.
+    let is_certain =
+        error.code == "puppet-syntax" && !catalogs[side].assumptions.contains(&Assumption::Classes);
+    if is_certain && side == NEW {
+        return Some([None, Some(error.clone().into())]);
+    }
+    let samples = sides.samples?;
+    let errors = [OLD, NEW].map(|it| samples[it].catalog(hosts[it]).err());
+    (errors[side].is_some() && errors[1 - side].is_none()).then_some(errors)
+}
+
+/// Finds the first error that the other side does not have.
+fn own_error(catalogs: [&HostCatalog; 2], side: usize) -> Option<&Diagnostic> {
+    let [own, others] = [side, 1 - side].map(|it| &catalogs[it].catalog.tolerated_errors);
+    own.iter().find(|error| others.iter().all(|other| other.message != error.message))
+}
+
+pub(in crate::diff::catalogs) fn doubt_of(verb: &str, error: &Diagnostic) -> String {
+    format!("it may {verb} failing: {}", error.message)
+}
+
+impl HostPair<'_> {
+    pub(super) fn add_tolerated_errors(&mut self) {
+        for (side, verb, cut_off) in [(NEW, "start", Kind::Removed), (OLD, "stop", Kind::Added)] {
+            let Some(error) = own_error(self.catalogs, side) else { continue };
+            // The error may have kept its side from declaring these.
+            self.changes.retain(|it| it.edit.kind != cut_off || it.edit.path != it.edit.key);
+            let span = error.primary.as_ref().map_or(Span::NONE, |it| it.span);
+            let doubt = doubt_of(verb, error);
+            self.push_doubt(doubt, self.causes.only_key(), self.place(side, span)).may_break =
+                side == NEW;
+            break;
+        }
+    }
+}

@@ -1,0 +1,212 @@
+//! What a comparison of typical hosts does besides comparing them.
+//!
+//! 1. `choice` picks the samples to evaluate, if there are too many.
+//! 2. `lines` keeps track of the changed lines that their catalogs reach.
+//! 3. `trials` tries further hosts for the other lines, and lists those that are left.
+
+mod choice;
+mod lines;
+mod trials;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+
+use hashbrown::HashSet;
+use strata_value::Key;
+
+use super::host::{HostOutcome, doubt_of_host, errors};
+use super::{ChangedKeys, Sides, Tallied, Tally};
+use crate::catalog::HostCatalog;
+use crate::code::Uses;
+use crate::diff::tree_changes::TreeChanges;
+use crate::diff::{Differences, Gap, Ledger, remainder};
+use crate::{Fleet, HostId};
+pub(super) use choice::FEW_SAMPLES;
+use lines::ChangedCode;
+
+/// What the typical hosts of one comparison share.
+pub(super) struct Examples<'t> {
+    files: &'t TreeChanges<'t>,
+    code: Vec<ChangedCode<'t>>,
+    /// For each tree, on the new side.
+    uses: Vec<OnceLock<Uses>>,
+    /// For each class and defined type, the first host that has it.
+    first_hosts: Mutex<BTreeMap<String, HostId>>,
+    /// The root keys that differ in any data file, if nothing but those and `code` has changed.
+    written_keys: Option<HashSet<Key>>,
+    /// The errors of the old side, each as the doubt that it would be if it were new.
+    old_errors: Mutex<HashSet<String>>,
+    /// Whether a sample is left out although it probably reaches the change.
+    has_skipped: AtomicBool,
+    /// The work so far, and the number of its hosts.
+    work: [AtomicUsize; 2],
+}
+
+impl<'t> Examples<'t> {
+    pub(super) fn new(files: &'t TreeChanges<'t>) -> Self {
+        let code = lines::changed_code(files);
+        Self {
+            files,
+            written_keys: written_keys(files, &code),
+            code,
+            old_errors: Mutex::default(),
+            has_skipped: AtomicBool::default(),
+            uses: files.fleets[1].parts.iter().map(|_| OnceLock::new()).collect(),
+            first_hosts: Mutex::default(),
+            work: Default::default(),
+        }
+    }
+
+    const fn fleet(&self) -> &'t Fleet {
+        self.files.fleets[1]
+    }
+
+    fn uses(&self, part: usize) -> &Uses {
+        self.uses[part].get_or_init(|| Uses::new(&self.fleet().parts[part].site.code))
+    }
+
+    /// Compares as many of the hosts as the budget allows.
+    pub(super) fn compare(
+        &self,
+        sides: &Sides<'_>,
+        pairs: &[(HostId, [HostId; 2])],
+        changed_keys: &ChangedKeys<'_>,
+        tally: &mut Tally,
+        ledger: &mut Ledger<'_>,
+    ) -> BTreeMap<HostId, HostOutcome> {
+        let hosts: Vec<_> = pairs.iter().map(|(id, _)| *id).collect();
+        let mut outcomes = BTreeMap::new();
+        let near = self.evaluate_some(&hosts, |some| {
+            let pairs: Vec<_> = some.iter().map(|id| (*id, [*id; 2])).collect();
+            outcomes.extend(sides.compare_all(&pairs, changed_keys, tally));
+        });
+        for host in hosts.into_iter().filter(|it| !outcomes.contains_key(it)) {
+            ledger.leave_host_open(host, Gap::Skipped);
+        }
+        if !near.is_empty() {
+            self.has_skipped.store(true, Relaxed);
+            let doubt = "they use what has changed, but are too many to evaluate; try `--node`";
+            tally.merge(Tallied::new(near, doubt_of_host(doubt.to_owned(), None), usize::MAX));
+        }
+        for part in 0..self.uses.len() {
+            self.doubt_unread_keys(sides, part, &mut outcomes, tally);
+        }
+        outcomes
+    }
+
+    /// Whether a new catalog has read nothing that has changed, so that the old one is the same.
+    pub(super) fn leaves_alone(&self, new: &HostCatalog, changed_keys: &HashSet<&str>) -> bool {
+        let Some(written) = &self.written_keys else { return false };
+        self.code.iter().all(|it| !it.is_read_by(&new.catalog))
+            && new
+                .root_keys()
+                .all(|key| !changed_keys.contains(key) && !written.contains(&Key::new(key)))
+    }
+
+    /// An error that other samples already had comes from the assumptions, and not from the change.
+    fn excuse_old_errors(&self, found: &mut Differences) {
+        let old = self.old_errors.lock().unwrap_or_else(PoisonError::into_inner);
+        for change in found.resources.iter_mut().flatten().flat_map(|it| &mut it.changes) {
+            change.may_break &= change.edit.doubt.as_ref().is_none_or(|it| !old.contains(it));
+        }
+    }
+
+    /// Takes note of what a host has run. It may be that of a trial, which has another `fleet`.
+    pub(super) fn note(&self, fleet: &Fleet, host: HostId, catalogs: [&HostCatalog; 2]) {
+        let [old, new] = catalogs.map(|it| &it.catalog);
+        for code in &self.code {
+            code.note([old, new]);
+        }
+        self.old_errors
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .extend(old.tolerated_errors.iter().map(|it| errors::doubt_of("start", it)));
+        self.work[0].fetch_add(choice::work_of(&fleet.place(host).0.site, new), Relaxed);
+        self.work[1].fetch_add(1, Relaxed);
+        if !std::ptr::eq(fleet, self.fleet())
+            || !fleet.typical_hosts[host as usize].has_free_system()
+        {
+            return;
+        }
+        let mut first_hosts = self.first_hosts.lock().unwrap_or_else(PoisonError::into_inner);
+        let node = new.node_block.iter().map(|it| format!("node {it}"));
+        let types: BTreeSet<_> = new.resources.iter().map(|it| it.ty).collect();
+        let classes = new.classes.iter().map(|it| it.name.clone());
+        for name in classes
+            .chain(types.into_iter().map(str::to_lowercase))
+            .chain(node)
+            .chain([String::new()])
+        {
+            let first = first_hosts.entry(name).or_insert(host);
+            *first = host.min(*first);
+        }
+    }
+
+    /// If code reads a changed key, but no typical host with its file does, the real ones probably have other classes.
+    fn doubt_unread_keys(
+        &self,
+        sides: &Sides<'_>,
+        part: usize,
+        outcomes: &mut BTreeMap<HostId, HostOutcome>,
+        tally: &mut Tally,
+    ) {
+        for (path, name) in &self.files.data {
+            let hosts = self.readers_of(part, name);
+            for key in
+                remainder::changed_keys(self.files, path, name).into_iter().filter_map(Key::as_str)
+            {
+                let mut compared = hosts.iter().filter_map(|it| outcomes.get(it)?.compared());
+                if compared.any(|it| it.read_keys.iter().any(|it| it == key)) {
+                    continue;
+                }
+                let Some(doubt) = self.other_reader(sides, part, key) else { continue };
+                for host in &hosts {
+                    if let Some(HostOutcome::Compared(compared)) = outcomes.get_mut(host)
+                        && Arc::make_mut(&mut compared.idle_keys).remove(key)
+                    {
+                        let change = doubt_of_host(doubt.clone(), Some(key));
+                        tally.merge(Tallied::new(vec![*host], change, usize::MAX));
+                    }
+                }
+            }
+        }
+    }
+
+    fn other_reader(&self, sides: &Sides<'_>, part: usize, key: &str) -> Option<String> {
+        if let Some(user) = self.uses(part).of(key).next() {
+            return Some(format!(
+                "{} reads it, but not for this sample",
+                trials::quoted(&user.owner)
+            ));
+        }
+        let mut missing =
+            self.fleet().parts[part].site.code.environment().layout().missing_modules.iter();
+        let doubt = "a module that is not installed may read it; run `strata fetch modules`";
+        missing.any(|it| sides.missing.may_read(it, key)).then(|| doubt.to_owned())
+    }
+}
+
+/// See [`Examples::written_keys`]. A file that is gone, or a level in Ruby, can act in ways that a new catalog does not list.
+fn written_keys(files: &TreeChanges<'_>, code: &[ChangedCode<'_>]) -> Option<HashSet<Key>> {
+    let new = files.fleets[1];
+    let mut keys = HashSet::new();
+    for path in files.changes.changed.iter().map(String::as_str) {
+        if files.is_linked(path) {
+            return None;
+        }
+        if let Some(name) = files.data.get(path).filter(|_| !files.pending.contains_key(path)) {
+            keys.extend(
+                Some(remainder::changed_keys(files, path, name)).filter(|it| !it.is_empty())?,
+            );
+        } else if code.iter().all(|it| it.identity != path)
+            || !new.trees().all(|it| it.files().exists(path))
+        {
+            return None;
+        }
+    }
+    let is_all = files.readers.is_some()
+        && files.loaded.is_empty()
+        && !keys.contains(&Key::new("lookup_options"));
+    is_all.then_some(keys)
+}

@@ -1,0 +1,88 @@
+//! Reads the facts with which Onceover compiles the roles, and which of them each role gets.
+
+use std::collections::BTreeMap;
+
+use strata_diagnostics::SourceFile;
+use strata_files::{escape_glob, path};
+use strata_hiera::index::Reader;
+use strata_hiera::{Facts, Tree};
+use strata_value::{Key, Map, Value};
+
+use super::known::value_at;
+
+const MAX_BYTES: u64 = 4 << 20;
+
+/// Groups may contain each other.
+const MAX_DEPTH: usize = 4;
+
+/// Returns the fact sets by their names, without their certificates.
+///
+/// One that cannot be read is left out, and the other samples cover its hosts.
+pub(super) fn fact_sets(tree: &Tree, directory: &str) -> BTreeMap<String, Map> {
+    let pattern = path::join(&escape_glob(directory), "spec/factsets/*.json");
+    let mut all = BTreeMap::new();
+    for path in tree.files().glob(&pattern).unwrap_or_default() {
+        let Some(Ok(facts)) = read(tree, &path).map(|it| Facts::parse(&it)) else { continue };
+        let name = path.rsplit('/').next().unwrap_or_default().trim_end_matches(".json");
+        let entries = facts
+            .values
+            .iter()
+            .filter(|it| !matches!(it.key.as_str(), Some("clientcert" | "trusted")));
+        all.insert(name.to_owned(), Map::new(entries.cloned().collect()));
+    }
+    all
+}
+
+/// Lists each of `classes` with each fact set that the `test_matrix` of `onceover.yaml` pairs it with.
+pub(super) fn pairs(tree: &Tree, directory: &str, classes: &[&str]) -> Vec<(String, String)> {
+    let text = read(tree, &path::join(directory, "spec/onceover.yaml")).unwrap_or_default();
+    let Ok(document) = Reader::Yaml.parse(&SourceFile::new("onceover.yaml", text)) else {
+        return Vec::new();
+    };
+    let settings = document.value.as_map().cloned().unwrap_or_default();
+    let rows = value_at(&settings, "test_matrix").and_then(Value::as_seq).into_iter().flatten();
+    let mut pairs = Vec::new();
+    for row in rows.filter_map(Value::as_map).flatten() {
+        let Some(listed) = row.value.as_map().and_then(|it| value_at(it, "classes")) else {
+            continue;
+        };
+        let nodes = members(&settings, &row.key.to_value(), &[], MAX_DEPTH);
+        for class in members(&settings, listed, classes, MAX_DEPTH) {
+            pairs.extend(nodes.iter().map(|node| (class.clone(), node.clone())));
+        }
+    }
+    pairs
+}
+
+/// Resolves a name, a `/pattern/` over `classes`, a group, a list, or a map with `include` and `exclude`.
+fn members(settings: &Map, value: &Value, classes: &[&str], depth: usize) -> Vec<String> {
+    if let Some(list) = value.as_seq() {
+        return list.iter().flat_map(|it| members(settings, it, classes, depth)).collect();
+    }
+    let resolve = |inner: Option<&Value>| match (inner, depth.checked_sub(1)) {
+        (Some(inner), Some(depth)) => members(settings, inner, classes, depth),
+        _ => Vec::new(),
+    };
+    if let Some(map) = value.as_map() {
+        let excluded = resolve(value_at(map, "exclude"));
+        let mut included = resolve(value_at(map, "include"));
+        included.retain(|it| !excluded.contains(it));
+        return included;
+    }
+    let name = value.as_str().unwrap_or_default();
+    if let Some(pattern) = name.strip_prefix('/').and_then(|it| it.strip_suffix('/')) {
+        let Ok(pattern) = regex::Regex::new(pattern) else { return Vec::new() };
+        return classes.iter().filter(|it| pattern.is_match(it)).map(ToString::to_string).collect();
+    }
+    let group = |kind| value_at(settings, kind)?.as_map()?.get(Key::new(name));
+    match (name, group("node_groups").or_else(|| group("class_groups"))) {
+        ("all_nodes", _) => resolve(value_at(settings, "nodes")),
+        ("all_classes", _) => resolve(value_at(settings, "classes")),
+        (_, None) => vec![name.to_owned()],
+        (_, group) => resolve(group),
+    }
+}
+
+fn read(tree: &Tree, path: &str) -> Option<String> {
+    Some(String::from_utf8_lossy(&tree.files().read(path, MAX_BYTES).ok()??).into_owned())
+}

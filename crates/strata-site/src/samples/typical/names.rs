@@ -1,0 +1,196 @@
+//! Makes up host names that match node definitions.
+//!
+//! `/^db[12]\.fra\./` gives `db1.fra.` and `db2.fra.`. A domain that other hosts have completes them, or else
+//! `example.com`. Likewise, the short name `db2` gets the first domain with which it matches some definition.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use regex::bytes::{RegexSet, RegexSetBuilder};
+use regex_syntax::ParserBuilder;
+use regex_syntax::hir::{Class, Hir, HirKind};
+use strata_puppet::{Environment, NodeMatch};
+
+const DOMAIN: &str = "example.com";
+const MAX_EXAMPLES: usize = 32;
+const MAX_DOMAINS: usize = 32;
+/// That of a name in the DNS.
+const MAX_LENGTH: usize = 253;
+
+pub(super) struct HostNames {
+    /// Of each version of the code.
+    nodes: Vec<Nodes>,
+    /// The most common comes first.
+    domains: Vec<String>,
+    /// The first parts of the names that have samples of their own.
+    taken: BTreeSet<String>,
+}
+
+/// Guesses which definition a name matches. It leaves out the patterns that only Ruby's engine can run.
+struct Nodes {
+    names: BTreeSet<String>,
+    patterns: RegexSet,
+}
+
+impl HostNames {
+    /// `known` are the whole and the short names of the hosts with data files.
+    pub(super) fn new(versions: &[&Environment], known: &[&str]) -> Self {
+        let nodes: Vec<_> = versions.iter().map(|it| Nodes::new(it)).collect();
+        let mut names: Vec<_> = known.iter().map(|it| (*it).to_owned()).collect();
+        names.extend(nodes.iter().flat_map(|it| it.names.iter().cloned()));
+        let taken = names.iter().map(|it| first_part(it).to_owned()).collect();
+        let patterns = nodes.iter().flat_map(|it| it.patterns.patterns());
+        names.extend(patterns.filter_map(|it| examples(it).into_iter().next()));
+
+        let mut counts: BTreeMap<_, usize> = BTreeMap::new();
+        for (_, domain) in names.iter().filter_map(|it| it.split_once('.')) {
+            *counts.entry(domain).or_default() += 1;
+        }
+        let mut written: Vec<_> = counts.keys().copied().filter(|it| !it.is_empty()).collect();
+        written.sort_by_key(|it| Reverse(counts[it]));
+        written.truncate(MAX_DOMAINS);
+        let domains = written.iter().map(|it| completed(it, &written)).collect();
+        Self { nodes, domains, taken }
+    }
+
+    /// Returns the definition that a name matches, as it is written. `default` does not count.
+    pub(super) fn node_of(&self, name: &str) -> Option<String> {
+        self.nodes.iter().find_map(|it| it.node_of(name))
+    }
+
+    pub(super) fn with_domain(&self, short: &str) -> String {
+        let mut names = self.domains.iter().map(|domain| format!("{short}.{domain}"));
+        let matching = names.find(|it| self.node_of(it).is_some());
+        matching.unwrap_or_else(|| format!("{short}.{}", self.usual_domain()))
+    }
+
+    pub(super) fn usual_domain(&self) -> &str {
+        self.domains.first().map_or(DOMAIN, String::as_str)
+    }
+
+    /// Returns a name that runs a definition, which is a `/pattern/` or a name itself.
+    pub(super) fn example_of(&self, node: &str) -> Option<String> {
+        let Some(pattern) = node.strip_prefix('/').and_then(|it| it.strip_suffix('/')) else {
+            return Some(node.to_owned());
+        };
+        let domains: Vec<_> = self.domains.iter().map(String::as_str).collect();
+        let mut names = Vec::new();
+        for example in examples(pattern) {
+            names.push(match example.split_once('.') {
+                Some((first, rest)) => format!("{first}.{}", completed(rest, &domains)),
+                None => format!("{example}.{}", self.usual_domain()),
+            });
+            names.push(example);
+        }
+        for name in names.iter_mut().filter(|it| it.starts_with(['.', '-'])) {
+            name.insert_str(0, "sample");
+        }
+        // If the pattern has changed, a host that only one version knows shows that best.
+        let has_changed =
+            self.nodes.iter().any(|it| it.patterns.patterns().iter().all(|it| it != pattern));
+        names.sort_by_cached_key(|name| {
+            let is_in_all = has_changed && self.nodes.iter().all(|it| it.node_of(name).is_some());
+            (is_in_all, self.taken.contains(first_part(name)))
+        });
+        names
+            .into_iter()
+            .find(|name| self.nodes.iter().any(|it| it.node_of(name).as_deref() == Some(node)))
+    }
+}
+
+impl Nodes {
+    fn new(code: &Environment) -> Self {
+        let mut names = BTreeSet::new();
+        let mut patterns = Vec::new();
+        for node in code.nodes() {
+            match node {
+                NodeMatch::Name(name) => names.extend([name.clone()]),
+                NodeMatch::Regex(source) if parse(source).is_some() => patterns.push(source),
+                _ => {}
+            }
+        }
+        // Patterns that are too large get no example, and their samples run them by force.
+        let patterns = RegexSetBuilder::new(patterns).unicode(false).build().unwrap_or_default();
+        Self { names, patterns }
+    }
+
+    fn node_of(&self, name: &str) -> Option<String> {
+        let name = name.to_lowercase();
+        if self.names.contains(&name) {
+            return Some(name);
+        }
+        let first = self.patterns.matches(name.as_bytes()).into_iter().next()?;
+        Some(format!("/{}/", self.patterns.patterns()[first]))
+    }
+}
+
+pub(super) fn first_part(name: &str) -> &str {
+    name.split('.').next().unwrap_or(name)
+}
+
+/// Completes a domain that is empty or ends in a dot.
+fn completed(start: &str, known: &[&str]) -> String {
+    if !start.is_empty() && !start.ends_with('.') {
+        return start.to_owned();
+    }
+    let whole = known.iter().find(|it| it.starts_with(start) && !it.ends_with('.'));
+    whole.map_or_else(|| format!("{start}{DOMAIN}"), |it| (*it).to_owned())
+}
+
+fn parse(pattern: &str) -> Option<Hir> {
+    ParserBuilder::new().unicode(false).utf8(false).build().parse(pattern).ok()
+}
+
+/// Lists short strings that match a pattern.
+fn examples(pattern: &str) -> Vec<String> {
+    parse(pattern).as_ref().map(examples_of).unwrap_or_default()
+}
+
+fn examples_of(pattern: &Hir) -> Vec<String> {
+    match pattern.kind() {
+        HirKind::Empty | HirKind::Look(_) => vec![String::new()],
+        HirKind::Literal(bytes) => vec![String::from_utf8_lossy(&bytes.0).into_owned()],
+        // People often leave the dots of a domain unescaped.
+        HirKind::Class(class) if has(class, '.') => vec![".".to_owned()],
+        HirKind::Class(class) => characters(class),
+        HirKind::Capture(group) => examples_of(&group.sub),
+        HirKind::Repetition(repeated) => {
+            let once = match repeated.sub.kind() {
+                HirKind::Class(class) => characters(class),
+                _ => examples_of(&repeated.sub),
+            };
+            let count = (repeated.min as usize).clamp(1, MAX_LENGTH);
+            let mut all = joined(std::iter::repeat_n(once, count));
+            if repeated.min == 0 {
+                all.insert(0, String::new());
+            }
+            all
+        }
+        HirKind::Concat(parts) => joined(parts.iter().map(examples_of)),
+        HirKind::Alternation(all) => all.iter().flat_map(examples_of).take(MAX_EXAMPLES).collect(),
+    }
+}
+
+/// Lists strings that take one choice of each part.
+fn joined(parts: impl Iterator<Item = Vec<String>>) -> Vec<String> {
+    let mut all = vec![String::new()];
+    for choices in parts {
+        let longer = choices.iter().flat_map(|end| all.iter().map(move |it| format!("{it}{end}")));
+        all = longer.filter(|it| it.len() <= MAX_LENGTH).take(MAX_EXAMPLES).collect();
+    }
+    all
+}
+
+fn characters(class: &Class) -> Vec<String> {
+    let usual = ('a'..='z').chain('1'..='9').chain(['0', '-', '_']);
+    usual.filter(|it| has(class, *it)).take(10).map(String::from).collect()
+}
+
+fn has(class: &Class, wanted: char) -> bool {
+    match class {
+        Class::Unicode(class) => class.iter().any(|it| (it.start()..=it.end()).contains(&wanted)),
+        Class::Bytes(class) => {
+            class.iter().any(|it| (char::from(it.start())..=char::from(it.end())).contains(&wanted))
+        }
+    }
+}
