@@ -136,6 +136,19 @@ fn an_unreached_line_shows_no_secret() {
     for (body, more) in [
         ("$password = 'old-orchid'", &[][..]),
         ("$a = 'old-orchid'\n$b = Sensitive($a)", &[]),
+        ("$passwords = {\n a => 1,\n b => 'old-orchid',\n}", &[]),
+        ("$a = 'old-orchid'\n\n\nuser { 'a': password => $a }", &[]),
+        (
+            "queue::own { 'a':\n text => 'old-orchid' }",
+            &[(
+                "modules/queue/manifests/own.pp",
+                "define queue::own ($text) { $a = Sensitive($text) }",
+            )],
+        ),
+        (
+            "file { '/b': source => \"puppet:///modules/queue/${hostname}\", show_diff => false }",
+            &[("modules/queue/files/db1", "old-orchid")],
+        ),
         ("$url = 'https://ann:old-orchid@example.com'", &[]),
         ("file { '/a': source => 'puppet:///modules/queue/a', show_diff => false }", &[file]),
     ] {
@@ -143,6 +156,52 @@ fn an_unreached_line_shows_no_secret() {
         let text = site.expect(1, &format!("{EDIT} --verbose"));
         assert!(text.contains("not reached") && !text.contains("orchid"), "{text}");
     }
+}
+
+#[test]
+fn a_trial_follows_the_rule_for_publications() {
+    let class = "class queue::gpu ($password = 'orchid-one') { file { '/a': content => \"old ${password}\\nb\" } }";
+    let text = queue("", &[("modules/queue/manifests/gpu.pp", class)])
+        .expect(4, &format!("{EDIT} --format markdown"));
+    assert!(text.contains("on its own") && !text.contains("orchid"), "{text}");
+}
+
+#[test]
+fn a_key_that_other_hosts_may_use_has_an_effect() {
+    let body = r#"notify { 'a': message => String(lookup("of_${virtual}", undef, undef, 1)) }"#;
+    let site = queue(body, &[("data/common.yaml", "of_xen: {a: old, b: 1}")]);
+    site.says(4, EDIT, "code may use it on others");
+    site.says(
+        1,
+        "echo 'of_xen: {b: 1, a: old}' >data/common.yaml; strata diff",
+        "hosts may change",
+    );
+}
+
+#[test]
+fn one_change_hides_no_other() {
+    let main = ("manifests/site.pp", "node a { package { 'old': } }\nnode b { include queue }");
+    let site = queue("if $virtual == 'old' { package { 'a': } }", &[main]);
+    site.says(4, EDIT, "+if $virtual == 'new'");
+}
+
+#[test]
+fn an_error_does_not_read_as_a_removal() {
+    let gpu = ("modules/queue/manifests/gpu.pp", "class queue::gpu { package { 'a': } }");
+    queue("if $facts['gpu'] { include queue::gpu }", &[gpu]).says(
+        4,
+        "rm modules/queue/manifests/gpu.pp; strata diff",
+        "may break",
+    );
+    let site = site(&[
+        ("manifests/site.pp", "include \"role::${facts[role]}\""),
+        ("modules/role/manifests/db.pp", "class role::db { package { 'a': } }"),
+    ]);
+    site.says(
+        4,
+        "rm modules/role/manifests/db.pp; strata diff",
+        "cannot find the class `role::db`",
+    );
 }
 
 #[test]

@@ -7,7 +7,7 @@ use super::{Environment, Reads};
 use crate::ast::{DefinitionKind, Expr, Form, Manifest};
 use crate::catalog::served_name;
 use crate::functions::Effect;
-use crate::value::flattened;
+use crate::value::{View, flattened, view};
 
 /// Code that runs as a whole or not at all: a definition, a branch or a lambda, less those inside it.
 #[derive(Clone, Debug)]
@@ -32,6 +32,7 @@ enum Guard {
     If(Span),
     Else(Span),
     Case { subject: Span, option: Span },
+    Default(Span),
     Lambda(Span),
 }
 
@@ -57,6 +58,7 @@ impl Environment {
         Some(match passage.guard? {
             Guard::If(test) => format!("if {}", quote(test)?),
             Guard::Else(test) => format!("unless {}", quote(test)?),
+            Guard::Default(subject) => format!("for any other {}", quote(subject)?),
             Guard::Case { subject, option } => {
                 format!("if {} is {}", quote(subject)?, quote(option)?)
             }
@@ -136,8 +138,13 @@ fn bodies_of(expr: &Expr) -> Vec<(&Expr, Guard)> {
         }
         Form::Case(choice) | Form::Selector(choice) => {
             for arm in &choice.arms {
-                let option = arm.options.first().map_or(Span::NONE, |it| it.span);
-                bodies.push((&arm.result, Guard::Case { subject: choice.subject.span, option }));
+                let subject = choice.subject.span;
+                let is_default = |it: &Expr| matches!(&it.kind, Form::Literal(it) if matches!(view(it), View::Default));
+                let guard = match arm.options.iter().find(|it| !is_default(it)) {
+                    Some(option) => Guard::Case { subject, option: option.span },
+                    None => Guard::Default(subject),
+                };
+                bodies.push((&arm.result, guard));
             }
         }
         Form::Call(call) => {
@@ -202,8 +209,7 @@ impl Passage {
             }
             Form::Literal(_) | Form::Interpolated(_) => {
                 let url = self.known_start(expr);
-                let name = served_name(&url).map(|it| it.trim_end_matches('/'));
-                self.names.extend(name.map(str::to_owned));
+                self.names.extend(served_name(&url).map(str::to_owned));
             }
             _ => {}
         }
@@ -217,7 +223,7 @@ impl Passage {
             _ => return,
         };
         for text in values.iter().filter_map(Value::as_str) {
-            let name = text.trim_start_matches("::").trim_end_matches('/');
+            let name = text.trim_start_matches("::");
             self.names.push(format!("{prefix}{name}"));
         }
     }

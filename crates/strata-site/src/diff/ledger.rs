@@ -210,6 +210,7 @@ impl<'l> Ledger<'l> {
             certainty: Vec::new(),
             remainders: found.remainders,
             has_typical_hosts: false,
+            assumptions: BTreeSet::new(),
         };
         found.moved_secrets.hide_in(&mut diff);
         found.secret_inputs.hide_in(&mut diff);
@@ -287,6 +288,11 @@ impl<'l> Ledger<'l> {
             for change in &mut group.changes {
                 change.assumes.clone_from(&all);
             }
+            diff.assumptions.extend(all);
+        }
+        if diff.assumptions.is_empty() {
+            let all = self.hosts.iter().flat_map(|it| it.of_keys.union(&it.of_catalogs));
+            diff.assumptions.extend(all.cloned());
         }
     }
 

@@ -92,6 +92,8 @@ pub struct Diff {
     pub unread: BTreeSet<String>,
     /// What no host shows of the change.
     pub remainders: Vec<Remainder>,
+    /// What its typical hosts assume: those with a change, or else all that the change may reach.
+    assumptions: BTreeSet<Assumption>,
     /// Whether each sample is shown by a typical host.
     pub(crate) has_typical_hosts: bool,
     /// For a publication, which searches for their texts more strictly.

@@ -1,6 +1,7 @@
 //! The parts of a change that no host shows. With them, a diff never says less than git.
 //!
-//! No evaluation has said which of these lines and values are secrets, so a generous guess hides them.
+//! No evaluation has said which of these lines and values are secrets, so [a guess](unevaluated) hides them, and the rule for
+//! publications holds in every format.
 
 use std::collections::BTreeSet;
 
@@ -9,16 +10,13 @@ use strata_value::{Key, Map, Value};
 
 use super::compare::keys_of_both;
 use super::tree_changes::TreeChanges;
-use super::{Change, Differences, Edit, Excerpt, Gap, Kind, Ledger, WHOLE_HOST};
+use super::{Change, Diff, Differences, Edit, Excerpt, Gap, Kind, Ledger, WHOLE_HOST};
 use crate::secrets::marks::hidden_if;
-use crate::secrets::{content, is_suspect_path, suggests_secret};
+use crate::secrets::{Names, PublishingFilter, unevaluated};
 use crate::{Fleet, State};
 
 /// A larger file is only named.
 const MAX_BYTES: usize = 1 << 20;
-
-/// Code with one of these words may keep the files that it uses out of logs.
-const CONCEALING: [&str; 3] = ["Sensitive", "show_diff", "sensitive"];
 
 /// Some changes that belong to no host of a diff.
 #[derive(Debug)]
@@ -59,8 +57,13 @@ impl Remainder {
     }
 }
 
-/// Adds the changed keys and lines whose effect the comparison has not found.
-pub(super) fn add_texts(files: &TreeChanges<'_>, ledger: &Ledger<'_>, found: &mut Differences) {
+/// Adds the changed keys and lines whose effect the comparison has not found. `idle` is code that has changed no typical host.
+pub(super) fn add_texts(
+    files: &TreeChanges<'_>,
+    idle: &[&str],
+    ledger: &Ledger<'_>,
+    found: &mut Differences,
+) {
     let resources = || found.resources.iter().flatten().flat_map(|it| &it.changes);
     let is_vague = (resources().next().is_some() || files.fleets[1].is_typical())
         && resources().all(|it| it.edit.is_vague())
@@ -83,10 +86,17 @@ pub(super) fn add_texts(files: &TreeChanges<'_>, ledger: &Ledger<'_>, found: &mu
         }
     }
     for (path, file) in files.pending.iter().filter(|it| it.1.gap != Gap::Variable) {
-        let is_open = is_vague || ledger.has_gap(path, &[Gap::Code, Gap::Template, Gap::File]);
+        let is_open = idle.contains(path)
+            || is_vague
+            || ledger.has_gap(path, &[Gap::Code, Gap::Template, Gap::File]);
         if is_open && found.resources.is_some() && !ledger.has_gap(path, &[Gap::Unreached]) {
             changes.push(of_lines(files, path, &file.name, |_| true));
         }
+    }
+    if is_vague && listed.is_empty() {
+        changes.extend(
+            files.hierarchies.iter().map(|(path, name)| of_lines(files, path, name, |_| true)),
+        );
     }
     if !changes.is_empty() {
         found.remainders.push(Remainder {
@@ -127,7 +137,7 @@ fn of_data(
 ) -> Vec<Change> {
     let maps = maps(files, path, name);
     let sites = files.fleets.map(|it| &it.parts[0].site);
-    let is_secret_file = is_secret_file(files.fleets, path);
+    let is_secret_file = unevaluated::is_for_secrets(files.fleets, path);
     let mut changes = Vec::new();
     for key in keys_of_both(&maps[0], &maps[1]) {
         let text = key.to_string();
@@ -138,7 +148,8 @@ fn of_data(
             || sites.iter().any(|it| it.secrets().of_key(key))
             || maps.iter().any(|it| it.get(Key::new("lookup_options")).is_some_and(has_sensitive));
         let states = [0, 1].map(|side| {
-            let marked = |value| sites[side].secrets().mark_leaves(&guessed(&text, value));
+            let marked =
+                |value| sites[side].secrets().mark_leaves(&unevaluated::marked(&text, value));
             maps[side]
                 .get(key)
                 .map_or(State::Missing, |it| State::Value(hidden_if(is_secret, &marked(it))))
@@ -150,20 +161,6 @@ fn of_data(
 
 fn has_sensitive(options: &Value) -> bool {
     options.leaves().any(|(_, it)| it.as_str().is_some_and(|it| it.contains("Sensitive")))
-}
-
-/// Marks the ciphertexts, and the values whose names suggest a secret.
-fn guessed(name: &str, value: &Value) -> Value {
-    if suggests_secret(name) || value.as_str().is_some_and(|it| it.contains("ENC[")) {
-        hidden_if(true, value)
-    } else if let Some(map) = value.as_map() {
-        Value::map(map.map_values(|_, it| guessed(&it.key.to_string(), &it.value)))
-            .at(value.origin())
-    } else if let Some(list) = value.as_seq() {
-        Value::list(list.iter().map(|it| guessed("", it)).collect::<Vec<_>>()).at(value.origin())
-    } else {
-        value.clone()
-    }
 }
 
 /// Returns the changed lines of a file. `is_wanted` selects runs of them, by the number of new lines before each.
@@ -182,48 +179,37 @@ pub(super) fn of_lines(
     };
     let mut change = Change::new(Edit::whole(name, kind, State::Missing, State::Missing));
     let texts = texts.each_ref().map(|it| it.as_deref().unwrap_or_default());
-    let is_unfit =
-        |text: &&str| text.len() > MAX_BYTES || content::is_secret(text) || conceals(text);
-    if kind == Kind::Removed || texts.iter().any(is_unfit) || is_concealed(files.fleets, path) {
+    let is_large = texts.iter().any(|it| it.len() > MAX_BYTES);
+    if kind == Kind::Removed || is_large || unevaluated::is_concealed(files.fleets, path, texts) {
         return change;
     }
+    let suspect = texts.map(|it| unevaluated::suspect_lines(files.fleets, it));
     let edit = &mut change.edit;
     edit.excerpt = Excerpt::of_strings(texts);
     edit.excerpt.retain(is_wanted);
-    hide_by_guess(edit);
+    edit.excerpt.hide(|line, _| suspect.iter().any(|it| it.contains(line.trim())));
+    edit.is_excerpt = !edit.excerpt.hunks.is_empty();
+    edit.take_lines();
     change
 }
 
-/// Hides each line with a word that suggests a secret, and the line below it if that may have the value.
-pub(super) fn hide_by_guess(edit: &mut Edit) {
-    if edit.excerpt.hunks.is_empty() {
-        return;
+impl Diff {
+    /// Applies the rule for publications to the remainders that were not evaluated.
+    pub(super) fn with_texts_filtered(mut self, fleets: [&Fleet; 2]) -> Self {
+        let mut texts = Self::of_changes(Vec::new());
+        texts.remainders.extend(self.remainders.extract_if(.., |it| !it.is_trial()));
+        if !texts.remainders.is_empty() {
+            texts.secret_inputs.extend(&self.secret_inputs);
+            let names = Names::default();
+            let mut filter = PublishingFilter::new(&names);
+            for fleet in fleets {
+                filter.add_written(fleet);
+            }
+            filter.hide(&mut texts);
+            self.remainders.extend(texts.remainders);
+        }
+        self
     }
-    edit.excerpt.hide(|line, above| {
-        let goes_on = above.trim_end().ends_with(['|', '=', ':', '>', '[', '(', '{', '\\']);
-        suggests_secret(line) || goes_on && suggests_secret(above)
-    });
-    edit.is_excerpt = true;
-    edit.take_lines();
-}
-
-fn conceals(code: &str) -> bool {
-    CONCEALING.iter().any(|word| code.contains(word))
-}
-
-/// Whether a file is for secrets, or some code names it that conceals anything.
-fn is_concealed(fleets: [&Fleet; 2], path: &str) -> bool {
-    let name = path.rsplit('/').next().unwrap_or(path);
-    let mut code = fleets.iter().flat_map(|it| &it.parts).flat_map(|it| it.site.code.texts());
-    let is_manifest = std::path::Path::new(name).extension().is_some_and(|it| it == "pp");
-    is_secret_file(fleets, path)
-        || !is_manifest
-            && (suggests_secret(name) || code.any(|it| it.contains(name) && conceals(it)))
-}
-
-fn is_secret_file(fleets: [&Fleet; 2], path: &str) -> bool {
-    is_suspect_path(path)
-        || fleets.iter().flat_map(|it| it.trees()).any(|it| it.files().is_secret(path))
 }
 
 impl Edit {

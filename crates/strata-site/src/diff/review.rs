@@ -13,7 +13,7 @@ use crate::samples::Assumption;
 impl Fleet {
     /// Like [`Self::diff_in`]. For samples, it shows typical hosts, and says what they [assume](super::Change::assumes).
     ///
-    /// Neither fleet may have made a [typical catalog](Self::typical_catalog) before.
+    /// The fleets keep those hosts. So neither may have had a review or a [typical catalog](Self::typical_catalog) before.
     pub fn review(
         &self,
         new: &Self,

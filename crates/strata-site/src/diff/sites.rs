@@ -89,19 +89,19 @@ impl Fleet {
     ) -> Diff {
         if is_wanted.is_none() && (self.has_catalogs() || new.has_catalogs()) {
             let found = self.compare_catalogs(new, samples, &mut ledger);
-            return ledger.settle(found);
+            return ledger.settle(found).with_texts_filtered([self, new]);
         }
         let mut found = self.diff_keys(new, is_wanted.unwrap_or(&|_| true), Merges::OfOptions);
         if let Some(files) = TreeChanges::sort([self, new], &mut ledger) {
             files.close_without_catalogs(&mut ledger);
             if is_wanted.is_none() {
-                remainder::add_texts(&files, &ledger, &mut found);
+                remainder::add_texts(&files, &[], &ledger, &mut found);
             }
         }
         for host in ledger.host_ids() {
             ledger.close_host(host);
         }
-        ledger.settle(found)
+        ledger.settle(found).with_texts_filtered([self, new])
     }
 
     pub(super) fn diff_keys(

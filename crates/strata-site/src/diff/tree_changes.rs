@@ -32,6 +32,10 @@ pub(super) struct TreeChanges<'t> {
     pub changes: &'t Changes,
     /// The data files that a level can name, by identity, each as the user knows it.
     pub data: BTreeMap<&'t str, String>,
+    /// Likewise, each `hiera.yaml`.
+    pub hierarchies: BTreeMap<&'t str, String>,
+    /// The root keys whose maps only have another order in some file. Code can notice that.
+    pub reordered_keys: Vec<&'static str>,
     /// The hosts that read a data file whose content has changed. `None` if any host may.
     pub readers: Option<BTreeSet<HostId>>,
     /// The files that only catalogs can close, by identity.
@@ -67,6 +71,8 @@ impl<'t> TreeChanges<'t> {
             changes: ledger.changes()?,
             readers: Some(BTreeSet::new()),
             data: BTreeMap::new(),
+            hierarchies: BTreeMap::new(),
+            reordered_keys: Vec::new(),
             pending: BTreeMap::new(),
             loaded: BTreeSet::new(),
             foreign: BTreeMap::new(),
@@ -143,6 +149,7 @@ impl<'t> TreeChanges<'t> {
         }
         for path in paths {
             self.add_readers(parts, &sides, path);
+            self.add_reordered_keys(&sides, path);
             let is_of_hiera = |side: &Side<'_>| {
                 side.files.contains_key(*path) || side.configs.contains_key(*path)
             };
@@ -244,6 +251,7 @@ impl<'t> TreeChanges<'t> {
             return true;
         }
         self.readers = None;
+        self.hierarchies.insert(path, side.name(path, self.changes));
         for level in side.site.hierarchy.levels.iter().filter(|level| level.layer() == layer) {
             if let Some(gap) = side.gap_of(level) {
                 self.add_gap_of_level(side, path, gap, ledger);
@@ -397,6 +405,20 @@ impl<'t> TreeChanges<'t> {
             let contents = fleet.trees().next()?.files().read(path, u64::MAX).ok()??;
             String::from_utf8(contents.into_vec()).ok()
         })
+    }
+
+    fn add_reordered_keys(&mut self, sides: &[Side<'_>; 2], path: &str) {
+        let maps =
+            sides.each_ref().map(|it| Some(&it.site.hierarchy.files[*it.files.get(path)?].map));
+        let [Some(old), Some(new)] = maps else { return };
+        for entry in new {
+            if old
+                .get(entry.key)
+                .is_some_and(|it| *it == entry.value && !is_same_order(it, &entry.value))
+            {
+                self.reordered_keys.extend(entry.key.as_str());
+            }
+        }
     }
 
     fn add_readers(&mut self, parts: [&Part; 2], sides: &[Side<'_>; 2], path: &str) {

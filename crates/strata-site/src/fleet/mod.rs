@@ -59,6 +59,8 @@ pub struct Fleet {
     pub(crate) systems: Vec<System>,
     /// See [`Self::typical`].
     pub(crate) twin: OnceLock<Box<Self>>,
+    /// Of a twin, the further hosts that its diff has tried.
+    pub(crate) trials: OnceLock<Box<Self>>,
     /// It is empty unless this is such a twin.
     pub(crate) typical_hosts: Arc<[TypicalHost]>,
 }
@@ -195,6 +197,7 @@ impl Fleet {
             places,
             systems: Vec::new(),
             twin: OnceLock::new(),
+            trials: OnceLock::new(),
             typical_hosts: Arc::default(),
         }
     }

@@ -53,6 +53,8 @@ pub struct Sample {
     certname: Option<String>,
     /// What chooses the node definition, if the name does not.
     node: Option<String>,
+    /// The role class that it is named for.
+    role: Option<String>,
     environment: Option<String>,
     facts: KnownFacts,
     /// The variables that are not facts, because code sets them.
@@ -125,6 +127,9 @@ impl Sample {
     /// Gives it another name. That chooses its node definition, unless it `keeps_node`.
     #[must_use]
     pub fn renamed(mut self, name: &str, keeps_node: bool) -> Self {
+        if let Some(role) = self.role.take() {
+            self.classes = known::with_value(&self.classes, &[Key::new(&role)], Value::NULL);
+        }
         name.clone_into(&mut self.label);
         self.node = self.node.or(self.certname.take()).filter(|_| keeps_node);
         self.set_name(name);
@@ -297,7 +302,13 @@ fn of_roles<'a>(
     let with_data: Vec<_> = of_files.filter(|it| roles::is_variable(&it.variable)).collect();
     let mut all = roles::of_tree(tree, code);
     all.retain(|role| role.node.is_none() && !with_data.iter().any(|it| role.is_named(&it.text)));
-    all.into_iter().map(|role| Sample { label: role.class, ..Sample::default() }).collect()
+    all.into_iter()
+        .map(|role| Sample {
+            role: Some(role.class.clone()),
+            label: role.class,
+            ..Sample::default()
+        })
+        .collect()
 }
 
 /// Onceover's fact sets lack the site's own facts, and a real name.

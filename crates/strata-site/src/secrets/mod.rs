@@ -36,6 +36,7 @@ mod ordinary;
 mod published;
 mod texts;
 mod tokens;
+pub(crate) mod unevaluated;
 
 use std::borrow::Cow;
 use std::sync::OnceLock;

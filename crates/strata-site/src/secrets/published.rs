@@ -48,12 +48,19 @@ impl<'n> PublishingFilter<'n> {
 
     /// Collects the hidden values of one side of [`Fleet::diff`], also from files that no host reads.
     pub fn add_fleet(&mut self, fleet: &Fleet) {
-        for part in &fleet.parts {
-            let site = &part.site;
+        self.add_written(fleet);
+        for site in fleet.parts.iter().map(|it| &it.site) {
+            let resolved = parallel::map_cheap(&site.keys.all, |it| self.in_lookups(site, it));
+            self.hidden_texts.extend(resolved.into_iter().flatten());
+        }
+    }
+
+    /// Collects them only as the files have them, with their tokens.
+    pub(crate) fn add_written(&mut self, fleet: &Fleet) {
+        for site in fleet.parts.iter().map(|it| &it.site) {
             site.code.read();
             let written = parallel::map_cheap(&site.hierarchy.files, |it| self.in_file(site, it));
-            let resolved = parallel::map_cheap(&site.keys.all, |it| self.in_lookups(site, it));
-            self.hidden_texts.extend(written.into_iter().chain(resolved).flatten());
+            self.hidden_texts.extend(written.into_iter().flatten());
         }
     }
 
@@ -70,6 +77,10 @@ impl<'n> PublishingFilter<'n> {
     /// The data does not have the default of `$password`, nor that which a template makes of a password.
     pub fn add_contents(&mut self, fleet: &Fleet, diff: &Diff) {
         let fleet = if diff.has_typical_hosts { fleet.typical().unwrap_or(fleet) } else { fleet };
+        if fleet.is_typical() {
+            // Its tokens have other values than those of the samples.
+            self.add_fleet(fleet);
+        }
         let is_of_content = |it: &Change| {
             !it.edit.excerpt.hunks.is_empty()
                 || it.edit.path.ends_with(".content")
@@ -84,7 +95,14 @@ impl<'n> PublishingFilter<'n> {
         if !hosts.is_empty() && fleet.hosts().len() != diff.hosts {
             hosts = (0..fleet.hosts().len() as HostId).collect();
         }
-        let texts = parallel::map_deep(&hosts, |host| {
+        self.add_catalogs(fleet, &hosts);
+        if let Some(trials) = fleet.trials.get() {
+            self.add_catalogs(trials, &(0..trials.hosts().len() as HostId).collect::<Vec<_>>());
+        }
+    }
+
+    fn add_catalogs(&mut self, fleet: &Fleet, hosts: &[HostId]) {
+        let texts = parallel::map_deep(hosts, |host| {
             // A host that fails has no contents.
             fleet.explained_catalog(*host).map(|it| self.in_catalog(&it)).unwrap_or_default()
         });

@@ -52,6 +52,7 @@ struct Sides<'f> {
     has_other_files: bool,
     /// Those of the changed files, if revisions are compared.
     changed_names: Option<&'f Names>,
+    reordered_keys: &'f [&'static str],
     missing: MissingModules,
     /// Whether the patterns of node definitions are in another order, so that a host may run another one.
     has_reordered_nodes: bool,
@@ -120,7 +121,12 @@ impl Fleet {
             {
                 examples.add_remainders(&mut found, ledger);
             }
-            remainder::add_texts(files, ledger, &mut found);
+            let idle = examples
+                .as_ref()
+                .filter(|_| !has_failure)
+                .map(Examples::idle_code)
+                .unwrap_or_default();
+            remainder::add_texts(files, &idle, ledger, &mut found);
         }
         if coverage::is_own_module(new) && coverage::has_other_options(fleets) {
             ledger.add_gap(Gap::OtherUses, "lookup_options");
@@ -168,6 +174,7 @@ impl<'f> Sides<'f> {
             has_other_code: files.is_none_or(|it| it.has_other_code),
             has_other_files: files.is_none_or(|it| it.has_other_files),
             changed_names: files.map(|it| &it.names),
+            reordered_keys: files.map_or(&[], |it| &it.reordered_keys),
             missing: MissingModules::of(fleets),
             has_reordered_nodes: fleets[1].has_samples() && reach::has_reordered_nodes(fleets),
             reads: Mutex::default(),
@@ -280,6 +287,7 @@ impl<'f> Sides<'f> {
             let (outcome, mut changes) = HostPair::compare(self, *hosts, &changed_keys.of(*id));
             // The sample that reads the changed file for certain shows what it does.
             let is_only_possible = !self.has_other_code
+                && self.reordered_keys.is_empty()
                 && changed_keys.groups[*id as usize].is_empty()
                 && outcome.compared().is_some_and(|it| it.has_effective_key);
             if is_only_possible {

@@ -52,9 +52,10 @@ impl Diff {
     /// Lists all that the sections of an [outline](Self::outline) do not say.
     pub fn closing_notes(&self) -> Vec<Note> {
         let mut notes: Vec<_> = self.notes().into_iter().map(Note::from).collect();
-        let groups = self.groups.iter().chain(&self.resources).chain(&self.no_effect);
-        let assumptions: BTreeSet<_> =
-            groups.flat_map(|it| it.changes[0].assumes.iter().cloned()).collect();
+        let mut assumptions = self.assumptions.clone();
+        if self.resources.iter().flat_map(|it| &it.changes).any(|it| it.may_break) {
+            assumptions.remove(&Assumption::NoErrors);
+        }
         if !assumptions.is_empty() {
             let text = format!(
                 "Samples assume {}, so real hosts may differ. Run `strata fetch hosts` for exact answers.",

@@ -35,7 +35,7 @@ impl Assumption {
                 [first, Self::Unset(second)] => format!("{first} or `{second}`"),
                 [only] => only.to_string(),
                 [Self::Machine(_), ..] => format!("{} systems", kind.len()),
-                [first @ Self::Unset(_), ..] => format!("{first} or {} others", kind.len() - 1),
+                [first @ Self::Unset(_), ..] => format!("{first} or the like"),
                 _ => format!("{} likely variables", kind.len()),
             });
         }

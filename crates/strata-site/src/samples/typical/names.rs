@@ -58,6 +58,11 @@ impl HostNames {
         self.nodes.iter().find_map(|it| it.node_of(name))
     }
 
+    /// Whether a name matches the same definition in all versions.
+    pub(super) fn is_stable(&self, name: &str) -> bool {
+        self.nodes.windows(2).all(|pair| pair[0].node_of(name) == pair[1].node_of(name))
+    }
+
     pub(super) fn with_domain(&self, short: &str) -> String {
         let mut names = self.domains.iter().map(|domain| format!("{short}.{domain}"));
         let matching = names.find(|it| self.node_of(it).is_some());
@@ -160,7 +165,10 @@ fn examples_of(pattern: &Hir) -> Vec<String> {
                 _ => examples_of(&repeated.sub),
             };
             let count = (repeated.min as usize).clamp(1, MAX_LENGTH);
-            let mut all = joined(std::iter::repeat_n(once, count));
+            let mut all = joined(std::iter::repeat_n(once.clone(), count));
+            if repeated.max.is_none_or(|it| it as usize > count) {
+                all.extend(once.first().map(|it| it.repeat(count + 1)));
+            }
             if repeated.min == 0 {
                 all.insert(0, String::new());
             }

@@ -100,8 +100,9 @@ impl Conventions<'_> {
         let is_forced = host.sample.node().is_some() && host.text("clientcert").is_some();
         host.matches_node = has_name && !is_forced;
         host.node = written.or(of_name);
-        if host.node.is_some() && host.sample.node().is_none() && host.text("clientcert").is_none()
-        {
+        let is_decided_by_name =
+            || host.sample.node().is_none() || !self.names.is_stable(&host.name);
+        if host.node.is_some() && host.text("clientcert").is_none() && is_decided_by_name() {
             host.assumptions.insert(Assumption::Name);
         }
         has_name
@@ -240,6 +241,12 @@ impl Conventions<'_> {
 
     /// A host that has neither a role nor any class gets the plainest role, and the classes that its data configures.
     fn add_classes(&self, host: &mut TypicalHost, role: Option<&Role>, data: &[Map]) {
+        if let Some(role) = role {
+            let (_, unknown) = self.sites[0].first_classes(&host.facts(self.sites[0]));
+            for variable in unknown.iter().filter(|it| roles::is_variable(it)) {
+                self.assume(host, variable, &role.name);
+            }
+        }
         let declared = self.reveal_classes(host);
         let mut classes = BTreeSet::from_iter(role.map(|it| it.class.as_str()));
         if role.is_none() && declared.is_empty() && host.sample.classes().is_empty() {

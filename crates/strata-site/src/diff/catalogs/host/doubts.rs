@@ -30,6 +30,8 @@ impl HostPair<'_> {
         {
             self.add_gaps();
             self.add_possible_errors();
+        } else {
+            self.add_errors_behind_losses();
         }
         self.add_tolerated_errors();
         self.add_unseen_reads();
@@ -146,7 +148,9 @@ impl HostPair<'_> {
     pub(super) fn add_blind_spots(&mut self, changed_keys: &HashSet<&str>) -> Vec<String> {
         let catalog = &self.catalogs[NEW].catalog;
         let mut keys: Vec<_> = changed_keys.iter().copied().collect();
+        keys.extend(self.sides.reordered_keys);
         keys.sort_unstable();
+        keys.dedup();
         let site = &self.sides.fleets[NEW].place(self.hosts[NEW]).0.site;
         let matters = |spot: &&BlindSpot| match (spot.range, &spot.starts) {
             (Range::Keys, Some(starts)) => {

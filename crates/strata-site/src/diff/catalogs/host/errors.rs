@@ -38,16 +38,29 @@ pub(in crate::diff::catalogs) fn doubt_of(verb: &str, error: &Diagnostic) -> Str
 }
 
 impl HostPair<'_> {
+    /// A new error in an opaque branch drops its resources. That must not read as if they were only taken out.
+    pub(super) fn add_errors_behind_losses(&mut self) {
+        let [old, new] = self.catalogs.map(|it| &it.catalog.possible_errors);
+        let has_loss =
+            self.changes.iter().any(|it| it.edit.drops_resource() && it.edit.doubt.is_some());
+        let mut added = new.iter().filter(|error| old.iter().all(|it| it.message != error.message));
+        if let Some(error) = added.find(|it| has_loss || it.code == "puppet-syntax") {
+            self.add_error(NEW, "start", error);
+        }
+    }
+
+    fn add_error(&mut self, side: usize, verb: &str, error: &Diagnostic) {
+        let place = self.place(side, error.primary.as_ref().map_or(Span::NONE, |it| it.span));
+        self.push_doubt(doubt_of(verb, error), self.causes.only_key(), place).may_break =
+            side == NEW;
+    }
+
     pub(super) fn add_tolerated_errors(&mut self) {
         for (side, verb, cut_off) in [(NEW, "start", Kind::Removed), (OLD, "stop", Kind::Added)] {
             let Some(error) = own_error(self.catalogs, side) else { continue };
             // The error may have kept its side from declaring these.
             self.changes.retain(|it| it.edit.kind != cut_off || it.edit.path != it.edit.key);
-            let span = error.primary.as_ref().map_or(Span::NONE, |it| it.span);
-            let doubt = doubt_of(verb, error);
-            self.push_doubt(doubt, self.causes.only_key(), self.place(side, span)).may_break =
-                side == NEW;
-            break;
+            return self.add_error(side, verb, error);
         }
     }
 }

@@ -19,7 +19,7 @@ use super::missing::MissingModules;
 use super::{Sides, attributes, order, reach, served};
 use crate::catalog::{HostCatalog, Resource, Unlogged, reason_of};
 use crate::diff::compare::keys_of_both;
-use crate::diff::{Change, Edit, Kind, WHOLE_HOST};
+use crate::diff::{Change, Edit, Effect, Kind, WHOLE_HOST};
 use crate::samples::Assumption;
 use crate::{Fleet, HostId, Location, State};
 pub(super) use doubts::{Collector, collectors, doubt_of_host};
@@ -47,8 +47,8 @@ pub(super) struct Compared {
     /// The types of its exported resources that change.
     pub changed_exports: HashSet<&'static str>,
     pub collectors: Vec<Collector>,
-    /// Of a typical host, the changed root keys that its code reads or may read, and what its catalogs rest on.
-    pub read_keys: Vec<String>,
+    /// Of a typical host, the changed root keys that change a resource or may, and what its catalogs rest on.
+    pub effective_keys: HashSet<String>,
     pub assumptions: BTreeSet<Assumption>,
 }
 
@@ -184,9 +184,14 @@ impl<'p> HostPair<'p> {
             ..Compared::default()
         };
         if sides.are_typical() {
-            compared
-                .read_keys
-                .extend(read_keys.iter().map(ToString::to_string).chain(keys.iter().cloned()));
+            if changes.iter().any(|it| it.effect == Effect::Direct) {
+                compared.effective_keys.clone_from(&keys);
+            }
+            if let Some(examples) = sides.examples
+                && changes.iter().any(|it| it.effect == Effect::Direct && !it.edit.is_vague())
+            {
+                examples.note_effect(catalogs);
+            }
             compared
                 .assumptions
                 .extend(catalogs.iter().flat_map(|it| it.assumptions.iter().cloned()));

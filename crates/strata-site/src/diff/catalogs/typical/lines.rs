@@ -27,6 +27,8 @@ pub(super) struct ChangedCode<'t> {
     /// What code calls it, such as `web/site.erb` or `web::port`.
     name: String,
     pub lines: Vec<ChangedLine>,
+    /// Whether a host that reads it has a change with values.
+    pub has_effect: AtomicBool,
 }
 
 pub(super) struct ChangedLine {
@@ -61,8 +63,15 @@ pub(super) fn changed_code<'t>(files: &'t TreeChanges<'_>) -> Vec<ChangedCode<'t
             if sites[1].code.is_external(&path) || all.iter().any(|it| it.identity == *identity) {
                 continue;
             }
-            let mut code =
-                ChangedCode { identity, shown: &file.name, part, path, name, lines: Vec::new() };
+            let mut code = ChangedCode {
+                identity,
+                shown: &file.name,
+                part,
+                path,
+                name,
+                lines: Vec::new(),
+                has_effect: AtomicBool::new(false),
+            };
             code.add_lines(sites, &files.texts(identity).map(Option::unwrap_or_default));
             all.push(code);
         }

@@ -3,14 +3,16 @@
 //! 1. `choice` picks the samples to evaluate, if there are too many.
 //! 2. `lines` keeps track of the changed lines that their catalogs reach.
 //! 3. `trials` tries further hosts for the other lines, and lists those that are left.
+//! 4. `keys` keeps a key from counting as one without effect only because the hosts are typical.
 
 mod choice;
+mod keys;
 mod lines;
 mod trials;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Mutex, OnceLock, PoisonError};
 
 use hashbrown::HashSet;
 use strata_value::Key;
@@ -89,9 +91,7 @@ impl<'t> Examples<'t> {
             let doubt = "they use what has changed, but are too many to evaluate; try `--node`";
             tally.merge(Tallied::new(near, doubt_of_host(doubt.to_owned(), None), usize::MAX));
         }
-        for part in 0..self.uses.len() {
-            self.doubt_unread_keys(sides, part, &mut outcomes, tally);
-        }
+        self.doubt_idle_keys(sides, changed_keys, &mut outcomes, tally);
         outcomes
     }
 
@@ -143,47 +143,17 @@ impl<'t> Examples<'t> {
         }
     }
 
-    /// If code reads a changed key, but no typical host with its file does, the real ones probably have other classes.
-    fn doubt_unread_keys(
-        &self,
-        sides: &Sides<'_>,
-        part: usize,
-        outcomes: &mut BTreeMap<HostId, HostOutcome>,
-        tally: &mut Tally,
-    ) {
-        for (path, name) in &self.files.data {
-            let hosts = self.readers_of(part, name);
-            for key in
-                remainder::changed_keys(self.files, path, name).into_iter().filter_map(Key::as_str)
-            {
-                let mut compared = hosts.iter().filter_map(|it| outcomes.get(it)?.compared());
-                if compared.any(|it| it.read_keys.iter().any(|it| it == key)) {
-                    continue;
-                }
-                let Some(doubt) = self.other_reader(sides, part, key) else { continue };
-                for host in &hosts {
-                    if let Some(HostOutcome::Compared(compared)) = outcomes.get_mut(host)
-                        && Arc::make_mut(&mut compared.idle_keys).remove(key)
-                    {
-                        let change = doubt_of_host(doubt.clone(), Some(key));
-                        tally.merge(Tallied::new(vec![*host], change, usize::MAX));
-                    }
-                }
-            }
+    /// Takes note that a host has a change with values.
+    pub(super) fn note_effect(&self, catalogs: [&HostCatalog; 2]) {
+        for code in &self.code {
+            code.has_effect
+                .fetch_or(catalogs.iter().any(|it| code.is_read_by(&it.catalog)), Relaxed);
         }
     }
 
-    fn other_reader(&self, sides: &Sides<'_>, part: usize, key: &str) -> Option<String> {
-        if let Some(user) = self.uses(part).of(key).next() {
-            return Some(format!(
-                "{} reads it, but not for this sample",
-                trials::quoted(&user.owner)
-            ));
-        }
-        let mut missing =
-            self.fleet().parts[part].site.code.environment().layout().missing_modules.iter();
-        let doubt = "a module that is not installed may read it; run `strata fetch modules`";
-        missing.any(|it| sides.missing.may_read(it, key)).then(|| doubt.to_owned())
+    /// Lists the changed files whose readers have no such change.
+    pub(super) fn idle_code(&self) -> Vec<&'t str> {
+        self.code.iter().filter(|it| !it.has_effect.load(Relaxed)).map(|it| it.identity).collect()
     }
 }
 

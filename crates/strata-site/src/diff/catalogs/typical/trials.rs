@@ -12,10 +12,10 @@ use strata_puppet::Passage;
 
 use super::Examples;
 use super::lines::{ChangedCode, ChangedLine};
-use crate::diff::catalogs::Sides;
 use crate::diff::catalogs::host::HostPair;
+use crate::diff::catalogs::{Sides, templates};
 use crate::diff::remainder::{self, Remainder, RemainderKind};
-use crate::diff::{Differences, Gap, Ledger, Role, WHOLE_HOST};
+use crate::diff::{Differences, Gap, Group, Ledger, Role, WHOLE_HOST};
 use crate::samples::{System, TypicalHost, label};
 use crate::{HostId, parallel};
 
@@ -81,8 +81,11 @@ impl Examples<'_> {
 
     fn run(&self, trials: Vec<Trial>, found: &mut Differences) {
         let hosts: Arc<[_]> = trials.iter().map(|it| it.host.clone()).collect();
-        let fleets = self.files.fleets.map(|it| it.of_typical_hosts(&hosts));
-        let sides = Sides::new(fleets.each_ref(), Some(self.files), Some(self));
+        let fleets = self
+            .files
+            .fleets
+            .map(|it| &**it.trials.get_or_init(|| Box::new(it.of_typical_hosts(&hosts))));
+        let sides = Sides::new(fleets, Some(self.files), Some(self));
         let unreached = |trial: &Trial| {
             trial.files.iter().map(|at| self.code[*at].unreached().count()).sum::<usize>()
         };
@@ -107,10 +110,9 @@ impl Examples<'_> {
                     && !earlier.contains(&(&edit.path, &edit.old, &edit.new))
             });
             drop(earlier);
-            // A publication looks for secret inputs only in the catalogs of the samples.
-            for change in &mut changes {
-                remainder::hide_by_guess(&mut change.edit);
-            }
+            let mut groups = [Group { hosts: vec![id], changes }];
+            templates::add_templates(fleets[1], &[(id, [id; 2])], &mut groups);
+            let [Group { changes, .. }] = groups;
             if !changes.is_empty() {
                 found.remainders.push(Remainder {
                     kind: RemainderKind::Trial(trial.title),

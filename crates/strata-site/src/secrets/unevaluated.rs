@@ -1,0 +1,126 @@
+//! Guesses the secrets in a file that no evaluation has judged. It hides too much rather than too little.
+
+use std::path::Path;
+
+use hashbrown::HashSet;
+use strata_value::Value;
+
+use super::marks::hidden_if;
+use super::{content, is_suspect_path, suggests_secret};
+use crate::data_file::words;
+use crate::{Fleet, Site};
+
+/// Code with one of these words may keep its values and files out of logs.
+const CONCEALING: [&str; 3] = ["Sensitive", "show_diff", "sensitive"];
+
+fn conceals(code: &str) -> bool {
+    CONCEALING.iter().any(|word| code.contains(word))
+}
+
+fn sites(fleets: [&Fleet; 2]) -> impl Iterator<Item = &Site> {
+    fleets.into_iter().flat_map(|it| &it.parts).map(|it| &it.site)
+}
+
+/// Whether the place of a file says that it is for secrets.
+pub(crate) fn is_for_secrets(fleets: [&Fleet; 2], path: &str) -> bool {
+    is_suspect_path(path) || sites(fleets).any(|it| it.tree.files().is_secret(path))
+}
+
+/// Whether no line of a file may be shown.
+pub(crate) fn is_concealed(fleets: [&Fleet; 2], path: &str, texts: [&str; 2]) -> bool {
+    if is_for_secrets(fleets, path) || texts.iter().any(|it| content::is_secret(it) || conceals(it))
+    {
+        return true;
+    }
+    if Path::new(path).extension().is_some_and(|it| it == "pp") {
+        return false;
+    }
+    let file_name = path.rsplit('/').next().unwrap_or(path);
+    let mut concealing = sites(fleets).flat_map(|it| it.code.texts()).filter(|it| conceals(it));
+    suggests_secret(file_name) || concealing.any(|it| it.contains(file_name) || may_use(it, path))
+}
+
+/// Whether code sets attributes for all files, or has a string that starts like the name of a module's file.
+fn may_use(code: &str, path: &str) -> bool {
+    let Some((home, inside)) = path.rsplit_once("/files/").or(path.rsplit_once("/templates/"))
+    else {
+        return false;
+    };
+    let module = home.rsplit('/').next().unwrap_or(home);
+    let name = format!("{module}/{inside}");
+    let is_for_all =
+        |after: &str| after.trim_start().starts_with(['{', '<']) && after.contains("show_diff");
+    let code = code.replace("${module_name}", module).replace("$module_name", module);
+    let starts_like = |string: &str| {
+        let known = string.split('$').next().unwrap_or(string);
+        let served = strata_puppet::catalog::served_name(known);
+        served.or(Some(known).filter(|it| it.contains('/'))).is_some_and(|it| name.starts_with(it))
+    };
+    code.match_indices("File").any(|(at, _)| is_for_all(&code[at + 4..]))
+        || code.split(['\'', '"']).any(starts_like)
+}
+
+/// Lists the lines to hide, without the blanks around them.
+///
+/// A line is suspect if it has a word such as `password`, or names a class or a type whose code conceals anything.
+/// So are the lines that are indented below it, and the assignments of the variables in all of those.
+pub(crate) fn suspect_lines<'t>(fleets: [&Fleet; 2], text: &'t str) -> HashSet<&'t str> {
+    let is_concealing = |name: &str| {
+        sites(fleets).any(|site| {
+            let definition = site.code.class(name).or(site.code.defined_type(name));
+            let file = definition.and_then(|it| site.sources().file_at(it.span.start));
+            file.is_some_and(|it| conceals(it.text()))
+        })
+    };
+    let mut suspect = with_inner_lines(text, |line| {
+        let is_header = ["class ", "define "].iter().any(|it| line.starts_with(it))
+            && !line.contains(['=', '\'', '"']);
+        !is_header
+            && (suggests_secret(line) || line.contains('{') && words(line).any(is_concealing))
+    });
+    let after_dollars = suspect.iter().flat_map(|line| line.split('$').skip(1));
+    let variables: HashSet<_> = after_dollars.filter_map(|it| words(it).next()).collect();
+    let is_assignment = |after_dollar: &str| {
+        after_dollar.split_once('=').is_some_and(|(name, _)| variables.contains(name.trim()))
+    };
+    suspect.extend(with_inner_lines(text, |line| line.split('$').skip(1).any(is_assignment)));
+    suspect
+}
+
+/// Selects lines, each with those that continue it: by their indentation, in an open bracket, or after an operator.
+fn with_inner_lines(text: &str, is_selected: impl Fn(&str) -> bool) -> HashSet<&str> {
+    let mut lines = HashSet::new();
+    let mut outer_indent = None;
+    let mut brackets = 0_usize;
+    let mut goes_on = false;
+    for whole in text.lines().filter(|it| !it.trim().is_empty()) {
+        let line = whole.trim();
+        let indent = whole.len() - whole.trim_start().len() + usize::from(line.starts_with("- "));
+        if !goes_on && brackets == 0 && outer_indent.is_none_or(|outer| indent <= outer) {
+            outer_indent = is_selected(line).then_some(indent);
+        }
+        if outer_indent.is_some() {
+            brackets = (brackets + line.matches(['{', '[', '(']).count())
+                .saturating_sub(line.matches(['}', ']', ')']).count());
+            goes_on = line.ends_with(['|', '=', ':', '\\']) || line.ends_with("=>");
+            if line.contains(char::is_alphanumeric) {
+                lines.insert(line);
+            }
+        }
+    }
+    lines
+}
+
+/// Marks the ciphertexts, and the values whose names suggest a secret.
+pub(crate) fn marked(name: &str, value: &Value) -> Value {
+    if suggests_secret(name) || value.as_str().is_some_and(|it| it.contains("ENC[")) {
+        hidden_if(true, value)
+    } else if let Some(map) = value.as_map() {
+        Value::map(map.map_values(|_, it| marked(&it.key.to_string(), &it.value)))
+            .at(value.origin())
+    } else if let Some(list) = value.as_seq() {
+        Value::list(list.iter().map(|it| marked("", it)).collect::<Vec<_>>()).at(value.origin())
+    } else {
+        value.clone()
+    }
+}
