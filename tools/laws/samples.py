@@ -113,7 +113,7 @@ def law(rng: random.Random, scratch: Path) -> list[str]:
     old = {path: [rng.choice(line) for line in lines] for path, lines in SITE.items()}
     new = {path: list(lines) for path, lines in old.items()}
     places = [(path, at) for path, lines in SITE.items() for at, line in enumerate(lines) if len(line) > 1]
-    for path, at in rng.sample(places, rng.choice([1, 1, 3])):
+    for path, at in rng.sample(places, rng.choice([1, 3, 5])):
         new[path][at] = rng.choice([it for it in SITE[path][at] if it != old[path][at]])
 
     write(site / "hiera.yaml", HIERA)

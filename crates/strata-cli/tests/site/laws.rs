@@ -28,7 +28,7 @@ fn a_diff_names_each_resource_that_changes_in_puppet() {
 
 #[test]
 fn a_sample_changes_as_in_puppet_and_hides_no_other_host() {
-    law(&format!("git --version; command -v puppet; {OFFLINE} true"), OFFLINE, "samples.py", 3);
+    law(&format!("git --version; command -v puppet; {OFFLINE} true"), OFFLINE, "samples.py", 4);
 }
 
 #[test]
