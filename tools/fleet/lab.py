@@ -13,6 +13,7 @@ import subprocess
 import tempfile
 import time
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, TypeVar
@@ -179,7 +180,9 @@ class Lab:
             places += [host.root / "var/lib/strata", host.root / "tmp"]
         files = [file for place in places for file in place.rglob("*") if file.is_file()]
         for file in files + [job.path for job in self.jobs]:
-            assert SECRET.encode() not in file.read_bytes(), f"{file} has the secret"
+            # Agents still run, and some of their files last only for one run.
+            with suppress(FileNotFoundError):
+                assert SECRET.encode() not in file.read_bytes(), f"{file} has the secret"
         for text in self.outputs + [job.log() for job in self.jobs]:
             assert not re.search(r"planted-\w+-secret", text), f"an output has a secret:\n{text}"
 
