@@ -1,7 +1,8 @@
-//! The one way for a test to say that it cannot run on this machine.
+//! Helpers for all tests, and the one way for a test to say that it cannot run on this machine.
 
 use std::collections::BTreeMap;
 use std::io::{self, Write as _};
+use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 use std::{env, thread};
@@ -44,6 +45,18 @@ pub fn corpus_file(name: &str) -> String {
     let directory = env::var_os("STRATA_CORPUS").expect("`STRATA_CORPUS` names a directory");
     let path = PathBuf::from(directory).join(name);
     std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
+}
+
+/// Returns an address on which connections are refused for as long as the tests run.
+///
+/// A port that is merely free can go to the server of another test. This one stays taken, by the
+/// accepted end of a connection whose listener is gone.
+pub fn closed_address() -> SocketAddr {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let address = listener.local_addr().expect("an address");
+    std::mem::forget(TcpStream::connect(address).expect("a connection"));
+    std::mem::forget(listener.accept().expect("its other end"));
+    address
 }
 
 #[dtor::dtor(unsafe)]

@@ -200,7 +200,7 @@ fn silent_server_times_out() {
 
 #[test]
 fn reports_refused_connections() {
-    let free = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+    let free = strata_testing::closed_address();
     assert!(matches!(failure(&format!("http://{free}/")), HttpFailure::Refused));
 }
 

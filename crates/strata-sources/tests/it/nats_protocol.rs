@@ -234,7 +234,10 @@ fn any_tls_setting_requires_tls() {
             options.nats.tls_cert = Some(pem.clone());
             options.nats.tls_key = Some(pem.clone());
         },
-        &|options| options.nats.server = Some(format!("tls://{},{}", free_address(), plain.url())),
+        &|options| {
+            options.nats.server =
+                Some(format!("tls://{},{}", strata_testing::closed_address(), plain.url()))
+        },
     ];
     for set in settings {
         assert_eq!(

@@ -30,7 +30,7 @@ fn fails_over_and_reconnects() {
 #[test]
 fn a_server_that_is_down_does_not_hide_wrong_credentials() {
     let Some(server) = start("authorization { token: x }") else { return };
-    let servers = format!("{0},{1},{0}", free_address(), server.url());
+    let servers = format!("{0},{1},{0}", strata_testing::closed_address(), server.url());
     let fetcher = client(&server, |options| options.nats.server = Some(servers));
     assert!(matches!(failure(fetcher.key_value("B", "a")), NatsFailure::CredentialsRefused));
 }
@@ -49,7 +49,8 @@ fn each_server_gets_the_credentials_in_its_own_url() {
     };
     get(format!("wrong@{},two@{}", one.address, two.address), "unused").unwrap();
     get(format!("{},{}", one.address, two.address), "two").unwrap();
-    let elsewhere = get(format!("two@{},{}", free_address(), two.address), "wrong");
+    let elsewhere =
+        get(format!("two@{},{}", strata_testing::closed_address(), two.address), "wrong");
     assert!(matches!(failure(elsewhere), NatsFailure::CredentialsRefused));
 }
 

@@ -1,7 +1,5 @@
 //! Checks that secrets in NATS contexts, environment variables and URLs never reach a message.
 
-use std::net::TcpListener;
-
 use libtest_mimic::{Failed, Trial};
 
 use super::Client;
@@ -48,13 +46,8 @@ fn check(client: &Client, command: &str) -> Result<(), Failed> {
     Ok(())
 }
 
-/// Returns an address with no listener.
-fn free() -> Result<String, Failed> {
-    Ok(TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string())
-}
-
 fn contexts() -> Result<(), Failed> {
-    let free = free()?;
+    let free = strata_testing::closed_address().to_string();
     for setting in SETTINGS {
         let text = format!(r#"{{"url": "nats://me:PL4NTED@{free}", {setting}}}"#);
         let client = Client::new(&free, &[(".config/nats/context/web.json", &text)])?;
@@ -64,7 +57,7 @@ fn contexts() -> Result<(), Failed> {
 }
 
 fn variables() -> Result<(), Failed> {
-    let client = Client::new(&free()?, &[])?;
+    let client = Client::new(&strata_testing::closed_address().to_string(), &[])?;
     for variable in [
         "NATS_URL=nats://me:PL4NTED@[HOST]",
         "NATS_URL='nats://me:PL4NTED@ho st'",

@@ -1,7 +1,5 @@
 //! Proxies configured through environment variables.
 
-use std::net::TcpListener;
-
 use libtest_mimic::{Failed, Trial};
 
 use super::Client;
@@ -56,8 +54,7 @@ error[fetch]: cannot fetch `http://config.invalid/other.yaml`: access denied (40
 
 fn direct() -> Result<(), Failed> {
     let web = Web::plain(proxy);
-    // An address with no listener.
-    let free = TcpListener::bind("127.0.0.1:0")?.local_addr()?;
+    let free = strata_testing::closed_address();
     for environment in [
         format!("HTTPS_PROXY=http://{free}"),
         format!("HTTP_PROXY=http://{free} NO_PROXY='intranet.invalid, 127.0.0.0/8'"),
@@ -85,7 +82,7 @@ error[fetch]: cannot fetch `http://config.invalid/site.yaml`: `HTTP_PROXY` is no
 [exit 1]
 ",
     )?;
-    let free = TcpListener::bind("127.0.0.1:0")?.local_addr()?;
+    let free = strata_testing::closed_address();
     let expected = format!(
         r"$ NO_PROXY= ALL_PROXY=socks://ann:s3cret@{free} strata resolve http://[HOST]/site.yaml
 [stderr]

@@ -1,6 +1,5 @@
 //! Documents from a web server.
 
-use std::net::TcpListener;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -128,8 +127,7 @@ error[usage]: unsupported scheme in `ftp://[HOST]/site.yaml`
 [exit 2]
 ",
     )?;
-    // An address with no listener.
-    let free = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
+    let free = strata_testing::closed_address().to_string();
     Client::new(&free, &[])?.check(
         r"$ strata resolve http://[HOST]/site.yaml
 [stderr]
