@@ -1,13 +1,11 @@
 //! Runs the tests in `tools/explorer`.
 
-use std::env;
-
 use crate::Scratch;
 
 fn node_test(name: &str, needs: &str) {
     let probe = format!(r#"{needs} --version; ls "$PROJECT/tools/explorer/node_modules""#);
     let Some(scratch) = Scratch::with(&probe) else { return };
-    let program = env::var("STRATA_PROGRAM").unwrap_or(env!("CARGO_BIN_EXE_strata").to_owned());
+    let program = crate::program();
     let test = format!(r#""$PROJECT/tools/explorer/{name}.test.mjs""#);
     scratch.run(&format!("STRATA_PROGRAM='{program}' node --test --test-reporter spec {test}"));
 }

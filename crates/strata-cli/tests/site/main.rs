@@ -32,6 +32,11 @@ const PROJECT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
 /// A home directory with a copy of `examples/control`, in which scripts run.
 struct Scratch(TempDir);
 
+/// `STRATA_PROGRAM` names another build, whose file must be called `strata`.
+fn program() -> String {
+    env::var("STRATA_PROGRAM").unwrap_or(env!("CARGO_BIN_EXE_strata").to_owned())
+}
+
 impl Scratch {
     fn new() -> Self {
         let scratch = Self(tempfile::tempdir().expect("a directory"));
@@ -48,7 +53,7 @@ impl Scratch {
     }
 
     fn output(&self, script: &str) -> Output {
-        let programs = Path::new(env!("CARGO_BIN_EXE_strata")).with_file_name("");
+        let programs = Path::new(&program()).with_file_name("");
         let commit = "git init -qb main; git add -A; git -c user.name=T -c user.email=t@example.com commit -qm Test";
         Command::new("sh")
             .args(["-ec", &format!("exec 2>&1; commit() {{ {commit}; }}\n{script}")])
