@@ -4,9 +4,11 @@ import json
 from pathlib import Path
 
 from lab import REPOSITORY, Lab, soon
+from servers import Nats
 from systemd import booted
 
 SETTINGS = "/etc/strata/agent.yaml"
+UNIT = REPOSITORY / "examples/agent/strata-agent.service"
 
 
 def resource(kind: str, name: str, more: str = "", **properties: str | bool) -> str:
@@ -20,8 +22,7 @@ def shell(command: str, more: str = "") -> str:
 
 def test_the_packaged_unit_restarts_itself(lab: Lab) -> None:
     host = lab.host("web1", layers=["systemd"]).with_facts()
-    unit = REPOSITORY / "examples/agent/strata-agent.service"
-    host.write(f"/usr/lib/systemd/system/{unit.name}", unit.read_text())
+    host.write(f"/usr/lib/systemd/system/{UNIT.name}", UNIT.read_text())
     settings = f"store: {lab.store}\nmonitor_port: 9100\ninterval: 8000h\n"
     host.write(SETTINGS, settings)
     service = resource("service", "strata-agent", "subscribe = [resource.file.own]")
@@ -59,7 +60,7 @@ def test_the_packaged_unit_restarts_itself(lab: Lab) -> None:
 
         # A program that does not start, and the release that replaces it.
         program = "/usr/local/bin/strata"
-        broken = resource("file", "own", path=program, content="#!/bin/sh\nexit 2\n", mode="0755")
+        broken = resource("file", "own", path=program, content="#!/bin/sh\necho 1; [ $1 != agent ] || exit 2\n", mode="0755")
         publish(4, broken + service, "service.strata-agent")
         lab.strata("status", "--from", lab.store, "--wait", "60").exits(4).says("stands in")
         restarts(5, resource("file", "own", path=program, ensure="absent") + service, "service.strata-agent")
@@ -80,10 +81,43 @@ def test_the_packaged_unit_restarts_itself(lab: Lab) -> None:
         host.strata("status").exits(0)
 
         # With this setting, a restart would kill the run that asks for it.
-        host.write(f"/etc/systemd/system/{unit.name}.d/kill.conf", "[Service]\nKillMode=mixed\n")
+        host.write(f"/etc/systemd/system/{UNIT.name}.d/kill.conf", "[Service]\nKillMode=mixed\n")
         publish(9, resource("file", "own", path=SETTINGS, content=settings) + service, "service.strata-agent")
         systemd.sh("systemctl daemon-reload; systemctl start strata-agent")
         lab.strata("status", "--from", lab.store, "--wait", "60").exits(4).says("that would kill this run")
+
+
+def test_wrong_credentials_and_a_broken_upgrade_can_be_repaired(lab: Lab) -> None:
+    users = "{user: one, password: planted-1-secret}, {user: two, password: planted-2-secret}"
+    store = Nats(lab, settings=f"authorization {{ users = [{users}] }}").start().store
+    host = lab.host("web1", layers=["systemd"]).with_facts()
+    lab.env |= {"NATS_USER": "one", "NATS_PASSWORD": "planted-1-secret"}
+    path, first = "/etc/strata/agent.env", "NATS_USER=one\nNATS_PASSWORD=planted-1-secret\n"
+    host.write(f"/usr/lib/systemd/system/{UNIT.name}", UNIT.read_text())
+    host.write(SETTINGS, f"store: {store}\ninterval: 8000h\n")
+    host.write(path, first)
+    restart = resource("service", "strata-agent", "subscribe = [resource.file.own]")
+
+    def release(version: int, resources: str, standing: str) -> None:
+        lab.configure(version, resources)
+        lab.publish(store).exits(0)
+        systemd.sh("systemctl start strata-agent" if version == 1 else "true")
+        host.reaches(version)
+        soon(standing, lambda: standing in lab.strata("status", "--from", store).out)
+
+    with booted(host) as systemd:
+        second = "NATS_USER = two\nNATS_PASSWORD='planted-2-secret'\n"
+        release(1, resource("file", "own", path=path, content=f"export {second}") + restart, "puts back")
+        assert host.read(path) == first
+        release(2, resource("file", "own", path=path, content=second) + restart, "1 changed")
+        assert host.read(path) == second
+
+        # As after a reboot, no earlier process can stand in.
+        program = "/usr/local/bin/strata"
+        release(3, resource("file", "own", path=program, content="", mode="0755"), "1 changed")
+        systemd.sh("systemctl stop strata-agent; systemctl start strata-agent")
+        soon("the spare", lambda: "spare copy" in lab.strata("status", "--from", store).out)
+        release(4, resource("file", "own", path=program, ensure="absent") + restart, "1 changed")
 
 
 def test_no_release_takes_the_signers_or_the_settings(lab: Lab) -> None:
@@ -125,3 +159,14 @@ def test_no_release_takes_the_signers_or_the_settings(lab: Lab) -> None:
     release(5, resource("file", "own", path="/keys/all", content=key))
     host.strata(*once).exits(0).says("was killed")
     assert (host.version(), host.read("/keys/all")) == (5, key)
+
+
+def test_a_release_that_fails_is_neither_undone_nor_called_good(lab: Lab) -> None:
+    host = lab.host("web1").with_facts()
+    for version, command, status in [(1, "true", 0), (2, "false", 1)]:
+        lab.configure(version, shell(command))
+        lab.publish(lab.store).exits(0)
+        host.once(lab.store).exits(status)
+    (lab.store / "index").unlink()
+    outage = host.once(lab.store).exits(1).says("the last one that was applied")
+    assert host.version() == 2 and "last good" not in outage.err

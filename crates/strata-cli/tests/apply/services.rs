@@ -211,6 +211,17 @@ fn real_openrc_runs_services() {
 }
 
 #[test]
+fn a_daemon_of_openrc_does_not_stop_itself() {
+    let Some(host) = Host::system_with("openrc") else { return };
+    host.write("/run/openrc/softlevel", "default");
+    host.write("/etc/init.d/web", INIT_SCRIPT);
+    host.sh("chmod +x /etc/init.d/web; rc-service web start");
+    host.hcl(&service("web", "ensure = \"stopped\""));
+    host.try_sh("RC_SVCNAME=web strata apply /m/source").exits(1).says("that would kill this run");
+    assert_eq!(host.read("/log"), "start\n");
+}
+
+#[test]
 fn an_unmanaged_service_is_refreshed_only_if_it_runs() {
     let Some(host) = Host::system() else { return };
     let body = "ensure = \"unmanaged\"\nenable = true";

@@ -78,6 +78,9 @@ pub struct Invocation {
     pub node: Option<String>,
     /// Replaces [`Config::identity`].
     pub identity: Option<PathBuf>,
+    /// The `EnvironmentFile=` of its unit. The program must have the option `--check-sources`.
+    #[doc(hidden)]
+    pub environment_file: Option<PathBuf>,
 }
 
 /// The weight of a line in the log.

@@ -1,10 +1,10 @@
 //! The last good version of a bundle, a manifest, its external data or its facts.
 //!
-//! A new version has *worked* once a run with it has acted on the host, or has ended without a failure.
-//! It then replaces the last good one, even if a resource has failed. The host has a part of it by then, so
-//! going back whenever a server is down would swing the host between two versions.
+//! A new version replaces the kept one once a run with it has ended without a failure, or has acted on the host.
+//! One that acts and then fails is kept, but no record calls it good. The host has a part of it by then, so going
+//! back whenever a server is down would swing the host, and let a store force an older release by staying silent.
 //!
-//! | the run with version 2 | the last good one |
+//! | the run with version 2 | the kept one |
 //! | --- | --- |
 //! | does not start, because a template is not valid | 1 |
 //! | fails before it acts, because the owner of its only file is unknown | 1 |

@@ -1,4 +1,4 @@
-//! Keeps a run from cutting the agent off: it guards the settings and the signers.
+//! Keeps a run from cutting the agent off: it guards the settings, the signers and the environment.
 //!
 //! One check serves twice. Before a new release runs, it reads the files as a plan leaves them, and
 //! refuses the release. A plan cannot see inside a command, so after a run it reads the disk, and the
@@ -14,6 +14,7 @@ use strata_apply::{Diffs, Mode, Options, Resources, Run};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 
 use super::follower::{Accepted, Follower};
+use super::service::environment;
 use super::worker::Worker;
 use super::{Config, monitor};
 use crate::release::{Signers, fingerprint_of_identity, refusal};
@@ -33,6 +34,8 @@ pub(super) struct Lifeline<'a> {
     options: &'a Options,
     state: &'a HostState,
     files: Vec<GuardedFile>,
+    /// It has credentials, so it is never saved. They may be in files that a plan does not write.
+    environment: Option<GuardedFile>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -62,7 +65,9 @@ pub fn restore_settings(state: &HostState, root: Option<&Path>) -> Result<bool> 
 
 impl<'a> Lifeline<'a> {
     pub(super) fn new(running: &'a Config, options: &'a Options, state: &'a HostState) -> Self {
-        let mut lifeline = Self { running, next: None, options, state, files: Vec::new() };
+        let environment = running.invocation.environment_file.clone().map(GuardedFile::read);
+        let mut lifeline =
+            Self { running, next: None, options, state, files: Vec::new(), environment };
         lifeline.next = lifeline.settings(&on_disk).ok().filter(Config::has_source);
         let mut paths = running.invocation.files.clone();
         for config in lifeline.next.iter().chain([running]).filter(|it| it.store.is_some()) {
@@ -122,6 +127,22 @@ impl<'a> Lifeline<'a> {
         }
         notes.extend(self.state.directory.remove(COPY).err().as_ref().map(summary));
         notes
+    }
+
+    /// Puts the environment back if the next start could not fetch with it. Returns a note for the record.
+    pub(super) fn repair_environment(&self) -> Option<String> {
+        let file = self.environment.as_ref()?;
+        let old = file.content.as_deref().unwrap_or_default();
+        if !environment::cuts_off(old, &on_disk(&file.path).unwrap_or_default()) {
+            return None;
+        }
+        Some(match file.restore(None) {
+            Ok(()) => format!(
+                "the agent puts back `{}`, because it cannot fetch with the new one",
+                file.path.display()
+            ),
+            Err(errors) => summary(&errors),
+        })
     }
 
     /// Both this process and the next one must be able to get the next release.

@@ -65,6 +65,7 @@ const SERVER_TIME: Duration = Duration::from_secs(3600);
 const LOCK_WAIT: Duration = Duration::from_secs(30);
 
 const STANDING_IN: &str = "the agent's unit does not start, so the previous process stands in";
+const ON_SPARE: &str = "the installed program does not start, so the agent runs its spare copy; repair it, and restart the agent";
 
 /// What the program lends to an agent.
 pub trait Surroundings {
@@ -176,6 +177,9 @@ impl<'a> Agent<'a> {
     /// Runs now, and then until [`Options::interrupt`] is set.
     pub fn run(mut self) {
         self.take_over();
+        if let Err(warning) = self.runner.service.keep_spare() {
+            self.runner.log.write(Level::Warn, &warning);
+        }
         let mut runs = Timer::with_offset(self.runner.config.interval);
         let mut checks = self.runner.config.health_check_interval.map(Timer::with_offset);
         while !self.runner.options.is_interrupted() {
@@ -305,6 +309,9 @@ impl<'a> Agent<'a> {
         if self.duty == Duty::StandIn {
             own.push(STANDING_IN.to_owned());
         }
+        if self.runner.service.is_spare {
+            own.push(ON_SPARE.to_owned());
+        }
         self.find_interference();
         let accepted = match &self.workers[0].source {
             Source::Releases(follower) if !self.workers[0].needs_run => follower.accepted(),
@@ -337,6 +344,21 @@ impl<'a> Agent<'a> {
         }
         self.report_problem = problem;
     }
+}
+
+/// Fails unless an agent with these settings can fetch its store, or else all its manifests.
+#[doc(hidden)]
+pub fn check_sources(config: &Config, options: &Options, state: &HostState) -> Result<()> {
+    let wake: Wake = Arc::new(|| ());
+    for worker in Worker::all(config, options, state)? {
+        match worker.source {
+            Source::Releases(follower) => {
+                return follower.probe(&Signers::read(&config.signers_path(options))?);
+            }
+            Source::Manifest(mut manifest) => manifest.refresh(&wake)?,
+        };
+    }
+    Ok(())
 }
 
 /// Returns the first error in one line, with its place in a file if it has one.

@@ -24,6 +24,9 @@ use crate::{HostState, Record, RecordedResource, Recorder, Result};
 /// The most that one resource may take before the agent counts as hung.
 pub(super) const RESOURCE_TIME: Duration = Duration::from_secs(6 * 3600);
 
+const LAST_GOOD: &str = "the source is the last good one";
+const LAST_APPLIED: &str = "the source is the last one that was applied, and it fails";
+
 pub(super) struct Runner<'a> {
     pub log: Log<'a>,
     pub config: Config,
@@ -98,7 +101,7 @@ impl Runner<'_> {
         let mut options = self.options.clone();
         options.mode = if purpose == Purpose::Apply { Mode::Apply } else { Mode::Monitor };
         let mut ingredients = vec![Ingredient {
-            note: "the source is the last good one",
+            note: LAST_GOOD,
             lack: "",
             current: problem.map(Err).or(source.untried().map(Ok)),
             last_good: source.last_good(),
@@ -229,13 +232,24 @@ impl Runner<'_> {
         let trial = Trial::begin(loaded.versions, recorder.notes());
         let findings = self.take_turns(&mut run, &record.source, |event| recorder.add(event));
 
+        if !findings.failures.is_empty() {
+            for note in recorder.notes() {
+                *note = note.replacen(LAST_GOOD, LAST_APPLIED, 1);
+            }
+        }
+
         // The run still has the lock.
-        recorder.notes().extend(lifeline.repair(&run, loaded.signer));
+        let mut repairs = lifeline.repair(&run, loaded.signer);
         if run.has_acted() {
+            repairs.extend(lifeline.repair_environment());
+            if !repairs.is_empty() {
+                self.service.renew_successor();
+            }
             self.service.note_action();
         } else if !findings.failures.is_empty() || options.is_interrupted() {
             trial.undo(recorder.notes());
         }
+        recorder.notes().extend(repairs);
         Ok(Findings {
             record: Some(recorder.finish_with_notes(options.is_interrupted())),
             ..findings

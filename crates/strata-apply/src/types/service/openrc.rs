@@ -34,12 +34,16 @@ pub(super) fn unit(host: &mut Host, name: &Name) -> Result<Unit> {
     } else {
         Install::Enabled
     };
+    // OpenRC passes this on to its daemons.
+    let is_ours =
+        !host.is_image() && std::env::var("RC_SVCNAME").is_ok_and(|it| it == name.to_string());
     Ok(Unit {
         name: name.clone(),
         activity: if host.is_image() { Activity::Stopped } else { activity(host, name)? },
         install,
         // OpenRC does not record when a start began, but it was in this boot.
         started_at: Some(Duration::from_nanos(1)),
+        kills_us: is_ours.then_some("use `strata deploy`, or run `strata agent --once` from cron"),
         ..Unit::default()
     })
 }

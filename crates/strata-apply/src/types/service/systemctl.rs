@@ -156,7 +156,8 @@ impl Report {
             },
             started_at: started_at.map(Duration::from_micros),
             waits_for_us: is_ours && self.activity() == Activity::Starting,
-            kills_us: is_ours && matches!(self.get("KillMode"), "control-group" | "mixed"),
+            kills_us: (is_ours && matches!(self.get("KillMode"), "control-group" | "mixed"))
+                .then_some("set `KillMode=process` in the unit, and run `systemctl daemon-reload`"),
             definition: self.definition(),
             files: files.map(|path| Ok(disk.target(path.as_ref())?.path)).collect::<Result<_>>()?,
             is_outdated: self.get("NeedDaemonReload") == "yes",

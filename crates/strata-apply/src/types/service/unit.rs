@@ -19,8 +19,8 @@ pub(super) struct Unit {
     pub(super) started_at: Option<Duration>,
     /// Whether Strata is part of its start, so that waiting for it would never end.
     pub(super) waits_for_us: bool,
-    /// Whether Strata runs in it, and its stop ends all its processes.
-    pub(super) kills_us: bool,
+    /// The remedy, if Strata runs in it and its stop would end that run.
+    pub(super) kills_us: Option<&'static str>,
     pub(super) definition: Definition,
     /// The resolved paths of the files that the definition comes from.
     pub(super) files: Vec<PathBuf>,
@@ -92,10 +92,7 @@ impl Unit {
             (Verb::Start | Verb::Restart | Verb::Stop, ..) if self.waits_for_us => {
                 ("it is running Strata", "manage its timer instead".into())
             }
-            (Verb::Restart | Verb::Stop, ..) if self.kills_us => (
-                "that would kill this run",
-                "set `KillMode=process` in the unit, and run `systemctl daemon-reload`".into(),
-            ),
+            (Verb::Restart | Verb::Stop, ..) if self.kills_us.is_some() => ("that would kill this run", self.kills_us.unwrap_or_default().into()),
             (Verb::Stop | Verb::Disable, ..) => return Ok(()),
             (_, Install::Missing, _) => {
                 ("the service does not exist", "check the name, or install it first".into())

@@ -7,7 +7,7 @@ use strata_apply::{ManifestFiles, Mode, Options};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_rollout::HostState;
 use strata_rollout::agent::{
-    Agent, Config, Invocation, Level, Supervisor, Surroundings, restore_settings,
+    Agent, Config, Invocation, Level, Supervisor, Surroundings, check_sources, restore_settings,
 };
 use strata_sources::{Archive, Fetcher};
 use strata_value::Map;
@@ -55,6 +55,11 @@ impl AgentArgs {
         if self.resume {
             return state.end_pause().map(|_| Status::Success);
         }
+        if self.check_sources {
+            let config = self.config(sources, global, report)?;
+            return check_sources(&config, &self.options(&config), &state)
+                .map(|()| Status::Success);
+        }
         if !self.once
             && let Some(status) = supervise().map_err(|error| {
                 Diagnostic::error("io", format!("cannot start the agent: {error}"))
@@ -69,12 +74,7 @@ impl AgentArgs {
         };
         let start = || {
             let config = self.config(sources, global, report)?;
-            let mut options = Options::new(Mode::Apply);
-            options.root.clone_from(&self.root);
-            options.fetch =
-                self.servers.clone().or_context(config.nats_context.as_deref()).options();
-            options.interrupt = Some(interrupt::flag());
-            Agent::start(&config, options, &process)
+            Agent::start(&config, self.options(&config), &process)
         };
         let agent = match start() {
             Err(errors) if restore_settings(&state, self.root.as_deref())? => {
@@ -95,6 +95,14 @@ impl AgentArgs {
         }
         agent.run();
         Ok(Status::Success)
+    }
+
+    fn options(&self, config: &Config) -> Options {
+        let mut options = Options::new(Mode::Apply);
+        options.root.clone_from(&self.root);
+        options.fetch = self.servers.clone().or_context(config.nats_context.as_deref()).options();
+        options.interrupt = Some(interrupt::flag());
+        options
     }
 
     fn config(
@@ -139,6 +147,10 @@ impl AgentArgs {
         invocation.signers.clone_from(&self.signers);
         invocation.node.clone_from(&self.node);
         invocation.identity.clone_from(&self.identity);
+        // systemd sets this for the processes of a unit.
+        if self.root.is_none() && variable("INVOCATION_ID").is_some() {
+            invocation.environment_file = Some("/etc/strata/agent.env".into());
+        }
         invocation
     }
 }

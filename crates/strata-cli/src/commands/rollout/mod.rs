@@ -155,6 +155,9 @@ pub(crate) struct AgentArgs {
     /// End the pause, and exit
     #[arg(long, group = "action")]
     resume: bool,
+    /// Only check that the sources can be fetched; an agent tries new credentials with this
+    #[arg(long, hide = true)]
+    check_sources: bool,
     #[command(flatten)]
     servers: remote::Args,
 }

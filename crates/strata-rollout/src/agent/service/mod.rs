@@ -13,6 +13,8 @@
 //!
 //! If no successor can start, the old agent *stands in*, so that the next release can repair the unit.
 
+pub(super) mod environment;
+mod spare;
 mod supervisor;
 mod systemd;
 
@@ -36,6 +38,8 @@ use crate::fleet::is_late;
 use crate::store::Wake;
 use crate::{HostState, Result, to_json};
 
+/// It stays this program after an upgrade has replaced the file.
+const OWN_PROGRAM: &str = "/proc/self/exe";
 const HANDOVER: &str = "handover.json";
 /// A `systemctl` that takes this long may be waiting for the agent.
 const CLIENT_TIME: Duration = Duration::from_millis(500);
@@ -46,6 +50,8 @@ const POLL: Duration = Duration::from_millis(100);
 pub(super) struct Service {
     /// `None` without a supervisor.
     socket: Option<UnixStream>,
+    /// Whether the unit has fallen back on the spare program.
+    pub is_spare: bool,
     options: Options,
     state: HostState,
     /// The task that has the port.
@@ -89,6 +95,7 @@ impl Service {
     ) -> Arc<Self> {
         let service = Arc::new(Self {
             socket: supervisor::socket_to_supervisor(),
+            is_spare: spare::is_running(),
             options: options.clone(),
             state: state.clone(),
             monitor,
@@ -100,6 +107,22 @@ impl Service {
         }
         service.send(supervisor::READY);
         service
+    }
+
+    /// The error is a warning for the log.
+    pub(super) fn keep_spare(&self) -> Result<(), String> {
+        if self.socket.is_none() || self.options.root.is_some() {
+            return Ok(());
+        }
+        let path = self.state.directory.path(spare::NAME).map_err(|it| crate::summary(&it))?;
+        spare::keep(&path).map_err(|error| format!("cannot write `{}`: {error}", path.display()))
+    }
+
+    /// Restarts a successor that has started with files which were put back since.
+    pub(super) fn renew_successor(&self) {
+        if self.progress().has_stepped_aside {
+            systemd::restart_own_unit();
+        }
     }
 
     /// Returns `WatchdogSec`, if it is set.

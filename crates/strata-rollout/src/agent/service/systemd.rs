@@ -35,6 +35,13 @@ pub(super) fn start(unit: &str) {
     systemctl(&["start", unit]);
 }
 
+/// A unit that was stopped stays so.
+pub(super) fn restart_own_unit() {
+    if let Some(unit) = own_unit() {
+        systemctl(&["try-restart", &unit]);
+    }
+}
+
 /// Returns the ids of the descendants of this process that talk to systemd (`proc_pid_stat(5)`).
 pub(super) fn clients() -> Vec<String> {
     let mut children: HashMap<String, Vec<(String, bool)>> = HashMap::new();
