@@ -6,16 +6,22 @@ use strata_value::Key;
 use super::nodes::{call_of, literal, word};
 use crate::{Language, ParsedFile};
 
+/// The module `nagios_core` makes its types with this method, from a table in another file.
+const NAGIOS: &str = "create_nagios_type";
+
 /// Returns the attribute that the title stands for. It is `name` unless the type has exactly one namevar.
 ///
 /// Returns `None` if the type may have patterns that take attributes out of the title.
 pub(crate) fn namevar_of(file: &ParsedFile) -> Option<Key> {
-    if !file.text().contains("namevar") && !file.text().contains("title_patterns") {
+    if !["namevar", "title_patterns", NAGIOS].iter().any(|it| file.text().contains(it)) {
         return Some(Key::new("name"));
     }
     let program = file.program(Language::Ruby).ok()?;
     let mut found = Vec::new();
     for node in program.code.body.descendants() {
+        if let Some(call) = call_of(node, NAGIOS) {
+            return Some(nagios_namevar(literal(call.arguments.values.first()?)?));
+        }
         match &node.kind {
             Kind::Def { name, .. } | Kind::Symbol(name) if word(*name) == "title_patterns" => {
                 return None;
@@ -26,6 +32,15 @@ pub(crate) fn namevar_of(file: &ParsedFile) -> Option<Key> {
     }
     found.dedup();
     Some(Key::new(if let [only] = found[..] { only } else { "name" }))
+}
+
+fn nagios_namevar(object: &str) -> Key {
+    match object {
+        "command" | "contact" | "contactgroup" | "host" | "hostgroup" | "servicegroup"
+        | "timeperiod" => Key::new(&format!("{object}_name")),
+        "hostextinfo" => Key::new("host_name"),
+        _ => Key::new("_naginator_name"),
+    }
 }
 
 /// Reads `newparam(:path, namevar: true)` and `newparam(:path) { isnamevar }`.
@@ -69,6 +84,7 @@ mod tests {
             ("newparam(:a) { desc <<~E }\nisnamevar\nE", Some("name")),
             ("newparam(:name); newparam(:a) { isnamevar }", Some("name")),
             ("register_type(attributes: { a: { behaviour: :namevar } })", Some("a")),
+            ("Puppet::Util::NagiosMaker.create_nagios_type :host", Some("host_name")),
             ("def self.title_patterns; end", None),
             ("newparam(:a) { isnamevar", None),
         ] {
