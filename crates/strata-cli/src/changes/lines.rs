@@ -345,7 +345,14 @@ fn details(edit: &Edit, brief: Brief<'_>) -> Vec<Line> {
     if let Some(hint) = edit.new.error().and_then(|error| error.hint.as_ref()) {
         return vec![Line::detail(format!("help: {}", one_line(hint)))];
     }
-    let Some(excerpt) = edit.lines() else { return Vec::new() };
+    let Some(mut excerpt) = edit.lines() else { return Vec::new() };
+    // Lines that look the same on both sides must not push a visible change out of sight.
+    let mut more = 0;
+    if excerpt.rows().len() > brief.at_most(MAX_ROWS)
+        && let Some(first) = excerpt.hunks.iter().position(|it| it.lost != it.gained)
+    {
+        more = excerpt.hunks.drain(..first).map(|it| it.gained.len()).sum();
+    }
     let rows = excerpt.rows();
     let is_opaque = edit.doubt.is_some() && excerpt.hunks.iter().all(|it| it.lost == it.gained);
     let most = if is_opaque { MAX_OPAQUE_ROWS } else { MAX_ROWS };
@@ -367,7 +374,7 @@ fn details(edit: &Edit, brief: Brief<'_>) -> Vec<Line> {
             lines.push(Line { is_of_text: true, ..Line::new(*sign, text, String::new()) });
         }
     }
-    let more = rest.iter().filter(|(sign, _)| matches!(sign, '-' | '+' | '~')).count();
+    more += rest.iter().filter(|(sign, _)| matches!(sign, '-' | '+' | '~')).count();
     if more > 0 {
         lines.push(Line::more(more, "more changed line"));
     }

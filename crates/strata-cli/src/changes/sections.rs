@@ -46,6 +46,7 @@ impl Changes<'_> {
         let share_heading = |a: &outline::Section<'_>, b: &outline::Section<'_>| {
             self.pair.is_some()
                 || a.remainder.is_none()
+                    && b.remainder.is_none()
                     && a.hosts == b.hosts
                     && a.outlook.remark() == b.outlook.remark()
         };
@@ -118,14 +119,18 @@ impl<'d> ShownKeys<'d> {
 
 impl Heading {
     fn new(section: &outline::Section<'_>, brief: Brief<'_>) -> Self {
-        if let Some(remainder) = section.remainder {
+        if let Some(remainder) = section.remainder
+            && section.hosts.is_empty()
+        {
             return Self {
                 hosts: one_line(remainder.title()),
                 names: one_line(&remainder.subject),
             };
         }
         let mut hosts = count(section.hosts.len(), "host");
-        if let Some(remark) = section.outlook.remark() {
+        if let Some(remainder) = section.remainder {
+            hosts = format!("{}, read by {hosts}", remainder.title());
+        } else if let Some(remark) = section.outlook.remark() {
             hosts = format!("{hosts} {remark}");
         }
         // The first line says if the hosts are samples.

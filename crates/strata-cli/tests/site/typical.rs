@@ -298,3 +298,33 @@ fn a_large_site_evaluates_the_nearest_samples_and_says_so() {
     let text = site.expect(4, EDIT);
     assert!(text.contains("1 host  z\n") && text.contains("the catalogs of 202 samples"), "{text}");
 }
+
+#[test]
+fn the_known_part_of_a_class_list_is_included() {
+    let main = ("manifests/site.pp", "include ['queue'] + $facts['more']");
+    queue("package { 'old': }", &[main]).says(4, EDIT, "1 of 1 sample host changes");
+}
+
+#[test]
+fn a_computed_class_is_the_plain_one_by_default() {
+    let files = [
+        ("manifests/site.pp", "include \"queue::as_${facts['kind']}\""),
+        ("modules/queue/manifests/as_base.pp", "class queue::as_base { include queue }"),
+    ];
+    let text = queue("package { 'old': }", &files).expect(4, EDIT);
+    assert!(
+        text.starts_with("1 of 1 sample host changes") && text.contains("a likely `kind`"),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_value_that_repeats_a_lower_level_names_its_reader() {
+    let files = [
+        ("data/common.yaml", "queue::slots: 2"),
+        ("data/racks/a.yaml", "queue::slots: 3"),
+        ("data/nodes/batch1.yaml", "b: 1"),
+    ];
+    let edit = "echo 'queue::slots: 2' >>data/nodes/batch1.yaml; strata diff";
+    queue("notify { \"${slots}\": }", &files).says(4, edit, "as written, read by 1 host  batch1\n");
+}

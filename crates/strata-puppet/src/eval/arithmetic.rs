@@ -34,6 +34,11 @@ impl Evaluator<'_> {
             operator == Operator::ShiftLeft || operator == Operator::Add && !opaque::is_any(right);
         let result = match (view(left), operator) {
             (View::Array(list), _) if is_appending => appended(list, operator, right),
+            (View::Array(_) | View::Opaque, Operator::Add) => {
+                let sum = unknown();
+                self.log.bounds.add_sum(&sum, left, right);
+                sum
+            }
             (View::Opaque | View::Other(..), _) => unknown(),
             _ if matches!(view(right), View::Opaque | View::Other(..)) => unknown(),
             (View::Array(_), Operator::Subtract) if opaque::is_in(left) || opaque::is_in(right) => {

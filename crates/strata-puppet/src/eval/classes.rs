@@ -24,6 +24,7 @@ impl Evaluator<'_> {
         if self.replay.is_recording() && !self.are_settled(names, span) {
             return self.include_between_stretches(names, span);
         }
+        let names = &*self.log.bounds.with_sums_split(names);
         let mut classes = Vec::new();
         if self.note_classes(names, span) {
             return Ok(classes);

@@ -7,6 +7,8 @@
 //!
 //! The source is opaque, but it is one of two strings. So a change of any other file cannot reach it.
 
+use std::borrow::Cow;
+
 use hashbrown::HashMap;
 use strata_value::{Kind, Value};
 
@@ -16,15 +18,22 @@ use crate::value::content;
 /// A value that takes more steps to unfold counts as unbounded.
 const MAX_STEPS: usize = 4096;
 
-/// For each opaque value without its marks, the values that it is chosen or put together from.
+const MAX_TERMS: usize = 16;
+
+/// The keys are opaque values without their marks.
 #[derive(Default)]
-pub(crate) struct Bounds(HashMap<Value, Vec<Value>>);
+pub(crate) struct Bounds {
+    /// The values that each is chosen or put together from.
+    sources: HashMap<Value, Vec<Value>>,
+    /// For a sum such as `['base'] + $unknown`, all of its terms.
+    terms: HashMap<Value, Vec<Value>>,
+}
 
 impl Bounds {
     /// Notes that each leaf of `result` is a leaf of one of the `sources`.
     pub(crate) fn add(&mut self, result: &Value, sources: &[&Value]) {
         if is(result) && !sources.contains(&result) {
-            self.0.insert(result.unmark().0, sources.iter().copied().cloned().collect());
+            self.sources.insert(result.unmark().0, sources.iter().copied().cloned().collect());
         }
     }
 
@@ -33,6 +42,33 @@ impl Bounds {
         let result = super::either(cause, first, second);
         self.add(&result, &[first, second]);
         result
+    }
+
+    /// Notes the operands of an opaque `+`, if it joins arrays.
+    pub(crate) fn add_sum(&mut self, sum: &Value, left: &Value, right: &Value) {
+        let terms = [self.terms(left), self.terms(right)].concat();
+        let is_joined = terms.iter().all(|it| it.as_seq().is_some() || super::is_any(it));
+        if is_joined && terms.len() <= MAX_TERMS && terms.iter().any(|it| it.as_seq().is_some()) {
+            self.terms.insert(sum.unmark().0, terms);
+        }
+    }
+
+    /// Returns the terms of such a sum, or else the value itself.
+    pub(crate) fn terms<'v>(&'v self, value: &'v Value) -> &'v [Value] {
+        if value.marks() == UNKNOWN
+            && let Some(terms) = self.terms.get(&value.unmark().0)
+        {
+            return terms;
+        }
+        std::slice::from_ref(value)
+    }
+
+    /// Replaces each such sum with its terms.
+    pub(crate) fn with_sums_split<'v>(&self, values: &'v [Value]) -> Cow<'v, [Value]> {
+        if self.terms.is_empty() {
+            return Cow::Borrowed(values);
+        }
+        values.iter().flat_map(|it| self.terms(it)).cloned().collect()
     }
 
     /// Lists all that a value can be, or can have in its arrays, besides undef. Unbounded parts stay opaque.
@@ -58,12 +94,12 @@ impl Bounds {
         if value.marks() != UNKNOWN {
             return None;
         }
-        if let Some(sources) = self.0.get(&value.unmark().0) {
+        if let Some(sources) = self.sources.get(&value.unmark().0) {
             return Some(sources.clone());
         }
         let Kind::String(text) = content(value) else { return None };
         let (part, sources) = parts(text).find_map(|part| {
-            let sources = self.0.get(&Value::string(&text[part.clone()]))?;
+            let sources = self.sources.get(&Value::string(&text[part.clone()]))?;
             Some((part, sources))
         })?;
         let mut all = Vec::new();

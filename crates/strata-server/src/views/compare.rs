@@ -255,7 +255,10 @@ impl View for Comparison<'_> {
                 @let section = &sections[run[0].0];
                 @let set = HostSet { hosts: &section.hosts, list: self.list_of_group(groups + run[0].0) };
                 @if let Some(remainder) = section.remainder {
-                    h2.group { (html::prose(remainder.title())) " " span.soft { (html::prose(&remainder.subject)) } }
+                    h2.group {
+                        (html::prose(remainder.title())) " " span.soft { (html::prose(&remainder.subject)) }
+                        @if !set.hosts.is_empty() { "· read by " (set.link(site, host_page)) " " (set.examples(site, host_page)) }
+                    }
                 } @else if self.hosts.is_none() {
                     h2.group {
                         (set.link(site, host_page)) " " (set.examples(site, host_page))

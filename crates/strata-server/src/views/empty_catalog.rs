@@ -28,7 +28,7 @@ pub(super) fn explanation(context: Context<'_>, host: HostId, catalog: &HostCata
         h2 { "Why it is empty" }
         p {
             @if let Some(gap) = catalog.catalog.gaps.first() {
-                "Strata cannot tell what the code declares: " (html::prose(&reason_of(&gap.cause))) "."
+                "Its resources are unknown: " (html::prose(&reason_of(&gap.cause))) "."
             } @else if let Some(name) = &catalog.catalog.node_block {
                 "The host runs " code { "node " (name) } ", which declares no resource for it."
             } @else {

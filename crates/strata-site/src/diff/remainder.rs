@@ -13,7 +13,7 @@ use super::tree_changes::TreeChanges;
 use super::{Change, Diff, Differences, Edit, Excerpt, Gap, Kind, Ledger, WHOLE_HOST};
 use crate::secrets::marks::hidden_if;
 use crate::secrets::{Names, PublishingFilter, unevaluated};
-use crate::{Fleet, State};
+use crate::{Fleet, HostId, State};
 
 /// A larger file is only named.
 const MAX_BYTES: usize = 1 << 20;
@@ -26,6 +26,8 @@ pub struct Remainder {
     pub kind: RemainderKind,
     /// The host, or the code with the way to it. It may be empty.
     pub subject: String,
+    /// For a text, the samples that read it, in ascending order.
+    pub readers: Vec<HostId>,
     /// Those of resources, of keys, or of the lines of files. The key of the last kind is the file's path.
     pub changes: Vec<Change>,
 }
@@ -61,6 +63,7 @@ impl Remainder {
 pub(super) fn add_texts(
     files: &TreeChanges<'_>,
     idle: &[&str],
+    readers_of: &dyn Fn(&str) -> Vec<HostId>,
     ledger: &Ledger<'_>,
     found: &mut Differences,
 ) {
@@ -77,12 +80,17 @@ pub(super) fn add_texts(
     let listed: BTreeSet<_> = listed.collect();
 
     let mut changes = Vec::new();
+    let mut readers = BTreeSet::new();
     for (path, name) in &files.data {
         let is_open = is_vague || ledger.has_gap(path, &[Gap::Level, Gap::Variable]);
         if (is_open || !found.unknown.is_empty()) && !listed.contains(WHOLE_HOST) {
             let is_wanted =
                 |key: &str| (is_open || found.unknown.contains(key)) && !listed.contains(key);
-            changes.extend(of_data(files, path, name, is_wanted));
+            let of_file = of_data(files, path, name, is_wanted);
+            if !of_file.is_empty() {
+                readers.extend(readers_of(path));
+            }
+            changes.extend(of_file);
         }
     }
     for (path, file) in files.pending.iter().filter(|it| it.1.gap != Gap::Variable) {
@@ -91,6 +99,7 @@ pub(super) fn add_texts(
             || ledger.has_gap(path, &[Gap::Code, Gap::Template, Gap::File]);
         if is_open && found.resources.is_some() && !ledger.has_gap(path, &[Gap::Unreached]) {
             changes.push(of_lines(files, path, &file.name, |_| true));
+            readers.extend(readers_of(path));
         }
     }
     if is_vague && listed.is_empty() {
@@ -102,6 +111,7 @@ pub(super) fn add_texts(
         found.remainders.push(Remainder {
             kind: RemainderKind::Text,
             subject: String::new(),
+            readers: Vec::from_iter(readers),
             changes,
         });
     }

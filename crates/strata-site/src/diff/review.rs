@@ -44,8 +44,8 @@ impl Fleet {
         typical.has_typical_hosts = true;
         let is_explained =
             [Gap::Unreached, Gap::Skipped].iter().any(|it| typical.gaps.contains_key(it));
+        typical.possible = of_samples.possible;
         if !typical.is_empty() || is_explained {
-            typical.possible = of_samples.possible;
             return typical;
         }
         let mut of_all_hosts = self.diff_in(new, ledger, is_wanted);

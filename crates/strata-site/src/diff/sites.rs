@@ -95,7 +95,7 @@ impl Fleet {
         if let Some(files) = TreeChanges::sort([self, new], &mut ledger) {
             files.close_without_catalogs(&mut ledger);
             if is_wanted.is_none() {
-                remainder::add_texts(&files, &[], &ledger, &mut found);
+                remainder::add_texts(&files, &[], &|_| Vec::new(), &ledger, &mut found);
             }
         }
         for host in ledger.host_ids() {

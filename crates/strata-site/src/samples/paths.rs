@@ -86,7 +86,7 @@ pub(super) fn matches(tree: &Tree) -> BTreeMap<String, Vec<Assignment>> {
                 is_environment(short_name(&it.variable))
                     && tree.environment().is_some_and(|own| own != it.text)
             };
-            // The path of a custom function may be a directory, such as `%{site}`. What lies in it is no value.
+            // The path of a custom function may be a directory, such as `%{site}`. The files in it are not values of the variable.
             let is_inside = |it: &Assignment| {
                 path.ends_with(&it.text) && (is_data(&it.text) || it.text.contains('/'))
             };

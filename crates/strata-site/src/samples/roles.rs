@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use strata_files::escape_glob;
 use strata_hiera::Tree;
 use strata_puppet::Environment;
+use strata_puppet::loading::module_of;
 
 use crate::code::module_directories;
 
@@ -64,6 +65,11 @@ fn places(tree: &Tree) -> Vec<(String, String)> {
                 places.push((format!("{module}::{name}"), inner));
             }
         }
+    }
+    // Beside `roles_profiles::roles`, the classes in `firewall::roles` are not those of hosts.
+    let is_for_roles = |(namespace, _): &(String, String)| module_of(namespace).contains("role");
+    if places.iter().any(is_for_roles) {
+        places.retain(is_for_roles);
     }
     places
 }

@@ -126,7 +126,10 @@ impl Fleet {
                 .filter(|_| !has_failure)
                 .map(Examples::idle_code)
                 .unwrap_or_default();
-            remainder::add_texts(files, &idle, ledger, &mut found);
+            let readers_of = |path: &str| {
+                examples.as_ref().map(|it| it.readers_of_file(path)).unwrap_or_default()
+            };
+            remainder::add_texts(files, &idle, &readers_of, ledger, &mut found);
         }
         if coverage::is_own_module(new) && coverage::has_other_options(fleets) {
             ledger.add_gap(Gap::OtherUses, "lookup_options");

@@ -32,7 +32,7 @@ pub struct Outline<'d> {
 pub struct Section<'d> {
     /// What happens to the hosts.
     pub outlook: Outlook,
-    /// If it is set, the section has its changes, and no hosts.
+    /// If it is set, the section has its changes, and its readers as hosts.
     pub remainder: Option<&'d Remainder>,
     /// In ascending order.
     pub hosts: Cow<'d, [HostId]>,

@@ -203,6 +203,6 @@ fn of_remainder(remainder: &Remainder) -> Section<'_> {
     Section {
         remainder: Some(remainder),
         entries: vec![Entry { cause: None, keys, resources }],
-        ..Section::new(Outlook::MayChange, Cow::default())
+        ..Section::new(Outlook::MayChange, Cow::Borrowed(&remainder.readers))
     }
 }

@@ -222,14 +222,23 @@ fn choices(
     values
 }
 
-fn role_variables(site: &Site, roles: &[Role]) -> BTreeSet<String> {
+/// Lists the start and the variable of each class name such as `"role::${role}"` in the main manifest.
+pub(super) fn computed_classes(site: &Site) -> Vec<(&str, &str)> {
     let main = site.code.files.iter().filter(|it| it.place.is_main_manifest());
-    let mut variables = BTreeSet::new();
+    let mut all = Vec::new();
     for declaration in main.flat_map(|it| &it.found.declarations) {
-        if let [Part::Literal(start), Part::Variable(variable)] = declaration.class.parts()
-            && roles.iter().any(|it| it.class.strip_prefix(start) == Some(&it.name))
-        {
-            variables.insert(variable.clone());
+        if let [Part::Literal(start), Part::Variable(variable)] = declaration.class.parts() {
+            all.push((start.as_str(), variable.as_str()));
+        }
+    }
+    all
+}
+
+fn role_variables(site: &Site, roles: &[Role]) -> BTreeSet<String> {
+    let mut variables = BTreeSet::new();
+    for (start, variable) in computed_classes(site) {
+        if roles.iter().any(|it| it.class.strip_prefix(start) == Some(&it.name)) {
+            variables.insert(variable.to_owned());
         }
     }
     variables

@@ -11,7 +11,7 @@ use strata_hiera::{Facts, Scope as _};
 use strata_puppet::Owner;
 use strata_value::{Key, Map, Value};
 
-use super::conventions::{Conventions, lists_classes};
+use super::conventions::{Conventions, computed_classes, lists_classes};
 use super::{Assumption, TypicalHost, shown_name};
 use crate::samples::known::{steps, value_at, with_value};
 use crate::samples::roles::{self, Role, is_same_name};
@@ -239,6 +239,22 @@ impl Conventions<'_> {
         });
     }
 
+    /// For `include "node::${kind}"`, gives a host without `kind` a value such as `base`. Returns that class.
+    fn assume_plain_class(&self, host: &mut TypicalHost) -> Option<String> {
+        let site = self.sites[0];
+        for (start, variable) in computed_classes(site) {
+            if host.text(variable).is_none()
+                && !self.role_variables.contains(variable)
+                && let Some(name) =
+                    PLAIN_ROLES.iter().find(|it| site.code.may_define(&format!("{start}{it}")))
+            {
+                self.assume(host, variable, name);
+                return Some(format!("{start}{name}"));
+            }
+        }
+        None
+    }
+
     /// A host that has neither a role nor any class gets the plainest role, and the classes that its data configures.
     fn add_classes(&self, host: &mut TypicalHost, role: Option<&Role>, data: &[Map]) {
         if let Some(role) = role {
@@ -247,7 +263,15 @@ impl Conventions<'_> {
                 self.assume(host, variable, &role.name);
             }
         }
-        let declared = self.reveal_classes(host);
+        let mut revealed = host.clone();
+        let mut declared = self.reveal_classes(&mut revealed);
+        let has_class =
+            role.is_some() || declared.iter().any(|it| self.sites[0].code.may_define(it));
+        if !has_class && let Some(class) = self.assume_plain_class(host) {
+            declared = vec![class];
+        } else {
+            *host = revealed;
+        }
         let mut classes = BTreeSet::from_iter(role.map(|it| it.class.as_str()));
         if role.is_none() && declared.is_empty() && host.sample.classes().is_empty() {
             let has_file = |name| {

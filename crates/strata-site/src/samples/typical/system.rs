@@ -133,7 +133,7 @@ fn release_at(name: &str, text: &str) -> Option<String> {
     let text = text.trim_start_matches(SEPARATORS);
     let digits = text.split(|c: char| !c.is_ascii_digit()).next()?;
     let number = |length| digits.get(..length)?.parse::<u32>().ok();
-    // The number of a host, as in `debian01`, is no release.
+    // The number of a host, as in `debian01`, is not a release.
     match name {
         "Ubuntu" => number(2).filter(|it| (12..40).contains(it)).map(|it| format!("{it}.04")),
         "Darwin" if text.starts_with("10.15") || digits == "1015" => Some("10.15".to_owned()),

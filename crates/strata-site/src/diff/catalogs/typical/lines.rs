@@ -3,18 +3,20 @@
 //! A line of a manifest is reached if a host has run the innermost branch around its first changed byte. A line of
 //! a template is reached if a host has read the file, and has got the text of the line. Other files count as a whole.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::{Mutex, PoisonError};
 
 use similar::{Algorithm, DiffTag, capture_diff_slices};
 use strata_files::path::{PathExt as _, clean};
 use strata_puppet::{Passage, loading};
 
-use crate::Site;
 use crate::catalog::Catalog;
 use crate::code::module_directories;
 use crate::diff::catalogs::coverage::is_compiled;
 use crate::diff::tree_changes::TreeChanges;
+use crate::{HostId, Site};
 
 pub(super) struct ChangedCode<'t> {
     pub identity: &'t str,
@@ -29,6 +31,8 @@ pub(super) struct ChangedCode<'t> {
     pub lines: Vec<ChangedLine>,
     /// Whether a host that reads it has a change with values.
     pub has_effect: AtomicBool,
+    /// The samples that run one of its changed lines.
+    pub readers: Mutex<BTreeSet<HostId>>,
 }
 
 pub(super) struct ChangedLine {
@@ -71,6 +75,7 @@ pub(super) fn changed_code<'t>(files: &'t TreeChanges<'_>) -> Vec<ChangedCode<'t
                 name,
                 lines: Vec::new(),
                 has_effect: AtomicBool::new(false),
+                readers: Mutex::default(),
             };
             code.add_lines(sites, &files.texts(identity).map(Option::unwrap_or_default));
             all.push(code);
@@ -177,6 +182,14 @@ impl ChangedCode<'_> {
                 None => line.output.is_empty() || has_text(catalog, &line.output),
             };
             line.is_reached.fetch_or(is_reached, Relaxed);
+        }
+    }
+
+    pub(super) fn note_reader(&self, host: HostId, catalog: &Catalog) {
+        let has_run =
+            |line: &ChangedLine| line.passage.as_ref().is_none_or(|it| catalog.has_run(it));
+        if self.is_read_by(catalog) && self.lines.iter().any(has_run) {
+            self.readers.lock().unwrap_or_else(PoisonError::into_inner).insert(host);
         }
     }
 

@@ -124,9 +124,14 @@ impl<'t> Examples<'t> {
             .extend(old.tolerated_errors.iter().map(|it| errors::doubt_of("start", it)));
         self.work[0].fetch_add(choice::work_of(&fleet.place(host).0.site, new), Relaxed);
         self.work[1].fetch_add(1, Relaxed);
-        if !std::ptr::eq(fleet, self.fleet())
-            || !fleet.typical_hosts[host as usize].has_free_system()
-        {
+        if !std::ptr::eq(fleet, self.fleet()) {
+            return;
+        }
+        for code in &self.code {
+            code.note_reader(host, old);
+            code.note_reader(host, new);
+        }
+        if !fleet.typical_hosts[host as usize].has_free_system() {
             return;
         }
         let mut first_hosts = self.first_hosts.lock().unwrap_or_else(PoisonError::into_inner);
@@ -149,6 +154,19 @@ impl<'t> Examples<'t> {
             code.has_effect
                 .fetch_or(catalogs.iter().any(|it| code.is_read_by(&it.catalog)), Relaxed);
         }
+    }
+
+    /// Lists the samples that read a changed data file, or run a changed line of a file.
+    pub(super) fn readers_of_file(&self, path: &str) -> Vec<HostId> {
+        let mut hosts = Vec::new();
+        if let Some(name) = self.files.data.get(path) {
+            hosts
+                .extend((0..self.fleet().parts.len()).flat_map(|part| self.readers_of(part, name)));
+        }
+        for code in self.code.iter().filter(|it| it.identity == path) {
+            hosts.extend(&*code.readers.lock().unwrap_or_else(PoisonError::into_inner));
+        }
+        hosts
     }
 
     /// Lists the changed files whose readers have no such change.

@@ -74,6 +74,7 @@ impl Examples<'_> {
                     RemainderKind::Unreached
                 },
                 subject,
+                readers: Vec::new(),
                 changes: vec![change],
             });
         }
@@ -117,6 +118,7 @@ impl Examples<'_> {
                 found.remainders.push(Remainder {
                     kind: RemainderKind::Trial(trial.title),
                     subject: trial.subject,
+                    readers: Vec::new(),
                     changes,
                 });
             }
