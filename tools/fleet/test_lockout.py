@@ -60,7 +60,9 @@ def test_the_packaged_unit_restarts_itself(lab: Lab) -> None:
 
         # A program that does not start, and the release that replaces it.
         program = "/usr/local/bin/strata"
-        broken = resource("file", "own", path=program, content="#!/bin/sh\necho 1; [ $1 != agent ] || exit 2\n", mode="0755")
+        broken = resource(
+            "file", "own", path=program, content="#!/bin/sh\necho 1; [ $1 != agent ] || exit 2\n", mode="0755"
+        )
         publish(4, broken + service, "service.strata-agent")
         lab.strata("status", "--from", lab.store, "--wait", "60").exits(4).says("stands in")
         restarts(5, resource("file", "own", path=program, ensure="absent") + service, "service.strata-agent")

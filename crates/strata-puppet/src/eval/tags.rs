@@ -62,9 +62,14 @@ fn has_own(resource: &Resource, wanted: &str) -> Option<bool> {
 
 /// Whether a tag is one of `added`, or comes from the type or the title.
 fn has_among(resource: &Resource, added: &[Tag], wanted: &str) -> Option<bool> {
+    // Collectors ask this for each resource and class, and a search for `::` is slow to start.
+    let start = wanted.as_bytes().split(|it| *it == b':').next().unwrap_or_default();
+    let is_start = |part: &[u8]| part.eq_ignore_ascii_case(start);
     let is_wanted = |tag: &str| {
         let is_or_has = tag.eq_ignore_ascii_case(wanted)
-            || tag.split("::").any(|it| it.eq_ignore_ascii_case(wanted));
+            || tag.len() > wanted.len()
+                && tag.as_bytes().split(|it| *it == b':').any(is_start)
+                && tag.split("::").any(|it| it.eq_ignore_ascii_case(wanted));
         is_or_has && is_valid(tag)
     };
     let own = [resource.ty.name.as_str().unwrap_or_default(), resource.title_text()];

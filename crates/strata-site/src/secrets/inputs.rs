@@ -19,9 +19,11 @@
 //! The last two do not apply to a string that has a known secret in it, which is reason enough to conceal it.
 
 use std::borrow::Cow;
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
+use hashbrown::HashMap;
 use strata_value::{Kind, Origin, Path, Step, Value};
 
 use super::content;
@@ -99,19 +101,21 @@ impl Concealed {
         // Hardly any input is part of a secret, so one search rules most of them out.
         let all: String = secrets.iter().map(|it| it.text.as_str()).collect();
         let pairs = BytePairs::of(&all);
-        let is_part = |leaf: &Value| {
-            scalar_text(leaf).is_some_and(|text| pairs.may_contain(&text) && all.contains(&*text))
-        };
         // A large map may be passed to many resources, so the searches run once for each distinct text.
+        let searched = RefCell::new(HashMap::<String, bool>::new());
+        let is_in_any = |text: &str| {
+            pairs.may_contain(text)
+                && *searched.borrow_mut().entry_ref(text).or_insert_with(|| all.contains(text))
+        };
+        let is_part = |leaf: &Value| scalar_text(leaf).is_some_and(|text| is_in_any(&text));
         let mut leaves: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for (key, value) in inputs.filter(|(_, value)| has_leaf(value, &is_part)) {
             for (path, leaf) in value.leaves() {
-                if let Some(text) = scalar_text(leaf).filter(|it| pairs.may_contain(it)) {
+                if let Some(text) = scalar_text(leaf).filter(|it| is_in_any(it)) {
                     leaves.entry(text).or_default().push((key, path, leaf.origin()));
                 }
             }
         }
-        leaves.retain(|text, _| all.contains(&**text));
         let mut shown = BTreeMap::new();
         for secret in secrets {
             let mut candidates = Vec::new();

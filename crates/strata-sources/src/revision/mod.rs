@@ -38,6 +38,8 @@ pub struct Revision {
     failure: OnceLock<RevisionError>,
     /// The directories that paths have led through, as written. `None` if one does not exist.
     directories: RwLock<HashMap<PathBuf, Option<Reached>>>,
+    /// For each directory that was listed, which of its entries are directories. Many globs ask that again.
+    kinds: RwLock<HashMap<String, Arc<[bool]>>>,
 }
 
 /// The end of a walk along a path.
@@ -145,6 +147,7 @@ impl Revision {
             secret: HashSet::new(),
             failure: OnceLock::new(),
             directories: RwLock::default(),
+            kinds: RwLock::default(),
         })
     }
 
@@ -248,6 +251,16 @@ impl Revision {
         })
     }
 
+    fn kinds_in(&self, real: String, names: &BTreeSet<OsString>) -> Arc<[bool]> {
+        if let Some(known) = self.kinds.read().unwrap_or_else(PoisonError::into_inner).get(&real) {
+            return Arc::clone(known);
+        }
+        let kinds =
+            names.iter().map(|name| self.is_directory(&Path::new(&real).join(name))).collect();
+        self.kinds.write().unwrap_or_else(PoisonError::into_inner).insert(real, Arc::clone(&kinds));
+        kinds
+    }
+
     fn is_directory(&self, path: &Path) -> bool {
         match self.node(path) {
             Some(Node::OnDisk) => path.symlink_metadata().is_ok_and(|found| found.is_dir()),
@@ -282,10 +295,12 @@ impl Files for Revision {
     fn list(&self, directory: &str, entries: Entries) -> Result<Option<Vec<String>>, FileError> {
         match self.find(directory) {
             Some((real, Node::Directory(names))) => {
-                let names = names.iter().filter(|name| {
-                    entries.includes(self.is_directory(&Path::new(&real).join(name)))
-                });
-                Ok(Some(names.map(|name| name.to_string_lossy().into_owned()).collect()))
+                let kinds = self.kinds_in(real, names);
+                let names = names
+                    .iter()
+                    .zip(&*kinds)
+                    .filter(|(_, is_directory)| entries.includes(**is_directory));
+                Ok(Some(names.map(|(name, _)| name.to_string_lossy().into_owned()).collect()))
             }
             Some((real, Node::OnDisk)) => Files::list(&Disk::unconfined(), &real, entries),
             _ => Ok(None),

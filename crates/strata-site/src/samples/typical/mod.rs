@@ -140,8 +140,8 @@ impl Fleet {
             } else if host.machine.get(root).is_some() || short == "facts" {
                 all.insert(Assumption::Machine(host.machine_name.clone()));
             } else if (is_of_level || host.unset.contains(short))
-                && typical.lookup(name).is_none()
                 && (name != short || !part.site.code.sets_variable(short))
+                && typical.lookup(name).is_none()
             {
                 all.insert(Assumption::Unset(shown_name(short)));
             }

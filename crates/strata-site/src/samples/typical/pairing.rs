@@ -310,6 +310,9 @@ fn longest_in<'v>(name: &str, values: impl Iterator<Item = &'v String>) -> Optio
     };
     let name = words(name);
     let is_in_name = |value: &&String| {
+        if !value.split(|c: char| !c.is_ascii_alphanumeric()).all(|word| name.contains(word)) {
+            return false;
+        }
         let wanted = words(value);
         let goes_on = |c: char| {
             c.is_ascii_alphabetic() || c.is_ascii_digit() && wanted.ends_with(char::is_numeric)
