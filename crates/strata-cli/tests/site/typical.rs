@@ -328,3 +328,16 @@ fn a_value_that_repeats_a_lower_level_names_its_reader() {
     let edit = "echo 'queue::slots: 2' >>data/nodes/batch1.yaml; strata diff";
     queue("notify { \"${slots}\": }", &files).says(4, edit, "as written, read by 1 host  batch1\n");
 }
+
+#[test]
+fn an_alias_of_private_data_fails_no_sample() {
+    let site = site(&[
+        ("hiera.yaml", "{version: 5, hierarchy: [{name: A, paths: [private.yaml, common.yaml]}]}"),
+        ("data/common.yaml", "queue::peers: \"%{alias('peers')}\""),
+        (
+            "manifests/site.pp",
+            "class queue (Array $peers) { package { 'a': } }\ninclude queue\nif $facts['kernel'] == 'Linux' { fail('no') }",
+        ),
+    ]);
+    site.says(0, "strata catalog --node 'any host'", "Package[a]");
+}

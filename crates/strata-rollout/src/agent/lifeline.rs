@@ -34,7 +34,7 @@ pub(super) struct Lifeline<'a> {
     options: &'a Options,
     state: &'a HostState,
     files: Vec<GuardedFile>,
-    /// It has credentials, so it is never saved. They may be in files that a plan does not write.
+    /// It is never saved, because it has credentials. Only a run can check it, because it may name new files.
     environment: Option<GuardedFile>,
 }
 

@@ -186,7 +186,7 @@ impl<'d> HostData<'d> {
             references.into_iter().map(|it| (it.key, it.found_at.is_some())).collect();
         let value = value
             .map(|value| self.marked(asked.sibling.unwrap_or_else(|| root_of(asked.key)), &value));
-        let lacks_nested = self.is_typical
+        let lacks_nested = (self.is_typical || self.sample().is_some())
             && nested.iter().any(|(_, is_found)| !is_found)
             && self.lacks_data(true);
         let value = if lacks_nested { value.as_ref().map(with_empty_opaque) } else { value };

@@ -236,7 +236,7 @@ fn any_tls_setting_requires_tls() {
         },
         &|options| {
             options.nats.server =
-                Some(format!("tls://{},{}", strata_testing::closed_address(), plain.url()))
+                Some(format!("tls://{},{}", strata_testing::closed_address(), plain.url()));
         },
     ];
     for set in settings {
