@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 
 use strata_files::FileError;
 use strata_hiera::{Store, Tree};
-use strata_puppet::{Environment, Language, ParsedFile, ParsedFiles};
+use strata_puppet::{Environment, Language, ParsedFile, ParsedFiles, Part};
 
 use super::Code;
 use super::layout::Layout;
@@ -96,6 +96,23 @@ impl LazyCode {
             }
         }
         names
+    }
+
+    /// Lists the start and the variable of each class name such as `"role::${role}"` in the main manifest.
+    pub(crate) fn computed_classes(&self) -> Vec<(String, String)> {
+        let mut all = Vec::new();
+        for file in self.read().files.iter().filter(|it| it.place.is_main_manifest()) {
+            // The index has the errors. Its own signatures no longer name the variables.
+            let Ok(Some(parsed)) = self.file(&file.place.path, u64::MAX) else { continue };
+            let Ok(written) = parsed.signatures(Language::Manifest) else { continue };
+            for declaration in &written.declarations {
+                if let [Part::Literal(start), Part::Variable(variable)] = declaration.class.parts()
+                {
+                    all.push((start.clone(), variable.clone()));
+                }
+            }
+        }
+        all
     }
 
     /// Lists the text of each manifest that does not look like part of a library.

@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use strata_hiera::index::Level;
-use strata_puppet::Part;
 use strata_puppet::catalog::forms;
 use strata_value::{Key, Map, Value};
 
@@ -25,6 +24,8 @@ pub(super) struct Conventions<'s> {
     pub files: BTreeMap<String, Vec<Assignment>>,
     /// The values that have files, for each variable that does more than choose a level.
     pub choices: BTreeMap<String, BTreeSet<String>>,
+    /// The start and the variable of each class name that the main manifest computes.
+    pub computed_classes: Vec<(String, String)>,
     /// The variables from which the main manifest makes the name of a role class.
     pub role_variables: BTreeSet<String>,
     /// The variables that the main manifest sets. No host brings them.
@@ -71,12 +72,14 @@ impl<'s> Conventions<'s> {
         });
         systems.splice(..0, named_systems.iter().cloned());
 
+        let computed_classes = newest.code.computed_classes();
         let globals = versions.iter().flat_map(|it| it.global_variables());
         Self {
             names: HostNames::new(&versions, &host_names),
             matrix,
             choices: choices(newest, &files),
-            role_variables: role_variables(newest, &roles),
+            role_variables: role_variables(&computed_classes, &roles),
+            computed_classes,
             unset: Arc::new(globals.map(|it| it.to_string()).collect()),
             machines: Mutex::default(),
             fact_sets,
@@ -222,23 +225,11 @@ fn choices(
     values
 }
 
-/// Lists the start and the variable of each class name such as `"role::${role}"` in the main manifest.
-pub(super) fn computed_classes(site: &Site) -> Vec<(&str, &str)> {
-    let main = site.code.files.iter().filter(|it| it.place.is_main_manifest());
-    let mut all = Vec::new();
-    for declaration in main.flat_map(|it| &it.found.declarations) {
-        if let [Part::Literal(start), Part::Variable(variable)] = declaration.class.parts() {
-            all.push((start.as_str(), variable.as_str()));
-        }
-    }
-    all
-}
-
-fn role_variables(site: &Site, roles: &[Role]) -> BTreeSet<String> {
+fn role_variables(computed_classes: &[(String, String)], roles: &[Role]) -> BTreeSet<String> {
     let mut variables = BTreeSet::new();
-    for (start, variable) in computed_classes(site) {
-        if roles.iter().any(|it| it.class.strip_prefix(start) == Some(&it.name)) {
-            variables.insert(variable.to_owned());
+    for (start, variable) in computed_classes {
+        if roles.iter().any(|it| it.class.strip_prefix(start.as_str()) == Some(&it.name)) {
+            variables.insert(variable.clone());
         }
     }
     variables

@@ -11,7 +11,7 @@ use strata_hiera::{Facts, Scope as _};
 use strata_puppet::Owner;
 use strata_value::{Key, Map, Value};
 
-use super::conventions::{Conventions, computed_classes, lists_classes};
+use super::conventions::{Conventions, lists_classes};
 use super::{Assumption, TypicalHost, shown_name};
 use crate::samples::known::{steps, value_at, with_value};
 use crate::samples::roles::{self, Role, is_same_name};
@@ -242,7 +242,7 @@ impl Conventions<'_> {
     /// For `include "node::${kind}"`, gives a host without `kind` a value such as `base`. Returns that class.
     fn assume_plain_class(&self, host: &mut TypicalHost) -> Option<String> {
         let site = self.sites[0];
-        for (start, variable) in computed_classes(site) {
+        for (start, variable) in &self.computed_classes {
             if host.text(variable).is_none()
                 && !self.role_variables.contains(variable)
                 && let Some(name) =
