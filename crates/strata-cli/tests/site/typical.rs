@@ -333,10 +333,14 @@ fn a_value_that_repeats_a_lower_level_names_its_reader() {
 fn an_alias_of_private_data_fails_no_sample() {
     let site = site(&[
         ("hiera.yaml", "{version: 5, hierarchy: [{name: A, paths: [private.yaml, common.yaml]}]}"),
-        ("data/common.yaml", "queue::peers: \"%{alias('peers')}\""),
+        (
+            "data/common.yaml",
+            "queue::peers: \"%{alias('peers')}\"\nusers: {\"%{alias('admin')}\": {}}",
+        ),
         (
             "manifests/site.pp",
-            "class queue (Array $peers) { package { 'a': } }\ninclude queue\nif $facts['kernel'] == 'Linux' { fail('no') }",
+            "class queue (Array $peers) { package { 'a': } }\ninclude queue\ncreate_resources(user, lookup('users'))\n\
+            if $facts['kernel'] == 'Linux' { fail('no') }",
         ),
     ]);
     site.says(0, "strata catalog --node 'any host'", "Package[a]");

@@ -400,8 +400,11 @@ pub(super) fn root_of(key: &str) -> Key {
     LookupKey::parse(key, Dialect::Puppet7).map_or_else(|_| Key::new(key), |key| key.root())
 }
 
-/// An alias of a missing key gives an empty string, but the server may have that key.
+/// An alias of a missing key gives an empty string, also as the key of a map, but the server may have that key.
 fn with_empty_opaque(value: &Value) -> Value {
+    if value.as_map().is_some_and(|it| it.get(Key::new("")).is_some()) {
+        return opaque::value(ABSENT_DATA, &[value]);
+    }
     replace_leaves(value, |leaf| {
         (leaf.as_str() == Some("")).then(|| opaque::value(ABSENT_DATA, &[]))
     })
