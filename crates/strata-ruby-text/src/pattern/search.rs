@@ -2,14 +2,8 @@
 //!
 //! The engine does not say how often it has backtracked. So a search starts with a low limit, and
 //! pays for the next one each time that it runs out. A step is about as much work as reading 32 bytes.
-//!
-//! Nor does it say how far it has read. In `aaa…`, `/a*b|a/` reads to the end before it takes one letter. So in a long
-//! string, the first searches pay for the rest of it, and the others for the longest run that one loop can read.
 
-use std::sync::OnceLock;
-use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
-
-use fancy_regex::{Regex, RegexInput};
+use fancy_regex::RegexInput;
 
 use super::{BACKTRACK_LIMITS, Groups, Pattern, groups};
 use crate::case::folds_oddly;
@@ -19,20 +13,11 @@ use crate::matches::whole;
 /// A search gives up instead of paying more than this at once.
 const MAX_PRICE: usize = 2_000_000;
 
-/// In a shorter rest of a string, the fixed price of a search covers what it reads in vain.
-const SHORT_REST: usize = 1024;
-
-/// Finding the longest run costs about as much as reading a string of this length.
-const PRICE_OF_RUNS: usize = 1 << 16;
-
 /// Any number of searches for one pattern in one string.
 pub struct Search<'a> {
     pattern: Pattern,
     text: &'a str,
     is_ascii: bool,
-    /// The bytes after the matches so far, and the longest run once they are too many.
-    skipped: AtomicUsize,
-    longest_run: OnceLock<usize>,
 }
 
 impl Pattern {
@@ -57,13 +42,7 @@ impl<'a> Search<'a> {
                 || traits.has_properties && has_newer_properties(c)
         };
         let differs = !is_ascii && text.contains(is_disputed);
-        (!differs).then_some(Self {
-            pattern,
-            text,
-            is_ascii,
-            skipped: AtomicUsize::new(0),
-            longest_run: OnceLock::new(),
-        })
+        (!differs).then_some(Self { pattern, text, is_ascii })
     }
 
     /// The pattern that it looks for.
@@ -119,39 +98,12 @@ impl<'a> Search<'a> {
             }
             pay((range.end - from + range.len() * found.len()).saturating_mul(weight) / 32
                 + found.len())?;
-            pay(self.read_in_vain(range.end, &pay)?.saturating_mul(weight) / 32)?;
             if minds_newline == has_newline || range.end < self.text.len() {
                 return Ok(Some(found));
             }
             minds_newline = true;
         }
         Err(give_up())
-    }
-
-    /// Bounds the bytes that a search has read after the end of its match.
-    fn read_in_vain<E>(
-        &self,
-        end: usize,
-        pay: impl Fn(usize) -> Result<(), E>,
-    ) -> Result<usize, E> {
-        let runs = &self.pattern.traits().runs;
-        let rest = self.text.len() - end;
-        if runs.is_empty() || rest < SHORT_REST {
-            return Ok(0);
-        }
-        if self.longest_run.get().is_none() {
-            if self.skipped.fetch_add(rest, Relaxed) < PRICE_OF_RUNS {
-                return Ok(rest);
-            }
-            pay(runs.len().saturating_mul(self.pattern.price() + self.text.len() / 32))?;
-        }
-        let longest_of = |run: &String| match Regex::new(run) {
-            Ok(run) => run.find_iter(self.text).flatten().map(|it| it.range().len()).max(),
-            Err(_) => Some(usize::MAX),
-        };
-        Ok(rest.min(
-            *self.longest_run.get_or_init(|| runs.iter().filter_map(longest_of).max().unwrap_or(0)),
-        ))
     }
 }
 

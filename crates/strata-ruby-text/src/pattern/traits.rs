@@ -30,8 +30,6 @@ pub(super) struct Traits {
     pub(super) peeks: bool,
     /// Whether it has `*`, `+` or `{n,}`.
     pub(super) is_unbounded: bool,
-    /// For each of those loops, a pattern for a run of the characters that it can read.
-    pub(super) runs: Vec<String>,
     /// Whether it repeats something that may be empty. The engines agree if it matches, but not on how.
     pub(super) has_empty_loop: bool,
     /// About the number of states, with counted repetitions written out.
@@ -66,10 +64,7 @@ impl Traits {
         let mut copies = 1;
         match expr {
             Expr::Repeat { child, lo, hi, .. } => {
-                if *hi == usize::MAX {
-                    self.is_unbounded = true;
-                    self.runs.push(format!("(?:{})+", pieces(child).join("|")));
-                }
+                self.is_unbounded |= *hi == usize::MAX;
                 self.has_empty_loop |= *hi > 1 && may_be_empty(child);
                 if lo > hi {
                     self.lower(Fidelity::Doubtful);
@@ -106,21 +101,6 @@ impl Traits {
             closed[number] = true;
         }
         size
-    }
-}
-
-/// Lists a pattern for each literal and each class in an expression.
-fn pieces(expr: &Expr) -> Vec<String> {
-    match expr {
-        Expr::Any { .. } | Expr::Literal { .. } | Expr::Delegate { .. } => {
-            let mut piece = String::new();
-            expr.to_str(&mut piece, 1);
-            vec![piece]
-        }
-        Expr::Backref { .. } | Expr::SubroutineCall(_) | Expr::GeneralNewline { .. } => {
-            vec!["(?s:.)".to_owned()]
-        }
-        _ => expr.children_iter().flat_map(pieces).collect(),
     }
 }
 

@@ -110,15 +110,6 @@ fn values_that_contain_themselves_stop_or_agree_with_ruby() {
 }
 
 #[test]
-fn a_search_pays_for_what_it_reads_after_its_match() {
-    assert_stop("MAX_STEPS", 300_000, "('a' * 8000).gsub(/a*b|a/, '')");
-    assert_eq!(
-        outcome_within("('a ' * 8000).gsub(/a*b|a/, '').size", 300_000),
-        json!(["value", "8000"])
-    );
-}
-
-#[test]
 fn long_chains_are_dropped_without_recursion() {
     let code = "f = a = nil; 20_000.times { g = f; f = -> { g }; a = [a] }; 1";
     assert_eq!(outcome(code), json!(["value", "1"]));
