@@ -28,8 +28,8 @@ pub(super) struct Traits {
     pub(super) ignores_case: bool,
     /// Whether it has `\Z`, look-around or an atomic part, which may depend on text that no match includes.
     pub(super) peeks: bool,
-    /// Whether it has `*`, `+` or `{n,}`.
-    pub(super) is_unbounded: bool,
+    /// For each `*`, `+` and `{n,}`, a pattern for a run of the characters that it can read.
+    pub(super) runs: Vec<String>,
     /// Whether it repeats something that may be empty. The engines agree if it matches, but not on how.
     pub(super) has_empty_loop: bool,
     /// About the number of states, with counted repetitions written out.
@@ -64,7 +64,9 @@ impl Traits {
         let mut copies = 1;
         match expr {
             Expr::Repeat { child, lo, hi, .. } => {
-                self.is_unbounded |= *hi == usize::MAX;
+                if *hi == usize::MAX {
+                    self.runs.push(format!("(?:{})+", pieces(child).join("|")));
+                }
                 self.has_empty_loop |= *hi > 1 && may_be_empty(child);
                 if lo > hi {
                     self.lower(Fidelity::Doubtful);
@@ -101,6 +103,21 @@ impl Traits {
             closed[number] = true;
         }
         size
+    }
+}
+
+/// Lists a pattern for each literal and each class in an expression.
+fn pieces(expr: &Expr) -> Vec<String> {
+    match expr {
+        Expr::Any { .. } | Expr::Literal { .. } | Expr::Delegate { .. } => {
+            let mut piece = String::new();
+            expr.to_str(&mut piece, 1);
+            vec![piece]
+        }
+        Expr::Backref { .. } | Expr::SubroutineCall(_) | Expr::GeneralNewline { .. } => {
+            vec!["(?s:.)".to_owned()]
+        }
+        _ => expr.children_iter().flat_map(pieces).collect(),
     }
 }
 

@@ -110,6 +110,21 @@ fn values_that_contain_themselves_stop_or_agree_with_ruby() {
 }
 
 #[test]
+fn a_search_pays_for_what_it_reads_after_its_match() {
+    assert_stop("MAX_STEPS", 300_000, "('a' * 8000).gsub(/a*b|a/, '')");
+    assert_eq!(
+        outcome_within("('a ' * 8000).gsub(/a*b|a/, '').size", 300_000),
+        json!(["value", "8000"])
+    );
+}
+
+#[test]
+fn a_plain_loop_of_searches_in_a_long_string_ends() {
+    let code = r"s = 'ab   ' * 20_000; i = n = 0; (i += 2; n += 1) while i = s.index(/a\w+/, i); n";
+    assert_eq!(outcome_within(code, 5_000_000), json!(["value", "20000"]));
+}
+
+#[test]
 fn long_chains_are_dropped_without_recursion() {
     let code = "f = a = nil; 20_000.times { g = f; f = -> { g }; a = [a] }; 1";
     assert_eq!(outcome(code), json!(["value", "1"]));
