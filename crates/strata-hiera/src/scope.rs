@@ -58,6 +58,12 @@ pub trait Scope: Send + Sync {
         None
     }
 
+    /// Returns an [unknown](crate::types::UNKNOWN) string for a key that a token does not find, if data that is out of
+    /// sight may have it.
+    fn unseen_value(&self, _key: &str) -> Option<Value> {
+        None
+    }
+
     /// Runs the site's own backends for this host, instead of [the tree's](crate::Tree::with_interpreter).
     fn interpreter(&self) -> Option<&dyn Interpreter> {
         None

@@ -78,7 +78,7 @@ fn reason_in(value: &Value) -> Option<&str> {
 }
 
 /// Returns the reason of a value that has no known part, and is not a secret.
-pub(crate) fn sole_reason(value: &Value) -> Option<&str> {
+pub fn sole_reason(value: &Value) -> Option<&str> {
     let (Kind::String(text)
     | Kind::Capsule(Capsule { type_name: OPAQUE, data: CapsuleData::Text(text) })) = content(value)
     else {

@@ -345,3 +345,24 @@ fn an_alias_of_private_data_fails_no_sample() {
     ]);
     site.says(0, "strata catalog --node 'any host'", "Package[a]");
 }
+
+#[test]
+fn a_change_of_the_key_in_private_data_is_no_all_clear() {
+    let levels = "{version: 5, hierarchy: [{name: A, paths: [private.yaml, common.yaml]}]}";
+    for (data, message) in [
+        (r#"a: "%{alias('old')}""#, "lookup('a')"),
+        (r#"a: "user:%{lookup('old')}@db""#, "lookup('a')"),
+        (r#"a: {"%{lookup('old')}": 1}"#, "lookup('a')"),
+        ("a: 1", "lookup('old', Any, 'first', 1)"),
+    ] {
+        let code = format!("notify {{ 'a': message => {message} }}");
+        let site = site(&[
+            ("hiera.yaml", levels),
+            ("data/common.yaml", data),
+            ("manifests/site.pp", &code),
+        ]);
+        site.says(4, EDIT, "may change");
+        site.says(4, "echo '{}' >../a.json; strata diff --facts ../a.json", "may change");
+        site.says(1, "strata diff --facts ../a.json --data-only", "not compared");
+    }
+}

@@ -41,7 +41,7 @@ impl Host<'_> {
         if found.is_none() {
             self.warn("hiera-not-found", || run.with_chain(self.nothing_found(key, at)));
         }
-        Ok(found)
+        Ok(found.or_else(|| Some(self.scope().unseen_value(key)?.at(at.origin))))
     }
 
     pub(super) fn token_key(

@@ -4,6 +4,7 @@
 //! | --- | --- |
 //! | `ENC[…]` | that string |
 //! | an opaque variable in a token | that part of the string |
+//! | a token's key is missing, and the checkout lacks private data | that part of the string |
 //! | an opaque variable in a path | each key that some file of that level has |
 //! | a file that a sample only may read | each key that it can change |
 //! | a level whose function cannot finish, such as Vault | each key whose search reaches it |
@@ -72,8 +73,19 @@ pub(super) struct HostData<'d> {
 struct CallerScope<'s> {
     code: &'s dyn Variables,
     facts: &'s HostFacts,
-    has_version_3: bool,
+    data: &'s Data,
     backends: CatalogInterpreter<'s>,
+}
+
+impl Site {
+    pub(super) fn data(&self) -> &Data {
+        self.data.get_or_init(|| Data::new(&self.tree))
+    }
+
+    /// Whether the server surely has data that the checkout lacks. It may set any key.
+    pub(crate) fn lacks_private_data(&self) -> bool {
+        self.data().is_partial(false)
+    }
 }
 
 impl Data {
@@ -92,6 +104,18 @@ impl Data {
 
     pub(super) fn scope(&self, facts: &Facts) -> MapScope {
         self.tree.scope(facts).without_code()
+    }
+
+    /// Whether a level reads [data that is not there](absent).
+    fn is_partial(&self, is_sample: bool) -> bool {
+        let tree = &self.tree;
+        let missing = self.absent.get_or_init(|| {
+            let layers = [Layer::Global, Layer::Environment];
+            let levels = layers.iter().flat_map(|it| tree.levels(it).unwrap_or_default().0);
+            levels.flat_map(|level| absent(tree, &level)).collect()
+        });
+        // A file that was merely never written must not hide a missing key of a real host.
+        missing.iter().any(|it| is_sample || it.is_kept_apart(tree))
     }
 
     fn choices_of(&self, variable: &str) -> Arc<[Map]> {
@@ -142,16 +166,8 @@ impl<'d> HostData<'d> {
         self.data.has_version_3
     }
 
-    /// Whether a level reads [data that is not there](absent).
     pub(super) fn lacks_data(&self, is_sample: bool) -> bool {
-        let tree = &self.data.tree;
-        let missing = self.data.absent.get_or_init(|| {
-            let layers = [Layer::Global, Layer::Environment];
-            let levels = layers.iter().flat_map(|it| tree.levels(it).unwrap_or_default().0);
-            levels.flat_map(|level| absent(tree, &level)).collect()
-        });
-        // A file that was merely never written must not hide a missing key of a real host.
-        missing.iter().any(|it| is_sample || it.is_kept_apart(tree))
+        self.data.is_partial(is_sample)
     }
 
     pub(super) fn lookup(
@@ -162,7 +178,7 @@ impl<'d> HostData<'d> {
     ) -> Result<Found, Diagnostics> {
         let data = self.data;
         let backends = CatalogInterpreter::new(code, self.site());
-        let mut scope = CallerScope { code, facts, has_version_3: data.has_version_3, backends };
+        let mut scope = CallerScope { code, facts, data, backends };
         let mut result = search(&mut self.session, &data.tree, &scope, asked);
         if self.is_typical
             && !scope.backends.calls().is_waiting
@@ -184,12 +200,12 @@ impl<'d> HostData<'d> {
         };
         let nested: Vec<_> =
             references.into_iter().map(|it| (it.key, it.found_at.is_some())).collect();
-        let value = value
-            .map(|value| self.marked(asked.sibling.unwrap_or_else(|| root_of(asked.key)), &value));
-        let lacks_nested = (self.is_typical || self.sample().is_some())
-            && nested.iter().any(|(_, is_found)| !is_found)
-            && self.lacks_data(true);
-        let value = if lacks_nested { value.as_ref().map(with_empty_opaque) } else { value };
+        let value = value.map(|mut value| {
+            if nested.iter().any(|(_, is_found)| !is_found) {
+                value = self.with_absent_untyped(asked, &scope, &value);
+            }
+            self.marked(asked.sibling.unwrap_or_else(|| root_of(asked.key)), &value)
+        });
         let keys = [asked.key].into_iter().chain(nested.iter().map(|(key, _)| key.as_str()));
         if let Some(value) = &value {
             self.found_values.extend(keys.clone().map(|key| (Key::new(key), value.clone())));
@@ -213,6 +229,21 @@ impl<'d> HostData<'d> {
         let mut found = Found::new(doubt.or(value), nested);
         found.bound = bound;
         Ok(found)
+    }
+
+    /// An alias of [private data](CallerScope::unseen_value) is merged as a string, but may have any type.
+    fn with_absent_untyped(&self, asked: Question<'_>, scope: &dyn Scope, value: &Value) -> Value {
+        replace_leaves(value, |leaf| {
+            if opaque::sole_reason(leaf) != Some(ABSENT_DATA) {
+                return None;
+            }
+            // On the server it may be a map, which a merge joins with the values that it hides here.
+            let hidden = self.indexed.and_then(|it| it.inputs(asked, scope, |_| leaf == value));
+            Some(
+                opaque::value(ABSENT_DATA, &[leaf, &hidden.unwrap_or(Value::NULL)])
+                    .at(leaf.origin()),
+            )
+        })
     }
 
     fn search_known_levels(
@@ -400,16 +431,6 @@ pub(super) fn root_of(key: &str) -> Key {
     LookupKey::parse(key, Dialect::Puppet7).map_or_else(|_| Key::new(key), |key| key.root())
 }
 
-/// An alias of a missing key gives an empty string, also as the key of a map, but the server may have that key.
-fn with_empty_opaque(value: &Value) -> Value {
-    if value.as_map().is_some_and(|it| it.get(Key::new("")).is_some()) {
-        return opaque::value(ABSENT_DATA, &[value]);
-    }
-    replace_leaves(value, |leaf| {
-        (leaf.as_str() == Some("")).then(|| opaque::value(ABSENT_DATA, &[]))
-    })
-}
-
 fn with_encrypted_opaque(value: &Value) -> Value {
     if !value.all_marks().contains(DECRYPTED) {
         return value.clone();
@@ -449,7 +470,7 @@ impl CallerScope<'_> {
     }
 
     fn caller(&self, name: &str) -> Option<Value> {
-        if !self.has_version_3 {
+        if !self.data.has_version_3 {
             return None;
         }
         let (class, module) = self.code.caller();
@@ -469,6 +490,11 @@ fn key_of(segment: &Segment) -> Option<Key> {
 impl Scope for CallerScope<'_> {
     fn interpreter(&self) -> Option<&dyn Interpreter> {
         Some(&self.backends)
+    }
+
+    fn unseen_value(&self, key: &str) -> Option<Value> {
+        let may_exist = self.data.is_partial(self.facts.scope().is_sample());
+        may_exist.then(|| opaque::string(ABSENT_DATA, &[&Value::string(key)]))
     }
 
     fn variable(&self, name: &str) -> Option<Value> {

@@ -155,7 +155,7 @@ impl Fleet {
         let (part, local) = self.place(host);
         let site = &part.site;
         let facts = &self.facts[host as usize];
-        let data = site.data.get_or_init(|| Data::new(&site.tree));
+        let data = site.data();
         let indexed = Indexed { site, host: local, doubts };
         let mut target = Target {
             classes: facts.classes().clone(),

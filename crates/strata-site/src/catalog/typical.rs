@@ -6,7 +6,7 @@ use strata_diagnostics::Diagnostics;
 use strata_hiera::{Facts, Scope as _};
 use strata_value::Value;
 
-use super::data::{Data, HostData};
+use super::data::HostData;
 use super::{HostCatalog, Target};
 use crate::samples::Assumption;
 use crate::{Fleet, HostId, Site};
@@ -56,7 +56,7 @@ impl Site {
     /// Returns the names of the classes that the main manifest declares for a typical host, without running them.
     /// Also returns the unknown variables that it has read.
     pub(crate) fn first_classes(&self, host: &Facts) -> (Vec<Value>, Vec<String>) {
-        let data = self.data.get_or_init(|| Data::new(&self.tree));
+        let data = self.data();
         let scope = data.scope(host);
         let mut target = Target::new(scope.clone(), HostData::new(data, None));
         target.data.is_typical = true;

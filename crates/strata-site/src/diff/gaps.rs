@@ -67,6 +67,8 @@ pub enum Gap {
     Skipped,
     /// The hosts that differ from the typical ones, and whose classes are unknown.
     Untypical,
+    /// Keys whose tokens now look up other keys, in a checkout that lacks private data.
+    PrivateData,
 }
 
 /// The files, keys or modules of each kind of gap.
@@ -103,6 +105,7 @@ impl Gap {
             Self::Unreached => "unreached",
             Self::Skipped => "skipped-samples",
             Self::Untypical => "untypical-hosts",
+            Self::PrivateData => "private-data",
         }
     }
 
@@ -185,6 +188,9 @@ impl Gap {
                 "files with a byte order mark, which makes Puppet fail or lose their keys",
                 "save them as UTF-8 without one; hosts then get the keys that were lost",
             ),
+            Self::PrivateData => {
+                ("changed tokens, whose keys may be in data that the checkout lacks", BY_HAND)
+            }
             Self::Unreached => ("changed lines that no sample runs", BY_HAND),
             Self::Skipped => ("to save time, the catalogs of", "choose some with `--node`"),
             Self::Untypical => {

@@ -229,6 +229,7 @@ impl Fleet {
                 Difference::Edits(edits) => tally.add(&[0], edits, Some(sources)),
                 Difference::Possible => omissions.possible.push(0),
                 Difference::Unknown => omissions.is_unknown = true,
+                Difference::OfReferences => omissions.add_gap(Gap::PrivateData, key.as_str()),
             }
             all_omissions.push((key, omissions));
         }
@@ -339,6 +340,9 @@ impl<'f> PartPair<'f> {
                             omissions.possible.extend(self.new.in_fleet(&hosts));
                         }
                         Difference::Unknown => omissions.is_unknown = true,
+                        Difference::OfReferences => {
+                            omissions.add_gap(Gap::PrivateData, key.as_str());
+                        }
                     }
                 }
             }
@@ -407,6 +411,8 @@ enum Difference {
     /// A sample gets the same, but a host that fits it may not.
     Possible,
     Unknown,
+    /// It is the same here, but its tokens name other keys, which private data may set.
+    OfReferences,
 }
 
 /// Compares the results of one host on each side.
@@ -427,6 +433,12 @@ fn edits(
         }
         for edit in &mut edits {
             edit.doubt = Some("it depends on variables that the sample does not have".to_owned());
+        }
+    }
+    if edits.is_empty() && sides[1].0.site.lacks_private_data() {
+        let [old, new] = sides.map(|(question, host)| question.references_of(host));
+        if old != new {
+            return Difference::OfReferences;
         }
     }
     Difference::Edits(edits)

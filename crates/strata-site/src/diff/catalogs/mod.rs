@@ -236,8 +236,9 @@ impl<'f> Sides<'f> {
             }
         }
         if extent != Extent::KeysOnly {
-            // The catalogs have followed each call with its own merge, and with the variables that code sets.
+            // The catalogs have followed each call with its own merge and tokens, and with the variables that code sets.
             found.gaps.remove(&Gap::Merge);
+            found.gaps.remove(&Gap::PrivateData);
             if self.fleets.into_iter().all(coverage::has_all_variables) {
                 found.gaps.remove(&Gap::Variable);
             }

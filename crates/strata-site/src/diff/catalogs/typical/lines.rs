@@ -185,10 +185,11 @@ impl ChangedCode<'_> {
         }
     }
 
-    pub(super) fn note_reader(&self, host: HostId, catalog: &Catalog) {
-        let has_run =
-            |line: &ChangedLine| line.passage.as_ref().is_none_or(|it| catalog.has_run(it));
-        if self.is_read_by(catalog) && self.lines.iter().any(has_run) {
+    pub(super) fn note_reader(&self, host: HostId, catalogs: [&Catalog; 2]) {
+        let is_read = catalogs.map(|it| self.is_read_by(it));
+        let mut lines = self.lines.iter().filter(|it| is_read[it.side]);
+        if lines.any(|line| line.passage.as_ref().is_none_or(|it| catalogs[line.side].has_run(it)))
+        {
             self.readers.lock().unwrap_or_else(PoisonError::into_inner).insert(host);
         }
     }

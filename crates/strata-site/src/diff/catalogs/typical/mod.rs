@@ -128,8 +128,7 @@ impl<'t> Examples<'t> {
             return;
         }
         for code in &self.code {
-            code.note_reader(host, old);
-            code.note_reader(host, new);
+            code.note_reader(host, [old, new]);
         }
         if !fleet.typical_hosts[host as usize].has_free_system() {
             return;
