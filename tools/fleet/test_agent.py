@@ -54,7 +54,7 @@ def test_the_store_is_down_at_boot(lab: Lab) -> None:
     old.agent("--from", nats.store)
     new.agent("--from", nats.store).logs("not applied")
     old.reaches(1)
-    assert "the source is the last good one" in old.last_run()["notes"][0]
+    assert "the last one that was applied" in old.last_run()["notes"][0]
     new.strata("status").exits(4).says("not applied")
     nats.start()
     new.reaches(1)

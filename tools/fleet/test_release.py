@@ -120,7 +120,7 @@ def test_a_directory_behind_a_web_server(lab: Lab) -> None:
     one.write("/srv/first", "drift")
     one.once(WEB).exits(1)
     assert one.version() == 1
-    one.strata("status").exits(4).says("the source is the last good one")
+    one.strata("status").exits(4).says("the last one that was applied")
 
 
 def test_ssh_keygen_verifies_and_age_decrypts(lab: Lab) -> None:

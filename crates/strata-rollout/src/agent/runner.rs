@@ -24,9 +24,6 @@ use crate::{HostState, Record, RecordedResource, Recorder, Result};
 /// The most that one resource may take before the agent counts as hung.
 pub(super) const RESOURCE_TIME: Duration = Duration::from_secs(6 * 3600);
 
-const LAST_GOOD: &str = "the source is the last good one";
-const LAST_APPLIED: &str = "the source is the last one that was applied, and it fails";
-
 pub(super) struct Runner<'a> {
     pub log: Log<'a>,
     pub config: Config,
@@ -101,7 +98,7 @@ impl Runner<'_> {
         let mut options = self.options.clone();
         options.mode = if purpose == Purpose::Apply { Mode::Apply } else { Mode::Monitor };
         let mut ingredients = vec![Ingredient {
-            note: LAST_GOOD,
+            note: "the source is the last one that was applied",
             lack: "",
             current: problem.map(Err).or(source.untried().map(Ok)),
             last_good: source.last_good(),
@@ -231,12 +228,6 @@ impl Runner<'_> {
         let mut recorder = Recorder::start(&self.state, record.clone());
         let trial = Trial::begin(loaded.versions, recorder.notes());
         let findings = self.take_turns(&mut run, &record.source, |event| recorder.add(event));
-
-        if !findings.failures.is_empty() {
-            for note in recorder.notes() {
-                *note = note.replacen(LAST_GOOD, LAST_APPLIED, 1);
-            }
-        }
 
         // The run still has the lock.
         let mut repairs = lifeline.repair(&run, loaded.signer);

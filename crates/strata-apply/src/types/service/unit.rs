@@ -92,7 +92,9 @@ impl Unit {
             (Verb::Start | Verb::Restart | Verb::Stop, ..) if self.waits_for_us => {
                 ("it is running Strata", "manage its timer instead".into())
             }
-            (Verb::Restart | Verb::Stop, ..) if self.kills_us.is_some() => ("that would kill this run", self.kills_us.unwrap_or_default().into()),
+            (Verb::Restart | Verb::Stop, ..) if self.kills_us.is_some() => {
+                ("that would kill this run", self.kills_us.unwrap_or_default().into())
+            }
             (Verb::Stop | Verb::Disable, ..) => return Ok(()),
             (_, Install::Missing, _) => {
                 ("the service does not exist", "check the name, or install it first".into())
