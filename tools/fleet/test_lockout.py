@@ -97,7 +97,8 @@ def test_wrong_credentials_and_a_broken_upgrade_can_be_repaired(lab: Lab) -> Non
     path, first = "/etc/strata/agent.env", "NATS_USER=one\nNATS_PASSWORD=planted-1-secret\n"
     host.write(f"/usr/lib/systemd/system/{UNIT.name}", UNIT.read_text())
     host.write(SETTINGS, f"store: {store}\ninterval: 8000h\n")
-    host.write(path, first)
+    host.write("/etc/private/env", first)
+    host.sh(f"ln -s ../private/env {path}")
     restart = resource("service", "strata-agent", "subscribe = [resource.file.own]")
 
     def release(version: int, resources: str, standing: str) -> None:
@@ -105,12 +106,12 @@ def test_wrong_credentials_and_a_broken_upgrade_can_be_repaired(lab: Lab) -> Non
         lab.publish(store).exits(0)
         systemd.sh("systemctl start strata-agent" if version == 1 else "true")
         host.reaches(version)
-        soon(standing, lambda: standing in lab.strata("status", "--from", store).out)
+        lab.strata("status", "--from", store, "--wait", "60").says(standing)
 
     with booted(host) as systemd:
         second = "NATS_USER = two\nNATS_PASSWORD='planted-2-secret'\n"
-        release(1, resource("file", "own", path=path, content=f"export {second}") + restart, "puts back")
-        assert host.read(path) == first
+        release(1, resource("file", "own", path=path, content=f"export {second}"), "puts back")
+        assert host.path(path).is_symlink() and host.read("/etc/private/env") == first
         release(2, resource("file", "own", path=path, content=second) + restart, "1 changed")
         assert host.read(path) == second
 
@@ -120,6 +121,22 @@ def test_wrong_credentials_and_a_broken_upgrade_can_be_repaired(lab: Lab) -> Non
         systemd.sh("systemctl stop strata-agent; systemctl start strata-agent")
         soon("the spare", lambda: "spare copy" in lab.strata("status", "--from", store).out)
         release(4, resource("file", "own", path=program, ensure="absent") + restart, "1 changed")
+
+        release(5, shell(f"echo 'nats_context: nope' >>{SETTINGS}"), "puts back")
+        assert "nope" not in host.read(SETTINGS)
+        release(6, resource("file", "own", path=path, content=second + "PATH=/opt:$PATH\n"), "puts back")
+
+        # This unit starts, but without credentials.
+        unit = f"/etc/systemd/system/{UNIT.name}"
+        typo = UNIT.read_text().replace("agent.env", "agent.evn")
+        release(7, resource("file", "own", path=unit, content=typo) + restart, "stands in")
+        release(8, resource("file", "own", path=unit, ensure="absent") + restart, "1 changed")
+
+        lab.configure(9, shell(f"[ -e /cut ] || {{ touch /cut; echo >{path}; kill -9 $PPID; }}"))
+        lab.publish(store).exits(0)
+        soon("the killed run", host.path("/cut").exists)
+        release(10, "", "1 changed")
+        assert host.read(path) == second
 
 
 def test_no_release_takes_the_signers_or_the_settings(lab: Lab) -> None:

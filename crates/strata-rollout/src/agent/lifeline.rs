@@ -4,23 +4,21 @@
 //! refuses the release. A plan cannot see inside a command, so after a run it reads the disk, and the
 //! files are put back. For a run that is killed, a copy of them waits in the state directory.
 
-use std::fs::{self, Permissions};
-use std::io::{self, Write as _};
-use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, fchown};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-use serde::{Deserialize, Serialize};
 use strata_apply::{Diffs, Mode, Options, Resources, Run};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 
 use super::follower::{Accepted, Follower};
+use super::guarded_file::{GuardedFile, on_disk, path_on_host};
 use super::service::environment;
 use super::worker::Worker;
 use super::{Config, monitor};
 use crate::release::{Signers, fingerprint_of_identity, refusal};
-use crate::{HostState, Result, code, summary};
+use crate::{HostState, Result, code, summary, to_json};
 
 const COPY: &str = "settings.json";
+const COPY_OF_ENVIRONMENT: &str = "environment.json";
 
 /// Returns the content of a file, if it has any.
 type Reader<'a> = &'a dyn Fn(&Path) -> Option<Vec<u8>>;
@@ -34,16 +32,8 @@ pub(super) struct Lifeline<'a> {
     options: &'a Options,
     state: &'a HostState,
     files: Vec<GuardedFile>,
-    /// It is never saved, because it has credentials. Only a run can check it, because it may name new files.
+    /// Only a run can check it, because it may name new files.
     environment: Option<GuardedFile>,
-}
-
-#[derive(Serialize, Deserialize)]
-struct GuardedFile {
-    path: PathBuf,
-    content: Option<Vec<u8>>,
-    /// The owner, the group and the mode. `None` if there is no such file.
-    access: Option<[u32; 3]>,
 }
 
 /// For an agent that cannot start: puts back its settings and signers as they were before a killed run.
@@ -61,6 +51,18 @@ pub fn restore_settings(state: &HostState, root: Option<&Path>) -> Result<bool> 
         }
     }
     state.directory.remove(COPY)
+}
+
+/// Puts the environment back as it was before a killed run, unless the new one can fetch.
+pub(super) fn restore_environment(state: &HostState) -> Result<()> {
+    let Some(file) = state.read_json::<GuardedFile>(COPY_OF_ENVIRONMENT)? else { return Ok(()) };
+    if state.directory.is_locked()? {
+        return Ok(());
+    }
+    if environment::has_changed(&file) && !environment::can_fetch(&file) {
+        file.restore(None)?;
+    }
+    state.directory.remove(COPY_OF_ENVIRONMENT).map(drop)
 }
 
 impl<'a> Lifeline<'a> {
@@ -101,11 +103,14 @@ impl<'a> Lifeline<'a> {
         })
     }
 
-    /// Keeps the files for [`restore_settings`].
-    pub(super) fn save(&self) {
-        if let Ok(json) = serde_json::to_vec(&self.files) {
-            // A full disk must not stop the run that would free it.
-            let _ = self.state.directory.write(COPY, &json);
+    /// Keeps the files for [`restore_settings`] and [`restore_environment`].
+    pub(super) fn save(&self, is_untried: bool) {
+        // A full disk must not stop the run that would free it.
+        if is_untried {
+            let _ = self.state.directory.write(COPY, &to_json(&self.files));
+        }
+        if let Some(file) = &self.environment {
+            let _ = self.state.directory.write(COPY_OF_ENVIRONMENT, &to_json(file));
         }
     }
 
@@ -120,29 +125,49 @@ impl<'a> Lifeline<'a> {
                 "the agent puts back its settings and signers, because the run has locked it out: {}",
                 summary(&errors)
             ));
-            for file in &self.files {
-                notes
-                    .extend(file.restore(self.options.root.as_deref()).err().as_ref().map(summary));
+            notes.extend(self.put_back(&self.files));
+        }
+        if let Some(file) = &self.environment {
+            if run.has_acted() {
+                notes.extend(self.repair_access(file));
             }
+            notes.extend(
+                self.state.directory.remove(COPY_OF_ENVIRONMENT).err().as_ref().map(summary),
+            );
         }
         notes.extend(self.state.directory.remove(COPY).err().as_ref().map(summary));
         notes
     }
 
-    /// Puts the environment back if the next start could not fetch with it. Returns a note for the record.
-    pub(super) fn repair_environment(&self) -> Option<String> {
-        let file = self.environment.as_ref()?;
-        let old = file.content.as_deref().unwrap_or_default();
-        if !environment::cuts_off(old, &on_disk(&file.path).unwrap_or_default()) {
-            return None;
+    /// New credentials stay only if they can fetch. After an outage, the next run brings them again.
+    fn repair_access(&self, environment: &GuardedFile) -> Vec<String> {
+        let has_new_context = self.next.as_ref().is_some_and(|old| {
+            self.settings(&on_disk).is_ok_and(|new| new.nats_context != old.nats_context)
+        });
+        if !has_new_context && !environment::has_changed(environment)
+            || environment::can_fetch(environment)
+        {
+            return Vec::new();
         }
-        Some(match file.restore(None) {
-            Ok(()) => format!(
-                "the agent puts back `{}`, because it cannot fetch with the new one",
-                file.path.display()
-            ),
-            Err(errors) => summary(&errors),
-        })
+        let name = if has_new_context {
+            "nats_context".into()
+        } else {
+            environment.path.to_string_lossy()
+        };
+        let mut notes = vec![format!(
+            "the agent puts back `{name}`, because it does not work with the new one; see its journal, and correct the release"
+        )];
+        if has_new_context {
+            notes.extend(self.put_back(&self.files));
+        }
+        notes.extend(self.put_back(std::slice::from_ref(environment)));
+        notes
+    }
+
+    /// Returns a note for each failure.
+    fn put_back(&self, files: &[GuardedFile]) -> Vec<String> {
+        let failures = files.iter().filter_map(|it| it.restore(self.options.root.as_deref()).err());
+        failures.map(|it| summary(&it)).collect()
     }
 
     /// Both this process and the next one must be able to get the next release.
@@ -240,59 +265,8 @@ impl<'a> Lifeline<'a> {
     }
 }
 
-impl GuardedFile {
-    fn read(path: PathBuf) -> Self {
-        let path = std::path::absolute(&path).unwrap_or(path);
-        let access = path.metadata().ok().map(|it| [it.uid(), it.gid(), it.mode() & 0o777]);
-        Self { content: on_disk(&path), access, path }
-    }
-
-    fn restore(&self, root: Option<&Path>) -> Result<()> {
-        if on_disk(&self.path) == self.content {
-            return Ok(());
-        }
-        self.write(root).map_err(|error| {
-            let message = format!("cannot put back `{}`: {error}", self.path.display());
-            Diagnostic::error("io", message).into()
-        })
-    }
-
-    fn write(&self, root: Option<&Path>) -> io::Result<()> {
-        let directory = self.path.parent().unwrap_or(&self.path);
-        let real = directory.ancestors().find_map(|above| above.canonicalize().ok());
-        if real.and_then(|real| path_on_host(&real, root)).is_none() {
-            return Err(io::Error::other("it is outside the image"));
-        }
-        let (Some(content), Some([owner, group, mode])) = (&self.content, self.access) else {
-            return fs::remove_file(&self.path);
-        };
-        fs::create_dir_all(directory)?;
-        let mut file = tempfile::NamedTempFile::new_in(directory)?;
-        file.write_all(content)?;
-        fchown(&file, Some(owner), Some(group))?;
-        file.as_file().set_permissions(Permissions::from_mode(mode))?;
-        file.as_file().sync_all()?;
-        file.persist(&self.path)?;
-        Ok(())
-    }
-}
-
-/// The settings may have come from a pipe, which cannot be read twice.
-fn on_disk(path: &Path) -> Option<Vec<u8>> {
-    if path.is_file() { fs::read(path).ok() } else { None }
-}
-
 fn required(path: &Path, read: Reader<'_>) -> Result<Vec<u8>> {
     read(path).ok_or_else(|| {
         Diagnostic::error(code::AGENT_CONFIG, format!("`{}` is missing", path.display())).into()
     })
-}
-
-/// Returns the name that resources have for a path of this process, unless it is outside their image.
-fn path_on_host(path: &Path, root: Option<&Path>) -> Option<PathBuf> {
-    let path = std::path::absolute(path).ok()?;
-    let Some(root) = root else { return Some(path) };
-    let root = root.canonicalize().ok()?;
-    let top = path.ancestors().find(|above| above.canonicalize().is_ok_and(|it| it == root))?;
-    Some(Path::new("/").join(path.strip_prefix(top).ok()?))
 }

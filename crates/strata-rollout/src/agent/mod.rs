@@ -13,6 +13,7 @@ mod cache;
 mod config;
 mod fallback;
 mod follower;
+mod guarded_file;
 mod inputs;
 mod last_good;
 mod lifeline;
@@ -39,13 +40,14 @@ use strata_sources::{Archive, Fetcher};
 use strata_value::Map;
 
 pub use config::{Config, Invocation, Level, Registration};
+use guarded_file::GuardedFile;
 use inputs::Inputs;
 pub use lifeline::restore_settings;
 use log::Log;
 use metrics::Metrics;
 use runner::{RESOURCE_TIME, Runner};
 pub use service::Supervisor;
-use service::{Duty, Service};
+use service::{Duty, Service, environment};
 use timing::{Retry, Timer};
 use watchdog::Watchdog;
 use worker::{Source, Worker};
@@ -64,7 +66,7 @@ const SERVER_TIME: Duration = Duration::from_secs(3600);
 /// A person's own `strata apply` is usually over by then.
 const LOCK_WAIT: Duration = Duration::from_secs(30);
 
-const STANDING_IN: &str = "the agent's unit does not start, so the previous process stands in";
+const STANDING_IN: &str = "the agent's unit does not start or cannot fetch, so the previous process stands in; repair it before a reboot";
 const ON_SPARE: &str = "the installed program does not start, so the agent runs its spare copy; repair it, and restart the agent";
 
 /// What the program lends to an agent.
@@ -89,6 +91,8 @@ pub struct Agent<'a> {
     runner: Runner<'a>,
     workers: Vec<Worker>,
     duty: Duty,
+    /// The `EnvironmentFile=` as this process has got it.
+    environment: Option<GuardedFile>,
     pause: Option<Pause>,
     /// Whether the store has yet to hear of something.
     has_news: bool,
@@ -106,7 +110,7 @@ pub struct Agent<'a> {
 impl<'a> Agent<'a> {
     /// Checks the settings, starts to serve the metrics, and tells systemd that the agent is ready.
     ///
-    /// `options` are those of every run. No server has to be up yet.
+    /// `options` are those of every run. No server has to be up yet, unless it replaces an agent that has restarted itself.
     pub fn start(
         config: &Config,
         mut options: Options,
@@ -117,6 +121,9 @@ impl<'a> Agent<'a> {
         let workers = Worker::all(config, &options, &state)?;
         if config.store.is_some() {
             Signers::read(&config.signers_path(&options))?;
+            if Service::has_predecessor(&state) {
+                check_sources(config, &options, &state)?;
+            }
         }
         // With a full disk, `strata status` shows the last run alone.
         let _ = state.set_agent_sources(workers.iter().map(|worker| &*worker.name));
@@ -145,6 +152,7 @@ impl<'a> Agent<'a> {
             runner,
             workers,
             duty: Duty::Serve,
+            environment: config.invocation.environment_file.clone().map(GuardedFile::read),
             pause: None,
             has_news: true,
             reported: (Vec::new(), None),
@@ -177,6 +185,11 @@ impl<'a> Agent<'a> {
     /// Runs now, and then until [`Options::interrupt`] is set.
     pub fn run(mut self) {
         self.take_over();
+        if self.environment.is_some()
+            && let Err(errors) = lifeline::restore_environment(&self.runner.state)
+        {
+            self.runner.log.write(Level::Warn, &summary(&errors));
+        }
         if let Err(warning) = self.runner.service.keep_spare() {
             self.runner.log.write(Level::Warn, &warning);
         }
@@ -198,6 +211,7 @@ impl<'a> Agent<'a> {
                 _ => {}
             }
             self.report();
+            self.renew_environment();
 
             let mut times = vec![runs.due];
             times.extend(checks.as_ref().map(|timer| timer.due));
@@ -215,12 +229,28 @@ impl<'a> Agent<'a> {
             }
         }
         // An agent that was stopped before its first run must not replace the last report.
-        if self.workers.iter().any(|worker| worker.last_run.is_some()) {
+        // Nor may one speak for its successor, which can be better or worse off.
+        if self.workers.iter().any(|worker| worker.last_run.is_some())
+            && !self.runner.service.has_successor()
+        {
             self.report();
         }
         let sources = self.workers.iter().filter_map(Worker::legacy).collect();
         if let Err(errors) = self.runner.service.hand_over(sources) {
             self.runner.log.write(Level::Warn, &summary(&errors));
+        }
+    }
+
+    /// The credentials of this process may have been revoked since its file got new ones.
+    fn renew_environment(&mut self) {
+        if self.duty == Duty::Serve
+            && self.workers.iter().any(|worker| worker.problem.is_some())
+            && self.environment.take_if(|it| environment::has_changed(it)).is_some()
+        {
+            self.runner
+                .log
+                .write(Level::Warn, "cannot fetch, so the agent restarts with its new variables");
+            self.runner.service.restart();
         }
     }
 

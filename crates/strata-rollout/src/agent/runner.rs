@@ -222,17 +222,14 @@ impl Runner<'_> {
             return Err(Obstacle::Stopping);
         }
         let lifeline = self.lifeline();
-        if loaded.is_untried {
-            lifeline.save();
-        }
+        lifeline.save(loaded.is_untried);
         let mut recorder = Recorder::start(&self.state, record.clone());
         let trial = Trial::begin(loaded.versions, recorder.notes());
         let findings = self.take_turns(&mut run, &record.source, |event| recorder.add(event));
 
         // The run still has the lock.
-        let mut repairs = lifeline.repair(&run, loaded.signer);
+        let repairs = lifeline.repair(&run, loaded.signer);
         if run.has_acted() {
-            repairs.extend(lifeline.repair_environment());
             if !repairs.is_empty() {
                 self.service.renew_successor();
             }

@@ -28,7 +28,7 @@ pub(super) struct Worker {
     pub next_look: Instant,
     looking: Retry,
     /// Why the last look has failed.
-    problem: Option<String>,
+    pub problem: Option<String>,
     /// Why the last run could not use the newest versions, or has no record.
     shortfall: Option<String>,
     /// The failures of health checks since the last run.

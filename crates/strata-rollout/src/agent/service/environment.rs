@@ -4,30 +4,40 @@
 
 use std::env;
 use std::iter::Peekable;
-use std::process::{Command, Stdio};
+use std::process::{self, Command, Stdio};
 use std::str::Chars;
 
-use super::OWN_PROGRAM;
+use crate::agent::guarded_file::{GuardedFile, on_disk};
 
 /// The hidden option of the program that calls [`check_sources`](crate::agent::check_sources).
 const CHECK_OPTION: &str = "--check-sources";
 
 const BLANKS: [char; 3] = [' ', '\t', '\r'];
 
-/// Whether the agent can fetch with the old content of an `EnvironmentFile=`, but not with the new one.
-pub(in crate::agent) fn cuts_off(old: &[u8], new: &[u8]) -> bool {
-    let [old, new] = [old, new].map(|it| variables(str::from_utf8(it).unwrap_or_default()));
-    let can_fetch = |variables: &[(String, String)]| {
-        let mut check = Command::new(OWN_PROGRAM);
-        check.args(env::args_os().skip(1)).arg(CHECK_OPTION);
-        for (name, _) in &old {
-            check.env_remove(name);
-        }
-        check.envs(variables.iter().cloned());
-        // Its error goes to the journal.
-        check.stdin(Stdio::null()).status().is_ok_and(|it| it.success())
-    };
-    old != new && !can_fetch(&new) && can_fetch(&old)
+/// Whether an `EnvironmentFile=` now has other variables.
+pub(in crate::agent) fn has_changed(file: &GuardedFile) -> bool {
+    let [old, new] = old_and_new(file);
+    old != new
+}
+
+/// Whether the agent can fetch with the variables and the settings that are on the disk now.
+pub(in crate::agent) fn can_fetch(file: &GuardedFile) -> bool {
+    // systemd does not expand `PATH=/opt/bin:$PATH`, which leaves the agent without its programs.
+    const SCRIPT: &str = r#"systemctl --version >/dev/null && exec "$0" "$@""#;
+    let [old, new] = old_and_new(file);
+    let mut check = Command::new("/bin/sh");
+    check.args(["-c", SCRIPT, &format!("/proc/{}/exe", process::id())]);
+    check.args(env::args_os().skip(1)).arg(CHECK_OPTION);
+    for (name, _) in &old {
+        check.env_remove(name);
+    }
+    // Its error goes to the journal.
+    check.envs(new).stdin(Stdio::null()).status().is_ok_and(|it| it.success())
+}
+
+fn old_and_new(file: &GuardedFile) -> [Vec<(String, String)>; 2] {
+    let contents = [file.content.clone(), on_disk(&file.path)].map(Option::unwrap_or_default);
+    contents.map(|it| variables(str::from_utf8(&it).unwrap_or_default()))
 }
 
 /// Reads the syntax of `systemd.exec(5)`. It differs from that of a shell: `export A=1` sets nothing.

@@ -7,11 +7,11 @@
 //! 1. systemd signals the supervisor, which asks the agent to stop. The agent goes on with its run.
 //! 2. The agent sees that a `systemctl` below it keeps waiting. It *steps aside*: it frees its port, locks
 //!    the state directory, and has the supervisor exit.
-//! 3. systemd starts a successor, which reports that it is ready, and waits for that lock.
-//! 4. `systemctl` returns. The old agent finishes the run, reports it, and exits.
-//! 5. The successor takes over the record of that run. Repeating the run could restart it in turn.
+//! 3. systemd starts a successor, which reads the store, says that it is ready, and waits for that lock.
+//! 4. `systemctl` returns. The old agent finishes the run, and exits.
+//! 5. The successor takes over the record of that run, and reports it. Repeating the run could restart it in turn.
 //!
-//! If no successor can start, the old agent *stands in*, so that the next release can repair the unit.
+//! If no successor gets ready, the old agent *stands in*, so that the next release can repair the unit.
 
 pub(super) mod environment;
 mod spare;
@@ -38,8 +38,6 @@ use crate::fleet::is_late;
 use crate::store::Wake;
 use crate::{HostState, Result, to_json};
 
-/// It stays this program after an upgrade has replaced the file.
-const OWN_PROGRAM: &str = "/proc/self/exe";
 const HANDOVER: &str = "handover.json";
 /// A `systemctl` that takes this long may be waiting for the agent.
 const CLIENT_TIME: Duration = Duration::from_millis(500);
@@ -121,8 +119,24 @@ impl Service {
     /// Restarts a successor that has started with files which were put back since.
     pub(super) fn renew_successor(&self) {
         if self.progress().has_stepped_aside {
-            systemd::restart_own_unit();
+            systemd::restart_own_unit(&[]);
         }
+    }
+
+    /// Asks systemd for a new agent, without waiting for it.
+    pub(super) fn restart(&self) {
+        if self.socket.is_some() {
+            systemd::restart_own_unit(&["--no-block"]);
+        }
+    }
+
+    /// Whether an agent has stepped aside, and could still stand in.
+    pub(super) fn has_predecessor(state: &HostState) -> bool {
+        directory_of(state).is_some_and(|it| is_held(&it))
+    }
+
+    pub(super) fn has_successor(&self) -> bool {
+        self.progress().has_stepped_aside && systemd::is_active()
     }
 
     /// Returns `WatchdogSec`, if it is set.
@@ -142,8 +156,8 @@ impl Service {
         if self.socket.is_none() {
             return Ok(Vec::new());
         }
-        let Some(directory) = self.state_directory() else { return Ok(Vec::new()) };
-        while matches!(directory.try_lock(), Err(TryLockError::WouldBlock)) {
+        let Some(directory) = directory_of(&self.state) else { return Ok(Vec::new()) };
+        while is_held(&directory) {
             if self.options.is_interrupted() {
                 return Ok(Vec::new());
             }
@@ -253,7 +267,7 @@ impl Service {
         }
         let mut progress = self.progress();
         // Without it, the lock of the runs still keeps the two agents apart.
-        progress.directory_lock = self.state_directory().filter(|it| it.lock_shared().is_ok());
+        progress.directory_lock = directory_of(&self.state).filter(|it| it.lock_shared().is_ok());
         progress.has_stepped_aside = true;
         self.send(supervisor::LEAVE);
     }
@@ -272,11 +286,15 @@ impl Service {
         }
     }
 
-    fn state_directory(&self) -> Option<File> {
-        File::open(self.state.directory.path("").ok()?).ok()
-    }
-
     fn progress(&self) -> MutexGuard<'_, Progress> {
         self.progress.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+fn directory_of(state: &HostState) -> Option<File> {
+    File::open(state.directory.path("").ok()?).ok()
+}
+
+fn is_held(directory: &File) -> bool {
+    matches!(directory.try_lock(), Err(TryLockError::WouldBlock))
 }

@@ -9,7 +9,8 @@ use std::io;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 
-use super::OWN_PROGRAM;
+/// It stays this program after an upgrade has replaced the file.
+const OWN_PROGRAM: &str = "/proc/self/exe";
 
 /// In the state directory, where the unit looks for it.
 pub(super) const NAME: &str = "spare/strata";

@@ -17,6 +17,10 @@ pub(super) fn ailing_unit() -> Option<String> {
         .filter(|unit| matches!(systemctl(&["is-active", unit]).trim(), "failed" | "activating"))
 }
 
+pub(super) fn is_active() -> bool {
+    own_unit().is_some_and(|unit| systemctl(&["is-active", &unit]).trim() == "active")
+}
+
 /// Whether a restart of this process's unit has yet to stop it. The job then becomes a `start`.
 pub(super) fn is_restarting() -> bool {
     let Some(unit) = own_unit() else { return false };
@@ -36,9 +40,9 @@ pub(super) fn start(unit: &str) {
 }
 
 /// A unit that was stopped stays so.
-pub(super) fn restart_own_unit() {
+pub(super) fn restart_own_unit(options: &[&str]) {
     if let Some(unit) = own_unit() {
-        systemctl(&["try-restart", &unit]);
+        systemctl(&[options, &["try-restart", &unit]].concat());
     }
 }
 
