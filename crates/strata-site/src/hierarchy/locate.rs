@@ -12,6 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::Diagnostics;
+use strata_files::Entries;
 use strata_hiera::index::{AnyHost, Level, Place, Section};
 use strata_hiera::{Scope, Segment, Tree, Value};
 
@@ -166,6 +167,14 @@ impl<'a> Locator<'a> {
 
     /// Lists the files that a path with unknown variables can name. `parts` are the text around those.
     fn expand(&self, parts: &[String]) -> Result<Vec<String>, Diagnostics> {
+        // Most combinations of variables have no directory, and a loose glob would try it many times.
+        if let Some((directory, _)) = parts[0].rsplit_once('/')
+            && !directory.is_empty()
+            && !directory.contains(['*', '?', '[', '{', '\\'])
+            && matches!(self.tree.files().list(directory, Entries::Directories), Ok(None))
+        {
+            return Ok(Vec::new());
+        }
         let glob = |pattern: String| self.tree.files().glob(&pattern).map_err(io_error);
         let mut paths = glob(loose(parts))?;
         paths.retain(|path| !self.matched.contains(path));

@@ -7,12 +7,13 @@ mod history;
 mod objects;
 mod work_tree;
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::io;
 use std::path::{Component, Path, PathBuf};
 use std::sync::{Arc, OnceLock, PoisonError, RwLock};
 
+use hashbrown::{HashMap, HashSet};
 use strata_files::limits::MAX_FILE_BYTES;
 use strata_files::path::PathExt as _;
 use strata_files::{Cause, Changes, Contents, Disk, Entries, FileError, Files, SourceError};
@@ -37,7 +38,7 @@ pub struct Revision {
     secret: HashSet<PathBuf>,
     failure: OnceLock<RevisionError>,
     /// The directories that paths have led through, as written. `None` if one does not exist.
-    directories: RwLock<HashMap<PathBuf, Option<Reached>>>,
+    directories: RwLock<HashMap<OsString, Option<Reached>>>,
     /// For each directory that was listed, which of its entries are directories. Many globs ask that again.
     kinds: RwLock<HashMap<String, Arc<[bool]>>>,
 }
@@ -192,12 +193,16 @@ impl Revision {
         let (Some(directory), Some(name)) = (path.parent(), path.file_name()) else {
             return self.reach_from_start(path);
         };
-        let known =
-            self.directories.read().unwrap_or_else(PoisonError::into_inner).get(directory).cloned();
+        let known = self
+            .directories
+            .read()
+            .unwrap_or_else(PoisonError::into_inner)
+            .get(directory.as_os_str())
+            .cloned();
         let Reached { mut real, mut links } = known.unwrap_or_else(|| {
             let reached = self.reach_from_start(directory);
             let mut all = self.directories.write().unwrap_or_else(PoisonError::into_inner);
-            all.entry(directory.to_owned()).or_insert(reached).clone()
+            all.entry(directory.into()).or_insert(reached).clone()
         })?;
         self.walk(&mut real, Path::new(name), &mut links)?;
         Some(Reached { real, links })

@@ -24,9 +24,9 @@ const MAX_RESOURCES: usize = 60_000;
 
 const FIRST_HOSTS: usize = 2;
 
-/// Estimates the work for a catalog, in resources. A lookup that runs Ruby takes as long as several.
+/// Estimates the work for a catalog, in resources. A lookup that runs Ruby takes as long as many.
 pub(super) fn work_of(site: &Site, catalog: &Catalog) -> usize {
-    const OF_A_LOOKUP_IN_RUBY: usize = 20;
+    const OF_A_LOOKUP_IN_RUBY: usize = 40;
     let in_ruby =
         if site.interpreted_levels().next().is_some() { catalog.lookups.len() } else { 0 };
     catalog.resources.len() + OF_A_LOOKUP_IN_RUBY * in_ruby
