@@ -3,7 +3,7 @@
 use super::{Edit, WHOLE_HOST};
 
 /// These attributes say when a resource is applied, and not what it is.
-const ORDERING: [&str; 7] =
+pub(super) const ORDERING: [&str; 7] =
     ["before", "contained_in", "depends_on", "notify", "require", "stage", "subscribe"];
 
 /// The other attributes that Puppet gives every resource.

@@ -166,6 +166,7 @@ impl Weight {
             _ if !edit.is_of_resource() => Self::Key,
             Kind::Fails | Kind::Recovers => Self::Failure,
             _ if edit.class().is_some() || edit.is_of_metaparameter() => Self::Structure,
+            _ if edit.key.starts_with("Anchor[") => Self::Structure,
             _ if edit.has_lines() => Self::Lines,
             _ => Self::Resource,
         }

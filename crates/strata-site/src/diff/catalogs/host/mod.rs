@@ -19,6 +19,7 @@ use super::missing::MissingModules;
 use super::{Sides, attributes, order, reach, served};
 use crate::catalog::{HostCatalog, Resource, Unlogged, reason_of};
 use crate::diff::compare::keys_of_both;
+use crate::diff::subject::ORDERING;
 use crate::diff::{Change, Edit, Effect, Kind, WHOLE_HOST};
 use crate::samples::Assumption;
 use crate::{Fleet, HostId, Location, State};
@@ -341,6 +342,19 @@ impl<'p> HostPair<'p> {
         let conditions = resources.into_iter().filter_map(|it| it.condition.as_ref());
         let doubt = conditions.chain(opaque).last().map(reason_of);
         let cause = self.cause_of(resources, values);
+        if self.sides.are_typical()
+            && answer.is_none()
+            && name.as_str().is_some_and(|it| ORDERING.contains(&it))
+        {
+            // An arrow from an opaque title reaches each resource that it may name, which says nothing about that one.
+            let edit = Edit::whole(
+                &resources[NEW].reference(),
+                Kind::Changed,
+                State::Missing,
+                State::Missing,
+            );
+            return self.push(resources[NEW], Edit { doubt, ..edit }, cause, place.clone());
+        }
         if let Some(edit) = self.edit_of_texts(resources, name, values) {
             return self.push(resources[NEW], edit, cause, place.clone());
         }
