@@ -13,7 +13,7 @@ use strata_value::Key;
 use crate::Builder;
 use crate::catalog::{Data, HostCatalog};
 use crate::code::{LazyCode, Unseen};
-use crate::hierarchy::{Hierarchy, Reach};
+use crate::hierarchy::{Hierarchy, LevelId, Reach};
 use crate::hosts::{Assume, HostId, Hosts};
 use crate::keys::Keys;
 use crate::question::{self, ComputedOptions, Question};
@@ -37,6 +37,7 @@ pub struct Site {
     pub(crate) computed_options: OnceLock<ComputedOptions>,
     pub(crate) missing_modules: OnceLock<BTreeSet<String>>,
     pub(crate) unseen_in_data: OnceLock<Unseen>,
+    pub(crate) private_places: OnceLock<Vec<(LevelId, usize)>>,
 }
 
 /// The result of a lookup for some hosts.
@@ -145,6 +146,7 @@ impl Site {
             computed_options: OnceLock::new(),
             missing_modules: OnceLock::new(),
             unseen_in_data: OnceLock::new(),
+            private_places: OnceLock::new(),
         };
         // Invalid `lookup_options` fail every lookup of a host. `lint` has its own rule for them.
         if site.hosts.assume == Assume::Complete {

@@ -346,23 +346,64 @@ fn an_alias_of_private_data_fails_no_sample() {
     site.says(0, "strata catalog --node 'any host'", "Package[a]");
 }
 
+fn with_private_level(data: &str, code: &str) -> Scratch {
+    let levels =
+        "{version: 5, hierarchy: [{name: A, paths: [top.yaml, private.yaml, common.yaml]}]}";
+    let site = site(&[
+        ("hiera.yaml", levels),
+        ("data/top.yaml", "b: 1"),
+        ("data/common.yaml", data),
+        ("manifests/site.pp", code),
+    ]);
+    site.run("echo '{}' >../a.json");
+    site
+}
+
 #[test]
-fn a_change_of_the_key_in_private_data_is_no_all_clear() {
-    let levels = "{version: 5, hierarchy: [{name: A, paths: [private.yaml, common.yaml]}]}";
-    for (data, message) in [
-        (r#"a: "%{alias('old')}""#, "lookup('a')"),
-        (r#"a: "user:%{lookup('old')}@db""#, "lookup('a')"),
-        (r#"a: {"%{lookup('old')}": 1}"#, "lookup('a')"),
-        ("a: 1", "lookup('old', Any, 'first', 1)"),
+fn a_token_of_private_data_shows_its_key() {
+    for data in [r#"a: "%{alias('old')}""#, r#"a: "user:%{lookup('old')}@db""#] {
+        let site = with_private_level(data, "notify { 'a': message => lookup('a') }");
+        site.says(4, EDIT, "«new»");
+        site.says(4, "strata diff --facts ../a.json", "Notify[a]");
+        site.says(4, "strata diff --facts ../a.json --data-only", "«new»");
+    }
+}
+
+#[test]
+fn a_change_that_needs_private_data_is_no_all_clear() {
+    let data = "a: {k: 1}\nc: \"%{alias('d')}\"\nd: dummy\ne: dummy\nport: 80";
+    let code = "notify { 'a': message => [lookup('a'), lookup('c')] }\n\
+        if lookup('token', Any, 'first', undef) { notify { 'old': message => lookup('port') } }";
+    for edit in [
+        "sed -i s/old/new/ manifests/site.pp",
+        "sed -i s/token/other/ manifests/site.pp",
+        "sed -i s/80/81/ data/common.yaml",
+        r#"sed -i "s/'d'/'e'/" data/common.yaml"#,
+        "echo 'lookup_options: {a: {merge: deep}}' >>data/common.yaml",
+        "echo 'a: {k: 1}' >>data/top.yaml; sed -i 1d data/common.yaml",
     ] {
-        let code = format!("notify {{ 'a': message => {message} }}");
-        let site = site(&[
-            ("hiera.yaml", levels),
-            ("data/common.yaml", data),
-            ("manifests/site.pp", &code),
-        ]);
-        site.says(4, EDIT, "may change");
-        site.says(4, "echo '{}' >../a.json; strata diff --facts ../a.json", "may change");
-        site.says(1, "strata diff --facts ../a.json --data-only", "not compared");
+        let site = with_private_level(data, code);
+        site.run(&format!("{edit}; ! strata diff"));
+        site.says(1, "strata diff --facts ../a.json", "with the private data");
+    }
+    let comment = "echo '# A note.' >>manifests/site.pp; strata diff --facts ../a.json";
+    with_private_level(data, code).says(0, comment, "no host changes");
+}
+
+#[test]
+fn a_secret_beside_a_token_of_private_data_stays_hidden() {
+    for (data, code) in [
+        (
+            r#"a: "%{lookup('user')}:Zq81-old""#,
+            "file { '/a': content => lookup('a'), show_diff => false }",
+        ),
+        (
+            r#"a: {"%{lookup('user')}": {password: Zq81-old}}"#,
+            "create_resources(user, lookup('a'))",
+        ),
+    ] {
+        let text = with_private_level(data, code)
+            .expect(4, &format!("{EDIT} || strata diff --facts ../a.json"));
+        assert!(text.contains("(sensitive)") && !text.contains("Zq81"), "{text}");
     }
 }

@@ -30,6 +30,11 @@ pub trait Index {
 
     /// Returns the entry of `lookup_options` that applies; see [`OptionsEntry::choose`].
     fn options(&self, key: Key, section: Section) -> Result<Option<&OptionsEntry>, Unknown>;
+
+    /// Returns what a token gives instead of nothing, if no location has its key.
+    fn placeholder(&self, _key: &str) -> Option<Value> {
+        None
+    }
 }
 
 /// One location that has or may have a key.

@@ -41,7 +41,11 @@ impl Host<'_> {
         if found.is_none() {
             self.warn("hiera-not-found", || run.with_chain(self.nothing_found(key, at)));
         }
-        Ok(found.or_else(|| Some(self.scope().unseen_value(key)?.at(at.origin))))
+        let substitute = || match self.index {
+            Some(index) => index.placeholder(key),
+            None => self.scope().unseen_value(key),
+        };
+        Ok(found.or_else(|| Some(substitute()?.at(at.origin))))
     }
 
     pub(super) fn token_key(

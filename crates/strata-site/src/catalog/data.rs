@@ -82,9 +82,9 @@ impl Site {
         self.data.get_or_init(|| Data::new(&self.tree))
     }
 
-    /// Whether the server surely has data that the checkout lacks. It may set any key.
-    pub(crate) fn lacks_private_data(&self) -> bool {
-        self.data().is_partial(false)
+    /// Whether data that the checkout lacks may have the missing key of a token.
+    pub(crate) fn may_lack_keys(&self) -> bool {
+        self.data().is_partial(self.hosts.are_samples)
     }
 }
 

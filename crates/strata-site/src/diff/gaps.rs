@@ -67,7 +67,7 @@ pub enum Gap {
     Skipped,
     /// The hosts that differ from the typical ones, and whose classes are unknown.
     Untypical,
-    /// Keys whose tokens now look up other keys, in a checkout that lacks private data.
+    /// Changed keys and code that may act only together with private data that the checkout lacks.
     PrivateData,
 }
 
@@ -188,9 +188,10 @@ impl Gap {
                 "files with a byte order mark, which makes Puppet fail or lose their keys",
                 "save them as UTF-8 without one; hosts then get the keys that were lost",
             ),
-            Self::PrivateData => {
-                ("changed tokens, whose keys may be in data that the checkout lacks", BY_HAND)
-            }
+            Self::PrivateData => (
+                "what these do with the private data that the checkout lacks",
+                "check it out, or review them yourself",
+            ),
             Self::Unreached => ("changed lines that no sample runs", BY_HAND),
             Self::Skipped => ("to save time, the catalogs of", "choose some with `--node`"),
             Self::Untypical => {

@@ -96,7 +96,7 @@ pub(super) fn add_texts(
     for (path, file) in files.pending.iter().filter(|it| it.1.gap != Gap::Variable) {
         let is_open = idle.contains(path)
             || is_vague
-            || ledger.has_gap(path, &[Gap::Code, Gap::Template, Gap::File]);
+            || ledger.has_gap(path, &[Gap::Code, Gap::Template, Gap::File, Gap::PrivateData]);
         if is_open && found.resources.is_some() && !ledger.has_gap(path, &[Gap::Unreached]) {
             changes.push(of_lines(files, path, &file.name, |_| true));
             readers.extend(readers_of(path));

@@ -42,8 +42,9 @@ impl Fleet {
 
         let mut typical = twins[0].compare(twins[1], own_ledger, is_wanted, Some([self, new]));
         typical.has_typical_hosts = true;
-        let is_explained =
-            [Gap::Unreached, Gap::Skipped].iter().any(|it| typical.gaps.contains_key(it));
+        let is_explained = [Gap::Unreached, Gap::Skipped, Gap::PrivateData]
+            .iter()
+            .any(|it| typical.gaps.contains_key(it));
         typical.possible = of_samples.possible;
         if !typical.is_empty() || is_explained {
             return typical;

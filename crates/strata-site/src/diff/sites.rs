@@ -38,10 +38,11 @@ pub(super) enum Merges {
 
 impl Merges {
     fn ask<'s>(self, site: &'s Site, key: &LookupKey) -> Question<'s> {
-        match self {
+        let question = match self {
             Self::OfOptions => Question::new(site, key, None),
             Self::OfCode => Question::as_code_asks(site, key),
-        }
+        };
+        question.with_placeholders()
     }
 }
 
@@ -155,6 +156,11 @@ impl Fleet {
         for (key, omissions) in touched.into_iter().zip(omissions) {
             omissions.add_to(&mut found, key);
         }
+        if new.parts.iter().any(|it| it.site.lacks_private_data())
+            && super::catalogs::has_other_options([self, new])
+        {
+            found.gaps.entry(Gap::PrivateData).or_default().insert("lookup_options".to_owned());
+        }
         found.moved_secrets = hiding::moved_in_trees([self, new]);
         found.has_samples = new.has_samples();
         found
@@ -229,7 +235,7 @@ impl Fleet {
                 Difference::Edits(edits) => tally.add(&[0], edits, Some(sources)),
                 Difference::Possible => omissions.possible.push(0),
                 Difference::Unknown => omissions.is_unknown = true,
-                Difference::OfReferences => omissions.add_gap(Gap::PrivateData, key.as_str()),
+                Difference::OfPrivateData => omissions.add_gap(Gap::PrivateData, key.as_str()),
             }
             all_omissions.push((key, omissions));
         }
@@ -340,7 +346,7 @@ impl<'f> PartPair<'f> {
                             omissions.possible.extend(self.new.in_fleet(&hosts));
                         }
                         Difference::Unknown => omissions.is_unknown = true,
-                        Difference::OfReferences => {
+                        Difference::OfPrivateData => {
                             omissions.add_gap(Gap::PrivateData, key.as_str());
                         }
                     }
@@ -411,8 +417,8 @@ enum Difference {
     /// A sample gets the same, but a host that fits it may not.
     Possible,
     Unknown,
-    /// It is the same here, but its tokens name other keys, which private data may set.
-    OfReferences,
+    /// It is the same here, but private data enters it in another way.
+    OfPrivateData,
 }
 
 /// Compares the results of one host on each side.
@@ -436,9 +442,9 @@ fn edits(
         }
     }
     if edits.is_empty() && sides[1].0.site.lacks_private_data() {
-        let [old, new] = sides.map(|(question, host)| question.references_of(host));
+        let [old, new] = sides.map(|(question, host)| question.private_inputs(host));
         if old != new {
-            return Difference::OfReferences;
+            return Difference::OfPrivateData;
         }
     }
     Difference::Edits(edits)

@@ -35,7 +35,13 @@ impl<'s> SitePair<'s> {
                 let kind = (level.section(), level.reader(), level.is_only(), source.slot.is_only);
                 // All samples may read two files that no host reads together.
                 let choice = site.is_open(id).then(|| site.hierarchy.choice_of(id));
-                signatures.push((level.layer(), kind, &source.hosts, choice));
+                signatures.push((
+                    level.layer(),
+                    kind,
+                    &source.hosts,
+                    choice,
+                    site.private_places_above(id),
+                ));
             }
         }
         // Both sides are numbered together, so that their numbers can be compared.

@@ -13,6 +13,9 @@ use strata_files::path::{clean, is_absolute};
 use strata_hiera::Tree;
 use strata_hiera::index::{AnyHost, Level, Place, Section};
 
+use super::{LevelId, SourceId};
+use crate::Site;
+
 const PRIVATE: [&str; 5] = ["secret", "secure", "private", "credential", "vault"];
 
 pub(crate) struct Absent {
@@ -31,6 +34,37 @@ impl Absent {
         let inside =
             if home == "." { Some(&*path) } else { path.strip_prefix(&format!("{home}/")) };
         inside.is_none_or(|it| is_absolute(it) || it.starts_with("../") || is_private(it))
+    }
+}
+
+impl Site {
+    /// Whether the server surely has data that the checkout lacks. It may set any key.
+    pub(crate) fn lacks_private_data(&self) -> bool {
+        !self.private_places().is_empty()
+    }
+
+    /// Counts the places of such data that are searched before a source.
+    pub(crate) fn private_places_above(&self, id: SourceId) -> usize {
+        let source = self.hierarchy.source(id);
+        self.private_places()
+            .iter()
+            .filter(|it| **it < (source.level, source.slot.position))
+            .count()
+    }
+
+    /// Each is a level, and a position among its locations.
+    fn private_places(&self) -> &[(LevelId, usize)] {
+        self.private_places.get_or_init(|| {
+            let mut places = Vec::new();
+            for (id, level) in self.hierarchy.levels.iter().enumerate() {
+                for data in
+                    absent(&self.tree, level).iter().filter(|it| it.is_kept_apart(&self.tree))
+                {
+                    places.push((id, data.position.unwrap_or_default()));
+                }
+            }
+            places
+        })
     }
 }
 

@@ -21,6 +21,7 @@ mod cohort;
 mod fleet;
 mod limit;
 mod options;
+mod private;
 mod sample;
 
 use std::borrow::Cow;
@@ -67,6 +68,8 @@ pub(crate) struct Question<'s> {
     pub failures: Vec<&'s Failure>,
     /// Whether any host's lookup could pass the limit on tokens.
     may_have_too_many_tokens: OnceLock<bool>,
+    /// See [`Self::with_placeholders`].
+    has_placeholders: bool,
 }
 
 impl<'a> Merge<'a> {
@@ -89,7 +92,16 @@ impl<'s> Question<'s> {
         }
         let may_have_too_many_tokens = OnceLock::new();
         let merge = merge.cloned();
-        Self { site, key: key.clone(), merge, keys, inputs, failures, may_have_too_many_tokens }
+        Self {
+            site,
+            key: key.clone(),
+            merge,
+            keys,
+            inputs,
+            failures,
+            may_have_too_many_tokens,
+            has_placeholders: false,
+        }
     }
 
     /// Asks with the [merge of the code](crate::code::Code::merge_of) that reads the key, if there is one.
@@ -174,6 +186,8 @@ impl<'s> Question<'s> {
         let is_secret = old.is_secret()
             || new.is_secret()
             || !old.converted_references().eq(new.converted_references())
+            || old_state.value().is_some_and(|it| old.has_unseen_entries(it))
+            || new_state.value().is_some_and(|it| new.has_unseen_entries(it))
             || is_secret_elsewhere();
         let marked = |question: &Self, state: &State| {
             state.map(|value| hidden_if(is_secret, &question.site.secrets().mark_leaves(value)))
@@ -297,7 +311,12 @@ impl<'s> Question<'s> {
         let scope = &site.hosts[host];
         let view = site.view(host);
         if site.hosts.assume == Assume::Complete {
-            let expanded = ExpandedIndex { site, host, written: &view };
+            let expanded = ExpandedIndex {
+                site,
+                host,
+                written: &view,
+                has_placeholders: self.has_placeholders,
+            };
             site.tree.resolve(&self.key, strategy, scope, &expanded)
         } else {
             site.tree.resolve(&self.key, strategy, scope, &view)

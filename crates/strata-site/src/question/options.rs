@@ -19,7 +19,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use hashbrown::{HashMap, HashSet};
 use strata_hiera::index::{Found, Index, OptionsEntry, Reader, Section, Unknown};
 use strata_hiera::{Host, Layer, LookupKey, UnknownLevel};
-use strata_value::Key;
+use strata_value::{Key, Value};
 
 use crate::data_file::DataFile;
 use crate::hierarchy::{Failure, Source};
@@ -48,6 +48,7 @@ pub(super) struct ExpandedIndex<'a> {
     pub site: &'a Site,
     pub host: HostId,
     pub written: &'a dyn Index,
+    pub has_placeholders: bool,
 }
 
 impl ComputedOptions {
@@ -139,6 +140,11 @@ impl ExpandedIndex<'_> {
 }
 
 impl Index for ExpandedIndex<'_> {
+    fn placeholder(&self, key: &str) -> Option<Value> {
+        (self.has_placeholders && self.site.may_lack_keys())
+            .then(|| super::private::placeholder(key))
+    }
+
     fn entries(&self, key: Key, section: Section) -> Vec<Found<'_>> {
         self.written.entries(key, section)
     }

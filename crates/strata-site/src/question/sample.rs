@@ -90,13 +90,6 @@ impl<'s> Question<'s> {
         Value::list(inputs)
     }
 
-    /// Lists the keys in the tokens of the values that decide the result, as they are written.
-    pub(crate) fn references_of(&self, host: HostId) -> Vec<&'s str> {
-        let values = self.deciding_links(host).into_iter().filter(|(_, is_options)| !is_options);
-        let definitions = values.filter_map(|(link, _)| self.site.definition(link));
-        definitions.flat_map(|it| &it.tokens.keys).map(|it| it.name.as_str()).collect()
-    }
-
     /// Lists the variables that a sample lacks, in the paths of its open files and in tokens.
     pub(crate) fn open_variables(&self, host: HostId) -> BTreeSet<&'s str> {
         let mut variables = self.inputs.variables.clone();
@@ -122,7 +115,7 @@ impl<'s> Question<'s> {
     /// Lists the values and options that the host reads or may, each with whether it is of options.
     ///
     /// If nothing asks for a merge, the values below the first certain one do not count.
-    fn deciding_links(&self, host: HostId) -> Vec<(Link, bool)> {
+    pub(super) fn deciding_links(&self, host: HostId) -> Vec<(Link, bool)> {
         let site = self.site;
         let mut links = Vec::new();
         for (at, key) in self.keys.iter().enumerate() {

@@ -24,6 +24,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use hashbrown::HashMap;
+use strata_puppet::opaque;
 use strata_value::{Kind, Origin, Path, Step, Value};
 
 use super::content;
@@ -105,7 +106,7 @@ impl Concealed {
         let searched = RefCell::new(HashMap::<String, bool>::new());
         let is_in_any = |text: &str| {
             pairs.may_contain(text)
-                && *searched.borrow_mut().entry_ref(text).or_insert_with(|| all.contains(text))
+                && *searched.borrow_mut().entry_ref(text).or_insert_with(|| contains(&all, text))
         };
         let is_part = |leaf: &Value| scalar_text(leaf).is_some_and(|text| is_in_any(&text));
         let mut leaves: BTreeMap<_, Vec<_>> = BTreeMap::new();
@@ -147,6 +148,11 @@ impl Concealed {
         }
         found
     }
+}
+
+/// In a long text, this is much faster than [`str::contains`], because it looks for rare bytes.
+fn contains(text: &str, part: &str) -> bool {
+    memchr::memmem::find(text.as_bytes(), part.as_bytes()).is_some()
 }
 
 /// The pairs of neighbouring bytes in a text, by their low bits. Testing a few is faster than starting a search.
@@ -288,6 +294,13 @@ pub(crate) fn scalar_text(leaf: &Value) -> Option<Cow<'_, str>> {
     match leaf.kind() {
         Kind::Int(number) => Some(number.to_string().into()),
         Kind::String(text) if !text.trim().is_empty() => Some(text.trim().into()),
+        // The known part of a string may be the secret.
+        Kind::Marked(marked) if opaque::sole_reason(leaf).is_none() => {
+            match marked.reveal(opaque::UNKNOWN)? {
+                Kind::String(text) => Some(text.trim().into()),
+                _ => None,
+            }
+        }
         _ => None,
     }
 }

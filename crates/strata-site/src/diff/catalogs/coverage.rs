@@ -135,7 +135,7 @@ pub(super) fn is_own_module(fleet: &Fleet) -> bool {
 }
 
 /// Whether the `lookup_options` of any file differ.
-pub(super) fn has_other_options(fleets: [&Fleet; 2]) -> bool {
+pub(in crate::diff) fn has_other_options(fleets: [&Fleet; 2]) -> bool {
     let [old, new] = fleets.map(|fleet| {
         let files = fleet.parts.iter().flat_map(|part| &part.site.hierarchy.files);
         files.filter_map(|file| Some((file.text.name(), file.map.get("lookup_options".into())?)))

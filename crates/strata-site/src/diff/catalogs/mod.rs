@@ -15,6 +15,7 @@ mod coverage;
 mod host;
 mod missing;
 mod order;
+mod private;
 mod reach;
 mod served;
 mod subscriptions;
@@ -36,6 +37,7 @@ use super::tree_changes::TreeChanges;
 use super::{Diff, Differences, Evidence, Gap, Group, Ledger, groups_of_resources, remainder};
 use crate::{Fleet, HostId, parallel};
 use coverage::Reads;
+pub(super) use coverage::has_other_options;
 use host::{HostOutcome, HostPair};
 use missing::MissingModules;
 use reach::Reach;
@@ -121,6 +123,7 @@ impl Fleet {
             {
                 examples.add_remainders(&mut found, ledger);
             }
+            private::add_gaps(files, &found, ledger);
             let idle = examples
                 .as_ref()
                 .filter(|_| !has_failure)
@@ -131,7 +134,7 @@ impl Fleet {
             };
             remainder::add_texts(files, &idle, &readers_of, ledger, &mut found);
         }
-        if coverage::is_own_module(new) && coverage::has_other_options(fleets) {
+        if coverage::is_own_module(new) && has_other_options(fleets) {
             ledger.add_gap(Gap::OtherUses, "lookup_options");
         }
         beside::add_gaps(fleets, ledger);
@@ -236,9 +239,8 @@ impl<'f> Sides<'f> {
             }
         }
         if extent != Extent::KeysOnly {
-            // The catalogs have followed each call with its own merge and tokens, and with the variables that code sets.
+            // The catalogs have followed each call with its own merge, and with the variables that code sets.
             found.gaps.remove(&Gap::Merge);
-            found.gaps.remove(&Gap::PrivateData);
             if self.fleets.into_iter().all(coverage::has_all_variables) {
                 found.gaps.remove(&Gap::Variable);
             }

@@ -60,7 +60,7 @@ fn outlooks(diff: &Diff) -> Vec<Outlook> {
     let mut outlooks: Vec<_> = diff.certainty.iter().map(of_certainty).collect();
     // With these gaps, a key may have an effect that the catalogs do not show.
     let has_seen_all =
-        !diff.gaps.contains_key(&Gap::Module) && !diff.gaps.contains_key(&Gap::Facts);
+        [Gap::Module, Gap::Facts, Gap::PrivateData].iter().all(|it| !diff.gaps.contains_key(it));
     for group in &diff.resources {
         let breaks = group.changes.iter().any(|it| own_outlook(it) == Outlook::Breaks);
         for host in group.hosts.iter().map(|it| *it as usize) {

@@ -39,7 +39,6 @@ impl HostPair<'_> {
         self.add_other_variables();
         self.add_new_types();
         self.add_failure_conditions();
-        self.add_private_keys();
     }
 
     /// Adds the places that may declare more, if they now get other inputs.
@@ -102,22 +101,6 @@ impl HostPair<'_> {
         {
             let doubt = format!("it may start or stop failing: {}", reason_of(condition));
             self.push_doubt(doubt, self.causes.only_key(), (NEW, None));
-        }
-    }
-
-    /// Private data may set a key that only one side looks up. That is worth a line only if the host has no other.
-    fn add_private_keys(&mut self) {
-        let site = &self.sides.fleets[NEW].place(self.hosts[NEW]).0.site;
-        let has_line = self.changes.iter().any(|it| it.edit.parameter_key().is_none());
-        if has_line || self.sides.are_typical() || !site.lacks_private_data() {
-            return;
-        }
-        let [old, new] = self.catalogs.map(|it| {
-            it.catalog.lookups.iter().filter_map(|it| it.key.as_str()).collect::<HashSet<_>>()
-        });
-        if old != new {
-            let doubt = "it looks up other keys, and data that the checkout lacks may set them";
-            self.push_doubt(doubt.to_owned(), self.causes.only_key(), (NEW, None));
         }
     }
 
