@@ -53,16 +53,18 @@ pub fn restore_settings(state: &HostState, root: Option<&Path>) -> Result<bool> 
     state.directory.remove(COPY)
 }
 
-/// Puts the environment back as it was before a killed run, unless the new one can fetch.
-pub(super) fn restore_environment(state: &HostState) -> Result<()> {
-    let Some(file) = state.read_json::<GuardedFile>(COPY_OF_ENVIRONMENT)? else { return Ok(()) };
+/// Puts the environment back as it was before a killed run, unless the new one can fetch. Returns whether it did.
+pub(super) fn restore_environment(state: &HostState) -> Result<bool> {
+    let Some(file) = state.read_json::<GuardedFile>(COPY_OF_ENVIRONMENT)? else { return Ok(false) };
     if state.directory.is_locked()? {
-        return Ok(());
+        return Ok(false);
     }
-    if environment::has_changed(&file) && !environment::can_fetch(&file) {
+    let is_cut_off = environment::has_changed(&file) && !environment::can_fetch(&file);
+    if is_cut_off {
         file.restore(None)?;
     }
-    state.directory.remove(COPY_OF_ENVIRONMENT).map(drop)
+    state.directory.remove(COPY_OF_ENVIRONMENT)?;
+    Ok(is_cut_off)
 }
 
 impl<'a> Lifeline<'a> {

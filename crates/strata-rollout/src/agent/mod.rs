@@ -185,10 +185,8 @@ impl<'a> Agent<'a> {
     /// Runs now, and then until [`Options::interrupt`] is set.
     pub fn run(mut self) {
         self.take_over();
-        if self.environment.is_some()
-            && let Err(errors) = lifeline::restore_environment(&self.runner.state)
-        {
-            self.runner.log.write(Level::Warn, &summary(&errors));
+        if self.environment.is_some() {
+            self.restore_environment();
         }
         if let Err(warning) = self.runner.service.keep_spare() {
             self.runner.log.write(Level::Warn, &warning);
@@ -239,6 +237,15 @@ impl<'a> Agent<'a> {
         if let Err(errors) = self.runner.service.hand_over(sources) {
             self.runner.log.write(Level::Warn, &summary(&errors));
         }
+    }
+
+    fn restore_environment(&self) {
+        let message = match lifeline::restore_environment(&self.runner.state) {
+            Ok(false) => return,
+            Ok(true) => "`agent.env` is back as before the last run, which was killed".to_owned(),
+            Err(errors) => summary(&errors),
+        };
+        self.runner.log.write(Level::Warn, &message);
     }
 
     /// The credentials of this process may have been revoked since its file got new ones.
