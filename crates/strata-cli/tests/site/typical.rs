@@ -377,7 +377,6 @@ fn a_change_that_needs_private_data_is_no_all_clear() {
     for edit in [
         "sed -i s/old/new/ manifests/site.pp",
         "sed -i s/token/other/ manifests/site.pp",
-        "sed -i s/80/81/ data/common.yaml",
         r#"sed -i "s/'d'/'e'/" data/common.yaml"#,
         "echo 'lookup_options: {a: {merge: deep}}' >>data/common.yaml",
         "echo 'a: {k: 1}' >>data/top.yaml; sed -i 1d data/common.yaml",
@@ -386,6 +385,8 @@ fn a_change_that_needs_private_data_is_no_all_clear() {
         site.run(&format!("{edit}; ! strata diff"));
         site.says(1, "strata diff --facts ../a.json", "with the private data");
     }
+    let key = "sed -i s/80/81/ data/common.yaml; strata diff --facts ../a.json";
+    with_private_level(data, code).says(4, key, "with the private data");
     let comment = "echo '# A note.' >>manifests/site.pp; strata diff --facts ../a.json";
     with_private_level(data, code).says(0, comment, "no host changes");
 }
