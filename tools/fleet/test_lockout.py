@@ -123,7 +123,7 @@ def test_wrong_credentials_and_a_broken_upgrade_can_be_repaired(lab: Lab) -> Non
         release(4, resource("file", "own", path=program, ensure="absent") + restart, "1 changed")
 
         release(5, shell(f"echo 'nats_context: nope' >>{SETTINGS}"), "puts back")
-        assert "nope" not in host.read(SETTINGS)
+        assert host.read(SETTINGS) == f"store: {store}\ninterval: 8000h\n"
         release(6, resource("file", "own", path=path, content=second + "PATH=/opt:$PATH\n"), "puts back")
 
         # This unit starts, but without credentials.
