@@ -110,7 +110,7 @@ def test_wrong_credentials_and_a_broken_upgrade_can_be_repaired(lab: Lab) -> Non
 
     with booted(host) as systemd:
         second = "NATS_USER = two\nNATS_PASSWORD='planted-2-secret'\n"
-        release(1, resource("file", "own", path=path, content=f"export {second}"), "puts back")
+        release(1, resource("file", "own", path=path, content=f"export {second}") + restart, "puts back")
         assert host.path(path).is_symlink() and host.read("/etc/private/env") == first
         release(2, resource("file", "own", path=path, content=second) + restart, "1 changed")
         assert host.read(path) == second

@@ -46,7 +46,9 @@ impl GuardedFile {
         let (Some(target), None) = (&self.target, root) else {
             return self.write(&self.path, root);
         };
-        self.write(target, None)?;
+        if on_disk(target) != self.content {
+            self.write(target, None)?;
+        }
         if on_disk(&self.path) != self.content {
             let directory = self.path.parent().unwrap_or(&self.path);
             create_private(directory)?;
