@@ -134,8 +134,6 @@ impl Connection {
     }
 
     /// Waits for the reply to a request. Its `subject`, or a part of that, identifies a denial.
-    ///
-    /// No event tells of a request that a cluster loses with its leader, so silence counts as an interruption.
     pub(super) async fn wait<T>(
         &mut self,
         subject: &str,
@@ -143,13 +141,23 @@ impl Connection {
     ) -> Result<T, NatsFailure> {
         // A server removes the prefix of its own domain before it checks permissions.
         let subject = subject.strip_prefix(&format!("{}.", self.api_prefix)).unwrap_or(subject);
+        self.watch(Some(subject), reply).await
+    }
+
+    /// No event tells of a request that a cluster loses with its leader, or of a connection that a
+    /// firewall has forgotten. So after [`MAX_SILENCE`], the next attempt gets a new connection.
+    async fn watch<T>(
+        &mut self,
+        published: Option<&str>,
+        reply: impl Future<Output = T>,
+    ) -> Result<T, NatsFailure> {
         let mut reply = pin!(reply);
         loop {
             let received = received_bytes(&self.client);
             let reply = tokio::select! {
                 biased;
                 reply = timeout(MAX_SILENCE, &mut reply) => reply,
-                failure = obstacle(&mut self.events, Some(subject)) => return Err(failure),
+                failure = obstacle(&mut self.events, published) => return Err(failure),
             };
             match reply {
                 Ok(reply) => return Ok(reply),
@@ -157,6 +165,9 @@ impl Connection {
                 Err(_elapsed) if self.client.connection_state() != State::Connected => {}
                 Err(_elapsed) if received_bytes(&self.client) > received + PING_BYTES => {}
                 Err(_elapsed) => {
+                    self.client.force_reconnect().await.map_err(|it| broken(&it))?;
+                    // The event of this disconnection must not end the next attempt too.
+                    obstacle(&mut self.events, None).await;
                     return Err(NatsFailure::Connection("the server does not answer".to_owned()));
                 }
             }
@@ -205,29 +216,13 @@ impl Connection {
         Ok((subject, messages))
     }
 
-    /// Treats the connection as broken if no message arrives within [`MAX_SILENCE`]. `published` is
-    /// the subject of a message that must get through first.
+    /// `published` is the subject of a message that must get through first.
     pub(super) async fn next_message(
         &mut self,
         messages: &mut Subscriber,
         published: Option<&str>,
     ) -> Result<Message, NatsFailure> {
-        loop {
-            let received = received_bytes(&self.client);
-            let next = tokio::select! {
-                biased;
-                next = timeout(MAX_SILENCE, messages.next()) => next,
-                failure = obstacle(&mut self.events, published) => return Err(failure),
-            };
-            match next {
-                Ok(message) => return message.ok_or_else(interrupted),
-                Err(_elapsed) if received_bytes(&self.client) > received + PING_BYTES => {}
-                Err(_elapsed) => {
-                    self.client.force_reconnect().await.map_err(|it| broken(&it))?;
-                    return Err(interrupted());
-                }
-            }
-        }
+        self.watch(published, messages.next()).await?.ok_or_else(interrupted)
     }
 
     pub(super) async fn acknowledge(&self, subject: &str) -> Result<(), NatsFailure> {

@@ -119,6 +119,8 @@ enum Fault {
     Disconnect,
     LoseChunk(u32),
     Silence,
+    /// Even the first request gets no reply.
+    EarlySilence,
 }
 
 /// Connects through a relay that disturbs the download on its first connection.
@@ -139,6 +141,9 @@ fn relay(mut near: TcpStream, far: TcpStream, fault: Option<Fault>) -> io::Resul
     thread::spawn(move || io::copy(&mut from, &mut to));
     let (mut lines, mut chunks) = (BufReader::new(far).lines(), 0);
     while let Some(line) = lines.next().transpose()? {
+        if matches!(fault, Some(Fault::EarlySilence)) && line.starts_with("MSG ") {
+            break;
+        }
         let is_chunk = line.starts_with("MSG $O.B.C.");
         chunks += u32::from(is_chunk);
         match fault.filter(|_| is_chunk && chunks > 1) {
@@ -156,7 +161,13 @@ fn restarts_an_interrupted_download() {
     let Some(server) = start("") else { return };
     let content = &put(&server, 300_000);
     thread::scope(|scope| {
-        for fault in [Fault::Disconnect, Fault::LoseChunk(2), Fault::LoseChunk(3), Fault::Silence] {
+        for fault in [
+            Fault::Disconnect,
+            Fault::LoseChunk(2),
+            Fault::LoseChunk(3),
+            Fault::Silence,
+            Fault::EarlySilence,
+        ] {
             let fetcher = unreliable(&server, fault);
             scope.spawn(move || assert!(get(&fetcher).unwrap() == *content));
         }
