@@ -1,8 +1,7 @@
 //! Changes the file system, atomically and durably.
 //!
-//! Every function takes a resolved path and opens it one directory at a time, without following
-//! links. A user who swaps a directory for a link after the check causes an error, not a write
-//! somewhere else.
+//! Every function takes a resolved path and opens it without following links. A user who swaps a
+//! directory for a link after the check causes an error, not a write somewhere else.
 
 use std::ffi::{OsStr, OsString};
 use std::fs::{File, Permissions};
@@ -27,6 +26,9 @@ const MAX_NAME_BYTES: usize = 255 - 1 - MARKER.len() - RANDOM_BYTES;
 const SEARCH: OFlags = OFlags::PATH;
 #[cfg(not(target_os = "linux"))]
 const SEARCH: OFlags = OFlags::RDONLY;
+
+/// Without `NONBLOCK`, a pipe at the path would stop the run.
+const ALWAYS: OFlags = OFlags::NOFOLLOW.union(OFlags::CLOEXEC).union(OFlags::NONBLOCK);
 
 /// A file, directory or link under the name `.NAME.strata-XXXXXX`. Dropping it removes it.
 pub(crate) struct Temporary {
@@ -103,6 +105,19 @@ impl Drop for Temporary {
 }
 
 pub(crate) fn open(files: &Files, path: &Path, flags: OFlags) -> io::Result<File> {
+    // Linux 5.6 does it in one call. The walk is for other systems, and gives all of them the same errors.
+    #[cfg(target_os = "linux")]
+    if !flags.contains(OFlags::CREATE)
+        && let Ok(file) = fs::openat2(
+            fs::CWD,
+            files.on_disk(path),
+            flags | ALWAYS,
+            Mode::empty(),
+            fs::ResolveFlags::NO_SYMLINKS,
+        )
+    {
+        return Ok(file.into());
+    }
     let root = files.on_disk(Path::new("/"));
     let mut directory = fs::open(root, SEARCH | OFlags::CLOEXEC, Mode::empty())?;
     for name in path.parent().into_iter().flatten().skip(1) {
@@ -225,9 +240,7 @@ fn remove_at(directory: &File, name: &OsStr, with_contents: bool) -> io::Result<
 }
 
 fn open_at(directory: impl AsFd, name: &OsStr, flags: OFlags) -> io::Result<OwnedFd> {
-    // Without `NONBLOCK`, a pipe at the path would stop the run.
-    let flags = flags | OFlags::NOFOLLOW | OFlags::CLOEXEC | OFlags::NONBLOCK;
-    Ok(fs::openat(directory, name, flags, Mode::RUSR | Mode::WUSR)?)
+    Ok(fs::openat(directory, name, flags | ALWAYS, Mode::RUSR | Mode::WUSR)?)
 }
 
 fn file_name(path: &Path) -> &OsStr {

@@ -4,7 +4,9 @@
 //! `path_resolution(7)` describes, so that they stay inside the root and may be planned ones.
 //! A *resolved* path has no link among its directories.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::ffi::OsString;
 use std::fs;
 use std::io::{self, Cursor, ErrorKind, Read};
 use std::os::unix::fs::MetadataExt as _;
@@ -30,6 +32,8 @@ pub(crate) struct Files {
     root: PathBuf,
     /// By resolved path.
     planned: BTreeMap<PathBuf, Planned>,
+    /// See [`Self::remember_directories`].
+    directories: Option<RefCell<HashMap<OsString, Attributes>>>,
 }
 
 /// A resolved path, and what is there.
@@ -138,7 +142,12 @@ impl Attributes {
 
 impl Files {
     pub(crate) fn new(root: PathBuf) -> Self {
-        Self { root, planned: BTreeMap::new() }
+        Self { root, planned: BTreeMap::new(), directories: None }
+    }
+
+    /// Looks up each directory on the disk only once. This is for a caller that alters and removes none.
+    pub(crate) fn remember_directories(&mut self) {
+        self.directories = Some(RefCell::default());
     }
 
     /// Looks up a path. A link at its end is not followed.
@@ -357,6 +366,18 @@ impl Files {
     }
 
     fn disk_metadata(&self, path: &Path) -> io::Result<Option<Metadata>> {
+        let Some(directories) = &self.directories else { return self.stat(path) };
+        if let Some(&attributes) = directories.borrow().get(path.as_os_str()) {
+            return Ok(Some(Metadata { kind: FileKind::Directory, attributes }));
+        }
+        let found = self.stat(path)?;
+        if let Some(Metadata { kind: FileKind::Directory, attributes }) = found {
+            directories.borrow_mut().insert(path.into(), attributes);
+        }
+        Ok(found)
+    }
+
+    fn stat(&self, path: &Path) -> io::Result<Option<Metadata>> {
         let path = self.on_disk(path);
         let metadata = match path.symlink_metadata() {
             Err(error)

@@ -112,13 +112,10 @@ impl StateDirectory {
         name: &str,
         act: impl FnOnce(&Host, &Path) -> Result<T>,
     ) -> Result<T, Diagnostics> {
-        let host = self.host();
+        let mut host = Host::new(Options { root: self.root.clone(), ..Options::new(Mode::Apply) });
+        host.files.remember_directories();
         let result =
             state::directory(&host).and_then(|directory| act(&host, &directory.join(name)));
         result.map_err(|problem| problem.diagnostic(STATE).into())
-    }
-
-    fn host(&self) -> Host {
-        Host::new(Options { root: self.root.clone(), ..Options::new(Mode::Apply) })
     }
 }

@@ -12,7 +12,7 @@ impl Run<'_> {
         let files = &self.host.files;
         let target = files.target(path).ok()?;
         if self.host.pending.require_known(&target.path).is_ok() {
-            return files.read(path).ok();
+            return if target.exists() { files.read(path).ok() } else { None };
         }
         crate::host::Files::new(files.on_disk(Path::new("/"))).read(path).ok()
     }

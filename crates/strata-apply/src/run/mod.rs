@@ -90,6 +90,9 @@ impl<'a> Run<'a> {
         let root = options.root.as_deref().map(resolve_root).transpose()?;
         let mut host = Host::new(Options { root, ..options.clone() });
         host.secrets = resources.secrets.clone();
+        if options.mode == Mode::Plan {
+            host.files.remember_directories();
+        }
         prepare(
             &mut host,
             list.iter().zip(&selected).filter_map(|(resource, is)| is.then_some(resource)),
