@@ -3,6 +3,7 @@
 //! Two files in the state directory outlive the agent. `sequence` has the highest number that it has accepted.
 //! `release` has a line of JSON and the bundle as it was stored, and so is replaced at once.
 
+use std::cell::Cell;
 use std::path::PathBuf;
 use std::rc::Rc;
 
@@ -40,6 +41,8 @@ pub(super) struct Follower {
     accepted: Option<Accepted>,
     /// The file `release` for `accepted`, until its bundle has worked.
     pub untried: Option<Vec<u8>>,
+    /// The bundle in `untried` until its first run, which thus need not decrypt it again.
+    opened: Cell<Option<Bundle>>,
     pub last_good: LastGood,
 }
 
@@ -78,6 +81,7 @@ impl Follower {
             index: None,
             accepted: None,
             untried: None,
+            opened: Cell::new(None),
             last_good: LastGood::new(Place::State(state.clone(), RELEASE)),
         };
         let file = follower.last_good.read().unwrap_or_default();
@@ -131,7 +135,11 @@ impl Follower {
             );
             return Err(refusal(message, "publish with another key"));
         }
-        Ok(Some((self.open(&accepted, stored)?, accepted)))
+        let bundle = match self.opened.take() {
+            Some(bundle) if self.untried.as_deref() == Some(file) => bundle,
+            _ => self.open(&accepted, stored)?,
+        };
+        Ok(Some((bundle, accepted)))
     }
 
     fn follow(&mut self, bytes: &[u8], signers: &Signers) -> Result<bool> {
@@ -163,7 +171,7 @@ impl Follower {
             Some((_, stored)) => stored.to_vec(),
             None => new.entry.read(&self.store)?,
         };
-        self.open(&new, &stored)?;
+        let bundle = self.open(&new, &stored)?;
         let file = [to_json(&new), stored].concat();
 
         // Under another key, the same bundle may remove its own signer.
@@ -172,6 +180,7 @@ impl Follower {
             self.untried.take().is_none() && self.accepted.as_ref().is_some_and(is_same);
         if !has_worked {
             self.untried = Some(file);
+            self.opened.set(Some(bundle));
         } else if file != good_file {
             // The next run tries again, and notes a failure.
             let _ = self.last_good.write(&file);

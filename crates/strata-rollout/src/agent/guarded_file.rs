@@ -93,7 +93,13 @@ pub(super) fn on_disk(path: &Path) -> Option<Vec<u8>> {
 pub(super) fn path_on_host(path: &Path, root: Option<&Path>) -> Option<PathBuf> {
     let path = std::path::absolute(path).ok()?;
     let Some(root) = root else { return Some(path) };
-    let root = root.canonicalize().ok()?;
-    let top = path.ancestors().find(|above| above.canonicalize().is_ok_and(|it| it == root))?;
+    let top = if path.starts_with(root) {
+        root
+    } else {
+        // The two may be spelled through different links.
+        let inode = |path: &Path| path.metadata().ok().map(|it| (it.dev(), it.ino()));
+        let root = inode(root)?;
+        path.ancestors().find(|above| inode(above) == Some(root))?
+    };
     Some(Path::new("/").join(path.strip_prefix(top).ok()?))
 }

@@ -95,9 +95,15 @@ impl<'a> Lifeline<'a> {
             None => on_disk(path),
         };
         let check = || {
-            self.check(&planned, Some(&release.signer))?;
-            self.check_port(&planned)?;
-            if release.entry.key.is_some() { self.check_identity(&planned) } else { Ok(()) }
+            let mut new = None;
+            if self.has_changes(&planned) {
+                self.check(&planned, Some(&release.signer))?;
+                if let Some(old) = &self.next {
+                    self.check_port(old, new.insert(self.settings(&planned)?))?;
+                }
+            }
+            let config = new.as_ref().or(self.next.as_ref()).unwrap_or(self.running);
+            if release.entry.key.is_some() { self.check_identity(config, &planned) } else { Ok(()) }
         };
         check().map_err(|errors| {
             let message = format!("the new release would lock the agent out: {}", summary(&errors));
@@ -121,6 +127,7 @@ impl<'a> Lifeline<'a> {
         let mut notes = Vec::new();
         // Otherwise a person has made the change, perhaps to revoke a key.
         if run.has_acted()
+            && self.has_changes(&on_disk)
             && let Err(errors) = self.check(&on_disk, signer)
         {
             notes.push(format!(
@@ -172,11 +179,12 @@ impl<'a> Lifeline<'a> {
         failures.map(|it| summary(&it)).collect()
     }
 
+    fn has_changes(&self, read: Reader<'_>) -> bool {
+        self.files.iter().any(|file| read(&file.path) != file.content)
+    }
+
     /// Both this process and the next one must be able to get the next release.
     fn check(&self, read: Reader<'_>, signer: Option<&str>) -> Result<()> {
-        if self.files.iter().all(|file| read(&file.path) == file.content) {
-            return Ok(());
-        }
         if self.running.store.is_some() {
             self.signers(self.running, read, signer)?;
         }
@@ -212,8 +220,7 @@ impl<'a> Lifeline<'a> {
     }
 
     /// A release may bring a new key, because the publisher can encrypt to that. But it must leave one.
-    fn check_identity(&self, read: Reader<'_>) -> Result<()> {
-        let config = if self.next.is_some() { &self.settings(read)? } else { self.running };
+    fn check_identity(&self, config: &Config, read: Reader<'_>) -> Result<()> {
         let paths = config.identity_paths(self.options);
         if paths.iter().any(|path| read(path).and_then(fingerprint_of_identity).is_some()) {
             return Ok(());
@@ -222,9 +229,8 @@ impl<'a> Lifeline<'a> {
     }
 
     /// This only works before a run. Afterwards, the next agent may have the port.
-    fn check_port(&self, read: Reader<'_>) -> Result<()> {
-        if let Some(old) = &self.next
-            && let Some(port) = self.settings(read)?.monitor_port
+    fn check_port(&self, old: &Config, new: &Config) -> Result<()> {
+        if let Some(port) = new.monitor_port
             && ![old.monitor_port, self.running.monitor_port].contains(&Some(port))
         {
             monitor::listen(port)?;
