@@ -9,6 +9,9 @@ use crate::{
     Builtin, Call, Encoding, MANY, Method, Native, OBJECT, Result, Ruby, Text, Value, Vm, method,
 };
 
+/// More are a key derivation, which is slow on purpose. Icinga's would use up the steps and fail a sound host.
+const MAX_HMACS: u32 = 1024;
+
 pub(super) static ALL: &[&Builtin] =
     &[&DIGEST, &MD5, &SHA1, &SHA2, &SHA256, &SHA384, &SHA512, &ZLIB];
 
@@ -115,10 +118,12 @@ impl Algorithm {
     pub(super) fn run(&self, ruby: &Ruby, key: Option<Value>, data: Value) -> Result<Vec<u8>> {
         let data = ruby.text(data)?;
         ruby.spend(10 + data.bytes().len() / 32)?;
-        Ok(match key {
-            Some(key) => (self.hmac)(ruby.text(key)?.bytes(), data.bytes()),
-            None => (self.digest)(data.bytes()),
-        })
+        let Some(key) = key else { return Ok((self.digest)(data.bytes())) };
+        if ruby.hmacs.get() == MAX_HMACS {
+            return Err(ruby.unsupported("so many rounds of HMAC"));
+        }
+        ruby.hmacs.set(ruby.hmacs.get() + 1);
+        Ok((self.hmac)(ruby.text(key)?.bytes(), data.bytes()))
     }
 }
 

@@ -78,6 +78,8 @@ pub struct Ruby {
     /// The last call that has begun.
     pub(crate) place: Cell<Origin>,
     pub(crate) has_compared_objects: Cell<bool>,
+    /// How many HMACs it has computed.
+    pub(crate) hmacs: Cell<u32>,
     heap: RefCell<heap::Heap>,
     traces: trace::Traces,
     pins: digest::Pins,
