@@ -103,6 +103,9 @@ impl Pattern {
     /// Finds the first match at or after an offset. It fails like [`Self::try_match`].
     pub fn search(&self, text: &str, from: usize) -> Result<Option<Groups>, BadPattern> {
         let regex = self.regex(text).map_err(Clone::clone)?;
+        if self.traits().rules_out(text) {
+            return Ok(None);
+        }
         groups(regex, RegexInput::new(text).from_pos(from)).map_err(|it| BadPattern(it.to_string()))
     }
 

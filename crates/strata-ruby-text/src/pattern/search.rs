@@ -108,7 +108,8 @@ impl<'a> Search<'a> {
             let regex =
                 self.pattern.form(self.is_ascii, minds_newline, effort).map_err(|_| give_up())?;
             let input = RegexInput::new(self.text).from_pos(from).anchored(is_anchored);
-            let Ok(found) = groups(regex, input) else {
+            let found = if traits.rules_out(self.text) { Ok(None) } else { groups(regex, input) };
+            let Ok(found) = found else {
                 effort += 1;
                 continue;
             };

@@ -34,6 +34,8 @@ pub(super) struct Traits {
     pub(super) has_empty_loop: bool,
     /// About the number of states, with counted repetitions written out.
     pub(super) size: usize,
+    /// Some letters that a string must have for a match.
+    needed: String,
 }
 
 impl Traits {
@@ -44,11 +46,20 @@ impl Traits {
         let (translated, mut traits) = syntax::survey(source);
         if let Ok(tree) = Expr::parse_tree(&translated) {
             traits.size = traits.visit(&tree.expr, &mut vec![false]);
+            traits.needed = first_letters(&tree.expr);
         } else {
             traits.peeks = true;
             traits.lower(Fidelity::Doubtful);
         }
         traits
+    }
+
+    /// Sites try hundreds of patterns such as `/^web(1|2)/` on each host name, and the engine is slow to start.
+    pub(super) fn rules_out(&self, text: &str) -> bool {
+        const LONGEST_NAME: usize = 255;
+        self.fidelity == Fidelity::Exact
+            && text.len() <= LONGEST_NAME
+            && !text.contains(&self.needed)
     }
 
     /// The first finding stays, because the rest of a doubtful pattern may be misread.
@@ -104,6 +115,22 @@ impl Traits {
         }
         size
     }
+}
+
+/// Returns `web` for `/^web(1|2)/`.
+fn first_letters(expr: &Expr) -> String {
+    let mut letters = String::new();
+    let Expr::Concat(parts) = expr else { return letters };
+    for part in parts {
+        match part {
+            Expr::Assertion(_) | Expr::LookAround(..) => {}
+            // The engine may take it for the start of a repetition.
+            Expr::Literal { val, .. } if val == "{" => return String::new(),
+            Expr::Literal { val, casei: false } if val.is_ascii() => letters.push_str(val),
+            _ => break,
+        }
+    }
+    letters
 }
 
 /// Lists a pattern for each literal and each class in an expression.

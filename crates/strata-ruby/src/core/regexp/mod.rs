@@ -5,6 +5,7 @@ mod match_data;
 mod matcher;
 mod spelling;
 
+use std::cell::OnceCell;
 use std::rc::Rc;
 
 use arcstr::ArcStr;
@@ -82,6 +83,8 @@ pub(super) struct Regexp {
     /// As they were given.
     flags: u8,
     pattern: Pattern,
+    /// The result of `to_s`.
+    text: OnceCell<ArcStr>,
 }
 
 impl Native for Regexp {
@@ -121,7 +124,7 @@ pub(crate) fn literal(ruby: &Ruby, source: Value, flags: u8) -> Result {
 
 fn compile(ruby: &Ruby, source: ArcStr, flags: u8) -> Result {
     let pattern = cache::pattern(ruby, &source, flags)?;
-    Ok(ruby.wrap(&REGEXP, Regexp { source, flags, pattern }))
+    Ok(ruby.wrap(&REGEXP, Regexp { source, flags, pattern, text: OnceCell::new() }))
 }
 
 /// Reads an argument that must be a regular expression or a string. Returns `None` for a string.

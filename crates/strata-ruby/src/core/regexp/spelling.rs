@@ -37,13 +37,17 @@ fn inspect(vm: &Vm<'_>, call: &Call<'_>) -> Result {
 
 fn to_s(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     let regexp = this(vm, call)?;
+    if let Some(text) = regexp.text.get() {
+        return Ok(vm.string(text.clone()));
+    }
     if regexp.source.starts_with("(?") {
         vm.spend(regexp.source.len())?;
     }
     let (source, flags) =
         unwrapped(&regexp.source, regexp.flags).unwrap_or((&regexp.source, regexp.flags));
     let options = format!("{}-{}", letters(flags), letters(!flags));
-    Ok(vm.string(format!("(?{}:{})", options.trim_end_matches('-'), escaped(vm, source)?)))
+    let text = format!("(?{}:{})", options.trim_end_matches('-'), escaped(vm, source)?);
+    Ok(vm.string(regexp.text.get_or_init(|| text.into()).clone()))
 }
 
 /// Moves options that cover the whole source into the flags, so that `(?i:a)` gets no second group.
