@@ -44,7 +44,7 @@ pub trait Files: Send + Sync {
     /// These rules were observed in Ruby 3.1. Strata also finds two kinds of match that Ruby misses:
     /// `**/*/{a,b}`, and an alternative containing a slash after `**/`.
     fn glob(&self, pattern: &str) -> Result<Vec<String>, FileError> {
-        glob::glob(&glob::AnyFiles(self), pattern)
+        glob_by_listing(self, pattern)
     }
 
     /// Returns a name that all paths to one file share, such as a symbolic link and its target.
@@ -149,4 +149,12 @@ impl fmt::Debug for Contents {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Contents({} bytes)", self.len())
     }
+}
+
+/// The default of [`Files::glob`], for an implementation that adds to it.
+pub fn glob_by_listing(
+    files: &(impl Files + ?Sized),
+    pattern: &str,
+) -> Result<Vec<String>, FileError> {
+    glob::glob(&glob::AnyFiles(files), pattern)
 }

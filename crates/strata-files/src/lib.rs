@@ -40,6 +40,6 @@ pub use decrypt::{Decrypt, DecryptError, DecryptSops};
 #[cfg(feature = "disk")]
 pub use disk::Disk;
 pub use error::{Cause, FileError, SourceError};
-pub use files::{Contents, Entries, Files};
+pub use files::{Contents, Entries, Files, glob_by_listing};
 pub use glob::escape_glob;
 pub use memory::Memory;

@@ -55,7 +55,9 @@ impl Host<'_> {
     }
 
     pub(crate) fn lacks_file(&self, location: &Location) -> bool {
-        location.path().is_some_and(|path| !self.tree.files.exists(path))
+        *location
+            .lacks_file
+            .get_or_init(|| location.path().is_some_and(|path| !self.tree.files.exists(path)))
     }
 
     /// Loads a location's file, if it exists. The dialect decides whether it has to contain a map.

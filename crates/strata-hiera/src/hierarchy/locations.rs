@@ -25,6 +25,8 @@ pub(crate) struct Location {
     /// The undefined variables in the template.
     pub undefined: Vec<String>,
     pub file: OnceCell<Outcome<Option<Arc<DataFile>>>>,
+    /// Whether its path leads nowhere.
+    pub lacks_file: OnceCell<bool>,
     /// The result of a `data_hash` function.
     pub hash: OnceCell<Outcome<Map>>,
     /// The values of a `lookup_key` or `data_dig` function, by key.
@@ -52,6 +54,7 @@ impl Location {
             hash: OnceCell::new(),
             values: RefCell::default(),
             context: OnceCell::new(),
+            lacks_file: OnceCell::new(),
         }
     }
 

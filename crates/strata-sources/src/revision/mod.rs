@@ -39,9 +39,14 @@ pub struct Revision {
     failure: OnceLock<RevisionError>,
     /// The directories that paths have led through, as written. `None` if one does not exist.
     directories: RwLock<HashMap<OsString, Option<Reached>>>,
-    /// For each directory that was listed, which of its entries are directories. Many globs ask that again.
-    kinds: RwLock<HashMap<String, Arc<[bool]>>>,
+    /// The tracked directories that were listed, as written. Many globs ask for them again.
+    listings: RwLock<HashMap<String, Listing>>,
+    /// The matches of each glob. Most hosts have the same ones.
+    matches: RwLock<HashMap<String, Vec<String>>>,
 }
+
+/// Each name, and whether it is a directory.
+type Listing = Vec<(String, bool)>;
 
 /// The end of a walk along a path.
 #[derive(Clone)]
@@ -148,7 +153,8 @@ impl Revision {
             secret: HashSet::new(),
             failure: OnceLock::new(),
             directories: RwLock::default(),
-            kinds: RwLock::default(),
+            listings: RwLock::default(),
+            matches: RwLock::default(),
         })
     }
 
@@ -256,16 +262,6 @@ impl Revision {
         })
     }
 
-    fn kinds_in(&self, real: String, names: &BTreeSet<OsString>) -> Arc<[bool]> {
-        if let Some(known) = self.kinds.read().unwrap_or_else(PoisonError::into_inner).get(&real) {
-            return Arc::clone(known);
-        }
-        let kinds =
-            names.iter().map(|name| self.is_directory(&Path::new(&real).join(name))).collect();
-        self.kinds.write().unwrap_or_else(PoisonError::into_inner).insert(real, Arc::clone(&kinds));
-        kinds
-    }
-
     fn is_directory(&self, path: &Path) -> bool {
         match self.node(path) {
             Some(Node::OnDisk) => path.symlink_metadata().is_ok_and(|found| found.is_dir()),
@@ -298,14 +294,24 @@ impl Files for Revision {
     }
 
     fn list(&self, directory: &str, entries: Entries) -> Result<Option<Vec<String>>, FileError> {
+        let wanted = |listing: &Listing| -> Vec<String> {
+            let kept = listing.iter().filter(|(_, is_directory)| entries.includes(*is_directory));
+            kept.map(|(name, _)| name.clone()).collect()
+        };
+        if let Some(known) =
+            self.listings.read().unwrap_or_else(PoisonError::into_inner).get(directory)
+        {
+            return Ok(Some(wanted(known)));
+        }
         match self.find(directory) {
             Some((real, Node::Directory(names))) => {
-                let kinds = self.kinds_in(real, names);
-                let names = names
-                    .iter()
-                    .zip(&*kinds)
-                    .filter(|(_, is_directory)| entries.includes(**is_directory));
-                Ok(Some(names.map(|(name, _)| name.to_string_lossy().into_owned()).collect()))
+                let mut listing = Listing::new();
+                for name in names {
+                    let is_directory = self.is_directory(&Path::new(&real).join(name));
+                    listing.push((name.to_string_lossy().into_owned(), is_directory));
+                }
+                let mut all = self.listings.write().unwrap_or_else(PoisonError::into_inner);
+                Ok(Some(wanted(all.entry_ref(directory).or_insert(listing))))
             }
             Some((real, Node::OnDisk)) => Files::list(&Disk::unconfined(), &real, entries),
             _ => Ok(None),
@@ -315,6 +321,20 @@ impl Files for Revision {
     fn exists(&self, path: &str) -> bool {
         self.find(path)
             .is_some_and(|(real, node)| !matches!(node, Node::OnDisk) || Path::new(&real).exists())
+    }
+
+    fn glob(&self, pattern: &str) -> Result<Vec<String>, FileError> {
+        if let Some(known) =
+            self.matches.read().unwrap_or_else(PoisonError::into_inner).get(pattern)
+        {
+            return Ok(known.clone());
+        }
+        let paths = strata_files::glob_by_listing(self, pattern)?;
+        self.matches
+            .write()
+            .unwrap_or_else(PoisonError::into_inner)
+            .insert(pattern.to_owned(), paths.clone());
+        Ok(paths)
     }
 
     fn identity(&self, path: &str) -> String {
