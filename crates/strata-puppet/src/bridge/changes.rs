@@ -402,11 +402,30 @@ impl Evaluator<'_> {
 
     /// Copies the frozen strings in a value, as Puppet does for a legacy function.
     pub(crate) fn thawed(&self, data: &Data) -> Data {
+        /// From this size on, it pays to go through the facts once, and not for each string.
+        const LARGE: usize = 512;
+        if !is_collection(data) || (data.content_len() as usize) < LARGE {
+            return self.thawed_with(data, &|_| true);
+        }
+        let pointer = |data: &Data| Address::of(data).map(|it| it.pointer);
+        let mut of_facts = HashSet::new();
+        let mut pending: Vec<_> = self.known.facts.values().flatten().collect();
+        while let Some(part) = pending.pop() {
+            of_facts.insert(pointer(part));
+            pending.extend(elements(part));
+        }
+        self.thawed_with(data, &|string| of_facts.contains(&pointer(string)))
+    }
+
+    fn thawed_with(&self, data: &Data, may_be_fact: &dyn Fn(&Data) -> bool) -> Data {
         match content(data) {
-            Kind::String(text) if self.is_interned_or_literal(data) || self.is_in_fact(data) => {
+            Kind::String(text)
+                if self.is_interned_or_literal(data)
+                    || may_be_fact(data) && self.is_in_fact(data) =>
+            {
                 Data::string(text.as_str()).marked(data.marks())
             }
-            _ => with_elements(data, &mut |_, element| self.thawed(element)),
+            _ => with_elements(data, &mut |_, element| self.thawed_with(element, may_be_fact)),
         }
     }
 

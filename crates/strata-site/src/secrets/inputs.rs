@@ -120,7 +120,11 @@ impl Concealed {
         let mut shown = BTreeMap::new();
         for secret in secrets {
             let mut candidates = Vec::new();
-            for (text, places) in leaves.iter().filter(|(text, _)| secret.may_come_from(text)) {
+            let pairs = BytePairs::of(&secret.text);
+            for (text, places) in &leaves {
+                if !pairs.may_contain(text) || !secret.may_come_from(text) {
+                    continue;
+                }
                 for (key, path, origin) in places {
                     if let Some(evidence) = secret.evidence(text, *origin, &written_at) {
                         candidates.push((evidence, (key, path, text, origin)));
@@ -150,7 +154,7 @@ impl Concealed {
     }
 }
 
-/// In a long text, this is much faster than [`str::contains`], because it looks for rare bytes.
+/// Unlike [`str::contains`], this skips ahead to the rare bytes of `part`.
 fn contains(text: &str, part: &str) -> bool {
     memchr::memmem::find(text.as_bytes(), part.as_bytes()).is_some()
 }
@@ -176,7 +180,7 @@ impl BytePairs {
 
 impl ConcealedLeaf {
     fn may_come_from(&self, text: &str) -> bool {
-        self.text == text || !self.has_known_secret && self.text.contains(text)
+        self.text == text || !self.has_known_secret && contains(&self.text, text)
     }
 
     /// The secret must be one that [may come from](Self::may_come_from) the text.

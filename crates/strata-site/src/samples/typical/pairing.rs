@@ -309,8 +309,10 @@ fn longest_in<'v>(name: &str, values: impl Iterator<Item = &'v String>) -> Optio
         format!("-{}", parts.collect::<Vec<_>>().join("-"))
     };
     let name = words(name);
+    // This rules out most values at once. The name is ASCII by now.
+    let letters = name.bytes().fold(0_u128, |all, it| all | (1 << it));
     let is_in_name = |value: &&String| {
-        if !value.split(|c: char| !c.is_ascii_alphanumeric()).all(|word| name.contains(word)) {
+        if !value.bytes().all(|it| !it.is_ascii_alphanumeric() || letters & (1 << it) != 0) {
             return false;
         }
         let wanted = words(value);
