@@ -23,10 +23,25 @@ pub(super) struct TypicalFacts {
     pub unset: Arc<BTreeSet<String>>,
 }
 
+impl TypicalFacts {
+    /// Code that names an interface or a disk knows the site's machines better than a typical one does.
+    fn lacks_device(&self, name: Key, path: &[Key]) -> bool {
+        let device = match (name.as_str(), path) {
+            (Some("networking"), [list, _, ..]) if list.as_str() == Some("interfaces") => {
+                &path[..2]
+            }
+            (Some("disks" | "partitions" | "mountpoints"), [_, ..]) => &path[..1],
+            _ => return false,
+        };
+        // Without a further step, the code may only ask whether the device is there.
+        path.len() > device.len() && self.values.get(name).is_some_and(|it| !has_path(it, device))
+    }
+}
+
 impl FactSource for TypicalFacts {
     fn fact(&self, name: Key, path: &[Key]) -> Result<Option<Value>, UnknownFact> {
         let value = self.values.get(name);
-        let is_known = self.machine.get(name).is_some()
+        let is_known = self.machine.get(name).is_some() && !self.lacks_device(name, path)
             || value.is_some_and(|it| has_path(it, path))
             || (0..=path.len())
                 .any(|end| self.unset.contains(&crate::catalog::dotted(name, &path[..end])));
