@@ -441,7 +441,7 @@ fn edits(
             edit.doubt = Some("it depends on variables that the sample does not have".to_owned());
         }
     }
-    if edits.is_empty() && sides[1].0.site.lacks_private_data() {
+    if edits.is_empty() && sides[1].0.site.has_absent_data() {
         let [old, new] = sides.map(|(question, host)| question.private_inputs(host));
         if old != new {
             return Difference::OfPrivateData;
