@@ -36,6 +36,7 @@ mod quoting;
 mod ruby;
 mod signatures;
 mod slice;
+mod statements;
 mod texts;
 mod tree;
 mod validate;
@@ -56,6 +57,7 @@ pub use signatures::{
     Alias, Assignment, Context, Declaration, Definition, Excerpt, Lookup, Merge, Node, NodeMatch,
     Owner, Parameter, Refusal, Signatures,
 };
+pub use statements::resource_statements;
 pub use value::SECRET;
 
 /// How deeply blocks, brackets and interpolations may nest.

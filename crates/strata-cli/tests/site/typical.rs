@@ -136,6 +136,13 @@ fn an_unreached_line_shows_no_secret() {
     for (body, more) in [
         ("$password = 'old-orchid'", &[][..]),
         ("$a = 'old-orchid'\n$b = Sensitive($a)", &[]),
+        ("File { show_diff => false }\nfile { '/a':\n content => 'old-orchid' }", &[]),
+        ("File { show_diff => false }\nfile { '/a':\n * => {content => 'old-orchid'} }", &[]),
+        ("exec { 'a': command => Sensitive(\n'old-orchid'\n) }", &[]),
+        ("notify { 'a': } $a = 'old-orchid'\n$b = Sensitive($a)", &[]),
+        ("$a = @(E)\nnotify { 'old-orchid': }\nE\n$b = Sensitive($a)", &[]),
+        ("$a = Sensitive('a')\nexec { 'a': command => queue::wrap('old-orchid') }", &[]),
+        ("$a = Sensitive('old-orchid')\n\n\nexec { 'a': command => '/bin/a old-orchid' }", &[]),
         ("$passwords = {\n a => 1,\n b => 'old-orchid',\n}", &[]),
         ("$a = 'old-orchid'\n\n\nuser { 'a': password => $a }", &[]),
         (
@@ -156,6 +163,20 @@ fn an_unreached_line_shows_no_secret() {
         let text = site.expect(1, &format!("{EDIT} --verbose"));
         assert!(text.contains("not reached") && !text.contains("orchid"), "{text}");
     }
+}
+
+#[test]
+fn a_secret_does_not_hide_the_other_resources_of_its_manifest() {
+    let site = queue("if $slots > 8 {\n$a = Sensitive('orchid')\npackage { 'old': }\n}", &[]);
+    let text = site.expect(1, EDIT);
+    assert!(text.contains("+package { 'new': }") && !text.contains("orchid"), "{text}");
+}
+
+#[test]
+fn a_typical_host_may_have_further_devices() {
+    let body =
+        "host { 'a': comment => 'old', ip => $facts['networking']['interfaces']['ens19']['ip'] }";
+    queue(body, &[]).says(4, EDIT, r#"~ Host[a]  comment: "old" → "new""#);
 }
 
 #[test]
@@ -367,6 +388,14 @@ fn a_token_of_private_data_shows_its_key() {
         site.says(4, "strata diff --facts ../a.json", "Notify[a]");
         site.says(4, "strata diff --facts ../a.json --data-only", "«new»");
     }
+}
+
+#[test]
+fn another_token_is_no_all_clear_if_a_generated_file_is_missing() {
+    let site =
+        with_private_level(r#"a: "%{alias('old')}""#, "notify { 'a': message => lookup('a') }");
+    site.run("sed -i s/private/generated/ hiera.yaml; commit");
+    site.says(1, &format!("{EDIT} --facts ../a.json"), "that the checkout lacks");
 }
 
 #[test]

@@ -41,7 +41,7 @@ pub(crate) use sample::hides_classes;
 use sample::{Doubts, Indexed};
 use secrets::mark_secrets;
 pub use strata_puppet::catalog::{Catalog, Content, Resource, forms};
-pub(crate) use unlogged::Unlogged;
+pub(crate) use unlogged::{Unlogged, is_content};
 pub use variables::{Source, Variable, main_manifest};
 
 /// The catalog of one host, with what is needed to show it.

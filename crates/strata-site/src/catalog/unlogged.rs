@@ -46,13 +46,17 @@ impl<'c> Unlogged<'c> {
         if self.hides_content(resource) {
             for entry in &resource.parameters {
                 let name = entry.key.as_str().unwrap_or_default();
-                if CONTENTS.contains(&name) || name.ends_with("_content") {
+                if is_content(name) {
                     values.push(&entry.value);
                 }
             }
         }
         values
     }
+}
+
+pub(crate) fn is_content(attribute: &str) -> bool {
+    CONTENTS.contains(&attribute) || attribute.ends_with("_content")
 }
 
 /// Whether `show_diff` is off. An opaque value may be that too, and `md5` makes `ini_setting` log only a digest.

@@ -193,11 +193,11 @@ pub(super) fn of_lines(
     if kind == Kind::Removed || is_large || unevaluated::is_concealed(files.fleets, path, texts) {
         return change;
     }
-    let suspect = texts.map(|it| unevaluated::suspect_lines(files.fleets, it));
+    let hidden = unevaluated::lines_to_hide(files.fleets, texts);
     let edit = &mut change.edit;
     edit.excerpt = Excerpt::of_strings(texts);
     edit.excerpt.retain(is_wanted);
-    edit.excerpt.hide(|line, _| suspect.iter().any(|it| it.contains(line.trim())));
+    edit.excerpt.hide(|line, _| hidden.contains(line.trim()));
     edit.is_excerpt = !edit.excerpt.hunks.is_empty();
     edit.take_lines();
     change

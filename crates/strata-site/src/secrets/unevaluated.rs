@@ -6,7 +6,9 @@ use hashbrown::HashSet;
 use strata_value::Value;
 
 use super::marks::hidden_if;
+use super::texts::is_distinctive;
 use super::{content, is_suspect_path, suggests_secret};
+use crate::catalog::is_content;
 use crate::data_file::words;
 use crate::{Fleet, Site};
 
@@ -28,12 +30,14 @@ pub(crate) fn is_for_secrets(fleets: [&Fleet; 2], path: &str) -> bool {
 
 /// Whether no line of a file may be shown.
 pub(crate) fn is_concealed(fleets: [&Fleet; 2], path: &str, texts: [&str; 2]) -> bool {
-    if is_for_secrets(fleets, path) || texts.iter().any(|it| content::is_secret(it) || conceals(it))
-    {
+    if is_for_secrets(fleets, path) || texts.iter().any(|it| content::is_secret(it)) {
         return true;
     }
     if Path::new(path).extension().is_some_and(|it| it == "pp") {
         return false;
+    }
+    if texts.into_iter().any(conceals) {
+        return true;
     }
     let file_name = path.rsplit('/').next().unwrap_or(path);
     let mut concealing = sites(fleets).flat_map(|it| it.code.texts()).filter(|it| conceals(it));
@@ -60,11 +64,42 @@ fn may_use(code: &str, path: &str) -> bool {
         || code.split(['\'', '"']).any(starts_like)
 }
 
-/// Lists the lines to hide, without the blanks around them.
-///
+/// Lists the lines to hide in the two versions of a file, without the blanks around them.
+pub(crate) fn lines_to_hide<'t>(fleets: [&Fleet; 2], texts: [&'t str; 2]) -> HashSet<&'t str> {
+    let mut lines = HashSet::new();
+    for text in texts {
+        lines.extend(suspect_lines(fleets, text));
+    }
+    if texts.into_iter().any(conceals) {
+        lines.extend(texts.into_iter().flat_map(outside_open_resources));
+        // An open resource may have a plain copy of a secret.
+        let strings: Vec<_> = lines.iter().copied().flat_map(possible_passwords).collect();
+        for line in texts.into_iter().flat_map(str::lines) {
+            if strings.iter().any(|it| line.contains(it)) {
+                lines.insert(line.trim());
+            }
+        }
+    }
+    lines
+}
+
+/// Lists the quoted strings of a hidden line, other than the title of a resource or of a reference.
+fn possible_passwords(line: &str) -> Vec<&str> {
+    let pieces: Vec<_> = line.split(['\'', '"']).collect();
+    let mut strings = Vec::new();
+    for at in (1..pieces.len() - 1).step_by(2) {
+        let is_reference =
+            pieces[at - 1].strip_suffix('[').is_some_and(|it| it.ends_with(char::is_alphanumeric));
+        if !is_reference && !pieces[at + 1].starts_with(':') && is_distinctive(pieces[at]) {
+            strings.push(pieces[at]);
+        }
+    }
+    strings
+}
+
 /// A line is suspect if it has a word such as `password`, or names a class or a type whose code conceals anything.
 /// So are the lines that are indented below it, and the assignments of the variables in all of those.
-pub(crate) fn suspect_lines<'t>(fleets: [&Fleet; 2], text: &'t str) -> HashSet<&'t str> {
+fn suspect_lines<'t>(fleets: [&Fleet; 2], text: &'t str) -> HashSet<&'t str> {
     let is_concealing = |name: &str| {
         sites(fleets).any(|site| {
             let definition = site.code.class(name).or(site.code.defined_type(name));
@@ -85,6 +120,26 @@ pub(crate) fn suspect_lines<'t>(fleets: [&Fleet; 2], text: &'t str) -> HashSet<&
     };
     suspect.extend(with_inner_lines(text, |line| line.split('$').skip(1).any(is_assignment)));
     suspect
+}
+
+/// In a manifest that conceals something, any variable, default or call may lead there, and any content may be that of a
+/// file without a diff. That leaves the resources which have neither a content nor a concealing word.
+fn outside_open_resources(code: &str) -> Vec<&str> {
+    let mut open =
+        strata_puppet::resource_statements(code, |name| name != "*" && !is_content(name));
+    open.retain(|range| !conceals(&code[range.clone()]));
+    let mut lines = Vec::new();
+    let mut offset = 0;
+    for whole in code.split_inclusive('\n') {
+        offset += whole.len();
+        let line = whole.trim();
+        let start = offset - whole.trim_start().len();
+        let is_open = open.iter().any(|it| it.start <= start && start + line.len() <= it.end);
+        if !is_open && line.contains(|c| !"{}[](),;".contains(c)) {
+            lines.push(line);
+        }
+    }
+    lines
 }
 
 /// Selects lines, each with those that continue it: by their indentation, in an open bracket, or after an operator.
