@@ -266,6 +266,14 @@ impl Callable {
     pub(crate) fn parameters(&self) -> &[Parameter] {
         self.parameters.as_deref().unwrap_or_default()
     }
+
+    /// Whether a call may pass this many arguments.
+    pub(crate) fn takes(&self, count: usize) -> bool {
+        match self.parameters().get(count..) {
+            Some(others) => others.iter().all(|it| it.default.is_some() || it.is_rest),
+            None => self.parameters().last().is_some_and(|it| it.is_rest),
+        }
+    }
 }
 
 impl Variable {

@@ -98,11 +98,25 @@ pub(super) fn single(call: &Call<'_, '_>, (key, value): &(Value, Value)) -> Valu
     }
 }
 
-/// Passes an item as one argument or as two, as the lambda wants.
+/// Whether the lambda gets an item as two arguments. If it takes either, the function's first signature decides.
+fn passes_two(call: &Call<'_, '_>) -> Outcome<bool> {
+    let block = call.required_block()?;
+    match (block.takes(1), block.takes(2)) {
+        (true, true) => {
+            Ok(matches!(call.name, "each" | "map" | "filter" | "any" | "all" | "index"))
+        }
+        (false, false) => Err(call.error("needs a lambda with one or two parameters")),
+        (_, takes_two) => Ok(takes_two),
+    }
+}
+
 fn yield_item(call: &mut Call<'_, '_>, item: &(Value, Value)) -> Outcome<Value> {
-    match call.required_block()?.parameters().len() {
-        2 => call.yield_to(&[item.0.clone(), item.1.clone()]),
-        _ => call.yield_to(&[single(call, item)]),
+    if passes_two(call)? {
+        call.yield_to(&[item.0.clone(), item.1.clone()])
+    } else if call.name == "index" {
+        call.yield_to(std::slice::from_ref(&item.1))
+    } else {
+        call.yield_to(&[single(call, item)])
     }
 }
 
@@ -111,7 +125,12 @@ pub(super) fn opaque_round(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let block = call.required_block()?;
     let all = Value::list(call.arguments.to_vec());
     let element = |at| opaque::derived("element", &[&all, &integer(at)]);
-    let arguments: Vec<_> = (0..block.parameters().len()).map(element).collect();
+    let count = if matches!(passes_two(call), Ok(true)) && call.name != "slice" {
+        2
+    } else {
+        block.parameters().len()
+    };
+    let arguments: Vec<_> = (0..count).map(element).collect();
     if let ("each", [only]) = (call.name, &arguments[..])
         && opaque::is_any(call.get(0))
     {
@@ -148,7 +167,7 @@ pub(super) fn for_each(
 
 /// Returns the items, and the result of the lambda for each one before a `break`.
 pub(super) fn results(call: &mut Call<'_, '_>) -> OrOpaque<(Items, Vec<Value>)> {
-    call.required_block()?;
+    passes_two(call)?;
     let Some(items) = items(call)? else { return opaque_round(call).map(Err) };
     let mut results = Vec::with_capacity(items.len());
     let doubt = for_each(call, &items, |call, item| {
@@ -228,7 +247,7 @@ fn reduce(call: &mut Call<'_, '_>) -> Outcome<Value> {
 
 /// Returns the position or the key of the first item for which the lambda has this truth.
 fn first_with(call: &mut Call<'_, '_>, wanted: bool) -> OrOpaque<Option<Value>> {
-    call.required_block()?;
+    passes_two(call)?;
     let Some(items) = items(call)? else { return opaque_round(call).map(Err) };
     let mut found = None;
     let mut doubts = Vec::new();
