@@ -16,7 +16,7 @@ pub(super) const ALL: &[Builtin] = &[
     builtin("abs", 1..=1, Reads, abs),
     builtin("ceiling", 1..=1, Reads, |call| rounded(call, f64::ceil)),
     builtin("floor", 1..=1, Reads, |call| rounded(call, f64::floor)),
-    builtin("round", 1..=1, Reads, |call| rounded(call, f64::round)),
+    builtin("round", 1..=1, Reads, |call| rounded(call, |it| it + 0.5_f64.copysign(it))),
     builtin("max", 1..=MANY, Reads, |call| extreme(call, Ordering::Greater)),
     builtin("min", 1..=MANY, Reads, |call| extreme(call, Ordering::Less)),
     builtin("compare", 2..=3, Reads, compare),
@@ -26,9 +26,37 @@ pub(super) const ALL: &[Builtin] = &[
 fn number(call: &Call<'_, '_>) -> Outcome<Value> {
     match call.view(0) {
         View::Int(_) | View::Float(_) => Ok(call.get(0).clone()),
-        View::String(text) if call.name != "round" => parse_number(text).ok_or(Stop::Unsupported),
+        // Unlike in arithmetic, a leading zero does not make these octal.
+        View::String(text) if call.name == "abs" => {
+            // Any one of several lines may be a number.
+            if !is_decimal(text, &['.']) && !text.contains('\n') {
+                return Err(call.wrong(0, "a decimal number"));
+            }
+            let number = if text.contains('.') {
+                text.parse().ok().map(Value::float)
+            } else {
+                text.parse().ok().map(Value::int)
+            };
+            number.ok_or(Stop::Unsupported)
+        }
+        View::String(text) if call.name != "round" => match plain_number(text.trim()) {
+            Some(number) => Ok(Value::float(number)),
+            None if text.contains(['x', 'X', '.']) => parse_number(text).ok_or(Stop::Unsupported),
+            None => Err(Stop::Unsupported),
+        },
         _ => Err(call.wrong(0, "a number")),
     }
+}
+
+/// Whether a string is like `20` or `-1.5`, with at most one of the separators.
+fn is_decimal(text: &str, separators: &[char]) -> bool {
+    let mut parts = text.strip_prefix('-').unwrap_or(text).splitn(2, separators);
+    parts.all(|part| !part.is_empty() && part.bytes().all(|it| it.is_ascii_digit()))
+}
+
+/// Reads the strings that `min` and `max` take for numbers: `-1`, `1.5`, `1_000` and `1e3`.
+fn plain_number(text: &str) -> Option<f64> {
+    if is_decimal(text, &['.', '_', 'e', 'E']) { text.replace('_', "").parse().ok() } else { None }
 }
 
 fn abs(call: &mut Call<'_, '_>) -> Outcome<Value> {
@@ -72,17 +100,14 @@ fn extreme(call: &mut Call<'_, '_>, wanted: Ordering) -> Outcome<Value> {
 
 /// Values that look like numbers compare as such, and all others by their text.
 fn loose_order(left: &Value, right: &Value) -> Option<Ordering> {
-    let as_number = |value| {
-        let text = ruby(value);
-        let is_plain =
-            text.trim_start_matches('-').bytes().all(|it| it.is_ascii_digit() || it == b'.');
-        text.parse::<f64>().ok().filter(|_| is_plain)
-    };
-    match (view(left), view(right), as_number(left).zip(as_number(right))) {
-        (View::Int(_) | View::Float(_), View::Int(_) | View::Float(_), _)
-        | (View::Other(..), ..) => order(left, right),
+    let texts = [left, right].map(ruby);
+    let by_text = texts[0].cmp(&texts[1]);
+    match (view(left), view(right), plain_number(&texts[0]).zip(plain_number(&texts[1]))) {
+        (View::Int(_) | View::Float(_), View::Int(_) | View::Float(_), _) => order(left, right),
+        // Puppet 7.23 compares even versions by their text, which other releases need not do.
+        (View::Other(..), ..) => order(left, right).filter(|it| *it == by_text),
         (.., Some((left, right))) => left.partial_cmp(&right),
-        _ => Some(ruby(left).cmp(&ruby(right))),
+        _ => Some(by_text),
     }
 }
 
