@@ -74,7 +74,9 @@ impl Evaluator<'_> {
         };
 
         // A class that may have returned may lack the variables that it sets from here on.
-        if self.exits.iter().skip(exits_before).any(|(kind, _)| *kind == Exit::Return) {
+        let is_in_lambda = self.scopes.current().local.frame.is_some();
+        let ends_body = |kind| kind == Exit::Return || kind == Exit::Next && !is_in_lambda;
+        if self.exits.iter().skip(exits_before).any(|(kind, _)| ends_body(*kind)) {
             self.scopes.current_mut().note_possible_return(variables_before, cause);
         }
         // A branch may have left, so the test also decides whether the code after it runs.

@@ -69,7 +69,7 @@ impl Evaluator<'_> {
                 this.bind_in_order(function, arguments, span)?;
                 // `return` leaves past Puppet's check of the result.
                 this.until(Exit::Return, |this| {
-                    let result = this.enter(&function.body)?;
+                    let result = this.until(Exit::Next, |this| this.enter(&function.body))?;
                     this.check_result(function, result)
                 })
             })

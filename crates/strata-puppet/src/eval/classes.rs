@@ -245,7 +245,9 @@ impl Evaluator<'_> {
     pub(super) fn run_code(&mut self, id: ResourceId, definition: &Definition) -> Outcome<Value> {
         self.bind_parameters(id, definition)?;
         self.check_stage(id)?;
-        self.until(Exit::Return, |this| this.enter_definition(&definition.code))
+        self.until(Exit::Return, |this| {
+            this.until(Exit::Next, |this| this.enter_definition(&definition.code))
+        })
     }
 
     /// A class runs in the stage of the one that declares it, unless it names its own.
