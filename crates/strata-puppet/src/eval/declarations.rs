@@ -11,7 +11,7 @@ use super::resources::{Attribute, Resource, title_of};
 use super::stop::{Outcome, Stop};
 use crate::ast::{Declaration, Form, Setting};
 use crate::opaque;
-use crate::value::text::shown;
+use crate::value::text::{Text, shown};
 use crate::value::{self, View, flat, secrecy, type_phrase, view};
 
 /// The attributes that one statement sets.
@@ -265,7 +265,19 @@ impl Evaluator<'_> {
         for attribute in &mut own.known {
             self.bridge.changes.separate(&mut attribute.value);
         }
-        self.declare(statement, title, own)
+        if !matches!(view(title), View::Int(_) | View::Float(_) | View::Bool(_)) {
+            return self.declare(statement, title, own);
+        }
+        // Only a statement checks the type of its titles. YAML often has numbers as keys.
+        self.stop_recording();
+        let declared =
+            self.declare(statement, &Text::of(title).into_value().at(title.origin()), own)?;
+        if let View::Reference(reference) = view(&declared)
+            && let Some(id) = self.find_resource(reference)
+        {
+            self.resources[id].given_title = Some(title.clone());
+        }
+        Ok(declared)
     }
 
     /// Takes the entries of a hash as attributes.

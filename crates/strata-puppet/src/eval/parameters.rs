@@ -178,8 +178,11 @@ impl Evaluator<'_> {
     fn bind_given(&mut self, id: ResourceId, definition: &Definition) {
         let resource = &self.resources[id];
         let scope = self.scopes.current_mut();
-        let title =
-            if resource.is_class() { definition.name.to_value() } else { resource.title.clone() };
+        let title = if resource.is_class() {
+            definition.name.to_value()
+        } else {
+            resource.given_title.as_ref().unwrap_or(&resource.title).clone()
+        };
         scope.bind(NAMES.name, resource.value(NAMES.name).unwrap_or(&title).clone(), true);
         scope.bind(NAMES.title, title, true);
         for attribute in

@@ -75,6 +75,8 @@ pub(crate) struct Resource {
     pub ty: ResourceType,
     /// A string, which may be opaque.
     pub title: Value,
+    /// The number or boolean that `create_resources` had for the title. `$title` keeps that type.
+    pub given_title: Option<Value>,
     pub reference: ArcStr,
     pub attributes: AttributeList,
     /// An opaque hash of further attributes.
@@ -222,6 +224,7 @@ impl Resource {
             is_exported: false,
             has_begun: false,
             has_arguments: false,
+            given_title: None,
             tags: SmallVec::new(),
             declared_tags: 0,
             other_declarers: Vec::new(),

@@ -167,6 +167,7 @@ impl Evaluator<'_> {
             && self.conditions.current == ALWAYS
             && instance.condition == ALWAYS
             && instance.others.is_none()
+            && instance.given_title.is_none()
             && !self.bridge.has_seen_addresses()
     }
 }
