@@ -37,8 +37,8 @@ impl Evaluator<'_> {
             self.spend_on(&left, span)?;
             self.spend_on(&right, span)?;
             let answer = match operator {
-                Operator::Equal => equals(&left, &right),
-                Operator::NotEqual => equals(&left, &right).map(|it| !it),
+                Operator::Equal => self.is_equal(&left, &right, span)?,
+                Operator::NotEqual => self.is_equal(&left, &right, span)?.map(|it| !it),
                 Operator::Match => self.match_operator(&left, &right, span)?,
                 Operator::NoMatch => self.match_operator(&left, &right, span)?.map(|it| !it),
                 Operator::In => self.includes(&right, &left, span)?,
@@ -61,6 +61,16 @@ impl Evaluator<'_> {
             );
         }
         Ok(left)
+    }
+
+    /// The operator takes two types for equal if they have the same instances.
+    fn is_equal(&mut self, left: &Value, right: &Value, span: Span) -> Answer {
+        let (View::Type(one), View::Type(other)) = (view(left), view(right)) else {
+            return Ok(equals(left, right));
+        };
+        let one = &self.type_named(one, span)?.ty;
+        let other = &self.type_named(other, span)?.ty;
+        Ok(compare::all([one.includes(other), other.includes(one)]))
     }
 
     fn is_below(&mut self, low: &Value, high: &Value, is_strict: bool, span: Span) -> Answer {
@@ -189,10 +199,14 @@ impl Evaluator<'_> {
             }
             _ => None,
         };
+        let unknown = || opaque::derived("=~", &[subject, &Value::string(source)]);
         let (answer, groups) = match found {
             Some(None) => return Ok(Some(false)),
+            Some(Some(_)) if !self.pattern(source, span)?.has_exact_groups() => {
+                (Some(true), unknown())
+            }
             Some(Some(groups)) => (Some(true), groups.marked(secrecy(subject.marks()))),
-            None => (None, opaque::derived("=~", &[subject, &Value::string(source)])),
+            None => (None, unknown()),
         };
         self.scopes.current_mut().local.groups = Some(groups);
         Ok(answer)

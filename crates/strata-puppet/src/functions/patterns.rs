@@ -56,7 +56,12 @@ pub(super) fn search(
     text: &str,
     from: usize,
 ) -> Outcome<Option<Groups>> {
-    call.evaluator.find_match(source, text, from, call.span)?.ok_or(Stop::Unsupported)
+    let found =
+        call.evaluator.find_match(source, text, from, call.span)?.ok_or(Stop::Unsupported)?;
+    if found.is_some() && !call.evaluator.pattern(source, call.span)?.has_exact_groups() {
+        return Err(Stop::Unsupported);
+    }
+    Ok(found)
 }
 
 /// Lists matches from the left.

@@ -26,6 +26,8 @@ pub(crate) fn equals(left: &Value, right: &Value) -> Option<bool> {
         }
         (View::Array(_) | View::Hash(_), _) => false,
         (View::Undef, View::Undef) => true,
+        // A time equals its number of seconds, which Strata does not compute.
+        (View::Other("timespan" | "timestamp", _), View::Int(_) | View::Float(_)) => return None,
         (View::Reference(left), View::Reference(right)) => left == right,
         (View::Sensitive, View::Sensitive) if opaque::is_in(left) || opaque::is_in(right) => {
             return None;
