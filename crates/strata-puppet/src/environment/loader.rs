@@ -46,6 +46,7 @@ impl Environment {
                 let is_wanted =
                     |it: &&Arc<Definition>| it.name == name && it.kind != DefinitionKind::Function;
                 if let Some(definition) = manifest.definitions.iter().find(is_wanted) {
+                    self.main()?.check_class_name(definition)?;
                     self.ahead.offer(definition);
                     return Ok(Some(Arc::clone(definition)));
                 }

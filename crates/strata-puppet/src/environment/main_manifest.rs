@@ -58,6 +58,9 @@ impl Environment {
             }
             main.files.push(file);
         }
+        for definition in main.files.iter().flat_map(|file| &file.definitions) {
+            main.check_class_name(definition)?;
+        }
         Ok(main)
     }
 }
@@ -66,6 +69,24 @@ impl MainManifest {
     /// Lists the statements outside all definitions.
     pub(crate) fn statements(&self) -> impl DoubleEndedIterator<Item = &Expr> {
         self.files.iter().flat_map(|file| &file.statements)
+    }
+
+    /// Puppet keeps classes and nodes in one namespace.
+    pub(super) fn check_class_name(&self, definition: &Definition) -> Loaded<()> {
+        let name = definition.name.as_str().unwrap_or_default();
+        if definition.kind == DefinitionKind::Class
+            && let Some(at) = self.node_names.get(name)
+        {
+            let error = Diagnostic::error(
+                "puppet-error",
+                format!("the class `{name}` has the name of a node"),
+            )
+            .at(definition.span, "")
+            .label(self.nodes[*at].1.span, "the node")
+            .hint("write the node's full name, or a regular expression");
+            return Err(error.into());
+        }
+        Ok(())
     }
 
     fn add(&mut self, definition: &Arc<Definition>) -> Loaded<()> {

@@ -7,6 +7,7 @@ pub(crate) mod loader;
 pub(crate) mod main_manifest;
 mod passages;
 mod questions;
+mod type_arguments;
 pub(crate) mod types;
 mod unset;
 

@@ -35,6 +35,8 @@ pub(crate) struct TypeInfo {
     pub other_names: Vec<ArcStr>,
     /// The error in the file of an alias.
     pub error: Option<Box<Diagnostic>>,
+    /// Why Puppet refuses the arguments of a type in it.
+    pub refusal: Option<String>,
     pub reads: Reads,
     identity: OnceLock<Value>,
     /// The token of the environment that has resolved the names.
@@ -75,6 +77,7 @@ impl Environment {
                 has_names: false,
                 other_names: Vec::new(),
                 error: None,
+                refusal: None,
                 reads: Reads::new(),
                 identity: OnceLock::new(),
                 environment: Arc::clone(&self.token),
@@ -101,6 +104,9 @@ impl Resolver<'_> {
         let name = name.trim_start_matches("::");
         // This is a type with parameters that only evaluation could tell.
         if name.contains(|it: char| !it.is_ascii_alphanumeric() && !matches!(it, '_' | ':')) {
+            if self.info.refusal.is_none() {
+                self.info.refusal = super::type_arguments::wrong_count(name);
+            }
             return None;
         }
         let found = match self.local.iter().find(|it| it.0.eq_ignore_ascii_case(name)) {

@@ -404,6 +404,9 @@ impl Evaluator<'_> {
         if let Some(error) = &ty.error {
             return Err(error.clone().into());
         }
+        if let Some(refusal) = &ty.refusal {
+            return Err(Stop::error(span, refusal.clone()));
+        }
         for name in &ty.other_names {
             match self.resource_type(name)?.map(|it| it.kind) {
                 _ if name == "Node" => {}
