@@ -90,6 +90,8 @@ fn program(target: Target) -> Result<PathBuf> {
         about.lines().find_map(|line| line.strip_prefix("commit-hash: ")).unwrap_or_default();
     let flags = [
         format!("--remap-path-prefix={home}=/cargo"),
+        // Prism's bindings are generated there.
+        format!("--remap-path-prefix={}=/target", target_directory()?),
         format!("--remap-path-prefix={sysroot}/lib/rustlib/src/rust=/rustc/{commit}"),
     ];
     let mut build = cargo("rustc");
@@ -99,6 +101,13 @@ fn program(target: Target) -> Result<PathBuf> {
     build.env("CC_SHELL_ESCAPED_FLAGS", "1");
     build.env("CARGO_ENCODED_RUSTFLAGS", flags.join("\x1f"));
     executable(&mut build, &link_flags(target)?)
+}
+
+fn target_directory() -> Result<String> {
+    let metadata = output(cargo("metadata").args(["--format-version=1", "--no-deps"]))?;
+    let metadata: Json = serde_json::from_str(&metadata)?;
+    let directory = metadata["target_directory"].as_str();
+    Ok(directory.ok_or("cargo did not report its target directory")?.to_owned())
 }
 
 fn link_flags(target: Target) -> Result<Vec<String>> {
