@@ -108,10 +108,14 @@ fn suspect_lines<'t>(fleets: [&Fleet; 2], text: &'t str) -> HashSet<&'t str> {
         })
     };
     let mut suspect = with_inner_lines(text, |line| {
-        let is_header = ["class ", "define "].iter().any(|it| line.starts_with(it))
-            && !line.contains(['=', '\'', '"']);
-        !is_header
-            && (suggests_secret(line) || line.contains('{') && words(line).any(is_concealing))
+        let after_keyword = line.strip_prefix("class ").or(line.strip_prefix("define "));
+        if after_keyword.is_some() && !line.contains(['=', '\'', '"']) {
+            return false;
+        }
+        // The name in a definition declares nothing.
+        let is_of_name = |c: char| c.is_alphanumeric() || matches!(c, '_' | ':');
+        let rest = after_keyword.map_or(line, |it| it.trim_start_matches(is_of_name));
+        suggests_secret(line) || rest.contains('{') && words(rest).any(is_concealing)
     });
     let after_dollars = suspect.iter().flat_map(|line| line.split('$').skip(1));
     let variables: HashSet<_> = after_dollars.filter_map(|it| words(it).next()).collect();
