@@ -111,7 +111,7 @@ fn what_comes_from_a_secret_is_one() {
 fn a_key_derivation_in_ruby_is_opaque() {
     check(&[
         ("a = 'a'; 1000.times { a = OpenSSL::HMAC.digest('SHA1', 'k', a) }; a.size", "20"),
-        ("a = 'a'; 50_000.times { a = OpenSSL::HMAC.digest('SHA1', 'k', a) }; a.size", "?"),
+        ("a = 'a'; 50_000.times { a = OpenSSL::HMAC.digest('SHA1', 'k', a) }; a.size", "opaque"),
     ]);
 }
 
