@@ -37,7 +37,7 @@ pub struct Site {
     pub(crate) computed_options: OnceLock<ComputedOptions>,
     pub(crate) missing_modules: OnceLock<BTreeSet<String>>,
     pub(crate) unseen_in_data: OnceLock<Unseen>,
-    pub(crate) private_places: OnceLock<Vec<(LevelId, usize)>>,
+    pub(crate) absent_places: OnceLock<Vec<(LevelId, usize)>>,
 }
 
 /// The result of a lookup for some hosts.
@@ -146,7 +146,7 @@ impl Site {
             computed_options: OnceLock::new(),
             missing_modules: OnceLock::new(),
             unseen_in_data: OnceLock::new(),
-            private_places: OnceLock::new(),
+            absent_places: OnceLock::new(),
         };
         // Invalid `lookup_options` fail every lookup of a host. `lint` has its own rule for them.
         if site.hosts.assume == Assume::Complete {

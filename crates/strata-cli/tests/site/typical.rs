@@ -399,6 +399,14 @@ fn another_token_is_no_all_clear_if_a_generated_file_is_missing() {
 }
 
 #[test]
+fn another_key_in_code_is_no_all_clear_if_a_generated_file_is_missing() {
+    let site =
+        with_private_level("a: 1", "notify { 'a': message => lookup('old', Any, 'first', 1) }");
+    site.run("sed -i s/private/generated/ hiera.yaml; commit; sed -i s/old/new/ manifests/site.pp");
+    site.says(1, "strata diff --facts ../a.json", "that the checkout lacks");
+}
+
+#[test]
 fn a_change_that_needs_private_data_is_no_all_clear() {
     let data = "a: {k: 1}\nc: \"%{alias('d')}\"\nd: dummy\ne: dummy\nport: 80";
     let code = "notify { 'a': message => [lookup('a'), lookup('c')] }\n\

@@ -82,11 +82,6 @@ impl Site {
         self.data.get_or_init(|| Data::new(&self.tree))
     }
 
-    /// Unlike [`Self::lacks_private_data`], this includes a file that may never have been written.
-    pub(crate) fn has_absent_data(&self) -> bool {
-        self.data().is_partial(true)
-    }
-
     /// Whether data that the checkout lacks may have the missing key of a token.
     pub(crate) fn may_lack_keys(&self) -> bool {
         self.data().is_partial(self.hosts.are_samples)

@@ -156,7 +156,7 @@ impl Fleet {
         for (key, omissions) in touched.into_iter().zip(omissions) {
             omissions.add_to(&mut found, key);
         }
-        if new.parts.iter().any(|it| it.site.lacks_private_data())
+        if new.parts.iter().any(|it| it.site.has_absent_data())
             && super::catalogs::has_other_options([self, new])
         {
             found.gaps.entry(Gap::PrivateData).or_default().insert("lookup_options".to_owned());

@@ -40,7 +40,7 @@ impl<'s> SitePair<'s> {
                     kind,
                     &source.hosts,
                     choice,
-                    site.private_places_above(id),
+                    site.absent_places_above(id),
                 ));
             }
         }

@@ -38,28 +38,23 @@ impl Absent {
 }
 
 impl Site {
-    /// Whether the server surely has data that the checkout lacks. It may set any key.
-    pub(crate) fn lacks_private_data(&self) -> bool {
-        !self.private_places().is_empty()
+    /// Whether the server may have data that the checkout lacks. It may set any key.
+    pub(crate) fn has_absent_data(&self) -> bool {
+        !self.absent_places().is_empty()
     }
 
     /// Counts the places of such data that are searched before a source.
-    pub(crate) fn private_places_above(&self, id: SourceId) -> usize {
+    pub(crate) fn absent_places_above(&self, id: SourceId) -> usize {
         let source = self.hierarchy.source(id);
-        self.private_places()
-            .iter()
-            .filter(|it| **it < (source.level, source.slot.position))
-            .count()
+        self.absent_places().iter().filter(|it| **it < (source.level, source.slot.position)).count()
     }
 
     /// Each is a level, and a position among its locations.
-    fn private_places(&self) -> &[(LevelId, usize)] {
-        self.private_places.get_or_init(|| {
+    fn absent_places(&self) -> &[(LevelId, usize)] {
+        self.absent_places.get_or_init(|| {
             let mut places = Vec::new();
             for (id, level) in self.hierarchy.levels.iter().enumerate() {
-                for data in
-                    absent(&self.tree, level).iter().filter(|it| it.is_kept_apart(&self.tree))
-                {
+                for data in absent(&self.tree, level) {
                     places.push((id, data.position.unwrap_or_default()));
                 }
             }

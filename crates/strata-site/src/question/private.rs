@@ -37,7 +37,7 @@ impl<'s> Question<'s> {
                     inputs.references.push(&definition.entry.value);
                 }
                 if !self.site.is_open(link.source) {
-                    inputs.places_above.get_or_insert(self.site.private_places_above(link.source));
+                    inputs.places_above.get_or_insert(self.site.absent_places_above(link.source));
                 }
             }
         }

@@ -12,7 +12,7 @@ pub(super) fn add_gaps(files: &TreeChanges<'_>, found: &Differences, ledger: &mu
         return;
     }
     let sites = files.fleets[1].parts.iter().map(|it| &it.site);
-    for site in sites.filter(|it| it.lacks_private_data()) {
+    for site in sites.filter(|it| it.has_absent_data()) {
         for path in files.pending.keys() {
             if !ledger.has_gap(path, &[Gap::Code, Gap::Template, Gap::File, Gap::Variable]) {
                 ledger.leave_open(path, Gap::PrivateData);
