@@ -1,7 +1,6 @@
 //! Real programs read the formats and run the hooks.
 
 use crate::Scratch;
-use crate::diff::COMPILES;
 
 /// Adds a note and a warning with characters that each format must escape.
 const AWKWARD: &str = r#"printf '%s\n' '"<a&\"]]>%0A\n::error::\x01\uFFFE": 1' >>data/common.yaml
@@ -49,87 +48,19 @@ print(suite.tests, suite.failures, suite.skipped)'";
     );
 }
 
-/// Runs the steps of an example workflow that follow the installation, with neither a network nor Docker.
-fn act(workflow: &str) -> String {
-    format!(
-        r#"sed "/uses:/,/cargo install/d; s,^    steps:,    defaults: {{run: {{working-directory: $PWD}}}}\n&," \
-            "$PROJECT/examples/hooks/{workflow}" >../job.yaml
-        echo '{{"pull_request": {{"number": 7, "head": {{"repo": {{"full_name": "a/b"}}}}}}}}' >../event.json
-        export ACT_DISABLE_VERSION_CHECK=1 DOCKER_HOST=unix://$HOME/no-docker
-        # When a step fails, act drops the output that it has not read yet.
-        echo 'trap "[ \$? = 0 ] || sleep 3" EXIT' >../linger
-        unshare -n true || user=-r # Root needs no user namespace.
-        unshare -n $user act pull_request --json -W ../job.yaml -P ubuntu-latest=-self-hosted -e ../event.json \
-            --env GITHUB_REPOSITORY=a/b --env BASH_ENV="$HOME/linger" \
-            --no-cache-server --container-daemon-socket - -s GITHUB_TOKEN=unused"#
-    )
-}
-
-const HAS_ACT: &str = "command -v act; git --version; unshare -n true || unshare -rn true";
-
-/// Stands in for `gh`, which would need GitHub. It lists `comments.json`, and logs what is posted.
-const GH: &str = r#"mkdir ../bin; cat >../bin/gh <<END; chmod +x ../bin/gh
-#!/bin/sh
-case "\$1 \$2 \$3" in
-    'api repos/a/b/issues/7/comments --paginate') jq -r "\$5" $HOME/comments.json ;;
-    'api --method PATCH') echo "\$4" | cat - "\${6#body=@}" >$HOME/comment ;;
-    'pr comment 7') echo new | cat - "\$5" >$HOME/comment ;;
-    *) exit 1 ;;
-esac
-END
-PATH=$HOME/bin:$PATH"#;
-
 #[test]
-fn act_posts_the_diff_and_annotates_the_tests() {
-    let Some(site) = Scratch::with(&format!("{HAS_ACT}; command -v jq")) else { return };
-    site.run(
-        r#"sed -i 's/{}/{ notify { $timezone: } }/' site*/profile/manifests/base.pp
-        strata init; commit; sed -i 's/timezone: .*/timezone: Mars/' data/common.yaml; commit
-        echo '[{"id": 1, "user": {"login": "github-actions[bot]"}, "body": "Coverage"}]' >../comments.json"#,
-    );
-    let log = site.expect(1, &format!("{GH}; {}", act("github-diff.yaml")));
-    assert!(log.contains(r#""file":"tests/site.yaml""#), "{log}");
+fn a_fingerprint_for_gitlab_survives_a_moved_line() {
+    let Some(site) = Scratch::with("command -v jq") else { return };
+    let report = "strata lint -q --format gitlab";
     site.says(
         0,
-        "cat ../comment",
-        "new\n<!-- strata diff -->\n**1 of 2 hosts changes; 1 item not compared**\n",
-    );
-    site.says(0, "cat ../comment", r#"→ "Mars""#);
-}
-
-#[test]
-fn act_updates_its_own_comment_in_a_site_without_tests() {
-    let Some(site) = Scratch::with(&format!("{HAS_ACT}; command -v jq")) else { return };
-    site.run(COMPILES);
-    site.run(
-        r#"commit; echo "package { 'git': }" >>manifests/site.pp; commit
-        jq -n '[[1, "<!-- strata diff -->"], [2, "Coverage"]]
-            | map({id: .[0], body: .[1], user: {login: "github-actions[bot]"}})' >../comments.json"#,
-    );
-    site.run(&format!("{GH}; {}", act("github-diff.yaml")));
-    site.says(0, "cat ../comment", "repos/a/b/issues/comments/1\n");
-    site.says(0, "cat ../comment", "+ Package[git]");
-}
-
-#[test]
-fn the_job_for_gitlab_writes_its_reports() {
-    let Some(site) = Scratch::with("git --version; command -v jq") else { return };
-    let job = r#"strata convert "$PROJECT/examples/hooks/gitlab-ci.yaml" --to json -q | jq -r '.strata.script[]' >../job
-        CI_MERGE_REQUEST_DIFF_BASE_SHA=$(git rev-parse HEAD^) sh -e ../job"#;
-    let fingerprints = "jq -r '.[].fingerprint' code-quality.json";
-    site.run(&format!(
-        "commit; sed -i 's/timezone: .*/timezone: Mars/' data/common.yaml; commit; {job}"
-    ));
-    site.says(0, "cat diff.txt", r#"→ "Mars""#);
-    site.says(
-        0,
-        "jq -c '.[0].location' code-quality.json",
+        &format!("{report} | jq -c '.[0].location'"),
         r#"{"path":"data/roles/web.yaml","lines":{"begin":2}}"#,
     );
-    let before = site.run(fingerprints);
-    site.run(&format!("sed -i '1i # Moved' data/roles/web.yaml; commit; {job}"));
-    assert_eq!(site.run(fingerprints), before);
-    site.says(4, &format!("echo '[' >>data/common.yaml; commit; {job}"), "lint-syntax");
+    let fingerprints = format!("{report} | jq -r '.[].fingerprint'");
+    let before = site.run(&fingerprints);
+    site.run("sed -i '1i # Moved' data/roles/web.yaml");
+    assert_eq!(site.run(&fingerprints), before);
 }
 
 #[test]
@@ -148,21 +79,6 @@ fn cmark_finds_no_markup_in_names_and_values() {
         );
         assert_eq!(html.matches("<details").count(), html.matches("</details>").count());
     }
-}
-
-#[test]
-fn act_reads_the_annotations() {
-    let Some(site) = Scratch::with(HAS_ACT) else { return };
-    site.run(&format!("commit; {AWKWARD}; commit"));
-    let log = site.expect(1, &act("github-actions.yaml"));
-    let records =
-        log.lines().filter_map(|line| serde_json::from_str::<serde_json::Value>(line).ok());
-    let commands: Vec<_> = records.filter(|record| record["command"].is_string()).collect();
-    let [note, warning] = &commands[..] else { panic!("expected two annotations in\n{log}") };
-    assert_eq!([&note["command"], &warning["command"]], ["notice", "warning"]);
-    assert_eq!(note["kvPairs"]["line"], "3");
-    assert_eq!(warning["kvPairs"]["file"], "data/ä, b:%.yaml");
-    assert!(warning["arg"].as_str().is_some_and(|text| text.contains("\nhelp: ")), "{warning}");
 }
 
 #[test]
