@@ -27,6 +27,13 @@ fn a_diff_names_each_resource_that_changes_in_puppet() {
 }
 
 #[test]
+fn the_gate_stops_each_mistake_that_rspec_puppet_stops() {
+    let probe =
+        format!("gem which rspec-puppet; ls /usr/share/puppet/modules/apache; {OFFLINE} true");
+    law(&probe, OFFLINE, "gate.py", 4);
+}
+
+#[test]
 fn a_sample_changes_as_in_puppet_and_hides_no_other_host() {
     law(&format!("git --version; command -v puppet; {OFFLINE} true"), OFFLINE, "samples.py", 4);
 }
