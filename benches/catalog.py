@@ -43,10 +43,10 @@ def cpu_of_children() -> float:
     return usage.ru_utime + usage.ru_stime
 
 
-def measure(command: list[str | Path]) -> Timing:
+def measure(command: list[str | Path], stdin: str = "") -> Timing:
     cpu_before = cpu_of_children()
     start = time.perf_counter()
-    result = subprocess.run(command, cwd=SITE, capture_output=True, text=True)
+    result = subprocess.run(command, cwd=SITE, input=stdin, capture_output=True, text=True)
     wall = time.perf_counter() - start
     if result.returncode != 0:
         sys.exit(f"{' '.join(map(str, command))}: status {result.returncode}\n{result.stderr}")
