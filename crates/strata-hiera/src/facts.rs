@@ -220,7 +220,9 @@ impl Facts {
         if self.is_sample() {
             return self.trusted.clone().map(Value::map);
         }
-        let given_name = self.certname.as_deref().or(self.name.as_deref());
+        // `hostname` and `domain` are parts of the name in the certificate.
+        let certified = self.trusted.as_ref().and_then(|it| string_at(it, "certname"));
+        let given_name = certified.or(self.certname.as_deref()).or(self.name.as_deref());
         let name = given_name.or_else(|| string_at(&self.values, "clientcert"));
         // PuppetDB stores certificate data as a fact. The name wins over it, because one host's
         // facts may stand in for another's.

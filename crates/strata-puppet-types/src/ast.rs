@@ -123,6 +123,12 @@ impl<T: PartialOrd + Copy> Range<T> {
 }
 
 impl Range<i64> {
+    /// The range of exactly one size. As in any size, a minimum of zero is left out.
+    pub(super) fn of_len(len: usize) -> Self {
+        let max = i64::try_from(len).ok();
+        Self { min: max.filter(|it| *it > 0), max }
+    }
+
     /// Whether the number of elements or characters is in the range.
     pub fn contains_len(&self, len: usize) -> bool {
         self.contains(i64::try_from(len).unwrap_or(i64::MAX))

@@ -113,6 +113,7 @@ pub(super) fn with_parameters(
             Type::Init(Some(Box::new(ty)), from.values()?)
         }
         "URI" => return Err(TypeError::new(offset, "`URI` parameters are not supported")),
+        "Type" if manifest.is_some() => Type::describing(&from.one_type()?.to_string()),
         "Object" | "TypeSet" if manifest.is_some() => return Ok(Type::Unknown(written.into())),
         foreign if FOREIGN_TYPES.contains(&foreign) => return Ok(Type::Foreign(written.into())),
         plain => {
@@ -133,7 +134,7 @@ fn flatten(arguments: Vec<Argument>) -> Vec<Argument> {
 }
 
 /// Builds a variant, flattening nested variants and removing duplicates.
-fn variant(types: Vec<Type>) -> Type {
+pub(super) fn variant(types: Vec<Type>) -> Type {
     let mut distinct: Vec<Type> = vec![];
     for ty in types {
         let spread = match ty {

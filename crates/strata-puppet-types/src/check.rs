@@ -182,6 +182,13 @@ impl<'t> Checker<'t> {
                 return self.doubt();
             }
             (Type::Init(Some(ty), _), _) if !is_decided_by_signature(ty) => return self.doubt(),
+            // The signature takes `0` and binary numbers, on which the conversion fails.
+            (Type::Init(Some(ty), _), View::Text(text))
+                if matches!(**ty, Type::Float(_) | Type::Numeric)
+                    && (*text == "0" || text.contains("0b") || text.contains("0B")) =>
+            {
+                return self.doubt();
+            }
             // Puppet reduces an `Enum` to the range of its lengths.
             (Type::Enum { values, .. }, View::Text(text)) if branch.is_loose => {
                 let lengths = values.iter().map(|value| value.chars().count());

@@ -7,12 +7,15 @@ use strata_value::{Capsule, CapsuleData, Kind, Marks, Value};
 
 use super::branches::Branch;
 use super::check::{Checker, Grade};
-use super::parse::parse_declared;
+use super::parse::{parse, parse_declared};
 use super::patterns::Patterns;
+use super::view::{View, view};
 use super::{Aliases, ConvertError, Field, MAX_DEPTH, Mismatch, Pattern, Type, convert, explain};
 
 /// The capsule of a data type, with its text.
 pub const TYPE: &str = "type";
+/// The capsule of a type from `type('a')`. Its text says `String` where it takes only that one string.
+pub const INFERRED_TYPE: &str = "inferred type";
 /// The capsule of a reference such as `File[/etc/motd]`.
 pub const REFERENCE: &str = "reference";
 /// The capsule of a reference that was passed as an attribute. Puppet prints that without quotes.
@@ -68,7 +71,11 @@ impl Type {
 
     /// Whether [`Self::accepts`] can decide for every value that is fully known.
     pub fn is_decidable(&self) -> bool {
-        !self.descendants().any(|ty| matches!(ty, Self::Unknown(_) | Self::Foreign(_)))
+        !self.descendants().any(|ty| match ty {
+            Self::Unknown(_) | Self::Foreign(_) | Self::Init(Some(_), _) => true,
+            Self::Pattern(patterns) => patterns.iter().any(Pattern::is_unsupported),
+            _ => false,
+        })
     }
 
     /// Whether a value is an instance, or `None` if that depends on something unknown.
@@ -86,9 +93,62 @@ impl Type {
         problems.into_iter().find(|problem| problem.is_enforced).map(|problem| problem.mismatch)
     }
 
+    /// Whether its text is that of Puppet. Types that Strata does not read keep the text of the source.
+    pub fn prints_exactly(&self) -> bool {
+        self.descendants().all(|ty| match ty {
+            Self::Foreign(text) | Self::Unknown(text) if text.contains(['[', '{']) => {
+                ty.described().is_some_and(|it| it.prints_exactly())
+            }
+            // Puppet joins these ranges, and drops those in a `Sensitive`.
+            Self::SemVer(ranges) => ranges.len() < 2,
+            Self::Sensitive(Some(inner)) => !inner.to_string().contains('['),
+            Self::NotUndef(Some(inner)) => **inner != Self::Any,
+            // It writes equal bounds of a time only once.
+            Self::Timespan(range) | Self::Timestamp(range) => {
+                range.is_open() || range.min != range.max
+            }
+            _ => true,
+        })
+    }
+
+    /// Whether [`Self::instance`] implements this form of `new`.
+    pub fn can_convert(&self, value: &Value, arguments: &[Value]) -> bool {
+        let is_code = |it: &Value| matches!(view(it), View::Other(_));
+        match (self, view(value)) {
+            (Self::String(_), _) => super::string::is_supported(value, arguments),
+            (Self::Uri, View::Hash(_)) => false,
+            (Self::Init(Some(ty), _), View::Array(_)) if matches!(**ty, Self::String(_)) => false,
+            (Self::Init(Some(ty), _) | Self::Optional(Some(ty)), _) => {
+                !matches!(**ty, Self::Foreign(_) | Self::Unknown(_))
+                    && ty.can_convert(value, arguments)
+            }
+            _ => !value.leaves().any(|(_, it)| is_code(it)),
+        }
+    }
+
     /// Puppet's `new`. The values must have no mark but that of `Sensitive`.
     pub fn instance(&self, value: &Value, arguments: &[Value]) -> Result<Value, ConvertError> {
         convert::new(self, value, arguments, MAX_DEPTH)
+    }
+}
+
+/// Returns the nanoseconds of a `Timespan`, or those of a `Timestamp` since 1970.
+pub fn nanoseconds(time: &Value) -> Option<i128> {
+    match view(time) {
+        View::Timespan(text) => super::timespan::from_text(text),
+        View::Timestamp(text) => super::timestamp::from_text(text),
+        _ => None,
+    }
+}
+
+/// Returns the text of a data type that is a value.
+pub(super) fn type_text(value: &Value) -> Option<&str> {
+    match value.kind() {
+        Kind::Capsule(Capsule {
+            type_name: TYPE | INFERRED_TYPE,
+            data: CapsuleData::Text(text),
+        }) => Some(text),
+        _ => None,
     }
 }
 
@@ -113,7 +173,7 @@ pub(super) fn foreign_accepts(ty: &str, capsule: &str, value: &Value) -> Option<
         _ => "",
     };
     let is_reference = capsule == REFERENCE || capsule == PASSED_REFERENCE;
-    let is_type = capsule == TYPE || is_reference;
+    let is_type = capsule == TYPE || capsule == INFERRED_TYPE || is_reference;
     let inner = ty.strip_prefix("Type[").and_then(|it| it.strip_suffix(']'));
     let own = if is_reference { text.split('[').next() } else { Some(text) };
     match ty {
@@ -123,6 +183,8 @@ pub(super) fn foreign_accepts(ty: &str, capsule: &str, value: &Value) -> Option<
         "Deferred" => Some(capsule == "deferred"),
         "Type[CatalogEntry]" if is_reference => Some(true),
         _ if ty.starts_with("Type[") && !is_type => Some(false),
+        _ if capsule == TYPE => parse(inner?).ok()?.includes(&parse(text).ok()?),
+        _ if capsule == INFERRED_TYPE => parse(inner?).ok()?.includes_inferred(&parse(text).ok()?),
         _ => None,
     }
 }

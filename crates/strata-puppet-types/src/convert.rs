@@ -90,7 +90,7 @@ fn by_family(
         Type::Float(_) => float::new_float(value, arguments),
         Type::Numeric => float::new_numeric(value, arguments),
         Type::Boolean(_) => boolean::new(value, arguments),
-        Type::String(_) | Type::Literal(_) => string::new(value, arguments),
+        Type::String(_) | Type::Literal(_) => string::new(original, arguments),
         Type::Array(..) | Type::Tuple(..) => collection::new_array(value, original, arguments),
         Type::Hash(..) | Type::Struct(_) => collection::new_hash(value, original, arguments),
         Type::Sensitive(_) => collection::new_sensitive(value, original, arguments),

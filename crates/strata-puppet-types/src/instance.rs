@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 use dashu_int::IBig;
 use strata_value::{Entry, Key, Map, Origin, Value};
 
-use super::code::{REFERENCE, TYPE};
+use super::code::{INFERRED_TYPE, REFERENCE, TYPE};
 use super::semver::Version;
 use super::view::View;
 use super::{Field, PathStep, Pattern, Range, Type, build, timespan, timestamp};
@@ -35,7 +35,7 @@ pub(super) fn is_kind(ty: &Type, value: &View<'_>) -> bool {
     let is_collection = matches!(value, View::Array(_) | View::Hash(_));
     let is_scalar = is_string || is_integer || matches!(value, View::Float(_) | View::Bool(_));
     match (ty, value) {
-        (Type::RichData, View::Other(TYPE | REFERENCE | "deferred")) => true,
+        (Type::RichData, View::Other(TYPE | INFERRED_TYPE | REFERENCE | "deferred")) => true,
         (Type::NotUndef(_), View::Undef)
         | (Type::RichData | Type::Init(None, _), View::Symbol(_) | View::Other(_)) => false,
         (Type::Any | Type::NotUndef(_) | Type::RichData | Type::Init(..), _)

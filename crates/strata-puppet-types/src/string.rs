@@ -6,58 +6,86 @@ use strata_value::Value;
 
 use super::MAX_DEPTH;
 use super::binary;
-use super::convert::no_such_arguments;
+use super::code::type_text;
 use super::error::Reason;
 use super::format::Format;
 use super::integer::truncate;
 use super::quote::{double_quoted, single_quoted};
-use super::string_container::{Indentation, Layouts, array, hash};
+use super::string_container::{Indentation, formatted};
+use super::string_formats::Formats;
 use super::view::{View, type_name, view};
 use crate::ruby::ruby_float;
 
-/// Converts any value to a string. The argument is a format such as `%#x`, or `default`.
-pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Reason> {
-    let format = match arguments {
-        [] => None,
-        [format] => match view(format) {
-            View::Default => None,
-            View::Text(text) if !text.is_empty() => Some(Format::parse(text)?),
-            // A format map has types as keys, which data cannot express.
-            View::Hash(map) if map.is_empty() => None,
-            _ => return Err(no_such_arguments("one format string such as `%#x`")),
-        },
-        _ => return Err(no_such_arguments("one format string such as `%#x`")),
-    };
-    Ok(Value::string(top(value, format)?))
+/// Converts any value to a string. The argument is a format such as `%#x`, a map of them, or `default`.
+pub(super) fn new(value: &Value, arguments: &[Value]) -> Result<Value, Reason> {
+    text(value, arguments).map(Value::string)
 }
 
 /// Formats a value as Puppet source code.
 pub(super) fn programmatic(value: &Value) -> Result<String, Reason> {
-    top(&view(value), Some(Format::of('p')))
+    text(value, &[Value::string("%p")])
 }
 
-/// Formats the outermost value.
-fn top(value: &View<'_>, format: Option<Format>) -> Result<String, Reason> {
-    let layouts = Layouts {
-        array: matches!(value, View::Array(_)).then(|| format.clone()).flatten(),
-        hash: matches!(value, View::Hash(_)).then(|| format.clone()).flatten(),
-    };
-    match value {
-        View::Array(list) => array(list, &layouts, Indentation::TOP, MAX_DEPTH),
-        View::Hash(map) => hash(map, &layouts, Indentation::TOP, MAX_DEPTH),
-        value => {
-            let default = match value {
-                View::Float(_) => 'f',
-                View::Int(_) | View::BigInt(_) => 'd',
-                View::Binary(_) => 'B',
-                _ => 's',
-            };
-            scalar(value, &format.unwrap_or(Format::of(default)))
+fn text(value: &Value, arguments: &[Value]) -> Result<String, Reason> {
+    formatted(value, &Formats::new(value, arguments)?, Indentation::TOP, MAX_DEPTH)
+}
+
+/// Whether [`new`] gives the result of Puppet, or fails as Puppet does.
+pub(super) fn is_supported(value: &Value, arguments: &[Value]) -> bool {
+    // Each element may be checked against all rules, and may get a long separator.
+    const MAX_MAP_LEN: usize = 1000;
+    const MAX_VALUE_LEN: usize = 20_000;
+    match arguments {
+        [] if !matches!(view(value), View::Array(_) | View::Hash(_) | View::Other(_)) => true,
+        [map] if map.as_map().is_some() => {
+            if map.content_len() as usize > MAX_MAP_LEN
+                || value.content_len() as usize > MAX_VALUE_LEN
+            {
+                return false;
+            }
+            let formats = Formats::new(value, arguments).ok();
+            has_known_form(value, formats.as_ref())
         }
+        [format] if format.as_str() == Some("%s") => is_supported(value, &[]),
+        _ => has_known_form(value, None),
     }
 }
 
-pub(super) fn scalar(value: &View<'_>, format: &Format) -> Result<String, Reason> {
+fn has_known_form(value: &Value, formats: Option<&Formats>) -> bool {
+    if formats.is_some_and(|it| !it.is_certain(value)) {
+        return false;
+    }
+    let is_known = |part: &Value| has_known_form(part, formats);
+    match view(value) {
+        View::Array(list) => list.iter().all(is_known),
+        View::Hash(map) => map.iter().all(|it| is_known(&it.key.to_value()) && is_known(&it.value)),
+        // An alias prints with its definition.
+        View::Other(_) => type_text(value)
+            .and_then(|it| super::parse(it).ok())
+            .is_some_and(|it| !it.has_unknown()),
+        View::SemVer(_)
+        | View::SemVerRange(_)
+        | View::Timestamp(_)
+        | View::Timespan(_)
+        | View::Uri(_) => false,
+        _ => true,
+    }
+}
+
+fn data_type(text: &str, format: &Format) -> Result<String, Reason> {
+    format.check_for_ruby()?;
+    match format.letter {
+        's' if format.alt => Ok(format.pad(&format!("\"{text}\""))),
+        's' | 'p' => Ok(format.pad(text)),
+        _ => format.no_such_letter("Type", "sp"),
+    }
+}
+
+pub(super) fn scalar(value: &Value, format: &Format) -> Result<String, Reason> {
+    if let Some(text) = type_text(value) {
+        return data_type(text, format);
+    }
+    let value = &view(value);
     match value {
         View::Int(n) => integer(&IBig::from(*n), format),
         View::BigInt(n) => integer(n, format),

@@ -5,13 +5,8 @@ use strata_value::{Map, Seq, Value};
 use super::error::Reason;
 use super::format::Format;
 use super::string::scalar;
-use super::view::{View, view, view_key};
-
-/// The formats for arrays and hashes. `None` selects the default.
-pub(super) struct Layouts {
-    pub(super) array: Option<Format>,
-    pub(super) hash: Option<Format>,
-}
+use super::string_formats::{Formats, Rule};
+use super::view::{View, view};
 
 /// The indentation at the start of a collection.
 #[derive(Clone, Copy)]
@@ -45,17 +40,32 @@ impl Indentation {
 const SEPARATOR: &str = ", ";
 const ASSOCIATION: &str = " => ";
 
-/// Formats an element. Nested collections use the same layouts, and scalars use Puppet syntax.
-fn element(
-    value: &View<'_>,
-    layouts: &Layouts,
+pub(super) fn formatted(
+    value: &Value,
+    formats: &Formats,
     indentation: Indentation,
     depth: usize,
 ) -> Result<String, Reason> {
-    match value {
-        View::Array(list) => array(list, layouts, indentation, depth),
-        View::Hash(map) => hash(map, layouts, indentation, depth),
-        value => scalar(value, &Format::of('p')),
+    let rule = formats.rule_for(value);
+    match view(value) {
+        View::Array(list) => array(list, rule, formats, indentation, depth),
+        View::Hash(map) => hash(map, rule, formats, indentation, depth),
+        _ => scalar(value, &rule.format),
+    }
+}
+
+/// Formats an element of a collection that has `rule`. By default, scalars use Puppet syntax.
+fn element(
+    value: &Value,
+    rule: &Rule,
+    formats: &Formats,
+    indentation: Indentation,
+    depth: usize,
+) -> Result<String, Reason> {
+    match &rule.elements {
+        _ if is_collection(value) => formatted(value, formats, indentation, depth),
+        Some(elements) => scalar(value, &elements.rule_for(value).format),
+        None => scalar(value, &Format::of('p')),
     }
 }
 
@@ -63,15 +73,15 @@ fn element(
 ///
 /// With `#`, each nested collection starts a new line. If a run of scalars also exceeds the
 /// format's width, every element does.
-pub(super) fn array(
+fn array(
     list: &Seq,
-    layouts: &Layouts,
+    rule: &Rule,
+    formats: &Formats,
     indentation: Indentation,
     depth: usize,
 ) -> Result<String, Reason> {
     let depth = depth.checked_sub(1).ok_or("the value is nested too deeply")?;
-    let default = Format::of('a');
-    let format = layouts.array.as_ref().unwrap_or(&default);
+    let format = &rule.format;
     if !matches!(format.letter, 'a' | 's' | 'p') {
         return format.no_such_letter("Array", "asp");
     }
@@ -80,7 +90,7 @@ pub(super) fn array(
     let within = indentation.inner(format.alt).subsequent();
     let texts = list
         .iter()
-        .map(|v| element(&view(v), layouts, within, depth))
+        .map(|v| element(v, rule, formats, within, depth))
         .collect::<Result<Vec<String>, Reason>>()?;
     let broken = format.alt && format.width.is_some_and(|width| widest_run(list, &texts) > width);
 
@@ -98,7 +108,7 @@ pub(super) fn array(
                 out.push(' ');
             }
         } else {
-            out.push_str(SEPARATOR);
+            out.push_str(rule.separator.as_deref().unwrap_or(SEPARATOR));
             if !collection && (broken || format.alt && after_collection) {
                 trim_end(&mut out);
                 out.push('\n');
@@ -137,22 +147,22 @@ fn trim_end(out: &mut String) {
 
 /// Formats a hash, as in `{'a' => 1}`. `#` puts each entry on its own line, and `%a` writes an
 /// array of pairs.
-pub(super) fn hash(
+fn hash(
     map: &Map,
-    layouts: &Layouts,
+    rule: &Rule,
+    formats: &Formats,
     indentation: Indentation,
     depth: usize,
 ) -> Result<String, Reason> {
     let depth = depth.checked_sub(1).ok_or("the value is nested too deeply")?;
-    let default = Format::of('h');
-    let format = layouts.hash.as_ref().unwrap_or(&default);
+    let format = &rule.format;
     match format.letter {
         'a' => {
             let pair = |entry: &strata_value::Entry| {
                 Value::list(vec![entry.key.to_value(), entry.value.clone()])
             };
             let pairs: Seq = map.iter().map(pair).collect();
-            return array(&pairs, layouts, indentation, depth);
+            return formatted(&Value::list(pairs), formats, indentation, depth);
         }
         'h' | 's' | 'p' => {}
         _ => return format.no_such_letter("Hash", "hasp"),
@@ -160,8 +170,13 @@ pub(super) fn hash(
     let (open, close) = format.enclosure(("{", "}"));
     let indentation = Indentation { indenting: format.alt || indentation.indenting, ..indentation };
     let within = indentation.inner(false);
-    let (line_end, padding, separator) =
-        if format.alt { ("\n", within.padding(), ",\n") } else { ("", String::new(), SEPARATOR) };
+    let (line_end, padding) =
+        if format.alt { ("\n", within.padding()) } else { ("", String::new()) };
+    let mut separator = rule.separator.as_deref().unwrap_or(SEPARATOR).to_owned();
+    if format.alt {
+        trim_end(&mut separator);
+        separator.push('\n');
+    }
 
     let mut out = String::new();
     if indentation.breaks() {
@@ -172,12 +187,12 @@ pub(super) fn hash(
     out.push_str(line_end);
     for (at, entry) in map.iter().enumerate() {
         if at > 0 {
-            out.push_str(separator);
+            out.push_str(&separator);
         }
         out.push_str(&padding);
-        out.push_str(&element(&view_key(entry.key), layouts, within, depth)?);
-        out.push_str(ASSOCIATION);
-        out.push_str(&element(&view(&entry.value), layouts, within, depth)?);
+        out.push_str(&element(&entry.key.to_value(), rule, formats, within, depth)?);
+        out.push_str(rule.association.as_deref().unwrap_or(ASSOCIATION));
+        out.push_str(&element(&entry.value, rule, formats, within, depth)?);
     }
     if format.alt {
         out.push_str(line_end);

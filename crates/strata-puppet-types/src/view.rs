@@ -2,9 +2,9 @@
 
 use arcstr::ArcStr;
 use dashu_int::IBig;
-use strata_value::{BigNumber, Capsule, CapsuleData, Key, KeyName, Kind, Map, Marks, Seq, Value};
+use strata_value::{BigNumber, Capsule, CapsuleData, Kind, Map, Marks, Seq, Value};
 
-use super::code::{DEFERRED, REFERENCE, TYPE};
+use super::code::{DEFERRED, INFERRED_TYPE, REFERENCE, TYPE};
 
 /// A value, classified by its Puppet type.
 #[derive(Clone)]
@@ -65,13 +65,6 @@ pub(super) fn foreign_marks(value: &Value, depth: usize) -> Marks {
 
 fn is_sensitive(value: &Value) -> bool {
     value.marks().contains(Marks::SENSITIVE)
-}
-
-pub(super) fn view_key(key: Key) -> View<'static> {
-    match key.name() {
-        KeyName::Text(text) => View::Text(text),
-        KeyName::Other(value) => view(value),
-    }
 }
 
 fn of_kind<'a>(kind: Kind<'a>, value: &'a Value) -> View<'a> {
@@ -142,7 +135,7 @@ pub(super) fn type_name(view: &View<'_>) -> &'static str {
         View::Timestamp(_) => "Timestamp",
         View::Timespan(_) => "Timespan",
         View::Uri(_) => "URI",
-        View::Other(TYPE | REFERENCE) => "Type",
+        View::Other(TYPE | INFERRED_TYPE | REFERENCE) => "Type",
         View::Other(name) => name,
     }
 }

@@ -3,6 +3,7 @@
 //! Checks that depend on a file's place in the module path or on a heredoc's syntax are left out.
 
 mod definitions;
+mod types;
 
 use std::slice;
 
@@ -11,6 +12,7 @@ use strata_diagnostics::SourceFile;
 use crate::ast::split_class;
 use crate::tree::{Expr, Kind, nodes};
 use crate::{Language, Refusal};
+pub(crate) use types::wrong_type_argument;
 
 pub(crate) fn refusals(file: &SourceFile, root: &Expr<'_>, language: Language) -> Vec<Refusal> {
     let mut validator = Validator { file, language, ancestors: Vec::new(), found: Vec::new() };
@@ -221,11 +223,14 @@ fn variable_issue(variable: &Expr<'_>) -> Option<&'static str> {
     if variable.text.starts_with(|c: char| c.is_ascii_digit()) {
         return (!is_match_group(&variable.text)).then_some("ILLEGAL_NUMERIC_VAR_NAME");
     }
-    let name = variable.name();
-    let valid = is_local_name(name)
+    (!is_variable_name(variable.name())).then_some("ILLEGAL_VAR_NAME")
+}
+
+/// Takes a name without `$` or a leading `::`.
+pub(crate) fn is_variable_name(name: &str) -> bool {
+    is_local_name(name)
         || split_class(name)
-            .is_some_and(|(class, last)| is_class_name(class) && is_local_name(last));
-    (!valid).then_some("ILLEGAL_VAR_NAME")
+            .is_some_and(|(class, last)| is_class_name(class) && is_local_name(last))
 }
 
 fn is_local_name(name: &str) -> bool {

@@ -197,7 +197,10 @@ impl Session<'_, '_> {
         let name = method
             .strip_prefix("function_")
             .ok_or_else(|| ruby.unsupported(format!("`scope.{method}`")))?;
-        if REFUSED.contains(&name) {
+        // Before version 9, stdlib replaces this method with one that works.
+        let is_replaced =
+            name == "dig" && matches!(self.legacy_callee(name)?, Some(Callee::Script(_)));
+        if REFUSED.contains(&name) && !is_replaced {
             return Err(ruby.error_in_own_words(
                 &PARSE_ERROR,
                 format!("`{name}` can only be called through `call_function`"),

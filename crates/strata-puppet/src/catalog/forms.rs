@@ -59,6 +59,8 @@ pub fn data(value: &Value, secrets: Secrets) -> Value {
             let [name, arguments] = deferred_call(value);
             tagged([("$deferred", inner(&name)), ("arguments", inner(&arguments))])
         }
+        // A catalog has a symbol of Ruby as a string.
+        View::Other("symbol", name) => text(name),
         View::Other(kind, written) => {
             tagged([("$value", text(written)), ("type", text(type_name(kind)))])
         }

@@ -53,6 +53,8 @@ pub struct Layout {
     pub missing_modules: BTreeSet<String>,
     /// Whether it may need further modules. Then each one that is not installed is opaque.
     pub may_lack_modules: bool,
+    /// The major and minor version of stdlib that the Puppetfile pins, if that module is missing.
+    pub stdlib_version: Option<(u32, u32)>,
     /// Whether to be as strict as Puppet 8, where an unknown variable is an error.
     pub is_strict: bool,
     /// The error with which Puppet refuses the whole environment. Every catalog fails with it.

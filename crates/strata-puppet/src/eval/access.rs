@@ -24,6 +24,7 @@ impl Evaluator<'_> {
             && !matches!(title.kind, Form::Splat(_))
             && let ty = self.written_type(written, target.span)?
             && ty.takes_title
+            && ty.alias.is_none()
             && let View::Type(name) = view(&ty.value)
         {
             let is_constant = matches!((&ty, &title.kind), (Cow::Borrowed(_), Form::Literal(_)));
@@ -52,6 +53,10 @@ impl Evaluator<'_> {
         };
         let is_opaque = opaque::is(&target) || keys.iter().any(opaque::is_in);
         let value = match view(&target) {
+            // Only an alias of an object type takes parameters.
+            View::Type(name) if self.type_named(name, span)?.alias.is_some() => {
+                return Ok(opaque::derived("[]", &[&target, &Value::list(keys)]));
+            }
             View::Type(name) if !is_data_type(name) => return self.references(name, &keys, span),
             _ if is_opaque => return Ok(opaque::derived("[]", &[&target, &Value::list(keys)])),
             View::Hash(map) if keys.len() == 1 => {
@@ -113,7 +118,8 @@ impl Evaluator<'_> {
         if marks_in(&list).contains(crate::SECRET) || write_code(&list, &mut text).is_none() {
             return Ok(opaque::derived("type", &[&Value::string(name), &list]));
         }
-        Ok(self.type_named(&text, span)?.value.clone())
+        let ty = self.type_named(&text, span)?;
+        Ok(self.type_as_value(&ty, &text))
     }
 
     /// `File['/a']`, `Class['web', 'db']` and `Resource['file', '/a']`.
@@ -132,7 +138,7 @@ impl Evaluator<'_> {
         let mut references = Vec::with_capacity(keys.len());
         for title in flattened(keys) {
             let text = match view(&title) {
-                View::Type(name) if ty == "Class" => {
+                View::Type(name) if ty == "Class" && !is_data_type(name) => {
                     Text { text: name.to_string(), ..Text::default() }
                 }
                 View::String(_) | View::Opaque => Text::of(&title),
@@ -174,6 +180,7 @@ impl Evaluator<'_> {
 
 fn write_code(value: &Value, out: &mut String) -> Option<()> {
     match view(value) {
+        View::Type(_) if value::is_inferred(value) => return None,
         View::Undef => out.push_str("undef"),
         View::String(text) => out.push_str(&quoted(text)),
         View::Regexp(source) => out.extend(["/", &source.replace('/', "\\/"), "/"]),

@@ -20,13 +20,41 @@ use crate::value::{self, View, view};
 impl Evaluator<'_> {
     #[inline(never)]
     pub(super) fn call(&mut self, call: &Call, span: Span) -> Outcome<Value> {
+        let result = self.plain_call(call, span)?;
+        if returns_object(call) {
+            return Ok(opaque::derived(call.name.as_str().unwrap_or_default(), &[&result]));
+        }
+        Ok(result)
+    }
+
+    /// Like [`Self::eval`], for code that only iterates. There, an array can stand for an iterator.
+    pub(super) fn eval_as_iterable(&mut self, expr: &Expr) -> Outcome<Value> {
+        match &expr.kind {
+            Form::Call(call) if returns_object(call) => {
+                self.nested(expr.span, |this| this.plain_call(call, expr.span))
+            }
+            _ => self.eval(expr),
+        }
+    }
+
+    #[inline]
+    fn argument(&mut self, call: &Call, argument: &Expr) -> Outcome<Value> {
+        match argument.kind {
+            Form::Type(_) if applies_type(call) => self.eval_as_matcher(argument),
+            Form::Call(_) if iterates(call) => self.eval_as_iterable(argument),
+            _ => self.eval(argument),
+        }
+    }
+
+    #[inline]
+    fn plain_call(&mut self, call: &Call, span: Span) -> Outcome<Value> {
         let block = call.block.as_ref();
         // Most calls have so few arguments that they need no heap.
         if !call.arguments.iter().any(|it| matches!(it.kind, Form::Splat(_))) {
             let mut arguments = SmallVec::<[_; 4]>::new();
             let changes = self.bridge.changes.count();
             for argument in &call.arguments {
-                arguments.push(self.eval(argument)?);
+                arguments.push(self.argument(call, argument)?);
             }
             for argument in &mut arguments {
                 self.refresh(argument, changes);
@@ -274,4 +302,35 @@ impl Evaluator<'_> {
 
 pub(super) fn missing(parameter: &Parameter, span: Span) -> Stop {
     Stop::error(span, format!("the parameter `{}` needs a value", parameter.name))
+}
+
+/// Whether the result is an iterator or an entry of the log, for which Strata has no value.
+fn returns_object(call: &Call) -> bool {
+    call.block.is_none()
+        && matches!(call.name.as_str(), Some("deprecation" | "reverse_each" | "step"))
+}
+
+fn iterates(call: &Call) -> bool {
+    const NAMES: [&str; 13] = [
+        "all",
+        "any",
+        "convert_to",
+        "each",
+        "filter",
+        "index",
+        "map",
+        "new",
+        "reduce",
+        "reverse_each",
+        "slice",
+        "step",
+        "unique",
+    ];
+    call.name.as_str().is_some_and(|name| NAMES.contains(&name))
+}
+
+fn applies_type(call: &Call) -> bool {
+    const NAMES: [&str; 7] =
+        ["assert_type", "convert_to", "defined", "is_a", "lookup", "new", "validate_legacy"];
+    call.name.as_str().is_some_and(|name| NAMES.contains(&name))
 }

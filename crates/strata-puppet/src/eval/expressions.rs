@@ -37,6 +37,13 @@ impl Evaluator<'_> {
         result
     }
 
+    /// Like [`Self::eval`], where a type only tests or creates values, so that its text does not matter.
+    pub(super) fn eval_as_matcher(&mut self, expr: &Expr) -> Outcome<Value> {
+        let Form::Type(written) = &expr.kind else { return self.eval(expr) };
+        self.spend(1, expr.span)?;
+        Ok(self.written_type(written, expr.span)?.value.clone())
+    }
+
     /// A sample's unknown facts can be anything, so any operation on one may fail for some host.
     #[cold]
     fn note_check(&mut self, expr: &Expr, result: &Value) -> Outcome<()> {
@@ -66,7 +73,10 @@ impl Evaluator<'_> {
             Form::Interpolated(parts) => self.interpolate(parts, span),
             Form::Array(elements) => self.array(elements, span),
             Form::Hash(pairs) => self.hash(pairs, span),
-            Form::Type(written) => self.written_type(written, span).map(|ty| ty.value.clone()),
+            Form::Type(written) => {
+                let ty = self.written_type(written, span)?;
+                Ok(self.type_as_value(&ty, &written.text))
+            }
             Form::Access(target, keys) => self.access(target, keys, span),
             Form::Not(operand) => self.not(operand, span),
             Form::Negate(operand) => self.negate(operand, span),
@@ -140,7 +150,7 @@ impl Evaluator<'_> {
                 values.push(self.eval(expr)?);
                 continue;
             };
-            let value = self.eval(operand)?;
+            let value = self.eval_as_iterable(operand)?;
             self.spend_on(&value, expr.span)?;
             let marks = secrecy(value.marks());
             match view(&value) {
@@ -407,9 +417,17 @@ impl Evaluator<'_> {
         if let Some(refusal) = &ty.refusal {
             return Err(Stop::error(span, refusal.clone()));
         }
+        if let View::Type(text) = view(&ty.value)
+            && text.contains('[')
+            && !ty.ty.prints_exactly()
+            && let Some(message) = crate::validate::wrong_type_argument(text)
+        {
+            return Err(Stop::error(span, message));
+        }
         for name in &ty.other_names {
             match self.resource_type(name)?.map(|it| it.kind) {
                 _ if name == "Node" => {}
+                None if self.is_of_pcore(name) => {}
                 None => return Err(Stop::error(span, format!("unknown type `{name}`"))),
                 Some(TypeKind::Missing(_)) => self.note_unlisted("type", name, span),
                 Some(_) => {}

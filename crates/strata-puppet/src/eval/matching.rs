@@ -4,6 +4,7 @@ use std::cmp::Ordering;
 
 use strata_diagnostics::Span;
 use strata_puppet_types::{Groups, Pattern, Version, VersionRange};
+use strata_ruby_text::Fidelity;
 use strata_value::Value;
 
 use super::Evaluator;
@@ -33,7 +34,10 @@ impl Evaluator<'_> {
                 left = self.answer(Some(answer), "", &[&left], span);
                 continue;
             }
-            let right = self.eval(operand)?;
+            let right = match operator {
+                Operator::Match | Operator::NoMatch => self.eval_as_matcher(operand)?,
+                _ => self.eval(operand)?,
+            };
             self.spend_on(&left, span)?;
             self.spend_on(&right, span)?;
             let answer = match operator {
@@ -65,24 +69,31 @@ impl Evaluator<'_> {
 
     /// The operator takes two types for equal if they have the same instances.
     fn is_equal(&mut self, left: &Value, right: &Value, span: Span) -> Answer {
-        let (View::Type(one), View::Type(other)) = (view(left), view(right)) else {
+        let (View::Type(_), View::Type(_)) = (view(left), view(right)) else {
             return Ok(equals(left, right));
         };
-        let one = &self.type_named(one, span)?.ty;
-        let other = &self.type_named(other, span)?.ty;
-        Ok(compare::all([one.includes(other), other.includes(one)]))
+        Ok(compare::all([self.is_subtype(left, right, span)?, self.is_subtype(right, left, span)?]))
     }
 
     fn is_below(&mut self, low: &Value, high: &Value, is_strict: bool, span: Span) -> Answer {
         if let Some(order) = order(low, high) {
+            // Whether a time loses its fraction here depends on the side that the integer is on.
+            if order.is_eq()
+                && matches!(
+                    (view(low), view(high)),
+                    (View::Int(_), View::Other(..)) | (View::Other(..), View::Int(_))
+                )
+            {
+                return Ok(None);
+            }
             return Ok(Some(order == Ordering::Less || order == Ordering::Equal && !is_strict));
         }
         match (view(low), view(high)) {
-            (View::Type(low), View::Type(high)) => {
-                let low = self.type_named(low, span)?;
-                let high = self.type_named(high, span)?;
-                Ok(high.ty.includes(&low.ty).map(|it| it && !(is_strict && low.ty == high.ty)))
+            (View::Type(_), View::Type(_)) if is_strict => {
+                let differs = self.is_subtype(high, low, span)?.map(|it| !it);
+                Ok(compare::all([self.is_subtype(low, high, span)?, differs]))
             }
+            (View::Type(_), _) | (_, View::Type(_)) => self.is_subtype(low, high, span),
             (View::Opaque | View::Other(..) | View::Reference(_), _)
             | (_, View::Opaque | View::Other(..) | View::Reference(_)) => Ok(None),
             _ => {
@@ -118,7 +129,10 @@ impl Evaluator<'_> {
     pub(crate) fn matches(&mut self, value: &Value, option: &Value, span: Span) -> Answer {
         Ok(match (view(value), view(option)) {
             (_, View::Default) => Some(true),
-            (_, View::Type(text)) => self.type_named(text, span)?.test(value),
+            (_, View::Type(text)) => {
+                let answer = self.type_named(text, span)?.test(value);
+                answer.filter(|fits| !fits || !value::is_inferred(option))
+            }
             (View::String(_) | View::Opaque, View::Regexp(source)) => {
                 self.search(value, source, span)?
             }
@@ -179,8 +193,10 @@ impl Evaluator<'_> {
                 View::Regexp(_) | View::Type(_) => self.matches(element, needle, span)?,
                 // A reference is a type that has no instances.
                 View::Reference(_) => Some(false),
-                // A string also matches the patterns and types among the elements.
-                View::String(_) => self.matches(needle, element, span)?,
+                // A string or a version also matches the patterns and types among the elements.
+                View::String(_) | View::Other("semver", _) => {
+                    self.matches(needle, element, span)?
+                }
                 _ => equals(element, needle),
             };
             result = compare::any([result, answer]);
@@ -194,7 +210,7 @@ impl Evaluator<'_> {
     /// Searches a string, and sets `$0` and the other groups if it matches.
     fn search(&mut self, subject: &Value, source: &str, span: Span) -> Answer {
         let found = match view(subject) {
-            View::String(text) => {
+            View::String(text) if self.can_search(source, span)? => {
                 self.find_match(source, text, 0, span)?.map(|it| it.map(|it| groups_of(&it, text)))
             }
             _ => None,
@@ -210,6 +226,16 @@ impl Evaluator<'_> {
         };
         self.scopes.current_mut().local.groups = Some(groups);
         Ok(answer)
+    }
+
+    /// Whether Strata reads a pattern as Ruby does.
+    pub(crate) fn can_search(&mut self, source: &str, span: Span) -> Outcome<bool> {
+        let pattern = match self.known.patterns.get(source) {
+            Some(pattern) => pattern,
+            None if self.environment.reader.pattern(source).is_unsupported() => return Ok(false),
+            None => self.pattern(source, span)?,
+        };
+        Ok(pattern.fidelity() != Fidelity::Doubtful)
     }
 
     /// The outer `None` means that the search took too long to tell.
@@ -281,7 +307,7 @@ impl Evaluator<'_> {
                     Form::Splat(_) => {
                         &self.unfolded(std::slice::from_ref(option))?.unwrap_or_else(|it| vec![it])
                     }
-                    _ => &[self.eval(option)?],
+                    _ => &[self.eval_as_matcher(option)?],
                 };
                 for value in values {
                     match self.matches(subject, value, option.span)? {

@@ -185,6 +185,7 @@ impl Evaluator<'_> {
                 Some(opaque::derived("part", &[value, &name, &crate::value::integer(at)]))
             }
             (View::Hash(map), Some(name)) => map.get(name).cloned(),
+            (View::Hash(map), None) => map.get(Key::of(&names_in(target))).cloned(),
             (View::Reference(text), Some(name)) if text.starts_with("Class[") => {
                 let class = text["Class[".len()..text.len() - 1].to_ascii_lowercase();
                 let place = Place::Class(Key::new(&class));
@@ -236,5 +237,14 @@ impl Evaluator<'_> {
             _ => return Err(Stop::error(span, format!("cannot reassign the variable `${name}`"))),
         }
         Ok(())
+    }
+}
+
+/// Turns the target `[$b, $c]` into `[b, c]`, which is its key in a hash.
+fn names_in(target: &Expr) -> Value {
+    match &target.kind {
+        Form::Variable(variable) => variable.name.to_value(),
+        Form::Array(targets) => crate::value::array(targets.iter().map(names_in)),
+        _ => crate::value::array([]),
     }
 }

@@ -111,15 +111,14 @@ fn create_resources(call: &mut Call<'_, '_>) -> Outcome<Value> {
     } else {
         Attributes::default()
     };
-    let mut references = Vec::new();
     for (titles, attributes) in instances(call, 1)? {
         let mut attributes = call.evaluator.attributes_in(&attributes, span)?;
         attributes.fill_from(&defaults);
         for title in flattened([&titles]) {
-            references.push(call.evaluator.declare_copy(statement, &title, &attributes)?);
+            call.evaluator.declare_copy(statement, &title, &attributes)?;
         }
     }
-    Ok(Value::list(references))
+    Ok(Value::NULL)
 }
 
 /// Lists the titles and attributes in a hash. An opaque one gives a single entry that stands for all.
@@ -174,6 +173,9 @@ fn is_defined(call: &mut Call<'_, '_>, at: usize) -> Outcome<Value> {
     }
     let name = match call.view(at) {
         View::String(name) => name.as_str(),
+        View::Type(text) if text == "Class" || text == "Resource" => {
+            return Err(call.error(&format!("needs a name after `{text}`")));
+        }
         View::Type(text) => {
             text.strip_prefix("Type[").and_then(|it| it.strip_suffix(']')).unwrap_or(text)
         }
@@ -249,6 +251,9 @@ fn notice(call: &mut Call<'_, '_>) -> Outcome<Value> {
 fn call_by_name(call: &mut Call<'_, '_>) -> Outcome<Value> {
     if call.get(0).marks().contains(SECRET) {
         return Err(Stop::Unsupported);
+    }
+    if let (View::Deferred, [deferred]) = (call.view(0), call.arguments) {
+        return super::deferred::resolved(call, deferred);
     }
     let name = Key::new(call.string(0)?);
     call.evaluator.call_function(name, &call.arguments[1..], call.block, call.span)

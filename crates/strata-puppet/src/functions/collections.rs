@@ -272,6 +272,10 @@ fn getvar(call: &mut Call<'_, '_>) -> Outcome<Value> {
     }
     let text = call.string(0)?;
     let (name, path) = text.split_once('.').unwrap_or((text, ""));
+    let bare = name.strip_prefix("::").unwrap_or(name);
+    if !crate::validate::is_variable_name(bare) {
+        return Err(call.error("expects a string that starts with the name of a variable"));
+    }
     let path = dotted(call, path)?;
     let value = variable_along(call, name, &path);
     dig_or(call, value, &path, call.get(1))

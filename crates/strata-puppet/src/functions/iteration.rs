@@ -207,12 +207,21 @@ fn filter(call: &mut Call<'_, '_>) -> Outcome<Value> {
 }
 
 fn partition(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    check_collection(call)?;
     let sides = sorted_by_truth(call)?;
     let side = |items: Items| value::array(items.iter().map(|item| single(call, item)));
     Ok(sides.map_or_else(|opaque| opaque, |sides| value::array(sides.map(side))))
 }
 
+fn check_collection(call: &Call<'_, '_>) -> Outcome<()> {
+    match call.view(0) {
+        View::Array(_) | View::Hash(_) | View::Opaque => Ok(()),
+        _ => Err(call.wrong(0, "an Array or a Hash")),
+    }
+}
+
 fn group_by(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    check_collection(call)?;
     let (items, keys) = match results(call)? {
         Ok(known) => known,
         Err(opaque) => return Ok(opaque),
@@ -229,6 +238,9 @@ fn group_by(call: &mut Call<'_, '_>) -> Outcome<Value> {
 }
 
 fn reduce(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    if !call.required_block()?.takes(2) {
+        return Err(call.error("needs a lambda with two parameters"));
+    }
     let Some(items) = items(call)? else { return opaque_round(call) };
     let (mut memo, rest) = match (call.arguments.get(1), &items[..]) {
         (Some(start), all) => (start.clone(), all),
@@ -278,10 +290,7 @@ fn index(call: &mut Call<'_, '_>) -> Outcome<Value> {
     if let View::String(text) = call.view(0) {
         let start = match call.view(1) {
             View::Regexp(source) => {
-                let found = call
-                    .evaluator
-                    .find_match(source, text, 0, call.span)?
-                    .ok_or(Stop::Unsupported)?;
+                let found = super::patterns::search(call, source, text, 0)?;
                 found.and_then(|groups| Some(groups[0].as_ref()?.start))
             }
             _ => text.find(call.string(1)?),
@@ -347,11 +356,14 @@ fn slice(call: &mut Call<'_, '_>) -> Outcome<Value> {
         return Ok(value::array(slices.map(|it| Value::list(it.to_vec()))));
     };
     let filler = if matches!(call.view(0), View::Hash(_)) { value::array([]) } else { Value::NULL };
+    let is_flexible = block.parameters().iter().any(|it| it.is_rest || it.default.is_some());
+    let count = if is_flexible { size } else { block.parameters().len() };
+    check_count(count, call.span)?;
     for slice in slices {
         let mut arguments = slice.to_vec();
-        match block.parameters().len() {
+        match count {
             1 => arguments = vec![Value::list(arguments)],
-            count if count == size => arguments.resize(size, filler.clone()),
+            _ if count == size => arguments.resize(size, filler.clone()),
             _ => {
                 return Err(
                     call.error("needs a lambda with one parameter, or with one for each element")
@@ -367,6 +379,10 @@ fn slice(call: &mut Call<'_, '_>) -> Outcome<Value> {
 fn if_defined(call: &mut Call<'_, '_>, runs_if_defined: bool) -> Outcome<Value> {
     let (subject, block, span) = (call.get(0), call.required_block()?, call.span);
     let arguments = if runs_if_defined { call.arguments } else { &[] };
+    if !block.takes(arguments.len()) {
+        let wanted = if runs_if_defined { "with one parameter" } else { "without parameters" };
+        return Err(call.error(&format!("needs a lambda {wanted}")));
+    }
     if opaque::is_any(subject) {
         let result = call
             .evaluator

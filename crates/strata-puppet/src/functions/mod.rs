@@ -14,6 +14,7 @@ mod call;
 mod catalog;
 pub mod clues;
 mod collections;
+mod deferred;
 mod effect;
 pub(crate) mod encoding;
 pub(crate) mod erb;
@@ -51,6 +52,7 @@ use call::Call;
 pub(crate) use effect::{Effect, FileUse, LookupForm, template_arguments};
 use mentions::Mentions;
 use ruby::Script;
+pub(crate) use stdlib::removed::replacement;
 
 #[derive(Clone)]
 pub(crate) enum Callee {
@@ -230,7 +232,10 @@ impl Evaluator<'_> {
                 return Ok(opaque::derived(name.as_str().unwrap_or_default(), &[object]));
             }
             let error = Stop::error(span, format!("unknown function `{name}`"));
-            return Err(error.hint("check its name, and that its module is installed"));
+            return Err(match name.as_str().and_then(replacement) {
+                Some(advice) => error.hint(format!("stdlib 9 has removed it; {advice}")),
+                None => error.hint("check its name, and that its module is installed"),
+            });
         };
         for argument in arguments {
             self.spend_on(argument, span)?;
@@ -416,6 +421,9 @@ impl Evaluator<'_> {
             return Some(Callee::Script(Arc::clone(script)));
         }
         let name = key.as_str().unwrap_or_default();
+        if self.is_ruled_out_by_pin(name) {
+            return None;
+        }
         let code = if name.contains("::") {
             self.missing_module(name)
         } else {

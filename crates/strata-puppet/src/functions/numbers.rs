@@ -112,6 +112,9 @@ fn loose_order(left: &Value, right: &Value) -> Option<Ordering> {
 }
 
 fn compare(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    if call.arguments.len() > 2 && !matches!(call.view(0), View::String(_)) {
+        return Err(call.error("takes a third argument only for strings"));
+    }
     let keeps_case = matches!(call.view(2), View::Bool(false));
     let compare = if keeps_case { ruby_order } else { order };
     compare(call.get(0), call.get(1)).map(|it| Value::int(it as i64)).ok_or(Stop::Unsupported)
@@ -119,6 +122,9 @@ fn compare(call: &mut Call<'_, '_>) -> Outcome<Value> {
 
 fn versioncmp(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let [left, right] = [call.string(0)?, call.string(1)?];
+    if !matches!(call.view(2), View::Undef | View::Bool(_)) {
+        return Err(call.wrong(2, "a Boolean"));
+    }
     let ordering = if call.flag(2) {
         version_order(&without_zeros(left), &without_zeros(right))
     } else {

@@ -56,6 +56,9 @@ pub(super) fn search(
     text: &str,
     from: usize,
 ) -> Outcome<Option<Groups>> {
+    if !call.evaluator.can_search(source, call.span)? {
+        return Err(Stop::Unsupported);
+    }
     let found =
         call.evaluator.find_match(source, text, from, call.span)?.ok_or(Stop::Unsupported)?;
     if found.is_some() && !call.evaluator.pattern(source, call.span)?.has_exact_groups() {
@@ -91,6 +94,9 @@ fn first_match(call: &mut Call<'_, '_>, text: &str) -> Outcome<Value> {
 
 fn regsubst(call: &mut Call<'_, '_>, text: &str) -> Outcome<Value> {
     let flags = if call.has(3) { call.string(3)? } else { "" };
+    if call.has(4) && !matches!(call.string(4)?, "N" | "E" | "S" | "U") {
+        return Err(call.error("does not know this encoding"));
+    }
     let written = source(call)?;
     let mut source = Cow::Borrowed(written.as_str());
     let is_string = matches!(call.view(1), View::String(_));

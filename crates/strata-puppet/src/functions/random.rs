@@ -73,7 +73,8 @@ fn fqdn_rand(call: &mut Call<'_, '_>, fqdn: &str) -> Outcome<Value> {
 }
 
 fn fqdn_rand_string(call: &mut Call<'_, '_>, fqdn: &str) -> Outcome<Value> {
-    let mut alphabet: Vec<_> = ruby(call.get(1)).chars().collect();
+    let given = if call.has(1) { call.string(1)? } else { "" };
+    let mut alphabet: Vec<_> = given.chars().collect();
     if alphabet.is_empty() {
         alphabet = ('0'..='9').chain('A'..='Z').chain('a'..='z').collect();
     }

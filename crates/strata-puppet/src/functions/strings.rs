@@ -37,13 +37,15 @@ pub(super) const ALL: &[Builtin] = &[
     builtin("chop", 1..=1, Writes, |call| changed(call, |it| it[trim::chop(it)].to_owned())),
     builtin("sprintf", 1..=MANY, Writes, sprintf::sprintf),
     builtin("shellquote", 0..=MANY, Writes, shellquote),
+    // This is the default of the setting `digest_algorithm`.
+    builtin("digest", 1..=1, Writes, digest::<Sha256>),
     builtin("md5", 1..=1, Writes, digest::<Md5>),
     builtin("sha1", 1..=1, Writes, digest::<Sha1>),
     builtin("sha256", 1..=1, Writes, digest::<Sha256>),
 ];
 
 /// Changes a string, or each string in a collection. Numbers stay as they are.
-pub(super) fn changed(call: &Call<'_, '_>, change: fn(&str) -> String) -> Outcome<Value> {
+fn changed(call: &Call<'_, '_>, change: fn(&str) -> String) -> Outcome<Value> {
     fn apply(value: &Value, change: fn(&str) -> String) -> Option<Value> {
         Some(match view(value) {
             View::String(text) => Value::string(change(text)),
@@ -59,6 +61,16 @@ pub(super) fn changed(call: &Call<'_, '_>, change: fn(&str) -> String) -> Outcom
             }
             _ => return None,
         })
+    }
+    let is_nested = match call.view(0) {
+        View::Array(list) => {
+            list.iter().any(|it| matches!(view(it), View::Array(_) | View::Hash(_)))
+        }
+        View::Hash(map) => !map.is_empty(),
+        _ => false,
+    };
+    if is_nested && !matches!(call.name, "downcase" | "upcase") {
+        return Err(call.error("expects a String, or a flat Array of them"));
     }
     apply(call.get(0), change).ok_or_else(|| call.wrong(0, "a String, or a collection of them"))
 }

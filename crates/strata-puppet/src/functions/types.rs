@@ -1,13 +1,13 @@
 //! Functions that create, test and name types.
 
 use strata_puppet_types::code::DEFERRED;
-use strata_puppet_types::{Range, Type, UNKNOWN};
+use strata_puppet_types::{Inference, Type, UNKNOWN};
 use strata_value::{Marks, Value};
 
 use super::Flow::{Own, Reads};
 use super::{Builtin, Call, MANY, builtin};
 use crate::eval::stop::{Outcome, Stop};
-use crate::value::text::{Text, quoted};
+use crate::value::text::Text;
 use crate::value::{self, View, marks_in, secrecy, view, without_secrecy};
 use crate::{SECRET, opaque};
 
@@ -21,7 +21,13 @@ pub(super) const ALL: &[Builtin] = &[
     builtin("assert_type", 2..=2, Own, assert_type),
     builtin("unwrap", 1..=1, Own, unwrap),
     builtin("type", 1..=2, Reads, |call| {
-        type_of(call, if call.has(1) { call.string(1)? } else { "detailed" })
+        let inference = match if call.has(1) { call.string(1)? } else { "detailed" } {
+            "detailed" => Inference::Detailed,
+            "reduced" => Inference::Reduced,
+            "generalized" => Inference::Generalized,
+            _ => return Err(call.error("expects `detailed`, `reduced` or `generalized`")),
+        };
+        type_of(call.get(0), inference)
     }),
 ];
 
@@ -66,6 +72,7 @@ fn converted(call: &mut Call<'_, '_>, ty: &Type, value: &Value, rest: &[Value]) 
     match view(value) {
         View::Array(_) if wraps => return Ok(value.clone()),
         _ if wraps && !opaque::is_any(value) => return Ok(value::array([value.clone()])),
+        View::Type(text) if call.evaluator.is_unprintable(text) => return Err(Stop::Unsupported),
         View::Type(_) | View::Reference(_) if is_string && rest.is_empty() => {
             let mut text = Text::default();
             call.evaluator.append(&mut text, value, call.span)?;
@@ -73,11 +80,10 @@ fn converted(call: &mut Call<'_, '_>, ty: &Type, value: &Value, rest: &[Value]) 
         }
         _ => {}
     }
-    let has_format_map =
-        is_string && rest.first().is_some_and(|it| matches!(view(it), View::Hash(_)));
-    let has_code =
-        value.leaves().any(|(_, it)| matches!(view(it), View::Type(_) | View::Reference(_)));
-    if marks.contains(UNKNOWN) || marks.contains(DEFERRED) || has_format_map || has_code {
+    let has_secret_option = rest.iter().any(|it| marks_in(it).contains(SECRET));
+    let rest: Vec<_> = rest.iter().map(without_secrecy).collect();
+    let value = without_secrecy(value);
+    if marks.contains(UNKNOWN) || marks.contains(DEFERRED) || !ty.can_convert(&value, &rest) {
         let inputs: Vec<_> = call.arguments.iter().collect();
         return Ok(if is_string {
             opaque::derived_string("new", &inputs)
@@ -85,11 +91,14 @@ fn converted(call: &mut Call<'_, '_>, ty: &Type, value: &Value, rest: &[Value]) 
             opaque::derived("new", &inputs)
         });
     }
-    let rest: Vec<_> = rest.iter().map(without_secrecy).collect();
-    let made = ty
-        .instance(&without_secrecy(value), &rest)
-        .map_err(|it| Stop::error(call.span, it.to_string()))?;
-    Ok(made.marked(secrecy(marks)))
+    match ty.instance(&value, &rest) {
+        Ok(made) => Ok(made.marked(secrecy(marks))),
+        // The reason may quote a part of a format.
+        Err(_) if has_secret_option => {
+            Err(call.error(&format!("cannot convert the value to `{ty}`")))
+        }
+        Err(error) => Err(Stop::error(call.span, error.to_string())),
+    }
 }
 
 fn assert_type(call: &mut Call<'_, '_>) -> Outcome<Value> {
@@ -98,7 +107,8 @@ fn assert_type(call: &mut Call<'_, '_>) -> Outcome<Value> {
     };
     let ty = call.evaluator.type_named(text, call.span)?;
     let value = call.get(1);
-    match (ty.test(value), call.block) {
+    let answer = ty.test(value).filter(|fits| !fits || !value::is_inferred(call.get(0)));
+    match (answer, call.block) {
         (Some(true), _) => Ok(value.clone()),
         (None, None) => {
             call.evaluator.require_type(&ty, value, call.span);
@@ -110,10 +120,8 @@ fn assert_type(call: &mut Call<'_, '_>) -> Outcome<Value> {
             Err(call.error(&format!("fails: {reason}")))
         }
         (answer, Some(block)) => {
-            let actual =
-                detailed(value).and_then(|it| call.evaluator.type_named(&it, call.span).ok());
-            let actual =
-                actual.map_or_else(|| opaque::derived("type", &[value]), |it| it.value.clone());
+            let actual = type_of(value, Inference::Detailed)
+                .unwrap_or_else(|_| opaque::derived("type", &[value]));
             let arguments = [ty.value.clone(), actual];
             let span = call.span;
             if answer.is_some() {
@@ -139,72 +147,10 @@ fn unwrap(call: &mut Call<'_, '_>) -> Outcome<Value> {
     if call.block.is_some() { call.yield_to(&[plain]) } else { Ok(plain) }
 }
 
-pub(super) fn type_of(call: &mut Call<'_, '_>, fidelity: &str) -> Outcome<Value> {
-    let value = call.get(0);
-    let text = match fidelity {
-        "detailed" => detailed(value),
-        "generalized" => generalized(value).map(|it| it.to_string()),
-        _ => detailed(value).filter(|_| !matches!(view(value), View::Array(_) | View::Hash(_))),
-    };
-    // The text of a type is not a secret.
-    let text = text.filter(|_| !marks_in(value).contains(SECRET)).ok_or(Stop::Unsupported)?;
-    Ok(call.evaluator.type_named(&text, call.span)?.value.clone())
-}
-
-fn detailed(value: &Value) -> Option<String> {
-    if marks_in(value) != Marks::NONE {
-        return None;
+pub(super) fn type_of(value: &Value, inference: Inference) -> Outcome<Value> {
+    // A type can quote its value, and the text of a type is not a secret.
+    if !marks_in(value).without(Marks::SENSITIVE).is_empty() {
+        return Err(Stop::Unsupported);
     }
-    Some(match view(value) {
-        View::Undef => "Undef".to_owned(),
-        View::Default => "Default".to_owned(),
-        View::Bool(bool) => format!("Boolean[{bool}]"),
-        View::Int(number) => format!("Integer[{number}, {number}]"),
-        View::Float(_) => format!("Float[{0}, {0}]", Text::of(value).text),
-        View::String(_) => "String".to_owned(),
-        View::Regexp(source) => format!("Regexp[/{source}/]"),
-        View::Array(list) if list.is_empty() => "Array[0, 0]".to_owned(),
-        View::Hash(map) if map.is_empty() => "Hash[0, 0]".to_owned(),
-        View::Array(list) => {
-            format!("Tuple[{}]", list.iter().map(detailed).collect::<Option<Vec<_>>>()?.join(", "))
-        }
-        View::Hash(map) => {
-            let field = |it: &strata_value::Entry| {
-                let key = quoted(it.key.as_str()?);
-                let key = if value::is_undef(&it.value) { format!("NotUndef[{key}]") } else { key };
-                Some(format!("{key} => {}", detailed(&it.value)?))
-            };
-            format!("Struct[{{{}}}]", map.iter().map(field).collect::<Option<Vec<_>>>()?.join(", "))
-        }
-        _ => return None,
-    })
-}
-
-/// Only collections whose elements are all of one kind have a type here.
-///
-/// Puppet gives different strings the range of their lengths, so they count as different kinds.
-fn generalized(value: &Value) -> Option<Type> {
-    let common = |values: &[Value]| {
-        let (first, rest) = values.split_first()?;
-        let ty = generalized(first)?;
-        let has_strings = ty.to_string().contains("String");
-        let is_alike = |it: &Value| {
-            if has_strings { it == first } else { generalized(it).as_ref() == Some(&ty) }
-        };
-        rest.iter().all(is_alike).then(|| Box::new(ty))
-    };
-    Some(match view(value) {
-        View::Undef => Type::Undef,
-        View::Bool(_) => Type::Boolean(None),
-        View::Int(_) => Type::Integer(Range::ALL),
-        View::Float(_) => Type::Float(Range::ALL),
-        View::String(_) => Type::String(Range::ALL),
-        View::Array(list) => Type::Array(common(list)?, Range::ALL),
-        View::Hash(map) => {
-            let (keys, values): (Vec<_>, Vec<_>) =
-                map.iter().map(|it| (value::key_value(it), it.value.clone())).unzip();
-            Type::Hash(common(&keys)?, common(&values)?, Range::ALL)
-        }
-        _ => return None,
-    })
+    inference.type_of(value).ok_or(Stop::Unsupported)
 }

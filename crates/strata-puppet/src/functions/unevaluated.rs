@@ -9,7 +9,6 @@ use crate::eval::stop::Stop;
 /// Puppet's own functions that run a program, read the clock, or that Strata does not implement.
 pub(super) const CORE: &[Builtin] = &[
     named("annotate"),
-    named("digest"),
     named("eyaml_lookup_key"),
     named("generate").with(RunsProgram),
     named("hocon_data"),

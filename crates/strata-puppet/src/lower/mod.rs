@@ -282,8 +282,8 @@ fn written_type(text: &str) -> Form {
 /// Whether a name with parameters is a type rather than a reference.
 pub(crate) fn is_data_type(name: &str) -> bool {
     #[rustfmt::skip]
-    const NAMES: [&str; 27] = [
-        "Array", "Boolean", "Callable", "Collection", "Enum", "Float", "Hash", "Init", "Integer",
+    const NAMES: [&str; 28] = [
+        "Array", "Boolean", "Callable", "Collection", "Enum", "Error", "Float", "Hash", "Init", "Integer",
         "Iterable", "Iterator", "NotUndef", "Object", "Optional", "Pattern", "Regexp", "Runtime", "SemVer",
         "Sensitive", "String", "Struct", "Timespan", "Timestamp", "Tuple", "Type", "URI", "Variant",
     ];

@@ -2,10 +2,11 @@
 
 use std::cmp::Ordering;
 
-use strata_puppet_types::Version;
+use strata_puppet_types::code::nanoseconds;
+use strata_puppet_types::{Type, Version};
 use strata_value::Value;
 
-use super::{SECRET, UNDEF, View, marks_in, view, without_secrecy};
+use super::{SECRET, UNDEF, View, is_inferred, marks_in, view, without_secrecy};
 use crate::opaque;
 
 /// Puppet's `==`, which ignores the case of ASCII letters. It is `None` if an opaque value decides.
@@ -26,8 +27,15 @@ pub(crate) fn equals(left: &Value, right: &Value) -> Option<bool> {
         }
         (View::Array(_) | View::Hash(_), _) => false,
         (View::Undef, View::Undef) => true,
-        // A time equals its number of seconds, which Strata does not compute.
-        (View::Other("timespan" | "timestamp", _), View::Int(_) | View::Float(_)) => return None,
+        (View::Other("timespan" | "timestamp", _), View::Int(_) | View::Float(_))
+        | (View::Int(_) | View::Float(_), View::Other("timespan" | "timestamp", _)) => {
+            order(left, right)?.is_eq()
+        }
+        (View::Type(one), View::Type(other))
+            if one == other && is_inferred(left) && is_inferred(right) =>
+        {
+            return None;
+        }
         (View::Reference(left), View::Reference(right)) => left == right,
         (View::Sensitive, View::Sensitive) if opaque::is_in(left) || opaque::is_in(right) => {
             return None;
@@ -84,6 +92,19 @@ pub(crate) fn order(left: &Value, right: &Value) -> Option<Ordering> {
         }
         (View::Other("semver", left), View::Other("semver", right)) => {
             Some(Version::parse(left).ok()?.precedence(&Version::parse(right).ok()?))
+        }
+        (View::Other(kind, _), View::Other(other, _)) if kind == other => {
+            Some(nanoseconds(left)?.cmp(&nanoseconds(right)?))
+        }
+        // Against an integer, a time loses its fraction of a second.
+        (View::Other(..), View::Int(seconds)) => {
+            Some(nanoseconds(left)?.div_euclid(1_000_000_000).cmp(&seconds.into()))
+        }
+        (View::Other("timespan" | "timestamp", _), View::Float(_)) => {
+            order(&Type::Numeric.instance(&without_secrecy(left), &[]).ok()?, right)
+        }
+        (View::Int(_) | View::Float(_), View::Other(..)) => {
+            order(right, left).map(Ordering::reverse)
         }
         _ => None,
     }

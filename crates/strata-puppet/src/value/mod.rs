@@ -12,6 +12,7 @@
 pub(crate) mod compare;
 pub(crate) mod reference;
 pub(crate) mod text;
+mod types;
 
 use std::borrow::Cow;
 use std::convert::Infallible;
@@ -19,7 +20,7 @@ use std::convert::Infallible;
 use arcstr::ArcStr;
 use strata_puppet_types::UNKNOWN;
 pub use strata_puppet_types::code::SECRET;
-use strata_puppet_types::code::{DEFERRED, PASSED_REFERENCE, REFERENCE, TYPE};
+use strata_puppet_types::code::{DEFERRED, INFERRED_TYPE, PASSED_REFERENCE, REFERENCE, TYPE};
 use strata_value::{Capsule, CapsuleData, Entry, Key, Kind, Map, Marks, Origin, Seq, Value};
 
 pub(crate) static UNDEF: Value = Value::NULL;
@@ -81,7 +82,7 @@ fn any_view(value: &Value) -> View<'_> {
             "symbol" if text == "default" => View::Default,
             "symbol" if text == "undef" => View::Undef,
             "regexp" => View::Regexp(text),
-            TYPE => View::Type(text),
+            TYPE | INFERRED_TYPE => View::Type(text),
             REFERENCE | PASSED_REFERENCE => View::Reference(text),
             other => View::Other(other, text),
         },
@@ -187,6 +188,11 @@ pub(crate) fn is_undef(value: &Value) -> bool {
         Kind::Marked(_) | Kind::Capsule(_) => matches!(view(value), View::Undef),
         _ => false,
     }
+}
+
+/// Whether a value is a type that is narrower than its text. See [`INFERRED_TYPE`].
+pub(crate) fn is_inferred(value: &Value) -> bool {
+    matches!(content(value), Kind::Capsule(it) if it.type_name == INFERRED_TYPE)
 }
 
 /// Whether a condition takes the value as true, or `None` if that is opaque.

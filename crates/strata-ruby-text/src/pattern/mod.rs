@@ -28,6 +28,7 @@ pub struct Pattern {
 #[derive(Debug, Default)]
 struct Shared {
     traits: OnceLock<Traits>,
+    is_unsupported: OnceLock<bool>,
     /// For each limit, and for strings without and with a final newline.
     compiled: [[Compiled; 2]; BACKTRACK_LIMITS.len()],
 }
@@ -129,6 +130,17 @@ impl Pattern {
         self.traits().fidelity
     }
 
+    /// Whether it has a construct that only Ruby runs: `\X`, `(?~…)`, or an option such as `(?a)`.
+    pub fn is_unsupported(&self) -> bool {
+        *self.shared.is_unsupported.get_or_init(|| {
+            // This search spares most patterns the parse.
+            let mut groups = self.source.split("(?").skip(1);
+            let has_option = groups
+                .any(|it| it.trim_start_matches(['i', 'm', 'x']).starts_with(['a', 'd', 'u', '~']));
+            (has_option || self.source.contains(r"\X")) && self.fidelity() == Fidelity::Doubtful
+        })
+    }
+
     /// Whether the form that a [`Search`] starts with compiles.
     pub fn is_searchable(&self) -> bool {
         self.form(true, false, 0).is_ok()
@@ -138,8 +150,11 @@ impl Pattern {
         self.shared.traits.get_or_init(|| Traits::of(&self.source))
     }
 
-    /// Returns `None` if the pattern does not compile or exceeds the backtracking limit.
+    /// Returns `None` if the pattern is unsupported, does not compile or exceeds the backtracking limit.
     pub fn try_match(&self, text: &str) -> Option<bool> {
+        if self.is_unsupported() {
+            return None;
+        }
         self.regex(text).ok()?.is_match(text).ok()
     }
 

@@ -212,6 +212,9 @@ pub(crate) fn environment(tree: &Tree, parsed: Arc<ParsedFiles>) -> Environment 
     layout.module_path.clone_from(&tree.layout().module_path);
     layout.missing_modules = crate::missing_modules(tree);
     layout.missing_modules.extend(code::empty_modules(tree));
+    if layout.missing_modules.contains("stdlib") {
+        layout.stdlib_version = code::puppetfile::read(tree).1.stdlib_version();
+    }
     layout.own_module = code::own_module(tree.files(), &layout.directory);
     code::settings::check_environment_conf(tree.files(), &mut layout);
     // A module does not list what its dependencies need.

@@ -113,6 +113,14 @@ fn nothing_that_is_computed_from_a_secret_is_shown() {
         "to_json([$s])",
         "Notify[$s]",
         "String($s)",
+        "String([$s], {Array => '%(a'})",
+        "String([1, 2], {Array => {format => '%a', separator => $s}})",
+        "type([$s, 'a'], reduced)",
+        "type({ $s => 1 })",
+        "type(Sensitive(Regexp($s)))",
+        "call(Deferred('downcase', [$s]))",
+        "call(Deferred($s, []))",
+        "swapcase([$s, 1])",
         "lookup($s, undef, undef, 1)",
         "Deferred('f', [$s])",
         "lookup('url')",
@@ -132,6 +140,8 @@ fn nothing_that_is_computed_from_a_secret_is_shown() {
         "fail($s)",
         "notify { [$s, $s]: }",
         "Integer($s)",
+        "String(1, {Integer => $s})",
+        "type(1, $s)",
         "assert_type(Enum[a], $s)",
         "file($s) + 1",
         "lookup($s)",
@@ -146,6 +156,21 @@ fn nothing_that_is_computed_from_a_secret_is_shown() {
     let wrapped = "$a = lookup('plain') $b = 'tulip' notify { 'a': message => [Sensitive($a), Sensitive($b)] }";
     let shown = shown(wrapped, &[("data/common.yaml", "plain: orchid")]);
     assert!(!shown.contains("orchid") && !shown.contains("tulip"), "{shown}");
+}
+
+#[test]
+fn the_pin_of_stdlib_decides_which_functions_exist() {
+    for (pin, call, exists) in [
+        ("'8.5.0'", "has_key({}, 1)", true),
+        ("'9.7.0'", "has_key({}, 1)", false),
+        ("'8.5.0'", "stdlib::to_json(1)", false),
+        ("git: 'https://example.com/a', tag: 'v9.0.0'", "stdlib::nested_values({})", false),
+        ("'9.1.0'", "stdlib::nested_values({})", true),
+        (":latest", "stdlib::to_json(1)", true),
+    ] {
+        let puppetfile = format!("mod 'puppetlabs-stdlib', {pin}");
+        assert_eq!(compile(call, &[("Puppetfile", &puppetfile)]).is_ok(), exists, "{pin}: {call}");
+    }
 }
 
 #[test]

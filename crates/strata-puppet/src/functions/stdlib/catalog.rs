@@ -161,10 +161,11 @@ fn defined_with_params(call: &mut Call<'_, '_>) -> Outcome<Value> {
 
 fn getparam(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let text = reference_text(call.get(0)).ok_or(Stop::Unsupported)?;
+    let name = if call.has(1) { call.string(1)? } else { "" };
     let evaluator = &*call.evaluator;
     let value = match evaluator.find_resource(&text) {
         Some(id) if evaluator.conditions.holds(evaluator.resources[id].condition) => {
-            evaluator.attribute_of(id, Key::new(call.string(1)?))
+            evaluator.attribute_of(id, Key::new(name))
         }
         None if evaluator.may_exist(&text).is_none() => Value::NULL,
         _ => return Err(Stop::Unsupported),

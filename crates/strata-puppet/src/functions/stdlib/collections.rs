@@ -21,20 +21,20 @@ use crate::value::{self, View, flattened, integer, is_undef, key_value, secrecy,
 pub(super) const ALL: &[Builtin] = &[
     builtin("pick", 0..=MANY, Own, |call| pick(call, false)).legacy(),
     builtin("pick_default", 1..=MANY, Own, |call| pick(call, true)).legacy(),
-    builtin("merge", 1..=MANY, Own, merge),
+    builtin("merge", 0..=MANY, Own, merge),
     builtin("deep_merge", 2..=MANY, Moves, deep_merge).legacy(),
     builtin("concat", 2..=MANY, Own, concat).with(JoinsLists).legacy(),
     builtin("any2array", 0..=MANY, Own, any2array).legacy(),
     builtin("member", 2..=2, Reads, member).legacy(),
     builtin("count", 1..=2, Reads, count).legacy(),
     builtin("delete", 2..=2, Moves, delete).legacy(),
-    builtin("delete_at", 2..=2, Moves, delete_at).legacy(),
+    builtin("delete_at", 2..=MANY, Moves, delete_at).legacy(),
     builtin("delete_regex", 2..=2, Reads, delete_regex).legacy(),
     builtin("delete_values", 2..=2, Reads, |call| {
         Ok(without(call.hash(0)?, |it| ruby_equals(&it.value, call.get(1))))
     })
     .legacy(),
-    builtin("delete_undef_values", 1..=1, Moves, delete_undef_values).legacy(),
+    builtin("delete_undef_values", 1..=MANY, Moves, delete_undef_values).legacy(),
     builtin("union", 2..=MANY, Reads, union).with(JoinsLists).legacy(),
     builtin("intersection", 2..=2, Reads, |call| {
         shared(call, true).map(|it| Value::list(distinct(it)))
@@ -43,15 +43,15 @@ pub(super) const ALL: &[Builtin] = &[
     builtin("difference", 2..=2, Reads, |call| shared(call, false).map(Value::list)).legacy(),
     builtin("grep", 2..=2, Reads, |call| grep(call, true)).legacy(),
     builtin("reject", 2..=2, Reads, |call| grep(call, false)).legacy(),
-    builtin("prefix", 1..=2, Reads, |call| affixed(call, |text, affix| [affix, text].concat()))
+    builtin("prefix", 1..=MANY, Reads, |call| affixed(call, |text, affix| [affix, text].concat()))
         .legacy(),
-    builtin("suffix", 1..=2, Reads, |call| affixed(call, |text, affix| [text, affix].concat()))
+    builtin("suffix", 1..=MANY, Reads, |call| affixed(call, |text, affix| [text, affix].concat()))
         .legacy(),
-    builtin("reverse", 1..=1, Moves, reverse).legacy(),
-    builtin("zip", 2..=3, Moves, zip).legacy(),
+    builtin("reverse", 1..=MANY, Moves, reverse).legacy(),
+    builtin("zip", 2..=MANY, Moves, zip).legacy(),
     builtin("values_at", 2..=MANY, Moves, values_at).legacy(),
     builtin("nested_values", 1..=1, Moves, nested_values),
-    builtin("range", 1..=3, Reads, range).legacy(),
+    builtin("range", 1..=MANY, Reads, range).legacy(),
     builtin("sort_by", 1..=1, Moves, sort_by),
 ];
 
@@ -321,12 +321,19 @@ fn zip(call: &mut Call<'_, '_>) -> Outcome<Value> {
 fn values_at(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let list = call.array(0)?;
     let mut values = Vec::new();
-    for position in flattened(&call.arguments[1..]).iter().map(ruby) {
+    let positions = flattened(&call.arguments[1..]);
+    if positions.is_empty() {
+        return Err(call.error("needs at least one position"));
+    }
+    for position in positions.iter().map(ruby) {
         let (from, to) = position.split_once('-').unwrap_or((&position, &position));
         let bounds = from.parse().ok().zip(to.parse().ok());
         let found = bounds
             .and_then(|(from, to): (usize, usize)| list.get(from..=to))
             .ok_or(Stop::Unsupported)?;
+        if found.is_empty() {
+            return Err(call.error("has a range that ends before its start"));
+        }
         call.spend(found.len())?;
         values.extend(found.iter().filter(|it| !is_undef(it)).cloned());
     }

@@ -1,5 +1,6 @@
 //! The functions of stdlib that convert between booleans, numbers and strings.
 
+use strata_puppet_types::Inference;
 use strata_value::Value;
 
 use crate::eval::stop::{Outcome, Stop};
@@ -15,6 +16,9 @@ pub(super) const ALL: &[Builtin] = &[
     builtin("bool2num", 1..=MANY, Reads, |call| str2bool(call).map(|it| Value::int(it.into())))
         .legacy(),
     builtin("num2bool", 1..=1, Reads, |call| {
+        if matches!(call.view(0), View::Array(_) | View::Hash(_)) {
+            return Ok(Value::bool(false));
+        }
         num2bool(call).map(Value::bool).ok_or_else(|| call.wrong(0, "a number"))
     })
     .legacy(),
@@ -24,7 +28,7 @@ pub(super) const ALL: &[Builtin] = &[
     builtin("clamp", 1..=3, Reads, clamp).legacy(),
     builtin("convert_base", 2..=2, Writes, convert_base).legacy(),
     builtin("is_a", 2..=2, Own, is_a),
-    builtin("type_of", 1..=1, Reads, |call| type_of(call, "detailed")),
+    builtin("type_of", 1..=1, Reads, |call| type_of(call.get(0), Inference::Detailed)),
     builtin("validate_legacy", 3..=MANY, Own, validate_legacy),
 ];
 
@@ -111,13 +115,20 @@ fn is_a(call: &mut Call<'_, '_>) -> Outcome<Value> {
         .ok_or(Stop::Unsupported)
 }
 
-/// It passes if either the type or the old function takes the value.
+/// Before stdlib 9, it passes if either the type or the old function takes the value.
 fn validate_legacy(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let (View::Type(text) | View::String(text)) = call.view(0) else {
         return Err(call.wrong(0, "a type"));
     };
+    let is_modern = call.evaluator.stdlib_version().is_some_and(|version| version >= 9);
+    if is_modern {
+        super::validation::check_allowed(call)?;
+    }
     if call.evaluator.type_named(text, call.span)?.test(call.get(2)) != Some(false) {
         return Ok(Value::NULL);
+    }
+    if is_modern {
+        return Err(call.error("finds a value of another type"));
     }
     let old = call.string(1)?.into();
     call.evaluator.call_function(old, &call.arguments[2..], None, call.span).map(|_| Value::NULL)

@@ -38,7 +38,10 @@ fn parse_yaml(text: &str) -> Option<Value> {
 
 /// The second argument is the result for an invalid text.
 fn parsed(call: &mut Call<'_, '_>, parse: fn(&str) -> Option<Value>) -> Outcome<Value> {
-    let text = call.string(0)?;
+    let text = match call.string(0) {
+        Err(Stop::Error(_)) if call.has(1) => return Err(Stop::Unsupported),
+        other => other?,
+    };
     call.spend(text.len())?;
     match parse(text) {
         Some(value) if !matches!(view(&value), View::Undef | View::Bool(false)) => Ok(value),

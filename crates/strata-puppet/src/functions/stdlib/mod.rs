@@ -1,12 +1,14 @@
 //! The functions of the module puppetlabs-stdlib. They exist only where that module does.
 //!
-//! Each works as `NAME` and as `stdlib::NAME`. If one gives up on known arguments, the module's own Ruby runs, as it
-//! does for all others.
+//! The files of the installed module decide whether one exists as `NAME`, as `stdlib::NAME`, or not at all. Without
+//! those, its version does. If one gives up on known arguments, the module's own Ruby runs, as it does for all others.
 
 mod catalog;
 mod collections;
 mod conversions;
 mod json;
+mod releases;
+pub(super) mod removed;
 mod strings;
 mod validation;
 
@@ -14,9 +16,11 @@ use std::sync::LazyLock;
 
 use strata_codec::{Limits, json as codec};
 use strata_diagnostics::{SourceFile, Span};
+use strata_files::{Entries, Files};
 use strata_value::{Key, Value};
 
 use super::{Builtin, Builtins, Effect, by_name};
+use crate::environment::Reads;
 use crate::eval::Evaluator;
 use crate::eval::stop::Outcome;
 use crate::opaque;
@@ -30,13 +34,17 @@ static KEPT: [&[Builtin]; 6] = [
     super::random::STDLIB,
 ];
 
-/// The version to assume for a module that is not installed. It has both the old and the new functions.
+/// The version whose behavior to assume if the real one is unknown.
 const USUAL_VERSION: u32 = 8;
 
-/// Finds a function that all versions have.
+/// Finds a function that stdlib 9 has not removed.
 pub(super) fn kept_function(name: &str) -> Option<&'static Builtin> {
     static BY_NAME: LazyLock<Builtins> = LazyLock::new(|| by_name(&KEPT));
     BY_NAME.get(unqualified(name)).copied()
+}
+
+fn function_of_any_version(name: &str) -> Option<&'static Builtin> {
+    kept_function(name).or_else(|| validation::REMOVED_IN_9.iter().find(|it| it.name == name))
 }
 
 /// Lists the functions of all versions.
@@ -83,11 +91,45 @@ impl Evaluator<'_> {
     }
 
     pub(super) fn stdlib_function(&mut self, name: &str) -> Option<&'static Builtin> {
-        if let Some(builtin) = kept_function(name) {
-            return self.stdlib_version().map(|_| builtin);
-        }
-        let removed = validation::REMOVED_IN_9.iter().find(|it| it.name == unqualified(name))?;
-        self.stdlib_version().filter(|version| *version < 9).map(|_| removed)
+        let builtin = function_of_any_version(name)?;
+        self.stdlib_version()?;
+        let environment = self.environment;
+        let directory = environment.module("stdlib", &mut self.log.reads);
+        let library = directory.map(|it| format!("{it}/lib/puppet"));
+        let exists = match (self.file_of_function(name), library) {
+            // The site or another module may have its own function by this name.
+            (Some(file), library) => library.is_some_and(|it| file.starts_with(&it)),
+            (None, Some(library)) if has_entries(&*environment.files, &library) => false,
+            (None, Some(_)) => {
+                let major = environment.stdlib_version.get().copied().flatten();
+                releases::has(major.map(|it| (it, u32::MAX)), name)
+            }
+            (None, None) => releases::has(environment.layout.stdlib_version, name),
+        };
+        exists.then_some(builtin)
+    }
+
+    /// Finds the Ruby of a function without reading it.
+    ///
+    /// The file must not count as read, or a diff would take a change of it for compared.
+    fn file_of_function(&self, name: &str) -> Option<String> {
+        let name = name.replace("::", "/");
+        ["functions", "parser/functions"].into_iter().find_map(|api| {
+            self.environment.plugin(&format!("lib/puppet/{api}/{name}.rb"), &mut Reads::new())
+        })
+    }
+
+    /// Whether the pinned release lacks a function, and no other missing module may have it.
+    pub(super) fn is_ruled_out_by_pin(&self, name: &str) -> bool {
+        let layout = &self.environment.layout;
+        let is_known =
+            function_of_any_version(name).is_some() || removed::replacement(name).is_some();
+        let lacks_others =
+            layout.may_lack_modules || layout.missing_modules.iter().any(|it| it != "stdlib");
+        is_known
+            && layout.stdlib_version.is_some()
+            && !releases::has(layout.stdlib_version, name)
+            && (name.contains("::") || !lacks_others)
     }
 
     /// Returns the major version, or `None` if the environment does not have the module.
@@ -95,6 +137,9 @@ impl Evaluator<'_> {
         *self.known.stdlib_version.get_or_insert_with(|| {
             let environment = self.environment;
             let Some(directory) = environment.module("stdlib", &mut self.log.reads) else {
+                if let Some((major, _)) = environment.layout.stdlib_version {
+                    return Some(major);
+                }
                 // Nearly every server has it, so a sample does not fail without it.
                 return (self.host.is_sample()
                     || environment.is_missing("stdlib", &mut self.log.reads))
@@ -106,6 +151,10 @@ impl Evaluator<'_> {
             Some(declared.unwrap_or(USUAL_VERSION))
         })
     }
+}
+
+fn has_entries(files: &dyn Files, directory: &str) -> bool {
+    matches!(files.list(directory, Entries::All), Ok(Some(names)) if !names.is_empty())
 }
 
 fn major_version(metadata: &SourceFile) -> Option<u32> {

@@ -11,8 +11,8 @@ use strata_value::Value;
 use crate::eval::stop::{Outcome, Stop};
 use crate::functions::Flow::{Reads, Writes};
 use crate::functions::collections::distinct;
-use crate::functions::strings::{changed, is_space};
-use crate::functions::{Builtin, Call, builtin};
+use crate::functions::strings::is_space;
+use crate::functions::{Builtin, Call, MANY, builtin};
 use crate::value::text::ruby;
 use crate::value::{self, View, flattened, is_undef, key_value, text_of, view};
 
@@ -25,9 +25,9 @@ pub(super) const ALL: &[Builtin] = &[
     }),
     builtin("end_with", 2..=2, Reads, |call| has_affix(call, |text, affix| text.ends_with(affix))),
     builtin("squeeze", 1..=2, Writes, squeeze).legacy(),
-    builtin("swapcase", 1..=1, Writes, |call| changed(call, case::swapcase)).legacy(),
-    builtin("regexpescape", 1..=1, Writes, |call| changed(call, Pattern::escape)).legacy(),
-    builtin("uriescape", 1..=1, Writes, |call| {
+    builtin("swapcase", 1..=MANY, Writes, |call| changed(call, case::swapcase)).legacy(),
+    builtin("regexpescape", 1..=MANY, Writes, |call| changed(call, Pattern::escape)).legacy(),
+    builtin("uriescape", 1..=MANY, Writes, |call| {
         if call.evaluator.environment.layout.is_strict {
             return Err(call.error("does not work in Puppet 8"));
         }
@@ -49,6 +49,19 @@ pub(super) const ALL: &[Builtin] = &[
     builtin("enclose_ipv6", 1..=1, Reads, enclose_ipv6).legacy(),
 ];
 
+/// Changes a string, or the strings in an array. Other elements stay as they are.
+fn changed(call: &Call<'_, '_>, change: fn(&str) -> String) -> Outcome<Value> {
+    let apply = |value: &Value| match text_of(value) {
+        Some(text) => Value::string(change(text)),
+        None => value.clone(),
+    };
+    match call.view(0) {
+        View::String(_) => Ok(apply(call.get(0))),
+        View::Array(list) => Ok(value::array(list.iter().map(apply))),
+        _ => Err(call.wrong(0, "a String or an Array")),
+    }
+}
+
 fn basename(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let suffix = if call.has(1) { call.string(1)? } else { "" };
     Ok(Value::string(paths::basename(call.string(0)?, suffix)))
@@ -63,7 +76,12 @@ fn dirname(call: &mut Call<'_, '_>) -> Outcome<Value> {
 
 fn has_affix(call: &Call<'_, '_>, has: fn(&str, &str) -> bool) -> Outcome<Value> {
     let text = call.string(0)?;
-    Ok(Value::bool(flattened([call.get(1)]).iter().any(|affix| has(text, &ruby(affix)))))
+    let affixes = flattened([call.get(1)]);
+    let is_valid = |affix| text_of(affix).is_some_and(|it| !it.is_empty());
+    if affixes.is_empty() || !affixes.iter().all(is_valid) {
+        return Err(call.error("expects one or more strings that are not empty"));
+    }
+    Ok(Value::bool(affixes.iter().any(|affix| has(text, &ruby(affix)))))
 }
 
 fn squeeze(call: &mut Call<'_, '_>) -> Outcome<Value> {

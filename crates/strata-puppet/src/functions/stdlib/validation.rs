@@ -15,18 +15,18 @@ pub(super) const REMOVED_IN_9: &[Builtin] = &[
     builtin("has_key", 2..=2, Moves, |call| {
         Ok(Value::bool(call.hash(0)?.get(key_of(call.get(1))).is_some()))
     }),
-    builtin("is_array", 1..=1, Moves, |call| is(call, is_array)),
+    builtin("is_array", 1..=MANY, Moves, |call| is(call, is_array)),
     builtin("is_hash", 1..=1, Moves, |call| is(call, is_hash)),
     builtin("is_bool", 1..=1, Moves, |call| is(call, is_bool)),
-    builtin("is_string", 1..=1, Moves, |call| {
+    builtin("is_string", 1..=MANY, Moves, |call| {
         is(call, |it| text_of(it).is_some() && !is_canonical_number(it))
     })
     .legacy(),
-    builtin("is_integer", 1..=1, Moves, |call| is(call, is_integer)),
+    builtin("is_integer", 1..=1, Moves, |call| is_on_one_line(call, is_integer)),
     builtin("is_float", 1..=1, Moves, |call| {
         is(call, |it| is_canonical_number(it) && !is_integer(it))
     }),
-    builtin("is_numeric", 1..=1, Moves, |call| is(call, is_numeric)),
+    builtin("is_numeric", 1..=1, Moves, |call| is_on_one_line(call, is_numeric)),
     builtin("is_ip_address", 1..=1, Moves, |call| is(call, is_ip_address)),
     builtin("is_domain_name", 1..=1, Moves, |call| is(call, is_domain_name)),
     builtin("is_absolute_path", 1..=1, Moves, |call| is(call, is_absolute_path)),
@@ -64,7 +64,7 @@ pub(super) const REMOVED_IN_9: &[Builtin] = &[
 ];
 
 /// They are deprecated, which Puppet 8 makes an error.
-fn check_allowed(call: &Call<'_, '_>) -> Outcome<()> {
+pub(super) fn check_allowed(call: &Call<'_, '_>) -> Outcome<()> {
     if call.evaluator.environment.layout.is_strict {
         return Err(call.error("is deprecated").hint("test the value against a type instead"));
     }
@@ -74,6 +74,15 @@ fn check_allowed(call: &Call<'_, '_>) -> Outcome<()> {
 fn is(call: &Call<'_, '_>, test: fn(&Value) -> bool) -> Outcome<Value> {
     check_allowed(call)?;
     Ok(Value::bool(test(call.get(0))))
+}
+
+/// For a test whose pattern in stdlib may match any one of several lines.
+fn is_on_one_line(call: &Call<'_, '_>, test: fn(&Value) -> bool) -> Outcome<Value> {
+    let answer = is(call, test)?;
+    if text_of(call.get(0)).is_some_and(|it| it.contains('\n')) {
+        return Err(Stop::Unsupported);
+    }
+    Ok(answer)
 }
 
 fn validate(
@@ -94,6 +103,19 @@ fn validate(
 fn in_range(call: &Call<'_, '_>, measure: fn(&Value) -> Option<f64>) -> Outcome<Value> {
     check_allowed(call)?;
     let [max, min] = [1, 2].map(|at| ruby(call.get(at)).parse::<f64>().ok());
+    let has_plain_bounds = match call.arguments.len() {
+        _ if call.name == "validate_slength"
+            && (max <= Some(0.0) || min.is_some_and(|it| it < 0.0)) =>
+        {
+            false
+        }
+        2 => max.is_some(),
+        3 => min.is_some(),
+        _ => true,
+    };
+    if !has_plain_bounds {
+        return Err(Stop::Unsupported);
+    }
     for value in flattened([call.get(0)]) {
         // Ruby reads more forms of numbers.
         let size = measure(&value).ok_or(Stop::Unsupported)?;
@@ -161,6 +183,9 @@ fn is_ip_address(value: &Value) -> bool {
 
 fn is_domain_name(value: &Value) -> bool {
     let Some(name) = text_of(value) else { return false };
+    if name == "." {
+        return true;
+    }
     let name = name.strip_suffix('.').unwrap_or(name);
     let is_label = |label: &str| {
         (1..=63).contains(&label.len())

@@ -80,12 +80,13 @@ fn parse_script(
     let parsed = with_stack(script, || ruby_prism::parse_with_options(script.as_bytes(), &options));
 
     let mut lowering = Lowering::new(map, parsed.frozen_string_literals());
+    let errors = || parsed.errors().filter(|it| !is_leading_bracket(it, script));
     // The end of a template says nothing. Where Prism only guesses how to go on, a later
     // error names what is open, such as an `if` without `end`.
-    let mut causes = parsed.errors().filter(|it| {
+    let mut causes = errors().filter(|it| {
         map.is_none() || !String::from_utf8_lossy(it.message()).contains(", assuming")
     });
-    match causes.next().or(parsed.errors().next()) {
+    match causes.next().or(errors().next()) {
         Some(_) if !is_utf8 => return Err(ParseError::Unsupported(OTHER_ENCODING)),
         Some(error) => return Err(refusal(&error, lowering.span(&error.location()))),
         None => {}
@@ -109,6 +110,15 @@ fn parse_script(
 fn with_stack<T>(script: &str, run: impl FnOnce() -> T) -> T {
     let bytes = (128 << 10) + script.len().min(10_000) * 4096 + script.len() * 256;
     stacker::maybe_grow(bytes, bytes, run)
+}
+
+/// Prism takes `/[]a]/` for an empty class. In Ruby, the first `]` is a literal if another follows.
+fn is_leading_bracket(error: &Diagnostic<'_>, script: &str) -> bool {
+    if !error.message().starts_with(b"empty char-class") {
+        return false;
+    }
+    let rest = script.get(error.location().start() as usize..).unwrap_or_default();
+    rest.lines().next().is_some_and(|line| line.matches(']').count() > 1)
 }
 
 fn refusal(error: &Diagnostic<'_>, span: Span) -> ParseError {

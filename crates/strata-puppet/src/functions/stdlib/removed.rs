@@ -1,0 +1,42 @@
+//! What to write instead of the functions that stdlib 9 has removed.
+
+/// Returns the help for a removed function. Those that Puppet has itself, such as `join`, need none.
+pub(crate) fn replacement(name: &str) -> Option<&'static str> {
+    Some(match name {
+        "dig44" => "use `dig` or `get` instead",
+        "has_key" => "use `$key in $hash` instead",
+        "hash" => "use `Hash($array)` instead",
+        "is_absolute_path" => "use `$value =~ Stdlib::Absolutepath` instead",
+        "is_array" => "use `$value =~ Array` instead",
+        "is_bool" => "use `$value =~ Boolean` instead",
+        "is_domain_name" => "use `$value =~ Stdlib::Fqdn` instead",
+        "is_email_address" => "use `$value =~ Stdlib::Email` instead",
+        "is_float" => "use `$value =~ Float` instead",
+        "is_function_available" => "use `stdlib::has_function` instead",
+        "is_hash" => "use `$value =~ Hash` instead",
+        "is_integer" => "use `$value =~ Integer` instead",
+        "is_ip_address" => "use `$value =~ Stdlib::IP::Address` instead",
+        "is_ipv4_address" => "use `$value =~ Stdlib::IP::Address::V4` instead",
+        "is_ipv6_address" => "use `$value =~ Stdlib::IP::Address::V6` instead",
+        "is_mac_address" => "use `$value =~ Stdlib::MAC` instead",
+        "is_numeric" => "use `$value =~ Numeric` instead",
+        "is_string" => "use `$value =~ String` instead",
+        "private" => "use `assert_private` instead",
+        "sprintf_hash" => "use `sprintf` instead",
+        "try_get_value" => "use `get` instead, with dots in the path",
+        "type3x" => "use `type` instead, or match the value against a type",
+        "validate_absolute_path" => "use `assert_type(Stdlib::Absolutepath, $value)` instead",
+        "validate_array" => "use `assert_type(Array, $value)` instead",
+        "validate_bool" => "use `assert_type(Boolean, $value)` instead",
+        "validate_hash" => "use `assert_type(Hash, $value)` instead",
+        "validate_integer" => "use `assert_type(Integer, $value)` instead",
+        "validate_ip_address" => "use `assert_type(Stdlib::IP::Address, $value)` instead",
+        "validate_ipv4_address" => "use `assert_type(Stdlib::IP::Address::V4, $value)` instead",
+        "validate_ipv6_address" => "use `assert_type(Stdlib::IP::Address::V6, $value)` instead",
+        "validate_numeric" => "use `assert_type(Numeric, $value)` instead",
+        "validate_re" => "use `assert_type(Pattern[/…/], $value)` instead",
+        "validate_slength" => "use `assert_type(String[$min, $max], $value)` instead",
+        "validate_string" => "use `assert_type(Optional[String], $value)` instead",
+        _ => return None,
+    })
+}
