@@ -445,3 +445,16 @@ fn a_secret_beside_a_token_of_private_data_stays_hidden() {
         assert!(text.contains("(sensitive)") && !text.contains("Zq81"), "{text}");
     }
 }
+
+#[test]
+fn an_argument_of_a_concealing_class_is_hidden_below_its_own_title() {
+    let site = queue(
+        "if false {\n  class {\n    'queue::login':\n      word => 'Zq81-old',\n  }\n}",
+        &[(
+            "modules/queue/manifests/login.pp",
+            "class queue::login ($word) { notice(Sensitive($word)) }",
+        )],
+    );
+    let text = site.expect(1, EDIT);
+    assert!(text.contains("(sensitive)") && !text.contains("Zq81"), "{text}");
+}

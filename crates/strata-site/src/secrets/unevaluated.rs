@@ -115,7 +115,9 @@ fn suspect_lines<'t>(fleets: [&Fleet; 2], text: &'t str) -> HashSet<&'t str> {
         // The name in a definition declares nothing.
         let is_of_name = |c: char| c.is_alphanumeric() || matches!(c, '_' | ':');
         let rest = after_keyword.map_or(line, |it| it.trim_start_matches(is_of_name));
-        suggests_secret(line) || rest.contains('{') && words(rest).any(is_concealing)
+        // After `class {`, the title may have a line of its own.
+        let is_title = line.starts_with(['\'', '"']) || line.ends_with(':');
+        suggests_secret(line) || (is_title || rest.contains('{')) && words(rest).any(is_concealing)
     });
     let after_dollars = suspect.iter().flat_map(|line| line.split('$').skip(1));
     let variables: HashSet<_> = after_dollars.filter_map(|it| words(it).next()).collect();
