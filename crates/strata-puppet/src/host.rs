@@ -23,6 +23,16 @@ pub trait Host {
         false
     }
 
+    /// Whether its catalog is to list its [hazards](crate::Hazard). That rules out replays.
+    fn notes_hazards(&self) -> bool {
+        false
+    }
+
+    /// Whether only the agents before Puppet 8 send a fact.
+    fn is_legacy_fact(&self, _name: Key) -> bool {
+        false
+    }
+
     /// Returns a top-scope variable that no code sets, such as a fact, `facts`, `trusted` or `environment`.
     ///
     /// The caller only follows `path` into the value, so the maps on the way may lack their other entries.

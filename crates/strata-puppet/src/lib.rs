@@ -13,6 +13,7 @@
 //! assert_eq!(found.lookups[0].key.to_string(), "*::port");
 //! ```
 
+mod agent;
 mod ast;
 mod bridge;
 pub mod catalog;
@@ -28,6 +29,7 @@ mod lexer;
 pub mod limits;
 pub mod loading;
 mod lower;
+mod names;
 pub mod opaque;
 mod parsed;
 mod parser;
@@ -44,12 +46,15 @@ mod value;
 
 use strata_diagnostics::{Diagnostics, SourceFile};
 
+pub use agent::{Machine, RunReport};
 pub use catalog::Catalog;
 pub use environment::{Body, Declared, Environment, GlobalVariable, Layout, Passage};
+pub use eval::hazards::Hazard;
 pub use flows::Inputs;
 pub use functions::clues;
 pub use functions::mentions::variables_set_by_ruby;
 pub use host::{BackendCall, BackendReply, Found, Host, Question, Variables};
+pub use names::{NameKind, UnknownName};
 pub use parsed::{ParsedFile, ParsedFiles};
 pub use pattern::{Part, Pattern};
 pub use quoting::add_source;

@@ -6,8 +6,9 @@
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use hashbrown::HashMap;
-use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_files::{FileError, Files, path};
+use strata_ruby::syntax::ParseError;
 use strata_value::{Key, Origin};
 
 use crate::ast::{Callable, Manifest};
@@ -186,6 +187,13 @@ impl ParsedFile {
         self.program.get(language, || {
             ruby::parse(&self.path, &self.text, language, Origin::at(self.source().base()))
         })
+    }
+
+    /// The error with which Ruby refuses the [program](Self::program).
+    pub(crate) fn syntax_error(&self, language: Language) -> Option<Diagnostic> {
+        let Err(ParseError::Syntax { message, span }) = self.program(language) else { return None };
+        let span = self.source().span(span.start as usize..span.end as usize);
+        Some(Diagnostic::error("puppet-syntax", message).at(span, ""))
     }
 
     pub(crate) fn template(&self) -> Loaded<Arc<Callable>> {

@@ -42,6 +42,7 @@ mod hierarchy;
 mod hosts;
 mod keys;
 pub mod layered;
+mod legacy_facts;
 pub mod lint;
 mod listing;
 pub mod parallel;

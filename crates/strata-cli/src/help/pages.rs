@@ -99,6 +99,7 @@ pub(super) const PAGES: &[Page] = &[
             "strata diff HEAD~1",
             "strata diff origin/production...HEAD --format markdown",
             "strata diff --staged",
+            "strata diff origin/production --fail-on errors",
             "strata diff --key 'nginx::*' --where 'facts.role == \"web\"'",
             "strata diff --between web1 web2",
             "strata diff --between test.tfvars live.tfvars",
@@ -108,7 +109,7 @@ pub(super) const PAGES: &[Page] = &[
             (0, "Nothing differs"),
             (1, "No difference was found, but something was not compared"),
             INVALID,
-            (4, "There are differences"),
+            (4, "There are differences; with `--fail-on errors`, there is a new error"),
         ],
     },
     Page {
@@ -118,6 +119,7 @@ pub(super) const PAGES: &[Page] = &[
             "strata lint --since origin/production --format github",
             "strata lint --select unused-key --fix",
             "strata lint --catalogs",
+            "strata lint --upgrade puppet8",
         ],
         common: &["since", "select", "ignore", "fix", "format"],
         statuses: &[

@@ -48,3 +48,13 @@ fn every_kind_of_diff_earns_its_all_clear() {
 fn an_edit_of_yaml_changes_one_thing() {
     law("ruby --version", "", "edit_yaml.py", 50);
 }
+
+#[test]
+fn an_agent_refuses_all_that_strata_says_it_would() {
+    let Some(scratch) =
+        Scratch::with(&format!("ls /usr/share/puppet/modules/stdlib; {OFFLINE} true"))
+    else {
+        return;
+    };
+    scratch.run(&format!(r#"{OFFLINE} ruby "$PROJECT/tools/laws/agent.rb" --count 20"#));
+}

@@ -9,6 +9,7 @@ mod explorer;
 mod fetch;
 mod fix;
 mod fresh_clone;
+mod gate;
 mod gpg;
 mod hidden_changes;
 mod laws;

@@ -6,7 +6,7 @@ const LEVELS: &str = "{version: 5, hierarchy: [{name: A, paths: ['nodes/%{facts.
     'racks/%{facts.rack}.yaml', 'roles/%{facts.role}.yaml', common.yaml]}]}";
 
 /// Commits a site without facts.
-fn site(files: &[(&str, &str)]) -> Scratch {
+pub(crate) fn site(files: &[(&str, &str)]) -> Scratch {
     let site = Scratch::new();
     let mut script = "rm -rf ~/control/*\n".to_owned();
     for (path, text) in [("hiera.yaml", LEVELS), ("data/common.yaml", "a: 1")].iter().chain(files) {

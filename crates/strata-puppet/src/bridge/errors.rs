@@ -4,7 +4,7 @@ use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostic, Span};
 use strata_ruby::errors::{RUNTIME_ERROR, error};
 use strata_ruby::syntax::ParseError;
-use strata_ruby::{Builtin, Result, Stop, Value, limits};
+use strata_ruby::{Builtin, Result, Ruby, Stop, Value, limits};
 
 use super::{Session, span_at};
 use crate::eval::stop::{Outcome, Stop as PuppetStop};
@@ -92,7 +92,7 @@ impl Session<'_, '_> {
             return PuppetStop::Error(error.clone().into());
         }
         let report = ruby.with(self).report(exception);
-        match report.and_then(|(message, place)| Ok((self.shown(message)?, place))) {
+        match report.and_then(|(message, place)| Ok((shown_message(ruby, message)?, place))) {
             Ok((message, place)) if message == HIDDEN => {
                 let class =
                     ruby.class_of(exception).map(|it| ruby.class_name(it)).unwrap_or_default();
@@ -105,21 +105,6 @@ impl Session<'_, '_> {
             Err(Stop::Limit(name, _)) => limit(name, self.span),
             Err(_) => PuppetStop::error(self.span, "Ruby raises an exception"),
         }
-    }
-
-    /// Writes a message without its secrets.
-    fn shown(&self, message: Value) -> Result<String> {
-        let (text, pieces) = self.ruby.pieces(message)?;
-        let mut shown = String::new();
-        for piece in pieces {
-            match &piece.opaque {
-                _ if piece.is_secret && shown.ends_with(HIDDEN) => {}
-                _ if piece.is_secret => shown.push_str(HIDDEN),
-                Some(unknown) => shown.push_str(&crate::value::text::shown(unknown)),
-                None => shown.push_str(&String::from_utf8_lossy(&text.bytes()[piece.range])),
-            }
-        }
-        Ok(shown.trim_end().replace(super::server_paths::SERVER, "…"))
     }
 
     /// `base` is the address of the text, if it is in a file.
@@ -138,6 +123,21 @@ impl Session<'_, '_> {
         };
         self.stopped(stop, None)
     }
+}
+
+/// Writes a message without its secrets.
+pub(crate) fn shown_message(ruby: &Ruby, message: Value) -> Result<String> {
+    let (text, pieces) = ruby.pieces(message)?;
+    let mut shown = String::new();
+    for piece in pieces {
+        match &piece.opaque {
+            _ if piece.is_secret && shown.ends_with(HIDDEN) => {}
+            _ if piece.is_secret => shown.push_str(HIDDEN),
+            Some(unknown) => shown.push_str(&crate::value::text::shown(unknown)),
+            None => shown.push_str(&String::from_utf8_lossy(&text.bytes()[piece.range])),
+        }
+    }
+    Ok(shown.trim_end().replace(super::server_paths::SERVER, "…"))
 }
 
 fn limit(name: &str, span: Span) -> PuppetStop {

@@ -92,7 +92,7 @@ pub(super) const UTILITIES: &[Method] = &[
     method("deterministic_rand", 2..=2, |vm, call| vm.to_s(seeded_number(vm, call)?)),
 ];
 
-pub(super) fn constant(vm: &Vm<'_>, name: &str) -> Result {
+pub(crate) fn constant(vm: &Vm<'_>, name: &str) -> Result {
     vm.send((&OBJECT).into(), "const_get", &[Value::symbol(name)])
 }
 
@@ -106,8 +106,13 @@ fn is_absolute_path(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     if vm.type_of(call.get(0))? != Type::String || !matches!(platform, "posix" | "windows") {
         return Err(unsupported(vm, call));
     }
-    let is_absolute = |line: &str| {
-        if platform == "posix" {
+    Ok(is_absolute(&vm.str(call.get(0))?, platform == "windows").into())
+}
+
+/// Puppet's test for an absolute path, which any line of the text can pass.
+pub(crate) fn is_absolute(path: &str, is_windows: bool) -> bool {
+    path.split('\n').any(|line| {
+        if !is_windows {
             return line.starts_with('/');
         }
         match line.split(['/', '\\']).collect::<Vec<_>>()[..] {
@@ -117,8 +122,7 @@ fn is_absolute_path(vm: &Vm<'_>, call: &Call<'_>) -> Result {
             }
             _ => false,
         }
-    };
-    Ok(vm.str(call.get(0))?.split('\n').any(is_absolute).into())
+    })
 }
 
 impl Session<'_, '_> {

@@ -46,6 +46,8 @@ use crate::eval::Evaluator;
 use crate::eval::scopes::ScopeId;
 use crate::eval::stop::Outcome;
 use crate::functions::erb::ErbFile;
+pub(crate) use errors::shown_message;
+pub(crate) use library::{constant, is_absolute};
 pub(crate) use obstacles::Unfinished;
 
 /// The hosted methods whose reads and effects the [recording of a body](crate::eval::replay) sees.

@@ -216,7 +216,18 @@ impl Session<'_, '_> {
                 Err(ruby
                     .error_in_own_words(&ARGUMENT_ERROR, format!("unknown variable `{written}`")))
             }
-            _ => Ok(Value::NIL),
+            _ if ruby.is_rescuing() => Ok(Value::NIL),
+            _ => {
+                let error = || {
+                    crate::eval::stop::Stop::error(
+                        super::span_at(ruby.place()),
+                        format!("unknown variable `{written}`"),
+                    )
+                    .hint("set it, or test it with `scope.exist?`")
+                };
+                let outcome = self.evaluator.refuse_if_strict(error);
+                self.unless_stopped(outcome).map(|()| Value::NIL)
+            }
         }
     }
 

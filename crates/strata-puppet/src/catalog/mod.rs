@@ -36,6 +36,12 @@ pub struct Catalog {
     pub lookups: Vec<Lookup>,
     /// In the order of Puppet's catalog. Classes and instances of defined types count.
     pub resources: Vec<Resource>,
+    /// `Class[main]`, `Stage[main]` and any node definition. They can have relationships too.
+    pub roots: Vec<Resource>,
+    /// The references of the virtual and exported resources that the host does not get.
+    pub(crate) unrealized: HashSet<arcstr::ArcStr>,
+    /// It is empty unless the host [asks for them](crate::Host::notes_hazards).
+    pub hazards: Vec<crate::Hazard>,
     /// What `notice` printed.
     pub notices: Vec<Value>,
     /// The places where Ruby or a missing module may declare resources that are not listed.
@@ -97,6 +103,7 @@ pub struct Lookup {
 /// A resource, a class, or an instance of a defined type.
 #[derive(Debug)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Resource {
     /// Such as `File` or `Apache::Vhost`.
     pub ty: &'static str,
@@ -106,6 +113,8 @@ pub struct Resource {
     pub parameters: Map,
     /// Stands for all further parameters, if an opaque value has them.
     pub other_parameters: Option<Value>,
+    /// Whether those come from anything but its title.
+    pub(crate) has_opaque_attributes: bool,
     /// Whether other hosts can collect it.
     pub is_exported: bool,
     /// Whether this host gets it. That is false only for an exported one.
@@ -256,7 +265,7 @@ impl Catalog {
             }
         };
         change_map(&mut self.variables);
-        for resource in &mut self.resources {
+        for resource in self.resources.iter_mut().chain(&mut self.roots) {
             change_map(&mut resource.parameters);
         }
         for value in

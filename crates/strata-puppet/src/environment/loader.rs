@@ -74,7 +74,29 @@ impl Environment {
             return Ok(Some(alias.clone()));
         }
         let manifest = self.autoloaded("types", &name.to_ascii_lowercase(), reads)?;
-        Ok(manifest.and_then(|it| it.aliases.iter().find(is_wanted).cloned()))
+        let find = |it: Arc<Manifest>| it.aliases.iter().find(is_wanted).cloned();
+        Ok(manifest
+            .and_then(find)
+            .or_else(|| self.beside_class(&name.to_ascii_lowercase(), reads, find)))
+    }
+
+    /// Finds `web::site::port` in the file of `web::site` or `web`. Puppet has it once it has loaded that class.
+    pub(crate) fn beside_class<T>(
+        &self,
+        name: &str,
+        reads: &mut Reads,
+        find: impl Fn(Arc<Manifest>) -> Option<T>,
+    ) -> Option<T> {
+        let (class, _) = name.rsplit_once("::").filter(|_| name.split("::").all(is_segment))?;
+        let module = module_of(class);
+        let directory = self.module(module, reads)?;
+        namespaces(class).find_map(|namespace| {
+            let path = manifest_path(&directory, "manifests", namespace);
+            let found =
+                find(self.manifest(&path, Some(Key::new(module)), &mut Reads::new()).ok()??)?;
+            reads.insert(Key::new(&path));
+            Some(found)
+        })
     }
 
     /// Reads the file for `a::b::c` in the directory `kind` of a module, or of the environment.
@@ -160,7 +182,7 @@ fn is_segment(name: &str) -> bool {
 }
 
 /// A file of a module may only define its own name, and those below it.
-fn check_placement(manifest: &Manifest, namespace: &str) -> Loaded<()> {
+pub(crate) fn check_placement(manifest: &Manifest, namespace: &str) -> Loaded<()> {
     let error = |message: String, span| Diagnostic::error("puppet-error", message).at(span, "");
     if let Some(statement) = manifest.statements.first() {
         let message = "a manifest of a module may have only definitions".to_owned();

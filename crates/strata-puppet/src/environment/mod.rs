@@ -19,6 +19,7 @@ use strata_files::{FileError, Files, path};
 use strata_puppet_types::code::Reader;
 use strata_value::Key;
 
+use crate::agent::ruby::RubyType;
 use crate::ast::{Callable, Definition, Manifest};
 use crate::eval::Evaluator;
 use crate::eval::replay::Recordings;
@@ -109,6 +110,12 @@ pub struct Environment {
     pub(crate) stdlib_version: OnceLock<Option<u32>>,
     types: Cache<Arc<TypeInfo>>,
     assigned: OnceLock<Assigned>,
+    /// These two are by the name of the type.
+    pub(crate) ruby_types: Cache<Option<Arc<RubyType>>>,
+    pub(crate) providers: Cache<Arc<[Arc<ParsedFile>]>>,
+    pub(crate) missing_files: Cache<bool>,
+    /// Those that a definition may set, by its address.
+    pub(crate) variable_names: Cache<Option<Arc<hashbrown::HashSet<Key>>>>,
     selections: Cache<Arc<Selection>>,
     ahead: Ahead,
     pub(crate) recordings: Recordings,
@@ -160,6 +167,10 @@ impl Environment {
             stdlib_version: OnceLock::new(),
             types: Cache::default(),
             assigned: OnceLock::new(),
+            ruby_types: Cache::default(),
+            providers: Cache::default(),
+            missing_files: Cache::default(),
+            variable_names: Cache::default(),
             selections: Cache::default(),
             ahead: Ahead::default(),
             recordings: Recordings::default(),

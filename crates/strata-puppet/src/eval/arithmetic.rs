@@ -85,7 +85,13 @@ impl Evaluator<'_> {
     pub(super) fn number(&self, value: &Value, span: Span) -> Outcome<Value> {
         let number = match view(value) {
             View::Int(_) | View::Float(_) => Some(value.clone()),
-            View::String(text) if !self.environment.layout.is_strict => parse_number(text),
+            View::String(text) => {
+                self.refuse_if_strict(|| {
+                    Stop::error(span, "expected a number, found a String")
+                        .hint("convert it with `Integer(…)` or `Float(…)`")
+                })?;
+                parse_number(text)
+            }
             _ => None,
         };
         number.ok_or_else(|| {

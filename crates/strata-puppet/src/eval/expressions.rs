@@ -189,8 +189,10 @@ impl Evaluator<'_> {
         let hash = value::hash(entries);
         let is_short = matches!(view(&hash), View::Hash(map) if map.len() < pairs.len());
         let is_literal = || pairs.iter().all(|(key, _)| matches!(key.kind, Form::Literal(_)));
-        if is_short && self.environment.layout.is_strict && is_literal() {
-            return Err(Stop::error(span, "the hash has a key twice"));
+        if is_short && is_literal() {
+            self.refuse_if_strict(|| {
+                Stop::error(span, "the hash has a key twice").hint("remove the first one")
+            })?;
         }
         bounded(hash.at(Origin::at(span.start)), span)
     }

@@ -97,11 +97,15 @@ impl Evaluator<'_> {
         }
         let mut identities = HashMap::new();
         let mut entries = Vec::new();
-        let mut resources = Vec::with_capacity(listed.len());
-        for id in listed {
+        let mut resources = Vec::with_capacity(self.resources.all.len());
+        let count = listed.len();
+        let node = self.resources.by_type.get(&Key::new("Node")).and_then(|it| it.first().copied());
+        for id in listed.into_iter().chain(0..FIRST_DECLARED).chain(node) {
             let parameters = take_parameters(&mut self.resources[id], &mut entries);
             resources.push(self.listed_resource(id, parameters, &positions, &mut identities));
         }
+        let roots = resources.split_off(count);
+        let unrealized = self.resources.all.iter().filter(|it| it.is_virtual);
         let log = mem::take(&mut self.log);
         let is_possible = |condition| self.conditions.is_possible(condition);
 
@@ -145,6 +149,9 @@ impl Evaluator<'_> {
             classes,
             lookups: self.distinct_lookups(log.lookups),
             resources,
+            roots,
+            unrealized: unrealized.map(|it| it.reference.clone()).collect(),
+            hazards: self.hazards.as_ref().map(|it| it.take().all).unwrap_or_default(),
             notices: log
                 .notices
                 .into_iter()
@@ -207,18 +214,23 @@ impl Evaluator<'_> {
             return Vec::new();
         }
         let mut containers = Vec::new();
-        for &(id, condition) in
+        for &(id, condition, place) in
             class.containers.iter().filter(|it| self.conditions.is_possible(it.1))
         {
             let container = &self.resources[id];
-            containers.push((container, self.conditions.doubt(condition, container.condition)));
+            containers.push((
+                container,
+                self.conditions.doubt(condition, container.condition),
+                place,
+            ));
         }
         containers
-            .sort_unstable_by_key(|(container, doubt)| (&container.reference, doubt.is_some()));
-        containers.dedup_by_key(|(container, _)| &container.reference);
-        let reference = |(container, doubt): (&Resource, Option<&Value>)| match doubt {
+            .sort_unstable_by_key(|(container, doubt, _)| (&container.reference, doubt.is_some()));
+        containers.dedup_by_key(|(container, ..)| &container.reference);
+        let reference = |(container, doubt, place): (&Resource, Option<&Value>, Origin)| match doubt
+        {
             Some(cause) => opaque::derived("contain", &[cause, &container.as_value()]),
-            None => container.as_value(),
+            None => container.as_value().at(place),
         };
         containers.into_iter().map(reference).collect()
     }
@@ -254,6 +266,7 @@ impl Evaluator<'_> {
             title: resource.title.clone(),
             parameters,
             other_parameters,
+            has_opaque_attributes: resource.others.is_some(),
             is_exported: resource.is_exported,
             is_collected: !resource.is_virtual,
             contained_in: self.containers_of(resource),

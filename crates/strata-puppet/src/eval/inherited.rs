@@ -56,7 +56,7 @@ impl Evaluator<'_> {
             if !resource.is_class() {
                 contents.push((self.scopes.all[resource.scope].resource, id, ALWAYS));
             }
-            for &(container, condition) in &resource.containers {
+            for &(container, condition, _) in &resource.containers {
                 if self.conditions.is_possible(condition) {
                     contents.push((container, id, condition));
                 }

@@ -19,6 +19,7 @@ pub(crate) mod declarations;
 mod defaults;
 mod expressions;
 mod finish;
+pub(crate) mod hazards;
 mod inherited;
 pub(crate) mod matching;
 pub(crate) mod nodes;
@@ -38,6 +39,7 @@ mod typical;
 mod unseen_classes;
 pub(crate) mod variables;
 
+use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -98,6 +100,7 @@ pub(crate) struct Evaluator<'e> {
     /// Whether the host is a sample that stands for many.
     is_sample: bool,
     is_typical: bool,
+    hazards: Option<RefCell<hazards::Hazards>>,
     steps: u64,
     nesting: u32,
 }
@@ -168,6 +171,7 @@ impl<'e> Evaluator<'e> {
             environment,
             is_sample: host.is_sample() && !host.is_typical(),
             is_typical: host.is_typical(),
+            hazards: host.notes_hazards().then(RefCell::default),
             host,
             scopes: Scopes::new(),
             resources: Resources::new(),

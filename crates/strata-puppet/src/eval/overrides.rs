@@ -112,11 +112,11 @@ impl Evaluator<'_> {
             );
             return Err(Stop::error(change.span, message).via(resource.span, "declared here"));
         }
-        if resource.has_begun && self.environment.layout.is_strict {
-            return Err(Stop::error(
-                change.span,
-                format!("{} has already been evaluated", resource.shown()),
-            ));
+        if resource.has_begun {
+            self.refuse_if_strict(|| {
+                Stop::error(change.span, format!("{} has already been evaluated", resource.shown()))
+                    .hint("set the attribute in its declaration")
+            })?;
         }
         if let Some(others) = &change.attributes.others {
             self.resources[id].others = Some(others.clone());

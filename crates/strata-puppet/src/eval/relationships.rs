@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use strata_diagnostics::Span;
-use strata_value::{Key, Value};
+use strata_value::{Key, Origin, Value};
 
 use super::Evaluator;
 use super::collectors::{COLLECTOR, reference_text};
@@ -23,7 +23,10 @@ pub(super) struct Relationship {
     pub second: Value,
     notifies: bool,
     pub condition: ConditionId,
+    /// The whole chain.
     span: Span,
+    /// The operand after the arrow.
+    place: Origin,
 }
 
 /// The resource if it is known, its reference, and the condition under which an arrow reaches it.
@@ -50,6 +53,7 @@ impl Evaluator<'_> {
                     notifies: arrow.notifies,
                     condition: self.conditions.current,
                     span,
+                    place: Origin::at(operand.span.start),
                 }));
             }
             if let [only] = &right[..]
@@ -138,7 +142,7 @@ impl Evaluator<'_> {
                     Some(doubtful) => {
                         opaque::derived("arrow", &[self.conditions.cause(doubtful), target])
                     }
-                    None => target.clone(),
+                    None => target.clone().at(relationship.place),
                 });
             }
             if !added.is_empty() {
@@ -183,8 +187,14 @@ impl Evaluator<'_> {
         span: Span,
     ) -> Outcome<()> {
         let resource = &self.resources[id];
-        let mut all = flattened(resource.value(name));
-        all.extend(added);
+        // Each reference keeps its own line, which the error about a cycle shows.
+        let placed = |it: Value, span: Span| {
+            if it.origin() == Origin::NONE { it.at(Origin::at(span.start)) } else { it }
+        };
+        let earlier = resource.attribute(name).map_or(span, |it| it.span);
+        let mut all: Vec<_> =
+            flattened(resource.value(name)).into_iter().map(|it| placed(it, earlier)).collect();
+        all.extend(added.into_iter().map(|it| placed(it, span)));
         let source = resource.source;
         self.spend(all.len() / 4, span)?;
         self.set_attribute(

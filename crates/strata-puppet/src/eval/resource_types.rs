@@ -22,7 +22,7 @@ pub(crate) struct ResourceType {
 #[derive(Clone)]
 pub(crate) enum TypeKind {
     Core(&'static CoreType),
-    /// Its checks run on the agent, so its attributes are taken as written. The title stands for this one,
+    /// Its checks run [later](crate::agent), so its attributes are taken as written. The title stands for this one,
     /// or else the type has patterns that take attributes out of it.
     Ruby(Option<Key>),
     /// A class, a defined type or a node definition.
@@ -43,11 +43,11 @@ pub(crate) struct CoreType {
 }
 
 /// The attributes that every resource has.
-pub(super) static METAPARAMETERS: LazyLock<Vec<Key>> = LazyLock::new(|| {
+pub(crate) static METAPARAMETERS: LazyLock<Vec<Key>> = LazyLock::new(|| {
     keys("alias audit before loglevel name noop notify require schedule stage subscribe tag")
 });
 
-pub(super) static RELATIONSHIPS: LazyLock<[Key; 4]> =
+pub(crate) static RELATIONSHIPS: LazyLock<[Key; 4]> =
     LazyLock::new(|| ["before", "notify", "require", "subscribe"].map(Key::new));
 
 fn keys(names: &str) -> Vec<Key> {
@@ -142,7 +142,7 @@ impl CoreType {
         &self.keys()[1..=self.identity.len()]
     }
 
-    fn keys(&self) -> &[Key] {
+    pub(crate) fn keys(&self) -> &[Key] {
         self.keys.get_or_init(|| {
             let names = [&[self.namevar], self.identity, &[self.attributes]].concat();
             [keys(&names.join(" ")), METAPARAMETERS.clone()].concat()

@@ -96,8 +96,8 @@ pub(crate) struct Resource {
     pub declared_tags: usize,
     /// Of a class, the further places that may have declared it first.
     pub other_declarers: Vec<Declarer>,
-    /// Of a class, those that `contain` it.
-    pub containers: Vec<(ResourceId, ConditionId)>,
+    /// Of a class, those that `contain` it, each with the place of its call.
+    pub containers: Vec<(ResourceId, ConditionId, Origin)>,
     pub condition: ConditionId,
     /// The condition under which a virtual resource is realized.
     pub realized: ConditionId,

@@ -51,12 +51,17 @@ impl Evaluator<'_> {
                 format!("a default cannot use `${}`, which has no value yet", variable.name);
             return Err(Stop::error(span, message).hint("declare that parameter earlier"));
         }
-        if let Some(value) = self.find_variable(variable) {
+        self.forget_facts();
+        let found = self.find_variable(variable);
+        self.place_facts(span);
+        if let Some(value) = found {
             return Ok(value);
         }
-        if self.environment.layout.is_strict && variable.name.as_str() != Some("caller_module_name")
-        {
-            return Err(Stop::error(span, format!("unknown variable `{}`", variable.name)));
+        if variable.name.as_str() != Some("caller_module_name") {
+            self.refuse_if_strict(|| {
+                Stop::error(span, format!("unknown variable `{}`", variable.name))
+                    .hint("set it in every branch, or read it with `getvar`")
+            })?;
         }
         Ok(Value::NULL)
     }
@@ -98,6 +103,7 @@ impl Evaluator<'_> {
     }
 
     fn host_variable(&mut self, variable: &Variable) -> Option<Value> {
+        self.note_fact(variable);
         if let Some(known) = self.known.facts.get(&variable.id) {
             return known.clone();
         }

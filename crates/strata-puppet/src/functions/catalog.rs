@@ -69,7 +69,8 @@ pub(super) fn include(
 fn contain(call: &mut Call<'_, '_>) -> Outcome<Value> {
     include(call, |call, class| {
         let evaluator = &mut *call.evaluator;
-        let container = (evaluator.scopes.current().resource, evaluator.conditions.current);
+        let place = strata_value::Origin::at(call.span.start);
+        let container = (evaluator.scopes.current().resource, evaluator.conditions.current, place);
         evaluator.resources[class].containers.push(container);
         Ok(())
     })

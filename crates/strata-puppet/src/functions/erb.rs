@@ -120,7 +120,10 @@ impl Evaluator<'_> {
         if !template.has_code && (!self.provenance.is_kept() || template.program.is_err()) {
             return Ok(Value::string(template.text.as_str()).at(template.origin));
         }
-        match self.run_template(template, span)? {
+        self.forget_facts();
+        let attempt = self.run_template(template, span)?;
+        self.place_facts_in(template, span);
+        match attempt {
             Ok(text) => Ok(text),
             Err(unfinished) => self.opaque_rendering(template, unfinished, span),
         }

@@ -51,6 +51,7 @@ use crate::{SECRET, opaque};
 use call::Call;
 pub(crate) use effect::{Effect, FileUse, LookupForm, template_arguments};
 use mentions::Mentions;
+pub(crate) use numbers::version_order;
 use ruby::Script;
 pub(crate) use stdlib::removed::replacement;
 
@@ -303,6 +304,7 @@ impl Evaluator<'_> {
         arguments: &[Value],
         span: Span,
     ) -> Outcome<Value> {
+        self.note_call(name, span);
         if opaque::is_any(&result) && name.as_str().is_some_and(is_check) {
             self.log.checks.push(result.clone());
         }
@@ -423,6 +425,14 @@ impl Evaluator<'_> {
         let name = key.as_str().unwrap_or_default();
         if self.is_ruled_out_by_pin(name) {
             return None;
+        }
+        let is_wanted = |it: &&Arc<Definition>| {
+            it.name == key && it.kind == crate::ast::DefinitionKind::Function
+        };
+        if let Some(written) = self.environment.beside_class(name, &mut self.log.reads, |it| {
+            it.definitions.iter().find(is_wanted).cloned()
+        }) {
+            return Some(Callee::Written(written));
         }
         let code = if name.contains("::") {
             self.missing_module(name)

@@ -139,7 +139,7 @@ fn without_zeros(version: &str) -> String {
 }
 
 /// Compares piece by piece. A piece is `-`, `.`, a run of digits, or a run of anything else, and they rank in that order.
-pub(super) fn version_order(left: &str, right: &str) -> Ordering {
+pub(crate) fn version_order(left: &str, right: &str) -> Ordering {
     let is_separator = |byte: &u8| matches!(byte, b'-' | b'.');
     let is_one_piece = |a: &u8, b: &u8| {
         !is_separator(a) && !is_separator(b) && a.is_ascii_digit() == b.is_ascii_digit()

@@ -3,7 +3,7 @@
 use strata_ruby::syntax::{Kind, Node, Pair};
 use strata_value::Key;
 
-use super::nodes::{call_of, literal, word};
+use super::nodes::{call_of, literal, name_of, word};
 use crate::{Language, ParsedFile};
 
 /// The module `nagios_core` makes its types with this method, from a table in another file.
@@ -32,6 +32,45 @@ pub(crate) fn namevar_of(file: &ParsedFile) -> Option<Key> {
     }
     found.dedup();
     Some(Key::new(if let [only] = found[..] { only } else { "name" }))
+}
+
+/// Lists the features that a provider claims whatever its host is like.
+pub(crate) fn features_of(provider: &ParsedFile) -> Vec<Key> {
+    let Ok(program) = provider.program(Language::Ruby) else { return Vec::new() };
+    let mut features = Vec::new();
+    let calls = program.code.body.descendants().filter(|it| name_of(it) == "provide");
+    for body in calls.filter_map(|it| Some(&it.code()?.body)) {
+        let statements =
+            if let Kind::Sequence(all) = &body.kind { all } else { std::slice::from_ref(body) };
+        for call in statements
+            .iter()
+            .filter_map(|it| call_of(it, "has_feature").or(call_of(it, "has_features")))
+        {
+            features.extend(call.arguments.values.iter().filter_map(literal).map(Key::new));
+        }
+    }
+    features
+}
+
+pub(crate) fn may_add_attributes(code: &str) -> bool {
+    ["newparam", "newproperty", "newvalue", "ensurable"].iter().any(|word| code.contains(word))
+}
+
+/// Whether a provider assigns a constant that its type names. Puppet loads both before it checks anything.
+pub(crate) fn shares_constant(provider: &str, ty: &str) -> bool {
+    let mut assigned = provider.lines().filter_map(|line| Some(line.split_once(" = ")?.0.trim()));
+    assigned.any(|name| name.starts_with(|it: char| it.is_ascii_uppercase()) && ty.contains(name))
+}
+
+/// Whether a type has an assignment such as `@resource[:port] = 80`.
+pub(crate) fn sets_other_attributes(file: &ParsedFile) -> bool {
+    let Ok(program) = file.program(Language::Ruby) else { return true };
+    program.code.body.descendants().any(|node| {
+        let (Kind::Assign { target, .. } | Kind::Update { target, .. }) = &node.kind else {
+            return false;
+        };
+        target.descendants().any(|it| name_of(it) == "resource")
+    })
 }
 
 fn nagios_namevar(object: &str) -> Key {

@@ -8,6 +8,7 @@ use strata_hiera::{MapScope, Scope, Segment};
 use strata_puppet::opaque;
 use strata_value::{Key, Map, Value};
 
+use super::preview::Preview;
 use crate::secrets::marks::{has_leaf, replace_leaves};
 
 /// The variables that describe the server, besides its environment.
@@ -21,6 +22,7 @@ pub(super) struct HostFacts {
     /// The answers so far, by the variable and then by the path.
     read: Mutex<HashMap<Key, Vec<Answer>>>,
     pub may_read_all: bool,
+    pub preview: Option<Preview>,
 }
 
 /// A path into a variable, and its value.
@@ -28,7 +30,7 @@ type Answer = (Vec<Key>, Option<Value>);
 
 impl HostFacts {
     pub(super) fn new(scope: MapScope) -> Self {
-        Self { scope, read: Mutex::default(), may_read_all: false }
+        Self { scope, read: Mutex::default(), may_read_all: false, preview: None }
     }
 
     pub(super) const fn scope(&self) -> &MapScope {
@@ -48,7 +50,10 @@ impl HostFacts {
         if let Some((_, answer)) = answers.iter().find(|(own, _)| own == path) {
             return answer.clone();
         }
-        let answer = self.find(name, path);
+        let mut answer = self.find(name, path);
+        if let Some(preview) = &self.preview {
+            answer = preview.apply(&self.scope, name, path, answer);
+        }
         answers.push((path.to_vec(), answer.clone()));
         answer
     }

@@ -9,7 +9,9 @@ mod explain;
 mod facts;
 mod finished;
 mod lines;
+mod preview;
 pub(crate) mod record;
+mod run;
 mod sample;
 mod secrets;
 mod typical;
@@ -37,6 +39,7 @@ pub use finished::FinishedFile;
 use lines::WrittenKeys;
 pub(crate) use lines::has_lines;
 pub use lines::{ExplainedLine, visible_line};
+pub(crate) use preview::Withheld;
 pub(crate) use sample::hides_classes;
 use sample::{Doubts, Indexed};
 use secrets::mark_secrets;
@@ -92,13 +95,15 @@ impl Fleet {
     pub fn catalog(&self, host: HostId) -> Result<HostCatalog, Diagnostics> {
         match self.place(host).0.site.take_compiled() {
             Some(compiled) => Ok(compiled),
-            None => self.evaluate(host, Environment::compile_with_replays),
+            None => {
+                self.evaluate(host, &|environment, target| environment.compile_with_replays(target))
+            }
         }
     }
 
     /// Like [`Self::catalog`], and keeps all that [`HostCatalog::reasons`] needs.
     pub fn explained_catalog(&self, host: HostId) -> Result<HostCatalog, Diagnostics> {
-        self.evaluate(host, |environment, target| Some(environment.explain(target)))
+        self.evaluate(host, &|environment, target| Some(environment.explain(target)))
     }
 
     /// Like [`Self::typical_catalog`], explained, and with the first error as a [`State::Failed`].
@@ -114,7 +119,7 @@ impl Fleet {
         }
     }
 
-    fn evaluate(&self, host: HostId, run: Run) -> Result<HostCatalog, Diagnostics> {
+    fn evaluate(&self, host: HostId, run: Run<'_>) -> Result<HostCatalog, Diagnostics> {
         let (mut catalog, is_in_doubt) = self.evaluate_with(host, run, Doubts::Opaque)?;
         if !is_in_doubt || !hides_classes(&catalog) {
             return Ok(catalog);
@@ -132,7 +137,7 @@ impl Fleet {
     fn evaluate_with(
         &self,
         host: HostId,
-        run: Run,
+        run: Run<'_>,
         doubts: Doubts,
     ) -> Result<(HostCatalog, bool), Diagnostics> {
         let (mut result, mut is_in_doubt) =
@@ -148,7 +153,7 @@ impl Fleet {
     fn evaluate_once(
         &self,
         host: HostId,
-        run: Run,
+        run: Run<'_>,
         doubts: Doubts,
         secret_inputs: SecretInputs,
     ) -> Result<(HostCatalog, bool), Diagnostics> {
@@ -173,7 +178,7 @@ impl Fleet {
             })
         };
         let Some(result) = result else {
-            let plain: Run = |environment, target| Some(environment.compile(target));
+            let plain: Run<'_> = &|environment, target| Some(environment.compile(target));
             return self.evaluate_once(host, plain, doubts, target.data.secret_inputs);
         };
         let mut catalog = result.map_err(|errors| self.with_tokens_hidden(errors))?;
@@ -197,7 +202,8 @@ impl Fleet {
 }
 
 /// `None` asks for an evaluation without replays.
-type Run = fn(&Environment, &mut dyn strata_puppet::Host) -> Option<Result<Catalog, Diagnostics>>;
+type Run<'r> =
+    &'r (dyn Fn(&Environment, &mut Target<'_>) -> Option<Result<Catalog, Diagnostics>> + Sync);
 
 /// Says why a value is opaque, such as the condition of a resource or the cause of a gap.
 pub fn reason_of(value: &Value) -> String {
@@ -246,6 +252,14 @@ impl strata_puppet::Host for Target<'_> {
 
     fn is_typical(&self) -> bool {
         self.data.is_typical
+    }
+
+    fn notes_hazards(&self) -> bool {
+        self.facts.preview.is_some()
+    }
+
+    fn is_legacy_fact(&self, name: Key) -> bool {
+        name.as_str().is_some_and(crate::legacy_facts::is_legacy)
     }
 
     fn variable(&self, name: Key, path: &[Key]) -> Option<Value> {

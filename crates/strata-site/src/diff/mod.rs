@@ -303,6 +303,12 @@ impl Diff {
         }
     }
 
+    /// Whether a host, a lookup or the typical host of a sample has an error that it did not have.
+    pub fn has_new_errors(&self) -> bool {
+        let mut changes = self.groups.iter().chain(&self.resources).flat_map(|it| &it.changes);
+        changes.any(|it| it.may_break || it.edit.kind == Kind::Fails && it.edit.doubt.is_none())
+    }
+
     /// Whether no key and no resource differs.
     pub fn is_empty(&self) -> bool {
         self.groups.is_empty()

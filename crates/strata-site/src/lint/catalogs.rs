@@ -1,90 +1,210 @@
 //! The rules that evaluate each host: `failing-host`, and `unused-key` for the keys that no catalog asks for.
 
-use std::collections::BTreeMap;
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet};
 
 use hashbrown::HashSet;
-use strata_diagnostics::{Diagnostic, Diagnostics, Severity, Span};
+use strata_diagnostics::{Diagnostic, Severity, Span};
+use strata_hiera::Dialect;
 
-use super::{Report, Rule, keys, location, span};
+use super::upgrade::{self, Impact};
+use super::{Report, Rule, Settings, keys, location, span};
 use crate::catalog::reason_of;
 use crate::code::CLASSES;
+use crate::diff::listed;
+use crate::samples::Assumption;
 use crate::{Fleet, HostId, Site, parallel};
 
-/// What the catalog of one host has read.
-struct Reads {
+const HOSTS_AT_ONCE: usize = 256;
+
+/// What the catalogs of some hosts have shown.
+#[derive(Default)]
+struct Survey {
+    /// By the place and the message. One that rests on the assumptions of a sample is a warning.
+    failures: BTreeMap<(Span, String), (Diagnostic, BTreeSet<HostId>)>,
+    legacy_facts: Vec<(HostId, Impact)>,
     keys: HashSet<&'static str>,
     /// A place that may read any key, with the reason.
     blind_spot: Option<(Span, String)>,
-    is_empty: bool,
+    has_empty_catalog: bool,
+    lacks_catalog: bool,
+    unchecked_types: BTreeMap<&'static str, String>,
+    missing_modules: BTreeSet<String>,
+    assumptions: BTreeSet<Assumption>,
 }
 
-/// `fleet` has the hosts and the files of `site`.
-pub(super) fn check(site: &Site, fleet: &Fleet, report: &mut Report) {
-    fleet.prepare_catalogs();
+/// `fleet` has the files of `site`, and its hosts or samples.
+pub(super) fn check(site: &Site, fleet: &Fleet, settings: &Settings, report: &mut Report) {
+    fleet.prepare_typical_catalogs();
     let hosts: Vec<_> = (0..fleet.hosts().len() as HostId).collect();
-    let mut failures: BTreeMap<(Span, String), (Diagnostic, Vec<HostId>)> = BTreeMap::new();
-    let mut all = Reads { keys: HashSet::new(), blind_spot: None, is_empty: false };
+    let mut all = Survey::default();
     // The keys of all hosts at once would take much memory.
     for hosts in hosts.chunks(HOSTS_AT_ONCE) {
-        for (host, result) in
-            hosts.iter().zip(parallel::map_deep(hosts, |host| reads(fleet, *host)))
-        {
-            match result {
-                Ok(reads) => {
-                    all.keys.extend(reads.keys);
-                    all.blind_spot = all.blind_spot.or(reads.blind_spot);
-                    all.is_empty |= reads.is_empty;
-                }
-                Err(errors) => {
-                    let Some(error) = errors.into_iter().find(|it| it.severity == Severity::Error)
-                    else {
-                        continue;
-                    };
-                    let identity = (location(&error), error.message.clone());
-                    failures.entry(identity).or_insert((error, Vec::new())).1.push(*host);
-                }
-            }
+        for one in parallel::map_deep(hosts, |host| Survey::of_host(fleet, *host)) {
+            all.append(one);
         }
     }
     report.catalogs = Some(hosts.len());
-
-    let notice = |label: &str| {
-        Diagnostic::info("puppet-computed-key", "cannot tell which keys the catalogs leave unread")
-            .note(label)
-    };
-    if !failures.is_empty() {
-        report.notices.push(notice("some hosts do not compile"));
-    } else if let Some((place, reason)) = all.blind_spot {
-        report.notices.push(notice(&reason).at(place, "this may read any key"));
-    } else if all.is_empty {
-        report.notices.push(
-            notice("no code declares anything for some hosts")
-                .hint("pass a node classifier's output with `--classified`"),
-        );
-    } else if !hosts.is_empty() {
-        add_unread(site, &all.keys, report);
+    if !hosts.is_empty() && !fleet.has_samples() {
+        all.check_keys(site, report);
     }
-    for (error, hosts) in failures.into_values() {
-        let mut finding = Rule::FailingHost.adopt(error);
-        finding.notes.extend(site.hosts.affected(&hosts));
+    add_limits(&all.missing_modules, &all.assumptions, report);
+    if !all.unchecked_types.is_empty() {
+        let mut notice =
+            Diagnostic::info("puppet-unchecked", "cannot run all checks of some types in Ruby");
+        notice
+            .notes
+            .extend(all.unchecked_types.iter().map(|(ty, reason)| format!("`{ty}`: {reason}")));
+        report.notices.push(notice);
+    }
+    let names = fleet.names();
+    upgrade::add_findings(site, &names, all.legacy_facts, report);
+    if settings.ignore.contains(&Rule::FailingHost) {
+        return;
+    }
+    for (error, hosts) in all.failures.into_values() {
+        let mut finding = Diagnostic { severity: error.severity, ..Rule::FailingHost.adopt(error) };
+        take_over(site, &mut finding, &mut report.findings);
+        let name = |host: HostId| Some(names[host as usize]);
+        finding.notes.extend(crate::hosts::affected(&Vec::from_iter(hosts), names.len(), name));
+        if finding.severity != Severity::Error {
+            finding.notes.push(
+                "a real host may not fail, because the samples rest on assumptions".to_owned(),
+            );
+        }
         report.findings.push(finding);
     }
 }
 
-const HOSTS_AT_ONCE: usize = 256;
+/// Removes the findings about unknown names that say the same as that of a failing host.
+fn take_over(site: &Site, failure: &mut Diagnostic, findings: &mut Vec<Diagnostic>) {
+    let line = |it: &Diagnostic| {
+        site.sources().locate(location(it).start).map(|it| (it.file.base(), it.line))
+    };
+    let own_line = line(failure);
+    let is_same = |other: &mut Diagnostic| {
+        matches!(Rule::named(other.code), Some(Rule::UnknownClass | Rule::UnknownName))
+            && other.path.is_none()
+            && line(other) == own_line
+    };
+    for other in findings.extract_if(.., is_same) {
+        failure.severity = failure.severity.min(other.severity);
+        failure.hint = other.hint.or(failure.hint.take());
+    }
+}
 
-fn reads(fleet: &Fleet, host: HostId) -> Result<Reads, Diagnostics> {
-    let compiled = fleet.catalog(host)?;
-    let catalog = &compiled.catalog;
-    Ok(Reads {
-        keys: compiled.root_keys().collect(),
-        blind_spot: catalog
-            .blind_spots
-            .iter()
-            .max_by_key(|it| it.range)
-            .map(|it| (it.span, reason_of(&it.cause))),
-        is_empty: catalog.resources.is_empty() && catalog.gaps.is_empty(),
-    })
+/// Says what the catalogs lack, and what they assume.
+pub(super) fn add_limits(
+    missing_modules: &BTreeSet<String>,
+    assumptions: &BTreeSet<Assumption>,
+    report: &mut Report,
+) {
+    if !missing_modules.is_empty() {
+        let message = format!("the catalogs lack the modules {}", listed(missing_modules));
+        report
+            .notices
+            .push(Diagnostic::info("puppet-unchecked", message).hint("run `strata fetch modules`"));
+    }
+    let mut assumptions = assumptions.clone();
+    assumptions.remove(&Assumption::NoErrors);
+    if !assumptions.is_empty() {
+        let message = format!("the samples assume {}", Assumption::summary(&assumptions));
+        report.notices.push(
+            Diagnostic::info("puppet-unchecked", message)
+                .hint("run `strata fetch hosts` to check the real ones"),
+        );
+    }
+}
+
+impl Survey {
+    fn of_host(fleet: &Fleet, host: HostId) -> Self {
+        let mut survey = Self::default();
+        let mut errors = survey.evaluate(fleet.typical().unwrap_or(fleet), host);
+        if fleet.has_samples() {
+            // Hidden data or a classifier often fixes an error of the compiler, but hardly one of the agent.
+            let of_all_hosts = LazyCell::new(|| Self::default().evaluate(fleet, host));
+            for error in &mut errors {
+                if error.code != "puppet-agent"
+                    || of_all_hosts.iter().all(|it| it.message != error.message)
+                {
+                    error.severity = Severity::Warning;
+                }
+            }
+        }
+        for error in errors {
+            survey
+                .failures
+                .insert((location(&error), error.message.clone()), (error, [host].into()));
+        }
+        survey
+    }
+
+    /// Returns the errors of the host.
+    fn evaluate(&mut self, fleet: &Fleet, host: HostId) -> Vec<Diagnostic> {
+        let compiled = match fleet.catalog(host) {
+            Ok(compiled) => compiled,
+            Err(errors) => {
+                self.lacks_catalog = true;
+                return Vec::from_iter(
+                    errors.into_iter().find(|it| it.severity == Severity::Error),
+                );
+            }
+        };
+        if fleet.tree(host).dialect() == Dialect::Puppet8 && !fleet.has_samples() {
+            self.legacy_facts.extend(
+                upgrade::absent_facts(fleet, host, &compiled).into_iter().map(|it| (host, it)),
+            );
+        }
+        let run = fleet.check_run(host, &compiled);
+        self.keys.extend(compiled.root_keys());
+        let catalog = compiled.catalog;
+        let widest = catalog.blind_spots.iter().max_by_key(|it| it.range);
+        self.blind_spot = widest.map(|it| (it.span, reason_of(&it.cause)));
+        self.has_empty_catalog = catalog.resources.is_empty() && catalog.gaps.is_empty();
+        self.missing_modules.extend(catalog.missing_modules);
+        self.unchecked_types = run.unchecked;
+        self.assumptions = compiled.assumptions;
+        catalog.tolerated_errors.into_iter().chain(run.errors).collect()
+    }
+
+    fn append(&mut self, other: Self) {
+        for (identity, (error, hosts)) in other.failures {
+            let severity = error.severity;
+            let (first, all) = self.failures.entry(identity).or_insert((error, BTreeSet::new()));
+            first.severity = first.severity.min(severity);
+            all.extend(hosts);
+        }
+        self.legacy_facts.extend(other.legacy_facts);
+        self.keys.extend(other.keys);
+        self.blind_spot = self.blind_spot.take().or(other.blind_spot);
+        self.has_empty_catalog |= other.has_empty_catalog;
+        self.lacks_catalog |= other.lacks_catalog;
+        self.unchecked_types.extend(other.unchecked_types);
+        self.missing_modules.extend(other.missing_modules);
+        self.assumptions.extend(other.assumptions);
+    }
+
+    fn check_keys(&self, site: &Site, report: &mut Report) {
+        let notice = |label: &str| {
+            Diagnostic::info(
+                "puppet-computed-key",
+                "cannot tell which keys the catalogs leave unread",
+            )
+            .note(label)
+        };
+        if self.lacks_catalog {
+            report.notices.push(notice("some hosts do not compile"));
+        } else if let Some((place, reason)) = &self.blind_spot {
+            report.notices.push(notice(reason).at(*place, "this may read any key"));
+        } else if self.has_empty_catalog {
+            report.notices.push(
+                notice("no code declares anything for some hosts")
+                    .hint("pass a node classifier's output with `--classified`"),
+            );
+        } else {
+            add_unread(site, &self.keys, report);
+        }
+    }
 }
 
 /// It makes no fix, because a new host or another program may need the key.

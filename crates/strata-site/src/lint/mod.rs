@@ -17,6 +17,7 @@ mod keys;
 mod layered;
 mod levels;
 mod missing_value;
+mod names;
 mod options;
 mod overlap;
 mod plaintext;
@@ -25,6 +26,7 @@ mod strings;
 mod surprise;
 mod tokens;
 mod unreachable;
+mod upgrade;
 mod values;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceMap, Span};
@@ -75,6 +77,8 @@ pub struct Report {
     pub lacks_modules: bool,
     /// The number of hosts whose catalogs were evaluated, if that was asked for.
     pub catalogs: Option<usize>,
+    /// For [an upgrade](Site::lint_upgrade), the hosts by what it does to them, in words such as "would fail".
+    pub hosts_by_verdict: Vec<(&'static str, Vec<String>)>,
 }
 
 impl Report {
@@ -100,9 +104,23 @@ impl Site {
         self.lint_in(Focus::Site, settings, None)
     }
 
-    /// Like [`Self::lint`], and evaluates each host. `fleet` must have the same hosts, and share the site's [`Store`](strata_hiera::Store).
+    /// Like [`Self::lint`], and evaluates each host. `fleet` must have the same hosts or else samples, and share the site's [`Store`](strata_hiera::Store).
     pub fn lint_with_catalogs(&self, fleet: &Fleet, settings: &Settings) -> Report {
         self.lint_in(Focus::Site, settings, Some(fleet))
+    }
+
+    /// Finds what the hosts would lose or fail on with Puppet 8. The fleets have the dialects of Puppet 7 and 8.
+    pub fn lint_upgrade(&self, fleets: [&Fleet; 2], settings: &Settings) -> Report {
+        if !self.has_valid_hierarchy() {
+            return self.lint(settings);
+        }
+        let mut report =
+            Report { files: self.hierarchy.files_in_use().count(), ..Report::default() };
+        upgrade::check(self, fleets, &mut report);
+        // The rules that the other comments name have not run.
+        let mut settings = settings.clone();
+        settings.ignore.push(Rule::UnusedAllow);
+        self.finish(report, Focus::Site, &settings)
     }
 
     /// Returns those findings of [`Self::lint`] that are in one file.
@@ -124,10 +142,15 @@ impl Site {
         levels::check(self, focus, &mut report);
         if self.has_valid_hierarchy() {
             self.check_data(focus, settings, &mut report);
+            names::check(self, focus, &mut report);
             if let Some(fleet) = fleet {
-                catalogs::check(self, fleet, &mut report);
+                catalogs::check(self, fleet, settings, &mut report);
             }
         }
+        self.finish(report, focus, settings)
+    }
+
+    fn finish(&self, mut report: Report, focus: Focus<'_>, settings: &Settings) -> Report {
         let mut findings = std::mem::take(&mut report.findings);
         findings.retain(|it| focus.has_finding(self, it) && self.is_wanted(it, settings));
         report.findings = allow::hiera::apply(self, focus, settings, overlap::join(self, findings));
@@ -195,8 +218,14 @@ impl Site {
         if settings.ignore.iter().any(|rule| rule.code() == finding.code) {
             return false;
         }
-        // In other people's modules, only errors are worth the user's time.
-        finding.severity == Severity::Error || !self.is_in_third_party(finding)
+        // In other people's modules, only errors and effects on hosts are worth the user's time.
+        let is_of_hosts = matches!(
+            Rule::named(finding.code),
+            Some(Rule::FailingHost | Rule::LegacyFact | Rule::Upgrade)
+        );
+        finding.severity == Severity::Error
+            || is_of_hosts && finding.severity == Severity::Warning
+            || !self.is_in_third_party(finding)
     }
 
     fn is_in_third_party(&self, diagnostic: &Diagnostic) -> bool {

@@ -40,10 +40,14 @@ rules! {
     UnusedAllow, "lint-unused-allow", Note, "An `allow` comment silences nothing";
     PlaintextSecret, "lint-plaintext-secret", Error, "A secret for hiera-eyaml is not encrypted";
     DamagedSecret, "lint-damaged-secret", Error, "An encrypted value is cut short, or is not Base64";
-    UnknownClass, "lint-unknown-class", Error, "The data names a class that does not exist";
+    UnknownClass, "lint-unknown-class", Error, "Data or code names a class that does not exist";
     FailingHost, "lint-failing-host", Error, "With `--catalogs`: a host does not compile, or a run would refuse it";
     WrongToken, "lint-wrong-token", Warning, "A value has `${lookup(…)}` instead of `%{lookup(…)}`";
     MissingKey, "lint-missing-key", Warning, "A call without a default looks up a key that no file has";
+    UnknownName, "lint-unknown-name", Error, "Code names a type, attribute, function or template that does not exist";
+    UnknownVariable, "lint-unknown-variable", Warning, "Code reads a variable that nothing sets";
+    LegacyFact, "lint-legacy-fact", Warning, "A host reads a fact that agents of Puppet 8 do not send";
+    Upgrade, "lint-upgrade", Error, "With `--upgrade`: Puppet 8 or its stdlib refuses some code";
 }
 
 impl Rule {

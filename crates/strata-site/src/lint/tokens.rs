@@ -7,11 +7,11 @@ use strata_hiera::index::{MAX_TOKENS, Section, Tokens};
 use strata_value::Key;
 
 use super::{Focus, Report, Rule, span};
-use crate::Site;
 use crate::hosts::Host;
 use crate::keys::IndexedKey;
 use crate::question::{Counted, has_too_many_tokens};
 use crate::secrets::suggests_secret;
+use crate::{Site, legacy_facts};
 
 const ESCAPE: &str = "if this is plain text, write `%{` as `%{literal('%')}{`";
 
@@ -113,27 +113,13 @@ fn similar(host: &Host, variable: &str) -> Option<String> {
     };
     let siblings = parent.as_map()?.iter().filter_map(|entry| entry.key.as_str());
     let (before, rest) = variable.split_at(start);
-    let moved = structured_fact(rest);
-    if host.lookup(&moved).is_some() {
+    if let Some(moved) = legacy_facts::equal_fact(rest).map(|path| format!("facts.{path}"))
+        && host.lookup(&moved).is_some()
+    {
         return Some(moved);
     }
     let (segment, after) = rest.split_at(rest.find('.').unwrap_or(rest.len()));
     let close = did_you_mean(segment, siblings.chain(["facts", "trusted"]))?;
     let corrected = format!("{before}{close}{after}");
     host.lookup(&corrected).is_some().then_some(corrected)
-}
-
-/// Guesses the structured fact that replaces a legacy one.
-fn structured_fact(legacy: &str) -> String {
-    let path = match legacy {
-        "osfamily" => "os.family",
-        "operatingsystem" => "os.name",
-        "operatingsystemrelease" => "os.release.full",
-        "operatingsystemmajrelease" => "os.release.major",
-        "lsbdistcodename" => "os.distro.codename",
-        "ipaddress" => "networking.ip",
-        // Such as `fqdn` and `domain`.
-        other => return format!("facts.networking.{other}"),
-    };
-    format!("facts.{path}")
 }

@@ -7,51 +7,9 @@ use strata_hiera::index::Reader;
 use strata_value::{Key, Value};
 
 use super::paths::Assignment;
+use crate::legacy_facts::OF_MACHINE;
 
-/// Facter's legacy facts, each with the structured one that has the same value.
-pub(super) const LEGACY: [(&str, &str); 39] = [
-    ("osfamily", "os.family"),
-    ("operatingsystem", "os.name"),
-    ("operatingsystemmajrelease", "os.release.major"),
-    ("operatingsystemrelease", "os.release.full"),
-    ("lsbdistcodename", "os.distro.codename"),
-    ("architecture", "os.architecture"),
-    ("hardwaremodel", "os.hardware"),
-    ("lsbdistid", "os.distro.id"),
-    ("lsbdistdescription", "os.distro.description"),
-    ("lsbdistrelease", "os.distro.release.full"),
-    ("lsbmajdistrelease", "os.distro.release.major"),
-    ("macosx_productversion", "os.macosx.version.full"),
-    ("macosx_productversion_major", "os.macosx.version.major"),
-    ("selinux", "os.selinux.enabled"),
-    ("selinux_enforced", "os.selinux.enforced"),
-    ("system32", "os.windows.system32"),
-    ("ipaddress", "networking.ip"),
-    ("ipaddress6", "networking.ip6"),
-    ("netmask", "networking.netmask"),
-    ("netmask6", "networking.netmask6"),
-    ("network", "networking.network"),
-    ("macaddress", "networking.mac"),
-    ("processorcount", "processors.count"),
-    ("physicalprocessorcount", "processors.physicalcount"),
-    ("hardwareisa", "processors.isa"),
-    ("memorysize", "memory.system.total"),
-    ("swapsize", "memory.swap.total"),
-    ("manufacturer", "dmi.manufacturer"),
-    ("productname", "dmi.product.name"),
-    ("serialnumber", "dmi.product.serial_number"),
-    ("boardmanufacturer", "dmi.board.manufacturer"),
-    ("uuid", "dmi.product.uuid"),
-    ("id", "identity.user"),
-    ("gid", "identity.group"),
-    ("rubyversion", "ruby.version"),
-    ("rubysitedir", "ruby.sitedir"),
-    ("augeasversion", "augeas.version"),
-    ("uptime_seconds", "system_uptime.seconds"),
-    ("uptime_days", "system_uptime.days"),
-];
-
-/// The first of those are about the system. A sample has both spellings of these, and is named by the modern one.
+/// The first legacy facts are about the system. A sample has both spellings of these, and is named by the modern one.
 const OF_SYSTEM: usize = 5;
 
 /// Each `os.family` with its `kernel` and its values of `os.name`, as Facter reports them.
@@ -83,7 +41,7 @@ const FAMILIES: [(&str, &str, &[&str]); 11] = [
 ];
 
 pub(super) fn modern_name(fact: &str) -> &str {
-    LEGACY[..OF_SYSTEM]
+    OF_MACHINE[..OF_SYSTEM]
         .iter()
         .find(|(legacy, _)| *legacy == fact)
         .map_or(fact, |(_, modern)| modern)
@@ -105,7 +63,7 @@ pub(super) fn implied(fact: &str, value: Value) -> Vec<(&str, Value)> {
         }
     }
     all.push((fact, value));
-    for &(legacy, modern) in &LEGACY[..OF_SYSTEM] {
+    for &(legacy, modern) in &OF_MACHINE[..OF_SYSTEM] {
         let value = all.iter().find(|(name, _)| *name == modern).map(|(_, value)| value.clone());
         all.extend(value.map(|value| (legacy, value)));
     }

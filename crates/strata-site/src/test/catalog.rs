@@ -33,16 +33,16 @@ pub(super) fn check(
         |fleet| of_layers(fleet, host, expectations),
     );
     truths.unwrap_or_else(|errors| {
-        let state = State::failed(&errors, fleet.sources(host));
-        let actual = Observed {
-            is_resource: false,
-            key: "compiles".to_owned(),
-            state,
-            locations: Vec::new(),
-        };
-        let problem = Problem::Value { expected: State::Value(Value::bool(true)), actual };
+        let problem = failure(fleet, host, &errors);
         expectations.iter().map(|_| Truth::Fails(problem.clone())).collect()
     })
+}
+
+fn failure(fleet: &dyn AnyFleet, host: HostId, errors: &Diagnostics) -> Problem {
+    let state = State::failed(errors, fleet.sources(host));
+    let actual =
+        Observed { is_resource: false, key: "compiles".to_owned(), state, locations: Vec::new() };
+    Problem::Value { expected: State::Value(Value::bool(true)), actual }
 }
 
 fn of_layers(
@@ -91,8 +91,11 @@ fn of_puppet(
 ) -> Result<Vec<Truth>, Diagnostics> {
     let catalog = fleet.catalog(host)?;
     let one = |expectation: &&Expectation| match expectation {
-        Expectation::Compiles if fleet.has_samples() && hides_classes(&catalog) => Truth::Unknown,
-        Expectation::Compiles => Truth::Holds,
+        Expectation::Compiles => match fleet.check_run(host, &catalog).errors.into_iter().next() {
+            Some(error) => Truth::Fails(failure(fleet, host, &error.into())),
+            None if fleet.has_samples() && hides_classes(&catalog) => Truth::Unknown,
+            None => Truth::Holds,
+        },
         Expectation::Resource { reference, attributes } => {
             check_resource(&catalog, reference, attributes.as_ref())
         }

@@ -19,6 +19,7 @@ pub(super) struct Filter {
     /// The files that list the levels.
     pub configs: Vec<PathBuf>,
     pub baseline: Option<Baseline>,
+    excuses_older: bool,
 }
 
 impl Filter {
@@ -35,7 +36,7 @@ impl Filter {
         } else {
             ignored.extend(Rule::ALL.iter().filter(|rule| !options.select.contains(rule)));
         }
-        Ok(Self { ignored, paths, configs, baseline: None })
+        Ok(Self { ignored, paths, configs, baseline: None, excuses_older: options.excuses_older })
     }
 
     /// Some ignored rules still run: `syntax` for hiera.yaml, and all that `unused-allow` asks about.
@@ -53,7 +54,7 @@ impl Filter {
     pub(super) fn apply(&self, report: &mut Report, sources: &SourceMap) -> usize {
         let mut older = 0;
         let mut baseline = self.baseline.clone();
-        report.findings.retain(|finding| {
+        report.findings.retain_mut(|finding| {
             let file = file_of(finding, sources);
             let is_old = baseline.as_mut().is_some_and(|baseline| baseline.take(finding, &file));
             // A broken hiera.yaml hides other findings, so no filter may hide it.
@@ -61,6 +62,10 @@ impl Filter {
                 && (report.files == 0 || self.configs.contains(&real(&file)));
             let is_wanted = self.is_wanted(finding, &file);
             older += usize::from(is_old && is_wanted && !is_fatal);
+            if is_fatal && is_old && self.excuses_older {
+                finding.severity = Severity::Warning;
+                finding.notes.push("this error is not new, but it may hide others".to_owned());
+            }
             is_fatal || !is_old && is_wanted
         });
         report.notices.extend(self.baseline.iter().filter_map(Baseline::notice));
@@ -98,7 +103,9 @@ pub(super) fn confirm(
             lint::withhold(finding, "it is not proved safe for the other hosts");
         }
         // An error needs only one host.
-        has_fix.is_some() || finding.severity == Severity::Error
+        has_fix.is_some()
+            || finding.severity == Severity::Error
+            || finding.code == Rule::FailingHost.code()
     });
 }
 

@@ -13,11 +13,11 @@ use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_files::path::PathExt as _;
-use strata_hiera::Facts;
+use strata_hiera::{Dialect, Facts};
 use strata_secrets::HieraEyaml;
-use strata_site::Site;
 use strata_site::lint::{self, Rule, Settings};
 use strata_site::secrets::Names;
+use strata_site::{Fleet, Site, samples};
 use strata_sources::{Revision, Version as GitVersion};
 
 use crate::repository::{Repository, real, revision_error};
@@ -40,6 +40,10 @@ pub struct LintOptions {
     pub since: Option<String>,
     pub staged: bool,
     pub catalogs: bool,
+    /// Previews Puppet 8 instead of running the other rules.
+    pub upgrade: bool,
+    /// Turns the older errors that `since` must still show into warnings.
+    pub excuses_older: bool,
     /// Makes fixes in memory, for the caller to write.
     pub fix: bool,
     /// Makes fixes in memory, only to show them.
@@ -118,6 +122,11 @@ impl Workspace {
     /// Like [`Self::lint`], for any kind of site.
     pub fn check(&self, options: &LintOptions) -> Result<Linted<LintedSite>, Diagnostics> {
         if let Some(project) = self.project() {
+            if options.upgrade {
+                return Err(
+                    Diagnostic::error("usage", "`--upgrade` needs a Puppet environment").into()
+                );
+            }
             return project::lint(self, project, options);
         }
         let Linted { site, report, older, hosts, config, repository, fixes } =
@@ -180,7 +189,7 @@ impl<'a> Linter<'a> {
             }
         }
         let environment = tree.environment().filter(|_| trees.has_environments());
-        let (hosts, selected) = hosts(workspace, environment, options.catalogs)?;
+        let (hosts, selected) = hosts(workspace, environment, options.catalogs || options.upgrade)?;
 
         let mut directories: Vec<_> = layout.module_path.iter().map(PathBuf::from).collect();
         directories.push(home.clone());
@@ -219,7 +228,14 @@ impl<'a> Linter<'a> {
 
     fn unfiltered(&self, version: &Version) -> Result<Checked, Diagnostics> {
         let trees = &self.workspace.options.tree;
-        let mut whole = self.lint_hosts(trees, &self.hosts, version)?;
+        if self.options.upgrade {
+            return self.preview_upgrade(version);
+        }
+        let mut whole = if self.hosts.is_empty() && self.selected.is_some() {
+            self.lint(self.open(trees, &[], version)?)
+        } else {
+            self.lint_hosts(trees, &self.hosts, version)?
+        };
         self.confirm_in_others(&mut whole, version)?;
         let Some(selected) = &self.selected else { return Ok(whole) };
         let mut checked = self.lint_hosts(trees, selected, version)?;
@@ -251,8 +267,35 @@ impl<'a> Linter<'a> {
         if !self.options.catalogs {
             return Ok(self.lint(site));
         }
-        let fleet = version.builder.fleet(version.tree(trees, None)?, hosts);
+        let fleet = self.fleet(trees, hosts, version)?;
         Ok(Checked { report: site.lint_with_catalogs(&fleet, &self.settings), site, older: 0 })
+    }
+
+    fn preview_upgrade(&self, version: &Version) -> Result<Checked, Diagnostics> {
+        let hosts = self.selected.as_ref().unwrap_or(&self.hosts);
+        let mut trees = self.workspace.options.tree.clone();
+        trees.dialect = Some(Dialect::Puppet8);
+        let new = self.fleet(&trees, hosts, version)?;
+        trees.dialect = Some(Dialect::Puppet7);
+        let old = self.fleet(&trees, hosts, version)?;
+        let site = self.open(&trees, hosts, version)?;
+        Ok(Checked { report: site.lint_upgrade([&old, &new], &self.settings), site, older: 0 })
+    }
+
+    /// Without hosts, it has the samples of that version.
+    fn fleet(
+        &self,
+        trees: &TreeOptions,
+        hosts: &Hosts,
+        version: &Version,
+    ) -> Result<Fleet, Diagnostics> {
+        let tree = version.tree(trees, None)?;
+        let hosts = if hosts.is_empty() {
+            &self.workspace.hosts_of_samples(&samples::of_trees(std::slice::from_ref(&tree)))?
+        } else {
+            hosts
+        };
+        Ok(version.builder.fleet(tree, hosts).with_systems(&trees.systems))
     }
 
     fn lint(&self, site: Site) -> Checked {
@@ -322,12 +365,13 @@ type Hosts = Arc<[Facts]>;
 fn hosts(
     workspace: &Workspace,
     environment: Option<&str>,
-    needs_hosts: bool,
+    takes_samples: bool,
 ) -> Result<(Hosts, Option<Hosts>), Diagnostics> {
     let hosts: Hosts = workspace.read_hosts(environment)?.into();
     let is_selected = workspace.options.select.is_given() || workspace.options.like.is_some();
-    if hosts.is_empty() && needs_hosts {
-        return Err(workspace.no_hosts()?.into());
+    if hosts.is_empty() && takes_samples {
+        let message = "there are no facts, so the catalogs are those of samples".to_owned();
+        workspace.warn(workspace.no_facts_note(message)?.into());
     } else if hosts.is_empty() && !is_selected {
         let of = environment.map(|name| format!(" for `{name}`")).unwrap_or_default();
         let note =

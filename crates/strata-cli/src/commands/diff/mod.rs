@@ -45,6 +45,9 @@ pub(crate) struct Args {
     /// Compare only the root keys that match, for example `'profile::web::*'`; repeatable; implies `--data-only`
     #[arg(long, value_name = "GLOB", value_parser = glob, add = candidates::keys())]
     key: Vec<GlobMatcher>,
+    /// The results that give status 4
+    #[arg(long, value_enum, value_name = "KIND", default_value_t = FailOn::Changes)]
+    fail_on: FailOn,
     #[command(flatten)]
     format: FormatOptions,
     #[command(flatten)]
@@ -54,6 +57,14 @@ pub(crate) struct Args {
     module: Option<PathBuf>,
     #[command(flatten)]
     module_options: ModuleOptions,
+}
+
+#[derive(Clone, Copy, Debug, clap::ValueEnum)]
+enum FailOn {
+    /// Any difference
+    Changes,
+    /// Only an error that a host did not have; any other result gives 0
+    Errors,
 }
 
 pub(crate) fn run(
@@ -99,10 +110,24 @@ pub(crate) fn run(
     let notes = args.notes(&comparison);
     let sides = if pair.is_some() { Sides::Hosts } else { Sides::Sites };
     let warnings = workspace.take_warnings();
-    Changes { diff, names: &names, pair, sides, notes, warnings }.print(args.format, global, report)
+    args.print(&Changes { diff, names: &names, pair, sides, notes, warnings }, global, report)
 }
 
 impl Args {
+    fn print(
+        &self,
+        changes: &Changes<'_>,
+        global: Global,
+        report: &Report,
+    ) -> Result<Status, Failure> {
+        let status = changes.print(self.format, global, report)?;
+        Ok(match self.fail_on {
+            FailOn::Changes => status,
+            FailOn::Errors if changes.diff.has_new_errors() => Status::Found,
+            FailOn::Errors => Status::Success,
+        })
+    }
+
     fn wants(&self, key: &str) -> bool {
         self.key.is_empty() || self.key.iter().any(|it| it.is_match(key))
     }

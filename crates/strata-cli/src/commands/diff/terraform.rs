@@ -52,7 +52,7 @@ pub(super) fn run(
         notes,
         warnings: vec![strata_diagnostics::Report::new(messages, &sources)],
     };
-    changes.print(args.format, global, report)
+    args.print(&changes, global, report)
 }
 
 fn compare(

@@ -39,6 +39,9 @@ pub(crate) struct Args {
     /// Also evaluate every host, to find those that fail and the keys that none reads
     #[arg(long, conflicts_with_all = ["fix", "diff"])]
     catalogs: bool,
+    /// Instead, show what each host would lose or fail on after an upgrade from Puppet 7
+    #[arg(long, value_name = "RELEASE", value_parser = ["puppet8", "openvox8"], conflicts_with_all = ["fix", "diff", "catalogs"])]
+    upgrade: Option<String>,
     /// Fix what is safe to fix: remove unused, redundant and duplicate keys, and rename misspelled parameters
     #[arg(long, conflicts_with_all = ["fact", "like"])]
     pub(super) fix: bool,
@@ -48,11 +51,22 @@ pub(crate) struct Args {
     /// Exit with status 4 for notes too
     #[arg(long)]
     strict: bool,
+    /// The findings that give status 4
+    #[arg(long, value_enum, value_name = "KIND", default_value_t = FailOn::Warnings, conflicts_with = "strict")]
+    fail_on: FailOn,
     /// The format of the findings
     #[arg(long, value_enum, default_value_t = Format::Text)]
     pub(super) format: Format,
     #[command(flatten)]
     pub(super) fleet: FleetOptions,
+}
+
+#[derive(Clone, Copy, Debug, clap::ValueEnum)]
+enum FailOn {
+    /// Errors and warnings
+    Warnings,
+    /// Only errors
+    Errors,
 }
 
 impl Args {
@@ -63,12 +77,17 @@ impl Args {
         options.ignore.clone_from(&self.ignore);
         options.since.clone_from(&self.since);
         (options.staged, options.fix, options.diff) = (self.staged, self.fix, self.diff);
+        options.excuses_older = matches!(self.fail_on, FailOn::Errors);
         options.catalogs = self.catalogs;
+        options.upgrade = self.upgrade.is_some();
         options
     }
 
     pub(super) fn fails_on(&self, finding: &Diagnostic) -> bool {
-        self.strict || finding.severity != Severity::Note
+        match self.fail_on {
+            FailOn::Warnings => self.strict || finding.severity != Severity::Note,
+            FailOn::Errors => finding.severity == Severity::Error,
+        }
     }
 }
 

@@ -190,8 +190,10 @@ fn assert_private(call: &mut Call<'_, '_>) -> Outcome<Value> {
 
 /// Puppet 8 makes a deprecation an error, unless the call opts out.
 fn deprecation(call: &mut Call<'_, '_>) -> Outcome<Value> {
-    if call.evaluator.environment.layout.is_strict && !matches!(call.view(2), View::Bool(false)) {
-        return Err(Stop::error(call.span, format!("deprecated: {}", shown(call.get(1)))));
+    if !matches!(call.view(2), View::Bool(false)) {
+        call.evaluator.refuse_if_strict(|| {
+            Stop::error(call.span, format!("deprecated: {}", shown(call.get(1))))
+        })?;
     }
     nothing(call)
 }

@@ -28,9 +28,10 @@ pub(super) const ALL: &[Builtin] = &[
     builtin("swapcase", 1..=MANY, Writes, |call| changed(call, case::swapcase)).legacy(),
     builtin("regexpescape", 1..=MANY, Writes, |call| changed(call, Pattern::escape)).legacy(),
     builtin("uriescape", 1..=MANY, Writes, |call| {
-        if call.evaluator.environment.layout.is_strict {
-            return Err(call.error("does not work in Puppet 8"));
-        }
+        call.evaluator.refuse_if_strict(|| {
+            call.error("does not work in Puppet 8")
+                .hint("encode the characters with `regsubst` instead")
+        })?;
         changed(call, |text| percent_encode(text.as_bytes(), SAFE_IN_URI))
     })
     .legacy(),

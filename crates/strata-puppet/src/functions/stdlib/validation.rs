@@ -65,10 +65,9 @@ pub(super) const REMOVED_IN_9: &[Builtin] = &[
 
 /// They are deprecated, which Puppet 8 makes an error.
 pub(super) fn check_allowed(call: &Call<'_, '_>) -> Outcome<()> {
-    if call.evaluator.environment.layout.is_strict {
-        return Err(call.error("is deprecated").hint("test the value against a type instead"));
-    }
-    Ok(())
+    call.evaluator.refuse_if_strict(|| {
+        call.error("is deprecated").hint("test the value against a type instead")
+    })
 }
 
 fn is(call: &Call<'_, '_>, test: fn(&Value) -> bool) -> Outcome<Value> {

@@ -7,8 +7,8 @@ use strata_hiera::{FactSource, Facts, UnknownFact};
 use strata_value::{Key, Map, Value};
 
 use super::System;
+use crate::legacy_facts::OF_MACHINE;
 use crate::samples::known::{merged, steps, value_at, with_value};
-use crate::samples::systems::LEGACY;
 
 /// A test makes sure that the file parses.
 static MACHINES: LazyLock<Map> =
@@ -130,14 +130,14 @@ fn facts_of_release(system: &System) -> Vec<(&'static str, String)> {
 
 fn legacy_facts(facts: &Map) -> Map {
     let mut all = Vec::new();
-    for (legacy, modern) in LEGACY {
+    for (legacy, modern) in OF_MACHINE {
         all.extend(value_at(facts, modern).map(|it| (Key::new(legacy), it.clone())));
     }
     if let Some(interfaces) = value_at(facts, "networking.interfaces").and_then(Value::as_map) {
         let names: Vec<_> = interfaces.iter().map(|it| it.key.to_string()).collect();
         all.push((Key::new("interfaces"), Value::string(names.join(","))));
         for name in names {
-            for (legacy, modern) in LEGACY {
+            for (legacy, modern) in OF_MACHINE {
                 let Some(member) = modern.strip_prefix("networking.") else { continue };
                 let value = value_at(interfaces, &format!("{name}.{member}"));
                 all.extend(value.map(|it| (Key::new(&format!("{legacy}_{name}")), it.clone())));

@@ -54,7 +54,9 @@ pub(super) fn render(
     match args.format {
         Format::Text => {
             let mut parts = findings.for_terminal(names, global);
-            parts.extend((!global.quiet).then(|| findings.summary(checked) + &coverage(checked)));
+            parts.extend((!global.quiet).then(|| {
+                findings.summary(checked) + &coverage(checked) + &verdicts(checked, global)
+            }));
             parts.join("\n")
         }
         Format::Concise => findings.each(Concise).concat(),
@@ -99,6 +101,18 @@ fn coverage(result: &Linted<LintedSite>) -> String {
         line.extend(["; to check more, ", &ways.join(", or ")]);
     }
     line + "\n"
+}
+
+/// Lists the hosts by what an upgrade does to them.
+fn verdicts(result: &Linted<LintedSite>, global: Global) -> String {
+    const SHOWN: usize = 12;
+    let mut text = String::new();
+    for (verdict, hosts) in &result.report.hosts_by_verdict {
+        let is_cut = hosts.len() > SHOWN && !global.verbose;
+        let names = if is_cut { hosts[..SHOWN].join(", ") + ", …" } else { hosts.join(", ") };
+        text.extend([verdict, " (", &hosts.len().to_string(), "): ", &one_line(&names), "\n"]);
+    }
+    text
 }
 
 /// Keeps each part on one line, and drops the key, which the message or the excerpt already names.

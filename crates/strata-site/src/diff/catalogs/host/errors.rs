@@ -1,12 +1,12 @@
-//! Compares the errors of a typical host. One that may come from its assumptions is only a doubt.
+//! Compares the errors of a host that has two catalogs. One that may come from assumptions is only a doubt.
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 
-use super::{HostPair, NEW, OLD, Sides};
-use crate::HostId;
+use super::{HostPair, NEW, OLD, Sides, change};
 use crate::catalog::HostCatalog;
-use crate::diff::Kind;
+use crate::diff::{Edit, Kind, WHOLE_HOST};
 use crate::samples::Assumption;
+use crate::{HostId, State};
 
 /// Returns the error of each side, if the sample starts or stops failing whatever its other facts are.
 pub(super) fn certain_errors(
@@ -38,6 +38,41 @@ pub(in crate::diff::catalogs) fn doubt_of(verb: &str, error: &Diagnostic) -> Str
 }
 
 impl HostPair<'_> {
+    /// Adds what the agent refuses only in the new catalog.
+    pub(super) fn add_refusals(&mut self) {
+        let [old, new] = self.catalogs;
+        if std::ptr::eq(old, new) {
+            return;
+        }
+        let check = |side: usize| {
+            self.sides.fleets[side].check_run(self.hosts[side], self.catalogs[side]).errors
+        };
+        let mut errors = check(NEW);
+        if errors.is_empty() {
+            return;
+        }
+        let earlier = check(OLD);
+        errors.retain(|error| earlier.iter().all(|it| it.message != error.message));
+        // Such a catalog may lack defaults, such as the `path` of `exec`.
+        let is_guess = [Assumption::Classes, Assumption::NoErrors]
+            .iter()
+            .any(|it| new.assumptions.contains(it))
+            || self.sides.are_typical() && self.sides.samples.is_none();
+        for error in errors {
+            if is_guess {
+                self.add_error(NEW, "start", &error);
+                continue;
+            }
+            let edit = Edit::whole(
+                WHOLE_HOST,
+                Kind::Fails,
+                State::Missing,
+                State::failed(&error.into(), &new.sources),
+            );
+            self.changes.push(change(edit, None, (NEW, None)));
+        }
+    }
+
     /// A new error in an opaque branch drops its resources. That must not read as if they were only taken out.
     pub(super) fn add_errors_behind_losses(&mut self) {
         let [old, new] = self.catalogs.map(|it| &it.catalog.possible_errors);

@@ -165,9 +165,15 @@ impl<'p> HostPair<'p> {
             served: Vec::new(),
         };
         pair.add_resources();
+        for (old, new) in catalogs[OLD].catalog.roots.iter().zip(&catalogs[NEW].catalog.roots) {
+            if old.parameters != new.parameters {
+                pair.add_attributes([old, new]);
+            }
+        }
         pair.mark_passed_texts();
         pair.add_assembled_files();
         pair.add_doubts();
+        pair.add_refusals();
         let mut keys = HashSet::new();
         if !pair.changes.is_empty() {
             keys.extend(read_keys.iter().map(|key| (*key).to_owned()));

@@ -1,0 +1,221 @@
+//! What an agent would refuse, names that lead nowhere, `--fail-on`, and the preview of Puppet 8.
+
+use crate::Scratch;
+use crate::typical::site;
+
+const FACTS: &str =
+    "{kernel: Linux, os: {family: Debian}, networking: {fqdn: web1.example.com, hostname: web1}}";
+const LINT: &str = "strata lint --catalogs --select failing-host";
+const GATE: &str = "strata diff --fail-on errors";
+const UPGRADE: &str = "strata lint --upgrade puppet8";
+
+const SETTING: (&str, &str) = (
+    "modules/shop/lib/puppet/type/setting.rb",
+    r##"Puppet::Type.newtype(:setting) do
+      ensurable
+      newparam(:key, namevar: true)
+      %i[path section].each { |name| newparam(name) }
+      newparam(:stamp) { munge { |_| Time.now } }
+      newproperty(:value) { validate { |it| raise "#{it} has a blank" if it.include?(' ') } }
+      validate { fail 'a section needs a path' if self[:section] && !self[:path] }
+      autorequire(:file) { self[:path] }
+      autorequire(:class) { 'shop' }
+    end"##,
+);
+
+fn host(code: &str, more: &[(&str, &str)]) -> Scratch {
+    let levels = "{version: 5, hierarchy: [{name: A, paths: [common.yaml]}]}";
+    site(
+        &[&[("hiera.yaml", levels), ("facts/web1.yaml", FACTS), ("manifests/site.pp", code)], more]
+            .concat(),
+    )
+}
+
+#[test]
+fn lint_test_and_diff_show_the_line_of_each_step_of_a_cycle() {
+    let site = host(
+        "class a { file { '/a': } }\nclass b {\n contain c }\nclass c { file { '/a/b': } }\ninclude a, b",
+        &[("checks.yaml", "- {name: all, compiles: true}")],
+    );
+    site.run(&format!(r#"{LINT}; echo "Class['b'] -> Class['a']" >>manifests/site.pp"#));
+    for command in [LINT, "strata test checks.yaml --verbose", GATE] {
+        site.says(
+            4,
+            command,
+            "Class[B] -> Class[A] -> File[/a] -> File[/a/b] -> Class[C] -> Class[B]",
+        );
+    }
+    site.says(4, GATE, "site.pp:6, manifests/site.pp:1, manifests/site.pp:4, manifests/site.pp:3");
+    site.says(4, LINT, "File[/a] automatically comes before File[/a/b]");
+}
+
+#[test]
+fn an_arrow_from_the_main_stage_is_a_change() {
+    let site = host("stage { 'last': }", &[]);
+    site.says(
+        4,
+        r#"echo "Stage['main'] -> Stage['last']" >>manifests/site.pp; strata diff"#,
+        "Stage[main]",
+    );
+}
+
+#[test]
+fn paths_follow_the_system_of_the_host() {
+    let site = host(r"file { 'C:\a': }", &[("facts/win1.yaml", "kernel: windows")]);
+    site.says(4, LINT, "this affects web1\n");
+    site.says(
+        4,
+        &format!(r#"echo "file {{ '/a': }}" >manifests/site.pp; {LINT}"#),
+        "this affects win1\n",
+    );
+}
+
+#[test]
+fn a_type_in_ruby_checks_its_resources() {
+    for (code, wanted) in [
+        ("setting { 'a': * => { 'secton' => 'b' } }", "did you mean `section`?"),
+        ("setting { 'a': ensure => file }", "one of `present`, `absent`"),
+        ("setting { 'a': stamp => 1, section => 'b' }", "a section needs a path"),
+        ("setting { 'a': ; 'b': key => 'a' }", "has the same name as `Setting[a]`"),
+        ("setting { 'a': path => '/a' } -> notify { 'b': } -> file { '/a': }", "dependency cycle"),
+    ] {
+        host(code, &[SETTING]).says(4, LINT, wanted);
+    }
+    let code = "class shop { setting { 'a': stamp => 1 } } include shop";
+    host(code, &[SETTING]).says(0, LINT, "`Setting`: it uses `Time`");
+}
+
+#[test]
+fn a_refusal_shows_no_secret() {
+    for code in [
+        "setting { 'a': value => Sensitive('Zq81 x') }",
+        "file { '/a': content => 'Zq81-secret', show_diff => false, mode => 600 }",
+    ] {
+        let site = host("", &[SETTING]);
+        site.run(&format!(r#"echo "{code}" >manifests/site.pp"#));
+        let text = site.expect(4, LINT) + &site.expect(4, GATE);
+        assert!(!text.contains("Zq81"), "{text}");
+    }
+}
+
+#[test]
+fn an_opaque_value_proves_no_refusal() {
+    let code = "$x = generate('/bin/x')\nif $x == 'a' { file { 'a': } }\nfile { '/b': mode => $x }\n\
+        exec { 'true': * => puppetdb_query('a')[0] }";
+    host(code, &[]).run(LINT);
+}
+
+#[test]
+fn only_a_new_error_fails_the_gate() {
+    let site = host(
+        "file { '/a': mode => 644 }\nfile { '/b': owner => 'old', source => 'puppet:///modules/shop/b' }",
+        &[("modules/shop/files/b", "b")],
+    );
+    let since = "strata lint --catalogs --since HEAD --fail-on errors";
+    site.run(&format!(
+        "sed -i 's/old/new/; 1i # A note.' manifests/site.pp; ! strata diff; {GATE}; {since}"
+    ));
+    site.run("mv modules/shop/files/b modules/shop/files/c");
+    site.says(4, GATE, "has a missing source");
+    site.says(4, since, "has a missing source");
+}
+
+#[test]
+fn samples_say_what_they_assume() {
+    let site = site(&[("manifests/site.pp", "if $facts['kernel'] == 'Linux' { file { 'a': } }")]);
+    site.says(4, LINT, "the samples assume Debian");
+    site.says(0, &format!("{LINT} --fail-on errors"), "warning[lint-failing-host]");
+    site.says(
+        4,
+        &format!(r#"echo "file {{ 'b': }}" >>manifests/site.pp; {LINT}"#),
+        "error[lint-failing-host]",
+    );
+}
+
+#[test]
+fn plain_lint_checks_the_code_that_no_host_runs() {
+    let code = "class shop (Hash[String] $a, Shop::Prot $port) {
+      include shop::web
+      shop::site { 'a': }
+      setting { 'a': vaule => [shop::port(), template('shop/b.erb'), $prot, $shop::prot] }
+      if defined('shop::extra') { include shop::extra }
+      notice(shop::own(), $kernel, $title)
+    }
+    function shop::own() { 1 }";
+    let files = [
+        SETTING,
+        ("modules/shop/manifests/init.pp", code),
+        ("modules/shop/templates/a.erb", "<% if a %>"),
+    ];
+    let text = host("", &files).expect(4, "strata lint --format concise --quiet modules");
+    let wanted = [
+        "`Hash`",
+        "`Shop::Prot`",
+        "`shop::web`",
+        "`shop::site`",
+        "`vaule`",
+        "`shop::port`",
+        "`shop/b.erb`",
+        "`$prot`",
+        "no variable `prot`",
+        "a.erb",
+    ];
+    assert_eq!(text.lines().count(), wanted.len(), "{text}");
+    for (line, wanted) in text.lines().zip(wanted) {
+        assert!(line.contains(wanted), "no {wanted} in\n{text}");
+    }
+}
+
+#[test]
+fn a_preview_lists_every_cause_with_its_effect() {
+    let site = host(
+        "package { lookup('package'): }\nfile { '/a': content => template('shop/a.erb') }\n\
+        notice($::hostname, '1' + 1, $unset, has_key({}, 'a'))",
+        &[
+            (
+                "hiera.yaml",
+                "{version: 5, hierarchy: [{name: A, paths: ['%{osfamily}.yaml', common.yaml]}]}",
+            ),
+            ("Puppetfile", "mod 'puppetlabs-stdlib', '8.5.0'"),
+            ("data/Debian.yaml", "package: apache2"),
+            ("data/common.yaml", "package: httpd"),
+            ("modules/shop/templates/a.erb", "\n<%= @fqdn %>"),
+        ],
+    );
+    let text = site.expect(4, UPGRADE);
+    for wanted in [
+        "web1 would lose Package[apache2], and gain Package[httpd]",
+        "`%{facts.os.family}`",
+        "a.erb:2:",
+        "web1 would change File[/a]",
+        "web1 would fail: unknown variable `hostname`",
+        "expected a number",
+        "unknown variable `unset`",
+        "no function `has_key`",
+        "would fail (1): web1",
+    ] {
+        assert!(text.contains(wanted), "no {wanted} in\n{text}");
+    }
+}
+
+#[test]
+fn a_variable_with_the_name_of_a_legacy_fact_is_none() {
+    let code = "$fqdn = $facts['networking']['fqdn']\nclass a ($hostname = 'b') { notify { [$::fqdn, $hostname]: } } include a";
+    host(code, &[]).says(0, UPGRADE, "no change found (1): web1");
+}
+
+#[test]
+fn an_old_error_in_the_hierarchy_is_shown_but_passes_the_gate() {
+    let site = host("", &[("hiera.yaml", "{version: 5, defaults: {datadir: /srv/private}}")]);
+    site.says(0, "strata lint --since HEAD --fail-on errors", "is not new");
+    site.says(4, "strata lint --since HEAD", "error[");
+}
+
+#[test]
+fn a_class_in_the_wrong_file_needs_no_host() {
+    host("", &[("modules/shop/manifests/web.pp", "class shop::www {}")]).says(
+        4,
+        "strata lint",
+        "in the file of `shop::web`",
+    );
+}

@@ -1,0 +1,121 @@
+//! Notes what Puppet 8 would take amiss, while the code runs as in Puppet 7.
+//!
+//! A strict evaluation stops at its first error. This one goes on, and so finds all of them.
+
+use strata_diagnostics::{Diagnostic, Span};
+use strata_value::Key;
+
+use super::Evaluator;
+use super::conditions::ALWAYS;
+use super::stop::{Outcome, Stop};
+use crate::ast::Variable;
+use crate::functions::Effect;
+use crate::functions::erb::ErbFile;
+use crate::ruby::nodes::{literal, word};
+
+/// Something that a host's code does, and that an upgrade may break. See [`crate::Host::notes_hazards`].
+#[derive(Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Hazard {
+    /// It reads this [legacy fact](crate::Host::is_legacy_fact).
+    LegacyFact(Key, Span),
+    /// Puppet 8 fails with this error. The flag says whether the code is certain to run.
+    Strict(Box<Diagnostic>, bool),
+    /// It calls a function that stdlib 9 has removed. The text says what to do.
+    RemovedFunction(Key, &'static str, Span),
+}
+
+#[derive(Default)]
+pub(super) struct Hazards {
+    pub all: Vec<Hazard>,
+    /// The facts that the running variable, template or call has read.
+    unplaced: Vec<Key>,
+}
+
+impl Hazards {
+    fn add(&mut self, hazard: Hazard) {
+        if !self.all.contains(&hazard) {
+            self.all.push(hazard);
+        }
+    }
+
+    fn place(&mut self, place_of: impl Fn(Key) -> Span) {
+        while let Some(fact) = self.unplaced.pop() {
+            self.add(Hazard::LegacyFact(fact, place_of(fact)));
+        }
+    }
+}
+
+impl Evaluator<'_> {
+    /// For something that only Puppet 7 lets pass.
+    pub(crate) fn refuse_if_strict(&self, error: impl FnOnce() -> Stop) -> Outcome<()> {
+        if self.environment.layout.is_strict {
+            return Err(error());
+        }
+        if let Some(hazards) = &self.hazards {
+            let is_certain = self.conditions.holds_given(self.conditions.current, ALWAYS);
+            hazards.borrow_mut().add(Hazard::Strict(error().into_diagnostic().into(), is_certain));
+        }
+        Ok(())
+    }
+
+    #[inline]
+    pub(super) fn note_fact(&self, variable: &Variable) {
+        let Some(hazards) = &self.hazards else { return };
+        let fact = match (word(variable.name), &variable.path[..]) {
+            ("facts", [first, ..]) => *first,
+            _ => variable.name,
+        };
+        if self.host.is_legacy_fact(fact) {
+            hazards.borrow_mut().unplaced.push(fact);
+        }
+    }
+
+    /// Drops the facts that only the identity of unseen code has read.
+    #[inline]
+    pub(crate) fn forget_facts(&self) {
+        if let Some(hazards) = &self.hazards {
+            hazards.borrow_mut().unplaced.clear();
+        }
+    }
+
+    /// Says where the latest facts were read.
+    #[inline]
+    pub(super) fn place_facts(&self, span: Span) {
+        if let Some(hazards) = &self.hazards {
+            hazards.borrow_mut().place(|_| span);
+        }
+    }
+
+    /// Like [`Self::place_facts`], at the first mention of each in a template.
+    #[inline]
+    pub(crate) fn place_facts_in(&self, template: &ErbFile, call: Span) {
+        let (Some(hazards), Ok(program)) = (&self.hazards, &template.program) else { return };
+        hazards.borrow_mut().place(|fact| {
+            let mentions = program.code.body.descendants().filter(|node| {
+                matches!(node.kind, strata_ruby::syntax::Kind::InstanceVariable { name, .. } if name == fact)
+                    || literal(node).is_some_and(|it| it.trim_start_matches("::") == word(fact))
+            });
+            let first = mentions.filter_map(|it| program.place(it.span.start).address()).min();
+            first.map_or(call, |at| Span::new(at, at))
+        });
+    }
+
+    #[inline]
+    pub(crate) fn note_call(&self, function: Key, span: Span) {
+        let Some(hazards) = &self.hazards else { return };
+        match Effect::of(word(function)) {
+            None
+            | Some(
+                Effect::ReadsVariable
+                | Effect::ReadsNamedFact
+                | Effect::ReadsFacts(_)
+                | Effect::TestsDefinition,
+            ) => self.place_facts(span),
+            Some(_) => self.forget_facts(),
+        }
+        if let Some(advice) = crate::functions::replacement(word(function)) {
+            hazards.borrow_mut().add(Hazard::RemovedFunction(function, advice, span));
+        }
+    }
+}

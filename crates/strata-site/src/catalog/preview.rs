@@ -1,0 +1,85 @@
+//! Catalogs of a host with and without its legacy facts.
+
+use strata_diagnostics::Diagnostics;
+use strata_hiera::{MapScope, Scope as _};
+use strata_value::{Key, Map, Value};
+
+use super::HostCatalog;
+use crate::{Fleet, HostId, legacy_facts};
+
+/// The legacy facts that a host does not send.
+#[derive(Clone, Copy)]
+pub(crate) enum Withheld {
+    None,
+    One(Key),
+    All,
+}
+
+/// Changes the facts that an evaluation sees.
+#[derive(Clone)]
+pub(super) struct Preview {
+    withheld: Withheld,
+    /// The variables that a classifier, `--scope` or the main manifest sets. They are not facts.
+    variables: Vec<Key>,
+}
+
+impl Fleet {
+    /// Like [`Self::catalog`], with its [hazards](strata_puppet::Hazard).
+    ///
+    /// Most exports leave out the legacy facts that an agent of Puppet 7 sends, so they come from the structured ones.
+    pub(crate) fn preview(
+        &self,
+        host: HostId,
+        withheld: Withheld,
+    ) -> Result<HostCatalog, Diagnostics> {
+        let facts = &self.facts[host as usize];
+        let code = &self.place(host).0.site.code;
+        let of_code = legacy_facts::names().filter(|it| code.sets_variable(&format!("::{it}")));
+        let given = facts.parameters().iter().chain(facts.variables()).map(|it| it.key);
+        let preview = Preview { withheld, variables: given.chain(of_code.map(Key::new)).collect() };
+        self.evaluate(host, &|environment, target| {
+            target.facts.preview = Some(preview.clone());
+            Some(environment.compile(target))
+        })
+    }
+}
+
+impl Preview {
+    /// `given` is what the host has for the variable.
+    pub(super) fn apply(
+        &self,
+        scope: &MapScope,
+        name: Key,
+        path: &[Key],
+        given: Option<Value>,
+    ) -> Option<Value> {
+        let derived = |fact: Key| {
+            scope.lookup(&format!("facts.{}", legacy_facts::equal_fact(fact.as_str()?)?))
+        };
+        if name.as_str() != Some("facts") {
+            return match given {
+                _ if self.variables.contains(&name) => given,
+                _ if self.withholds(name) => None,
+                _ => given.or_else(|| derived(name)),
+            };
+        }
+        match (path.first(), given.as_ref().and_then(Value::as_map)) {
+            (Some(fact), _) if self.withholds(*fact) => Some(Value::map(Map::default())),
+            (Some(&fact), Some(facts)) if facts.get(fact).is_none() => {
+                Some(Value::map(Map::from_iter(derived(fact).map(|it| (fact, it)))))
+            }
+            (None, Some(facts)) => Some(Value::map(Map::new(
+                facts.iter().filter(|it| !self.withholds(it.key)).cloned().collect(),
+            ))),
+            _ => given,
+        }
+    }
+
+    fn withholds(&self, fact: Key) -> bool {
+        match self.withheld {
+            Withheld::None => false,
+            Withheld::One(only) => only == fact,
+            Withheld::All => fact.as_str().is_some_and(legacy_facts::is_legacy),
+        }
+    }
+}

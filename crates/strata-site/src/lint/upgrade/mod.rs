@@ -1,0 +1,295 @@
+//! `upgrade` and `legacy-fact`: what each host would lose or fail on with Puppet 8, by cause.
+//!
+//! Take a host that reads `%{osfamily}` in a level and `$::fqdn` in a class:
+//!
+//! 1. It is evaluated as in Puppet 7. That lists both facts, and all that strict mode would refuse.
+//! 2. It is evaluated again without each fact. Without `osfamily` it loses a package, and without `fqdn` it fails.
+//! 3. It is evaluated as in Puppet 8, with and without legacy facts, for whatever those causes do not explain.
+
+mod effect;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use strata_diagnostics::{Diagnostic, Severity, Span};
+use strata_hiera::Scope as _;
+use strata_puppet::Hazard;
+use strata_value::Key;
+
+use super::{Report, Rule, location};
+use crate::catalog::{Catalog, HostCatalog, Withheld};
+use crate::samples::Assumption;
+use crate::{Fleet, HostId, Site, legacy_facts, parallel};
+use effect::Effect;
+
+/// The most places, and the most distinct effects, that one finding shows.
+const MAX_SHOWN: usize = 6;
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Cause {
+    LegacyFact(String),
+    /// A message, and its help.
+    Other(String, Option<String>),
+}
+
+/// One cause on one host.
+pub(super) struct Impact {
+    cause: Cause,
+    places: Vec<Span>,
+    effect: Effect,
+}
+
+#[derive(Default)]
+struct HostPreview {
+    /// `None` if the host fails already.
+    impacts: Option<Vec<Impact>>,
+    missing_modules: Vec<String>,
+    assumptions: BTreeSet<Assumption>,
+}
+
+/// The fleets follow Puppet 7 and Puppet 8.
+pub(super) fn check(site: &Site, fleets: [&Fleet; 2], report: &mut Report) {
+    let fleets = Fleet::typical_pair(fleets).unwrap_or(fleets);
+    for fleet in fleets {
+        fleet.prepare_catalogs();
+        for part in &fleet.parts {
+            part.site.code.read();
+        }
+    }
+    let hosts: Vec<_> = (0..fleets[0].hosts().len() as HostId).collect();
+    let names = fleets[0].names();
+    let mut all = Vec::new();
+    let mut verdicts: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    let mut missing_modules = BTreeSet::new();
+    let mut assumptions = BTreeSet::new();
+    for (host, preview) in hosts.iter().zip(parallel::map_deep(&hosts, |it| preview(fleets, *it))) {
+        verdicts.entry(verdict(&preview)).or_default().push(names[*host as usize]);
+        all.extend(preview.impacts.into_iter().flatten().map(|it| (*host, it)));
+        missing_modules.extend(preview.missing_modules);
+        assumptions.extend(preview.assumptions);
+    }
+    add_findings(site, &names, all, report);
+    report.catalogs = Some(hosts.len());
+    for ((_, verdict), names) in verdicts {
+        report.hosts_by_verdict.push((verdict, names.into_iter().map(str::to_owned).collect()));
+    }
+    super::catalogs::add_limits(&missing_modules, &assumptions, report);
+}
+
+/// Returns its rank and its words.
+fn verdict(preview: &HostPreview) -> (u8, &'static str) {
+    let Some(impacts) = &preview.impacts else {
+        return (5, "not previewed, for lack of a catalog today");
+    };
+    match impacts.iter().map(|it| &it.effect).min() {
+        Some(Effect::Fails(_)) => (0, "would fail"),
+        Some(Effect::MayFail) => (1, "may fail"),
+        Some(Effect::Changes(_)) => (2, "would change"),
+        Some(Effect::Later) => (3, "would fail with stdlib 9"),
+        Some(Effect::Nothing) | None => (4, "no change found"),
+    }
+}
+
+fn preview([old, new]: [&Fleet; 2], host: HostId) -> HostPreview {
+    let Some(today) =
+        old.preview(host, Withheld::None).ok().filter(|it| !it.catalog.resources.is_empty())
+    else {
+        return HostPreview::default();
+    };
+    let mut impacts = of_hazards(&today.catalog);
+    let strict = new.preview(host, Withheld::None);
+    let errors: Vec<_> = match &strict {
+        Ok(strict) => new_errors(&today.catalog, &strict.catalog).take(1).collect(),
+        Err(errors) => errors.iter().take(1).collect(),
+    };
+    for error in &errors {
+        if !impacts
+            .iter()
+            .any(|it| it.places.contains(&location(error)) && it.effect == Effect::Fails(None))
+        {
+            impacts.push(of_error(error, Effect::Fails(None)));
+        }
+    }
+    // Only Puppet 8 refuses a token without its fact, so it is the better judge if it gets that far.
+    let (judge, base) = match &strict {
+        Ok(strict) if errors.is_empty() => (new, strict),
+        _ => (old, &today),
+    };
+    impacts
+        .extend(legacy_facts_of(&today).into_iter().map(|fact| of_fact(judge, host, base, fact)));
+
+    let worst = impacts.iter().map(|it| it.effect.clone()).min().unwrap_or(Effect::Nothing);
+    if !matches!(worst, Effect::Fails(_)) {
+        let effect = Effect::between(&today.catalog, &new.preview(host, Withheld::All));
+        if effect < worst && std::mem::discriminant(&effect) != std::mem::discriminant(&worst) {
+            let hint = "look for code that takes `$facts` as a whole, or falls back from one legacy fact to another";
+            let cause =
+                Cause::Other("Puppet 8 gives another result".to_owned(), Some(hint.to_owned()));
+            impacts.push(Impact { cause, places: Vec::new(), effect });
+        }
+    }
+    HostPreview {
+        impacts: Some(impacts),
+        missing_modules: today.catalog.missing_modules,
+        assumptions: today.assumptions,
+    }
+}
+
+/// Lists the errors that a typical host has only in the new catalog.
+fn new_errors<'c>(old: &Catalog, new: &'c Catalog) -> impl Iterator<Item = &'c Diagnostic> {
+    let is_new =
+        |error: &&Diagnostic| old.tolerated_errors.iter().all(|it| it.message != error.message);
+    new.tolerated_errors.iter().filter(is_new)
+}
+
+fn of_hazards(catalog: &Catalog) -> Vec<Impact> {
+    let mut impacts = Vec::new();
+    for hazard in &catalog.hazards {
+        if let Hazard::RemovedFunction(name, advice, place) = hazard {
+            let message = format!("stdlib 9, the first for Puppet 8, has no function `{name}`");
+            let cause = Cause::Other(message, Some((*advice).to_owned()));
+            impacts.push(Impact { cause, places: vec![*place], effect: Effect::Later });
+        }
+    }
+    let calls = impacts.len();
+    for hazard in &catalog.hazards {
+        let Hazard::Strict(error, is_certain) = hazard else { continue };
+        let effect = if *is_certain { Effect::Fails(None) } else { Effect::MayFail };
+        match impacts[..calls].iter_mut().find(|it| it.places == [location(error)]) {
+            Some(call) => call.effect = effect.min(call.effect.clone()),
+            None => impacts.push(of_error(error, effect)),
+        }
+    }
+    impacts
+}
+
+fn of_error(error: &Diagnostic, effect: Effect) -> Impact {
+    let cause =
+        Cause::Other(format!("Puppet 8 refuses this: {}", error.message), error.hint.clone());
+    // Such an excerpt could show a secret.
+    let places = if error.hide_source { Vec::new() } else { vec![location(error)] };
+    Impact { cause, places, effect }
+}
+
+fn legacy_facts_of(compiled: &HostCatalog) -> BTreeSet<&str> {
+    compiled.facts.iter().map(|it| fact_in(it)).filter(|it| legacy_facts::is_legacy(it)).collect()
+}
+
+/// Returns `os` for `facts.os.name`, and for `::os`.
+fn fact_in(variable: &str) -> &str {
+    let name = variable.trim_start_matches("::");
+    name.strip_prefix("facts.").unwrap_or(name).split('.').next().unwrap_or(name)
+}
+
+fn of_fact(fleet: &Fleet, host: HostId, base: &HostCatalog, fact: &str) -> Impact {
+    let key = Key::new(fact);
+    let mut places = Vec::new();
+    for hazard in &base.catalog.hazards {
+        if let Hazard::LegacyFact(name, place) = hazard
+            && *name == key
+        {
+            places.push(*place);
+        }
+    }
+    let effect = Effect::between(&base.catalog, &fleet.preview(host, Withheld::One(key)));
+    Impact { cause: Cause::LegacyFact(fact.to_owned()), places, effect }
+}
+
+/// For a host that has Puppet 8 already, lists the legacy facts whose absence changes its catalog.
+pub(super) fn absent_facts(fleet: &Fleet, host: HostId, compiled: &HostCatalog) -> Vec<Impact> {
+    let (part, local) = fleet.place(host);
+    let mut facts = legacy_facts_of(compiled);
+    facts.retain(|it| part.site.hosts[local].lookup(it).is_none());
+    if facts.is_empty() {
+        return Vec::new();
+    }
+    let Ok(base) = fleet.preview(host, Withheld::None) else { return Vec::new() };
+    let impacts = facts.into_iter().map(|it| of_fact(fleet, host, &base, it));
+    impacts.filter(|it| it.effect != Effect::Nothing).collect()
+}
+
+pub(super) fn add_findings(
+    site: &Site,
+    names: &[&str],
+    impacts: Vec<(HostId, Impact)>,
+    report: &mut Report,
+) {
+    let mut causes: BTreeMap<_, (BTreeSet<Span>, BTreeMap<HostId, Effect>)> = BTreeMap::new();
+    for (host, Impact { cause, places, effect }) in impacts {
+        let (all_places, effects) = causes.entry(cause).or_default();
+        all_places.extend(places.into_iter().filter(|it| !it.is_none()));
+        let worst = effects.entry(host).or_insert(Effect::Nothing);
+        *worst = effect.min(worst.clone());
+    }
+    for (cause, (mut places, effects)) in causes {
+        let mut finding = match cause {
+            Cause::LegacyFact(fact) => {
+                places.extend(tokens_with(site, &fact));
+                let message = format!("agents of Puppet 8 do not send the legacy fact `{fact}`");
+                Diagnostic {
+                    hint: legacy_facts::advice(&fact),
+                    ..Rule::LegacyFact.finding(message)
+                }
+            }
+            Cause::Other(message, hint) => Diagnostic { hint, ..Rule::Upgrade.finding(message) },
+        };
+        finding.severity = match effects.values().min() {
+            Some(Effect::Fails(_)) => Severity::Error,
+            Some(Effect::Nothing) if places.is_empty() => continue,
+            Some(Effect::Nothing) => Severity::Note,
+            _ => Severity::Warning,
+        };
+        add_effects(&mut finding, names, effects);
+        report.findings.push(with_places(site, finding, places));
+    }
+}
+
+/// Locates the tokens of levels and of data that read a fact.
+fn tokens_with(site: &Site, fact: &str) -> Vec<Span> {
+    let of_levels = site.hierarchy.levels.iter().map(strata_hiera::index::Level::tokens);
+    let of_data = site.hierarchy.files_in_use().flat_map(|file| file.tokens.iter());
+    let variables = of_levels.chain(of_data).flat_map(|it| &it.variables);
+    variables.filter(|it| fact_in(&it.name) == fact).map(|it| it.span).collect()
+}
+
+fn add_effects(finding: &mut Diagnostic, names: &[&str], effects: BTreeMap<HostId, Effect>) {
+    let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for (host, effect) in effects {
+        if effect != Effect::Nothing || finding.severity == Severity::Note {
+            groups.entry(effect).or_default().push(names[host as usize]);
+        }
+    }
+    for (effect, hosts) in groups.iter().take(MAX_SHOWN) {
+        finding.notes.push(format!("{} {effect}", first_of(hosts, 3)));
+    }
+    let others: Vec<_> = groups.into_values().skip(MAX_SHOWN).flatten().collect();
+    if !others.is_empty() {
+        finding.notes.push(format!("it also affects {}; `--node` shows how", first_of(&others, 3)));
+    }
+}
+
+/// The site's own files come first.
+fn with_places(site: &Site, mut finding: Diagnostic, places: BTreeSet<Span>) -> Diagnostic {
+    let mut lines = BTreeMap::new();
+    for span in places {
+        if let Some(place) = site.sources().locate(span.start) {
+            let name = place.file.name().to_owned();
+            lines.entry((site.is_third_party(&name), name, place.line)).or_insert(span);
+        }
+    }
+    for (at, span) in lines.values().take(MAX_SHOWN).enumerate() {
+        finding = if at == 0 { finding.at(*span, "") } else { finding.label(*span, "also here") };
+    }
+    let others: Vec<_> =
+        lines.keys().skip(MAX_SHOWN).map(|(_, name, line)| format!("{name}:{line}")).collect();
+    if !others.is_empty() {
+        finding.notes.push(format!("also at {}", others.join(", ")));
+    }
+    finding
+}
+
+fn first_of(names: &[&str], most: usize) -> String {
+    match names.split_at_checked(most) {
+        Some((first, rest @ [_, ..])) => format!("{} and {} more", first.join(", "), rest.len()),
+        _ => names.join(", "),
+    }
+}

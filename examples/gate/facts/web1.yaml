@@ -1,0 +1,3 @@
+kernel: Linux
+os: {family: Debian}
+osfamily: Debian

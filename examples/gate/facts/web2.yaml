@@ -1,0 +1,3 @@
+kernel: Linux
+os: {family: RedHat}
+osfamily: RedHat
