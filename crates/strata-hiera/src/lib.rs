@@ -34,6 +34,7 @@ pub use backends::unknown::UnknownLevel;
 #[doc(hidden)]
 #[expect(deprecated, reason = "the former path")]
 pub use compat::{Files, FilesError, Node};
+pub use config::DataProvider;
 pub use dialect::Dialect;
 pub use environment::{EnvironmentConf, Settings, environment_name};
 pub use error::{Kind, code};

@@ -16,7 +16,7 @@ use strata_value::Map;
 
 use crate::backends::data_file::DataFile;
 use crate::backends::functions::{Format, Functions};
-use crate::config::{Config, is_quotable};
+use crate::config::{Config, DataProvider, is_quotable};
 use crate::error::{Kind, Outcome, code, error, file_error};
 use crate::hierarchy::Layer;
 use crate::index::Reader;
@@ -331,7 +331,7 @@ impl Tree {
         directories.into_iter().find(|directory| self.files.exists(directory))
     }
 
-    /// The sorted names of all modules with a `hiera.yaml`.
+    /// The sorted names of all modules with a `hiera.yaml` or a [`DataProvider`].
     pub(crate) fn modules(&self) -> Outcome<Vec<String>> {
         let mut names = BTreeSet::new();
         for directory in &self.layout.module_path {
@@ -340,8 +340,9 @@ impl Tree {
                 .list(directory, Entries::All)
                 .map_err(|failure| file_error(Kind::Io, failure))?;
             let with_config = |name: &String| {
-                self.config_path(&Layer::Module(name.clone()))
-                    .is_some_and(|path| self.files.exists(&path))
+                let layer = Layer::Module(name.clone());
+                self.config_path(&layer).is_some_and(|path| self.files.exists(&path))
+                    || matches!(self.config(&layer), Ok(Some(_)))
             };
             names.extend(listed.into_iter().flatten().filter(with_config));
         }
@@ -355,9 +356,23 @@ impl Tree {
             return config.clone();
         }
         drop(configs);
-        let config = self.read_config(&path, layer);
+        let config = self.read_config(&path, layer).map(|own| self.provided(own, &path, layer));
         let mut configs = self.configs.write().unwrap_or_else(PoisonError::into_inner);
         configs.entry(path).or_insert(config).clone()
+    }
+
+    /// Applies the [`DataProvider`] of a layer to the configuration in its `hiera.yaml`.
+    fn provided(&self, own: Option<Arc<Config>>, path: &str, layer: &Layer) -> Option<Arc<Config>> {
+        if own.as_ref().is_some_and(|it| it.version != 4) {
+            return own;
+        }
+        let root = parent(path);
+        match DataProvider::of_layer(layer, root, &*self.files) {
+            None => own,
+            Some(DataProvider::None) => None,
+            Some(DataProvider::Hiera) => own.or_else(|| Some(Arc::new(Config::built_in(root)))),
+            Some(DataProvider::Function) => Some(Arc::new(Config::of_data_function(layer, root))),
+        }
     }
 
     fn read_config(&self, path: &str, layer: &Layer) -> Loaded<Config> {

@@ -166,7 +166,10 @@ impl Host<'_> {
                 .borrow()
                 .iter()
                 .any(|(name, _)| location.original.contains(name));
-        let can_run = function.kind != FunctionKind::Hiera3Backend && !has_unknown_uri;
+        // The function of a data provider has no `hiera.yaml`, and takes other arguments.
+        let is_modern =
+            function.kind != FunctionKind::Hiera3Backend && provider.config.path.is_some();
+        let can_run = is_modern && !has_unknown_uri;
         interpreter.call(&mut Request {
             function: can_run.then(|| Key::new(&function.name.text)),
             origin: function.name.origin,

@@ -1,6 +1,7 @@
 //! Reads and validates `hiera.yaml`.
 
 mod check;
+mod provider;
 mod secrets;
 mod v3;
 mod v4;
@@ -14,6 +15,7 @@ use strata_value::{Key, Kind as ValueKind, Map, Origin, Value};
 use crate::error::{Kind, Outcome, error, span};
 use crate::hierarchy::Layer;
 
+pub use provider::DataProvider;
 pub(crate) use secrets::is_quotable;
 
 /// A validated `hiera.yaml`.

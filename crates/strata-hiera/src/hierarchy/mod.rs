@@ -234,7 +234,7 @@ impl Host<'_> {
             if locations > MAX_FILES {
                 return Err(too_many_files(entry));
             }
-            if config.path.is_none() {
+            if config.path.is_none() && matches!(entry.locations, Locations::Paths(_)) {
                 // The built-in configuration only includes files that exist.
                 resolved
                     .locations
