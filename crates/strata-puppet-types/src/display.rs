@@ -2,6 +2,7 @@
 
 use std::fmt::{self, Display, Write as _};
 
+use strata_ruby_text::Pattern;
 use strata_value::Value;
 
 use super::quote::single_quoted;
@@ -131,7 +132,7 @@ fn float_text(n: f64) -> String {
 }
 
 fn slashed(source: &str) -> String {
-    format!("/{}/", source.replace("\\/", "/").replace('/', "\\/"))
+    format!("/{}/", Pattern::escape_slashes(source))
 }
 
 /// Formats an argument of `Init`. It comes from a type expression, so it is not a secret.

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use strata_ruby_text::{inspect_binary, inspect_symbol};
+use strata_ruby_text::{Pattern, inspect_binary, inspect_symbol};
 pub use strata_ruby_text::{ruby_float, ruby_inspect};
 use strata_value::{BigNumber, Capsule, CapsuleData, KeyName, Kind, Value};
 
@@ -26,7 +26,7 @@ pub fn to_s(value: &Value, out: &mut String) -> Result<(), Marked> {
         Kind::Capsule(capsule) => match (&capsule.data, capsule.type_name) {
             (CapsuleData::Bytes(bytes), _) => out.push_str(&String::from_utf8_lossy(bytes)),
             (CapsuleData::Text(source), "regexp") => {
-                let _ = write!(out, "(?-mix:{})", slashes_escaped(source));
+                let _ = write!(out, "(?-mix:{})", Pattern::escape_slashes(source));
             }
             (CapsuleData::Text(text), _) => out.push_str(text),
         },
@@ -84,14 +84,10 @@ fn inspect_capsule(capsule: &Capsule, out: &mut String) {
         (CapsuleData::Bytes(bytes), _) => inspect_binary(bytes, out),
         (CapsuleData::Text(name), "symbol") => inspect_symbol(name, out),
         (CapsuleData::Text(source), "regexp") => {
-            let _ = write!(out, "/{}/", slashes_escaped(source));
+            let _ = write!(out, "/{}/", Pattern::escape_slashes(source));
         }
         (CapsuleData::Text(text), _) => out.push_str(text),
     }
-}
-
-fn slashes_escaped(source: &str) -> String {
-    source.replace("\\/", "/").replace('/', "\\/")
 }
 
 #[cfg(test)]

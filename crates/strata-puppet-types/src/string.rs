@@ -1,7 +1,7 @@
 //! `String.new`.
 
 use dashu_int::IBig;
-use strata_ruby_text::format;
+use strata_ruby_text::{Pattern, format};
 use strata_value::Value;
 
 use super::MAX_DEPTH;
@@ -250,7 +250,7 @@ fn lower(text: &str) -> String {
 
 fn regexp(source: &str, format: &Format) -> Result<String, Reason> {
     let text = match format.letter {
-        'p' => format!("/{}/", source.replace("\\/", "/").replace('/', "\\/")),
+        'p' => format!("/{}/", Pattern::escape_slashes(source)),
         's' if format.alt => single_quoted(source),
         's' => source.to_owned(),
         _ => return format.no_such_letter("Regexp", "sp"),

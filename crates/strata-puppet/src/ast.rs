@@ -116,6 +116,13 @@ pub(crate) struct Call {
     pub block: Option<Arc<Callable>>,
 }
 
+impl Call {
+    /// Whether it is written as `$receiver.name`. `span` is its own.
+    pub(crate) fn is_method(&self, span: Span) -> bool {
+        self.arguments.first().is_some_and(|it| it.span.start <= span.start)
+    }
+}
+
 /// The common part of lambdas, functions, templates, classes and defined types.
 pub(crate) struct Callable {
     /// `None` for a template that declares none.

@@ -3,7 +3,7 @@
 #     ruby tools/laws/ruby/inventory.rb >crates/strata-ruby/src/classes/inventory.txt
 
 %w[
-  base64 cgi csv date deep_merge digest erb ipaddr json openssl ostruct pathname pp puppet set shellwords
+  base64 cgi csv date deep_merge digest erb ipaddr json open-uri openssl ostruct pathname pp puppet set shellwords
   stringio strscan time uri yaml zlib
 ].each { |library| require library }
 

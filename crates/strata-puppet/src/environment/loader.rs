@@ -88,6 +88,16 @@ impl Environment {
         find: impl Fn(Arc<Manifest>) -> Option<T>,
     ) -> Option<T> {
         let (class, _) = name.rsplit_once("::").filter(|_| name.split("::").all(is_segment))?;
+        self.in_files_of_class(class, reads, find)
+    }
+
+    /// Searches the files that Puppet may read to load a class.
+    pub(crate) fn in_files_of_class<T>(
+        &self,
+        class: &str,
+        reads: &mut Reads,
+        find: impl Fn(Arc<Manifest>) -> Option<T>,
+    ) -> Option<T> {
         let module = module_of(class);
         let directory = self.module(module, reads)?;
         namespaces(class).find_map(|namespace| {
@@ -139,7 +149,7 @@ impl Environment {
             let mut all = Vec::new();
             for base in &self.layout.module_path {
                 let names = self.files.list(base, Entries::All).ok().flatten().unwrap_or_default();
-                all.extend(names.iter().map(|name| format!("{base}/{name}")));
+                all.extend(names.iter().map(|name| path::join(base, name)));
             }
             all
         })
@@ -181,7 +191,7 @@ fn is_segment(name: &str) -> bool {
     !name.is_empty() && name.bytes().all(crate::lexer::is_word)
 }
 
-/// A file of a module may only define its own name, and those below it.
+/// A file of a module may only define names that start like its own. Puppet accepts even `webserver` in that of `web`.
 pub(crate) fn check_placement(manifest: &Manifest, namespace: &str) -> Loaded<()> {
     let error = |message: String, span| Diagnostic::error("puppet-error", message).at(span, "");
     if let Some(statement) = manifest.statements.first() {
@@ -190,7 +200,7 @@ pub(crate) fn check_placement(manifest: &Manifest, namespace: &str) -> Loaded<()
     }
     for definition in &manifest.definitions {
         let name = definition.name.as_str().unwrap_or_default();
-        if namespaces(name).all(|outer| outer != namespace) {
+        if !name.starts_with(namespace) {
             let message =
                 format!("`{}` cannot be defined in the file of `{namespace}`", definition.name);
             return Err(error(message, definition.span).hint("rename it, or move it").into());

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::ops::Range;
 
 use strata_diagnostics::Span;
+use strata_puppet_types::Pattern;
 use strata_value::{Key, Value};
 
 use super::Evaluator;
@@ -12,7 +13,7 @@ use super::stop::{Outcome, Stop};
 use crate::ast::{Expr, Form};
 use crate::lower::is_data_type;
 use crate::opaque;
-use crate::value::text::{Text, quoted};
+use crate::value::text::{Text, quoted, shown};
 use crate::value::{
     self, View, flattened, key_of, key_value, marks_in, reference, secrecy, type_phrase, view,
 };
@@ -128,12 +129,14 @@ impl Evaluator<'_> {
             let (View::String(name) | View::Type(name)) = view(first) else {
                 return Ok(opaque::derived("Resource", &[&Value::list(keys.to_vec())]));
             };
-            let ty = self.type_named(&reference::capitalized(name), span)?;
-            return if titles.is_empty() {
-                Ok(ty.value.clone())
-            } else {
-                self.references(name, titles, span)
+            // Puppet checks only the form of the name here.
+            let ty = match self.type_named(&reference::capitalized(name), span) {
+                Err(Stop::Error(_)) if is_name_of_type(name) => {
+                    opaque::derived("Resource", &[first])
+                }
+                found => found?.value.clone(),
             };
+            return if titles.is_empty() { Ok(ty) } else { self.references(name, titles, span) };
         }
         let mut references = Vec::with_capacity(keys.len());
         for title in flattened(keys) {
@@ -172,10 +175,23 @@ impl Evaluator<'_> {
         };
         let mut values = Vec::new();
         for name in flattened(names) {
-            values.push(self.attribute_of(id, Key::new(&Text::of(&name).text)));
+            let key = Key::new(&Text::of(&name).text);
+            let resource = &self.resources[id];
+            if !opaque::is(&name) && resource.ty.lacks_attribute(key) {
+                let message = format!("{} has no attribute `{}`", resource.shown(), shown(&name));
+                return Err(Stop::error(span, message));
+            }
+            values.push(self.attribute_of(id, key));
         }
         Ok(if values.len() == 1 { values.swap_remove(0) } else { Value::list(values) })
     }
+}
+
+fn is_name_of_type(name: &str) -> bool {
+    name.trim_start_matches("::").split("::").all(|segment| {
+        segment.starts_with(|it: char| it.is_ascii_alphabetic())
+            && segment.bytes().all(crate::lexer::is_word)
+    })
 }
 
 fn write_code(value: &Value, out: &mut String) -> Option<()> {
@@ -183,7 +199,7 @@ fn write_code(value: &Value, out: &mut String) -> Option<()> {
         View::Type(_) if value::is_inferred(value) => return None,
         View::Undef => out.push_str("undef"),
         View::String(text) => out.push_str(&quoted(text)),
-        View::Regexp(source) => out.extend(["/", &source.replace('/', "\\/"), "/"]),
+        View::Regexp(source) => out.extend(["/", &Pattern::escape_slashes(source), "/"]),
         View::Array(list) => {
             out.push('[');
             for element in list {

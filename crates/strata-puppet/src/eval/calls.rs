@@ -14,6 +14,7 @@ use super::stop::{Exit, Outcome, Stop};
 use crate::ast::{Call, Callable, Expr, Form, Parameter};
 use crate::catalog::AssumedType;
 use crate::environment::types::TypeInfo;
+use crate::functions::Callee;
 use crate::opaque;
 use crate::value::{self, View, view};
 
@@ -59,7 +60,16 @@ impl Evaluator<'_> {
             for argument in &mut arguments {
                 self.refresh(argument, changes);
             }
-            return self.call_function(call.name, &arguments, block, span);
+            let result = self.call_function(call.name, &arguments, block, span);
+            if let (Err(Stop::Error(_) | Stop::Exit(..)), [receiver]) = (&result, &arguments[..])
+                && self.may_read_attribute(call, receiver, span)
+            {
+                self.perhaps(receiver, span, &mut |this| {
+                    this.call_function(call.name, &arguments, None, span)
+                })?;
+                return Ok(opaque::derived(call.name.as_str().unwrap_or_default(), &[receiver]));
+            }
+            return result;
         }
         match self.unfolded(&call.arguments)? {
             Ok(arguments) => self.call_function(call.name, &arguments, block, span),
@@ -70,6 +80,15 @@ impl Evaluator<'_> {
                 Ok(result)
             }
         }
+    }
+
+    /// In `$object.split`, Puppet prefers an attribute of the object to its own function.
+    #[cold]
+    fn may_read_attribute(&mut self, call: &Call, receiver: &Value, span: Span) -> bool {
+        call.block.is_none()
+            && call.is_method(span)
+            && opaque::is_any(receiver)
+            && matches!(self.function(call.name), Ok(Some(Callee::Builtin(_))))
     }
 
     /// Calls a lambda in the current scope.
@@ -170,9 +189,9 @@ impl Evaluator<'_> {
                 (Some(_), _) if parameter.is_rest => Value::list(arguments[at..].to_vec()),
                 (Some(argument), _) => argument.clone(),
                 (None, Some(default)) if parameter.is_rest => {
-                    value::array(value::flattened([&self.eval(default)?]))
+                    value::array(value::flattened([&self.eval_default(default)?]))
                 }
-                (None, Some(default)) => self.eval(default)?,
+                (None, Some(default)) => self.eval_default(default)?,
                 (None, None) if parameter.is_rest => Value::list(Vec::new()),
                 (None, None) => return Err(missing(parameter, span)),
             };
@@ -216,7 +235,8 @@ impl Evaluator<'_> {
         let Some(default) = &parameter.default else { return Ok(given) };
         let value = match given {
             Some(given) if opaque::is_any(&given) => {
-                let default = self.perhaps(&given, default.span, &mut |this| this.eval(default))?;
+                let default =
+                    self.perhaps(&given, default.span, &mut |this| this.eval_default(default))?;
                 opaque::derived("default", &[&given, &default])
             }
             Some(given) if !value::is_undef(&given) => given,
@@ -224,13 +244,19 @@ impl Evaluator<'_> {
                 self.eval(default)?
             }
             _ => {
-                let groups = self.scopes.current().local.groups.clone();
-                let value = self.eval(default)?;
-                self.scopes.current_mut().local.groups = groups;
+                let value = self.eval_default(default)?;
                 self.provenance.of_default(value, parameter.name, default.span)
             }
         };
         Ok(Some(value))
+    }
+
+    /// The groups of a match in a default reach neither later defaults nor the body.
+    fn eval_default(&mut self, default: &Expr) -> Outcome<Value> {
+        let groups = self.scopes.current().local.groups.clone();
+        let value = self.eval(default);
+        self.scopes.current_mut().local.groups = groups;
+        value
     }
 
     pub(super) fn check_argument(
@@ -275,7 +301,12 @@ impl Evaluator<'_> {
         self.spend_on(value, ty.span)?;
         let span = ty.span;
         let Some(ty) = self.type_of(ty)? else { return Ok(None) };
-        Ok(self.require_type(&ty, value, span).map(|it| it.to_string()))
+        let Some(mismatch) = self.require_type(&ty, value, span) else { return Ok(None) };
+        // A typical host goes on after the error, and the value is still meant as a secret.
+        if ty.ty.to_string().contains("Sensitive") {
+            self.log.concealed.push(value.clone());
+        }
+        Ok(Some(mismatch.to_string()))
     }
 
     /// Returns the reason if a value is certain to have another type. If that is opaque, it notes the type.

@@ -225,7 +225,10 @@ impl<'e> Evaluator<'e> {
         let main = self.environment.main()?;
         self.reserve();
         self.log.reads.extend(&main.reads);
-        self.run_statements(main.statements())?;
+        // Unlike a body, the main manifest cannot `return`.
+        for statement in main.statements() {
+            self.run_statement(statement)?;
+        }
         self.run_node(main).or_else(|stop| self.tolerate(stop).map(drop))?;
         self.declare_classified()?;
         for _ in 0..=MAX_ROUNDS {

@@ -19,6 +19,20 @@ pub(crate) struct ResourceType {
     pub kind: TypeKind,
 }
 
+impl ResourceType {
+    /// Whether it is certain not to have an attribute.
+    pub(super) fn lacks_attribute(&self, name: Key) -> bool {
+        match &self.kind {
+            TypeKind::Core(core) => !core.has(name),
+            TypeKind::Written(definition) => {
+                !METAPARAMETERS.contains(&name)
+                    && definition.code.parameters().iter().all(|it| it.name != name)
+            }
+            TypeKind::Ruby(_) | TypeKind::Missing(_) => false,
+        }
+    }
+}
+
 #[derive(Clone)]
 pub(crate) enum TypeKind {
     Core(&'static CoreType),

@@ -59,7 +59,11 @@ impl Evaluator<'_> {
         }
         if variable.name.as_str() != Some("caller_module_name") {
             self.refuse_if_strict(|| {
-                Stop::error(span, format!("unknown variable `{}`", variable.name))
+                let name = match variable.place {
+                    Place::Class(class) => format!("{class}::{}", variable.name),
+                    Place::Nearest | Place::Top => variable.name.to_string(),
+                };
+                Stop::error(span, format!("unknown variable `{name}`"))
                     .hint("set it in every branch, or read it with `getvar`")
             })?;
         }

@@ -222,7 +222,7 @@ fn search(
     request: &Request<'_>,
     names: &[Value],
 ) -> Outcome<Option<Value>> {
-    let given = |source, name| match option(request.options, source).map(view) {
+    let given = |source, name: &Value| match option(request.options, source).map(view) {
         Some(View::Hash(map)) => map.get(key_of(name)).cloned(),
         _ => None,
     };
@@ -252,7 +252,21 @@ fn search(
         {
             lookup.key = Key::new(&shown(name));
         }
-        if let Some(found) = found {
+        if let Some(mut found) = found {
+            // In Puppet, the tokens that look up keys read both hashes too.
+            let is_given = |(lookup, _): &(Lookup, _)| {
+                let key = lookup.key.to_value();
+                lookup.is_nested
+                    && (given("override", &key).is_some()
+                        || !lookup.is_found && given("default_values_hash", &key).is_some())
+            };
+            let lookups = &mut call.evaluator.log.lookups[logged..];
+            if lookups.iter().any(is_given) {
+                for (lookup, _) in lookups {
+                    lookup.is_certain &= !lookup.is_nested;
+                }
+                found = opaque::derived(call.name, &[&found, request.options]);
+            }
             return Ok(Some(found.marked(secrecy(name.marks()))));
         }
     }

@@ -42,7 +42,7 @@ use strata_diagnostics::Span;
 use strata_puppet_types::UNKNOWN;
 use strata_value::{Key, Marks, Origin, Value};
 
-use crate::ast::{Callable, Definition};
+use crate::ast::{Callable, Definition, Manifest};
 use crate::eval::Evaluator;
 use crate::eval::budget::bounded;
 use crate::eval::stop::{Outcome, Stop};
@@ -370,6 +370,12 @@ impl Evaluator<'_> {
     #[inline(never)]
     fn find_function(&mut self, key: Key) -> Outcome<Option<Callee>> {
         let name = key.as_str().unwrap_or_default();
+        // Only the main manifest can replace one of Puppet's own functions.
+        if let Ok(main) = self.environment.main()
+            && let Some(own) = main.functions.get(&key)
+        {
+            return Ok(Some(Callee::Written(Arc::clone(own))));
+        }
         if let Some(core) = core_function(name) {
             return Ok(Some(Callee::Builtin(core)));
         }
@@ -429,9 +435,14 @@ impl Evaluator<'_> {
         let is_wanted = |it: &&Arc<Definition>| {
             it.name == key && it.kind == crate::ast::DefinitionKind::Function
         };
-        if let Some(written) = self.environment.beside_class(name, &mut self.log.reads, |it| {
-            it.definitions.iter().find(is_wanted).cloned()
-        }) {
+        let find = |it: Arc<Manifest>| it.definitions.iter().find(is_wanted).cloned();
+        let (environment, reads) = (self.environment, &mut self.log.reads);
+        let written = environment.beside_class(name, reads, find).or_else(|| {
+            // The file of `web` may also have `web_port`.
+            let mut classes = name.match_indices('_').map(|(end, _)| &name[..end]);
+            classes.find_map(|class| environment.in_files_of_class(class, reads, find))
+        });
+        if let Some(written) = written {
             return Some(Callee::Written(written));
         }
         let code = if name.contains("::") {

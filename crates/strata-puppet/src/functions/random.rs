@@ -14,7 +14,7 @@ use crate::eval::budget::check_count;
 use crate::eval::stop::{Outcome, Stop};
 use crate::opaque;
 use crate::value::text::ruby;
-use crate::value::{View, flattened, integer, secrecy};
+use crate::value::{View, flattened, integer, is_undef, secrecy};
 
 pub(super) const CORE: &[Builtin] =
     &[builtin("fqdn_rand", 1..=MANY, Reads, |call| with_fqdn(call, fqdn_rand))
@@ -29,7 +29,7 @@ pub(super) const STDLIB: &[Builtin] = &[
     builtin("seeded_rand", 2..=2, Reads, |call| Ok(integer(below(limit(call)?, call.string(1)?)))),
 ];
 
-/// Older versions of Puppet read the legacy fact.
+/// Older versions of Puppet read the legacy fact, and so does `fqdn_rotate` in stdlib 8.
 const FQDN: &[&str] = &["networking.fqdn", "fqdn"];
 
 /// Seeding the generator fills 624 words.
@@ -42,7 +42,10 @@ fn with_fqdn(
     call.spend(STEPS_OF_A_SEED)?;
     let path = ["networking", "fqdn"].map(Value::string);
     let facts = variable_along(call, "::facts", &path);
-    let fqdn = dig(call, facts, &path)?;
+    let mut fqdn = dig(call, facts, &path)?;
+    if is_undef(&fqdn) && call.name == "fqdn_rotate" {
+        fqdn = variable_along(call, "::fqdn", &[]);
+    }
     if opaque::is(&fqdn) {
         return Ok(opaque::derived(call.name, &[&fqdn, &Value::list(call.arguments.to_vec())]));
     }

@@ -54,7 +54,11 @@ fn new(call: &mut Call<'_, '_>) -> Outcome<Value> {
         }
         (Type::Foreign(name), [written]) if name == "Type" && !written.contains_marks() => {
             match view(written) {
-                View::String(text) => call.evaluator.type_named(text, call.span)?.value.clone(),
+                View::String(text) => match call.evaluator.type_named(text, call.span) {
+                    // Puppet makes a `TypeReference` of a name that it cannot find.
+                    Err(Stop::Error(_)) => return Err(Stop::Unsupported),
+                    found => found?.value.clone(),
+                },
                 _ => written.clone(),
             }
         }

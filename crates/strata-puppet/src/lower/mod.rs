@@ -282,10 +282,10 @@ fn written_type(text: &str) -> Form {
 /// Whether a name with parameters is a type rather than a reference.
 pub(crate) fn is_data_type(name: &str) -> bool {
     #[rustfmt::skip]
-    const NAMES: [&str; 28] = [
+    const NAMES: [&str; 29] = [
         "Array", "Boolean", "Callable", "Collection", "Enum", "Error", "Float", "Hash", "Init", "Integer",
         "Iterable", "Iterator", "NotUndef", "Object", "Optional", "Pattern", "Regexp", "Runtime", "SemVer",
-        "Sensitive", "String", "Struct", "Timespan", "Timestamp", "Tuple", "Type", "URI", "Variant",
+        "Sensitive", "String", "Struct", "Timespan", "Timestamp", "Tuple", "Type", "TypeSet", "URI", "Variant",
     ];
     NAMES.iter().any(|known| known.eq_ignore_ascii_case(name))
 }

@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use std::fmt::Write as _;
 
 use arcstr::ArcStr;
-use strata_puppet_types::{UNKNOWN, ruby};
+use strata_puppet_types::{Pattern, UNKNOWN, ruby};
 use strata_value::{CapsuleData, Kind, Marks, Value};
 
 use super::{SECRET, View, content, key_value, marks_in, reference, secrecy, view};
@@ -67,7 +67,7 @@ impl Text {
                 self.text.push('}');
             }
             View::Regexp(source) => {
-                self.text.extend(["/", &source.replace("\\/", "/").replace('/', "\\/"), "/"]);
+                self.text.extend(["/", &Pattern::escape_slashes(source), "/"]);
             }
             View::Reference(_) => self.text.push_str(&reference::as_code(value)),
             View::Sensitive => self.text.push_str(REDACTED),

@@ -8,17 +8,19 @@ use strata_puppet_types::Type;
 use strata_value::Value;
 
 use super::{View, is_inferred, view};
+use crate::environment::Reads;
 use crate::environment::types::TypeInfo;
 use crate::eval::Evaluator;
 use crate::eval::stop::Outcome;
+use crate::loading::module_of;
 use crate::opaque;
 
 impl Evaluator<'_> {
     /// Returns a type for code that may store or print it.
     pub(crate) fn type_as_value(&self, ty: &TypeInfo, written: &str) -> Value {
         let is_exact = match &ty.ty {
-            // Strata does not keep the name of this alias.
-            _ if written.contains("RichDataKey") => false,
+            // Strata does not keep the names of these aliases.
+            _ if written.contains("RichDataKey") || written.contains("Puppet::Lookup") => false,
             _ if written.contains('[') => {
                 let parsed = self.environment.reader.parse(written);
                 // Puppet keeps the size in `String[0]`, which limits nothing.
@@ -48,14 +50,33 @@ impl Evaluator<'_> {
 
     /// Whether a name belongs to Puppet's system of object types, or to a `TypeSet`.
     pub(crate) fn is_of_pcore(&self, name: &str) -> bool {
-        match name.rsplit_once("::") {
-            None => matches!(name, "Annotation" | "Pcore" | "Unit"),
-            Some(("Pcore", _)) => true,
+        let lower = name.to_ascii_lowercase();
+        match lower.rsplit_once("::") {
+            None => matches!(
+                &*lower,
+                "annotation" | "component" | "pcore" | "rubymethod" | "unit" | "whit"
+            ),
+            Some(
+                ("pcore" | "puppet::ast" | "puppet::resource", _) | ("puppet", "lookupcontext"),
+            ) => true,
             Some((outer, _)) => {
-                let outer = self.environment.type_info(outer);
+                let outer = self.environment.type_info(&name[..outer.len()]);
                 matches!(&outer.ty, Type::Unknown(text) if text.starts_with("TypeSet"))
+                    || self.has_other_definition(&lower)
             }
         }
+    }
+
+    /// Whether a module may define a data type in Ruby, or in the `TypeSet` of the whole module.
+    fn has_other_definition(&self, name: &str) -> bool {
+        let environment = self.environment;
+        let reads = &mut Reads::new();
+        let ruby = format!("lib/puppet/datatypes/{}.rb", name.replace("::", "/"));
+        let set = format!("{}/init_typeset.pp", module_of(name));
+        environment.plugin(&ruby, reads).is_some()
+            || environment
+                .module_path_of("types", &set, reads)
+                .is_some_and(|path| environment.files.exists(&path))
     }
 
     /// `narrow <= wide`, for two types.

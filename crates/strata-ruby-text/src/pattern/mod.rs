@@ -85,6 +85,20 @@ impl Pattern {
         out
     }
 
+    /// Escapes each `/` of a pattern that is not escaped yet, as in a literal.
+    pub fn escape_slashes(source: &str) -> String {
+        let mut out = String::with_capacity(source.len());
+        let mut is_escaped = false;
+        for c in source.chars() {
+            if c == '/' && !is_escaped {
+                out.push('\\');
+            }
+            is_escaped = c == '\\' && !is_escaped;
+            out.push(c);
+        }
+        out
+    }
+
     /// The pattern as written, without its delimiters.
     pub fn source(&self) -> &ArcStr {
         &self.source

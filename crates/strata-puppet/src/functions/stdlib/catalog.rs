@@ -147,10 +147,14 @@ fn defined_with_params(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let text =
         reference_text(call.get(0)).filter(|it| !it.ends_with("[]")).ok_or(Stop::Unsupported)?;
     let is_empty = text_of(call.get(1)).is_some_and(ArcStr::is_empty);
-    let wanted =
-        if is_empty { Attributes::default() } else { optional_attributes(call, call.get(1))? };
+    let found = call.evaluator.find_resource(&text);
+    let wanted = if is_empty || found.is_none() {
+        Attributes::default()
+    } else {
+        optional_attributes(call, call.get(1))?
+    };
     let evaluator = &*call.evaluator;
-    let answer = match evaluator.find_resource(&text) {
+    let answer = match found {
         Some(id) if id == evaluator.scopes.current().resource => Some(false),
         Some(id) => has_attributes(call, id, &wanted)
             .filter(|it| !it || evaluator.conditions.holds(evaluator.resources[id].condition)),

@@ -16,7 +16,7 @@ use std::sync::LazyLock;
 
 use strata_codec::{Limits, json as codec};
 use strata_diagnostics::{SourceFile, Span};
-use strata_files::{Entries, Files};
+use strata_files::{Entries, Files, path};
 use strata_value::{Key, Value};
 
 use super::{Builtin, Builtins, Effect, by_name};
@@ -95,7 +95,7 @@ impl Evaluator<'_> {
         self.stdlib_version()?;
         let environment = self.environment;
         let directory = environment.module("stdlib", &mut self.log.reads);
-        let library = directory.map(|it| format!("{it}/lib/puppet"));
+        let library = directory.map(|it| path::join(&it, "lib/puppet"));
         let exists = match (self.file_of_function(name), library) {
             // The site or another module may have its own function by this name.
             (Some(file), library) => library.is_some_and(|it| file.starts_with(&it)),
