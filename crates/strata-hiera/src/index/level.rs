@@ -182,6 +182,11 @@ impl Level {
         matches!(self.entry().locations, Locations::Paths(_))
     }
 
+    /// Whether two levels have the same `options` as written. Those can hold secrets.
+    pub fn has_same_options(&self, other: &Self) -> bool {
+        self.entry().options == other.entry().options
+    }
+
     /// Whether the level is the only one in its list, which matters to `unique`.
     pub fn is_only(&self) -> bool {
         self.siblings().len() == 1

@@ -119,6 +119,8 @@ pub struct Resource {
     pub is_exported: bool,
     /// Whether this host gets it. That is false only for an exported one.
     pub is_collected: bool,
+    /// If it is exported, the tags by which other hosts may collect it.
+    pub(crate) exported_tags: Vec<Value>,
     /// For a class, the references of those that `contain` it, sorted.
     pub contained_in: Vec<Value>,
     /// The opaque value that decides whether the host gets it. `None` if it does for certain.
@@ -282,6 +284,11 @@ impl Resource {
     /// Returns a text such as `File[/etc/motd]`. A secret title is hidden.
     pub fn reference(&self) -> String {
         format!("{}[{}]", self.ty, forms::bare(&self.title))
+    }
+
+    /// Whether other hosts can collect both by the same tags, including those of the classes around them.
+    pub fn exports_same_tags(&self, other: &Self) -> bool {
+        self.exported_tags == other.exported_tags
     }
 
     /// Whether a text such as `File[/a]` names it, by its title, its name or an alias. The case of the type, and of the name of a class, does not count.

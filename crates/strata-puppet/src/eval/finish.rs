@@ -269,6 +269,7 @@ impl Evaluator<'_> {
             has_opaque_attributes: resource.others.is_some(),
             is_exported: resource.is_exported,
             is_collected: !resource.is_virtual,
+            exported_tags: if resource.is_exported { self.all_tags(id) } else { Vec::new() },
             contained_in: self.containers_of(resource),
             condition,
 

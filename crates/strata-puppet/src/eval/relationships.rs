@@ -131,6 +131,12 @@ impl Evaluator<'_> {
         let firsts = self.ends(first, true, *span)?;
         let seconds = self.ends(second, false, *span)?;
         let name = if *notifies { NAMES.notify } else { NAMES.before };
+        if firsts.is_empty() && collection_of(first).is_none() {
+            // No listed resource can hold this arrow, but a comparison must still notice it.
+            let targets = Value::list(seconds.iter().map(|it| it.1.clone()).collect::<Vec<_>>());
+            let inputs = [first, &targets, &name.to_value()];
+            self.log.checks.push(opaque::value("an arrow starts at an unseen resource", &inputs));
+        }
         for (id, first_condition) in firsts.iter().filter_map(|it| Some((it.0?, it.2))) {
             let given = self.resources[id].condition;
             let mut added = Vec::with_capacity(seconds.len());

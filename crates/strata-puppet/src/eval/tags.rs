@@ -109,6 +109,22 @@ impl Evaluator<'_> {
         }
     }
 
+    /// Lists the tags of a resource and of all that declare it, without the parts of the qualified ones.
+    pub(super) fn all_tags(&self, mut id: ResourceId) -> Vec<Value> {
+        let mut tags = Vec::new();
+        while id != MAIN {
+            let resource = &self.resources[id];
+            tags.push(resource.ty.name.to_value());
+            if is_valid(resource.title_text()) {
+                tags.push(resource.title.clone());
+            }
+            tags.extend(resource.tags.iter().map(Tag::to_value));
+            id = self.scopes.all[resource.scope].resource;
+        }
+        tags.extend(self.resources[MAIN].tags.iter().map(Tag::to_value));
+        tags
+    }
+
     /// Whether any of the classes that may have declared one, directly or not, may have a tag.
     fn may_inherit_tag(&self, class: ResourceId, tag: &str) -> bool {
         let mut seen = HashSet::new();

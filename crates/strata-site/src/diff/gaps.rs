@@ -69,6 +69,8 @@ pub enum Gap {
     Untypical,
     /// Changed keys and code that may act only together with private data that the checkout lacks.
     PrivateData,
+    /// Levels of eyaml with other options, such as the path of a key.
+    Decryption,
 }
 
 /// The files, keys or modules of each kind of gap.
@@ -106,13 +108,26 @@ impl Gap {
             Self::Skipped => "skipped-samples",
             Self::Untypical => "untypical-hosts",
             Self::PrivateData => "private-data",
+            Self::Decryption => "decryption",
         }
     }
 
     /// Says what was not compared, and how to go on.
     pub(super) fn note(self, items: &BTreeSet<String>) -> Diagnostic {
+        let (subject, hint) = self.subject_and_hint();
+        let message = match self {
+            Self::Skipped | Self::Untypical => format!(
+                "not compared: {subject} {}",
+                strata_diagnostics::count(items.len(), "sample")
+            ),
+            _ => format!("not compared: {subject}: {}", listed(items)),
+        };
+        Diagnostic::info("diff-not-compared", message).hint(hint)
+    }
+
+    const fn subject_and_hint(self) -> (&'static str, &'static str) {
         const BY_HAND: &str = "review these changes yourself";
-        let (subject, hint) = match self {
+        match self {
             Self::Code => ("changed Puppet code", BY_HAND),
             Self::Template => ("changed templates", BY_HAND),
             Self::File => ("changed files of modules", BY_HAND),
@@ -192,6 +207,10 @@ impl Gap {
                 "what these do with the private data that the checkout lacks",
                 "check it out, or review them yourself",
             ),
+            Self::Decryption => (
+                "changed options for the decryption of levels",
+                "check that the server has their keys, and that those fit the values",
+            ),
             Self::Unreached => ("changed lines that no sample runs", BY_HAND),
             Self::Skipped => ("to save time, the catalogs of", "choose some with `--node`"),
             Self::Untypical => {
@@ -201,15 +220,7 @@ impl Gap {
                 "the catalogs of hosts that fail on both sides",
                 "`strata catalog --node HOST` shows why",
             ),
-        };
-        let message = match self {
-            Self::Skipped | Self::Untypical => format!(
-                "not compared: {subject} {}",
-                strata_diagnostics::count(items.len(), "sample")
-            ),
-            _ => format!("not compared: {subject}: {}", listed(items)),
-        };
-        Diagnostic::info("diff-not-compared", message).hint(hint)
+        }
     }
 }
 

@@ -23,6 +23,7 @@ mod hiding;
 mod inputs;
 mod layered;
 mod ledger;
+mod levels;
 mod names;
 pub mod outline;
 mod refreshes;

@@ -15,12 +15,13 @@ use std::path::Path;
 
 use strata_files::Changes;
 use strata_files::path::PathExt as _;
+use strata_hiera::DataProvider;
 use strata_puppet::dependencies::PUPPETFILE;
 use strata_value::Value;
 
 use super::names::{Names, uncommented_lines};
 use super::side::Side;
-use super::{Evidence, Gap, Ledger, is_document, is_same_order};
+use super::{Evidence, Gap, Ledger, is_document, is_same_order, levels};
 use crate::code::puppetfile;
 use crate::fleet::Part;
 use crate::hierarchy::{absent, is_data};
@@ -157,6 +158,9 @@ impl<'t> TreeChanges<'t> {
                 ledger.leave_open(path, Gap::ByteOrderMark);
             }
         }
+        if !self.hierarchies.is_empty() {
+            levels::add_gaps(parts.map(|part| &part.site), ledger);
+        }
         let mut compared = self.changes.modules.clone();
         compared.retain(|module| sides.iter().all(|side| side.uses_as_listed(module)));
         for line in puppetfile::changed_lines(parts.map(|part| &part.site.tree), &compared) {
@@ -290,9 +294,10 @@ impl<'t> TreeChanges<'t> {
             return false;
         }
         // With `strict = error`, Puppet skips a module whose metadata is not JSON (`read_metadata` in module.rb).
-        let [old, new] = self
-            .texts(path)
-            .map(|text| text.is_none_or(|it| strata_value::json::parse(&it).is_ok()));
+        let [old, new] = self.texts(path).map(|text| {
+            let provider = text.as_deref().and_then(DataProvider::in_metadata);
+            (text.is_none_or(|it| strata_value::json::parse(&it).is_ok()), provider)
+        });
         if old == new {
             ledger.close(path, Evidence::Compared);
         } else {

@@ -5,7 +5,7 @@
 //!
 //! * a `datadir`;
 //! * a directory whose name suggests secrets, or whose path is absolute;
-//! * a file whose path has no variables, other than the boilerplate `common.yaml`.
+//! * a file, or the directory of a glob, whose path has no variables, other than the boilerplate `common`.
 
 use strata_diagnostics::Span;
 use strata_files::Entries;
@@ -92,7 +92,8 @@ pub(crate) fn absent(tree: &Tree, level: &Level) -> Vec<Absent> {
             all.push(Absent { path: fixed_directory(template).to_owned(), span, position });
             continue;
         }
-        if !has_tokens && let Some(name) = private_directory(template) {
+        let directory = private_directory(template).or_else(|| directory_of_glob(level, template));
+        if !has_tokens && let Some(name) = directory {
             let directory = format!("{datadir}/{name}");
             if is_empty(tree, &directory) {
                 all.push(Absent { path: directory, span, position });
@@ -131,6 +132,13 @@ fn fixed_directory(path: &str) -> &str {
 fn private_directory(template: &str) -> Option<&str> {
     let first = fixed_directory(template).split('/').next()?;
     is_private(first).then_some(first)
+}
+
+/// Returns the directory in which a glob without variables searches, unless that is the `datadir`.
+fn directory_of_glob<'t>(level: &Level, template: &'t str) -> Option<&'t str> {
+    let directory = fixed_directory(template);
+    let is_fixed_glob = !level.has_plain_paths() && !template.contains("%{");
+    (is_fixed_glob && directory != "." && !is_boilerplate(directory)).then_some(directory)
 }
 
 fn is_private(path: &str) -> bool {

@@ -298,6 +298,9 @@ impl<'p> HostPair<'p> {
                 );
             }
         }
+        if !old.exports_same_tags(new) {
+            self.changed_exports.insert(new.ty);
+        }
         let facets: [(&str, Facet); 3] = [
             ("exported", |it| it.is_exported.then_some(Value::bool(true))),
             ("collected", |it| (it.is_exported && it.is_collected).then_some(Value::bool(true))),
