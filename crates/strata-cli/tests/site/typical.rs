@@ -447,14 +447,74 @@ fn a_secret_beside_a_token_of_private_data_stays_hidden() {
 }
 
 #[test]
-fn an_argument_of_a_concealing_class_is_hidden_below_its_own_title() {
-    let site = queue(
-        "if false {\n  class {\n    'queue::login':\n      word => 'Zq81-old',\n  }\n}",
-        &[(
-            "modules/queue/manifests/login.pp",
-            "class queue::login ($word) { notice(Sensitive($word)) }",
-        )],
-    );
-    let text = site.expect(1, EDIT);
+fn an_argument_of_concealing_code_is_hidden_in_any_layout() {
+    let login = "class queue::login ($word) { notice(Sensitive($word)) }";
+    let user = "define queue::user ($word) { notice(Sensitive($word), Sensitive($queue::code)) }";
+    for code in [
+        "class {\n    'queue::login':\n      word => 'Zq81-old',\n  }",
+        "class { queue::login:\n    word => 'Zq81-old',\n  }",
+        "class { $name:\n    word => 'Zq81-old',\n  }",
+        "class {\n    default:\n      word => 'Zq81-old';\n    'queue::login': ;\n  }",
+        "Queue::User {\n    word => 'Zq81-old',\n  }",
+        "Queue::User['a'] {\n    word => 'Zq81-old',\n  }",
+        "$code = 'Zq81-old'",
+        "file { '/a':\n    content => 'Zq81-old',\n  }",
+    ] {
+        let more = [
+            ("manifests/defaults.pp", "File { mode => \"${m}\", show_diff => false }"),
+            ("modules/queue/manifests/login.pp", login),
+            ("modules/queue/manifests/user.pp", user),
+        ];
+        let text = queue(&format!("if false {{\n  {code}\n}}"), &more).expect(1, EDIT);
+        assert!(text.contains("(sensitive)") && !text.contains("Zq81"), "{code}\n{text}");
+    }
+}
+
+#[test]
+fn a_plain_string_for_a_sensitive_parameter_is_hidden() {
+    let login = ("modules/queue/manifests/login.pp", "class queue::login (Sensitive $word) { }");
+    let site = queue("class { 'queue::login': word => 'Zq81-old' }", &[login]);
+    let text = site.run(&format!("{EDIT} || true"));
     assert!(text.contains("(sensitive)") && !text.contains("Zq81"), "{text}");
+}
+
+#[test]
+fn another_path_of_private_data_is_no_all_clear() {
+    for edit in ["s/private.yaml, //", "s/private/privat/", "s/private.yaml/secret.yaml, &/"] {
+        let site = with_private_level("a: 1", "notify { 'a': message => lookup('a') }");
+        let command = format!("sed -i '{edit}' hiera.yaml; strata diff --facts ../a.json");
+        site.says(1, &command, "`data/private.yaml`");
+    }
+}
+
+#[test]
+fn the_missing_directory_of_a_glob_may_be_on_the_server() {
+    let site =
+        with_private_level("a: 1", "notify { 'a': message => lookup('old', Any, 'first', 1) }");
+    site.run(r#"sed -i 's/paths/globs/; s|private.yaml|"made/*.yaml"|' hiera.yaml; commit"#);
+    site.says(1, &format!("{EDIT} --facts ../a.json"), "that the checkout lacks");
+}
+
+#[test]
+fn another_key_for_eyaml_is_no_all_clear() {
+    let levels = "{version: 5, hierarchy: [{name: Secrets, path: common.yaml, \
+        lookup_key: eyaml_lookup_key, options: {pkcs7_private_key: /old.pem}}]}";
+    let site = site(&[("hiera.yaml", levels), ("manifests/site.pp", "notify { 'a': }")]);
+    site.says(1, EDIT, "decryption of levels: `Secrets`");
+}
+
+#[test]
+fn an_arrow_from_a_missing_module_is_no_all_clear() {
+    let code = "include db\nnotify { ['a', 'b']: }\nService['db'] -> Notify['a']";
+    let site = queue(code, &[("Puppetfile", "mod 'acme-db', '1.0.0'")]);
+    let edit = r#"sed -i "s/> Notify\['a'/> Notify['b'/" modules/queue/manifests/init.pp"#;
+    site.says(4, &format!("{edit}; strata diff"), "an arrow starts at an unseen resource");
+}
+
+#[test]
+fn the_tags_around_an_export_reach_those_who_collect_it() {
+    let code = "class app { tag 'old'\n@@notify { 'a': } }\n\
+        node 'app1' { include app }\nnode 'mon1' { Notify <<| tag == 'new' |>> }";
+    let files = [("manifests/site.pp", code), ("facts/app1.json", "{}"), ("facts/mon1.json", "{}")];
+    site(&files).says(4, EDIT, "it collects `Notify`");
 }

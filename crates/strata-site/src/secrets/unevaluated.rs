@@ -52,16 +52,13 @@ fn may_use(code: &str, path: &str) -> bool {
     };
     let module = home.rsplit('/').next().unwrap_or(home);
     let name = format!("{module}/{inside}");
-    let is_for_all =
-        |after: &str| after.trim_start().starts_with(['{', '<']) && after.contains("show_diff");
     let code = code.replace("${module_name}", module).replace("$module_name", module);
     let starts_like = |string: &str| {
         let known = string.split('$').next().unwrap_or(string);
         let served = strata_puppet::catalog::served_name(known);
         served.or(Some(known).filter(|it| it.contains('/'))).is_some_and(|it| name.starts_with(it))
     };
-    code.match_indices("File").any(|(at, _)| is_for_all(&code[at + 4..]))
-        || code.split(['\'', '"']).any(starts_like)
+    hides_all_files(&code) || code.split(['\'', '"']).any(starts_like)
 }
 
 /// Lists the lines to hide in the two versions of a file, without the blanks around them.
@@ -97,35 +94,98 @@ fn possible_passwords(line: &str) -> Vec<&str> {
     strings
 }
 
-/// A line is suspect if it has a word such as `password`, or names a class or a type whose code conceals anything.
+/// A line is suspect if it has a word such as `password`, or may name a class or a type whose code conceals anything.
 /// So are the lines that are indented below it, and the assignments of the variables in all of those.
 fn suspect_lines<'t>(fleets: [&Fleet; 2], text: &'t str) -> HashSet<&'t str> {
     let is_concealing = |name: &str| {
+        let name = name.to_lowercase();
         sites(fleets).any(|site| {
-            let definition = site.code.class(name).or(site.code.defined_type(name));
+            let definition = site.code.class(&name).or(site.code.defined_type(&name));
             let file = definition.and_then(|it| site.sources().file_at(it.span.start));
             file.is_some_and(|it| conceals(it.text()))
         })
     };
+    let concealing = sites(fleets).flat_map(|it| it.code.texts()).filter(|it| conceals(it));
+    let concealing: Vec<_> = concealing.collect();
+    let hides_all_files = concealing.iter().any(|it| hides_all_files(it));
+    let unnamed = unnamed_classes(text);
     let mut suspect = with_inner_lines(text, |line| {
         let after_keyword = line.strip_prefix("class ").or(line.strip_prefix("define "));
-        if after_keyword.is_some() && !line.contains(['=', '\'', '"']) {
+        let of_definition = after_keyword.filter(|it| !it.trim_start().starts_with('{'));
+        if of_definition.is_some() && !line.contains(['=', '\'', '"']) {
             return false;
         }
         // The name in a definition declares nothing.
         let is_of_name = |c: char| c.is_alphanumeric() || matches!(c, '_' | ':');
-        let rest = after_keyword.map_or(line, |it| it.trim_start_matches(is_of_name));
+        let rest = of_definition.map_or(line, |it| it.trim_start_matches(is_of_name));
         // After `class {`, the title may have a line of its own.
         let is_title = line.starts_with(['\'', '"']) || line.ends_with(':');
-        suggests_secret(line) || (is_title || rest.contains('{')) && words(rest).any(is_concealing)
+        suggests_secret(line)
+            || unnamed.contains(line) && !concealing.is_empty()
+            || hides_all_files && words(line).any(is_content)
+            || (is_title || rest.contains('{')) && words(rest).any(is_concealing)
     });
     let after_dollars = suspect.iter().flat_map(|line| line.split('$').skip(1));
-    let variables: HashSet<_> = after_dollars.filter_map(|it| words(it).next()).collect();
+    let mut variables: HashSet<_> = after_dollars.filter_map(|it| words(it).next()).collect();
+    for code in concealing {
+        variables.extend(variables_taken_from(code, text));
+    }
     let is_assignment = |after_dollar: &str| {
         after_dollar.split_once('=').is_some_and(|(name, _)| variables.contains(name.trim()))
     };
     suspect.extend(with_inner_lines(text, |line| line.split('$').skip(1).any(is_assignment)));
     suspect
+}
+
+/// Lists the first lines of the declarations whose class is not written out, as in `class { $name:`.
+fn unnamed_classes(text: &str) -> HashSet<&str> {
+    let lines: Vec<_> = text.lines().map(str::trim).filter(|it| !it.is_empty()).collect();
+    let mut found = HashSet::new();
+    for (at, line) in lines.iter().enumerate() {
+        let Some((_, after)) = line.split_once("class {").or(line.split_once("class{")) else {
+            continue;
+        };
+        let title = match after.trim_start() {
+            "" => lines.get(at + 1).copied().unwrap_or_default(),
+            title => title,
+        };
+        let title = title.split("=>").next().unwrap_or(title);
+        if title.starts_with("default") || title.contains('$') {
+            found.insert(*line);
+        }
+    }
+    found
+}
+
+/// Lists the variables that some code may read from another manifest, such as `port` for `$web::port`.
+fn variables_taken_from<'c>(code: &'c str, manifest: &str) -> Vec<&'c str> {
+    let mut names = Vec::new();
+    for after_dollar in code.split('$').skip(1) {
+        let Some(variable) = words(after_dollar).next() else { continue };
+        match variable.rsplit_once("::") {
+            Some((class, name)) if manifest.contains(&format!("class {class}")) => names.push(name),
+            None if after_dollar.trim_start_matches('{').starts_with("::") => names.push(variable),
+            _ => {}
+        }
+    }
+    names
+}
+
+/// Whether code sets `show_diff` in a resource default or a collector for files.
+fn hides_all_files(code: &str) -> bool {
+    code.match_indices("File").any(|(at, word)| {
+        let after = code[at + word.len()..].trim_start();
+        if !after.starts_with(['{', '<']) {
+            return false;
+        }
+        // A string in the block may have braces, but they come in pairs.
+        let mut depth = 0_usize;
+        let end = after.find(|c| {
+            depth = depth.saturating_add_signed(isize::from(c == '{') - isize::from(c == '}'));
+            c == '}' && depth == 0
+        });
+        after[..end.unwrap_or(after.len())].contains("show_diff")
+    })
 }
 
 /// In a manifest that conceals something, any variable, default or call may lead there, and any content may be that of a
