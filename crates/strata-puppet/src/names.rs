@@ -1,6 +1,6 @@
 //! Finds the names in code that lead nowhere, without running it.
 //!
-//! Only literal names count. One that the file tests with `defined` is left alone.
+//! Only literal names count. One that the file tests with `defined` or `find_template` is left alone.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use hashbrown::HashSet;
 use strata_diagnostics::{Diagnostic, Diagnostics, Span, did_you_mean};
 use strata_value::{Key, Value};
 
-use crate::agent::sources::{name_in_module, needs_source};
+use crate::agent::sources::name_in_module;
 use crate::ast::{
     Call, Callable, Declaration, Definition, DefinitionKind, Expr, Form, Place, Setting, Variable,
 };
@@ -170,13 +170,15 @@ impl Checker<'_> {
 
     fn check_all(&mut self, parts: &[&Expr]) {
         for part in parts {
-            if let Form::Call(call) = &part.kind
-                && matches!(
-                    Effect::of(word(call.name)),
-                    Some(Effect::TestsDefinition | Effect::TestsFunction)
-                )
+            let Form::Call(call) = &part.kind else { continue };
+            let name = word(call.name);
+            if matches!(Effect::of(name), Some(Effect::TestsDefinition | Effect::TestsFunction))
+                || matches!(name, "find_file" | "find_template")
             {
-                self.tested.extend(call.arguments.iter().flat_map(strings_in).map(|it| bare(&it)));
+                for argument in &call.arguments {
+                    let names = strings_in(argument).into_iter().chain(self.fixed_text(argument));
+                    self.tested.extend(names.map(|it| bare(&it)));
+                }
             }
         }
         for part in parts {
@@ -209,8 +211,10 @@ impl Checker<'_> {
         let name = word(call.name);
         if matches!(self.evaluator.function(call.name), Ok(None)) {
             // `$uri.host` may read an attribute of an object.
-            let is_method = call.arguments.first().is_some_and(|it| it.span.start <= span.start);
-            if name.contains("::") || !is_method {
+            let may_be_attribute = !name.contains("::") && call.is_method(span);
+            // Nearly every server has stdlib, and with it functions such as `loadyaml`.
+            let may_be_of_stdlib = Effect::of(name).is_some() && !self.is_installed("stdlib");
+            if !may_be_attribute && !may_be_of_stdlib {
                 let hint = crate::functions::replacement(name).map(str::to_owned);
                 self.add(kind_of(name), name, span, format!("unknown function `{name}`"), hint);
             }
@@ -262,14 +266,10 @@ impl Checker<'_> {
         }
     }
 
-    /// A file that may be absent needs no source.
+    /// The agent looks for the source even of an absent file, unless it has the checksum.
     fn check_source(&mut self, settings: &[Setting]) {
         let setting = |name| settings.iter().find(|it| it.name.is_some_and(|it| word(it) == name));
-        let is_wanted = match setting("ensure") {
-            Some(ensure) => ensure.value.literal_text().is_some_and(|it| needs_source(it)),
-            None => settings.iter().all(|it| it.name.is_some()),
-        };
-        if is_wanted
+        if setting("checksum_value").is_none()
             && let Some(source) = setting("source")
             && let Some(url) = self.fixed_text(&source.value)
             && let Some(name) = name_in_module(&url)
@@ -379,18 +379,21 @@ impl Checker<'_> {
         let name = variable.name;
         match variable.place {
             Place::Class(class) => {
-                let Ok(Some(definition)) = self.evaluator.definition(class) else { return };
-                if let Some(known) = self.variables_of(&definition).filter(|it| !it.contains(&name))
-                {
-                    let message = format!("the class `{class}` sets no variable `{name}`");
-                    self.add(
-                        NameKind::ClassVariable,
-                        &format!("{class}::{name}"),
-                        span,
-                        message,
-                        suggestion(name, &*known),
-                    );
-                }
+                let qualified = format!("{class}::{name}");
+                let (message, hint) = match self.evaluator.definition(class) {
+                    Ok(Some(definition)) => match self.variables_of(&definition) {
+                        Some(known) if !known.contains(&name) => (
+                            format!("the class `{class}` sets no variable `{name}`"),
+                            suggestion(name, &*known),
+                        ),
+                        _ => return,
+                    },
+                    Ok(None) if self.is_installed(word(class)) => {
+                        (format!("there is no class `{class}` to set `${qualified}`"), None)
+                    }
+                    _ => return,
+                };
+                self.add(NameKind::ClassVariable, &qualified, span, message, hint);
             }
             Place::Nearest => {
                 if let Some(known) = self.variables.as_ref().filter(|it| !it.contains(&name)) {

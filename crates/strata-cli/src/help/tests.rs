@@ -118,6 +118,7 @@ const SHARED: &str = "\
 --explain
 --fact NAME=VALUE
 --facts -f PATH
+--fail-on KIND
 --file FILE
 --format FORMAT
 --from FORMAT | URL

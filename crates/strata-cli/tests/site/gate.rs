@@ -18,6 +18,7 @@ const SETTING: (&str, &str) = (
       newparam(:stamp) { munge { |_| Time.now } }
       newproperty(:value) { validate { |it| raise "#{it} has a blank" if it.include?(' ') } }
       validate { fail 'a section needs a path' if self[:section] && !self[:path] }
+      def value(name) = self[name] || :absent
       autorequire(:file) { self[:path] }
       autorequire(:class) { 'shop' }
     end"##,
@@ -81,6 +82,7 @@ fn a_type_in_ruby_checks_its_resources() {
     ] {
         host(code, &[SETTING]).says(4, LINT, wanted);
     }
+    host("setting { 'a': }", &[SETTING]).run(LINT);
     let code = "class shop { setting { 'a': stamp => 1 } } include shop";
     host(code, &[SETTING]).says(0, LINT, "`Setting`: it uses `Time`");
 }
@@ -139,7 +141,7 @@ fn plain_lint_checks_the_code_that_no_host_runs() {
       shop::site { 'a': }
       setting { 'a': vaule => [shop::port(), template('shop/b.erb'), $prot, $shop::prot] }
       if defined('shop::extra') { include shop::extra }
-      notice(shop::own(), $kernel, $title)
+      notice(shop::own(), $kernel, $title, $settings::strict, $other::port, $shop::parms::port)
     }
     function shop::own() { 1 }";
     let files = [
@@ -158,6 +160,7 @@ fn plain_lint_checks_the_code_that_no_host_runs() {
         "`shop/b.erb`",
         "`$prot`",
         "no variable `prot`",
+        "no class `shop::parms`",
         "a.erb",
     ];
     assert_eq!(text.lines().count(), wanted.len(), "{text}");
@@ -218,4 +221,99 @@ fn a_class_in_the_wrong_file_needs_no_host() {
         "strata lint",
         "in the file of `shop::web`",
     );
+}
+
+#[test]
+fn a_finding_hides_a_password_of_the_data() {
+    for code in ["exec { \"db -p${lookup('db.password')}\": }", "fail(lookup('db.password'))"] {
+        let text = host(code, &[("data/common.yaml", "db: {password: Zq81-one}")]).expect(4, LINT);
+        assert!(text.contains("(sensitive)") && !text.contains("Zq81"), "{text}");
+    }
+}
+
+#[test]
+fn a_data_type_may_come_from_ruby_or_the_type_set_of_a_module() {
+    for file in ["lib/puppet/datatypes/shop/item.rb", "types/init_typeset.pp"] {
+        let path = format!("modules/shop/{file}");
+        let site = host("class a (Optional[Shop::Item] $b = undef) { } include a", &[(&path, "")]);
+        site.run("strata lint --catalogs --select failing-host,unknown-name");
+    }
+}
+
+#[test]
+fn stdlib_keeps_its_built_in_functions_in_a_relative_module_path() {
+    let original = "Puppet::Functions.create_function(:pick) { def pick(*) = Time.now }";
+    let files = [
+        ("environment.conf", "modulepath = site:modules"),
+        ("modules/stdlib/lib/puppet/functions/pick.rb", original),
+    ];
+    host("notify { pick('', 'a'): }", &files).says(0, "strata catalog --node web1", "Notify[a]");
+}
+
+#[test]
+fn a_preview_skips_the_code_for_older_versions() {
+    let code = "$is_old = versioncmp($facts['puppetversion'], '8.0.0') < 0\n\
+        notify { if $is_old { $::osfamily } else { $facts['os']['family'] }: }";
+    let site = host(code, &[("facts/web1.yaml", "{puppetversion: 7.23.0, os: {family: Debian}}")]);
+    site.says(0, UPGRADE, "no change found (1): web1");
+    let edit = r#"echo 'unless $is_old { fail("too new") }' >>manifests/site.pp"#;
+    site.says(4, &format!("{edit}; {UPGRADE}"), "web1 would fail: too new");
+}
+
+#[test]
+fn a_preview_names_the_error_that_prevents_it() {
+    host("fail('broken')", &[]).says(4, UPGRADE, "a host that fails today: broken");
+}
+
+#[test]
+fn a_download_through_open_uri_is_no_error() {
+    let code = r#"notify { 'a': message => inline_template("<% require 'open-uri' %><%= URI.parse('https://example.com').read %>") }"#;
+    host(code, &[]).run(LINT);
+}
+
+#[test]
+fn a_template_that_the_code_looks_for_may_be_missing() {
+    let code = "class shop { if find_template('shop/a.erb') { notice(template(\"${module_name}/a.erb\")) } }";
+    host("", &[("modules/shop/manifests/init.pp", code)]).run("strata lint modules");
+}
+
+#[test]
+fn an_absent_file_needs_its_source_too() {
+    let code = "file { '/a': ensure => absent, source => 'puppet:///modules/shop/a' }";
+    let site = host(code, &[("modules/shop/files/b", "b")]);
+    site.says(4, LINT, "has a missing source");
+    site.says(4, "strata lint", "there is no file `shop/a`");
+}
+
+#[test]
+fn a_list_of_all_variables_is_one_cause() {
+    let code =
+        "notify { 'a': message => inline_template('<%= scope.to_hash.size %><%= @osfamily %>') }";
+    let facts = "{osfamily: Debian, fqdn: web1.example.com, hostname: web1}";
+    let text = host(code, &[("facts/web1.yaml", facts)]).expect(4, UPGRADE);
+    assert!(text.contains("`osfamily`") && !text.contains("`fqdn`"), "{text}");
+    let code = code.replace("<%= @osfamily %>", "");
+    host(&code, &[("facts/web1.yaml", facts)]).says(4, UPGRADE, "gives another result");
+}
+
+#[test]
+fn a_host_without_resources_can_still_fail_after_the_upgrade() {
+    host("notice('1' + 1)", &[]).says(4, UPGRADE, "would fail (1): web1");
+}
+
+#[test]
+fn the_name_of_a_key_is_no_password() {
+    let data = [("data/common.yaml", "tls_key_name: Shop-2024a")];
+    host("fail(lookup('tls_key_name'))", &data).says(4, LINT, "Shop-2024a");
+}
+
+#[test]
+fn another_data_provider_is_no_all_clear() {
+    let files = [
+        ("modules/shop/metadata.json", r#"{"name": "a-shop", "data_provider": "none"}"#),
+        ("modules/shop/data/common.yaml", "shop::port: 1"),
+    ];
+    let site = host("notify { 'a': message => lookup('shop::port', Any, 'first', 0) }", &files);
+    let text = site.run("sed -i s/none/hiera/ modules/shop/metadata.json; ! strata diff");
+    assert!(text.contains("metadata.json") || text.contains("Notify[a]"), "{text}");
 }

@@ -13,14 +13,7 @@ impl Run<'_> {
     pub(super) fn check_source(&mut self, at: usize) {
         let resource = self.index.all[at];
         let Some(source) = value_of(resource, "source") else { return };
-        let file = match resource.ty {
-            "File" => Some(at),
-            "Concat_fragment" => {
-                string_of(resource, "target").and_then(|it| self.index.find("Concat_file", it))
-            }
-            _ => None,
-        };
-        if !file.is_some_and(|it| self.index.is_applied(it) && is_wanted(self.index.all[it])) {
+        if !self.needs_source(at) {
             return;
         }
         // The agent takes the first one that exists.
@@ -33,6 +26,18 @@ impl Run<'_> {
                 &format!("has a missing source: `puppet:///modules/{last}`"),
             )
             .hint = Some("correct the name, or add the file to the module's `files`".to_owned());
+        }
+    }
+
+    fn needs_source(&self, at: usize) -> bool {
+        let resource = self.index.all[at];
+        match resource.ty {
+            // Even an absent file does, unless the agent has its checksum.
+            "File" => self.index.is_applied(at) && is_unset(resource, "checksum_value"),
+            "Concat_fragment" => string_of(resource, "target")
+                .and_then(|it| self.index.find("Concat_file", it))
+                .is_some_and(|it| self.index.is_applied(it) && is_present(self.index.all[it])),
+            _ => false,
         }
     }
 
@@ -87,13 +92,10 @@ pub(crate) fn name_in_module(url: &str) -> Option<&str> {
     url.strip_prefix("puppet:///modules/").filter(|it| !it.contains(['%', '?', '#', '\\']))
 }
 
-pub(crate) fn needs_source(ensure: &str) -> bool {
-    matches!(ensure, "present" | "file" | "directory")
+fn is_unset(resource: &Resource, attribute: &str) -> bool {
+    value_of(resource, attribute).is_none() && !resource.has_opaque_attributes
 }
 
-fn is_wanted(file: &Resource) -> bool {
-    match value_of(file, "ensure") {
-        Some(ensure) => ensure.as_str().is_some_and(needs_source),
-        None => !file.has_opaque_attributes,
-    }
+fn is_present(file: &Resource) -> bool {
+    is_unset(file, "ensure") || string_of(file, "ensure") == Some("present")
 }

@@ -291,6 +291,7 @@ impl Session<'_, '_> {
         }
         let mut names = Vec::new();
         if is_recursive || scope == TOP {
+            self.evaluator.note_all_variables();
             let facts = self.certain_variable(TOP, "facts")?.unwrap_or(Data::NULL);
             names.extend(facts.as_map().into_iter().flatten().map(|it| it.key));
             let last = [

@@ -1,4 +1,4 @@
-//! Notes what Puppet 8 would take amiss, while the code runs as in Puppet 7.
+//! Notes what would break with Puppet 8, while the code runs as in Puppet 7.
 //!
 //! A strict evaluation stops at its first error. This one goes on, and so finds all of them.
 
@@ -19,6 +19,8 @@ use crate::ruby::nodes::{literal, word};
 pub enum Hazard {
     /// It reads this [legacy fact](crate::Host::is_legacy_fact).
     LegacyFact(Key, Span),
+    /// Ruby lists all variables, and with them all legacy facts.
+    AllVariables(Span),
     /// Puppet 8 fails with this error. The flag says whether the code is certain to run.
     Strict(Box<Diagnostic>, bool),
     /// It calls a function that stdlib 9 has removed. The text says what to do.
@@ -30,6 +32,8 @@ pub(super) struct Hazards {
     pub all: Vec<Hazard>,
     /// The facts that the running variable, template or call has read.
     unplaced: Vec<Key>,
+    /// Whether it has listed all variables.
+    has_listed: bool,
 }
 
 impl Hazards {
@@ -39,9 +43,17 @@ impl Hazards {
         }
     }
 
-    fn place(&mut self, place_of: impl Fn(Key) -> Span) {
+    /// A fact without a mention of its own belongs to the whole `reader`.
+    fn place(&mut self, reader: Span, mention_of: impl Fn(Key) -> Option<Span>) {
+        let has_listed = std::mem::take(&mut self.has_listed);
+        if has_listed {
+            self.add(Hazard::AllVariables(reader));
+        }
         while let Some(fact) = self.unplaced.pop() {
-            self.add(Hazard::LegacyFact(fact, place_of(fact)));
+            match mention_of(fact) {
+                None if has_listed => {}
+                mention => self.add(Hazard::LegacyFact(fact, mention.unwrap_or(reader))),
+            }
         }
     }
 }
@@ -71,6 +83,12 @@ impl Evaluator<'_> {
         }
     }
 
+    pub(crate) fn note_all_variables(&self) {
+        if let Some(hazards) = &self.hazards {
+            hazards.borrow_mut().has_listed = true;
+        }
+    }
+
     /// Drops the facts that only the identity of unseen code has read.
     #[inline]
     pub(crate) fn forget_facts(&self) {
@@ -83,7 +101,7 @@ impl Evaluator<'_> {
     #[inline]
     pub(super) fn place_facts(&self, span: Span) {
         if let Some(hazards) = &self.hazards {
-            hazards.borrow_mut().place(|_| span);
+            hazards.borrow_mut().place(span, |_| None);
         }
     }
 
@@ -91,13 +109,13 @@ impl Evaluator<'_> {
     #[inline]
     pub(crate) fn place_facts_in(&self, template: &ErbFile, call: Span) {
         let (Some(hazards), Ok(program)) = (&self.hazards, &template.program) else { return };
-        hazards.borrow_mut().place(|fact| {
+        hazards.borrow_mut().place(call, |fact| {
             let mentions = program.code.body.descendants().filter(|node| {
                 matches!(node.kind, strata_ruby::syntax::Kind::InstanceVariable { name, .. } if name == fact)
                     || literal(node).is_some_and(|it| it.trim_start_matches("::") == word(fact))
             });
             let first = mentions.filter_map(|it| program.place(it.span.start).address()).min();
-            first.map_or(call, |at| Span::new(at, at))
+            first.map(|at| Span::new(at, at))
         });
     }
 

@@ -4,7 +4,7 @@ use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use hashbrown::HashSet;
-use strata_diagnostics::{Diagnostic, Severity, Span};
+use strata_diagnostics::{Diagnostic, Severity, Span, count};
 use strata_hiera::Dialect;
 
 use super::upgrade::{self, Impact};
@@ -26,7 +26,7 @@ struct Survey {
     keys: HashSet<&'static str>,
     /// A place that may read any key, with the reason.
     blind_spot: Option<(Span, String)>,
-    has_empty_catalog: bool,
+    empty_catalogs: usize,
     lacks_catalog: bool,
     unchecked_types: BTreeMap<&'static str, String>,
     missing_modules: BTreeSet<String>,
@@ -49,6 +49,14 @@ pub(super) fn check(site: &Site, fleet: &Fleet, settings: &Settings, report: &mu
         all.check_keys(site, report);
     }
     add_limits(&all.missing_modules, &all.assumptions, report);
+    // For real hosts, the note on the keys says so.
+    if fleet.has_samples() && all.empty_catalogs > 0 {
+        let message =
+            format!("no code declares anything for {}", count(all.empty_catalogs, "sample"));
+        report.notices.push(
+            Diagnostic::info("puppet-unchecked", message).hint("`strata catalog` lists them"),
+        );
+    }
     if !all.unchecked_types.is_empty() {
         let mut notice =
             Diagnostic::info("puppet-unchecked", "cannot run all checks of some types in Ruby");
@@ -160,7 +168,7 @@ impl Survey {
         let catalog = compiled.catalog;
         let widest = catalog.blind_spots.iter().max_by_key(|it| it.range);
         self.blind_spot = widest.map(|it| (it.span, reason_of(&it.cause)));
-        self.has_empty_catalog = catalog.resources.is_empty() && catalog.gaps.is_empty();
+        self.empty_catalogs = usize::from(catalog.resources.is_empty() && catalog.gaps.is_empty());
         self.missing_modules.extend(catalog.missing_modules);
         self.unchecked_types = run.unchecked;
         self.assumptions = compiled.assumptions;
@@ -177,7 +185,7 @@ impl Survey {
         self.legacy_facts.extend(other.legacy_facts);
         self.keys.extend(other.keys);
         self.blind_spot = self.blind_spot.take().or(other.blind_spot);
-        self.has_empty_catalog |= other.has_empty_catalog;
+        self.empty_catalogs += other.empty_catalogs;
         self.lacks_catalog |= other.lacks_catalog;
         self.unchecked_types.extend(other.unchecked_types);
         self.missing_modules.extend(other.missing_modules);
@@ -196,7 +204,7 @@ impl Survey {
             report.notices.push(notice("some hosts do not compile"));
         } else if let Some((place, reason)) = &self.blind_spot {
             report.notices.push(notice(reason).at(*place, "this may read any key"));
-        } else if self.has_empty_catalog {
+        } else if self.empty_catalogs > 0 {
             report.notices.push(
                 notice("no code declares anything for some hosts")
                     .hint("pass a node classifier's output with `--classified`"),

@@ -153,6 +153,7 @@ impl Site {
     fn finish(&self, mut report: Report, focus: Focus<'_>, settings: &Settings) -> Report {
         let mut findings = std::mem::take(&mut report.findings);
         findings.retain(|it| focus.has_finding(self, it) && self.is_wanted(it, settings));
+        self.hide_passwords(findings.iter_mut().filter(|it| is_about_hosts(it)).collect());
         report.findings = allow::hiera::apply(self, focus, settings, overlap::join(self, findings));
         fix::doubt::check(self, settings, &mut report.findings);
         self.secrets().hide_excerpts(&mut report.findings);
@@ -219,12 +220,8 @@ impl Site {
             return false;
         }
         // In other people's modules, only errors and effects on hosts are worth the user's time.
-        let is_of_hosts = matches!(
-            Rule::named(finding.code),
-            Some(Rule::FailingHost | Rule::LegacyFact | Rule::Upgrade)
-        );
         finding.severity == Severity::Error
-            || is_of_hosts && finding.severity == Severity::Warning
+            || is_about_hosts(finding) && finding.severity == Severity::Warning
             || !self.is_in_third_party(finding)
     }
 
@@ -244,4 +241,9 @@ impl Site {
 /// Returns the span at which a finding is shown.
 fn location(finding: &Diagnostic) -> Span {
     finding.primary.as_ref().map_or(Span::NONE, |label| label.span)
+}
+
+/// Whether a finding comes from the evaluation of hosts.
+fn is_about_hosts(finding: &Diagnostic) -> bool {
+    matches!(Rule::named(finding.code), Some(Rule::FailingHost | Rule::LegacyFact | Rule::Upgrade))
 }

@@ -31,6 +31,7 @@ mod inputs;
 mod lines;
 pub(crate) mod marks;
 mod mask;
+mod messages;
 mod names;
 mod ordinary;
 mod published;

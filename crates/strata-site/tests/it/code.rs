@@ -31,7 +31,10 @@ fn only_the_code_that_puppet_loads_counts() {
         ("site/old_web/manifests/init.pp", other),
         ("modules/web/manifests/init.pp", other),
     ];
-    assert_eq!(lint(&files), GONE);
+    // The two copies define nothing, and Puppet would refuse to load them.
+    let misplaced =
+        ["syntax site/old_web/manifests/init.pp:1", "syntax site/web/manifests/copy.pp:1"];
+    assert_eq!(lint(&files), [&GONE[..], &misplaced].concat());
 }
 
 #[test]

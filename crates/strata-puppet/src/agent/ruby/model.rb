@@ -337,13 +337,15 @@ module Puppet
     def delete(name) = @parameters.delete(name.to_sym)
     def managed? = @parameters.values.any? { |it| it.is_a?(Property) && it.should }
 
-    def value(name)
-      return Strata.unknown("`#{name}`") unless self.class.attrclass(name.to_sym) && name.to_sym != :provider
+    # A type may replace one of these two, and the other must not notice.
+    def value(name) = strata_value(name.to_sym)
+    def [](name) = strata_value((name.to_sym == :name && name_var) || name.to_sym)
 
-      parameter(name)&.value
+    def strata_value(name)
+      return Strata.unknown("`#{name}`") unless self.class.attrclass(name) && name != :provider
+
+      @parameters[name]&.value
     end
-
-    def [](name) = value((name.to_sym == :name && name_var) || name)
 
     def []=(name, value)
       name = (name.to_sym == :name && name_var) || name.to_sym

@@ -40,8 +40,8 @@ pub(super) struct Impact {
 
 #[derive(Default)]
 struct HostPreview {
-    /// `None` if the host fails already.
-    impacts: Option<Vec<Impact>>,
+    has_catalog_today: bool,
+    impacts: Vec<Impact>,
     missing_modules: Vec<String>,
     assumptions: BTreeSet<Assumption>,
 }
@@ -61,9 +61,11 @@ pub(super) fn check(site: &Site, fleets: [&Fleet; 2], report: &mut Report) {
     let mut verdicts: BTreeMap<_, Vec<_>> = BTreeMap::new();
     let mut missing_modules = BTreeSet::new();
     let mut assumptions = BTreeSet::new();
-    for (host, preview) in hosts.iter().zip(parallel::map_deep(&hosts, |it| preview(fleets, *it))) {
+    let in_tokens = tokens(site).map(|(fact, _)| fact).collect();
+    let previews = parallel::map_deep(&hosts, |it| preview(fleets, *it, &in_tokens));
+    for (host, preview) in hosts.iter().zip(previews) {
         verdicts.entry(verdict(&preview)).or_default().push(names[*host as usize]);
-        all.extend(preview.impacts.into_iter().flatten().map(|it| (*host, it)));
+        all.extend(preview.impacts.into_iter().map(|it| (*host, it)));
         missing_modules.extend(preview.missing_modules);
         assumptions.extend(preview.assumptions);
     }
@@ -77,10 +79,10 @@ pub(super) fn check(site: &Site, fleets: [&Fleet; 2], report: &mut Report) {
 
 /// Returns its rank and its words.
 fn verdict(preview: &HostPreview) -> (u8, &'static str) {
-    let Some(impacts) = &preview.impacts else {
+    if !preview.has_catalog_today {
         return (5, "not previewed, for lack of a catalog today");
-    };
-    match impacts.iter().map(|it| &it.effect).min() {
+    }
+    match preview.impacts.iter().map(|it| &it.effect).min() {
         Some(Effect::Fails(_)) => (0, "would fail"),
         Some(Effect::MayFail) => (1, "may fail"),
         Some(Effect::Changes(_)) => (2, "would change"),
@@ -89,13 +91,24 @@ fn verdict(preview: &HostPreview) -> (u8, &'static str) {
     }
 }
 
-fn preview([old, new]: [&Fleet; 2], host: HostId) -> HostPreview {
-    let Some(today) =
-        old.preview(host, Withheld::None).ok().filter(|it| !it.catalog.resources.is_empty())
-    else {
-        return HostPreview::default();
+fn preview([old, new]: [&Fleet; 2], host: HostId, in_tokens: &BTreeSet<&str>) -> HostPreview {
+    let mut today = match old.preview(host, Withheld::AsToday) {
+        Ok(today) => today,
+        Err(errors) => {
+            let impacts = errors.iter().take(1).map(of_present_error).collect();
+            return HostPreview { impacts, ..HostPreview::default() };
+        }
     };
-    let mut impacts = of_hazards(&today.catalog);
+    let mut impacts = Vec::new();
+    // Whatever the code does only for older versions is no hazard.
+    if today.reads_version_of_puppet() {
+        let upgraded = old.preview(host, Withheld::None);
+        let cause = Cause::Other("code tests the version of Puppet".to_owned(), None);
+        let effect = Effect::between(&today.catalog, &upgraded);
+        impacts.push(Impact { cause, places: Vec::new(), effect });
+        today = upgraded.unwrap_or(today);
+    }
+    impacts.extend(of_hazards(&today.catalog));
     let strict = new.preview(host, Withheld::None);
     let errors: Vec<_> = match &strict {
         Ok(strict) => new_errors(&today.catalog, &strict.catalog).take(1).collect(),
@@ -114,21 +127,31 @@ fn preview([old, new]: [&Fleet; 2], host: HostId) -> HostPreview {
         Ok(strict) if errors.is_empty() => (new, strict),
         _ => (old, &today),
     };
-    impacts
-        .extend(legacy_facts_of(&today).into_iter().map(|fact| of_fact(judge, host, base, fact)));
+    // Code that lists all variables reads a hundred facts. One last evaluation covers those that nothing names.
+    let listings = listings_in(&today.catalog);
+    for fact in legacy_facts_of(&today) {
+        if listings.is_empty()
+            || in_tokens.contains(fact)
+            || !places_of(&today.catalog, Key::new(fact)).is_empty()
+        {
+            impacts.push(of_fact(judge, host, base, fact));
+        }
+    }
 
     let worst = impacts.iter().map(|it| it.effect.clone()).min().unwrap_or(Effect::Nothing);
     if !matches!(worst, Effect::Fails(_)) {
         let effect = Effect::between(&today.catalog, &new.preview(host, Withheld::All));
         if effect < worst && std::mem::discriminant(&effect) != std::mem::discriminant(&worst) {
-            let hint = "look for code that takes `$facts` as a whole, or falls back from one legacy fact to another";
+            let hint = "look for code that takes `$facts` or all variables as a whole, or falls back from one legacy fact to another";
             let cause =
                 Cause::Other("Puppet 8 gives another result".to_owned(), Some(hint.to_owned()));
-            impacts.push(Impact { cause, places: Vec::new(), effect });
+            impacts.push(Impact { cause, places: listings, effect });
         }
     }
     HostPreview {
-        impacts: Some(impacts),
+        has_catalog_today: !today.catalog.resources.is_empty()
+            || impacts.iter().any(|it| it.effect != Effect::Nothing),
+        impacts,
         missing_modules: today.catalog.missing_modules,
         assumptions: today.assumptions,
     }
@@ -162,6 +185,11 @@ fn of_hazards(catalog: &Catalog) -> Vec<Impact> {
     impacts
 }
 
+fn of_present_error(error: &Diagnostic) -> Impact {
+    let message = format!("cannot preview a host that fails today: {}", error.message);
+    Impact { cause: Cause::Other(message, error.hint.clone()), ..of_error(error, Effect::MayFail) }
+}
+
 fn of_error(error: &Diagnostic, effect: Effect) -> Impact {
     let cause =
         Cause::Other(format!("Puppet 8 refuses this: {}", error.message), error.hint.clone());
@@ -180,16 +208,25 @@ fn fact_in(variable: &str) -> &str {
     name.strip_prefix("facts.").unwrap_or(name).split('.').next().unwrap_or(name)
 }
 
+fn listings_in(catalog: &Catalog) -> Vec<Span> {
+    let places = catalog.hazards.iter().filter_map(|hazard| match hazard {
+        Hazard::AllVariables(place) => Some(*place),
+        _ => None,
+    });
+    places.collect()
+}
+
+fn places_of(catalog: &Catalog, fact: Key) -> Vec<Span> {
+    let places = catalog.hazards.iter().filter_map(|hazard| match hazard {
+        Hazard::LegacyFact(name, place) if *name == fact => Some(*place),
+        _ => None,
+    });
+    places.collect()
+}
+
 fn of_fact(fleet: &Fleet, host: HostId, base: &HostCatalog, fact: &str) -> Impact {
     let key = Key::new(fact);
-    let mut places = Vec::new();
-    for hazard in &base.catalog.hazards {
-        if let Hazard::LegacyFact(name, place) = hazard
-            && *name == key
-        {
-            places.push(*place);
-        }
-    }
+    let places = places_of(&base.catalog, key);
     let effect = Effect::between(&base.catalog, &fleet.preview(host, Withheld::One(key)));
     Impact { cause: Cause::LegacyFact(fact.to_owned()), places, effect }
 }
@@ -223,7 +260,7 @@ pub(super) fn add_findings(
     for (cause, (mut places, effects)) in causes {
         let mut finding = match cause {
             Cause::LegacyFact(fact) => {
-                places.extend(tokens_with(site, &fact));
+                places.extend(tokens(site).filter(|(name, _)| *name == fact).map(|(_, span)| span));
                 let message = format!("agents of Puppet 8 do not send the legacy fact `{fact}`");
                 Diagnostic {
                     hint: legacy_facts::advice(&fact),
@@ -243,12 +280,12 @@ pub(super) fn add_findings(
     }
 }
 
-/// Locates the tokens of levels and of data that read a fact.
-fn tokens_with(site: &Site, fact: &str) -> Vec<Span> {
+/// Lists the facts that the tokens of levels and of data read, each with its location.
+fn tokens(site: &Site) -> impl Iterator<Item = (&str, Span)> {
     let of_levels = site.hierarchy.levels.iter().map(strata_hiera::index::Level::tokens);
     let of_data = site.hierarchy.files_in_use().flat_map(|file| file.tokens.iter());
     let variables = of_levels.chain(of_data).flat_map(|it| &it.variables);
-    variables.filter(|it| fact_in(&it.name) == fact).map(|it| it.span).collect()
+    variables.map(|it| (fact_in(&it.name), it.span))
 }
 
 fn add_effects(finding: &mut Diagnostic, names: &[&str], effects: BTreeMap<HostId, Effect>) {
