@@ -76,7 +76,7 @@ fn a_call_keeps_what_it_may_mean() {
         ("stale", "loadyaml('/etc/app/common.yaml')", "unused-key+"),
         ("lb::secret", "lookup($x)", ""),
         ("limits", "include limits", "unknown-module"),
-        ("web::cache::port", "include web::cache", "unknown-parameter"),
+        ("web::cache::port", "include web::cache", "unknown-parameter unknown-class"),
         ("timzone", "lookup('timezone')", "unused-key"),
         ("acme::old", "lookup('acme::street')", "unused-key+"),
         ("acme::old", "lookup('acme::street') include acme", "unknown-module"),
