@@ -64,15 +64,18 @@ impl Definitions {
 
 impl Ruby {
     pub(crate) fn find_method(&self, value: Value, name: Key) -> Result<Option<Found>> {
-        if value.as_class().is_some() || self.has_singleton(value) {
-            return self.search_owners(value, |definitions, owner| definitions.method(owner, name));
-        }
-        let class = self.class_of(value)?;
-        if let Some(found) = self.definitions.borrow().found.get(&(class, name)) {
+        let first = match value.id() {
+            Some(id) if value.as_class().is_some() || self.has_singleton(value) => {
+                Owner::Singleton(id)
+            }
+            _ => Owner::Class(self.class_of(value)?),
+        };
+        if let Some(found) = self.definitions.borrow().found.get(&(first, name)) {
             return Ok(found.clone());
         }
-        let found = self.find_method_of(Owner::Class(class), name);
-        self.definitions.borrow_mut().found.insert((class, name), found.clone());
+        let found =
+            self.search_owners(value, |definitions, owner| definitions.method(owner, name))?;
+        self.definitions.borrow_mut().found.insert((first, name), found.clone());
         Ok(found)
     }
 

@@ -44,8 +44,8 @@ pub(crate) struct Definitions {
     /// In the order of the search, with the modules that they include.
     mixins: HashMap<Owner, Vec<Class>>,
     methods: HashMap<(Owner, Key), Found>,
-    /// The results of searches for the objects of a class, since the last change of the two above.
-    found: HashMap<(Class, Key), Option<Found>>,
+    /// The results of searches by the owner at which they start, since the last change of the two above.
+    found: HashMap<(Owner, Key), Option<Found>>,
     method_names: HashSet<Key>,
     /// The objects that have methods or modules of their own.
     singletons: HashSet<Id>,
