@@ -126,7 +126,6 @@ MODULE_TYPES = {
     "firewall action as a jump": add("firewall { '200 dns': dport => 53, jump => 'ACCEPT' }"),
     "both action and jump": profile("firewall", "action => 'drop'", "action => 'drop', jump => 'LOG'"),
     "port without a protocol": profile("allow", "'tcp'", "'all'"),
-    "network with a bad prefix": Edit("data/datacenters/ams.yaml", "0/24", "0/244", MYSQL),
     "chain without a table": add("firewallchain { 'INPUT': policy => drop }"),
     "file_line without a line": add("file_line { 'umask': path => '/etc/profile', match => '^umask' }"),
     "ini_setting with a relative path": add("ini_setting { 'port': path => 'app.ini', setting => 'port', value => 1 }"),
@@ -170,6 +169,11 @@ DATA = {
 MISTAKES = COMPILATION | CYCLES | CORE_TYPES | MODULE_TYPES | TEMPLATES | DATA
 
 # rspec-puppet passes these mistakes. The law counts those that Strata catches, but does not require it.
+# The type asks its provider, and then DNS. Strata can only say that it skips this check.
+BEYOND_STRATA = {
+    "network with a bad prefix": Edit("data/datacenters/ams.yaml", "0/24", "0/244", MYSQL),
+}
+
 BEYOND_RSPEC = {
     "source without a file": profile("accounts", "profile/sudoers", "profile/files/sudoers"),
     "misspelled variable": profile("allow", "unless $public", "unless $pubilc"),

@@ -317,3 +317,31 @@ fn another_data_provider_is_no_all_clear() {
     let text = site.run("sed -i s/none/hiera/ modules/shop/metadata.json; ! strata diff");
     assert!(text.contains("metadata.json") || text.contains("Notify[a]"), "{text}");
 }
+
+#[test]
+fn a_type_gets_its_defaults_and_the_constants_of_its_provider() {
+    let provider = "Puppet::Type.type(:queue).provide(:a) do
+        ACTIONS = { start: method(:start) }
+        LONGEST = 3
+        STARTED = Time.now
+      end";
+    for default in ["defaultto 'long'", "def default = 'long'"] {
+        let ty = format!(
+            "Puppet::Type.newtype(:queue) do
+              newparam(:name)
+              newparam(:label) {{ {default} }}
+              validate {{ raise 'the label is too long' if self[:label].size > LONGEST }}
+            end"
+        );
+        let files = [
+            ("modules/shop/lib/puppet/type/queue.rb", ty.as_str()),
+            ("modules/shop/lib/puppet/provider/queue/a.rb", provider),
+        ];
+        let site = host("queue { 'a': label => 'old' }", &files);
+        site.says(
+            4,
+            &format!(r#"{LINT}; sed -i "s/label => 'old'//" manifests/site.pp; {GATE}"#),
+            "too long",
+        );
+    }
+}

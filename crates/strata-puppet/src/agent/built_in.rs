@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use strata_files::escape_glob;
+use strata_files::{Entries, path};
 use strata_value::{Key, Value};
 
 use super::platform::Platform;
@@ -78,12 +78,19 @@ impl Environment {
     pub(super) fn provider_files(&self, ty: &str) -> Arc<[Arc<ParsedFile>]> {
         let ty = ty.to_ascii_lowercase();
         self.providers.get(Key::new(&ty), || {
-            let below = format!("lib/puppet/provider/{ty}/*.rb");
-            let modules = self.layout.module_path.iter().map(|it| escape_glob(it) + "/*");
-            let homes = modules.chain([escape_glob(&self.layout.directory)]);
-            let paths =
-                homes.flat_map(|it| self.files.glob(&format!("{it}/{below}")).unwrap_or_default());
-            paths.filter_map(|path| self.file(&path).ok()?).collect()
+            let mut all = Vec::new();
+            for home in self.module_directories().iter().chain([&self.layout.directory]) {
+                let directory = path::join(home, &format!("lib/puppet/provider/{ty}"));
+                let names = self.files.list(&directory, Entries::All).ok().flatten();
+                for name in names.iter().flatten() {
+                    if name.rsplit('.').next() == Some("rb")
+                        && let Ok(Some(file)) = self.file(&format!("{directory}/{name}"))
+                    {
+                        all.push(file);
+                    }
+                }
+            }
+            all.into()
         })
     }
 }

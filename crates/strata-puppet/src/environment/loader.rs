@@ -144,7 +144,7 @@ impl Environment {
         })
     }
 
-    fn module_directories(&self) -> &[String] {
+    pub(crate) fn module_directories(&self) -> &[String] {
         self.module_directories.get_or_init(|| {
             let mut all = Vec::new();
             for base in &self.layout.module_path {

@@ -81,7 +81,7 @@ static STRATA: Builtin = Builtin::module("Strata").class_methods(&[&[
             None => Ok(Value::NIL),
         }
     }),
-    hosted("version windows? give_up_if_attributes_set_others", 0..=0),
+    hosted("version windows? defines_defaults_by_hand? give_up_if_attributes_set_others", 0..=0),
     hosted("feature? name_is now_at skipped", 1..=1),
     hosted("relate", 3..=3),
 ]]);
@@ -112,11 +112,23 @@ fn reason_of(stop: &Stop) -> String {
     }
 }
 
+/// A run of Ruby frees nothing, and all its checks share one limit on steps.
+const MAX_CHECKS: usize = 200;
+
 /// A type that has been loaded.
-pub(super) struct Interpreter<'t> {
+pub(super) struct Interpreter {
     ruby: Ruby,
     class: Value,
-    agent: Agent<'t>,
+    pub platform: Platform,
+    files: LoadedFiles,
+    checks: usize,
+}
+
+struct LoadedFiles {
+    /// The paths of the helpers that have begun to run.
+    helpers: Vec<String>,
+    /// Whether one of them or the type's own file may define the method `default` without `defaultto`.
+    define_defaults_by_hand: bool,
 }
 
 /// What the Ruby of a type sees of the world, and what it has reported.
@@ -124,18 +136,28 @@ struct Agent<'t> {
     environment: &'t Environment,
     ty: &'t RubyType,
     platform: Platform,
+    files: &'t mut LoadedFiles,
     /// The attribute that is being set.
     attribute: Option<Key>,
     verdict: Verdict,
-    /// The paths of the helpers that have begun to run.
-    loaded: Vec<String>,
 }
 
-impl<'t> Interpreter<'t> {
-    /// The error says why the type cannot be loaded.
-    pub(super) fn load(
+impl<'t> Agent<'t> {
+    fn new(
         environment: &'t Environment,
         ty: &'t RubyType,
+        platform: Platform,
+        files: &'t mut LoadedFiles,
+    ) -> Self {
+        Self { environment, ty, platform, files, attribute: None, verdict: Verdict::default() }
+    }
+}
+
+impl Interpreter {
+    /// The error says why the type cannot be loaded.
+    pub(super) fn load(
+        environment: &Environment,
+        ty: &RubyType,
         platform: Platform,
     ) -> std::result::Result<Self, String> {
         let (Ok(model), Ok(program)) = (&*MODEL, ty.file.program(Language::Ruby)) else {
@@ -146,14 +168,11 @@ impl<'t> Interpreter<'t> {
             if environment.layout.is_strict { Version::Ruby32 } else { Version::Ruby31 };
         options.classes = CLASSES;
         let ruby = Ruby::new(options);
-        let mut agent = Agent {
-            environment,
-            ty,
-            platform,
-            attribute: None,
-            verdict: Verdict::default(),
-            loaded: Vec::new(),
+        let mut files = LoadedFiles {
+            helpers: Vec::new(),
+            define_defaults_by_hand: may_define_default(&program),
         };
+        let mut agent = Agent::new(environment, ty, platform, &mut files);
         let vm = ruby.with(&mut agent);
         let run = || {
             vm.run(model, vm.object(&OBJECT), &[])?;
@@ -164,12 +183,20 @@ impl<'t> Interpreter<'t> {
             vm.send(constant(&vm, "Strata::TYPES")?, "fetch", &[Value::symbol(&ty.name)])
         };
         let class = run().map_err(|it| reason_of(&it))?;
-        Ok(Self { ruby, class, agent })
+        Ok(Self { ruby, class, platform, files, checks: 0 })
     }
 
-    pub(super) fn schema(&mut self) -> std::result::Result<Schema, String> {
-        let environment = self.agent.environment;
-        let vm = self.ruby.with(&mut self.agent);
+    pub(super) const fn is_used_up(&self) -> bool {
+        self.checks >= MAX_CHECKS
+    }
+
+    pub(super) fn schema(
+        &mut self,
+        environment: &Environment,
+        ty: &RubyType,
+    ) -> std::result::Result<Schema, String> {
+        let mut agent = Agent::new(environment, ty, self.platform, &mut self.files);
+        let vm = self.ruby.with(&mut agent);
         let part = |name| {
             vm.table(vm.send(
                 vm.send(self.class, "definition", &[])?,
@@ -194,10 +221,16 @@ impl<'t> Interpreter<'t> {
         read().map_err(|it| reason_of(&it))
     }
 
-    pub(super) fn check(&mut self, title: &Data, attributes: &Map) -> Verdict {
-        self.agent.verdict = Verdict::default();
-        self.agent.attribute = None;
-        let vm = self.ruby.with(&mut self.agent);
+    pub(super) fn check(
+        &mut self,
+        environment: &Environment,
+        ty: &RubyType,
+        title: &Data,
+        attributes: &Map,
+    ) -> Verdict {
+        self.checks += 1;
+        let mut agent = Agent::new(environment, ty, self.platform, &mut self.files);
+        let vm = self.ruby.with(&mut agent);
         let run = || {
             let mut pairs = Vec::new();
             for entry in attributes {
@@ -209,18 +242,24 @@ impl<'t> Interpreter<'t> {
             Err(Stop::Raise(exception)) => shown_message(&vm, vm.report(exception)?.0).map(Some),
             other => other.map(|_| None),
         });
-        let mut verdict = std::mem::take(&mut self.agent.verdict);
+        let Agent { mut verdict, attribute, .. } = agent;
         match result {
             Ok(message) => {
-                verdict.refusal =
-                    message.map(|message| Refusal { attribute: self.agent.attribute, message });
+                verdict.refusal = message.map(|message| Refusal { attribute, message });
             }
             Err(stop) => {
+                if matches!(stop, Stop::Limit(..)) {
+                    self.checks = MAX_CHECKS;
+                }
                 verdict.skipped.get_or_insert_with(|| reason_of(&stop));
             }
         }
         verdict
     }
+}
+
+fn may_define_default(program: &Program) -> bool {
+    ["def default", "method(:default", "method :default"].iter().any(|it| program.text.contains(it))
 }
 
 /// A helper may stop at an obstacle. Whatever it has not defined is then one too.
@@ -272,6 +311,7 @@ impl strata_ruby::Host for Agent<'_> {
                 return Err(ruby.outside("the fact `kernel`"));
             }
             "windows?" => return Ok((self.platform == Platform::Windows).into()),
+            "defines_defaults_by_hand?" => return Ok(self.files.define_defaults_by_hand.into()),
             "feature?" => return Ok(self.ty.features.contains(&ruby.name(first)?).into()),
             "give_up_if_attributes_set_others" if self.ty.sets_other_attributes => {
                 return Err(Stop::Host);
@@ -311,8 +351,9 @@ impl strata_ruby::Host for Agent<'_> {
         };
         let file = self.environment.file(&path).ok().flatten().ok_or_else(refusal)?;
         let program = file.program(Language::Ruby).map_err(|_| refusal())?;
-        if !self.loaded.contains(&path) {
-            self.loaded.push(path);
+        if !self.files.helpers.contains(&path) {
+            self.files.helpers.push(path);
+            self.files.define_defaults_by_hand |= may_define_default(&program);
             run_helper(&ruby.with(self), &program)?;
         }
         Ok(None)

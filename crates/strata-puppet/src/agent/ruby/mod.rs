@@ -2,6 +2,7 @@
 //!
 //! Most hosts have the same resources, so they share the verdicts, and few need to load the type.
 
+mod idle;
 mod interpreter;
 
 use std::sync::{Arc, OnceLock, PoisonError, RwLock};
@@ -118,9 +119,29 @@ impl RubyType {
             if environment.has_extending_provider(&self.name) {
                 return Err("a provider adds attributes".to_owned());
             }
-            Interpreter::load(environment, self, platform)?.schema()
+            Interpreter::load(environment, self, platform)?.schema(environment, self)
         };
         self.schemas[platform as usize].get_or_init(read).as_ref()
+    }
+
+    fn judge(
+        self: &Arc<Self>,
+        environment: &Environment,
+        platform: Platform,
+        title: &Value,
+        attributes: &Map,
+    ) -> Verdict {
+        let loaded = idle::take(self, platform);
+        let mut interpreter =
+            match loaded.map_or_else(|| Interpreter::load(environment, self, platform), Ok) {
+                Ok(interpreter) => interpreter,
+                Err(reason) => return Verdict { skipped: Some(reason), ..Verdict::default() },
+            };
+        let verdict = interpreter.check(environment, self, title, attributes);
+        if !interpreter.is_used_up() {
+            idle::keep(self, interpreter);
+        }
+        verdict
     }
 
     fn verdict(&self, declaration: Declaration, judge: impl FnOnce() -> Verdict) -> Arc<Verdict> {
@@ -143,7 +164,7 @@ impl Run<'_> {
     pub(super) fn check_ruby_type(
         &mut self,
         name: &'static str,
-        ty: &RubyType,
+        ty: &Arc<RubyType>,
         all: &[usize],
         applied: &[usize],
     ) {
@@ -153,11 +174,12 @@ impl Run<'_> {
         }
         let environment = self.environment;
         let platform = self.machine.platform;
-        let schema = match ty.schema(environment, platform) {
+        // Most types have the same attributes on each platform, which saves loading them again.
+        let schema = ty.schema(environment, Platform::Unknown);
+        let schema = match schema.or_else(|_| ty.schema(environment, platform)) {
             Ok(schema) => schema,
             Err(reason) => return self.skip(name, reason),
         };
-        let mut interpreter = None;
         let has_usual_providers =
             !ty.defines_provider && !environment.provider_files(name).is_empty();
         for &at in all {
@@ -181,12 +203,7 @@ impl Run<'_> {
             let declaration =
                 Declaration { platform, title, attributes: Value::map(attributes.clone()) };
             let verdict = ty.verdict(declaration, || {
-                match interpreter
-                    .get_or_insert_with(|| Interpreter::load(environment, ty, platform))
-                {
-                    Ok(interpreter) => interpreter.check(&resource.title, &attributes),
-                    Err(reason) => Verdict { skipped: Some(reason.clone()), ..Verdict::default() },
-                }
+                ty.judge(environment, platform, &resource.title, &attributes)
             });
             self.follow(at, &verdict);
         }

@@ -33,6 +33,7 @@ module Strata
   # The body of a provider runs only for its constants.
   class Provider
     def self.method_missing(*) = Strata.unknown('the provider')
+    def self.method(*) = Strata.unknown('the provider')
   end
 
   TYPES = {}
@@ -64,7 +65,7 @@ module Puppet
 
     class << self
       def inherited(child)
-        definition = { words: {}, patterns: [] }
+        definition = { words: {}, patterns: [], has_default: self != Parameter && self.definition[:has_default] }
         child.define_singleton_method(:definition) { definition }
       end
 
@@ -80,7 +81,11 @@ module Puppet
       def munge(&block) = define_method(:unsafe_munge, &block)
       def unmunge(&block) = define_method(:unmunge, &block)
       def nodefault = defaultto(nil)
-      def defaultto(value = nil, &block) = define_method(:default, &(block || proc { value }))
+
+      def defaultto(value = nil, &block)
+        definition[:has_default] = true
+        define_method(:default, &(block || proc { value }))
+      end
 
       def newvalues(*values) = values.each { |value| newvalue(value) }
       def aliasvalue(word, original) = definition[:words][word.to_s] = definition[:words][original.to_s]
@@ -216,7 +221,7 @@ module Puppet
       end
 
       def name = definition[:name]
-      def provide(*, &body) = Class.new(Strata::Provider).class_eval(&body)
+      def provide(*, &body) = Strata.attempt { Class.new(Strata::Provider).class_eval(&body) }
       def provider(*) = Strata.unknown('the provider')
       alias defaultprovider provider
       def attrclass(name) = definition[:attributes][name]
@@ -261,6 +266,13 @@ module Puppet
         end
       end
 
+      # A type can have over a hundred attributes, and few of them have a default.
+      def attributes_with_defaults
+        return allattrs if Strata.defines_defaults_by_hand?
+
+        definition[:with_defaults] ||= allattrs.select { |name| attrclass(name).definition[:has_default] }
+      end
+
       # Returns the attributes of a declaration, with those that its title stands for.
       def with_title(title, given)
         given[key_attributes[0]] = given.delete(:name) if given.key?(:name) && key_attributes.size == 1
@@ -297,9 +309,8 @@ module Puppet
       @provider = provider
       @catalog = catalog
       @parameters = {}
-      set, unset = self.class.allattrs.partition { |name| given.key?(name) }
-      set.each { |name| strata_step(name) { self[name] = given[name] } }
-      unset.each do |name|
+      (self.class.allattrs & given.keys).each { |name| strata_step(name) { self[name] = given[name] } }
+      (self.class.attributes_with_defaults - given.keys).each do |name|
         next if @parameters.key?(name)
 
         strata_step(name) do
@@ -348,7 +359,8 @@ module Puppet
     end
 
     def []=(name, value)
-      name = (name.to_sym == :name && name_var) || name.to_sym
+      name = name.to_sym
+      name = name_var || name if name == :name
       attribute = self.class.attrclass(name)
       attribute = Strata.unknown("`#{name}`") if attribute.nil? || attribute.definition[:unknown]
       (@parameters[name] ||= attribute.new.attach(self)).value = value
