@@ -168,12 +168,12 @@ DATA = {
 
 MISTAKES = COMPILATION | CYCLES | CORE_TYPES | MODULE_TYPES | TEMPLATES | DATA
 
-# rspec-puppet passes these mistakes. The law counts those that Strata catches, but does not require it.
 # The type asks its provider, and then DNS. Strata can only say that it skips this check.
 BEYOND_STRATA = {
     "network with a bad prefix": Edit("data/datacenters/ams.yaml", "0/24", "0/244", MYSQL),
 }
 
+# rspec-puppet passes these mistakes. The law counts those that Strata catches, but does not require it.
 BEYOND_RSPEC = {
     "source without a file": profile("accounts", "profile/sudoers", "profile/files/sudoers"),
     "misspelled variable": profile("allow", "unless $public", "unless $pubilc"),

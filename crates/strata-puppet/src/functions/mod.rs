@@ -436,7 +436,8 @@ impl Evaluator<'_> {
             it.name == key && it.kind == crate::ast::DefinitionKind::Function
         };
         let find = |it: Arc<Manifest>| it.definitions.iter().find(is_wanted).cloned();
-        let (environment, reads) = (self.environment, &mut self.log.reads);
+        let environment = self.environment;
+        let reads = &mut self.log.reads;
         let written = environment.beside_class(name, reads, find).or_else(|| {
             // The file of `web` may also have `web_port`.
             let mut classes = name.match_indices('_').map(|(end, _)| &name[..end]);

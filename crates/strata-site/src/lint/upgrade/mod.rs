@@ -100,7 +100,7 @@ fn preview([old, new]: [&Fleet; 2], host: HostId, in_tokens: &BTreeSet<&str>) ->
         }
     };
     let mut impacts = Vec::new();
-    // Whatever the code does only for older versions is no hazard.
+    // Skip the branches for older versions of Puppet, which will not run after the upgrade.
     if today.reads_version_of_puppet() {
         let upgraded = old.preview(host, Withheld::None);
         let cause = Cause::Other("code tests the version of Puppet".to_owned(), None);
