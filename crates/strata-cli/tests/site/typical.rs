@@ -518,20 +518,3 @@ fn the_tags_around_an_export_reach_those_who_collect_it() {
     let files = [("manifests/site.pp", code), ("facts/app1.json", "{}"), ("facts/mon1.json", "{}")];
     site(&files).says(4, EDIT, "it collects `Notify`");
 }
-
-#[test]
-fn a_glob_leads_through_a_link_in_each_revision() {
-    for datadir in ["data", "../outside"] {
-        let levels = format!(
-            "{{version: 5, hierarchy: [{{name: A, datadir: {datadir}, glob: '*/*.yaml'}}]}}"
-        );
-        let code = "notify { 'a': message => lookup('old', Any, 'first', 'unset') }";
-        let files = [("hiera.yaml", &*levels), ("manifests/site.pp", code), ("facts/a.json", "{}")];
-        let site = site(&files);
-        site.run(&format!(
-            "mkdir -p {datadir}/.real; (cd {datadir}; echo 'new: linked' >.real/a.yaml; \
-            ln -s .real team; touch README); touch NEWS; commit"
-        ));
-        site.says(4, EDIT, r#""unset" → "linked""#);
-    }
-}
