@@ -56,9 +56,13 @@ impl<F: Files + ?Sized> Walkable for AnyFiles<'_, F> {
     }
 
     fn entries(&self, directory: &Candidate, _: usize) -> Result<Option<Vec<Entry>>, FileError> {
+        // Some sources refuse to list a plain file.
+        if directory.kind == Kind::FileOrLink && is_file(self.0, &directory.path) {
+            return Ok(None);
+        }
         let mut found = Vec::new();
         for (entries, kind) in
-            [(Entries::Files, Kind::File), (Entries::Directories, Kind::Directory)]
+            [(Entries::Files, Kind::FileOrLink), (Entries::Directories, Kind::Directory)]
         {
             let Some(names) = self.0.list(directory.path_or_dot(), entries)? else {
                 return Ok(None);
@@ -74,6 +78,8 @@ impl<F: Files + ?Sized> Walkable for AnyFiles<'_, F> {
 pub(crate) enum Kind {
     Directory,
     File,
+    /// [`Files::list`] counts a link to a directory as a file, but a pattern can lead through it.
+    FileOrLink,
     /// A link, a special file, or a path that did not come from a listing.
     Unknown,
 }

@@ -42,7 +42,7 @@ impl<W: Walkable> Walk<'_, W> {
         if cursors.iter().any(ended) {
             self.emit(candidate)?;
         }
-        if candidate.kind == Kind::File {
+        if candidate.kind == Kind::File || cursors.iter().all(ended) {
             return Ok(());
         }
         let ahead = self.look_ahead(cursors);
@@ -155,7 +155,8 @@ impl<W: Walkable> Walk<'_, W> {
     fn emit(&mut self, candidate: &Candidate) -> Result<(), W::Error> {
         let is_file = match candidate.kind {
             Kind::Unknown => self.files.has_file(&candidate.path)?,
-            kind => kind == Kind::File,
+            Kind::File | Kind::FileOrLink => true,
+            Kind::Directory => false,
         };
         if is_file {
             if self.matches.len() == MAX_MATCHES {
