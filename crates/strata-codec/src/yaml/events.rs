@@ -59,6 +59,7 @@ fn document<'f>(
         let at = span.byte_range().unwrap_or_default();
         match event {
             Event::Comment(..) => {
+                rules.comment(&at)?;
                 comments.push((at.start as u32, at.end as u32));
                 continue;
             }
@@ -97,13 +98,12 @@ fn document<'f>(
                 let start = indicator_after(source.text(), previous.end..at.start, sign);
                 let tag = tag.and_then(|tag| tag_of(&tag, &span, flavor));
                 tag.iter().try_for_each(|tag| rules.tag(&tag.at))?;
-                rules.scalar(&at, style)?;
+                rules.scalar(&at, start, style)?;
                 is_after_plain = is_plain;
                 let key = builder.pending_key().filter(|_| is_missing && builder.is_in_braces());
-                let typo = unintended::of_scalar(&at, is_plain, key, source);
-                builder.maps.warnings.extend(typo);
-                let at = if is_missing { at.clone() } else { start.unwrap_or(at.start)..at.end };
+                builder.maps.warnings.extend(unintended::of_scalar(&at, is_plain, key, source));
                 let missing_at = start.unwrap_or(at.start);
+                let at = if is_missing { at.clone() } else { missing_at..at.end };
                 builder.scalar(ScalarNode { text, is_plain, at, missing_at, anchor, tag })?;
             }
             Event::SequenceStart(style, anchor, tag) => {

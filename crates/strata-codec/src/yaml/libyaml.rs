@@ -11,6 +11,8 @@ use crate::source::{ReadError, Source};
 
 type Range = std::ops::Range<usize>;
 
+pub(super) const OLD_LINE_BREAKS: [char; 3] = ['\u{85}', '\u{2028}', '\u{2029}'];
+
 /// Checks events against libyaml's rules. Does nothing in the core flavor.
 pub(super) struct Rules<'f> {
     source: Source<'f>,
@@ -80,7 +82,9 @@ impl<'f> Rules<'f> {
             return Ok(());
         }
         let text = self.source.text().as_bytes();
-        let (mut at, mut is_begin, mut is_after_plain) = (gap.start, false, is_after_plain);
+        let mut is_after_plain = is_after_plain;
+        let mut at = gap.start;
+        let mut is_begin = at == 0;
         while at < gap.end {
             match text[at] {
                 b'\t' if is_begin => {
@@ -101,6 +105,49 @@ impl<'f> Rules<'f> {
             at += 1;
         }
         Ok(())
+    }
+
+    /// Rejects a tab where a block scalar needs a space. `at` starts with its header.
+    fn block_scalar(&self, at: &Range) -> Result<(), ReadError> {
+        if !self.has_tabs {
+            return Ok(());
+        }
+        let mut lines = self.source.text()[at.start..].split_inclusive('\n');
+        let header = lines.next().unwrap_or_default();
+        if header.bytes().take(3).any(|it| it.is_ascii_digit()) {
+            return Ok(());
+        }
+        // The first line with text sets the indentation, so it cannot start with a tab.
+        let mut indentation = usize::MAX;
+        let mut start = at.start + header.len();
+        for line in lines {
+            if start > at.end {
+                break;
+            }
+            let text = line.trim_start_matches(' ');
+            let spaces = line.len() - text.len();
+            if spaces < indentation && text.starts_with('\t') {
+                return Err(self.tab(start + spaces));
+            }
+            if indentation == usize::MAX && !text.trim_ascii().is_empty() {
+                indentation = spaces;
+            }
+            start += line.len();
+        }
+        Ok(())
+    }
+
+    /// In YAML 1.1, three more characters end a line, and so a comment.
+    pub(super) fn comment(&self, at: &Range) -> Result<(), ReadError> {
+        let text = self.source.text().get(at.clone()).unwrap_or_default().trim_end();
+        match text.match_indices(OLD_LINE_BREAKS).next() {
+            Some((offset, character)) if self.is_active => {
+                let start = at.start + offset;
+                let message = "an invisible line break ends the comment early".to_owned();
+                Err(self.reject(start..start + character.len(), message, "replace it with a space"))
+            }
+            _ => Ok(()),
+        }
     }
 
     #[cold]
@@ -155,8 +202,17 @@ impl<'f> Rules<'f> {
         }
     }
 
-    pub(super) fn scalar(&self, at: &Range, style: ScalarStyle) -> Result<(), ReadError> {
+    /// `header` is where the `|` or `>` of a block scalar is.
+    pub(super) fn scalar(
+        &self,
+        at: &Range,
+        header: Option<usize>,
+        style: ScalarStyle,
+    ) -> Result<(), ReadError> {
         match style {
+            ScalarStyle::Literal | ScalarStyle::Folded => {
+                header.map_or(Ok(()), |start| self.block_scalar(&(start..at.end)))
+            }
             ScalarStyle::Plain if self.is_active && self.flow > 0 => self.plain_in_flow(at),
             ScalarStyle::DoubleQuoted if self.is_active => self.double_quoted(at),
             _ => Ok(()),

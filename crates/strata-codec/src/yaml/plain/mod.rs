@@ -20,7 +20,8 @@ use crate::{Comments, Document, Limits};
 /// Returns `None` if the file is outside the subset.
 pub(super) fn read(source: Source<'_>, flavor: Flavor, limits: &Limits) -> Option<Document> {
     let text = source.text();
-    if text.len() > limits.bytes || characters::check(source).is_err() {
+    let has_old_break = !text.is_ascii() && text.contains(super::libyaml::OLD_LINE_BREAKS);
+    if text.len() > limits.bytes || has_old_break || characters::check(source).is_err() {
         return None;
     }
     let mut reader = Reader {
