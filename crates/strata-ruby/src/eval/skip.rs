@@ -14,7 +14,9 @@
 //! Nothing is skipped below a `rescue`, because skipped code might have raised.
 
 use std::rc::Rc;
+use std::sync::LazyLock;
 
+use hashbrown::HashSet;
 use strata_value::Key;
 
 use super::Frame;
@@ -36,12 +38,15 @@ const REACHING: &str = "__send__ add add? alias_method attr_accessor attr_reader
 
 /// Whether a method of this name changes a string, an array or a hash.
 pub fn changes_its_receiver(name: &str) -> bool {
+    static NAMES: LazyLock<HashSet<&str>> = LazyLock::new(|| CHANGING.split(' ').collect());
     let is_operator = matches!(name, "!" | "==" | "===" | "!=" | "<=" | ">=");
-    name.ends_with(['!', '=']) && !is_operator || CHANGING.split(' ').any(|it| it == name)
+    name.ends_with(['!', '=']) && !is_operator || NAMES.contains(name)
 }
 
 pub(super) fn is_reaching(name: Key) -> bool {
-    REACHING.split(' ').any(|it| it == word(name))
+    static NAMES: LazyLock<HashSet<Key>> =
+        LazyLock::new(|| REACHING.split(' ').map(Key::new).collect());
+    NAMES.contains(&name)
 }
 
 impl Ruby {
@@ -131,6 +136,7 @@ impl<'n> Survey<'n> {
                     ruby.is_built_in_name(call.name)
                         || !may_change_variable(node, call.receiver.as_ref()),
                 )?;
+                require(!may_write_into_argument(call, ruby))?;
                 let names_method = matches!(word(call.name), "inject" | "reduce")
                     && call.arguments.block.is_none();
                 require(
@@ -187,6 +193,13 @@ fn may_change_variable(call: &Node, receiver: Option<&Node>) -> bool {
             .descendants()
             .any(|it| matches!(it.kind, Kind::Local(_) | Kind::InstanceVariable { .. })),
     }
+}
+
+/// A library takes the string that it writes into last, as in `PP.pp(value, text)`.
+fn may_write_into_argument(call: &crate::syntax::Call, ruby: &Ruby) -> bool {
+    let is_of_library = matches!(call.receiver, Some(Node { kind: Kind::Constant { .. }, .. }))
+        && (word(call.name) == "dump" || !ruby.is_built_in_name(call.name));
+    is_of_library && matches!(call.arguments.values[..], [_, .., Node { kind: Kind::Local(_), .. }])
 }
 
 impl Vm<'_> {
