@@ -173,7 +173,7 @@ impl Session<'_, '_> {
         if !evaluator.host.classes().is_empty() {
             return Err(refusal());
         }
-        let mut tags = vec!["settings".to_owned(), "class".to_owned()];
+        let mut tags = vec!["settings".to_owned()];
         for (id, resource) in evaluator.resources.all.iter().enumerate().skip(FIRST_DECLARED) {
             self.ruby.spend(1)?;
             if !resource.is_class() && !resource.is_node() || !self.exists(id)? {
