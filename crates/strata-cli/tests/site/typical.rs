@@ -518,3 +518,43 @@ fn the_tags_around_an_export_reach_those_who_collect_it() {
     let files = [("manifests/site.pp", code), ("facts/app1.json", "{}"), ("facts/mon1.json", "{}")];
     site(&files).says(4, EDIT, "it collects `Notify`");
 }
+
+#[test]
+fn a_glob_leads_through_a_link_in_each_revision() {
+    for datadir in ["data", "../outside"] {
+        let levels = format!(
+            "{{version: 5, hierarchy: [{{name: A, datadir: {datadir}, glob: '*/*.yaml'}}]}}"
+        );
+        let code = "notify { 'a': message => lookup('old', Any, 'first', 'unset') }";
+        let files = [("hiera.yaml", &*levels), ("manifests/site.pp", code), ("facts/a.json", "{}")];
+        let site = site(&files);
+        site.run(&format!(
+            "mkdir -p {datadir}/.real; (cd {datadir}; echo 'new: linked' >.real/a.yaml; \
+            ln -s .real team; touch README); touch NEWS; commit"
+        ));
+        site.says(4, EDIT, r#""unset" → "linked""#);
+    }
+}
+
+#[test]
+fn an_error_in_the_data_breaks_the_samples_and_shows_no_other_value() {
+    let body = "file { '/a': content => $slots, show_diff => false }";
+    for (edit, error) in [
+        ("echo 'b: [c' >>data/common.yaml", "never closed"),
+        ("echo 'b: [c' >data/nodes/batch1.yaml", "never closed"),
+        (r#"echo "queue::slots: a%{nope('b')}" >data/common.yaml"#, "unknown function"),
+    ] {
+        let data =
+            [("data/common.yaml", "queue::slots: planted"), ("data/nodes/batch1.yaml", "{}")];
+        let text = queue(body, &data).expect(4, &format!("{edit}; strata diff --fail-on errors"));
+        assert!(text.contains(error) && !text.contains("planted"), "{text}");
+    }
+}
+
+#[test]
+fn a_library_may_write_into_its_last_argument() {
+    let code =
+        "file { '/a': content => inline_template('<% s = +\"\"; PP.pp(:old, s) %><%= s %>') }";
+    let files = [("manifests/site.pp", code), ("facts/a.json", "{}")];
+    site(&files).says(4, EDIT, "File[/a]");
+}

@@ -64,6 +64,7 @@ pub(super) struct HostData<'d> {
     pub is_in_doubt: bool,
     /// See [`super::HostCatalog::has_unknown_level`].
     pub has_unknown_level: bool,
+    pub has_failed_lookup: bool,
     has_run_backend: bool,
     /// Whether the host takes nothing from the files and levels that it cannot see.
     pub is_typical: bool,
@@ -157,6 +158,7 @@ impl<'d> HostData<'d> {
             secret_inputs: SecretInputs::default(),
             is_in_doubt: false,
             has_unknown_level: false,
+            has_failed_lookup: false,
             has_run_backend: false,
             is_typical: indexed.is_some_and(|it| it.site.is_typical),
         }
@@ -196,7 +198,10 @@ impl<'d> HostData<'d> {
             Err(errors) if Unknown::caused(&errors) && !calls.is_waiting => {
                 return Ok(Found::new(Some(self.unknown_value(asked, scope)), Vec::new()));
             }
-            Err(errors) => return Err(errors),
+            Err(errors) => {
+                self.has_failed_lookup |= !calls.is_waiting;
+                return Err(errors);
+            }
         };
         let nested: Vec<_> =
             references.into_iter().map(|it| (it.key, it.found_at.is_some())).collect();

@@ -66,6 +66,8 @@ pub struct HostCatalog {
     pub(crate) secret_inputs: SecretInputs,
     /// Whether a function of a level has given no answer, or may have had other files.
     pub(crate) has_unknown_level: bool,
+    /// Whether it has gone on after an error in the data. Its keys are then not all that it has read.
+    pub(crate) has_failed_lookup: bool,
 }
 
 impl HostCatalog {
@@ -191,6 +193,7 @@ impl Fleet {
             sources: Arc::clone(site.sources()),
             found_keys: target.data.found_keys,
             has_unknown_level: target.data.has_unknown_level,
+            has_failed_lookup: target.data.has_failed_lookup,
             written_keys: WrittenKeys::new(target.data.found_values),
             secret_inputs: target.data.secret_inputs,
         };

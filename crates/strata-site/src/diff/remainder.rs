@@ -117,17 +117,17 @@ pub(super) fn add_texts(
     }
 }
 
-/// Reads a changed data file on both sides, whatever its level. It is empty where it is not a map in YAML or JSON.
+/// Reads a changed data file on both sides, whatever its level. A side is empty if it has no map.
+///
+/// Both are if one is not valid YAML, because the keys of the other would all seem to differ.
 fn maps(files: &TreeChanges<'_>, path: &str, name: &str) -> [Map; 2] {
     let texts = files.texts(path);
-    [0, 1].map(|side| {
-        let read = || {
-            let sources = files.fleets[side].trees().next()?.sources();
-            let file = sources.add_private(name, texts[side].as_deref()?.into());
-            Reader::Yaml.parse(&file).ok()?.value.as_map().cloned()
-        };
-        read().unwrap_or_default()
-    })
+    let read = |side: usize| {
+        let Some(text) = texts[side].as_deref() else { return Some(Map::default()) };
+        let file = files.fleets[side].trees().next()?.sources().add_private(name, text.into());
+        Some(Reader::Yaml.parse(&file).ok()?.value.as_map().cloned().unwrap_or_default())
+    };
+    read(0).zip(read(1)).map(Into::into).unwrap_or_default()
 }
 
 /// Lists the root keys that differ in a changed data file.

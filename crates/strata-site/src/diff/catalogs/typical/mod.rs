@@ -98,7 +98,8 @@ impl<'t> Examples<'t> {
     /// Whether a new catalog has read nothing that has changed, so that the old one is the same.
     pub(super) fn leaves_alone(&self, new: &HostCatalog, changed_keys: &HashSet<&str>) -> bool {
         let Some(written) = &self.written_keys else { return false };
-        self.code.iter().all(|it| !it.is_read_by(&new.catalog))
+        !new.has_failed_lookup
+            && self.code.iter().all(|it| !it.is_read_by(&new.catalog))
             && new
                 .root_keys()
                 .all(|key| !changed_keys.contains(key) && !written.contains(&Key::new(key)))
