@@ -22,7 +22,7 @@ from pathlib import Path
 
 from cases import Broken, attempt, require, run, write
 from catalog_diff import SITE
-from mistakes import BEYOND_RSPEC, BEYOND_STRATA, HARMLESS, MISTAKES, Edit
+from mistakes import BEYOND_RSPEC, HARMLESS, MISTAKES, Edit
 
 JUDGE = Path(__file__).resolve().with_name("rspec_puppet.rb")
 NEW_ERRORS_STATUS = 4
@@ -88,9 +88,7 @@ def judge(site: Path, rspec: RspecPuppet, edit: Edit) -> Verdicts:
 
 def require_law(name: str, verdicts: Verdicts) -> None:
     complaints = {check: complaint for check, complaint in verdicts.items() if complaint}
-    if name in BEYOND_STRATA:
-        require(list(complaints) == ["rspec-puppet"], f"it does not belong in BEYOND_STRATA: {complaints}")
-    elif name not in MISTAKES and name not in BEYOND_RSPEC:
+    if name not in MISTAKES and name not in BEYOND_RSPEC:
         require(not complaints, f"false error: {complaints}")
     elif failure := verdicts["rspec-puppet"]:
         silent = [check for check in verdicts if check not in complaints]
@@ -102,7 +100,7 @@ def require_law(name: str, verdicts: Verdicts) -> None:
 
 def choose(options: argparse.Namespace) -> dict[str, Edit]:
     """Returns the cases, starting with the untouched site for each host that they use."""
-    edits = HARMLESS | MISTAKES | BEYOND_RSPEC | BEYOND_STRATA
+    edits = HARMLESS | MISTAKES | BEYOND_RSPEC
     if options.only:
         edits = {name: edit for name, edit in edits.items() if options.only in name}
     elif options.count is not None:
@@ -147,7 +145,7 @@ def main(scratch: Path) -> None:
             verdicts = judge(site, rspec, edit)
             if options.verbose:
                 print(f"{name}: {json.dumps(verdicts)}", flush=True)
-            if name in MISTAKES | BEYOND_RSPEC | BEYOND_STRATA:
+            if name in MISTAKES | BEYOND_RSPEC:
                 counts["mistakes"] += 1
                 counts.update(f"caught by {check}" for check in verdicts if verdicts[check])
             require_law(name, verdicts)

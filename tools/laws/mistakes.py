@@ -119,6 +119,8 @@ CORE_TYPES = {
 }
 
 MODULE_TYPES = {
+    "network with a bad prefix": Edit("data/datacenters/ams.yaml", "0/24", "0/244", MYSQL),
+    "network with three parts": Edit("data/datacenters/ams.yaml", ".0/24", "/24", MYSQL),
     "unknown attribute of a module's type": profile("allow", "dport ", "dports"),
     "firewall rule without a number": profile("allow", '"100 ${title}"', '"allow ${title}"'),
     "unlisted firewall action": profile("firewall", "action => 'drop'", "action => 'deny'"),
@@ -167,11 +169,6 @@ DATA = {
 }
 
 MISTAKES = COMPILATION | CYCLES | CORE_TYPES | MODULE_TYPES | TEMPLATES | DATA
-
-# The type asks its provider, and then DNS. Strata can only say that it skips this check.
-BEYOND_STRATA = {
-    "network with a bad prefix": Edit("data/datacenters/ams.yaml", "0/24", "0/244", MYSQL),
-}
 
 # rspec-puppet passes these mistakes. The law counts those that Strata catches, but does not require it.
 BEYOND_RSPEC = {

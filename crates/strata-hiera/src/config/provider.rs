@@ -34,7 +34,7 @@ impl DataProvider {
     }
 
     /// Reads the setting in the text of an `environment.conf`.
-    pub fn in_environment_conf(text: &str) -> Option<Self> {
+    fn in_environment_conf(text: &str) -> Option<Self> {
         Self::named(EnvironmentConf::parse(text).get("environment_data_provider")?)
     }
 

@@ -153,7 +153,13 @@ impl Run<'_> {
             && !self.catalog.resources.iter().any(|it| it.is_named(&reference))
     }
 
-    fn check_value(&mut self, at: usize, attribute: &str, value: &Value, rule: Option<Rule>) {
+    pub(super) fn check_value(
+        &mut self,
+        at: usize,
+        attribute: &str,
+        value: &Value,
+        rule: Option<Rule>,
+    ) {
         let Some(rule) = rule else { return };
         if flat(value).iter().any(|it| rule.refuses(it, self.machine.platform)) {
             let problem = format!("is refused: `{attribute}` must be {}", rule.expectation());

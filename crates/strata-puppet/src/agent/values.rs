@@ -159,6 +159,17 @@ fn of_vendored(ty: &str, attribute: &str) -> Option<Rule> {
     })
 }
 
+/// These hold beside the type's own Ruby, which stops where it needs the host.
+pub(super) fn beyond_ruby(ty: &str, attribute: &str) -> Option<Rule> {
+    match (ty, attribute) {
+        // puppetlabs-firewall asks DNS about whatever is not an address.
+        ("Firewall", "source" | "destination") => {
+            Some(Rule::Text(|it| !is_malformed_network(it), "a network such as '10.0.0.0/24'"))
+        }
+        _ => None,
+    }
+}
+
 impl Rule {
     /// Whether a value that is not an array is certain to break the rule.
     pub(super) fn refuses(self, value: &Value, platform: Platform) -> bool {
@@ -243,4 +254,13 @@ fn has_unit(text: &str, units: &str) -> bool {
 /// Any text with a colon may be one of IPv6.
 fn is_address(text: &str) -> bool {
     text.contains(':') || text.trim().split('.').map(|it| it.parse::<u8>().is_ok()).eq([true; 4])
+}
+
+/// Whether a text ends with the length of a prefix, as no name of a host does, and is no network.
+fn is_malformed_network(text: &str) -> bool {
+    let Some((address, length)) = text.trim_start_matches(['!', ' ']).split_once('/') else {
+        return false;
+    };
+    let most = if address.contains(':') { 128 } else { 32 };
+    length.parse().is_ok_and(|it: u32| it > most || !is_address(address))
 }

@@ -19,7 +19,7 @@ const HOSTS_AT_ONCE: usize = 256;
 
 /// What the catalogs of some hosts have shown.
 #[derive(Default)]
-struct Survey {
+pub(super) struct Survey {
     /// By the place and the message. One that rests on the assumptions of a sample is a warning.
     failures: BTreeMap<(Span, String), (Diagnostic, BTreeSet<HostId>)>,
     legacy_facts: Vec<(HostId, Impact)>,
@@ -33,8 +33,7 @@ struct Survey {
     assumptions: BTreeSet<Assumption>,
 }
 
-/// `fleet` has the files of `site`, and its hosts or samples.
-pub(super) fn check(site: &Site, fleet: &Fleet, settings: &Settings, report: &mut Report) {
+pub(super) fn survey(fleet: &Fleet) -> Survey {
     fleet.prepare_typical_catalogs();
     let hosts: Vec<_> = (0..fleet.hosts().len() as HostId).collect();
     let mut all = Survey::default();
@@ -44,8 +43,19 @@ pub(super) fn check(site: &Site, fleet: &Fleet, settings: &Settings, report: &mu
             all.append(one);
         }
     }
-    report.catalogs = Some(hosts.len());
-    if !hosts.is_empty() && !fleet.has_samples() {
+    all
+}
+
+/// `fleet` has the files of `site`, and its hosts or samples.
+pub(super) fn check(
+    site: &Site,
+    fleet: &Fleet,
+    all: Survey,
+    settings: &Settings,
+    report: &mut Report,
+) {
+    report.catalogs = Some(fleet.hosts().len());
+    if !fleet.hosts().is_empty() && !fleet.has_samples() {
         all.check_keys(site, report);
     }
     add_limits(&all.missing_modules, &all.assumptions, report);

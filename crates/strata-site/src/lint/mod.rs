@@ -141,10 +141,12 @@ impl Site {
         let mut report = Report::default();
         levels::check(self, focus, &mut report);
         if self.has_valid_hierarchy() {
+            // The catalogs come first, because the check of names can use the types that they load.
+            let surveyed = fleet.map(|it| (it, catalogs::survey(it)));
             self.check_data(focus, settings, &mut report);
             names::check(self, focus, &mut report);
-            if let Some(fleet) = fleet {
-                catalogs::check(self, fleet, settings, &mut report);
+            if let Some((fleet, survey)) = surveyed {
+                catalogs::check(self, fleet, survey, settings, &mut report);
             }
         }
         self.finish(report, focus, settings)

@@ -13,8 +13,8 @@ thread_local! {
 
 pub(super) fn take(ty: &Arc<RubyType>, platform: Platform) -> Option<Interpreter> {
     IDLE.with_borrow_mut(|all| {
-        let at = all.iter().position(|(own, interpreter)| {
-            own.as_ptr() == Arc::as_ptr(ty) && interpreter.platform == platform
+        let at = all.iter_mut().position(|(own, interpreter)| {
+            own.as_ptr() == Arc::as_ptr(ty) && interpreter.adapt_to(platform)
         })?;
         Some(all.swap_remove(at).1)
     })

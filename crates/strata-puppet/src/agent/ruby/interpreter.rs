@@ -119,7 +119,7 @@ const MAX_CHECKS: usize = 200;
 pub(super) struct Interpreter {
     ruby: Ruby,
     class: Value,
-    pub platform: Platform,
+    platform: Platform,
     files: LoadedFiles,
     checks: usize,
 }
@@ -129,6 +129,8 @@ struct LoadedFiles {
     helpers: Vec<String>,
     /// Whether one of them or the type's own file may define the method `default` without `defaultto`.
     define_defaults_by_hand: bool,
+    /// Whether any of that code has asked for the platform.
+    know_platform: bool,
 }
 
 /// What the Ruby of a type sees of the world, and what it has reported.
@@ -171,6 +173,7 @@ impl Interpreter {
         let mut files = LoadedFiles {
             helpers: Vec::new(),
             define_defaults_by_hand: may_define_default(&program),
+            know_platform: false,
         };
         let mut agent = Agent::new(environment, ty, platform, &mut files);
         let vm = ruby.with(&mut agent);
@@ -184,6 +187,14 @@ impl Interpreter {
         };
         let class = run().map_err(|it| reason_of(&it))?;
         Ok(Self { ruby, class, platform, files, checks: 0 })
+    }
+
+    /// Makes it one for a platform, unless it knows of another.
+    pub(super) fn adapt_to(&mut self, platform: Platform) -> bool {
+        if !self.files.know_platform {
+            self.platform = platform;
+        }
+        self.platform == platform
     }
 
     pub(super) const fn is_used_up(&self) -> bool {
@@ -303,6 +314,7 @@ fn twin(ruby: &Ruby, data: &Data) -> Result {
 impl strata_ruby::Host for Agent<'_> {
     fn call(&mut self, ruby: &Ruby, call: &Call<'_>) -> Result {
         let first = call.get(0);
+        self.files.know_platform |= call.word() == "windows?";
         match call.word() {
             "_" => return Ok(first),
             "version" if self.environment.layout.is_strict => return Ok(ruby.string("8.10.0")),

@@ -12,9 +12,9 @@ use strata_diagnostics::Diagnostic;
 use strata_ruby::Program;
 use strata_value::{Key, Map, Marks, Value};
 
-use super::Run;
 use super::order::{Requirement, Wanted};
 use super::platform::Platform;
+use super::{Run, values};
 use crate::catalog::Resource;
 use crate::environment::Reads;
 use crate::environment::types::TypeInfo;
@@ -110,16 +110,23 @@ impl Environment {
 
 impl RubyType {
     /// Lists its attributes, if they are known and the same for all hosts.
-    pub(crate) fn attributes(&self, environment: &Environment) -> Option<Vec<Key>> {
+    pub(crate) fn attributes(self: &Arc<Self>, environment: &Environment) -> Option<Vec<Key>> {
         Some(self.schema(environment, Platform::Unknown).ok()?.attributes.clone())
     }
 
-    fn schema(&self, environment: &Environment, platform: Platform) -> Result<&Schema, &String> {
+    fn schema(
+        self: &Arc<Self>,
+        environment: &Environment,
+        platform: Platform,
+    ) -> Result<&Schema, &String> {
         let read = || {
             if environment.has_extending_provider(&self.name) {
                 return Err("a provider adds attributes".to_owned());
             }
-            Interpreter::load(environment, self, platform)?.schema(environment, self)
+            let mut interpreter = Interpreter::load(environment, self, platform)?;
+            let schema = interpreter.schema(environment, self)?;
+            idle::keep(self, interpreter);
+            Ok(schema)
         };
         self.schemas[platform as usize].get_or_init(read).as_ref()
     }
@@ -206,6 +213,18 @@ impl Run<'_> {
                 ty.judge(environment, platform, &resource.title, &attributes)
             });
             self.follow(at, &verdict);
+            if verdict.refusal.is_none() {
+                self.check_beyond_ruby(at);
+            }
+        }
+    }
+
+    fn check_beyond_ruby(&mut self, at: usize) {
+        let resource = self.index.all[at];
+        for entry in &resource.parameters {
+            let attribute = entry.key.as_str().unwrap_or_default();
+            let rule = values::beyond_ruby(resource.ty, attribute);
+            self.check_value(at, attribute, &entry.value, rule);
         }
     }
 
