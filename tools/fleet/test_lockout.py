@@ -61,7 +61,7 @@ def test_the_packaged_unit_restarts_itself(lab: Lab) -> None:
         # A program that does not start, and the release that replaces it.
         program = "/usr/local/bin/strata"
         broken = resource(
-            "file", "own", path=program, content="#!/bin/sh\necho 1; [ $1 != agent ] || exit 2\n", mode="0755"
+            "file", "own", path=program, content="#!/bin/sh\necho strata 1; [ $1 != agent ] || exit 2\n", mode="0755"
         )
         publish(4, broken + service, "service.strata-agent")
         lab.strata("status", "--from", lab.store, "--wait", "60").exits(4).says("stands in")
@@ -116,8 +116,8 @@ def test_wrong_credentials_and_a_broken_upgrade_can_be_repaired(lab: Lab) -> Non
         assert host.read(path) == second
 
         # As after a reboot, no earlier process can stand in.
-        program = "/usr/local/bin/strata"
-        release(3, resource("file", "own", path=program, content="", mode="0755"), "1 changed")
+        program, broken = "/usr/local/bin/strata", "#!/bin/sh\necho strata cannot run here\nexit 1\n"
+        release(3, resource("file", "own", path=program, content=broken, mode="0755"), "1 changed")
         systemd.sh("systemctl stop strata-agent; systemctl start strata-agent")
         soon("the spare", lambda: "spare copy" in lab.strata("status", "--from", store).out)
         release(4, resource("file", "own", path=program, ensure="absent") + restart, "1 changed")
@@ -125,17 +125,18 @@ def test_wrong_credentials_and_a_broken_upgrade_can_be_repaired(lab: Lab) -> Non
         release(5, shell(f"echo 'nats_context: nope' >>{SETTINGS}"), "puts back")
         assert host.read(SETTINGS) == f"store: {store}\ninterval: 8000h\n"
         release(6, resource("file", "own", path=path, content=second + "PATH=/opt:$PATH\n"), "puts back")
+        release(7, resource("file", "own", path=path, content="# from C:\\\n" + second), "puts back")
 
         # This unit starts, but without credentials.
         unit = f"/etc/systemd/system/{UNIT.name}"
         typo = UNIT.read_text().replace("agent.env", "agent.evn")
-        release(7, resource("file", "own", path=unit, content=typo) + restart, "stands in")
-        release(8, resource("file", "own", path=unit, ensure="absent") + restart, "1 changed")
+        release(8, resource("file", "own", path=unit, content=typo) + restart, "stands in")
+        release(9, resource("file", "own", path=unit, ensure="absent") + restart, "1 changed")
 
-        lab.configure(9, shell(f"[ -e /cut ] || {{ touch /cut; echo >{path}; kill -9 $PPID; }}"))
+        lab.configure(10, shell(f"[ -e /cut ] || {{ touch /cut; echo >{path}; kill -9 $PPID; }}"))
         lab.publish(store).exits(0)
         soon("the killed run", host.path("/cut").exists)
-        release(10, "", "1 changed")
+        release(11, "", "1 changed")
         assert host.read(path) == second
 
 
@@ -189,3 +190,22 @@ def test_a_release_that_fails_is_neither_undone_nor_called_good(lab: Lab) -> Non
     (lab.store / "index").unlink()
     outage = host.once(lab.store).exits(1).says("the last one that was applied")
     assert host.version() == 2 and "last good" not in outage.err
+
+
+def test_a_renamed_host_keeps_its_bundle_and_a_clone_gets_none(lab: Lab) -> None:
+    host = lab.host("web1").with_facts()
+    for version in [1, 2]:
+        lab.configure(version, resource("file", "own", path="/etc/hostname", content="app1\n"))
+        lab.publish(lab.store).exits(0)
+        host.once(lab.store).exits(0)
+        assert host.version() == version
+        host.sh("hostname app1")
+    host.sh("hostname app2")
+    host.once(lab.store).exits(1).says("no bundle for `app2`")
+
+
+def test_a_run_that_removes_the_last_key_fails(lab: Lab) -> None:
+    host = lab.host("web1").with_facts()
+    lab.configure(1, shell("rm /etc/ssh/ssh_host_*"))
+    lab.publish(lab.store).exits(0)
+    host.once(lab.store).exits(1).says("no key is left")

@@ -103,7 +103,9 @@ impl StateDirectory {
     pub fn owed(&self) -> Result<Vec<(String, String)>, Diagnostics> {
         self.at(state::OWED, |host, path| {
             let owed = Owed::load(host, path.to_owned())?;
-            Ok(owed.all().map(|(name, cause, _)| (name.to_owned(), cause.to_owned())).collect())
+            // No run pays the debt of a subscriber that is no longer declared.
+            let open = owed.all().filter(|(.., debt)| !debt.is_passed_on);
+            Ok(open.map(|(name, cause, _)| (name.to_owned(), cause.to_owned())).collect())
         })
     }
 

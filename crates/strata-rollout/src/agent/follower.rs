@@ -12,8 +12,8 @@ use strata_apply::{Options, is_same_host};
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_manifest::bundle::Bundle;
 
-use super::Config;
 use super::last_good::{LastGood, Place};
+use super::{Config, renaming};
 use crate::fleet::Report;
 use crate::release::{Entry, Index, Signers, fingerprint_of_identity, refusal, unseal};
 use crate::reread::with_index;
@@ -34,6 +34,8 @@ pub(super) struct Follower {
     /// The host's name, and whether a release must have exactly that.
     name: String,
     is_exact: bool,
+    /// See [`renaming`].
+    former_name: Option<String>,
     /// The highest sequence number so far, which a full disk may lack.
     sequence: u64,
     /// The SHA-256 of the index that `accepted` is from.
@@ -53,7 +55,7 @@ pub(super) struct Accepted {
     pub release: Release,
     /// The fingerprint of the key that has signed it.
     pub signer: String,
-    host: String,
+    pub host: String,
     pub entry: Entry,
 }
 
@@ -69,6 +71,10 @@ impl Follower {
             let error = Diagnostic::error(code::AGENT_CONFIG, "the image has no name");
             return Err(error.hint("pass `--node NAME`").into());
         };
+        let former_name = match config.node {
+            Some(_) => None,
+            None => renaming::former_name(&name, state)?,
+        };
         let mut follower = Self {
             store,
             state: state.clone(),
@@ -77,6 +83,7 @@ impl Follower {
             wanted_key: None,
             name,
             is_exact: config.node.is_some(),
+            former_name,
             sequence: 0,
             index: None,
             accepted: None,
@@ -224,6 +231,13 @@ impl Follower {
     }
 
     fn own_entry(&self, index: &Index) -> Result<Option<(String, Entry)>> {
+        match (self.entry_by_name(index)?, &self.former_name) {
+            (None, Some(former)) => Ok(index.part_of(former, &self.store)?.remove_entry(former)),
+            (entry, _) => Ok(entry),
+        }
+    }
+
+    fn entry_by_name(&self, index: &Index) -> Result<Option<(String, Entry)>> {
         let mut part = index.part_of(&self.name, &self.store)?;
         if let Some(exact) = part.remove_entry(&self.name) {
             return Ok(Some(exact));
@@ -246,7 +260,8 @@ impl Follower {
         let (json, stored) = file.split_at(file.iter().position(|byte| *byte == b'\n')? + 1);
         let accepted = serde_json::from_slice::<Accepted>(json).ok()?;
         // A disk may have been cloned from another host.
-        let is_own = self.answers_to(&accepted.host);
+        let is_own =
+            self.answers_to(&accepted.host) || self.former_name.as_ref() == Some(&accepted.host);
         let is_whole = accepted.format == FORMAT && accepted.entry.object == sha256(stored);
         (is_own && is_whole).then_some((accepted, stored))
     }

@@ -13,7 +13,7 @@ use super::follower::{Accepted, Follower};
 use super::guarded_file::{GuardedFile, on_disk, path_on_host};
 use super::service::environment;
 use super::worker::Worker;
-use super::{Config, monitor};
+use super::{Config, monitor, renaming};
 use crate::release::{Signers, fingerprint_of_identity, refusal};
 use crate::{HostState, Result, code, summary, to_json};
 
@@ -34,6 +34,7 @@ pub(super) struct Lifeline<'a> {
     files: Vec<GuardedFile>,
     /// Only a run can check it, because it may name new files.
     environment: Option<GuardedFile>,
+    host_names: Vec<String>,
 }
 
 /// For an agent that cannot start: puts back its settings and signers as they were before a killed run.
@@ -70,8 +71,16 @@ pub(super) fn restore_environment(state: &HostState) -> Result<bool> {
 impl<'a> Lifeline<'a> {
     pub(super) fn new(running: &'a Config, options: &'a Options, state: &'a HostState) -> Self {
         let environment = running.invocation.environment_file.clone().map(GuardedFile::read);
-        let mut lifeline =
-            Self { running, next: None, options, state, files: Vec::new(), environment };
+        let host_names = renaming::names(options);
+        let mut lifeline = Self {
+            running,
+            next: None,
+            options,
+            state,
+            files: Vec::new(),
+            environment,
+            host_names,
+        };
         lifeline.next = lifeline.settings(&on_disk).ok().filter(Config::has_source);
         let mut paths = running.invocation.files.clone();
         for config in lifeline.next.iter().chain([running]).filter(|it| it.store.is_some()) {
@@ -123,7 +132,8 @@ impl<'a> Lifeline<'a> {
     }
 
     /// Puts the files back if a run has cut the agent off. Returns notes for its record.
-    pub(super) fn repair(&self, run: &Run<'_>, signer: Option<&str>) -> Vec<String> {
+    pub(super) fn repair(&self, run: &Run<'_>, release: Option<&Accepted>) -> Vec<String> {
+        let signer = release.map(|it| it.signer.as_str());
         let mut notes = Vec::new();
         // Otherwise a person has made the change, perhaps to revoke a key.
         if run.has_acted()
@@ -144,8 +154,21 @@ impl<'a> Lifeline<'a> {
                 self.state.directory.remove(COPY_OF_ENVIRONMENT).err().as_ref().map(summary),
             );
         }
+        if let Some(release) = release.filter(|_| run.has_acted()) {
+            notes.extend(self.secure_next_bundle(release).err().as_ref().map(summary));
+        }
         notes.extend(self.state.directory.remove(COPY).err().as_ref().map(summary));
         notes
+    }
+
+    /// Fails if the host can no longer find its bundle, or decrypt it.
+    fn secure_next_bundle(&self, release: &Accepted) -> Result<()> {
+        renaming::note(&release.host, &self.host_names, self.options, self.state)?;
+        if release.entry.key.is_none() {
+            return Ok(());
+        }
+        let next = self.settings(&on_disk).ok();
+        self.check_identity(next.as_ref().unwrap_or(self.running), &on_disk)
     }
 
     /// New credentials stay only if they can fetch. After an outage, the next run brings them again.

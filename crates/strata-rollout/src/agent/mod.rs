@@ -23,6 +23,7 @@ mod metrics;
 mod monitor;
 #[cfg(feature = "nats")]
 mod registration;
+mod renaming;
 mod runner;
 mod service;
 mod timing;

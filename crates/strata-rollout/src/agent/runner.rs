@@ -8,7 +8,7 @@ use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_value::Value;
 
 use super::fallback::{Ingredient, run_newest};
-use super::follower::Follower;
+use super::follower::{Accepted, Follower};
 use super::inputs::Inputs;
 use super::last_good::{Trial, Versions};
 use super::lifeline::Lifeline;
@@ -75,8 +75,8 @@ struct Loaded<'a> {
     resources: &'a Resources<'a>,
     sources: &'a SourceMap,
     versions: &'a Versions<'a>,
-    /// The fingerprint of the key that has signed it.
-    signer: Option<&'a str>,
+    /// `None` for a manifest.
+    release: Option<&'a Accepted>,
     is_untried: bool,
 }
 
@@ -154,9 +154,9 @@ impl Runner<'_> {
         if is_untried && options.mode == Mode::Apply {
             self.lifeline().check_plan(resources, &accepted).map_err(obstacle)?;
         }
-        let signer = Some(&*accepted.signer);
+        let release = Some(&accepted);
         self.run_loaded(
-            &Loaded { resources, sources, versions, signer, is_untried },
+            &Loaded { resources, sources, versions, release, is_untried },
             options,
             record,
         )
@@ -199,7 +199,7 @@ impl Runner<'_> {
         let is_untried = manifest.untried.is_some();
         let resources = &loaded.resources;
         self.run_loaded(
-            &Loaded { resources, sources, versions, signer: None, is_untried },
+            &Loaded { resources, sources, versions, release: None, is_untried },
             options,
             record,
         )
@@ -228,7 +228,7 @@ impl Runner<'_> {
         let findings = self.take_turns(&mut run, &record.source, |event| recorder.add(event));
 
         // The run still has the lock.
-        let repairs = lifeline.repair(&run, loaded.signer);
+        let repairs = lifeline.repair(&run, loaded.release);
         if run.has_acted() {
             if !repairs.is_empty() {
                 self.service.renew_successor();

@@ -14,17 +14,28 @@ const CHECK_OPTION: &str = "--check-sources";
 
 const BLANKS: [char; 3] = [' ', '\t', '\r'];
 
+type Variables = Vec<(String, String)>;
+
+#[derive(Clone, Copy, PartialEq)]
+enum Comments {
+    EndWithLine,
+    /// Before systemd 254.
+    GoOnAfterBackslash,
+}
+
 /// Whether an `EnvironmentFile=` now has other variables.
 pub(in crate::agent) fn has_changed(file: &GuardedFile) -> bool {
-    let [old, new] = old_and_new(file);
-    old != new
+    readings(file).iter().any(|[old, new]| old != new)
 }
 
 /// Whether the agent can fetch with the variables and the settings that are on the disk now.
 pub(in crate::agent) fn can_fetch(file: &GuardedFile) -> bool {
+    readings(file).into_iter().all(can_fetch_with)
+}
+
+fn can_fetch_with([old, new]: [Variables; 2]) -> bool {
     // systemd does not expand `PATH=/opt/bin:$PATH`, which leaves the agent without its programs.
     const SCRIPT: &str = r#"systemctl --version >/dev/null && exec "$0" "$@""#;
-    let [old, new] = old_and_new(file);
     let mut check = Command::new("/bin/sh");
     check.args(["-c", SCRIPT, &format!("/proc/{}/exe", process::id())]);
     check.args(env::args_os().skip(1)).arg(CHECK_OPTION);
@@ -35,22 +46,31 @@ pub(in crate::agent) fn can_fetch(file: &GuardedFile) -> bool {
     check.envs(new).stdin(Stdio::null()).status().is_ok_and(|it| it.success())
 }
 
-fn old_and_new(file: &GuardedFile) -> [Vec<(String, String)>; 2] {
+/// Lists the old and the new variables, for each way in which a version of systemd reads them.
+fn readings(file: &GuardedFile) -> Vec<[Variables; 2]> {
     let contents = [file.content.clone(), on_disk(&file.path)].map(Option::unwrap_or_default);
-    contents.map(|it| variables(str::from_utf8(&it).unwrap_or_default()))
+    let texts = contents.each_ref().map(|it| str::from_utf8(it).unwrap_or_default());
+    let mut all = vec![
+        texts.map(|it| variables(it, Comments::EndWithLine)),
+        texts.map(|it| variables(it, Comments::GoOnAfterBackslash)),
+    ];
+    all.dedup();
+    all
 }
 
 /// Reads the syntax of `systemd.exec(5)`. It differs from that of a shell: `export A=1` sets nothing.
-fn variables(text: &str) -> Vec<(String, String)> {
+fn variables(text: &str, comments: Comments) -> Variables {
     let mut all = Vec::new();
     let mut rest = text.chars().peekable();
     let mut start = String::new();
     while let Some(next) = rest.next() {
+        let is_comment = start.trim_start_matches(BLANKS).starts_with(['#', ';']);
         match next {
             '\n' => start.clear(),
-            '=' if !start.trim_start().starts_with(['#', ';']) => {
+            '\\' if is_comment && comments == Comments::GoOnAfterBackslash => drop(rest.next()),
+            '=' if !is_comment => {
                 let value = value(&mut rest);
-                let name = std::mem::take(&mut start).trim().to_owned();
+                let name = std::mem::take(&mut start).trim_matches(BLANKS).to_owned();
                 if !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_') {
                     all.push((name, value));
                 }
@@ -102,10 +122,12 @@ mod tests {
             (" A = b  \"c\" # d \r\n", "b  \"c\" # d"),
             ("# A='1\n;A=2\nexport A=3\nA\nA=4", "4"),
             ("A=b\\\nc\\\\\\ ", "bc\\ "),
+            ("A=1\n\u{a0}A=2", "1"),
             ("A= 'b\n\\$ ' ", "b\n\\$ "),
             ("A=\"\\$\\\"\\n\\\n=\"", "$\"\\n="),
         ] {
-            assert_eq!(super::variables(text), [("A".to_owned(), wanted.to_owned())]);
+            let found = super::variables(text, super::Comments::EndWithLine);
+            assert_eq!(found, [("A".to_owned(), wanted.to_owned())]);
         }
     }
 }
