@@ -56,17 +56,19 @@ impl<F: Files + ?Sized> Walkable for AnyFiles<'_, F> {
     }
 
     fn entries(&self, directory: &Candidate, _: usize) -> Result<Option<Vec<Entry>>, FileError> {
-        // Some sources refuse to list a plain file.
-        if directory.kind == Kind::FileOrLink && is_file(self.0, &directory.path) {
-            return Ok(None);
-        }
         let mut found = Vec::new();
         for (entries, kind) in
             [(Entries::Files, Kind::FileOrLink), (Entries::Directories, Kind::Directory)]
         {
-            let Some(names) = self.0.list(directory.path_or_dot(), entries)? else {
+            let listed = self.0.list(directory.path_or_dot(), entries);
+            // Some sources refuse to list a plain file.
+            if listed.is_err()
+                && directory.kind == Kind::FileOrLink
+                && is_file(self.0, &directory.path)
+            {
                 return Ok(None);
-            };
+            }
+            let Some(names) = listed? else { return Ok(None) };
             found.extend(names.into_iter().map(|name| Entry { name, is_utf8: true, kind }));
         }
         Ok(Some(found))
