@@ -9,6 +9,7 @@ use strata_site::{AnyFleet, Fleet};
 use strata_workspace::{Options, Settings, Workspace};
 
 use crate::hosts::{NewHostOptions, SelectOptions, VariableOptions};
+use crate::report::{Failure, Report, Status};
 use crate::tree::TreeOptions;
 
 #[derive(clap::Args, Clone, Debug, Default)]
@@ -61,4 +62,26 @@ pub(crate) fn unknown(message: String, fleets: &[&dyn AnyFleet]) -> Diagnostic {
 pub(crate) fn sources_of(fleet: &dyn AnyFleet) -> impl Iterator<Item = &SourceMap> {
     let of_trees = fleet.hiera().into_iter().flat_map(Fleet::trees).map(|tree| &**tree.sources());
     of_trees.chain(fleet.layered().map(|it| &**it.source_map()))
+}
+
+/// Runs a command for the site, and then for the stacks beside it. With one document as output, a note names those.
+pub(crate) fn for_each_kind(
+    workspace: &Workspace,
+    is_one_document: bool,
+    report: &Report,
+    mut run: impl FnMut(&Workspace) -> Result<Status, Failure>,
+) -> Result<Status, Failure> {
+    let status = run(workspace)?;
+    let Some(stacks) = workspace.stacks_beside() else { return Ok(status) };
+    if is_one_document {
+        note_stacks(report);
+        return Ok(status);
+    }
+    Ok(status.joined(run(&stacks)?))
+}
+
+pub(crate) fn note_stacks(report: &Report) {
+    let note =
+        Diagnostic::info("site-found", "this leaves out the Terraform stacks of the repository");
+    report.show(&note.hint("run it again with `--stacks`").into(), &SourceMap::default());
 }

@@ -232,6 +232,19 @@ impl Status {
         if matches!(error, ReadError::TooLarge(_)) { Self::Invalid } else { Self::Operational }
     }
 
+    /// Returns the status of a command that has run for two kinds of site.
+    pub(crate) fn joined(self, other: Self) -> Self {
+        const WORST_LAST: [Status; 5] = [
+            Status::NotFound,
+            Status::Success,
+            Status::Operational,
+            Status::Found,
+            Status::Invalid,
+        ];
+        let rank = |status: &Self| WORST_LAST.iter().position(|it| it == status);
+        std::cmp::max_by_key(self, other, rank)
+    }
+
     /// The status is operational only if every error has one of these codes.
     pub(crate) fn of_errors(errors: &Diagnostics, operational: &[Code]) -> Self {
         let all = !errors.is_empty() && errors.iter().all(|e| operational.contains(&e.code));

@@ -43,6 +43,12 @@ pub(crate) struct TreeOptions {
     /// The rules to follow where implementations differ [default: hiera]
     #[arg(long, value_enum, help_heading = "Tree")]
     dialect: Option<DialectName>,
+    /// Use a layered project instead, whose layers this file lists
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["config", "global_config", "environmentpath"], help_heading = "Tree")]
+    data_hierarchy: Option<PathBuf>,
+    /// Use only the Terraform stacks of a repository that has another kind of site too
+    #[arg(long, help_heading = "Tree")]
+    stacks: bool,
     /// Puppet's setting: its hiera.yaml is the default global layer
     #[arg(long, value_name = "DIR", hide = true)]
     confdir: Option<PathBuf>,
@@ -75,6 +81,8 @@ impl TreeOptions {
         options.environment = given.environment;
         options.confdir = given.confdir;
         options.codedir = given.codedir;
+        options.data_hierarchy = given.data_hierarchy;
+        options.stacks = given.stacks;
         options.cache = crate::directories::cache().map(strata_fetch::Cache::new);
         options.dialect = given.dialect.map(|name| match name {
             DialectName::Hiera => Dialect::Hiera,

@@ -111,6 +111,11 @@ impl Explorer {
         self.live.current().site.checkout.hosts.len()
     }
 
+    /// Whether the hosts are the stacks of a Terraform repository.
+    pub fn has_stacks(&self) -> bool {
+        self.live.current().site.fleet.has_stacks()
+    }
+
     /// Whether the hosts are samples.
     pub fn has_samples(&self) -> bool {
         self.live.current().site.fleet.has_samples()

@@ -199,6 +199,11 @@ impl dyn AnyFleet + '_ {
         self.hiera().is_some_and(Fleet::has_samples)
     }
 
+    /// Whether the hosts are the stacks of a Terraform repository.
+    pub fn has_stacks(&self) -> bool {
+        self.layered().is_some_and(|it| it.stacks().is_some())
+    }
+
     /// Whether hosts have resources besides their keys.
     pub fn has_catalogs(&self) -> bool {
         self.by_kind(Fleet::has_catalogs, LayeredFleet::has_catalogs)

@@ -96,7 +96,7 @@ pub(crate) struct RootValue {
 
 impl RootValue {
     /// All lines get the number of the key, because the file's own lines are unknown.
-    fn as_yaml(&self) -> Vec<Line> {
+    pub(crate) fn as_yaml(&self) -> Vec<Line> {
         let value = redacted_as(&self.value, Marks::NONE, SENSITIVE);
         let entry = Map::from_iter([(Key::new(self.name), value)]);
         let lines = yaml::write_lines(&entry).into_iter();

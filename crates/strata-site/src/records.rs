@@ -99,6 +99,15 @@ pub fn change(change: &Change) -> Vec<Field> {
     if !edit.excerpt.hunks.is_empty() {
         fields.push(("hunks", list(edit.excerpt.hunks.iter().map(hunk))));
     }
+    match &edit.fate {
+        Some(diff::ResourceFate::Destroyed) => fields.push(("destroyed", Value::bool(true))),
+        Some(diff::ResourceFate::MovedFrom(from)) => {
+            fields.push(("moved_from", Value::string(from)));
+        }
+        Some(diff::ResourceFate::MovedTo(to)) => fields.push(("moved_to", Value::string(to))),
+        Some(diff::ResourceFate::Forgotten) => fields.push(("forgotten", Value::bool(true))),
+        None => {}
+    }
     match edit.role {
         diff::Role::Own => {}
         diff::Role::Repeated => fields.push(("repeated", Value::bool(true))),

@@ -28,7 +28,7 @@ pub(crate) fn inputs(
     let mut inputs = Vec::new();
     for name in FOR_CONSOLE {
         let Some(text) = host.environment(name) else { continue };
-        let Some(settings) = settings(&text) else {
+        let Some(settings) = words(&text).and_then(settings) else {
             messages.push(malformed(name));
             continue;
         };
@@ -53,7 +53,7 @@ pub(crate) fn inputs(
         }
     }
     for name in FOR_RUNS {
-        let settings = host.environment(name).and_then(|text| settings(&text));
+        let settings = host.environment(name).and_then(|text| settings(words(&text)?));
         if settings.is_some_and(|settings| !settings.is_empty()) {
             let message = format!("the variables in `{name}` do not count here");
             let hint = "to use them, put the same options in `TF_CLI_ARGS_console`";
@@ -69,11 +69,17 @@ fn malformed(name: &str) -> Diagnostic {
         .hint("write them as in a shell, for example `-var 'zone=eu' -var-file=live.tfvars`")
 }
 
+/// Lists the files that a command line passes with `-var-file`.
+pub(crate) fn var_files(words: Vec<String>) -> Vec<String> {
+    let file = |it| if let Setting::File(file) = it { Some(file) } else { None };
+    settings(words).into_iter().flatten().filter_map(file).collect()
+}
+
 /// Picks the settings from a command line. As in Go's `flag`, an option has one dash or two, and its
 /// argument follows `=` or is the next word.
-fn settings(text: &str) -> Option<Vec<Setting>> {
+fn settings(words: Vec<String>) -> Option<Vec<Setting>> {
     let mut settings = Vec::new();
-    let mut words = words(text)?.into_iter();
+    let mut words = words.into_iter();
     while let Some(word) = words.next() {
         let Some(option) = word.strip_prefix("--").or_else(|| word.strip_prefix('-')) else {
             continue;

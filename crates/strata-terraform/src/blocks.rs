@@ -11,11 +11,11 @@ use strata_diagnostics::{SourceFile, Span};
 use strata_eval::static_analysis::keyword;
 use strata_syntax::json::{self, ValueKind};
 use strata_syntax::schema::{self, Schema};
-use strata_value::Key;
+use strata_value::{Key, Value};
 
 use crate::declarations::with_body;
 use crate::variable::constant;
-use crate::{Expression, digest};
+use crate::{Expression, digest, settings};
 
 /// The parts of a block that tell Terraform how to treat it. They have references, and no values.
 pub(crate) const UNEVALUATED: [&str; 6] =
@@ -77,14 +77,17 @@ pub(crate) struct Text {
     pub(crate) owner: Option<String>,
     /// Its attributes at any depth. Some are not meant as values, such as `ignore_changes`.
     pub(crate) expressions: Vec<(Key, Expression)>,
+    /// See [`crate::Item::written`].
+    pub(crate) written: Option<Value>,
 }
 
 /// An attribute or a block.
 pub(crate) struct Member<'t> {
     pub(crate) name: String,
     pub(crate) range: Range<usize>,
-    expression: Option<schema::Expression<'t>>,
-    body: Option<schema::Body<'t>>,
+    pub(crate) expression: Option<schema::Expression<'t>>,
+    pub(crate) labels: Vec<String>,
+    pub(crate) body: Option<schema::Body<'t>>,
 }
 
 impl Blocks {
@@ -149,6 +152,7 @@ impl Blocks {
             digest: 0,
             owner: owner.map(str::to_owned),
             expressions: Vec::new(),
+            written: None,
         });
         let more = digest::of_code(&file.text()[member.range.clone()]);
         // Provisioners run in their order. Top-level blocks can be in any order, and in any file.
@@ -157,6 +161,7 @@ impl Blocks {
             None => text.digest.wrapping_add(more),
         };
         member.add_expressions(file, &mut text.expressions);
+        settings::add(&mut text.written, member, file);
     }
 }
 
@@ -287,12 +292,19 @@ fn enabled(body: &schema::Body<'_>, file: &SourceFile) -> Option<Switch> {
 pub(crate) fn members<'t>(body: &schema::Body<'t>) -> Vec<Member<'t>> {
     let mut members = Vec::new();
     for schema::Attribute { name, range, expression, .. } in body.just_attributes().0 {
-        members.push(Member { name: name.into_owned(), range, expression, body: None });
+        members.push(Member {
+            name: name.into_owned(),
+            range,
+            expression,
+            labels: Vec::new(),
+            body: None,
+        });
     }
     for block in body.native().into_iter().flat_map(strata_syntax::ast::Body::blocks) {
         let name = block.block_type().to_owned();
         let body = Some(schema::Body::of_block(block));
-        members.push(Member { name, range: block.range(), expression: None, body });
+        let labels = block.labels().map(|it| it.value().into_owned()).collect();
+        members.push(Member { name, range: block.range(), expression: None, labels, body });
     }
     members
 }

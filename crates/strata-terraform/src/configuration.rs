@@ -1,16 +1,18 @@
 //! A root module with its local child modules, and the values of its variables.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_eval::Scope;
 use strata_files::path;
 use strata_value::{Key, Map, Type, Value};
 
 use crate::declarations::{Declarations, has_module, names};
 use crate::early::{self, Variables};
-use crate::inputs::{Assignments, Setting};
+use crate::inputs::{Assignments, Setting, WorkspaceChoice};
 use crate::limits::MAX_MODULES;
-use crate::{EPHEMERAL, Host, Inputs};
+use crate::{EPHEMERAL, Host, Inputs, Purpose, VariableFile};
 
 #[derive(Debug)]
 pub(crate) struct Configuration {
@@ -21,7 +23,8 @@ pub(crate) struct Configuration {
     pub(crate) settings: BTreeMap<String, Vec<Setting>>,
     pub(crate) given: Map,
     pub(crate) warnings: Diagnostics,
-    pub(crate) variable_files: Vec<String>,
+    pub(crate) variable_files: Vec<VariableFile>,
+    pub(crate) purpose: Purpose,
     /// The absolute path of the root module.
     pub(crate) home: String,
     pub(crate) has_chosen_workspace: bool,
@@ -32,11 +35,13 @@ pub(crate) struct Configuration {
 pub(crate) struct Declared {
     /// From the root module, as in `path.module`.
     pub(crate) directory: String,
-    pub(crate) declarations: Declarations,
+    pub(crate) declarations: Arc<Declarations>,
     /// They matter only if an expression needs the module.
     pub(crate) errors: Diagnostics,
     /// For each call of a local module that exists, its position among the modules.
     pub(crate) children: BTreeMap<String, usize>,
+    /// Those of the calls whose modules are not local, but installed.
+    pub(crate) installed: BTreeSet<String>,
     /// The constant names, and all resources as unknown values.
     pub(crate) names: Map,
 }
@@ -48,13 +53,18 @@ impl Configuration {
         inputs: &Inputs,
         sources: &SourceMap,
     ) -> Result<Self, Diagnostics> {
-        let chosen = chosen_workspace(host, directory);
+        let chosen = match &inputs.workspace {
+            WorkspaceChoice::OfMachine => chosen_workspace(host, directory),
+            WorkspaceChoice::Named(name) => Some(name.clone()),
+            WorkspaceChoice::None => None,
+        };
         let workspace = match &chosen {
             Some(name) => Value::text(name),
             None if inputs.is_any_workspace => Value::unknown_of(Type::String),
             None => Value::string("default"),
         };
-        let root = Declared::read(host, directory, ".", &workspace, sources);
+        let loader = Loader { host, base: directory, inputs, workspace, sources };
+        let root = loader.read(".");
         if !root.errors.is_empty() {
             return Err(root.errors);
         }
@@ -75,7 +85,7 @@ impl Configuration {
             });
             variables.insert(name.clone(), value);
         }
-        let modules = with_children(root, &variables, host, directory, &workspace, sources);
+        let modules = loader.with_children(root, &variables);
         Ok(Self {
             modules,
             variables,
@@ -83,57 +93,73 @@ impl Configuration {
             given: inputs.given.clone(),
             warnings: messages,
             variable_files: files,
+            purpose: inputs.purpose,
             home: path::join(&host.working_directory(), &host.files().identity(directory)),
             has_chosen_workspace: chosen.is_some(),
         })
     }
 }
 
-/// Reads the modules that `root` calls, and theirs in turn. `base` is the directory of the root.
-fn with_children(
-    root: Declared,
-    variables: &Variables,
-    host: &dyn Host,
-    base: &str,
-    workspace: &Value,
-    sources: &SourceMap,
-) -> Vec<Declared> {
-    let mut modules = vec![root];
-    let mut positions = BTreeMap::from([(".".to_owned(), 0)]);
-    let mut at = 0;
-    while let Some(parent) = modules.get(at) {
-        let from = parent.directory.clone();
-        // The variables of a child differ from call to call.
-        let known = if at == 0 { variables } else { &Variables::new() };
-        for (name, source) in early::sources(parent, known) {
-            let directory = path::join(&from, &source);
-            if !early::is_local(&source)
-                || modules.len() == MAX_MODULES
-                || !has_module(host.files(), &path::join(base, &directory))
-            {
-                continue;
-            }
-            let position = *positions.entry(directory).or_insert_with_key(|directory| {
-                modules.push(Declared::read(host, base, directory, workspace, sources));
-                modules.len() - 1
-            });
-            modules[at].children.insert(name, position);
-        }
-        at += 1;
-    }
-    modules
+/// Reads the modules of one configuration.
+struct Loader<'l> {
+    host: &'l dyn Host,
+    /// The directory of the root.
+    base: &'l str,
+    inputs: &'l Inputs,
+    workspace: Value,
+    sources: &'l SourceMap,
 }
 
-impl Declared {
-    fn read(
-        host: &dyn Host,
-        base: &str,
-        directory: &str,
-        workspace: &Value,
-        sources: &SourceMap,
-    ) -> Self {
-        let full = if directory == "." { base.to_owned() } else { path::join(base, directory) };
-        let (declarations, errors) = Declarations::read(host.files(), &full, sources);
+impl Loader<'_> {
+    /// Reads the modules that `root` calls, and theirs in turn.
+    fn with_children(&self, root: Declared, variables: &Variables) -> Vec<Declared> {
+        let mut modules = vec![root];
+        let mut positions = BTreeMap::from([(".".to_owned(), 0)]);
+        let mut at = 0;
+        while let Some(parent) = modules.get(at) {
+            // The variables of a child differ from call to call.
+            let known = if at == 0 { variables } else { &Variables::new() };
+            for (name, source) in early::sources(parent, known) {
+                let Some(directory) = self.directory_of(&modules[at], &name, &source) else {
+                    continue;
+                };
+                if modules.len() == MAX_MODULES
+                    || !has_module(self.host.files(), &path::join(self.base, &directory))
+                {
+                    continue;
+                }
+                if !early::is_local(&source) {
+                    modules[at].installed.insert(name.clone());
+                }
+                let position = *positions.entry(directory).or_insert_with_key(|directory| {
+                    modules.push(self.read(directory));
+                    modules.len() - 1
+                });
+                modules[at].children.insert(name, position);
+            }
+            at += 1;
+        }
+        modules
+    }
+
+    fn directory_of(&self, parent: &Declared, call: &str, source: &str) -> Option<String> {
+        if early::is_local(source) {
+            return Some(path::join(&parent.directory, source));
+        }
+        // Without any, the blocks need not be read.
+        self.inputs.installed.first()?;
+        let block = parent.declarations.blocks().by_address.get(&format!("module.{call}"))?;
+        let version = block.body.argument(Key::new("version"));
+        let version = version.map(|it| it.evaluate(&Scope::new())).transpose().ok()?;
+        let constraint = version.as_ref().and_then(Value::as_str);
+        let installed = self.inputs.installed.iter().find(|it| it.serves(call, source, constraint));
+        installed.map(|it| it.directory.clone())
+    }
+
+    fn read(&self, directory: &str) -> Declared {
+        let Self { host, base, inputs, workspace, sources } = self;
+        let full = if directory == "." { (*base).to_owned() } else { path::join(base, directory) };
+        let (declarations, errors) = inputs.parsed.get(host.files(), &full, sources);
         let paths = object([
             ("module", Value::text(directory)),
             ("root", Value::string(".")),
@@ -155,11 +181,12 @@ impl Declared {
         ];
         let names = unknown.iter().map(|entry| (entry.key, entry.value.clone()));
         let names = names.chain(own.map(|(name, value)| (Key::new(name), value))).collect();
-        Self {
+        Declared {
             directory: directory.to_owned(),
             declarations,
             errors,
             children: BTreeMap::new(),
+            installed: BTreeSet::new(),
             names,
         }
     }

@@ -9,7 +9,8 @@ use strata_syntax::Parsed;
 use strata_syntax::schema::{Block, Body, Schema, SchemaError};
 use strata_value::Marks;
 
-use crate::blocks::Blocks;
+use crate::blocks::{Blocks, members};
+use crate::review::Malformed;
 use crate::variable::{Variable, constant};
 use crate::{Expression, Source, secrets};
 
@@ -39,7 +40,13 @@ pub(crate) struct Declarations {
     pub(crate) paths: Vec<String>,
     /// The valid files, each with whether it overrides the others.
     pub(crate) texts: Vec<(Arc<SourceFile>, bool)>,
+    /// Whether it says where its state is.
+    pub(crate) has_backend: bool,
+    /// Whether it configures a provider.
+    pub(crate) has_provider: bool,
     blocks: OnceLock<Blocks>,
+    /// See [`crate::review`].
+    pub(crate) malformed: OnceLock<Vec<Malformed>>,
 }
 
 #[derive(Debug, Default)]
@@ -108,6 +115,7 @@ impl Reader {
             .fold(named, |all, it| all.block(*it, ["type", "name"]));
         let (content, _, errors) = body.partial_content(&typed.block("locals", [""; 0]));
         self.errors.extend(diagnostics(&errors, file));
+        self.settings(body);
         for block in &content.blocks {
             if !overrides {
                 for path in paths(block) {
@@ -137,6 +145,19 @@ impl Reader {
             };
             let address = prefix.into_iter().chain(block.labels.iter().map(|label| &*label.value));
             self.found.objects.insert(address.map(str::to_owned).collect(), source);
+        }
+    }
+
+    fn settings(&mut self, body: &Body<'_>) {
+        let schema = Schema::new().block("terraform", [""; 0]).block("provider", ["name"]);
+        for block in body.partial_content(&schema).0.blocks {
+            let inner = members(&block.body);
+            if block.block_type == "provider" {
+                self.found.has_provider |= inner.iter().any(|it| it.name != "alias");
+            } else {
+                self.found.has_backend |=
+                    inner.iter().any(|it| matches!(&*it.name, "backend" | "cloud"));
+            }
         }
     }
 
@@ -227,7 +248,7 @@ pub(crate) fn names(files: &dyn Files, directory: &str) -> Result<Vec<String>, D
 /// Returns the name of a configuration file without its extensions.
 ///
 /// A hidden file, such as an editor's lock, is not one. Files of variables have no such rule.
-fn stem(name: &str) -> Option<&str> {
+pub(crate) fn stem(name: &str) -> Option<&str> {
     if name.starts_with('.') {
         return None;
     }
@@ -249,7 +270,7 @@ pub(crate) fn source(
     Ok(sources.add(name, text))
 }
 
-fn unreadable(error: FileError) -> Diagnostics {
+pub(crate) fn unreadable(error: FileError) -> Diagnostics {
     let code = if error.too_large { "limit-bytes" } else { "io" };
     error.hint.into_iter().fold(Diagnostic::error(code, error.message), Diagnostic::hint).into()
 }

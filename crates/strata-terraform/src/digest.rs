@@ -11,6 +11,18 @@ pub fn is_same_code(old: &str, new: &str) -> bool {
     is_valid(old) && is_valid(new) && of_code(old) == of_code(new)
 }
 
+/// Removes the comments from code in the native syntax.
+pub fn without_comments(code: &str) -> String {
+    let tree = parse_body(format!("{code}\n"));
+    let mut plain = String::new();
+    for leaf in tree.leaves() {
+        if !leaf.kind().is_trivia() || leaf.text().trim().is_empty() {
+            plain.push_str(leaf.text());
+        }
+    }
+    plain.trim_end().to_owned()
+}
+
 pub(crate) fn of(parts: impl Hash) -> u64 {
     let mut hasher = DefaultHasher::new();
     parts.hash(&mut hasher);
@@ -24,6 +36,31 @@ pub(crate) fn of_code(source: &str) -> u64 {
     for leaf in tree.leaves() {
         if !leaf.kind().is_trivia() && leaf.kind() != SyntaxKind::Newline {
             leaf.text().hash(&mut hasher);
+        }
+    }
+    hasher.finish()
+}
+
+/// Like [`of_code`], without the numbers and the text of strings. Those that may name an attribute stay.
+pub(crate) fn of_shape(source: &str) -> u64 {
+    use SyntaxKind::{Dot, Ident, LBracket, Newline, Number, PlainText, QuoteOpen, QuotedText};
+    use SyntaxKind::{RBracket, RParen, Variable};
+    if source.contains("lookup") {
+        return of_code(source);
+    }
+    let tree = parse_body(format!("{source}\n"));
+    let mut hasher = DefaultHasher::new();
+    let mut before = [Newline; 2];
+    for leaf in tree.leaves().filter(|it| !it.kind().is_trivia() && it.kind() != Newline) {
+        let is_step = matches!(before, [_, Dot] | [Ident | Variable | RBracket | RParen, LBracket]);
+        match leaf.kind() {
+            Number | QuotedText | PlainText if !is_step => {
+                (leaf.kind() == Number).hash(&mut hasher);
+            }
+            _ => leaf.text().hash(&mut hasher),
+        }
+        if leaf.kind() != QuoteOpen {
+            before = [before[1], leaf.kind()];
         }
     }
     hasher.finish()

@@ -10,6 +10,7 @@ use strata_value::{Marks, Step, Value};
 use crate::instances::InstanceKey;
 use crate::items::Written;
 use crate::links::{Link, part_of};
+use crate::located::span_in;
 use crate::resolve::Target;
 use crate::run::Run;
 use crate::state::{Kind, Node, Place, View};
@@ -119,6 +120,9 @@ impl Listing<'_> {
         let definition = state.definition(configuration, node);
         let is_new = self.visited.insert((node, path.to_vec()));
         let mut assignments = assignments(self.view, node, marks | value.all_marks());
+        for Assignment { span, value, .. } in &mut assignments {
+            *span = value.as_ref().map_or(*span, |it| span_in(it, path, *span));
+        }
         let span = match (&definition, assignments.first()) {
             (Some((_, expression)), _) => expression.span_at(path),
             (None, Some(winner)) => winner.span,

@@ -1,5 +1,6 @@
 //! Compiled expressions, and what they refer to.
 
+use std::collections::HashMap;
 use std::ops::Range;
 use std::sync::OnceLock;
 
@@ -7,10 +8,11 @@ use strata_diagnostics::{Diagnostics, SourceFile, Span};
 use strata_eval::static_analysis::{self as read, MapKey, StepKind};
 use strata_eval::{Program, Scope};
 use strata_syntax::{Tree, ast, schema};
-use strata_value::{Key, Step, Value};
+use strata_value::{Key, Kind, Step, Value};
 
 use crate::digest;
 use crate::functions::namespaced;
+use crate::located::origin;
 
 /// An expression that is ready to be evaluated, in a module or outside one.
 #[derive(Clone, Debug)]
@@ -25,6 +27,9 @@ pub struct Expression {
     source: Box<str>,
     pub(crate) is_json: bool,
     code: OnceLock<u64>,
+    shape: OnceLock<u64>,
+    /// The argument, if it is a call of `jsonencode` or `yamlencode`.
+    pub(crate) encoded: Option<Box<Self>>,
 }
 
 /// A name and the constant steps after it.
@@ -67,6 +72,8 @@ impl Expression {
             source: file.text().get(syntax.range()).unwrap_or_default().into(),
             is_json: matches!(syntax, schema::Expression::Json(_)),
             code: OnceLock::new(),
+            shape: OnceLock::new(),
+            encoded: encoded(syntax).map(|it| Box::new(Self::new(it, file))),
         }
     }
 
@@ -87,6 +94,8 @@ impl Expression {
                 source,
                 is_json: false,
                 code: OnceLock::new(),
+                shape: OnceLock::new(),
+                encoded: None,
             }
         }
     }
@@ -121,6 +130,14 @@ impl Expression {
     /// Digests its text without layout and comments.
     pub(crate) fn code(&self) -> u64 {
         *self.code.get_or_init(|| digest::of_code(&self.source))
+    }
+
+    /// Digests what can make it invalid for a provider, whatever its value is.
+    pub(crate) fn shape(&self) -> u64 {
+        if self.is_json {
+            return self.code();
+        }
+        *self.shape.get_or_init(|| digest::of_shape(&self.source))
     }
 
     /// Returns the text that the value at `path` comes from.
@@ -177,6 +194,44 @@ impl Part {
         });
         let elements = list.chain(map).map(|(step, element)| (step, Self::of(element))).collect();
         Self { range: syntax.range(), elements }
+    }
+
+    /// The parser's limit on nesting bounds the recursion.
+    fn locate(&self, value: &Value, file: &SourceFile) -> Value {
+        let parts: HashMap<_, _> = self.elements.iter().map(|(step, it)| (*step, it)).collect();
+        let inner = |step: Step, value: &Value| match parts.get(&step) {
+            Some(part) => part.locate(value, file),
+            None => value.clone(),
+        };
+        let rebuilt = match value.kind() {
+            Kind::Tuple(all) => Value::tuple(
+                all.iter().enumerate().map(|(at, it)| inner(at.into(), it)).collect::<Vec<_>>(),
+            ),
+            Kind::Object(map) => {
+                Value::object(map.map_values(|_, it| inner(Step::Key(it.key), &it.value)))
+            }
+            _ => value.clone(),
+        };
+        rebuilt.at(origin(file.span(self.range.clone())))
+    }
+}
+
+/// Gives the value of a constant, and each part that is written in brackets, its origin.
+pub(crate) fn with_origins(
+    value: &Value,
+    syntax: schema::Expression<'_>,
+    file: &SourceFile,
+) -> Value {
+    Part::of(syntax).locate(value, file)
+}
+
+fn encoded(syntax: schema::Expression<'_>) -> Option<schema::Expression<'_>> {
+    let schema::Expression::Native(ast::Expression::Call(call)) = syntax else { return None };
+    let is_encoding = matches!(&*call.name(), "jsonencode" | "yamlencode") && !call.is_expanding();
+    let mut arguments = call.arguments();
+    match (arguments.next(), arguments.next()) {
+        (Some(only), None) if is_encoding => Some(schema::Expression::Native(only)),
+        _ => None,
     }
 }
 

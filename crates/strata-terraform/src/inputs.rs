@@ -6,11 +6,12 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span, did_you_mean};
 use strata_files::path;
 use strata_syntax::{Parsed, ast, schema};
-use strata_value::{Key, Map, Value};
+use strata_value::{Entry, Key, Map, Value};
 
 use crate::declarations::{diagnostics, source, with_body};
+use crate::located::origin;
 use crate::variable::{Assigned, Variable, constant};
-use crate::{Host, arguments};
+use crate::{Host, InstalledModule, ParsedModules, VariableFile, arguments};
 
 /// What the caller adds to the module's own files and the environment.
 #[derive(Clone, Debug, Default)]
@@ -23,6 +24,35 @@ pub struct Inputs {
     pub given: Map,
     /// Whether `terraform.workspace` is unknown instead of `default`, unless the user has chosen one.
     pub is_any_workspace: bool,
+    /// The modules that were read already.
+    pub parsed: Arc<ParsedModules>,
+    /// The modules that are not local, and that a call may enter.
+    pub installed: Vec<InstalledModule>,
+    /// What the [items](crate::Module::items) are for.
+    pub purpose: Purpose,
+    pub(crate) workspace: WorkspaceChoice,
+}
+
+/// Decides the form of [items](crate::Module::items).
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Purpose {
+    /// They are what a provider gets.
+    #[default]
+    Values,
+    /// A call of `jsonencode` or `yamlencode` stands for its argument, whose known members can be compared.
+    Comparison,
+    /// Likewise, and an unknown attribute or variable is a string with its name. Such values are only illustrations.
+    Sketch,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) enum WorkspaceChoice {
+    /// That of `TF_WORKSPACE` or of `terraform workspace select`, if any.
+    #[default]
+    OfMachine,
+    Named(String),
+    None,
 }
 
 /// An option that sets variables.
@@ -48,8 +78,7 @@ pub(crate) struct Assignments<'m> {
     /// For each variable, the places that set it. The last one wins.
     pub(crate) settings: BTreeMap<String, Vec<Setting>>,
     pub(crate) messages: Diagnostics,
-    /// The names of the files that were read.
-    pub(crate) files: Vec<String>,
+    pub(crate) files: Vec<VariableFile>,
 }
 
 /// One place that sets a variable of the root module.
@@ -137,7 +166,7 @@ impl<'m> Assignments<'m> {
 
     fn file(&mut self, file: &Arc<SourceFile>, kind: &'static str, given: &Map) {
         file.hide_values();
-        self.files.push(file.name().to_owned());
+        let mut entries = Vec::new();
         let read = with_body(file, |body| {
             let (attributes, errors) = body.just_attributes();
             self.messages.extend(diagnostics(&errors, file));
@@ -145,9 +174,13 @@ impl<'m> Assignments<'m> {
                 let (name, Some(expression)) = (&*attribute.name, attribute.expression) else {
                     continue;
                 };
+                let assigned = constant(expression, file);
+                if let Ok(Assigned { value, .. }) = &assigned {
+                    let key_origin = origin(file.span(attribute.name_range.clone()));
+                    entries.push(Entry { key: Key::new(name), key_origin, value: value.clone() });
+                }
                 if self.variables.contains_key(name) {
-                    let span = file.span(expression.range());
-                    self.set(name, Setting { kind, span, assigned: constant(expression, file) });
+                    self.set(name, Setting { kind, span: file.span(expression.range()), assigned });
                 } else if given.get(Key::new(name)).is_none() {
                     let warning = self.undeclared(Diagnostic::warning, name);
                     self.messages
@@ -156,6 +189,7 @@ impl<'m> Assignments<'m> {
             }
         });
         self.messages.extend(read.err().into_iter().flatten());
+        self.files.push(VariableFile { source: Arc::clone(file), kind, values: Map::new(entries) });
     }
 
     fn undeclared(&self, new: fn(&'static str, String) -> Diagnostic, name: &str) -> Diagnostic {

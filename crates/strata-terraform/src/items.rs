@@ -4,15 +4,16 @@ use std::collections::BTreeSet;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_eval::Scope;
-use strata_value::{Key, Kind as ValueKind, Map, Marks, Origin, Step, Value};
+use strata_value::{Key, Kind as ValueKind, Map, Marks, Step, Value};
 
 use crate::blocks::{Block, Body, Nested};
 use crate::causes::{Origins, Visit};
 use crate::explain::{assignments, declaration};
 use crate::instances::{Instance, InstanceKey, collected, iterator};
+use crate::located::{located, origin, span_in};
 use crate::run::Run;
 use crate::state::{Kind, Node, Place};
-use crate::{Cause, Expression, Module, placeholder, replace_unknown, unset_placeholder};
+use crate::{Cause, Expression, Module, Purpose, placeholder, replace_unknown, unset_placeholder};
 
 /// A value of a module, or one instance of a block.
 #[derive(Clone, Debug)]
@@ -26,6 +27,11 @@ pub struct Item {
     pub span: Span,
     /// The value, or the arguments that are not null. Nested blocks are tuples, and origins lead to the expressions.
     pub value: Result<Value, Diagnostics>,
+    /// For a [text](ItemKind::Text), what it says, with each reference as a string. A provisioner has none.
+    pub written: Option<Value>,
+    /// Whether Terraform destroys something if it is gone. It is a managed resource, or a module that is not entered.
+    pub has_objects: bool,
+    pub(crate) is_resource: bool,
     /// The address without the key of the instance.
     pub(crate) block: String,
     /// The unknown values in it, by their paths.
@@ -50,6 +56,17 @@ impl Item {
         self.unknowns.iter().find(|(it, _)| it == path).map_or(&[], |(_, origins)| &origins.causes)
     }
 
+    /// Lists the paths of the unknown values in it.
+    pub fn unknown_paths(&self) -> impl Iterator<Item = &[Step]> {
+        self.unknowns.iter().map(|(path, _)| path.as_slice())
+    }
+
+    /// Lists the addresses of the resources and data sources that the unknown value at a path reads.
+    pub fn blocks_behind(&self, path: &[Step]) -> impl Iterator<Item = &str> {
+        let own = self.unknowns.iter().filter(move |(it, _)| it == path);
+        own.flat_map(|(_, origins)| &origins.blocks).map(|(address, _)| address.as_str())
+    }
+
     /// Returns its value, with a string in place of each unknown value that names the causes.
     pub fn with_placeholders(&self) -> Result<Value, &Diagnostics> {
         Ok(replace_unknown(self.value.as_ref()?, &mut |path, unknown| {
@@ -60,7 +77,17 @@ impl Item {
     }
 
     fn new(address: String, kind: ItemKind, span: Span, value: Result<Value, Diagnostics>) -> Self {
-        Self { block: address.clone(), address, kind, span, value, unknowns: Vec::new() }
+        Self {
+            block: address.clone(),
+            address,
+            kind,
+            span,
+            value,
+            written: None,
+            has_objects: false,
+            is_resource: false,
+            unknowns: Vec::new(),
+        }
     }
 }
 
@@ -102,19 +129,25 @@ struct Arguments<'c> {
 impl<'c> Run<'c, '_> {
     fn named(&mut self, kind: Kind, name: &str) -> Item {
         let node = Node { frame: 0, kind, name: Key::new(name) };
-        let value = self.node(node);
+        let mut value = self.node(node);
+        let mut definition = self.state.definition(self.configuration, node);
+        if let (Some((place, expression)), Ok(whole)) = (&mut definition, &value)
+            && let Some((inner, argument)) = self.opened(place, expression)
+        {
+            *expression = inner;
+            value = Ok(argument.marked(whole.marks()));
+        }
         let view = self.view();
-        let definition = self.state.definition(self.configuration, node);
-        let span = match (&definition, assignments(view, node, Marks::NONE).first()) {
+        let winner = assignments(view, node, Marks::NONE).into_iter().next();
+        let span = match (&definition, &winner) {
             (Some((_, expression)), _) => expression.span,
             (None, Some(winner)) => winner.span,
             (None, None) => declaration(view, node),
         };
+        let written = winner.and_then(|it| it.value).unwrap_or(Value::NULL);
         let value = value.map(|value| match &definition {
-            Some((_, expression)) => {
-                located(&value, &mut Vec::new(), &|path| expression.span_at(path))
-            }
-            None => located(&value, &mut Vec::new(), &|_| span),
+            Some((_, expression)) => located(&value, &|path| expression.span_at(path)),
+            None => located(&value, &|path| span_in(&written, path, span)),
         });
         let mut item = Item::new(self.state.address(node), ItemKind::Value, span, value);
         for path in item.value.as_ref().map(unknown_paths).unwrap_or_default() {
@@ -129,9 +162,23 @@ impl<'c> Run<'c, '_> {
         item
     }
 
+    /// For a comparison, returns the argument of a call that encodes it, with its value.
+    fn opened(
+        &mut self,
+        place: &Place<'_>,
+        call: &'c Expression,
+    ) -> Option<(&'c Expression, Value)> {
+        let inner =
+            call.encoded.as_deref().filter(|_| self.configuration.purpose != Purpose::Values)?;
+        let value = self.evaluate(place, inner).ok()?;
+        // One that is unknown as a whole says no more, and null would read as no argument.
+        (value.as_map().is_some() || value.as_seq().is_some()).then_some((inner, value))
+    }
+
     /// The limit on the depth of modules bounds the recursion.
     fn add_blocks(&mut self, frame: usize, items: &mut Vec<Item>) {
-        let blocks = self.state.module(self.configuration, frame).declarations.blocks();
+        let module = self.state.module(self.configuration, frame);
+        let blocks = module.declarations.blocks();
         for (name, block) in &blocks.by_address {
             let node = Node { frame, kind: Kind::Instances, name: Key::new(name) };
             if let Err(errors) = self.node(node) {
@@ -143,10 +190,18 @@ impl<'c> Run<'c, '_> {
                 ));
                 continue;
             }
+            let (kind, label) = name.split_once('.').unwrap_or_default();
+            let is_installed = kind == "module" && module.installed.contains(label);
             for instance in self.state.instances[&node].clone() {
                 // The blocks of a local module say more than the arguments of its call.
-                if instance.frame.is_none() || instance.key == InstanceKey::Unknown {
-                    items.push(self.instance(node, block, &instance).0);
+                if instance.frame.is_none() || instance.key == InstanceKey::Unknown || is_installed
+                {
+                    let mut item = self.instance(node, block, &instance).0;
+                    item.is_resource =
+                        !matches!(kind, "data" | "ephemeral" | "module" | "provider");
+                    item.has_objects =
+                        item.is_resource || kind == "module" && instance.frame.is_none();
+                    items.push(item);
                 }
                 if let Some(child) = instance.frame {
                     self.add_blocks(child, items);
@@ -156,7 +211,8 @@ impl<'c> Run<'c, '_> {
         for (name, text) in &blocks.texts {
             let address = format!("{}{name}", self.state.frames[frame].prefix);
             let digest = Value::string(format!("{:016x}", text.digest)).at(origin(text.span));
-            items.push(Item::new(address, ItemKind::Text, text.span, Ok(digest)));
+            let item = Item::new(address, ItemKind::Text, text.span, Ok(digest));
+            items.push(Item { written: text.written.clone(), ..item });
         }
     }
 
@@ -189,8 +245,9 @@ impl<'c> Run<'c, '_> {
         instance: &Instance,
     ) -> (Item, Vec<Written<'c>>) {
         let place = Place::within(node.frame, block, &instance.names);
-        let is_uncertain =
-            instance.key == InstanceKey::Unknown || self.is_in_uncertain_frame(node.frame);
+        let is_uncertain = instance.key == InstanceKey::Unknown
+            || self.is_in_uncertain_frame(node.frame)
+            || self.is_sketch();
         let mut arguments = Arguments { path: Vec::new(), written: Vec::new(), is_uncertain };
         let mut entries = self.body(&place, &block.body, &mut arguments);
         if let (Ok(entries), Some(switch), InstanceKey::Unknown) =
@@ -226,6 +283,7 @@ impl<'c> Run<'c, '_> {
         let mut entries = Vec::new();
         for (name, expression) in &body.arguments {
             let value = self.argument_value(place, expression, arguments.is_uncertain)?;
+            let (expression, value) = self.opened(place, expression).unwrap_or((expression, value));
             let path = [&arguments.path[..], &[Step::Key(*name)]].concat();
             arguments.written.push(Written {
                 path,
@@ -235,10 +293,7 @@ impl<'c> Run<'c, '_> {
             });
             // For Terraform, null is the same as no argument.
             if !value.unmark().0.is_null() {
-                entries.push((
-                    *name,
-                    located(&value, &mut Vec::new(), &|path| expression.span_at(path)),
-                ));
+                entries.push((*name, located(&value, &|path| expression.span_at(path))));
             }
         }
         let mut seen = BTreeSet::new();
@@ -388,30 +443,6 @@ pub(crate) fn iterators(
             return Err(error.hint("for one block or none, write `var.on ? [1] : []`").into());
         }
     }))
-}
-
-fn origin(span: Span) -> Origin {
-    if span.is_none() { Origin::NONE } else { Origin::at(span.start) }
-}
-
-/// Gives each part of a value the origin for its path. A secret is one part.
-fn located(value: &Value, path: &mut Vec<Step>, span_at: &dyn Fn(&[Step]) -> Span) -> Value {
-    let mut inner = |step: Step, value: &Value| {
-        path.push(step);
-        let value = located(value, path, span_at);
-        path.pop();
-        value
-    };
-    let rebuilt = match value.kind() {
-        ValueKind::List(all) | ValueKind::Tuple(all) | ValueKind::Set(all) => Value::tuple(
-            all.iter().enumerate().map(|(at, it)| inner(at.into(), it)).collect::<Vec<_>>(),
-        ),
-        ValueKind::Map(map) | ValueKind::Object(map) => {
-            Value::object(map.map_values(|_, it| inner(Step::Key(it.key), &it.value)))
-        }
-        _ => value.clone(),
-    };
-    rebuilt.at(origin(span_at(path)))
 }
 
 fn unknown_paths(value: &Value) -> Vec<Vec<Step>> {

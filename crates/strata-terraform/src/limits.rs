@@ -23,3 +23,6 @@ pub const MAX_UNZIPPED: u64 = 64 << 20;
 
 /// The cost of `bcrypt`. Each step doubles the time, and this one takes seconds.
 pub const MAX_BCRYPT_COST: i64 = 16;
+
+/// The directories of a repository that the search for stacks enters.
+pub const MAX_DIRECTORIES: usize = 200_000;

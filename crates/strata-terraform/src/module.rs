@@ -50,7 +50,8 @@ impl Module {
     /// Lists the files of code and of variables that it was loaded from.
     pub fn files(&self) -> Vec<String> {
         let code = self.configuration.modules.iter().flat_map(|it| &it.declarations.paths);
-        code.chain(&self.configuration.variable_files).cloned().collect()
+        let data = self.configuration.variable_files.iter().map(|it| it.source.name().to_owned());
+        code.cloned().chain(data).collect()
     }
 
     /// Returns the names that expressions can use, with unknown values for the locals and outputs that none

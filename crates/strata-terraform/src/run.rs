@@ -13,14 +13,15 @@ use std::collections::HashSet;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_eval::Scope;
-use strata_value::{Type, Value, convert};
+use strata_value::{Marks, Type, Value, convert};
 
-use crate::Expression;
 use crate::configuration::Configuration;
 use crate::instances::{Instance, check_number, collected, instances};
 use crate::limits::MAX_MODULE_DEPTH;
+use crate::sketch::stand_in;
 use crate::state::{Frame, Kind, Node, Place, State, View};
 use crate::variable::Assigned;
+use crate::{Expression, Purpose};
 
 /// One evaluation. Its values only count once their variables have passed their validations.
 pub(crate) struct Run<'c, 's> {
@@ -66,7 +67,7 @@ impl<'c, 's> Run<'c, 's> {
         work: impl FnOnce(&mut Self) -> Result<(), Diagnostics>,
     ) -> Result<(), Diagnostics> {
         let result = work(self);
-        let validation = self.validate();
+        let validation = if self.is_sketch() { Ok(()) } else { self.validate() };
         for node in std::mem::take(&mut self.fresh) {
             if validation.is_err() {
                 self.state.values.remove(&node);
@@ -112,6 +113,7 @@ impl<'c, 's> Run<'c, 's> {
                 open.push(node);
             }
             let result = match self.waits_for(node, &open, &is_open) {
+                Ok(others) if others.is_empty() && self.is_sketch() => self.sketch_of(node),
                 Ok(others) if others.is_empty() => self.value_of(node),
                 Ok(others) => {
                     stack.extend(others);
@@ -188,6 +190,22 @@ impl<'c, 's> Run<'c, 's> {
             }
             Kind::Instances => self.expand(node, assigned.map(|it| it.value)),
             Kind::Call => Ok(self.view().outputs(node)),
+        }
+    }
+
+    pub(crate) fn is_sketch(&self) -> bool {
+        self.configuration.purpose == Purpose::Sketch
+    }
+
+    /// A stand-in often has the wrong type, so a node that fails gets one too.
+    fn sketch_of(&mut self, node: Node) -> Result<Value, Diagnostics> {
+        match self.value_of(node) {
+            Ok(value) if node.kind == Kind::Instances || value.unmark().0.is_known() => Ok(value),
+            _ if node.kind == Kind::Instances => self.expand(node, Some(Value::dynamic())),
+            result => {
+                let marks = result.map_or(Marks::NONE, |it| it.marks());
+                Ok(stand_in(&self.state.address(node)).marked(marks))
+            }
         }
     }
 

@@ -12,7 +12,7 @@ use crate::configuration::{Configuration, Declared, nested};
 use crate::expression::Reference;
 use crate::instances::{Instance, InstanceKey, collected};
 use crate::resolve::{Object, Target};
-use crate::{Expression, Source};
+use crate::{Expression, Purpose, Source};
 
 /// What has been computed so far.
 #[derive(Debug)]
@@ -282,7 +282,7 @@ impl<'c> View<'c> {
                         if root == "resource" {
                             address.insert(0, root.clone());
                         }
-                        let value = || self.object(place.frame, &object);
+                        let value = || self.object(place.frame, &object, expression);
                         values
                             .entry(address)
                             .or_insert_with(|| of_object(object.key()).unwrap_or_else(value));
@@ -307,10 +307,13 @@ impl<'c> View<'c> {
         self.state.values.get(&node).cloned().unwrap_or_else(Value::dynamic)
     }
 
-    fn object(self, frame: usize, object: &Object<'_>) -> Value {
+    fn object(self, frame: usize, object: &Object<'_>, expression: &Expression) -> Value {
         let block = Node { frame, kind: Kind::Instances, name: object.key() };
         if self.child(frame, object).is_none() {
-            return self.value(block);
+            return match self.configuration.purpose {
+                Purpose::Sketch => self.sketch(block, object, expression),
+                _ => self.value(block),
+            };
         }
         let whole = self.state.values.get(&Node { kind: Kind::Call, ..block });
         whole.cloned().unwrap_or_else(|| self.outputs(block))

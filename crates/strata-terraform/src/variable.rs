@@ -7,7 +7,7 @@ use strata_syntax::schema::{self, Body, Schema};
 use strata_value::{Marks, Type, Value, convert};
 
 use crate::declarations::diagnostics;
-use crate::expression::all;
+use crate::expression::{all, with_origins};
 use crate::{Expression, digest, secrets};
 
 #[derive(Debug)]
@@ -94,6 +94,10 @@ impl Variable {
         Ok(())
     }
 
+    pub(crate) fn ty(&self) -> &Type {
+        self.ty.as_ref().map_or(&Type::Dynamic, |it| &it.ty)
+    }
+
     /// Whether `-var` and the environment give it a string, and not an expression.
     pub(crate) fn takes_text(&self) -> bool {
         self.ty.as_ref().is_none_or(|it| matches!(it.ty, Type::String | Type::Number | Type::Bool))
@@ -110,7 +114,7 @@ impl Variable {
         name: &str,
         assigned: Option<&Assigned>,
     ) -> Result<Value, Diagnostics> {
-        let ty = self.ty.as_ref().map_or(&Type::Dynamic, |it| &it.ty);
+        let ty = self.ty();
         let usable = assigned.filter(|it| self.accepts(it)).or(self.default.as_ref());
         let Some(Assigned { value, span }) = usable.or(assigned) else {
             return Ok(Value::unknown_of(ty.without_optional()).marked(self.marks));
@@ -160,5 +164,6 @@ pub(crate) fn constant(
     let mut compiler = Compiler::new(file).without_templates();
     let root = compiler.add(expression);
     let value = compiler.finish(root).evaluate(&Scope::new()).map_err(all)?;
+    let value = with_origins(&value, expression, file);
     Ok(Assigned { value, span: file.span(expression.range()) })
 }

@@ -195,7 +195,8 @@ impl Workspace {
 
     /// Returns whether the hosts may differ now.
     fn forget_hosts(&mut self, reach: &Reach) -> bool {
-        let reaches_all = reach.all_facts || reach.settings;
+        // Any file may make a stack.
+        let reaches_all = reach.all_facts || reach.settings || self.has_stacks();
         // A pipe cannot be read again, so its hosts stay.
         let is_pipe = self.options.facts.as_deref().is_some_and(is_stream);
         // Any file that comes or goes may name a sample.

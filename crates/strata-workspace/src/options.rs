@@ -10,7 +10,9 @@ use strata_site::layered::Project;
 use strata_value::Map;
 
 use crate::project::only_for_hiera;
-use crate::search::{Extent, Found};
+use crate::search::{Extent, Found, nothing_in, projects};
+use crate::terraform::Stack;
+use crate::terraform::site::StackSite;
 use crate::{Settings, layout};
 
 /// Describes a site. The site file fills in whatever is not set.
@@ -49,6 +51,8 @@ pub struct TreeOptions {
     pub dialect: Option<Dialect>,
     pub confdir: Option<PathBuf>,
     pub codedir: Option<PathBuf>,
+    pub data_hierarchy: Option<PathBuf>,
+    pub stacks: bool,
     /// What `strata fetch` has brought. Without it, only the checkout counts.
     pub cache: Option<Cache>,
     /// From the site file, which may name levels that only some revisions have.
@@ -59,6 +63,8 @@ pub struct TreeOptions {
     pub(crate) directory: PathBuf,
     /// The manifest or the document that takes the place of a tree, with the directory of its site file.
     pub(crate) project: Option<(Project, PathBuf)>,
+    /// Is set if that project is a Terraform repository.
+    pub(crate) stack_site: Option<StackSite>,
     /// The result of the search, if neither an option nor the site file names the tree.
     pub(crate) search: Option<Result<Found, Diagnostics>>,
 }
@@ -77,7 +83,15 @@ pub struct Select {
 
 impl Options {
     pub(crate) fn in_site(mut self, settings: &Settings) -> Result<Self, Diagnostics> {
+        let foreign = Stack::foreign_option(&self);
         self.tree = self.tree.in_site(settings)?;
+        if self.tree.stack_site.is_some() {
+            let Some(name) = foreign else { return Ok(self) };
+            let error = Diagnostic::error("usage", format!("`{name}` does not apply to Terraform"));
+            return Err(error
+                .hint("select stacks with `--node`; `strata.toml` has their variable files")
+                .into());
+        }
         if self.tree.project.is_some() {
             self.check_for_project()?;
         }
@@ -123,9 +137,32 @@ impl Options {
     }
 }
 
+/// Looks for a Hiera tree. Several elsewhere in the repository do not hide another kind of site where the user is.
+fn search(site: &Settings) -> Result<Option<Found>, Diagnostics> {
+    let here = &site.directory;
+    Found::search(here, Extent::Repository).or_else(|several| {
+        let has_own_site = matches!(Found::search(here, Extent::Below), Ok(None))
+            && (StackSite::exists(site, false) || matches!(projects::below(here), Ok(Some(_))));
+        if has_own_site { Ok(None) } else { Err(several) }
+    })
+}
+
 impl TreeOptions {
     /// Takes the options that the command line leaves unset from the site file.
     fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
+        if self.stacks {
+            if !StackSite::exists(site, false) {
+                let error = Diagnostic::error("usage", "there is no Terraform code here");
+                return Err(error
+                    .hint("run Strata at the top of the repository, or remove `--stacks`")
+                    .into());
+            }
+            return Ok(self.with_stacks(site));
+        }
+        if let Some(manifest) = &self.data_hierarchy {
+            self.project = Some(projects::of_manifest(manifest, site)?);
+            return Ok(self);
+        }
         if let Some(project) = site.project().filter(|_| !self.names_tree()) {
             let home = site.file().and_then(Path::parent).unwrap_or(&site.directory);
             self.project = Some((project.clone(), home.to_owned()));
@@ -149,7 +186,11 @@ impl TreeOptions {
         self.dialect = self.dialect.or(site.dialect);
         self.directory.clone_from(&site.directory);
         if !self.names_tree() {
-            let search = Found::from(&site.directory, Extent::Repository);
+            let search = match search(site).transpose() {
+                Some(search) => search,
+                None if StackSite::exists(site, false) => return Ok(self.with_stacks(site)),
+                None => Err(nothing_in(&site.directory)),
+            };
             if let Ok(found) = &search {
                 found.add_to(&mut self);
             }
@@ -159,6 +200,13 @@ impl TreeOptions {
             self.search = Some(Ok(found));
         }
         Ok(self)
+    }
+
+    fn with_stacks(mut self, settings: &Settings) -> Self {
+        let site = StackSite::around(settings);
+        self.project = Some((site.project(), StackSite::home(settings).to_owned()));
+        self.stack_site = Some(site);
+        self
     }
 
     fn names_tree(&self) -> bool {

@@ -87,6 +87,12 @@ impl Workspace {
 
     /// Reads the options as those of a question about one host, as far as they allow that.
     pub fn prefer_one_host(&mut self) -> Result<(), Diagnostics> {
+        if self.has_stacks() {
+            if !self.options.select.is_given() && self.hosts()?.all.len() > 1 {
+                self.options.select.names.push("*".to_owned());
+            }
+            return Ok(());
+        }
         if self.options.like.is_some() {
             return Ok(());
         }

@@ -8,7 +8,12 @@ use strata_value::Value;
 
 use super::Changes;
 
-pub(super) fn write(changes: &Changes<'_>, is_stat: bool, out: &mut dyn Write) -> io::Result<()> {
+pub(super) fn write(
+    changes: &Changes<'_>,
+    stacks: Option<&Changes<'_>>,
+    is_stat: bool,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     let diff @ Diff { hosts, changed, unknown, .. } = changes.diff;
     let unknown = json(&list(unknown.iter().map(Value::string)));
     write!(out, r#"{{"hosts":{hosts},"changed":{changed},"unknown":{unknown},"#)?;
@@ -20,11 +25,16 @@ pub(super) fn write(changes: &Changes<'_>, is_stat: bool, out: &mut dyn Write) -
     if diff.has_catalogs || diff.has_samples {
         write!(out, r#""may_change":{},"#, diff.may_change)?;
     }
+    if let Some(stacks) = stacks {
+        write!(out, r#""stacks":"#)?;
+        self::write(stacks, None, is_stat, out)?;
+        write!(out, ",")?;
+    }
     if is_stat {
         if diff.has_catalogs {
             write!(out, r#""changed_resources":{},"#, counts(diff.by_resource()))?;
         }
-        return writeln!(out, r#""keys":{}}}"#, counts(diff.by_key()));
+        return write!(out, r#""keys":{}}}"#, counts(diff.by_key()));
     }
     let names: Vec<_> = changes.names.iter().map(|name| json(&Value::string(*name))).collect();
     write_groups("groups", &diff.groups, false, &names, out)?;
@@ -38,7 +48,7 @@ pub(super) fn write(changes: &Changes<'_>, is_stat: bool, out: &mut dyn Write) -
             write_groups("assembled", &diff.resources, true, &names, out)?;
         }
     }
-    writeln!(out, "}}")
+    write!(out, "}}")
 }
 
 fn counts(rows: Vec<(&str, Kind, usize)>) -> String {

@@ -1,13 +1,13 @@
 //! The lines that show changes to people.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 
 use strata_site::diff::outline::{Item, SharedDoubt};
-use strata_site::diff::{Change, Diff, Edit, Kind, Refreshes, WHOLE_HOST};
+use strata_site::diff::{Change, Diff, Edit, Kind, Refreshes, ResourceFate, WHOLE_HOST};
 use strata_site::records::SENSITIVE;
 
 use super::Sides;
-use crate::output::brief::{Brief, aligned, count, painted};
+use crate::output::brief::{Brief, aligned, count, first_of, painted};
 use crate::report::one_line;
 
 /// The most services and commands to name for one change, unless `--verbose` is given.
@@ -117,6 +117,7 @@ pub(super) fn of_changes(items: &[Item<'_>], sides: Sides, brief: Brief<'_>) -> 
         let is_blank = values.is_empty() && !edit.has_lines();
         let values = match run[0].doubt() {
             _ if sides.unmanages(edit) => UNMANAGED.to_owned(),
+            _ if edit.fate.is_some() => format!("{}  {values}", fate(edit)).trim_end().to_owned(),
             Some(doubt) if is_blank => format!("may differ: {}", one_line(&doubt)),
             _ if edit.doubt.is_some() => format!("{values} (not certain)").trim_start().to_owned(),
             _ if is_blank && edit.kind == Kind::Changed => "changed".to_owned(),
@@ -144,6 +145,9 @@ pub(super) fn of_changes(items: &[Item<'_>], sides: Sides, brief: Brief<'_>) -> 
 
 /// Returns the lines of each change of a resource.
 pub(super) fn of_resources(items: &[Item<'_>], sides: Sides, brief: Brief<'_>) -> Vec<Vec<Line>> {
+    let is_folded = matches!(sides, Sides::Stacks) && !brief.is_verbose;
+    let (items, twins) =
+        if is_folded { without_twins(items) } else { (items.to_vec(), Vec::new()) };
     let mut all = Vec::new();
     for (at, item) in items.iter().enumerate() {
         let Change { edit, refreshes, .. } = item.change;
@@ -163,9 +167,32 @@ pub(super) fn of_resources(items: &[Item<'_>], sides: Sides, brief: Brief<'_>) -
         if below.is_none_or(|it| it.edit.key != edit.key || it.refreshes != *refreshes) {
             lines.extend(of_refreshes(refreshes, brief));
         }
+        if let Some(others) = twins.get(at).filter(|it| !it.is_empty()) {
+            lines.push(Line::detail(format!("the same in {}", first_of(others.iter().copied()))));
+        }
         all.push(lines);
     }
     all
+}
+
+/// Keeps the first of the resources whose attribute changes alike, and lists the others for each that it keeps.
+fn without_twins<'d>(items: &[Item<'d>]) -> (Vec<Item<'d>>, Vec<Vec<&'d String>>) {
+    let mut kept = Vec::new();
+    let mut twins: Vec<Vec<&String>> = Vec::new();
+    let mut positions = HashMap::new();
+    for item in items {
+        let edit = &item.change.edit;
+        let likeness = (attribute(edit), edit.kind, &edit.old, &edit.new, &edit.doubt);
+        let at = *positions.entry(likeness).or_insert(kept.len());
+        let is_twin = |first: &Item<'_>| edit.path != edit.key && first.change.edit.key != edit.key;
+        if kept.get(at).is_some_and(is_twin) {
+            twins[at].push(&edit.key);
+        } else {
+            kept.push(*item);
+            twins.push(Vec::new());
+        }
+    }
+    (kept, twins)
 }
 
 fn of_resource(item: Item<'_>, name: String, sides: Sides, brief: Brief<'_>) -> Line {
@@ -174,6 +201,7 @@ fn of_resource(item: Item<'_>, name: String, sides: Sides, brief: Brief<'_>) -> 
     let sign = match edit.kind {
         _ if edit.doubt.is_some() => '?',
         _ if attribute.is_some() || sides.unmanages(edit) => '~',
+        _ if edit.fate.as_ref().is_some_and(|it| *it != ResourceFate::Destroyed) => '~',
         kind => sign(kind),
     };
     let mut parts = Vec::new();
@@ -217,6 +245,15 @@ pub(super) fn indented(lines: Vec<Line>) -> Vec<Line> {
     lines.into_iter().map(|line| Line { is_indented: true, ..line }).collect()
 }
 
+fn fate(edit: &Edit) -> String {
+    match &edit.fate {
+        Some(ResourceFate::MovedFrom(address)) => format!("moved from {}", one_line(address)),
+        Some(ResourceFate::MovedTo(address)) => format!("moved to {}", one_line(address)),
+        Some(ResourceFate::Forgotten) => UNMANAGED.to_owned(),
+        _ => "DESTROYED".to_owned(),
+    }
+}
+
 fn attribute(edit: &Edit) -> Option<String> {
     edit.path[edit.key.len()..].strip_prefix('.').map(one_line)
 }
@@ -228,7 +265,17 @@ fn description(
     values: &str,
 ) -> Option<String> {
     let Some(attribute) = attribute(edit) else {
+        let is_stack = matches!(sides, Sides::Stacks) && edit.key == WHOLE_HOST;
         return match edit.kind {
+            _ if edit.fate.is_some() => Some(fate(edit)),
+            Kind::Added if is_stack => Some("new stack".to_owned()),
+            Kind::Removed if is_stack => {
+                Some("the stack is gone, and nothing destroys its resources".to_owned())
+            }
+            Kind::Changed if !values.is_empty() => Some(values.to_owned()),
+            Kind::MemberAdded => Some(format!("gains {values}")),
+            Kind::MemberRemoved => Some(format!("loses {values}")),
+            Kind::Reordered => Some(values.to_owned()),
             Kind::Fails => {
                 Some(format!("starts failing: {}", one_line(&edit.new.error()?.message)))
             }
@@ -271,7 +318,7 @@ pub(super) fn of_keys(diff: &Diff, sides: Sides, has_hosts: bool) -> Vec<Vec<Lin
     for (key, kind, hosts) in [diff.by_key(), diff.by_resource()].concat() {
         let mut remarks = Vec::new();
         if has_hosts {
-            remarks.push(count(hosts, "host"));
+            remarks.push(count(hosts, diff.noun()));
         }
         if kind == Kind::Removed && unmanaged.contains(key) {
             signs.push('~');

@@ -91,6 +91,15 @@ impl FormatOptions {
         self.format == Format::Markdown
     }
 
+    pub(crate) fn is_json(self) -> bool {
+        self.format == Format::Json
+    }
+
+    /// Returns the options for one of two diffs that share a comment.
+    fn halved(self) -> Self {
+        Self { limit: Some(self.limit.unwrap_or(DEFAULT_LIMIT).saturating_sub(1) / 2), ..self }
+    }
+
     pub(crate) fn check(self) -> Result<(), Diagnostics> {
         if self.limit.is_some() && self.format != Format::Markdown {
             let error = Diagnostic::error("usage", "`--limit` requires `--format markdown`");
@@ -109,11 +118,52 @@ impl Changes<'_> {
         global: Global,
         report: &Report,
     ) -> Result<Status, Failure> {
-        let status = match self.diff.verdict() {
+        self.print_with(None, options, global, report)
+    }
+
+    /// Also prints the diff of the stacks beside the site, unless that is clear. In JSON it is the field `stacks`.
+    pub(crate) fn print_beside(
+        &self,
+        stacks: &Self,
+        options: FormatOptions,
+        global: Global,
+        report: &Report,
+    ) -> Result<Status, Failure> {
+        if options.format == Format::Json {
+            for note in stacks.diff.notes() {
+                report.show(&note.into(), &strata_diagnostics::SourceMap::default());
+            }
+            return Ok(self
+                .print_with(Some(stacks), options, global, report)?
+                .joined(stacks.status()));
+        }
+        if stacks.status() == Status::Success {
+            return self.print(options, global, report);
+        }
+        // "No host changes" must not be the first line.
+        let [first, second] =
+            if self.status() == Status::Success { [stacks, self] } else { [self, stacks] };
+        let status = first.print(options.halved(), global, report)?;
+        writeln!(io::stdout().lock())?;
+        Ok(status.joined(second.print(options.halved(), global, report)?))
+    }
+
+    fn status(&self) -> Status {
+        match self.diff.verdict() {
             Verdict::Clear => Status::Success,
             Verdict::Incomplete => Status::Operational,
             _ => Status::Found,
-        };
+        }
+    }
+
+    fn print_with(
+        &self,
+        stacks: Option<&Self>,
+        options: FormatOptions,
+        global: Global,
+        report: &Report,
+    ) -> Result<Status, Failure> {
+        let status = self.status();
         let mut notes: Vec<_> = self.notes.iter().cloned().map(Note::from).collect();
         notes.extend(self.diff.closing_notes());
         let is_for_people = options.format != Format::Json;
@@ -142,7 +192,10 @@ impl Changes<'_> {
                             markdown::comment(&self.headline(), sections, notes, limit).as_bytes(),
                         )
                     }
-                    Format::Json => json::write(self, options.stat, out),
+                    Format::Json => {
+                        json::write(self, stacks, options.stat, out)?;
+                        writeln!(out)
+                    }
                 }
             })?;
         closing.show_messages(report);
@@ -161,9 +214,17 @@ impl Changes<'_> {
             unknown = format!("{unknown}; {} not compared", count(items, "item"));
         }
         let Some([old, new]) = self.pair.map(|names| names.map(one_line)) else {
-            let compared = if self.diff.has_catalogs { "catalogs" } else { "data" };
+            let compared = match self.diff {
+                Diff { has_stacks: true, .. } => "values",
+                Diff { has_catalogs: true, .. } => "catalogs",
+                _ => "data",
+            };
+            let destroyed = self.diff.destroyed();
+            if destroyed > 0 {
+                unknown = format!("; destroys {}{unknown}", count(destroyed, "resource"));
+            }
             let may = if may_change > 0 { format!(", {may_change} may") } else { String::new() };
-            let noun = host_noun(self.diff.has_samples);
+            let noun = host_noun(self.diff.has_samples, self.diff.has_stacks);
             let all = count(*hosts, noun);
             return match certain {
                 0 if may_change > 0 => format!("{may_change} of {all} may change{unknown}"),
@@ -171,7 +232,10 @@ impl Changes<'_> {
                     format!("hosts may change: the change is out of the reach of {all}{unknown}")
                 }
                 0 if !self.diff.is_conclusive() => {
-                    format!("hosts may change: no difference in the {compared} of {all}{unknown}")
+                    let subject = self.diff.noun();
+                    format!(
+                        "{subject}s may change: no difference in the {compared} of {all}{unknown}"
+                    )
                 }
                 0 => format!("no {noun} changes ({hosts} compared){unknown}"),
                 1 => format!("1 of {all} changes{may}{unknown}"),

@@ -53,7 +53,8 @@ impl Changes<'_> {
         let mut sections = Vec::new();
         let mut shown = ShownKeys::default();
         for parts in outline.sections.chunk_by(share_heading) {
-            let heading = self.pair.is_none().then(|| Heading::new(&parts[0], brief));
+            let heading =
+                self.pair.is_none().then(|| Heading::new(&parts[0], self.diff.noun(), brief));
             let mut section = Section { heading, ..Section::default() };
             for part in parts {
                 section.add_entries(&part.entries, &mut shown, self.sides, brief);
@@ -118,7 +119,7 @@ impl<'d> ShownKeys<'d> {
 }
 
 impl Heading {
-    fn new(section: &outline::Section<'_>, brief: Brief<'_>) -> Self {
+    fn new(section: &outline::Section<'_>, noun: &str, brief: Brief<'_>) -> Self {
         if let Some(remainder) = section.remainder
             && section.hosts.is_empty()
         {
@@ -127,7 +128,7 @@ impl Heading {
                 names: one_line(&remainder.subject),
             };
         }
-        let mut hosts = count(section.hosts.len(), "host");
+        let mut hosts = count(section.hosts.len(), noun);
         if let Some(remainder) = section.remainder {
             hosts = format!("{}, read by {hosts}", remainder.title());
         } else if let Some(remark) = section.outlook.remark() {

@@ -8,9 +8,9 @@ use strata_site::records::{self, list, record};
 use strata_site::samples::{label, short_name};
 use strata_site::{AnyFleet, DEFAULT_ENVIRONMENT, HostId};
 use strata_value::{Key, Map, Value};
-use strata_workspace::Settings;
+use strata_workspace::{Settings, Workspace};
 
-use crate::fleet::FleetOptions;
+use crate::fleet::{self, FleetOptions};
 use crate::global::Global;
 use crate::output;
 use crate::output::brief::{Brief, aligned, painted};
@@ -19,7 +19,8 @@ use crate::terminal;
 
 /// List the hosts, with the facts that choose their levels
 ///
-/// Without facts, it lists the samples that stand in for the hosts. Each name works with `--node`.
+/// Without facts, it lists the samples that stand in for the hosts. In a Terraform repository, it lists
+/// the stacks. Each name works with `--node`.
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// Output format
@@ -45,7 +46,16 @@ pub(crate) fn run(
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
-    let workspace = args.fleet.open(site)?;
+    let show = |workspace: &Workspace| show(args, workspace, global, report);
+    fleet::for_each_kind(args.fleet.open(site)?, args.format != Format::Text, report, show)
+}
+
+fn show(
+    args: &Args,
+    workspace: &Workspace,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
     let fleet = match report.while_asking(workspace, "reading the hosts", || workspace.any_fleet())
     {
         // Freeing a large site takes time, and the program is about to end.
@@ -90,7 +100,13 @@ impl Table<'_> {
         let mut facts = Vec::new();
         for variable in &self.variables {
             let Some(value) = self.fleet.variable(host, variable) else { continue };
-            let text = value.as_str().map_or_else(|| brief.value(&value), one_line);
+            let text = match (value.as_str(), value.as_seq()) {
+                (Some(text), _) => one_line(text),
+                (_, Some(files)) if self.fleet.has_stacks() => {
+                    one_line(&files.iter().filter_map(Value::as_str).collect::<Vec<_>>().join(","))
+                }
+                _ => brief.value(&value),
+            };
             let fact = format!("{}={text}", one_line(short_name(variable)));
             let is_of_name = text == name || strata_diagnostics::is_short_for(&text, name);
             if !is_of_name && !name.contains(&fact) && !facts.contains(&fact) {

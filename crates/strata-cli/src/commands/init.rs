@@ -17,8 +17,8 @@ use crate::tree::TreeOptions;
 
 /// Write a site file, so that other commands need no options
 ///
-/// Looks for a Hiera tree, a layered project or a CCM document in the working directory and below, and
-/// describes it and its facts in `strata.toml`. Also writes a first test for `strata test`, unless there are tests. It then says
+/// Looks for a Hiera tree, a layered project, a CCM document or Terraform stacks in the working directory and
+/// below, and describes it and its facts in `strata.toml`. Also writes a first test for `strata test`, unless there are tests. It then says
 /// what is missing. An existing file is never overwritten.
 #[derive(clap::Args)]
 pub(crate) struct Args;

@@ -11,9 +11,9 @@ use strata_site::records::{self, list, number, record};
 use strata_site::samples::label;
 use strata_site::search::{FoundValue, ValueIndex, Words};
 use strata_value::Value;
-use strata_workspace::Settings;
+use strata_workspace::{Settings, Workspace};
 
-use crate::fleet::FleetOptions;
+use crate::fleet::{self, FleetOptions};
 use crate::global::Global;
 use crate::output;
 use crate::output::brief::{Brief, aligned, count, first_of, host_noun, painted};
@@ -62,14 +62,31 @@ pub(crate) fn run(
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
-    let workspace = args.fleet.open(site)?;
+    let show = |workspace: &Workspace| show(args, workspace, global, report);
+    let status =
+        fleet::for_each_kind(args.fleet.open(site)?, args.format != Format::Text, report, show)?;
+    if status == Status::NotFound {
+        let message = format!("no key, value or host has `{}`", one_line(&args.words.join(" ")));
+        let error = Diagnostic::error("search-not-found", message)
+            .note("secrets, facts and code are not searched")
+            .hint("try fewer or shorter words; `strata hosts --where` finds a fact");
+        report.show(&error.into(), &SourceMap::default());
+    }
+    Ok(status)
+}
+
+fn show(
+    args: &Args,
+    workspace: &Workspace,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
     let fleet = match report.while_asking(workspace, "reading the site", || workspace.any_fleet()) {
         // Freeing a large site takes time, and the program is about to end.
         Ok(fleet) => ManuallyDrop::new(fleet),
         Err(errors) => return Ok(report.errors(&errors, workspace.sources())),
     };
-    let text = args.words.join(" ");
-    let words = Words::new(&text);
+    let words = Words::new(&args.words.join(" "));
     let index = report.while_asking(workspace, "searching", || ValueIndex::new(&**fleet));
     let names = |ranked: Vec<(_, _)>| ranked.into_iter().map(|(_, name)| name).collect();
     let matches = Matches {
@@ -97,17 +114,8 @@ pub(crate) fn run(
         let hint = "select fewer hosts with `--node` or `--where`";
         show(Diagnostic::info("search-incomplete", message).hint(hint));
     }
-    if !(matches.keys.is_empty() && matches.values.is_empty() && matches.hosts.is_empty()) {
-        return Ok(Status::Success);
-    }
-    let message = format!("no key, value or host has `{}`", one_line(&text));
-    let error = Diagnostic::error("search-not-found", message);
-    show(
-        error
-            .note("secrets, facts and code are not searched")
-            .hint("try fewer or shorter words; `strata hosts --where` finds a fact"),
-    );
-    Ok(Status::NotFound)
+    let is_empty = matches.keys.is_empty() && matches.values.is_empty() && matches.hosts.is_empty();
+    Ok(if is_empty { Status::NotFound } else { Status::Success })
 }
 
 impl Matches<'_> {
@@ -120,7 +128,10 @@ impl Matches<'_> {
                 one_line(&found.path),
                 found.excerpt(self.words).map(|it| brief.value(&it)).unwrap_or_default(),
                 brief.locations([&found.location]),
-                count(self.readers(found), host_noun(self.fleet.has_samples())),
+                count(
+                    self.readers(found),
+                    host_noun(self.fleet.has_samples(), self.fleet.has_stacks()),
+                ),
             ]
         };
         let keys = lines(self.keys.iter().take(shown).map(key).collect());

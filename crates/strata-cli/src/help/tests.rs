@@ -152,6 +152,7 @@ const SHARED: &str = "\
 --show-diff FILES
 --signers FILE
 --skip-unknown
+--stacks
 --staged
 --stat
 --strict

@@ -139,8 +139,12 @@ fn shared(a: impl Iterator<Item = char>, b: impl Iterator<Item = char>) -> usize
     a.zip(b).take_while(|(a, b)| a == b).count()
 }
 
-pub(crate) const fn host_noun(are_samples: bool) -> &'static str {
-    if are_samples { "sample host" } else { "host" }
+pub(crate) const fn host_noun(are_samples: bool, are_stacks: bool) -> &'static str {
+    match (are_samples, are_stacks) {
+        (true, _) => "sample host",
+        (_, true) => "stack",
+        _ => "host",
+    }
 }
 
 /// For example "`a`, `b`, `c` and 2 more".

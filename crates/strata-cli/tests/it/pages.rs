@@ -129,10 +129,11 @@ fn every_code_has_a_page() -> Result<(), Failed> {
     for known in ["usage", "hcl-single-quote", "expr-type"] {
         assert!(found.contains(known), "`{known}` not found in the sources: {found:?}");
     }
-    // A package state of dpkg, a git command, a directory and an option, which only look like codes.
+    // A package state of dpkg, a git command, two directories and an option, which only look like codes.
     found.remove("merge-base");
     found.remove("config-files");
     found.remove("site-modules");
+    found.remove("site-packages");
     found.remove("vars-file");
     let missing: Vec<&String> = found.difference(&codes).collect();
     if missing.is_empty() { Ok(()) } else { Err(format!("no page for {missing:?}").into()) }

@@ -45,6 +45,11 @@ fn every_kind_of_diff_earns_its_all_clear() {
 }
 
 #[test]
+fn each_stack_whose_plan_has_a_change_is_named() {
+    law(&format!("git --version; command -v tofu; {OFFLINE} true"), OFFLINE, "stacks.py", 3);
+}
+
+#[test]
 fn an_edit_of_yaml_changes_one_thing() {
     law("ruby --version", "", "edit_yaml.py", 50);
 }

@@ -10,7 +10,7 @@ const ENCRYPT: &str = r#"encrypt() {
 "#;
 
 /// `get PATH` asks a server that ends with the script.
-const SERVE: &str = r#"strata serve --listen 127.0.0.1:0 >~/address 2>~/log & trap "kill $!" EXIT
+pub(crate) const SERVE: &str = r#"strata serve --listen 127.0.0.1:0 >~/address 2>~/log & trap "kill $!" EXIT
     while kill -0 $! && ! grep -qs http ~/address; do sleep 0.05; done
     get() { curl --silent --show-error --fail-with-body --globoff "$(cat ~/address)$1"; echo; }
 "#;

@@ -18,6 +18,7 @@ mod output;
 mod refusals;
 mod review;
 mod since;
+mod stacks;
 mod start;
 mod typical;
 mod undeclared_secrets;

@@ -132,10 +132,10 @@ impl<'c> Comparison<'c> {
                     (Some(_), _) if self.paging.total == 0 => "no differences",
                     (Some(_), _) => (count(self.paging.total, "difference")),
                     (None, 0) if !self.context.site().has_facts() && !diff.has_samples => "hosts may change: no difference for a host without facts",
-                    (None, 0) if may_change > 0 => { (thousands(may_change)) " of " (count(diff.hosts, "host")) " may change" }
+                    (None, 0) if may_change > 0 => { (thousands(may_change)) " of " (count(diff.hosts, diff.noun())) " may change" }
                     (None, 0) if !diff.is_conclusive() => { "hosts may change: no difference in their " (if diff.has_catalogs { "catalogs" } else { "data" }) }
                     (None, 0) => { "no host changes " span.soft { "(" (thousands(diff.hosts)) " compared)" } }
-                    (None, hosts) => { (thousands(hosts)) " of " (count(diff.hosts, "host")) @if hosts == 1 { " changes" } @else { " change" } }
+                    (None, hosts) => { (thousands(hosts)) " of " (count(diff.hosts, diff.noun())) @if hosts == 1 { " changes" } @else { " change" } }
                 }
                 @if changed > 0 && may_change > 0 { ", " (thousands(may_change)) " may" }
                 @if !diff.unknown.is_empty() { span.soft { " · cannot compare " (count(diff.unknown.len(), "key")) " whose value is unknown" } }

@@ -89,7 +89,7 @@ impl View for HostList<'_> {
         let has_environments = site.environments.len() > 1;
         let summary = html! {
             @if self.paging.total < site.host_names.len() { (thousands(self.paging.total)) " of " }
-            (count(site.host_names.len(), if site.fleet.has_samples() { "sample host" } else { "host" })) (criteria(context))
+            (count(site.host_names.len(), if site.fleet.has_samples() { "sample host" } else if site.fleet.has_stacks() { "stack" } else { "host" })) (criteria(context))
             @if let Some(age) = site.checkout.fetched.and_then(|it| it.elapsed().ok()) { ", fetched " (age_in_words(age)) " ago" }
             " · " a href=(Route::Keys) { (count(site.keys.len(), "key")) }
             " in " a href=(Route::Files) { (count(site.files.len(), "file")) }

@@ -11,10 +11,22 @@ use super::{Edit, Kind};
 use crate::State;
 use crate::secrets::marks::{hidden_if, redacted};
 
+/// The most blocks that a list may lose or gain, for a search among all their pairs.
+const MAX_BLOCKS: usize = 32;
+
 /// Returns the edits between two results of a key, which differ and are known.
 ///
 /// Their secrets must be marked. The edits contain none.
-pub(super) fn compare(key: &str, [old, new]: [&State; 2]) -> Vec<Edit> {
+pub(super) fn compare(key: &str, states: [&State; 2]) -> Vec<Edit> {
+    edits(key, states, false)
+}
+
+/// Like [`compare`], for values whose maps in lists are nested blocks. Those stay one block through larger edits.
+pub(super) fn compare_blocks(key: &str, states: [&State; 2]) -> Vec<Edit> {
+    edits(key, states, true)
+}
+
+fn edits(key: &str, [old, new]: [&State; 2], has_blocks: bool) -> Vec<Edit> {
     let whole = |kind| vec![Edit::whole(key, kind, old.map(redacted), new.map(redacted))];
     match (old.error(), new.error()) {
         (Some(old), Some(new)) if old.is_like(new) => Vec::new(),
@@ -23,7 +35,7 @@ pub(super) fn compare(key: &str, [old, new]: [&State; 2]) -> Vec<Edit> {
         // The values differed only in that one was `Sensitive`.
         (None, None) if old == new => whole(Kind::Changed),
         (None, None) => {
-            let mut edits = Edits { key, all: Vec::new() };
+            let mut edits = Edits { key, has_blocks, all: Vec::new() };
             edits.values(key, old.value(), new.value());
             edits.all
         }
@@ -38,6 +50,7 @@ pub(super) fn keys_of_both<'m>(old: &'m Map, new: &'m Map) -> impl Iterator<Item
 
 struct Edits<'k> {
     key: &'k str,
+    has_blocks: bool,
     all: Vec<Edit>,
 }
 
@@ -81,6 +94,14 @@ impl Edits<'_> {
                 old_is_kept[at] = true;
                 new_is_kept[at] = true;
                 self.values(&format!("{path}.{at}"), Some(old), Some(new));
+            }
+        }
+
+        if self.has_blocks {
+            for [from, to] in similar_blocks([old, new], [&old_is_kept, &new_is_kept]) {
+                old_is_kept[from] = true;
+                new_is_kept[to] = true;
+                self.values(&format!("{path}.{to}"), Some(&old[from]), Some(&new[to]));
             }
         }
 
@@ -153,4 +174,33 @@ fn are_similar_maps(old: &Value, new: &Value) -> bool {
     let (Some(old), Some(new)) = (old.as_map(), new.as_map()) else { return false };
     let equal = old.iter().filter(|entry| new.get(entry.key) == Some(&entry.value)).count();
     2 * equal >= old.len().max(new.len())
+}
+
+/// Pairs the positions of the maps that are left, if most of their leaves agree or if each is alone in its list.
+fn similar_blocks([old, new]: [&[Value]; 2], is_kept: [&[bool]; 2]) -> Vec<[usize; 2]> {
+    let left = |list: &[Value], is_kept: &[bool]| -> Vec<usize> {
+        (0..list.len()).filter(|at| !is_kept[*at] && list[*at].as_map().is_some()).collect()
+    };
+    let lost = left(old, is_kept[0]);
+    let mut gained = left(new, is_kept[1]);
+    let mut pairs = Vec::new();
+    if lost.len().max(gained.len()) > MAX_BLOCKS {
+        return pairs;
+    }
+    let is_alone = old.len() == 1 && new.len() == 1;
+    for from in lost {
+        let likeness = |to: &usize| shared_percent(&old[from], &new[*to]);
+        let best = gained.iter().copied().max_by_key(likeness);
+        if let Some(to) = best.filter(|to| is_alone || likeness(to) > 50) {
+            gained.retain(|it| *it != to);
+            pairs.push([from, to]);
+        }
+    }
+    pairs
+}
+
+fn shared_percent(old: &Value, new: &Value) -> usize {
+    let leaves: Vec<_> = old.leaves().collect();
+    let equal = leaves.iter().filter(|(path, leaf)| path.get(new) == Some(leaf)).count();
+    100 * equal / leaves.len().max(new.leaves().count()).max(1)
 }

@@ -71,6 +71,12 @@ pub enum Gap {
     PrivateData,
     /// Levels of eyaml with other options, such as the path of a key.
     Decryption,
+    /// The units of Terragrunt that a change may reach.
+    Terragrunt,
+    /// Changed Terraform modules that no stack calls.
+    UncalledModule,
+    /// Stacks with a value that fails on both sides.
+    FailingStack,
 }
 
 /// The files, keys or modules of each kind of gap.
@@ -109,6 +115,9 @@ impl Gap {
             Self::Untypical => "untypical-hosts",
             Self::PrivateData => "private-data",
             Self::Decryption => "decryption",
+            Self::Terragrunt => "terragrunt",
+            Self::UncalledModule => "uncalled-module",
+            Self::FailingStack => "failing-stack",
         }
     }
 
@@ -125,6 +134,7 @@ impl Gap {
         Diagnostic::info("diff-not-compared", message).hint(hint)
     }
 
+    #[expect(clippy::too_many_lines, reason = "a table")]
     const fn subject_and_hint(self) -> (&'static str, &'static str) {
         const BY_HAND: &str = "review these changes yourself";
         match self {
@@ -183,7 +193,10 @@ impl Gap {
                 "changed places of data or modules",
                 "check that the server finds them; Strata has used options or a guess instead",
             ),
-            Self::VariableFile => ("changed files of variables", "name one with `-var-file=FILE`"),
+            Self::VariableFile => (
+                "changed files of variables",
+                "name one with `-var-file=FILE`, or add it to a stack in `strata.toml`",
+            ),
             Self::Encrypted => (
                 "the resources or validations that depend on an encrypted value, for hosts",
                 "compile both sides with the key, and run `strata bundle diff`",
@@ -210,6 +223,15 @@ impl Gap {
             Self::Decryption => (
                 "changed options for the decryption of levels",
                 "check that the server has their keys, and that those fit the values",
+            ),
+            Self::Terragrunt => ("units of Terragrunt", "plan them with `terragrunt plan`"),
+            Self::UncalledModule => (
+                "changed modules that no stack here calls",
+                "compare one with `--module DIR`, or add it to `strata.toml` as a stack",
+            ),
+            Self::FailingStack => (
+                "the values that fail on both sides, in",
+                "`strata diff --module DIR` with their files shows why",
             ),
             Self::Unreached => ("changed lines that no sample runs", BY_HAND),
             Self::Skipped => ("to save time, the catalogs of", "choose some with `--node`"),

@@ -202,6 +202,7 @@ impl<'l> Ledger<'l> {
             resources: found.resources.unwrap_or_default(),
             no_effect,
             has_samples: found.has_samples,
+            has_stacks: false,
             possible: found.possible,
             unknown: found.unknown,
             gaps: found.gaps,

@@ -31,6 +31,7 @@ mod remainder;
 mod review;
 mod side;
 mod sites;
+mod stacks;
 mod subject;
 mod tally;
 mod tree_changes;
@@ -58,12 +59,14 @@ pub use layered::ChangedFiles;
 pub use ledger::{Differences, Evidence, Ledger, is_document};
 pub use refreshes::Refreshes;
 pub use remainder::{Remainder, RemainderKind};
+pub use stacks::{ResourceFate, StackChanges};
 use tally::{Tallied, Tally};
 pub(crate) use unchanged::is_same_order;
 
 /// The differences between two states. It shows no secret: each is replaced with a marked null.
 #[derive(Debug)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "most are released fields")]
 pub struct Diff {
     /// The number of hosts that were compared.
     pub hosts: usize,
@@ -83,6 +86,8 @@ pub struct Diff {
     pub no_effect: Vec<Group>,
     /// Whether the hosts are [samples](crate::samples).
     pub has_samples: bool,
+    /// Whether they are the stacks of a Terraform repository.
+    pub has_stacks: bool,
     /// For each key, the samples for which it changes only if their unknown variables choose other files or strings.
     pub possible: BTreeMap<String, Vec<HostId>>,
     /// The keys that may have changed, but whose value is [unknown](State::Unknown) for some host.
@@ -207,6 +212,8 @@ pub struct Edit {
     pub excerpt: Excerpt,
     /// How it relates to the other edits of its hosts.
     pub role: Role,
+    /// For Terraform, what happens to the object.
+    pub fate: Option<ResourceFate>,
     is_of_resource: bool,
 }
 
@@ -295,6 +302,11 @@ impl Diff {
         ledger.settle(Differences::of_pair(changes, BTreeSet::new()))
     }
 
+    /// What people call its hosts.
+    pub const fn noun(&self) -> &'static str {
+        if self.has_stacks { "stack" } else { "host" }
+    }
+
     /// Says whether anything changes.
     pub fn verdict(&self) -> Verdict {
         match (self.is_empty(), self.is_complete()) {
@@ -344,8 +356,9 @@ impl Diff {
         if !self.unread.is_empty() {
             let count = self.unread.len();
             let files = if count == 1 { "file" } else { "files" };
+            let noun = self.noun();
             let message =
-                format!("no host reads {count} changed {files}: {}", listed(&self.unread));
+                format!("no {noun} reads {count} changed {files}: {}", listed(&self.unread));
             let hint = "check the file names against the hierarchy or the code, and that the facts cover all hosts";
             notes.push(Diagnostic::info("diff-unread", message).hint(hint));
         }
@@ -461,8 +474,12 @@ impl Change {
 
     /// Like [`Edit::between`], with the locations of the values in the old and the new sources.
     pub fn between(key: &str, [old, new]: [&State; 2], sources: [&SourceMap; 2]) -> Vec<Self> {
+        Self::located(Edit::between(key, old, new), sources)
+    }
+
+    fn located(edits: Vec<Edit>, sources: [&SourceMap; 2]) -> Vec<Self> {
         let mut tally = Tally::default();
-        tally.add(&[0], Edit::between(key, old, new), Some(sources));
+        tally.add(&[0], edits, Some(sources));
         tally.into_sorted().into_iter().map(|it| it.change).collect()
     }
 }
@@ -489,6 +506,7 @@ impl Edit {
             is_excerpt: false,
             excerpt: Excerpt::default(),
             role: Role::Own,
+            fate: None,
             is_of_resource: false,
         }
     }
@@ -593,9 +611,14 @@ impl Groups {
 }
 
 /// Splits each group of resources into its certain changes and the others. Hosts that start or stop failing come first.
-fn groups_of_resources(tally: Tally, names: &[&str]) -> Vec<Group> {
+///
+/// With the `names` of the hosts, it joins the edits that differ only by host.
+fn groups_of_resources(tally: Tally, names: Option<&[&str]>) -> Vec<Group> {
     let groups = Groups::default();
-    groups.add(fold::without_values(fold::by_name(tally, names)));
+    groups.add(match names {
+        Some(names) => fold::without_values(fold::by_name(tally, names)),
+        None => tally,
+    });
     let mut all = Vec::new();
     for Group { hosts, changes } in groups.into_sorted() {
         let (certain, doubtful): (Vec<_>, Vec<_>) =

@@ -8,7 +8,7 @@ use strata_hiera::{Explanation, Facts, Layer, LookupKey, Query};
 use strata_value::{Key, Origin, Value};
 
 use super::file::File;
-use super::{Choice, LayeredFleet};
+use super::{Choice, LayeredFleet, Stacks};
 use crate::any_fleet::{Asked, FleetKind, Merging};
 use crate::diff::Diff;
 use crate::{AnyFile, AnyFleet, Error, HostId, LevelName, LevelOfHost, Location, Place, State};
@@ -37,7 +37,7 @@ impl LayeredFleet {
         LevelName {
             name: &self.table.levels[level].template,
             layer: &Layer::Environment,
-            function: if self.has_catalogs() { "layer" } else { "section" },
+            function: if self.has_variables() { "layer" } else { "section" },
             is_known: true,
         }
     }
@@ -58,7 +58,7 @@ impl AnyFleet for LayeredFleet {
 
     fn keys(&self) -> BTreeSet<&str> {
         // Each host has all variables of a configuration, but only the keys of its own sections.
-        if self.has_catalogs() {
+        if self.has_variables() {
             return self.keys.keys().copied().collect();
         }
         let layers = self.table.layers.iter().zip(&self.readers);
@@ -73,7 +73,7 @@ impl AnyFleet for LayeredFleet {
     }
 
     fn is_secret(&self, key: &LookupKey) -> bool {
-        self.is_secret_key(key.root())
+        self.is_secret_key(self.own_key(key).root())
     }
 
     fn ask<'f>(
@@ -88,11 +88,11 @@ impl AnyFleet for LayeredFleet {
                 .hint("change `merge` in the manifest or the document instead")
                 .into());
         }
-        Ok(Box::new(Question { fleet: self, key: key.clone() }))
+        Ok(Box::new(Question { fleet: self, key: self.own_key(key).into_owned() }))
     }
 
     fn explain(&self, host: HostId, key: &LookupKey, query: &Query<'_>) -> Explanation {
-        self.explanation(host, key, query)
+        self.explanation(host, &self.own_key(key), query)
     }
 
     fn written(
@@ -130,6 +130,9 @@ impl AnyFleet for LayeredFleet {
     }
 
     fn variables(&self) -> Vec<&str> {
+        if self.stacks().is_some() {
+            return Stacks::FACTS.into();
+        }
         let mut names = Vec::new();
         for name in self.table.levels.iter().rev().flat_map(|level| &level.variables) {
             if !names.contains(&name.as_str()) {

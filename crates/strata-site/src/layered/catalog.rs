@@ -68,8 +68,14 @@ impl LayeredFleet {
     /// `values` must equal those of the host.
     pub(crate) fn compile_with(&self, host: HostId, values: &Map) -> Result<Compiled<'_>, Failure> {
         let Some(configuration) = self.configuration() else {
-            let error = Diagnostic::error("usage", "a CCM document has no catalog");
-            let hint = "`strata plan` shows the resources of a CCM manifest";
+            let (kind, hint) = match self.stacks() {
+                Some(_) => (
+                    "a Terraform stack",
+                    "`strata eval --expand DIR` shows the resources of a module",
+                ),
+                None => ("a CCM document", "`strata plan` shows the resources of a CCM manifest"),
+            };
+            let error = Diagnostic::error("usage", format!("{kind} has no catalog"));
             return Err(Failure::of_configuration(error.hint(hint)));
         };
         let facts = &self.hosts[host as usize];

@@ -1,7 +1,8 @@
 //! Explains a value in the form that Hiera's explanations have.
 
 use strata_hiera::{
-    Answer, Explanation, FoundIn, Layer, LevelReport, LookupKey, Outcome, Query, StrategySource,
+    Answer, Dialect, Explanation, FoundIn, Layer, LevelReport, LookupKey, Outcome, Query,
+    StrategySource,
 };
 use strata_merge::DecisionLog;
 use strata_value::{Key, Origin, Path, Value};
@@ -35,7 +36,7 @@ impl LayeredFleet {
         }
         Explanation {
             key: key.as_str().to_owned(),
-            levels: self.reports(host, key.root(), deep_merge.is_some()),
+            levels: self.reports_on_part(host, key, deep_merge.is_some()),
             result,
             strategy: if deep_merge.is_some() { "deep" } else { "first" },
             strategy_source: deep_merge.map_or(StrategySource::Default, |origin| {
@@ -46,6 +47,22 @@ impl LayeredFleet {
             references: Vec::new(),
             difference: None,
         }
+    }
+
+    /// Like [`Self::reports`], with the locations of the part that a key digs into.
+    fn reports_on_part(&self, host: HostId, key: &LookupKey, is_deep: bool) -> Vec<LevelReport> {
+        let mut reports = self.reports(host, key.root(), is_deep);
+        for report in &mut reports {
+            if let Outcome::Won(at) | Outcome::Merged(at) | Outcome::Shadowed(at) =
+                &mut report.outcome
+                && !key.segments().is_empty()
+                && let Some((_, whole)) = self.written_at(host, key.root(), *at)
+                && let Ok(Some(part)) = key.dig(&whole, Dialect::Hiera)
+            {
+                *at = part.origin().or(*at);
+            }
+        }
+        reports
     }
 
     /// Reports on each level, highest first, and last on the variable's default.
@@ -65,9 +82,13 @@ impl LayeredFleet {
         let mut reports = Vec::new();
         for (level, choice) in self.table.levels.iter().zip(choices).rev() {
             let (place, outcome) = match choice {
+                Choice::NotSearched if self.stacks().is_some() => continue,
                 Choice::Read(id) => {
                     let layer = &self.table.layers[*id];
-                    let outcome = match (layer.values.entry(key), layer.errors.iter().next()) {
+                    let outcome = match (
+                        layer.values.entry(key).filter(|_| self.declares(host, key)),
+                        layer.errors.iter().next(),
+                    ) {
                         (Some(entry), _) => {
                             outcome_of(entry.value.origin().or(entry.key_origin), true)
                         }
@@ -102,6 +123,12 @@ impl LayeredFleet {
                 && entry.value.origin().or(entry.key_origin) == origin
             {
                 return Some((entry.key_origin, self.as_written(entry)));
+            }
+        }
+        // An explanation has the origin of the part that was asked for.
+        for entry in self.chain(host, key).into_iter().filter_map(|link| self.entry(link, key)) {
+            if has_origin(&entry.value, origin) {
+                return Some((origin, self.as_written(entry)));
             }
         }
         let root = self.key(key)?;
@@ -154,4 +181,11 @@ fn report(template: &str, origin: Origin, place: Option<String>, outcome: Outcom
         template_origin: origin,
         outcome,
     }
+}
+
+/// The limit on the depth of values bounds the recursion.
+fn has_origin(value: &Value, origin: Origin) -> bool {
+    value.origin() == origin
+        || value.as_seq().is_some_and(|all| all.iter().any(|it| has_origin(it, origin)))
+        || value.as_map().is_some_and(|all| all.iter().any(|it| has_origin(&it.value, origin)))
 }

@@ -7,7 +7,7 @@ use strata_value::{Entry, Key, Marks, Origin, Value};
 
 use super::{Layer, LayerId, LayeredFleet, name_of};
 use crate::data_file::outline;
-use crate::listing::{Contents, Parsed, RootValue};
+use crate::listing::{Contents, Parsed, RootValue, line_in};
 use crate::{AnyFile, Fate, HostId, LevelName, Line, Location};
 
 pub(super) struct File<'f> {
@@ -97,6 +97,9 @@ impl AnyFile for File<'_> {
     fn listing(&self) -> Vec<Line> {
         let fleet = self.fleet;
         let Some(Contents { text, mut values }) = self.contents() else { return Vec::new() };
+        if fleet.stacks().is_some() {
+            return values.iter().flat_map(RootValue::as_yaml).collect();
+        }
         let outline = outline_of(text);
         // The metadata of `sops` says nothing to a reader, and the resources of a CCM manifest may have credentials.
         let other = if fleet.has_ccm_resources() { "ccm" } else { "sops" };
@@ -114,6 +117,11 @@ impl AnyFile for File<'_> {
 
     fn last_line(&self, line: usize) -> usize {
         let Some(text) = &self.first().source else { return line };
+        if self.fleet.stacks().is_some() {
+            let own = self.entries().filter(|(_, entry)| self.line_of(entry) == line);
+            let leaves = own.flat_map(|(_, entry)| entry.value.leaves());
+            return leaves.filter_map(|(_, it)| line_in(text, it.origin())).fold(line, usize::max);
+        }
         Parsed { text, outline: &outline_of(text) }.last_line(line)
     }
 

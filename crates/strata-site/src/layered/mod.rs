@@ -1,6 +1,6 @@
-//! The hosts of a layered manifest or of a CCM document.
+//! The hosts of a layered manifest or of a CCM document, and the stacks of a Terraform repository.
 //!
-//! Both have the same shape. Facts choose one *layer* per level, which is a file or a section of the document,
+//! All have the same shape. Facts choose one *layer* per level, which is a file or a section of the document,
 //! and the layers merge from the lowest up:
 //!
 //! ```text
@@ -10,7 +10,7 @@
 //! common.yaml                 common.yaml       common.yaml
 //! ```
 //!
-//! `manifest` and `document` each fill in this table, and the values of each host. Those values come from the
+//! `manifest`, `document` and `stacks` each fill in this table, and the values of each host. Those values come from the
 //! code that `compile` and `resolve` run, so they are the same. The table only says why, and who shares them.
 //!
 //! ```
@@ -45,16 +45,19 @@ mod links;
 mod manifest;
 mod open;
 mod record;
+mod stacks;
 mod values;
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span};
 use strata_files::{DecryptSops, Files};
-use strata_hiera::{Facts, LookupKey, Terms};
+use strata_hiera::{Dialect, Facts, LookupKey, Terms};
 use strata_manifest::Configuration;
+use strata_terraform::stacks::Repository;
 use strata_value::{Entry, Key, Map, Origin, Value};
 
 use crate::HostId;
@@ -62,7 +65,9 @@ use crate::hosts::Column;
 pub(crate) use catalog::root_of;
 pub use catalog::{Compiled, CompiledResource, Derived};
 pub use open::{OpenProject, ProjectFiles};
-pub(crate) use values::Link;
+pub(crate) use stacks::Stacks;
+pub use stacks::host_of_stack;
+pub(crate) use values::{Link, of_hcl};
 
 /// Names the files of a site that is not a Hiera tree.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -82,21 +87,25 @@ pub enum Project {
         /// The name of the section that has the data.
         data_key: String,
     },
+    /// A Terraform repository. Its hosts come from [`host_of_stack`].
+    Stacks(Repository),
 }
 
 impl Project {
     /// The rules by which its YAML is read. They hold for the facts and the tests too.
     pub const fn flavor(&self) -> Flavor {
         match self {
-            Self::Manifest { .. } => Flavor::Strict,
+            Self::Manifest { .. } | Self::Stacks(_) => Flavor::Strict,
             Self::Document { .. } => Flavor::Goccy,
         }
     }
 
-    /// The manifest or the document.
+    /// The manifest, the document, or the top directory of the stacks.
     pub fn file(&self) -> &str {
         match self {
-            Self::Manifest { manifest: path, .. } | Self::Document { path, .. } => path,
+            Self::Manifest { manifest: path, .. }
+            | Self::Document { path, .. }
+            | Self::Stacks(Repository { top: path, .. }) => path,
         }
     }
 }
@@ -173,6 +182,7 @@ pub(crate) enum Form {
         /// Whether a host reads only one of the overrides.
         takes_first: bool,
     },
+    Stacks(Box<Stacks>),
 }
 
 pub(crate) struct Level {
@@ -210,7 +220,7 @@ pub(crate) enum Choice {
     Missing(String),
     /// The host lacks a fact of the level.
     Undefined,
-    /// A document stops at its first match.
+    /// A document stops at its first match, or a stack has fewer files than another.
     NotSearched,
 }
 
@@ -238,6 +248,7 @@ impl LayeredFleet {
                 manifest::read(configuration, manifest, reading, hosts)
             }
             Project::Document { path, data_key } => document::read(path, data_key, reading, hosts),
+            Project::Stacks(repository) => Ok(stacks::read(repository, reading, hosts)),
         };
         let mut table = table.unwrap_or_else(|errors| Table::broken(errors, hosts.len()));
 
@@ -298,6 +309,18 @@ impl LayeredFleet {
 
     pub(crate) const fn has_catalogs(&self) -> bool {
         matches!(self.table.form, Form::Manifest { .. })
+    }
+
+    /// Whether its keys are the variables of HCL.
+    pub(crate) const fn has_variables(&self) -> bool {
+        matches!(self.table.form, Form::Manifest { .. } | Form::Stacks(_))
+    }
+
+    /// Takes `var.zone` as `zone` in a stack.
+    pub(crate) fn own_key<'k>(&self, key: &'k LookupKey) -> Cow<'k, LookupKey> {
+        let name = key.as_str().strip_prefix("var.").filter(|_| self.stacks().is_some());
+        let parsed = name.and_then(|it| LookupKey::parse(it, Dialect::Hiera).ok());
+        parsed.map_or(Cow::Borrowed(key), Cow::Owned)
     }
 
     pub(crate) const fn terms(&self) -> Terms {

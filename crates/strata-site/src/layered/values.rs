@@ -22,6 +22,7 @@ pub(crate) struct Link {
 impl LayeredFleet {
     /// Looks up a key as `compile` and `resolve` see it. Only a declared or encrypted secret is marked.
     pub fn value(&self, host: HostId, key: &LookupKey) -> Result<Option<Value>, Diagnostics> {
+        let key = &*self.own_key(key);
         let values = self.result(host).as_ref().map_err(Clone::clone)?;
         let Some(root) = values.get(key.root()) else { return Ok(None) };
         let marks = root.marks();
@@ -36,6 +37,7 @@ impl LayeredFleet {
 
     /// Marks all secrets in a value of a key.
     pub fn with_secrets_marked(&self, key: &LookupKey, value: &Value) -> Value {
+        let key = self.own_key(key);
         self.mark(key.root(), key.segments(), value)
     }
 
@@ -96,6 +98,9 @@ impl LayeredFleet {
     /// Lists the layers of a host that have a part in a root key, lowest first.
     pub(crate) fn chain(&self, host: HostId, key: Key) -> Vec<Link> {
         let mut chain = Vec::new();
+        if !self.declares(host, key) {
+            return chain;
+        }
         for (level, choice) in self.table.choices[host as usize].iter().enumerate() {
             let Some(layer) = choice.layer() else { continue };
             let link = Link { level, layer };
@@ -165,7 +170,7 @@ pub(super) fn located(value: &Value, origin: Origin) -> Value {
 /// Gives a value of HCL the kinds that YAML and JSON have, so that it equals the same value from any site.
 ///
 /// An encrypted value becomes its ciphertext, and all that is computed from one a hidden null.
-pub(super) fn of_hcl(value: &Value) -> Value {
+pub(crate) fn of_hcl(value: &Value) -> Value {
     let data = match value.kind() {
         Kind::Marked(_) => of_hcl(&value.reveal(value.marks())).marked(value.marks()),
         Kind::Null => Value::NULL,

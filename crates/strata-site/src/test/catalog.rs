@@ -2,12 +2,13 @@
 
 use strata_diagnostics::Diagnostics;
 use strata_puppet::catalog::forms;
+use strata_terraform::{Item, ItemKind};
 use strata_value::{Key, Map, Step, Value};
 
 use super::expression::Truth;
 use super::{Observed, Problem};
 use crate::catalog::{HostCatalog, Resource, hides_classes};
-use crate::layered::LayeredFleet;
+use crate::layered::{LayeredFleet, of_hcl};
 use crate::secrets::content;
 use crate::secrets::marks::{hidden_if, redacted};
 use crate::{AnyFleet, Fleet, HostId, Location, State};
@@ -51,6 +52,9 @@ fn of_layers(
     expectations: &[&Expectation],
 ) -> Result<Vec<Truth>, Diagnostics> {
     fleet.result(host).as_ref().map_err(Clone::clone)?;
+    if let Some(items) = fleet.items(host) {
+        return of_stack(fleet, &items?, expectations);
+    }
     // Of a document, a test can only expect that it resolves.
     if !fleet.has_catalogs() {
         return Ok(expectations.iter().map(|_| Truth::Holds).collect());
@@ -82,6 +86,54 @@ fn of_layers(
         judge(reference, found, attributes.as_ref())
     };
     Ok(expectations.iter().map(one).collect())
+}
+
+fn of_stack(
+    fleet: &LayeredFleet,
+    items: &[Item],
+    expectations: &[&Expectation],
+) -> Result<Vec<Truth>, Diagnostics> {
+    for item in items {
+        item.value.as_ref().map_err(Clone::clone)?;
+    }
+    let one = |expectation: &&Expectation| {
+        let Expectation::Resource { reference, attributes } = expectation else {
+            return Truth::Holds;
+        };
+        let item = items.iter().find(|it| it.address == *reference);
+        let may_be_meant = |it: &Item| {
+            let block = it.address.split_once("[*]").map(|(block, _)| block);
+            block.is_some_and(|it| {
+                reference
+                    .strip_prefix(it)
+                    .is_some_and(|rest| rest.starts_with(['[', '.']) || rest.is_empty())
+            })
+        };
+        if item.is_none() && items.iter().any(may_be_meant) {
+            return Truth::Unknown;
+        }
+        let found = item.map(|item| Found {
+            reference: reference.clone(),
+            location: Location::at(item.span.start, &fleet.sources),
+            attribute: Box::new(|name| argument_of(item, name)),
+        });
+        judge(reference, found, attributes.as_ref())
+    };
+    Ok(expectations.iter().map(one).collect())
+}
+
+/// An output or a local has the one attribute `value`.
+fn argument_of(item: &Item, name: Key) -> State {
+    let value = match (&item.value, item.kind) {
+        (Ok(whole), ItemKind::Value) if name.as_str() == Some("value") => Some(whole),
+        (Ok(whole), ItemKind::Block) => whole.step(Step::Key(name)),
+        _ => None,
+    };
+    match value {
+        Some(value) if value.contains_unknown() => State::Unknown,
+        Some(value) => State::Value(content::mark(&of_hcl(value))),
+        None => State::Missing,
+    }
 }
 
 fn of_puppet(

@@ -182,6 +182,10 @@ impl Reader<'_> {
         for entry in entries {
             let text = entry.key.to_string();
             let (reference, hint) = match self.project {
+                Some(Project::Stacks(_)) => (
+                    text.contains('.').then_some(text),
+                    "write its address, such as `aws_vpc.main`",
+                ),
                 Some(_) => (is_id(&text).then_some(text), "write its id, such as `service.nginx`"),
                 None => (reference(&text), "write it as `Service[nginx]`"),
             };

@@ -28,6 +28,18 @@ const HEAD_OF_LAYERS: &str = "\
 
 ";
 
+const FOR_STACKS: &str = "\
+# `strata test` checks these for every stack. A test may have:
+#
+#   where: name endsWith \":live\"    the stacks; by default, all
+#   expect: {var.size: m5.large}    exact values
+#   resources:                      arguments by address
+#     aws_db_instance.main: {deletion_protection: true}
+
+- name: every stack evaluates without an error
+  compiles: true
+";
+
 const WITHOUT_DATA: &str = "\
 - name: retired keys stay retired
   absent: [profile::legacy]
@@ -40,6 +52,9 @@ pub fn first(fleet: Option<&Fleet>) -> String {
 
 /// Like [`first`], for any kind of site.
 pub fn first_of_any(fleet: Option<&dyn AnyFleet>) -> String {
+    if fleet.is_some_and(<dyn AnyFleet>::has_stacks) {
+        return FOR_STACKS.to_owned();
+    }
     let test = match fleet.and_then(first_shared_line) {
         Some(line) => format!("- name: all hosts share this value\n  expect:\n    {line}"),
         None => WITHOUT_DATA.to_owned(),

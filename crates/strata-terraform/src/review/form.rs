@@ -27,14 +27,19 @@ const RESERVED: [&str; 9] = [
 ];
 
 /// A block with errors.
-pub(super) struct Malformed {
+#[derive(Debug)]
+pub(crate) struct Malformed {
     pub(super) address: String,
     /// The digest of the block. A later version of Terraform may accept it, and then all of it counts.
     pub(super) code: u64,
     pub(super) errors: Diagnostics,
 }
 
-pub(super) fn of_module(declared: &Declarations) -> Vec<Malformed> {
+pub(super) fn of_module(declared: &Declarations) -> &[Malformed] {
+    declared.malformed.get_or_init(|| of_files(declared))
+}
+
+fn of_files(declared: &Declarations) -> Vec<Malformed> {
     let mut schema = Schema::new().block("variable", ["name"]).block("output", ["name"]);
     for (name, labels) in EVALUATED {
         schema = schema.block(name, labels.iter().copied());
@@ -72,11 +77,16 @@ pub(super) fn of_module(declared: &Declarations) -> Vec<Malformed> {
 }
 
 /// Lists the arguments and blocks of a call that its local module does not take, by name.
-pub(super) fn of_call(call: &blocks::Block, child: &Declarations) -> Vec<(String, Diagnostics)> {
+pub(super) fn of_call(
+    call: &blocks::Block,
+    child: &Declarations,
+    is_installed: bool,
+) -> Vec<(String, Diagnostics)> {
     let mut all = Vec::new();
     for (name, expression) in &call.body.arguments {
         let name = name.to_string();
-        if name != "source" && !child.variables.contains_key(&name) {
+        let is_own = name == "source" || name == "version" && is_installed;
+        if !is_own && !child.variables.contains_key(&name) {
             let error = Diagnostic::error(
                 "module-undeclared",
                 format!("the module has no variable `{name}`"),

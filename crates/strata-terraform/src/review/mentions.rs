@@ -45,6 +45,11 @@ impl Mention {
         is_argument && file.match_indices('/').any(|(at, _)| fits(&self.pattern, &file[..at]))
     }
 
+    /// Whether no part of it is unknown.
+    pub fn is_exact(&self) -> bool {
+        !self.pattern.contains(ANY)
+    }
+
     pub(super) fn new(kind: MentionKind, written: &str, configuration: &Configuration) -> Self {
         let home = &configuration.home;
         let pattern = match written.split_once(ANY) {

@@ -29,6 +29,7 @@ use strata_value::{Key, Marks, Type, Value};
 
 use crate::run::Run;
 use crate::{Module, digest};
+pub(crate) use form::Malformed;
 pub use mentions::{Mention, MentionKind};
 
 /// All that decides the plan of a module. It holds secrets in plain text, so it has no `Debug`.
@@ -58,6 +59,8 @@ pub struct Concern {
     pub span: Span,
     /// How it differs.
     pub kind: ConcernKind,
+    /// The expressions that only the old side has, and those of the new one. There are none if it has a secret.
+    pub code: [Vec<Span>; 2],
 }
 
 /// The kind of a [`Concern`].
@@ -68,6 +71,8 @@ pub enum ConcernKind {
     Fails(Diagnostics),
     /// Its own code differs, and the effect depends on an unknown value.
     Code,
+    /// It may read a file that differs.
+    File,
     /// Anything else, such as its inputs or its type. This usually follows from a difference between the items.
     Other,
 }
@@ -83,8 +88,11 @@ struct Address {
 #[derive(Default)]
 struct Statement {
     span: Span,
-    /// The digests of its expressions. Repeated nested blocks give several.
-    code: BTreeSet<u64>,
+    /// The digests of its expressions, with their locations. Repeated nested blocks give several.
+    code: BTreeMap<u64, Span>,
+    /// The files that its functions may read for an unknown result.
+    reads: BTreeSet<Mention>,
+    has_secret: bool,
     is_open: bool,
     /// The sum of the digests of all that a plan can observe. It is zero for a known local.
     evidence: u64,
@@ -123,7 +131,7 @@ impl Review {
                 continue;
             }
             let block = address.with_part("");
-            let is_edited = before.code != after.code
+            let is_edited = before.code.keys().ne(after.code.keys())
                 && self.statements.contains_key(&block)
                 && new.statements.contains_key(&block);
             let kind = match (&before.errors, &after.errors) {
@@ -132,9 +140,23 @@ impl Review {
                 _ => ConcernKind::Other,
             };
             let span = if after.span.is_none() { before.span } else { after.span };
-            concerns.push(Concern { address: block.block, path: address.path(), span, kind });
+            let code = [before.code_beyond(after), after.code_beyond(before)];
+            concerns.push(Concern { address: block.block, path: address.path(), span, kind, code });
         }
         concerns
+    }
+
+    /// Lists the statements with an unknown value, for which a function may read one of some files.
+    pub fn readers_of(&self, is_among: impl Fn(&Mention) -> bool) -> Vec<Concern> {
+        let readers = self.statements.iter().filter(|(_, it)| it.reads.iter().any(&is_among));
+        let concern = |(address, statement): (&Address, &Statement)| Concern {
+            address: address.block.clone(),
+            path: address.path(),
+            span: statement.span,
+            kind: ConcernKind::File,
+            code: Default::default(),
+        };
+        readers.map(concern).collect()
     }
 
     fn statement(&mut self, address: &Address, span: Span) -> &mut Statement {
@@ -157,6 +179,16 @@ impl Address {
 }
 
 impl Statement {
+    fn code_beyond(&self, other: &Self) -> Vec<Span> {
+        if self.has_secret || other.has_secret {
+            return Vec::new();
+        }
+        let own = self.code.iter().filter(|(digest, _)| !other.code.contains_key(digest));
+        let mut spans: Vec<_> = own.map(|(_, span)| *span).filter(|it| !it.is_none()).collect();
+        spans.sort_unstable_by_key(|it| it.start);
+        spans
+    }
+
     fn observe(&mut self, evidence: impl std::hash::Hash) {
         self.evidence = self.evidence.wrapping_add(digest::of(evidence));
     }

@@ -113,7 +113,7 @@ impl Workspace {
         unlisted: Option<Sample>,
     ) -> Result<(Facts, Diagnostics), Diagnostics> {
         let mut warnings = Diagnostics::new();
-        if self.options.select.is_broad() || self.needs_all_hosts() {
+        if self.options.select.is_broad() || self.needs_all_hosts() || self.has_stacks() {
             let host = Select::the_one(self.selected_hosts()?.to_vec(), option)?;
             return Ok((host, warnings));
         }
@@ -300,6 +300,10 @@ impl Workspace {
         &self,
         environment: Option<&str>,
     ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
+        if let Some(site) = &self.options.tree.stack_site {
+            let (hosts, notes) = self.stacks_as_hosts(site)?;
+            return self.in_order(hosts, None, notes);
+        }
         let path = self.facts_path()?;
         let is_default = self.options.facts.is_none();
         if is_default && !path.is_dir() {
@@ -344,6 +348,13 @@ impl Workspace {
     }
 
     pub(crate) fn no_hosts(&self) -> Result<Diagnostic, Diagnostics> {
+        if self.has_stacks() {
+            let error = Diagnostic::error(
+                NO_FACTS,
+                "found no stack; Strata cannot read units of Terragrunt",
+            );
+            return Ok(error.hint("list the root modules as `[[stack]]` in `strata.toml`"));
+        }
         Ok(Diagnostic::error(NO_FACTS, "there are no facts, and so no hosts")
             .hint(self.facts_hint()?))
     }

@@ -73,12 +73,18 @@ pub struct Linted<S = Site> {
 pub struct LintedSite {
     sources: Arc<SourceMap>,
     hiera: Option<Site>,
+    has_stacks: bool,
 }
 
 impl LintedSite {
     /// The files that locations refer to.
     pub const fn sources(&self) -> &Arc<SourceMap> {
         &self.sources
+    }
+
+    /// Whether it is a Terraform repository.
+    pub const fn has_stacks(&self) -> bool {
+        self.has_stacks
     }
 
     /// See [`Site::has_ordinary_values`]. The layers of a project are never quoted.
@@ -131,7 +137,11 @@ impl Workspace {
         }
         let Linted { site, report, older, hosts, config, repository, fixes } =
             self.lint(options)?;
-        let site = LintedSite { sources: Arc::clone(site.sources()), hiera: Some(site) };
+        let site = LintedSite {
+            sources: Arc::clone(site.sources()),
+            hiera: Some(site),
+            has_stacks: false,
+        };
         Ok(Linted { site, report, older, hosts, config, repository, fixes })
     }
 

@@ -65,7 +65,7 @@ pub(super) fn lint(
     };
     Ok(Linted {
         older: filter.apply(&mut report, &sources),
-        site: LintedSite { sources, hiera: None },
+        site: LintedSite { sources, hiera: None, has_stacks: workspace.has_stacks() },
         report,
         hosts: selected.as_ref().unwrap_or(&hosts).len(),
         config: Some(config),

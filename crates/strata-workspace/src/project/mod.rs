@@ -118,7 +118,7 @@ pub(crate) fn reading(files: &Arc<dyn Files>, sources: &Arc<SourceMap>) -> Readi
 /// Returns the error for a command or an option that a project does not have.
 pub fn only_for_hiera(what: &str) -> Diagnostics {
     Diagnostic::error("usage", format!("{what} is only for a Hiera tree"))
-        .note(format!("`{}` names a layered manifest or a CCM document", Settings::FILE_NAME))
+        .note("the site is a layered manifest, a CCM document or a Terraform repository")
         .hint("remove it, or name a tree with `--config`")
         .into()
 }

@@ -7,14 +7,16 @@ use strata_diagnostics::Diagnostics;
 use strata_files::Changes;
 use strata_files::path::PathExt as _;
 use strata_hiera::Facts;
-use strata_site::AnyFleet;
 use strata_site::diff::{Gap, Ledger};
 use strata_site::layered::{LayeredFleet, Project};
+use strata_site::{AnyFleet, host_name};
 use strata_sources::Version as GitVersion;
 
 use super::{paths, reading};
 use crate::host_files::HostFiles;
 use crate::repository::real;
+use crate::terraform::Chosen;
+use crate::terraform::site::StackSite;
 use crate::{Comparison, Settings, Sides};
 
 /// What a comparison of two revisions of a project needs.
@@ -35,6 +37,17 @@ impl Revisions {
         is_wanted: Option<&dyn Fn(&str) -> bool>,
     ) -> Result<Comparison<dyn AnyFleet>, Diagnostics> {
         let sides = Sides::of_versions(root, versions)?;
+        if let Project::Stacks(_) = self.project {
+            let site = StackSite::around(&self.settings);
+            let names: Vec<_> = hosts.iter().map(host_name).collect();
+            let diff =
+                site.compare(&sides, Chosen::Exactly(&names), &|_| true, &Arc::default())?.diff;
+            let fleet = |files| {
+                Arc::new(LayeredFleet::new(&self.project, &reading(&files, &Arc::default()), hosts))
+            };
+            let [old, new] = sides.files().map(fleet);
+            return Ok(Comparison { diff, fleets: [old, new], pair: None });
+        }
         let [old, new] = sides.files().map(|files| {
             // The change may be that the site file names another manifest.
             let named = self.settings.in_version(&*files).and_then(|it| it.project);

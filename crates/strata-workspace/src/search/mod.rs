@@ -54,20 +54,21 @@ pub(crate) struct Found {
 }
 
 impl Found {
-    /// `directory` is where the user works, and starts all paths.
-    pub(crate) fn from(directory: &Path, extent: Extent) -> Result<Self, Diagnostics> {
+    /// `directory` is where the user works, and starts all paths. Returns `None` if there is no hierarchy at all.
+    pub(crate) fn search(directory: &Path, extent: Extent) -> Result<Option<Self>, Diagnostics> {
         let repository = settings::find(directory, ".git");
         let top =
             repository.as_deref().filter(|_| extent == Extent::Repository).unwrap_or(directory);
-        let mut found = match nearest(directory, top) {
-            Some(found) => found,
+        let found = match nearest(directory, top) {
             None => among_candidates(directory, top)?,
+            nearest => nearest,
         };
+        let Some(mut found) = found else { return Ok(None) };
         found.is_checkout = repository.is_some();
         if found.is_checkout || extent == Extent::Below {
             parts::complete(&mut found, directory);
         }
-        Ok(found)
+        Ok(Some(found))
     }
 
     /// Finds the parts around a hierarchy that an option names, if that has its data only on a server.
@@ -232,19 +233,25 @@ fn nearest(directory: &Path, top: &Path) -> Option<Found> {
     None
 }
 
-fn among_candidates(directory: &Path, top: &Path) -> Result<Found, Diagnostics> {
+fn among_candidates(directory: &Path, top: &Path) -> Result<Option<Found>, Diagnostics> {
     let mut all = candidates::below(directory);
     if all.iter().all(|it| it.is_for_tests) && top != directory {
         all = candidates::below(top);
     }
-    let is_module = candidates::is_module(&real(top)) && all.iter().all(|it| it.is_for_tests);
+    // Repositories of other tools have a `metadata.json` too.
+    let has_puppet_code = ["manifests", "hiera.yaml", "functions", "types", "lib/puppet"]
+        .iter()
+        .any(|it| top.join(it).exists());
+    let is_module = has_puppet_code
+        && candidates::is_module(&real(top))
+        && all.iter().all(|it| it.is_for_tests);
     if is_module {
-        return Ok(Found { config: Some(top.join("hiera.yaml")), ..Found::default() });
+        return Ok(Some(Found { config: Some(top.join("hiera.yaml")), ..Found::default() }));
     }
     let own: Vec<_> = all.iter().filter(|it| !it.is_for_tests).collect();
     let beside_code: Vec<_> = own.iter().copied().filter(|it| it.is_beside_code()).collect();
     let chosen = match (&all[..], &own[..], &beside_code[..]) {
-        ([], ..) => return Err(nothing_in(directory)),
+        ([], ..) => return Ok(None),
         ([only], ..) => only,
         (_, [only], _) | (.., [only]) => *only,
         _ => for_production(&own).ok_or_else(|| several(&all))?,
@@ -255,7 +262,7 @@ fn among_candidates(directory: &Path, top: &Path) -> Result<Found, Diagnostics> 
         _ => Found::of_config(chosen.path.clone()),
     };
     let others = all.iter().filter(|it| it.path != chosen.path).map(|it| it.path.clone());
-    Ok(Found { others: others.collect(), is_for_tests: chosen.is_for_tests, ..found })
+    Ok(Some(Found { others: others.collect(), is_for_tests: chosen.is_for_tests, ..found }))
 }
 
 fn for_production<'c>(candidates: &[&'c Candidate]) -> Option<&'c Candidate> {
@@ -263,7 +270,12 @@ fn for_production<'c>(candidates: &[&'c Candidate]) -> Option<&'c Candidate> {
     if let [only] = named[..] { Some(only) } else { None }
 }
 
-fn nothing_in(directory: &Path) -> Diagnostics {
+pub(crate) fn nothing_in(directory: &Path) -> Diagnostics {
+    match projects::below(directory) {
+        Ok(Some(project)) => return projects::unnamed(&project),
+        Ok(None) => {}
+        Err(several) => return several,
+    }
     let hint = match settings::find(directory, "hiera.yaml") {
         _ if is_environment(directory) => {
             "pass the Puppet server's hiera.yaml with `--global-config FILE --datadir DIR`"

@@ -1,6 +1,6 @@
-//! Finds a layered manifest or a CCM document for `strata init`. Without a site file, no other command looks for one.
+//! Finds a layered manifest or a CCM document for `strata init`. Other commands only say that there is one.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use strata_codec::Limits;
 use strata_codec::yaml::{self, Flavor};
@@ -11,6 +11,7 @@ use strata_site::layered::Project;
 use strata_value::Value;
 
 use super::listed;
+use crate::Settings;
 use crate::layout::disk;
 
 /// A manifest or a document is near the top. Deeper files are layers, facts and fixtures.
@@ -39,6 +40,44 @@ pub(crate) fn below(directory: &Path) -> Result<Option<Project>, Diagnostics> {
     let error = Diagnostic::error("usage", format!("there are several sites here: {paths}"));
     let hint = "write `strata.toml` yourself, with `data-hierarchy = \"FILE\"` or `document = \"FILE\"` under `[site]`";
     Err(error.hint(hint).into())
+}
+
+/// Returns the error for a project that no site file names.
+pub(super) fn unnamed(project: &Project) -> Diagnostics {
+    let file = listed([Path::new(project.file())]);
+    let (kind, other_way) = match project {
+        Project::Manifest { .. } => {
+            ("a layered project", format!("pass `--data-hierarchy {}`", project.file()))
+        }
+        _ => ("a CCM document", format!("run `strata resolve {}` for one host", project.file())),
+    };
+    let error = Diagnostic::error(
+        "usage",
+        format!("found {kind}, {file}, but no `{}`", Settings::FILE_NAME),
+    );
+    error.hint(format!("run `strata init`, or {other_way}")).into()
+}
+
+/// Returns the project of `--data-hierarchy`, with the directory that has its facts and tests.
+pub(crate) fn of_manifest(
+    manifest: &Path,
+    site: &Settings,
+) -> Result<(Project, PathBuf), Diagnostics> {
+    crate::repository::existing(manifest)?;
+    let manifest = manifest.slashed().into_owned();
+    let configuration = match site.project() {
+        Some(Project::Manifest { configuration, .. }) => Some(configuration.clone()),
+        _ => root_module(&*disk(), ".", &manifest),
+    };
+    let Some(configuration) = configuration else {
+        let error =
+            Diagnostic::error("usage", format!("there is no `.hcl` file at or above `{manifest}`"));
+        return Err(error
+            .hint("name the directory of the root module as `configuration` in `strata.toml`")
+            .into());
+    };
+    let home = site.file().and_then(Path::parent).unwrap_or(Path::new(&configuration)).to_owned();
+    Ok((Project::Manifest { configuration, manifest }, home))
 }
 
 fn project(files: &dyn Files, top: &str, path: &str) -> Option<Project> {

@@ -1,13 +1,17 @@
 //! Writes the first site file.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
-use strata_diagnostics::Diagnostics;
+use strata_diagnostics::{Diagnostics, count};
 use strata_files::path::{PathExt as _, clean};
 use strata_site::layered::Project;
+use strata_terraform::stacks::StackDefinition;
 
 use super::Settings;
-use crate::search::{Extent, Found, projects};
+use crate::layout::disk;
+use crate::search::{Extent, Found, nothing_in, projects};
+use crate::terraform::site::StackSite;
 
 const HEAD: &str = "\
 # Strata reads this file when it runs in this directory or below it.
@@ -19,35 +23,87 @@ const HEAD: &str = "\
 impl Settings {
     /// Looks for a site and for facts in a directory, and returns the text of a site file for them.
     pub fn draft(directory: &Path) -> Result<String, Diagnostics> {
-        Ok(match find(directory)? {
-            Draft::Tree(found) => found.site_file(directory),
-            Draft::Project(project) => site_file(&project, directory),
-        })
+        let Draft { main, stacks } = find(directory)?;
+        let start = match main {
+            Some(Main::Tree(found)) => found.site_file(directory),
+            Some(Main::Project(project)) => site_file(&project, directory),
+            None => format!("{}{}", HEAD.trim_end_matches("[site]\n"), common_settings("legacy_*")),
+        };
+        Ok(start + &stack_tables(&stacks))
     }
 
     /// Says in a few words which site a [draft](Self::draft) names.
     pub fn describe_draft(directory: &Path) -> Result<String, Diagnostics> {
-        Ok(match find(directory)? {
-            Draft::Tree(found) => found.description(),
-            Draft::Project(Project::Manifest { configuration, manifest }) => {
+        let Draft { main, stacks } = find(directory)?;
+        let mut parts = Vec::from_iter(main.map(|main| match main {
+            Main::Tree(found) => found.description(),
+            Main::Project(Project::Manifest { configuration, manifest }) => {
                 format!("the layers of `{manifest}`, for the configuration in `{configuration}`")
             }
-            Draft::Project(project) => format!("the CCM document `{}`", project.file()),
-        })
+            Main::Project(project) => format!("the CCM document `{}`", project.file()),
+        }));
+        if !stacks.is_empty() {
+            parts.push(format!(
+                "{} of Terraform; correct them in the file",
+                count(stacks.len(), "stack")
+            ));
+        }
+        Ok(parts.join(", and "))
     }
 }
 
-enum Draft {
+struct Draft {
+    main: Option<Main>,
+    /// Their paths start at the site file.
+    stacks: Vec<StackDefinition>,
+}
+
+enum Main {
     Tree(Box<Found>),
     Project(Project),
 }
 
 /// A Hiera tree comes first, because its data may look like anything.
 fn find(directory: &Path) -> Result<Draft, Diagnostics> {
-    match Found::from(directory, Extent::Below) {
-        Ok(found) => Ok(Draft::Tree(Box::new(found))),
-        Err(errors) => projects::below(directory)?.map(Draft::Project).ok_or(errors),
+    let main = match Found::search(directory, Extent::Below) {
+        Ok(Some(found)) => Some(Main::Tree(Box::new(found))),
+        Ok(None) => projects::below(directory)?.map(Main::Project),
+        Err(errors) => Some(projects::below(directory)?.map(Main::Project).ok_or(errors)?),
+    };
+    let settings = Settings { directory: directory.to_owned(), ..Settings::default() };
+    let site = StackSite::around(&settings);
+    let mut stacks = Vec::new();
+    if StackSite::exists(&settings, main.is_some()) {
+        let found = site.find(&disk(), &Arc::default())?.stacks;
+        stacks.extend(found.into_iter().map(|it| it.seen_from(&site.repository.scope)));
     }
+    if main.is_none() && stacks.is_empty() {
+        return Err(nothing_in(directory));
+    }
+    Ok(Draft { main, stacks })
+}
+
+fn stack_tables(stacks: &[StackDefinition]) -> String {
+    let mut text = String::new();
+    if !stacks.is_empty() {
+        text.push_str(
+            "\n# A stack is a root module of Terraform with the options that you plan it with.\n",
+        );
+        text.push_str(
+            "# The last of its `var-files` wins. Without a `workspace`, it stands for any.",
+        );
+    }
+    for StackDefinition { name, directory, var_files, workspace, .. } in stacks {
+        let mut lines =
+            vec![format!("name = {}", quoted(name)), format!("directory = {}", quoted(directory))];
+        if !var_files.is_empty() {
+            let files: Vec<_> = var_files.iter().map(|it| quoted(it)).collect();
+            lines.push(format!("var-files = [{}]", files.join(", ")));
+        }
+        lines.extend(workspace.iter().map(|it| format!("workspace = {}", quoted(it))));
+        text.extend(["\n[[stack]]\n", &lines.join("\n"), "\n"]);
+    }
+    text
 }
 
 /// The paths of the project are relative to `directory`.

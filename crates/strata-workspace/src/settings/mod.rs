@@ -11,6 +11,7 @@ use strata_files::path::PathExt as _;
 use strata_hiera::Dialect;
 use strata_site::layered::Project;
 use strata_site::{lint, secrets};
+use strata_terraform::stacks::StackDefinition;
 
 use crate::input;
 pub use read::rule_named;
@@ -25,6 +26,8 @@ pub struct Settings {
     pub(crate) directory: PathBuf,
     /// The layered manifest or the document. It excludes the settings of a Hiera tree.
     pub(crate) project: Option<Project>,
+    /// Those of `[[stack]]`. Their paths start at the site file.
+    pub(crate) stacks: Vec<StackDefinition>,
     pub(crate) config: Option<PathBuf>,
     pub(crate) global_config: Option<PathBuf>,
     pub(crate) environmentpath: Option<PathBuf>,
@@ -138,11 +141,7 @@ impl Settings {
 
 /// Returns the way from a directory up to the nearest one that has `name`, such as `../..`.
 pub(crate) fn find(directory: &Path, name: &str) -> Option<PathBuf> {
-    let here = if directory.is_absolute() {
-        directory.to_owned()
-    } else {
-        std::env::current_dir().ok()?.join(directory)
-    };
+    let here = crate::real(directory);
     // A dangling link counts, so that it gives an error instead of another site's settings.
     let steps = here.ancestors().position(|dir| dir.join(name).symlink_metadata().is_ok())?;
     let mut found = directory.to_owned();

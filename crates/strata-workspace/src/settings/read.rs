@@ -10,6 +10,7 @@ use strata_site::layered::Project;
 use strata_site::lint::{self, Rule};
 use strata_site::samples::System;
 use strata_site::secrets::Names;
+use strata_terraform::stacks::StackDefinition;
 use toml_span::value::Key;
 use toml_span::{ErrorKind, Span, Value};
 
@@ -84,17 +85,54 @@ impl Reader<'_> {
         let mut site = Settings::default();
         let mut secret_names = Names::default();
         let mut puppetdb = Settings::default();
+        let mut stacks = Vec::new();
         for (key, value) in self.entries(root) {
             match &*key.name {
                 "site" => site = self.site(value),
                 "lint" => self.lint(value),
                 "secrets" => secret_names = self.secrets(value),
                 "puppetdb" => puppetdb = self.puppetdb(value),
-                _ => self.unknown_setting(key, &["site", "lint", "secrets", "puppetdb"]),
+                "stack" => stacks = self.stacks(value),
+                _ => self.unknown_setting(key, &["site", "lint", "secrets", "puppetdb", "stack"]),
             }
         }
         let Settings { host_filter, more_facts, .. } = puppetdb;
-        Settings { host_filter, more_facts, secret_names, ..site }
+        Settings { stacks, host_filter, more_facts, secret_names, ..site }
+    }
+
+    fn stacks(&mut self, value: &Value<'_>) -> Vec<StackDefinition> {
+        if value.as_array().is_none() {
+            self.error(value.span, "expected a list of tables", "start each with `[[stack]]`");
+        }
+        let mut stacks: Vec<StackDefinition> = Vec::new();
+        for table in value.as_array().into_iter().flatten() {
+            let stack = self.stack(table);
+            if stacks.iter().any(|it| it.name == stack.name) {
+                let message = format!("there are two stacks `{}`", stack.name.escape_debug());
+                self.error(table.span, &message, "give each its own `name`");
+            }
+            stacks.push(stack);
+        }
+        stacks
+    }
+
+    fn stack(&mut self, table: &Value<'_>) -> StackDefinition {
+        if !table.has_key("directory") {
+            self.error(table.span, "the stack has no `directory`", "name that of its root module");
+        }
+        let mut stack = StackDefinition::new(".");
+        let mut name = None;
+        for (key, value) in self.entries(table) {
+            match &*key.name {
+                "name" => name = self.string(value),
+                "directory" => stack.directory = join(".", self.string(value).unwrap_or(".")),
+                "var-files" => stack.var_files = self.owned_strings(value),
+                "workspace" => stack.workspace = self.string(value).map(str::to_owned),
+                _ => self.unknown_setting(key, &["name", "directory", "var-files", "workspace"]),
+            }
+        }
+        stack.name = name.unwrap_or(&stack.directory).to_owned();
+        stack
     }
 
     fn puppetdb(&mut self, table: &Value<'_>) -> Settings {

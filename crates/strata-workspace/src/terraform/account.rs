@@ -33,6 +33,34 @@ pub(super) struct Account<'a> {
     variables: BTreeSet<&'a str>,
     changes: &'a Changes,
     files: [Arc<dyn Files>; 2],
+    /// Is set for one of the stacks of a repository.
+    neighbors: Option<&'a AllStacks>,
+}
+
+/// The absolute paths that the stacks of a repository have.
+#[derive(Default)]
+pub(super) struct AllStacks {
+    pub roots: BTreeSet<PathBuf>,
+    pub var_files: BTreeSet<PathBuf>,
+}
+
+/// What one stack says about the changed files.
+#[derive(Default)]
+pub(super) struct Verdicts {
+    pub files: Vec<Verdict>,
+    /// All else that was not compared.
+    pub gaps: Vec<(Gap, String)>,
+}
+
+pub(super) struct Verdict {
+    pub path: String,
+    /// From the top of the repository.
+    name: String,
+    pub result: Result<Evidence, Gap>,
+    is_loaded: bool,
+    is_looked_at: bool,
+    /// Whether the stack has a path that may stand for it.
+    is_mentioned: bool,
 }
 
 /// A file that differs.
@@ -50,41 +78,53 @@ impl<'a> Account<'a> {
         let mentions = plans.iter().flat_map(|it| &it.review.mentions).collect();
         let items = plans.iter().flat_map(|it| &it.items);
         let variables = items.filter_map(|it| it.address.strip_prefix("var.")).collect();
-        Self { plans, mentions, variables, changes: &revisions.changes, files: revisions.files() }
+        Self {
+            plans,
+            mentions,
+            variables,
+            changes: &revisions.changes,
+            files: revisions.files(),
+            neighbors: None,
+        }
     }
 
-    /// Whether a function may read a changed file for a result that is unknown.
-    pub(super) fn has_unfollowed_reads(&self) -> bool {
-        self.changed().any(|file| {
-            let mut mentions = self.mentions_of(&file);
-            mentions
-                .any(|it| it.kind == MentionKind::Function && (file.is_looked_at || !it.is_vague))
-        })
+    pub(super) const fn among(mut self, all: &'a AllStacks) -> Self {
+        self.neighbors = Some(all);
+        self
     }
 
-    /// Enters each changed file, and returns the names of the code that was compared.
-    pub(super) fn enter(&self, ledger: &mut Ledger<'_>, has_differences: bool) -> BTreeSet<String> {
-        let mut changed_code = BTreeSet::new();
+    /// Returns a test of whether a function that gets a path may read a changed file.
+    pub(super) fn changed_reads(&self) -> impl Fn(&Mention) -> bool + use<'a> {
+        let mut reads = BTreeSet::new();
         for file in self.changed() {
-            match self.judge(&file, has_differences) {
-                Ok(evidence) => {
-                    ledger.close(file.path, evidence);
-                    if file.is_loaded && evidence == Evidence::Compared {
-                        changed_code.insert(self.name(Path::new(file.path)));
-                    }
-                }
-                Err(gap) => ledger.leave_open(file.path, gap),
-            }
+            let mentions = self.mentions_of(&file).filter(|it| it.kind == MentionKind::Function);
+            reads.extend(mentions.filter(|it| file.is_looked_at || !it.is_vague));
+        }
+        move |mention| reads.contains(mention)
+    }
+
+    pub(super) fn verdicts(&self, has_differences: bool) -> Verdicts {
+        let mut verdicts = Verdicts::default();
+        for file in self.changed() {
+            verdicts.files.push(Verdict {
+                path: file.path.to_owned(),
+                name: self.name(Path::new(file.path)),
+                result: self.judge(&file, has_differences),
+                is_loaded: file.is_loaded,
+                is_looked_at: file.is_looked_at,
+                is_mentioned: !self.telling_mentions(&file).is_empty(),
+            });
         }
         // Both sides take an untracked file from the disk, where it may have been edited.
         if self.changes.has_working_tree {
             for path in self.plans.iter().flat_map(|it| it.loaded.iter().chain(&it.looked_at)) {
-                if self.changes.untracked.iter().any(|it| path.starts_with(it)) {
-                    ledger.add_gap(Gap::Untracked, self.name(path));
+                let is_installed = path.ancestors().any(|it| it.ends_with(".terraform/modules"));
+                if !is_installed && self.changes.untracked.iter().any(|it| path.starts_with(it)) {
+                    verdicts.gaps.push((Gap::Untracked, self.name(path)));
                 }
             }
         }
-        changed_code
+        verdicts
     }
 
     fn judge(&self, file: &Changed<'_>, has_differences: bool) -> Result<Evidence, Gap> {
@@ -93,7 +133,7 @@ impl<'a> Account<'a> {
             return Err(Gap::Submodule);
         }
         let gap = if is_absent { Gap::Submodule } else { Gap::File };
-        let mentions: Vec<_> = self.mentions_of(file).collect();
+        let mentions = self.telling_mentions(file);
         // With `source = "a.zip"` beside `etag = filemd5("a.zip")`, the difference already tells.
         if file.is_looked_at && (has_differences || mentions.is_empty()) {
             return Ok(Evidence::Compared);
@@ -111,6 +151,14 @@ impl<'a> Account<'a> {
                 && !self.is_in_root(file);
             return if is_shared { Err(gap) } else { Ok(Evidence::Compared) };
         }
+        if let Some(AllStacks { var_files, .. }) = self.neighbors {
+            // It is known which files each stack gets. And a path that is wholly unknown would name every stack.
+            let may_be_called = mentions.iter().any(|it| it.kind == MentionKind::Module);
+            let is_elsewhere = !may_be_called && !file.aliases.iter().any(|it| self.is_inside(it));
+            if is_elsewhere || file.aliases.iter().any(|it| var_files.contains(it)) {
+                return Ok(Evidence::NoInput);
+            }
+        }
         if self.may_set_variables(file) {
             return Err(Gap::VariableFile);
         }
@@ -126,7 +174,7 @@ impl<'a> Account<'a> {
 
     fn changed(&self) -> impl Iterator<Item = Changed<'a>> {
         self.changes.changed.iter().map(|path| {
-            let aliases = self.aliases(Path::new(path));
+            let aliases = aliases(Path::new(path), self.changes);
             // A changed link or submodule is above the files that were read through it.
             let is_among = |paths: &BTreeSet<PathBuf>| {
                 aliases.iter().any(|alias| {
@@ -139,28 +187,28 @@ impl<'a> Account<'a> {
         })
     }
 
-    fn aliases(&self, path: &Path) -> Vec<PathBuf> {
-        let mut aliases = vec![path.to_owned()];
-        let mut at = 0;
-        while at < aliases.len() && aliases.len() < MAX_ALIASES {
-            for (link, target) in &self.changes.links {
-                if !aliases[at].starts_with(link)
-                    && let Ok(rest) = aliases[at].strip_prefix(target)
-                {
-                    aliases.push(Path::new(link).iter().chain(rest).collect());
-                }
-            }
-            at += 1;
-        }
-        aliases
-    }
-
     fn mentions_of(&self, file: &Changed<'_>) -> impl Iterator<Item = &'a Mention> {
         let paths: Vec<_> = file.aliases.iter().map(|it| it.slashed().into_owned()).collect();
         self.mentions
             .iter()
             .copied()
             .filter(move |it| paths.iter().any(|path| it.covers(path, &self.changes.root)))
+    }
+
+    /// Among stacks, two kinds of guess would put most of them in doubt for any change.
+    fn telling_mentions(&self, file: &Changed<'_>) -> Vec<&'a Mention> {
+        let mut mentions: Vec<_> = self.mentions_of(file).collect();
+        let Some(all) = self.neighbors else { return mentions };
+        // `"projects/${data.google_project.this.number}"` is not about `projects/live.tfvars`.
+        if is_of_terraform(file.path) {
+            mentions.retain(|it| it.kind != MentionKind::Argument || it.is_exact());
+        }
+        // A module that is missing does not call another stack.
+        let module = self.module_around(Path::new(file.path));
+        if module.is_none_or(|it| all.roots.contains(it)) {
+            mentions.retain(|it| it.kind != MentionKind::Module);
+        }
+        mentions
     }
 
     fn differs_only_in_comments(&self, file: &Changed<'_>) -> bool {
@@ -221,22 +269,16 @@ impl<'a> Account<'a> {
         directories.find(|it| self.files.iter().any(|files| has_module(&**files, &it.slashed())))
     }
 
-    /// Whether a file is a document, or belongs to another tool. The lock file chooses providers.
+    /// A hidden directory that has one of the modules is no sign of another tool.
     fn is_incidental(&self, path: &Path) -> bool {
-        let is_above_module = |it: &Path| {
+        let is_above_module = |it: &&Path| {
             self.plans
                 .iter()
                 .flat_map(|plan| &plan.directories)
                 .any(|module| module.starts_with(it))
         };
-        let mut names =
-            path.ancestors().take_while(|it| !is_above_module(it)).filter_map(Path::file_name);
-        let is_hidden = names.any(|name| {
-            name.as_encoded_bytes().starts_with(b".")
-                && name != ".terraform"
-                && name != ".terraform.lock.hcl"
-        });
-        is_hidden || is_document(path) || path.extension().is_some_and(|it| it == "md")
+        let start = path.ancestors().find(is_above_module);
+        is_incidental(start.and_then(|it| path.strip_prefix(it).ok()).unwrap_or(path))
     }
 
     /// A side has no text if it lacks the file, or if that is very large.
@@ -257,4 +299,87 @@ impl Changed<'_> {
     fn has_suffix(&self, suffixes: &[&str]) -> bool {
         suffixes.iter().any(|it| self.path.ends_with(it))
     }
+}
+
+impl Verdicts {
+    pub(super) fn enter(&self, ledger: &mut Ledger<'_>) {
+        for Verdict { path, result, .. } in &self.files {
+            match *result {
+                Ok(evidence) => ledger.close(path, evidence),
+                Err(gap) => ledger.leave_open(path, gap),
+            }
+        }
+        for (gap, item) in &self.gaps {
+            ledger.add_gap(*gap, item);
+        }
+    }
+
+    /// Names the changed files of code and variables that were compared.
+    pub(super) fn changed_code(&self) -> BTreeSet<String> {
+        self.compared().filter(|it| it.is_loaded).map(|it| it.name.clone()).collect()
+    }
+
+    pub(super) fn has_compared(&self) -> bool {
+        self.compared().next().is_some()
+    }
+
+    pub(super) fn has_only_variable_files(&self) -> bool {
+        self.compared().all(|file| VARIABLES.iter().any(|it| file.path.ends_with(it)))
+    }
+
+    /// Lists the changed files that a function has read.
+    pub(super) fn read_by_functions(&self) -> impl Iterator<Item = &String> {
+        self.files.iter().filter(|it| it.is_looked_at).map(|it| &it.path)
+    }
+
+    /// Takes some files as those of other stacks, unless this one names them. `values/live.yaml` is not for a script.
+    pub(super) fn leave_to_others(&mut self, paths: &BTreeSet<String>) {
+        for file in &mut self.files {
+            if file.result == Err(Gap::File) && !file.is_mentioned && paths.contains(&file.path) {
+                file.result = Ok(Evidence::NoInput);
+            }
+        }
+    }
+
+    /// Says why the stack may change although no difference was found.
+    pub(super) fn doubt(&self) -> Option<String> {
+        let open = self.files.iter().find(|it| it.result.is_err())?;
+        Some(format!("a provider or a script may read `{}`", open.name))
+    }
+
+    fn compared(&self) -> impl Iterator<Item = &Verdict> {
+        self.files.iter().filter(|it| it.result == Ok(Evidence::Compared))
+    }
+}
+
+/// Lists the path of a file, and those that lead to it through links.
+pub(super) fn aliases(path: &Path, changes: &Changes) -> Vec<PathBuf> {
+    let mut aliases = vec![path.to_owned()];
+    let mut at = 0;
+    while at < aliases.len() && aliases.len() < MAX_ALIASES {
+        for (link, target) in &changes.links {
+            if !aliases[at].starts_with(link)
+                && let Ok(rest) = aliases[at].strip_prefix(target)
+            {
+                aliases.push(Path::new(link).iter().chain(rest).collect());
+            }
+        }
+        at += 1;
+    }
+    aliases
+}
+
+/// Whether a relative path is that of a document, or belongs to another tool. The lock file chooses providers.
+pub(super) fn is_incidental(path: &Path) -> bool {
+    let is_hidden = path.iter().any(|name| {
+        name.as_encoded_bytes().starts_with(b".")
+            && name != ".terraform"
+            && name != ".terraform.lock.hcl"
+    });
+    is_hidden || is_document(path) || path.extension().is_some_and(|it| it == "md")
+}
+
+/// Whether a file has code or variables, by its name.
+pub(super) fn is_of_terraform(path: &str) -> bool {
+    CODE.iter().chain(&VARIABLES).any(|it| path.ends_with(it))
 }

@@ -1,101 +1,112 @@
 //! Finds the differences between two states of a stack.
 //!
-//! The items give the differences that have values. The reviews add each statement that starts to fail, or whose
-//! code differs with an unknown effect. Their other concerns usually repeat a difference, so they are shown only
-//! if there is none. If the workspace is open, all this is done again for an unknown one.
+//! 1. The items give the differences that have values, once the old ones are at the addresses that they move to.
+//! 2. The reviews add each statement that starts to fail, that may read a changed file, or whose code differs
+//!    with an unknown effect. Their other concerns usually repeat a difference, so they wait in [`Found::remaining`].
+//! 3. `illustrate` gives the doubts values, where it can.
+//!
+//! If the workspace is open, the first two steps are taken again for an unknown one.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use strata_diagnostics::{Diagnostics, SourceMap};
-use strata_site::diff::Change;
+use strata_site::diff::{Change, Kind, ResourceFate};
 use strata_site::{Location, State};
-use strata_terraform::{Concern, ConcernKind, Doubt, Item, ItemKind, doubts, exact_numbers};
+use strata_terraform::{
+    Concern, ConcernKind, Doubt, Item, ItemKind, Mention, doubts, exact_numbers,
+};
 use strata_value::Value;
 
+use super::illustrate;
 use super::plan::{Plan, Side};
 
 #[derive(Default)]
 pub(super) struct Found {
     pub changes: Vec<Change>,
+    /// The doubts that are worth showing only if nothing else differs.
+    pub remaining: Vec<Change>,
     /// The items that fail on both sides, with their new errors.
     pub failing: BTreeMap<String, Diagnostics>,
+    /// The doubts about code, with what that is on each side.
+    pub code: Vec<(Change, Concern)>,
+    /// The paths that may read a changed file.
+    pub readers: Vec<Change>,
 }
 
-/// `has_other_files` says whether a function may read a changed file for an unknown result.
-pub(super) fn sides(
-    sides: &[Side; 2],
-    has_other_files: bool,
-    is_wanted: &dyn Fn(&str) -> bool,
-    sources: &SourceMap,
-) -> Found {
-    let comparer = Comparer { has_other_files, is_wanted, sources };
-    let (mut found, mut remaining) = comparer.plans(sides.each_ref().map(|side| &side.plan));
-    if sides.iter().any(|side| side.in_any_workspace.is_some()) {
-        let plans =
-            sides.each_ref().map(|side| side.in_any_workspace.as_ref().unwrap_or(&side.plan));
-        let (elsewhere, remaining_elsewhere) = comparer.plans(plans);
-        add_from_other_workspaces(&mut found.changes, elsewhere.changes);
-        add_from_other_workspaces(&mut remaining, remaining_elsewhere);
-    }
-    if found.changes.is_empty() {
-        found.changes = remaining;
-    }
-    found
-}
-
-struct Comparer<'c> {
-    has_other_files: bool,
-    is_wanted: &'c dyn Fn(&str) -> bool,
-    sources: &'c SourceMap,
+pub(super) struct Comparer<'c> {
+    /// Says whether a path stands for a changed file. It is `None` unless the sides are revisions.
+    pub is_changed: Option<&'c dyn Fn(&Mention) -> bool>,
+    pub is_wanted: &'c dyn Fn(&str) -> bool,
+    pub sources: &'c SourceMap,
 }
 
 /// The paths that have a change, without the keys of instances.
-struct Shown(BTreeSet<String>);
+pub(super) struct Shown(BTreeSet<String>);
 
 impl Comparer<'_> {
-    /// Also returns the doubts that are worth showing only if nothing else differs.
-    fn plans(&self, [old, new]: [&Plan; 2]) -> (Found, Vec<Change>) {
-        let mut found = self.items(&old.items, &new.items);
-        let shown = Shown::of(&found.changes);
+    pub(super) fn sides(&self, sides: &[Side; 2]) -> Found {
+        let mut found = self.plans(sides.each_ref().map(|side| &side.plan));
+        illustrate::add_values(&mut found, sides, self);
+        if sides.iter().any(|side| side.in_any_workspace.is_some()) {
+            let plans =
+                sides.each_ref().map(|side| side.in_any_workspace.as_ref().unwrap_or(&side.plan));
+            let Found { mut changes, remaining, code, readers, .. } = self.plans(plans);
+            changes.extend(code.into_iter().map(|(change, _)| change).chain(readers));
+            add_from_other_workspaces(&mut found.changes, changes);
+            add_from_other_workspaces(&mut found.remaining, remaining);
+        }
+        found
+    }
+
+    fn plans(&self, [old, new]: [&Plan; 2]) -> Found {
+        let mut found = self.items([old, new]);
         // `--key 'aws_instance.web?0?'` also asks for the statements of that block.
         let wanted = new.items.iter().filter(|it| (self.is_wanted)(&it.address));
         let wanted: BTreeSet<_> = wanted.map(|it| without_keys(&it.address)).collect();
-        let mut remaining = Vec::new();
-        for Concern { address, path, span, kind, .. } in old.review.concerns(&new.review) {
-            let is_named = (self.is_wanted)(&address);
-            if !is_named && !wanted.contains(&address) {
+        let mut concerns = old.review.concerns(&new.review);
+        concerns.extend(self.is_changed.into_iter().flat_map(|it| new.review.readers_of(it)));
+        for concern in concerns {
+            let Concern { address, path, span, .. } = &concern;
+            let is_named = (self.is_wanted)(address);
+            if !is_named && !wanted.contains(address) {
                 continue;
             }
             let doubt = |reason| {
-                Change::doubtful(&address, &path, reason, Location::at(span.start, self.sources))
+                Change::doubtful(address, path, reason, Location::at(span.start, self.sources))
             };
-            match kind {
+            match &concern.kind {
                 ConcernKind::Fails(errors) => {
                     // One error fails every statement that needs it.
-                    let state = State::failed(&errors, self.sources);
+                    let state = State::failed(errors, self.sources);
                     if found.changes.iter().all(|it| it.edit.new != state) {
                         found.changes.extend(Change::between(
-                            &address,
+                            address,
                             [&State::Missing, &state],
                             [self.sources; 2],
                         ));
                     }
                 }
-                ConcernKind::Code if !shown.covers(&path) => {
-                    found.changes.push(doubt("its code differs, and a value is unknown"));
+                ConcernKind::Code => {
+                    found.code.push((doubt("its code differs, and a value is unknown"), concern));
                 }
-                _ if is_named => remaining.push(doubt("its code, its inputs or its type differ")),
+                ConcernKind::File => found.readers.push(doubt("a file that it may read differs")),
+                _ if is_named => {
+                    found.remaining.push(doubt("its code, its inputs or its type differ"));
+                }
                 _ => {}
             }
         }
-        (found, remaining)
+        found
     }
 
-    fn items(&self, old_items: &[Item], new_items: &[Item]) -> Found {
-        let old = by_address(old_items);
+    fn items(&self, [old_plan, new_plan]: [&Plan; 2]) -> Found {
+        let new_items = &new_plan.items;
+        let (old_items, former) = new_plan.moves.applied_to(&old_plan.items, new_items);
+        let old = by_address(&old_items);
         let new = by_address(new_items);
+        let moved: BTreeSet<_> = former.keys().map(|it| without_keys(it)).collect();
         let mut all_doubts: BTreeMap<String, Vec<Doubt>> = BTreeMap::new();
-        for doubt in doubts(old_items, new_items, self.has_other_files) {
+        for doubt in doubts(&old_items, new_items, false) {
             all_doubts.entry(doubt.address.clone()).or_default().push(doubt);
         }
         let removed = old_items.iter().filter(|it| !new.contains_key(&*it.address));
@@ -109,10 +120,27 @@ impl Comparer<'_> {
                 [None, _] | [_, None] if fails_around(&old, item) || fails_around(&new, item) => {
                     continue;
                 }
+                // The moves themselves say more.
+                _ if !moved.is_empty() && item.address.rsplit('.').next() == Some("moved") => {
+                    continue;
+                }
                 _ => {}
             }
+            if let Some(from) = former.get(&item.address) {
+                let location = Location::at(item.span.start, self.sources);
+                found.changes.push(Change::of_move(from, &item.address, location));
+            }
             let doubts = all_doubts.remove(&item.address).unwrap_or_default();
-            found.changes.extend(self.item(item, sides, &doubts));
+            let mut changes = self.item(item, sides, &doubts);
+            if let [Some(before), Some(_)] = sides {
+                drop_renamed_references(&mut changes, [before, item], &moved);
+            }
+            if self.is_changed.is_some() && sides[1].is_none() && item.has_objects {
+                for change in changes.iter_mut().filter(|it| it.edit.kind == Kind::Removed) {
+                    change.edit.fate = fate(&item.address, new_plan);
+                }
+            }
+            found.changes.extend(changes);
         }
         found
     }
@@ -123,13 +151,9 @@ impl Comparer<'_> {
             Some(Err(errors)) => State::failed(errors, self.sources),
             None => State::Missing,
         });
-        let mut changes = Change::between(&item.address, states.each_ref(), [self.sources; 2]);
-        if item.kind == ItemKind::Text {
-            // Its values are digests.
-            for change in &mut changes {
-                change.edit.old = State::Missing;
-                change.edit.new = State::Missing;
-            }
+        let mut changes = Change::between_blocks(&item.address, states.each_ref(), self.sources);
+        if item.kind == ItemKind::Text && !changes.is_empty() {
+            return self.text(item, sides, changes);
         }
         if changes.is_empty() && item.kind == ItemKind::Value {
             changes.extend(self.sensitivity(&item.address, &states));
@@ -137,11 +161,9 @@ impl Comparer<'_> {
         let Some(whole) = states[1].value() else { return changes };
         for doubt in doubts {
             let (path, part) = match doubt.path.get(whole) {
-                Some(part) if !doubt.path.is_empty() => {
-                    (format!("{}.{}", item.address, doubt.path), part)
-                }
+                Some(part) => (path_in(item, doubt.path.steps()), part),
                 // A path into a secret would show its shape.
-                _ => (item.address.clone(), whole),
+                None => (item.address.clone(), whole),
             };
             if changes.iter().all(|it| it.edit.path != path) {
                 let location =
@@ -150,6 +172,34 @@ impl Comparer<'_> {
             }
         }
         changes
+    }
+
+    /// Shows what differs in a block such as `lifecycle`, or else only that its digests do.
+    fn text(
+        &self,
+        item: &Item,
+        sides: [Option<&Item>; 2],
+        mut of_digests: Vec<Change>,
+    ) -> Vec<Change> {
+        let mut values = sides.map(|it| Some(exact_numbers(it?.written.as_ref()?)));
+        // An empty block on the other side makes each setting a change of its own.
+        if let [Some(only), other @ None] | [other @ None, Some(only)] = &mut values {
+            *other = match (only.as_map(), only.as_seq()) {
+                (Some(_), _) => Some(Value::object(strata_value::Map::default())),
+                (_, Some(_)) => Some(Value::tuple(Vec::new())),
+                _ => None,
+            };
+        }
+        let states = values.map(|it| it.map_or(State::Missing, State::Value));
+        let changes = Change::between(&item.address, states.each_ref(), [self.sources; 2]);
+        if !changes.is_empty() {
+            return changes;
+        }
+        for change in &mut of_digests {
+            change.edit.old = State::Missing;
+            change.edit.new = State::Missing;
+        }
+        of_digests
     }
 
     /// A value that stops being sensitive appears in plans and logs.
@@ -164,31 +214,91 @@ impl Comparer<'_> {
 }
 
 impl Shown {
-    fn of(changes: &[Change]) -> Self {
-        Self(changes.iter().map(|it| without_keys(&it.edit.path)).collect())
+    pub(super) fn of<'c>(changes: impl IntoIterator<Item = &'c Change>) -> Self {
+        let of_values = changes
+            .into_iter()
+            .filter(|it| it.edit.fate.is_none() || it.edit.kind == Kind::Removed);
+        Self(of_values.map(|it| without_keys(&it.edit.path)).collect())
     }
 
-    /// Whether there is a change at, above or below a path.
-    fn covers(&self, path: &str) -> bool {
-        let below = format!("{path}.");
+    /// Whether there is a change at, above or below the path of another.
+    pub(super) fn covers(&self, other: &Change) -> bool {
+        let below = format!("{}.", without_keys(&other.edit.path));
         below.match_indices('.').any(|(at, _)| self.0.contains(&below[..at]))
             || self.0.range(below.clone()..).next().is_some_and(|it| it.starts_with(&below))
     }
 }
 
+pub(super) fn path_in(item: &Item, steps: &[strata_value::Step]) -> String {
+    if steps.is_empty() {
+        return item.address.clone();
+    }
+    format!("{}.{}", item.address, steps.iter().copied().collect::<strata_value::Path>())
+}
+
+/// A reference to a resource that moves has other code, but the same value. The move keeps the diff from being clear.
+fn drop_renamed_references(
+    changes: &mut [Change],
+    [old, new]: [&Item; 2],
+    moved: &BTreeSet<String>,
+) {
+    for steps in new.unknown_paths() {
+        let blocks = [old, new].map(|it| it.blocks_behind(steps).count());
+        if blocks[0] == blocks[1]
+            && new.blocks_behind(steps).any(|it| moved.contains(&without_keys(it)))
+        {
+            let path = path_in(new, steps);
+            for change in changes.iter_mut().filter(|it| it.edit.path == path) {
+                change.edit.old = State::Missing;
+                change.edit.new = State::Missing;
+                change.edit.doubt = Some("it refers to a resource that moves".to_owned());
+            }
+        }
+    }
+}
+
+/// Says what happens to the objects at an address that only the old side has, if that is certain.
+fn fate(address: &str, new: &Plan) -> Option<ResourceFate> {
+    let block = without_keys(address);
+    if new.moves.forgets(address) || new.moves.forgets(&block) {
+        return Some(ResourceFate::Forgotten);
+    }
+    let destination = new.moves.destination(address);
+    let is_around =
+        |call: &Item| call.has_objects && destination.starts_with(&format!("{}.", call.address));
+    if destination != address && new.items.iter().any(is_around) {
+        return Some(ResourceFate::MovedTo(destination));
+    }
+    // With unknown instances on either side, it may be one of them.
+    let target = without_keys(&destination);
+    let may_be_it =
+        |it: &Item| it.address.contains("[*]") && target.starts_with(&without_keys(&it.address));
+    let may_stay = address.contains("[*]")
+        || new.items.iter().any(may_be_it)
+        || new.moves.takes_from(address)
+        || new.moves.takes_from(&block);
+    (!may_stay).then_some(ResourceFate::Destroyed)
+}
+
 /// Adds the changes for an unknown workspace as doubts, unless `default` has one at the same place.
 fn add_from_other_workspaces(changes: &mut Vec<Change>, others: Vec<Change>) {
-    let shown = Shown::of(changes);
+    let shown = Shown::of(&*changes);
+    let is_move = |it: &Change| matches!(it.edit.fate, Some(ResourceFate::MovedFrom(_)));
+    let has_moves = changes.iter().any(is_move);
+    let mut paths = BTreeSet::new();
     for mut change in others {
-        if !shown.covers(&without_keys(&change.edit.path)) {
+        let is_repeated =
+            change.edit.doubt.is_some() && !paths.insert(without_keys(&change.edit.path));
+        if !(shown.covers(&change) || is_repeated || has_moves && is_move(&change)) {
             change.edit.doubt = Some("it depends on the workspace; set `TF_WORKSPACE`".to_owned());
+            change.edit.fate.take_if(|it| *it == ResourceFate::Destroyed);
             changes.push(change);
         }
     }
 }
 
 /// Turns `module.net["a"].aws_subnet.all[0]` into `module.net.aws_subnet.all`.
-fn without_keys(address: &str) -> String {
+pub(super) fn without_keys(address: &str) -> String {
     let mut plain = String::new();
     let mut rest = address;
     while let Some((before, key)) = rest.split_once('[') {
@@ -199,7 +309,7 @@ fn without_keys(address: &str) -> String {
     plain + rest
 }
 
-fn by_address(items: &[Item]) -> BTreeMap<&str, &Item> {
+pub(super) fn by_address(items: &[Item]) -> BTreeMap<&str, &Item> {
     items.iter().map(|item| (item.address.as_str(), item)).collect()
 }
 

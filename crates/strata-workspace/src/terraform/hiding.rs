@@ -22,6 +22,9 @@ pub(super) fn hide(diff: &mut Diff, sides: &[Side; 2], settings: &Settings) {
         |key: &str, value: Value| filter.add_resources(&Map::from_iter([(Key::new(key), value)]));
     for plan in sides.iter().flat_map(Side::plans) {
         for item in &plan.items {
+            if let Some(written) = &item.written {
+                add(&item.address, written.clone());
+            }
             if let Ok(value) = &item.value {
                 add(&item.address, value.clone());
                 for secret in secrets_of_providers(&item.address, value) {

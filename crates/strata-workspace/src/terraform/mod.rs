@@ -1,12 +1,17 @@
 //! Evaluates a root module of Terraform, and compares two states of it.
 //!
 //! `plan` evaluates each side, and `compare` finds the differences. `account` tells the ledger what each
-//! changed file is to the module, and `hiding` removes the secrets.
+//! changed file is to the module, and `hiding` removes the secrets. `site` finds the stacks of a repository, and
+//! `revisions` compares them all.
 
 mod account;
 mod compare;
 mod hiding;
+mod illustrate;
+mod pair;
 mod plan;
+mod revisions;
+pub(crate) mod site;
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -19,9 +24,12 @@ use strata_site::diff::{Diff, Differences, Ledger};
 use strata_terraform::{Host, Input, Item, has_module};
 use strata_value::Map;
 
-use crate::{Options, Settings, Sides, input};
+use crate::{Options, Settings, Sides, Workspace, input};
 use account::Account;
-use plan::{Loaded, Side};
+use compare::{Comparer, Found};
+use plan::{Recipe, Side};
+pub(crate) use revisions::Chosen;
+pub use revisions::StacksComparison;
 
 /// A root module with the options that set its variables.
 #[derive(Clone)]
@@ -72,9 +80,9 @@ impl Stack {
 
     /// Evaluates all values and instances, and returns them with the warnings. All expressions see the names in `given`.
     pub fn items(&self, given: Map) -> Result<(Vec<Item>, Diagnostics), Diagnostics> {
-        let mut inputs = self.inputs(None)?;
-        inputs.given = given;
-        let mut loaded = Loaded::new(self, None, &inputs)?;
+        let mut recipe = self.recipe(None)?;
+        recipe.inputs.given = given;
+        let mut loaded = recipe.load()?;
         Ok((loaded.items(), loaded.module.warnings().clone()))
     }
 
@@ -85,14 +93,12 @@ impl Stack {
         is_wanted: &dyn Fn(&str) -> bool,
         settings: &Settings,
     ) -> Result<StackComparison, Diagnostics> {
-        let [old, new] = files.map(|file| {
+        let recipes = files.map(|file| {
             let mut stack = self.clone();
             stack.variables.push(VariableOption::File(file.into()));
-            Side::new(&stack, None)
+            stack.recipe(None)
         });
-        let sides = [old?, new?];
-        let found = compare::sides(&sides, false, is_wanted, &self.sources);
-        Ok(settle(Ledger::of_hosts(&[files[1]]), found, &sides, files.map(str::to_owned), settings))
+        between(recipes, files, is_wanted, settings, &self.sources)
     }
 
     /// Compares the wanted addresses in two revisions. `arguments` are as for git-diff(1).
@@ -107,34 +113,45 @@ impl Stack {
         let files = revisions.files();
         let name = self.directory.slashed();
         let exists = files.each_ref().map(|files| has_module(&**files, &name));
-        let [old, new] = [0, 1].map(|side| {
-            // A module that is new or gone is empty on the other side.
-            if !exists[side] && exists[1 - side] {
-                return Ok(Side::default());
-            }
-            Side::new(self, Some(&files[side]))
-        });
+        // A module that is new or gone is empty on the other side.
+        let [old, new] = Side::pair([0, 1].map(|side| {
+            (exists[side] || !exists[1 - side]).then(|| self.recipe(Some(&files[side])))
+        }));
         revisions.check()?;
         let sides = [old?, new?];
 
         let account = Account::new(&sides, &revisions);
-        let found =
-            compare::sides(&sides, account.has_unfollowed_reads(), is_wanted, &self.sources);
+        let is_changed = account.changed_reads();
+        let comparer =
+            Comparer { is_changed: Some(&is_changed), is_wanted, sources: &self.sources };
+        let found = comparer.sides(&sides);
+        let verdicts = account.verdicts(!found.changes.is_empty() || !found.remaining.is_empty());
         let mut ledger = Ledger::of_changes(&revisions.changes, &[&name]);
-        let changed_code = account.enter(&mut ledger, !found.changes.is_empty());
+        verdicts.enter(&mut ledger);
         revisions.check()?;
         Ok(StackComparison {
-            changed_code,
+            changed_code: verdicts.changed_code(),
             ..settle(ledger, found, &sides, revisions.names.clone(), settings)
         })
     }
 
     /// Refuses the options of a site, which would have no effect on a stack.
     pub fn check_options(options: &Options) -> Result<(), Diagnostics> {
-        let tree = &options.tree;
-        let all = [
+        let selection = [
             ("--node", !options.select.names.is_empty()),
             ("--where", options.select.condition.is_some()),
+        ];
+        let given = selection.into_iter().find(|(_, is_given)| *is_given).map(|(name, _)| name);
+        let Some(name) = given.or_else(|| Self::foreign_option(options)) else { return Ok(()) };
+        Err(Diagnostic::error("usage", format!("`{name}` does not apply to a Terraform module"))
+            .hint("set values with `-var`, `-var-file` or `TF_WORKSPACE`, and select addresses with `--key`")
+            .into())
+    }
+
+    /// Finds an option that is only for other kinds of site.
+    pub(crate) fn foreign_option(options: &Options) -> Option<&'static str> {
+        let tree = &options.tree;
+        let all = [
             ("--facts", options.facts.is_some()),
             ("--fact", !options.overrides.is_empty()),
             ("--like", options.like.is_some()),
@@ -151,30 +168,82 @@ impl Stack {
             ("--dialect", tree.dialect.is_some()),
             ("--confdir", tree.confdir.is_some()),
             ("--codedir", tree.codedir.is_some()),
+            ("--data-hierarchy", tree.data_hierarchy.is_some()),
         ];
-        let Some((name, _)) = all.into_iter().find(|(_, is_given)| *is_given) else {
-            return Ok(());
-        };
-        Err(Diagnostic::error("usage", format!("`{name}` does not apply to a Terraform module"))
-            .hint("set values with `-var`, `-var-file` or `TF_WORKSPACE`, and select addresses with `--key`")
-            .into())
+        all.into_iter().find(|(_, is_given)| *is_given).map(|(name, _)| name)
     }
 
-    fn inputs(
-        &self,
-        revision: Option<&dyn Files>,
-    ) -> Result<strata_terraform::Inputs, Diagnostics> {
+    /// Without a `revision`, the files are those of the machine.
+    fn recipe(&self, revision: Option<&Arc<dyn Files>>) -> Result<Recipe, Diagnostics> {
         let mut inputs = strata_terraform::Inputs::default();
         for option in &self.variables {
             inputs.options.push(match (option, revision) {
                 (VariableOption::File(path), Some(files)) => {
-                    Input::File(input::source_in(files, path, &self.sources)?)
+                    Input::File(input::source_in(&**files, path, &self.sources)?)
                 }
                 _ => option.read(&self.sources)?,
             });
         }
-        Ok(inputs)
+        Ok(Recipe {
+            directory: self.directory.slashed().into_owned(),
+            machine: Arc::clone(&self.machine),
+            revision: revision.cloned(),
+            inputs,
+            sources: Arc::clone(&self.sources),
+        })
     }
+}
+
+impl Workspace {
+    /// Compares the wanted addresses of the selected stacks in two revisions. `arguments` are as for git-diff(1).
+    pub fn diff_stacks(
+        &self,
+        arguments: &[String],
+        is_staged: bool,
+        is_wanted: &(dyn Fn(&str) -> bool + Sync),
+    ) -> Result<StacksComparison, Diagnostics> {
+        let site = self.stack_site()?;
+        let revisions = Sides::open(site.repository.top.as_ref(), arguments, is_staged)?;
+        site.compare(&revisions, Chosen::By(&self.options.select), is_wanted, self.sources())
+    }
+
+    /// Compares the wanted addresses of two stacks.
+    pub fn diff_between_stacks(
+        &self,
+        names: [&str; 2],
+        is_wanted: &dyn Fn(&str) -> bool,
+    ) -> Result<StackComparison, Diagnostics> {
+        let site = self.stack_site()?;
+        let files = &self.version.files;
+        let all = site.find(files, self.sources())?.stacks;
+        let parsed = Arc::default();
+        let recipes = names.map(|name| {
+            let Some(stack) = all.iter().find(|it| it.name == name.trim_end_matches('/')) else {
+                let known: Vec<_> = all.iter().map(|it| it.name.as_str()).collect();
+                return Err(strata_site::Selection::no_match(name, &known).into());
+            };
+            Recipe::of_stack(stack, &site.repository, files, &parsed, self.sources())
+        });
+        between(recipes, names, is_wanted, &self.settings, self.sources())
+    }
+
+    fn stack_site(&self) -> Result<&site::StackSite, Diagnostics> {
+        let error = || Diagnostic::error("usage", "the site is not a Terraform repository").into();
+        self.options.tree.stack_site.as_ref().ok_or_else(error)
+    }
+}
+
+fn between(
+    recipes: [Result<Recipe, Diagnostics>; 2],
+    names: [&str; 2],
+    is_wanted: &dyn Fn(&str) -> bool,
+    settings: &Settings,
+    sources: &SourceMap,
+) -> Result<StackComparison, Diagnostics> {
+    let [old, new] = Side::pair(recipes.map(Some));
+    let sides = [old?, new?];
+    let found = Comparer { is_changed: None, is_wanted, sources }.sides(&sides);
+    Ok(settle(Ledger::of_hosts(&[names[1]]), found, &sides, names.map(str::to_owned), settings))
 }
 
 impl VariableOption {
@@ -206,14 +275,15 @@ pub fn no_module(directory: &str) -> Diagnostics {
 
 fn settle(
     mut ledger: Ledger<'_>,
-    found: compare::Found,
+    found: Found,
     sides: &[Side; 2],
     names: [String; 2],
     settings: &Settings,
 ) -> StackComparison {
     ledger.close_host(0);
+    let changes = if found.changes.is_empty() { found.remaining } else { found.changes };
     let mut diff =
-        ledger.settle(Differences::of_pair(found.changes, found.failing.keys().cloned().collect()));
+        ledger.settle(Differences::of_pair(changes, found.failing.keys().cloned().collect()));
     hiding::hide(&mut diff, sides, settings);
     let mut messages = sides[1].plan.warnings.clone();
     for error in diff.unknown.iter().filter_map(|address| found.failing.get(address)).flatten() {

@@ -4,13 +4,16 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
-use strata_diagnostics::Diagnostics;
+use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_eval::{Functions, Scope};
 use strata_files::Files;
-use strata_files::path::{self, PathExt as _};
-use strata_terraform::{Host, Inputs, Item, Module, Review, has_module};
+use strata_files::path;
+use strata_terraform::stacks::{Repository, RepositoryHost, StackDefinition};
+use strata_terraform::{
+    Host, Inputs, InstalledModule, Item, Module, Moves, ParsedModules, Purpose, Review, has_module,
+};
 
-use super::{Stack, no_module};
+use super::no_module;
 use crate::real;
 
 /// One side of a comparison.
@@ -20,6 +23,18 @@ pub(super) struct Side {
     pub plan: Plan,
     /// With an unknown workspace, if the code uses it and the user has not chosen one.
     pub in_any_workspace: Option<Plan>,
+    recipe: Option<Recipe>,
+}
+
+/// All that it takes to load one state of a stack.
+#[derive(Clone)]
+pub(super) struct Recipe {
+    pub directory: String,
+    pub machine: Arc<dyn Host>,
+    /// Without it, the files are those of the machine.
+    pub revision: Option<Arc<dyn Files>>,
+    pub inputs: Inputs,
+    pub sources: Arc<SourceMap>,
 }
 
 /// What a plan would start from, without a provider or a state. Its paths are absolute, both as written and with links resolved.
@@ -27,6 +42,7 @@ pub(super) struct Side {
 pub(super) struct Plan {
     pub items: Vec<Item>,
     pub review: Review,
+    pub moves: Moves,
     pub warnings: Diagnostics,
     /// The directory of the root module.
     pub home: BTreeSet<PathBuf>,
@@ -50,61 +66,111 @@ struct PlanHost {
     machine: Arc<dyn Host>,
     revision: Option<Arc<dyn Files>>,
     /// Functions may read the directories of all modules.
-    directories: OnceLock<Vec<PathBuf>>,
+    directories: OnceLock<Vec<String>>,
     looked_at: Mutex<BTreeSet<String>>,
 }
 
-impl Side {
-    /// Without a `revision`, the files are those of the machine.
-    pub(super) fn new(
-        stack: &Stack,
-        revision: Option<&Arc<dyn Files>>,
+impl Recipe {
+    pub(super) fn of_stack(
+        stack: &StackDefinition,
+        repository: &Repository,
+        files: &Arc<dyn Files>,
+        parsed: &Arc<ParsedModules>,
+        sources: &Arc<SourceMap>,
     ) -> Result<Self, Diagnostics> {
-        let mut inputs = stack.inputs(revision.map(|it| &**it))?;
-        let plan = Loaded::new(stack, revision, &inputs)?.into_plan();
+        Ok(Self {
+            directory: repository.locate(&stack.directory),
+            machine: Arc::new(RepositoryHost::new(Arc::clone(files), repository)),
+            revision: None,
+            inputs: stack.inputs(&**files, repository, parsed, sources)?,
+            sources: Arc::clone(sources),
+        })
+    }
+
+    pub(super) fn load(&self) -> Result<Loaded, Diagnostics> {
+        let host = Arc::new(PlanHost {
+            machine: Arc::clone(&self.machine),
+            revision: self.revision.clone(),
+            directories: OnceLock::new(),
+            looked_at: Mutex::default(),
+        });
+        let name = &self.directory;
+        if !has_module(host.files(), name) {
+            return Err(no_module(name));
+        }
+        let module = Module::load(&*host, name, &self.inputs, &self.sources)?;
+        let _ = host.directories.set(module.directories());
+        let functions = strata_terraform::functions(host.clone(), name, Arc::clone(&self.sources));
+        Ok(Loaded { module, functions, host })
+    }
+
+    /// Lists the installed modules that its calls would enter.
+    fn matching_modules(&self) -> Vec<InstalledModule> {
+        let mut trial = self.clone();
+        let files = self.revision.as_deref().unwrap_or_else(|| self.machine.files());
+        trial.inputs.installed = InstalledModule::list(files, &self.directory);
+        if trial.inputs.installed.is_empty() {
+            return Vec::new();
+        }
+        let entered = trial.load().map(|it| it.module.directories()).unwrap_or_default();
+        let is_entered =
+            |it: &InstalledModule| entered.contains(&path::join(&self.directory, &it.directory));
+        trial.inputs.installed.into_iter().filter(is_entered).collect()
+    }
+}
+
+impl Side {
+    /// Evaluates both sides. One without a recipe is empty.
+    ///
+    /// They enter only the installed modules that fit both, or else all of a module would seem to come or go.
+    pub(super) fn pair(
+        recipes: [Option<Result<Recipe, Diagnostics>>; 2],
+    ) -> [Result<Self, Diagnostics>; 2] {
+        let mut installed = Vec::new();
+        if let [Some(Ok(old)), Some(Ok(new))] = &recipes {
+            let of_old = old.matching_modules();
+            installed = new.matching_modules();
+            installed.retain(|it| of_old.iter().any(|other| other.directory == it.directory));
+        }
+        recipes.map(|recipe| {
+            let Some(mut recipe) = recipe.transpose()? else { return Ok(Self::default()) };
+            recipe.inputs.installed.clone_from(&installed);
+            recipe.inputs.purpose = Purpose::Comparison;
+            Self::new(recipe)
+        })
+    }
+
+    fn new(mut recipe: Recipe) -> Result<Self, Diagnostics> {
+        let plan = recipe.load()?.into_plan();
         let mut in_any_workspace = None;
         if plan.review.has_open_workspace {
-            inputs.is_any_workspace = true;
-            in_any_workspace = Some(Loaded::new(stack, revision, &inputs)?.into_plan());
+            recipe.inputs.is_any_workspace = true;
+            in_any_workspace = Some(recipe.load()?.into_plan());
+            recipe.inputs.is_any_workspace = false;
         }
-        Ok(Self { plan, in_any_workspace })
+        Ok(Self { plan, in_any_workspace, recipe: Some(recipe) })
     }
 
     pub(super) fn plans(&self) -> impl Iterator<Item = &Plan> {
         [&self.plan].into_iter().chain(&self.in_any_workspace)
     }
+
+    /// Evaluates the items again, with stand-ins for the unknown values.
+    pub(super) fn sketch(&self) -> Vec<Item> {
+        let Some(mut recipe) = self.recipe.clone() else { return Vec::new() };
+        recipe.inputs.purpose = Purpose::Sketch;
+        recipe.load().map(|mut it| it.items()).unwrap_or_default()
+    }
 }
 
 impl Loaded {
-    pub(super) fn new(
-        stack: &Stack,
-        revision: Option<&Arc<dyn Files>>,
-        inputs: &Inputs,
-    ) -> Result<Self, Diagnostics> {
-        let host = Arc::new(PlanHost {
-            machine: Arc::clone(&stack.machine),
-            revision: revision.cloned(),
-            directories: OnceLock::new(),
-            looked_at: Mutex::default(),
-        });
-        let name = stack.directory.slashed();
-        if !has_module(host.files(), &name) {
-            return Err(no_module(&name));
-        }
-        let module = Module::load(&*host, &name, inputs, &stack.sources)?;
-        host.directories
-            .get_or_init(|| module.directories().iter().map(|it| host.resolved(it)).collect());
-        let functions =
-            strata_terraform::functions(host.clone(), &name, Arc::clone(&stack.sources));
-        Ok(Self { module, functions, host })
-    }
-
     pub(super) fn items(&mut self) -> Vec<Item> {
         self.module.items(&Scope::new().with_functions(&self.functions).keeping_marks())
     }
 
     fn into_plan(mut self) -> Plan {
         let items = self.items();
+        let moves = self.module.moves();
         let review =
             self.module.review(&Scope::new().with_functions(&self.functions).keeping_marks());
         let directories = self.module.directories();
@@ -112,6 +178,7 @@ impl Loaded {
         Plan {
             items,
             review,
+            moves,
             warnings: self.module.warnings().clone(),
             home: self.host.absolute(directories.first()),
             directories: self.host.absolute(&directories),
@@ -143,10 +210,15 @@ impl Host for PlanHost {
     }
 
     fn may_read(&self, path: &str) -> bool {
-        let resolved = self.resolved(path);
-        let mut directories = self.directories.get().into_iter().flatten();
-        let is_allowed =
-            directories.any(|it| resolved.starts_with(it)) || self.machine.may_read(path);
+        let is_in_module = || {
+            let resolved = self.resolved(path);
+            self.directories
+                .get()
+                .into_iter()
+                .flatten()
+                .any(|it| resolved.starts_with(self.resolved(it)))
+        };
+        let is_allowed = self.machine.may_read(path) || is_in_module();
         if is_allowed {
             self.looked_at.lock().unwrap_or_else(PoisonError::into_inner).insert(path.to_owned());
         }

@@ -1,5 +1,6 @@
 //! `strata diff`: what a change does, and to which hosts.
 
+mod stacks;
 mod terraform;
 
 use std::mem::ManuallyDrop;
@@ -25,14 +26,14 @@ use crate::report::{Failure, Report, Status, one_line};
 /// last commit is compared with the working tree. The facts are always those of the working tree. It needs
 /// no private key, and shows no secret.
 ///
-/// In a Terraform module, it compares the variables, locals, outputs and the arguments of all resources. That
-/// needs no credentials and no state.
+/// In a Terraform repository, it compares the variables, outputs and the arguments of all resources of each
+/// stack. That needs no credentials and no state.
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// One git revision to compare with the working tree, two revisions, `A..B` or `A...B`
     #[arg(value_name = "REVISION", num_args = 0..=2)]
     revisions: Vec<String>,
-    /// Compare two hosts, environments or `.tfvars` files
+    /// Compare two hosts, environments, stacks or `.tfvars` files
     #[arg(long, num_args = 2, value_names = ["A", "B"], conflicts_with = "revisions",
         action = clap::ArgAction::Set)]
     between: Vec<String>,
@@ -55,6 +56,9 @@ pub(crate) struct Args {
     /// Compare the module in this directory [default: the working directory, unless there is a site]
     #[arg(long, value_name = "DIR", help_heading = "Terraform")]
     module: Option<PathBuf>,
+    /// Print only the stacks that change or may, with the options for `tofu plan`
+    #[arg(long, conflicts_with_all = ["between", "module", "var_file", "set", "key", "stat", "limit", "fail_on"], help_heading = "Terraform")]
+    to_plan: bool,
     #[command(flatten)]
     module_options: ModuleOptions,
 }
@@ -74,9 +78,22 @@ pub(crate) fn run(
     report: &Report,
 ) -> Result<Status, Failure> {
     args.format.check()?;
-    let workspace = args.fleet.open(site)?;
+    if terraform::is_asked_for(args) && !args.to_plan {
+        return terraform::run(args, site, global, report);
+    }
+    if args.to_plan {
+        return stacks::list(args, site, global, report);
+    }
+    // With the wrong options for stacks, the user of one module gets the hint for that.
+    let workspace = match args.fleet.open(site) {
+        Err(_) if terraform::is_here() => return terraform::run(args, site, global, report),
+        opened => opened?,
+    };
     if terraform::is_meant(args, workspace) {
         return terraform::run(args, site, global, report);
+    }
+    if workspace.has_stacks() {
+        return stacks::run(args, workspace, global, report);
     }
     let is_wanted = |key: &str| args.wants(key);
     let compare = || {
@@ -110,7 +127,11 @@ pub(crate) fn run(
     let notes = args.notes(&comparison);
     let sides = if pair.is_some() { Sides::Hosts } else { Sides::Sites };
     let warnings = workspace.take_warnings();
-    args.print(&Changes { diff, names: &names, pair, sides, notes, warnings }, global, report)
+    let changes = Changes { diff, names: &names, pair, sides, notes, warnings };
+    match workspace.stacks_beside().filter(|_| args.between.is_empty() && args.key.is_empty()) {
+        Some(other) => stacks::run_beside(args, &other, &changes, global, report),
+        None => args.print(&changes, global, report),
+    }
 }
 
 impl Args {
@@ -121,11 +142,15 @@ impl Args {
         report: &Report,
     ) -> Result<Status, Failure> {
         let status = changes.print(self.format, global, report)?;
-        Ok(match self.fail_on {
-            FailOn::Changes => status,
-            FailOn::Errors if changes.diff.has_new_errors() => Status::Found,
+        Ok(self.status(status, changes.diff.has_new_errors()))
+    }
+
+    const fn status(&self, of_changes: Status, has_new_errors: bool) -> Status {
+        match self.fail_on {
+            FailOn::Changes => of_changes,
+            FailOn::Errors if has_new_errors => Status::Found,
             FailOn::Errors => Status::Success,
-        })
+        }
     }
 
     fn wants(&self, key: &str) -> bool {

@@ -18,13 +18,30 @@ use crate::global::Global;
 use crate::output::brief::first_of;
 use crate::report::{Failure, Report, Status};
 
-/// A site that has a directory of Terraform files stays a site, unless an option says otherwise.
-pub(super) fn is_meant(args: &Args, workspace: &Workspace) -> bool {
+/// Whether an option is only for one module.
+pub(super) fn is_asked_for(args: &Args) -> bool {
     let has_variables = |name: &String| Dialect::of_file(name) == Some(Dialect::Variables);
     args.module.is_some()
         || args.module_options.is_given()
         || args.between.iter().any(has_variables)
-        || !workspace.has_site() && has_module(&Disk::unconfined(), ".")
+}
+
+pub(super) fn is_here() -> bool {
+    has_module(&Disk::unconfined(), ".")
+}
+
+/// Whether the user means the module in the working directory. One who sets its workspace or variables does.
+pub(super) fn is_meant(args: &Args, workspace: &Workspace) -> bool {
+    let is_of_terraform = |name: &str| {
+        name == "TF_WORKSPACE" || name.starts_with("TF_VAR_") || name.starts_with("TF_CLI_ARGS")
+    };
+    let has_settings =
+        || std::env::vars_os().any(|(name, _)| name.to_str().is_some_and(is_of_terraform));
+    let is_guess = workspace.has_stacks() && workspace.settings().file().is_none();
+    is_here()
+        && (!workspace.has_site()
+            || workspace.is_in_one_module(&args.revisions, args.staged)
+            || is_guess && has_settings())
 }
 
 pub(super) fn run(
@@ -34,12 +51,21 @@ pub(super) fn run(
     report: &Report,
 ) -> Result<Status, Failure> {
     let sources = Arc::<SourceMap>::default();
-    let StackComparison { diff, names: [old, new], messages, changed_code, .. } =
-        match compare(args, site, &sources) {
-            Ok(comparison) => comparison,
-            Err(errors) => return Ok(report.errors(&errors, &sources)),
-        };
-    report.list_files(global.verbose, &sources);
+    match compare(args, site, &sources) {
+        Ok(comparison) => print(args, comparison, &sources, global, report),
+        Err(errors) => Ok(report.errors(&errors, &sources)),
+    }
+}
+
+pub(super) fn print(
+    args: &Args,
+    comparison: StackComparison,
+    sources: &SourceMap,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
+    let StackComparison { diff, names: [old, new], messages, changed_code, .. } = comparison;
+    report.list_files(global.verbose, sources);
     let mut notes = Vec::new();
     if diff.verdict() == Verdict::Clear && !changed_code.is_empty() {
         notes.push(no_effect(&changed_code));
@@ -50,7 +76,7 @@ pub(super) fn run(
         pair: Some([&old, &new]),
         sides: Sides::Stacks,
         notes,
-        warnings: vec![strata_diagnostics::Report::new(messages, &sources)],
+        warnings: vec![strata_diagnostics::Report::new(messages, sources)],
     };
     args.print(&changes, global, report)
 }
@@ -61,11 +87,7 @@ fn compare(
     sources: &Arc<SourceMap>,
 ) -> Result<StackComparison, Diagnostics> {
     Stack::check_options(&args.fleet.plain()?)?;
-    if args.data_only {
-        let error =
-            Diagnostic::error("usage", "`--data-only` does not apply to a Terraform module");
-        return Err(error.hint("to compare only the variables, pass `--key 'var.*'`").into());
-    }
+    check_options(args)?;
     let stack =
         args.module_options.stack(args.module.as_deref().unwrap_or(Path::new(".")), sources)?;
     let is_wanted = |address: &str| args.wants(address);
@@ -73,6 +95,15 @@ fn compare(
         [old, new] => stack.diff_between([old, new], &is_wanted, site),
         _ => stack.diff_revisions(&args.revisions, args.staged, &is_wanted, site),
     }
+}
+
+pub(super) fn check_options(args: &Args) -> Result<(), Diagnostics> {
+    if args.data_only {
+        let error =
+            Diagnostic::error("usage", "`--data-only` does not apply to a Terraform module");
+        return Err(error.hint("to compare only the variables, pass `--key 'var.*'`").into());
+    }
+    Ok(())
 }
 
 fn no_effect(files: &BTreeSet<String>) -> Diagnostic {

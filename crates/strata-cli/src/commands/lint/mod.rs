@@ -22,7 +22,17 @@ pub(crate) fn run(
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
-    let workspace = args.fleet.open(site)?;
+    let show = |workspace: &Workspace| show(args, workspace, global, report);
+    let is_for_one = args.format != output::Format::Text || args.diff || args.plain().upgrade;
+    crate::fleet::for_each_kind(args.fleet.open(site)?, is_for_one, report, show)
+}
+
+fn show(
+    args: &Args,
+    workspace: &Workspace,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
     let (text, status) = lint(args, workspace, global, report).unwrap_or_else(|errors| {
         report.show(&errors, workspace.sources());
         (String::new(), Status::of_errors(&errors, &["io", fix::CANNOT_FIX]))

@@ -159,6 +159,9 @@ impl Args {
 
     pub(crate) fn workspace(&self, site: &Settings) -> Result<Workspace, Diagnostics> {
         let mut workspace = Workspace::with_settings(site.clone(), self.plain()?)?;
+        if self.keys.iter().any(|it| it.starts_with("var.")) {
+            workspace = self.stacks_for_variable(&workspace).unwrap_or(workspace);
+        }
         if let (Some(option), Some(_)) = (self.hiera_option(), workspace.project()) {
             return Err(only_for_hiera(&format!("`{option}`")));
         }
@@ -166,6 +169,15 @@ impl Args {
             workspace.prefer_one_host()?;
         }
         Ok(workspace)
+    }
+
+    /// In a repository with two kinds of site, `var.NAME` asks the stacks.
+    fn stacks_for_variable(&self, main: &Workspace) -> Option<Workspace> {
+        let settings = main.settings();
+        Workspace::with_settings(settings.clone(), Options::default()).ok()?.stacks_beside()?;
+        let mut options = self.plain().ok()?;
+        options.tree.stacks = true;
+        Workspace::with_settings(settings.clone(), options).ok()
     }
 
     /// Whether to answer for all selected hosts.

@@ -120,7 +120,7 @@ impl<'a> Table<'a> {
         let cells = |row: &Row| {
             let locations = brief.locations_of(&row.state, &row.locations);
             [
-                count(row.hosts.len(), "host"),
+                count(row.hosts.len(), host_noun(false, self.fleet.has_stacks())),
                 brief.state(&row.state),
                 locations,
                 brief.hosts(&row.hosts),
@@ -128,8 +128,11 @@ impl<'a> Table<'a> {
         };
         let mut out = String::new();
         if self.fleet.has_samples() {
-            let _ =
-                writeln!(out, "{}\n", painted(&count(names.len(), host_noun(true)), "1", color));
+            let _ = writeln!(
+                out,
+                "{}\n",
+                painted(&count(names.len(), host_noun(true, false)), "1", color)
+            );
         }
         let lines = aligned(self.rows.iter().map(cells).collect());
         for (row, [count, state, locations, hosts]) in self.rows.iter().zip(lines) {

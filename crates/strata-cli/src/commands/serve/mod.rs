@@ -67,7 +67,10 @@ pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
     if args.open {
         browser::warn_of_failure(browser::open(&url), report);
     }
-    let hosts = count(server.explorer.hosts(), host_noun(server.explorer.has_samples()));
+    let hosts = count(
+        server.explorer.hosts(),
+        host_noun(server.explorer.has_samples(), server.explorer.has_stacks()),
+    );
     let ready = Diagnostic::info("serve-ready", format!("serving {hosts}; press Ctrl-C to stop"));
     report.show(&ready.into(), &SourceMap::default());
     Ok(server.follow(Duration::MAX))

@@ -93,6 +93,7 @@ impl Args {
             all: tests.iter().zip(verdicts).collect(),
             hosts: tested.selected,
             has_samples: fleet.has_samples(),
+            has_stacks: fleet.has_stacks(),
             brief: Brief { names: &fleet.names(), is_verbose: global.verbose },
             repository,
         };

@@ -33,6 +33,7 @@ pub(super) struct Results<'a> {
     pub(super) unchecked: &'a strata_diagnostics::Diagnostics,
     pub(super) hosts: usize,
     pub(super) has_samples: bool,
+    pub(super) has_stacks: bool,
     pub(super) brief: Brief<'a>,
     pub(super) repository: &'a Repository,
 }
@@ -129,7 +130,7 @@ impl Results<'_> {
         format!(
             "ran {} for {}: {counts}\n",
             count(self.all.len(), "test"),
-            count(self.hosts, host_noun(self.has_samples))
+            count(self.hosts, host_noun(self.has_samples, self.has_stacks))
         )
     }
 

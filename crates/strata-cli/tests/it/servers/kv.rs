@@ -65,7 +65,7 @@ port = 80
     )?;
     drop(server);
     client.check(
-        r#"$ strata resolve kv://CFG/site --nats-server nats://[HOST] --offline
+        r#"$ strata resolve kv://CFG/site --nats-server nats://[HOST] --offline env=test
 {"port":80}
 $ strata resolve kv://CFG/site --nats-server nats://[HOST]
 [stderr]
@@ -152,7 +152,7 @@ fn password() -> Result<(), Failed> {
     let ann = async_nats::ConnectOptions::with_user_and_password("ann".into(), "s3cret".into());
     server.fill(ann, "CFG", &[("site", Some(SITE))]);
     Client::new(&server.address, &[])?.check(
-        r#"$ strata resolve kv://CFG/site --nats-server nats://ann:s3cret@[HOST]
+        r#"$ strata resolve kv://CFG/site --nats-server nats://ann:s3cret@[HOST] env=test
 {"port":80}
 $ strata resolve kv://CFG/none --nats-server nats://ann:s3cret@[HOST]
 [stderr]

@@ -56,7 +56,7 @@ fn resolved() -> Result<(), Failed> {
     client(&web)?.check(
         r#"$ strata resolve http://[HOST]/site.yaml env=prod
 {"port":443}
-$ strata resolve http://[HOST]/site.yaml -D port=x
+$ strata resolve http://[HOST]/site.yaml env=test -D port=x
 [stderr]
 error[document-rule]: key "port" failed validation "isInt(value)"
  --> http://[HOST]/site.yaml:3:3
@@ -74,7 +74,7 @@ error[document-rule]: key "port" failed validation "isInt(value)"
 fn credentials() -> Result<(), Failed> {
     let web = Web::plain(route);
     client(&web)?.check(
-        r#"$ strata resolve http://ann:s3cret@[HOST]/private.yaml
+        r#"$ strata resolve http://ann:s3cret@[HOST]/private.yaml env=test
 {"port":80}
 $ strata resolve http://ann:s3cret@[HOST]/private.yaml?token=s3cret --explain
 hierarchy.order
@@ -86,7 +86,7 @@ $ strata resolve http://ann:s3cr3t@[HOST]/private.yaml
 error[fetch]: cannot fetch `http://REDACTED@[HOST]/private.yaml`: the server rejected the user name or password (401)
  = help: check both, and percent-encode any special characters
 [exit 1]
-$ strata resolve http://ann:s3cret@[HOST]/private.yaml?token=s3cret -D port=x --message-format concise
+$ strata resolve http://ann:s3cret@[HOST]/private.yaml?token=s3cret env=test -D port=x --message-format concise
 [stderr]
 http://REDACTED@[HOST]/private.yaml?REDACTED:3:3: error[document-rule]: key "port" failed validation "isInt(value)" (at `port`; help: change the value or the rule)
 [exit 2]
@@ -176,7 +176,7 @@ fn cached() -> Result<(), Failed> {
         _ => answer(200, &[("etag", "\"1\"")], SITE),
     });
     let client = client(&web)?;
-    let once = "$ strata resolve http://[HOST]/site.yaml\n{\"port\":80}\n";
+    let once = "$ strata resolve http://[HOST]/site.yaml env=test\n{\"port\":80}\n";
     client.check(once)?;
     client.check(once)?;
     let etags: Vec<_> = web.asked().into_iter().map(|asked| asked.if_none_match).collect();

@@ -253,7 +253,7 @@ impl<'f> Sides<'f> {
         if !std::ptr::eq(self.fleets[0], self.fleets[1]) {
             self.add_collectors(&mut tally, &outcomes, ledger);
         }
-        let mut resources = groups_of_resources(tally, names);
+        let mut resources = groups_of_resources(tally, Some(names));
         templates::add_templates(self.fleets[1], pairs, &mut resources);
         found.resources = Some(resources);
         extent

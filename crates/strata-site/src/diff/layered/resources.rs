@@ -95,7 +95,10 @@ impl Sides<'_> {
         for (hosts, outcome) in groups.iter().zip(&outcomes) {
             outcome.record(hosts, changed_keys[hosts[0] as usize], ledger);
         }
-        groups_of_resources(tally.into_inner().unwrap_or_else(PoisonError::into_inner), &self.names)
+        groups_of_resources(
+            tally.into_inner().unwrap_or_else(PoisonError::into_inner),
+            Some(&self.names),
+        )
     }
 
     fn compare_host(&self, host: HostId, changed_keys: Vec<Key>) -> (HostOutcome, Vec<Change>) {

@@ -13,7 +13,7 @@ use std::borrow::Cow;
 pub use doubts::SharedDoubt;
 pub use notes::{FittedNotes, Note, Topic};
 
-use super::{Change, Diff, Kind, Remainder};
+use super::{Change, Diff, Kind, Remainder, ResourceFate};
 use crate::HostId;
 
 /// The changes of a diff, the most important first.
@@ -161,7 +161,7 @@ impl Item<'_> {
 impl Weight {
     fn of(Change { edit, may_break, .. }: &Change) -> Self {
         match edit.kind {
-            _ if *may_break => Self::Failure,
+            _ if *may_break || edit.fate == Some(ResourceFate::Destroyed) => Self::Failure,
             _ if edit.is_vague() => Self::Vague,
             _ if !edit.is_of_resource() => Self::Key,
             Kind::Fails | Kind::Recovers => Self::Failure,

@@ -86,7 +86,7 @@ impl Diff {
         let mut parts = Vec::new();
         for (key, hosts) in by_key.iter().take(MAX_KEYS) {
             let key = one_line(key);
-            let hosts = count(hosts.len(), "host");
+            let hosts = count(hosts.len(), self.noun());
             if by_key.len() == 1 {
                 return format!(
                     "no effect: `{key}` changes for {hosts}, but changes no resource there"

@@ -92,12 +92,14 @@ impl<'d> Builder<'d> {
 
     /// Splits the hosts of a change by its outlook for them.
     ///
-    /// A key or a class parameter does nothing by itself, so it takes the outlook of each host.
+    /// A key or a class parameter does nothing by itself, so it takes the outlook of each host. So does a doubt
+    /// in a stack, where the question is whether it needs a plan.
     fn split(&self, hosts: Hosts<'d>, change: &Change) -> Vec<(Outlook, Hosts<'d>)> {
         let own = own_outlook(change);
         let is_input = change.effect != Effect::Direct
             || self.diff.has_catalogs && !change.edit.is_of_resource();
-        if !is_input || own != Outlook::Changes {
+        let is_doubt_of_stack = self.diff.has_stacks && own == Outlook::MayChange;
+        if !(is_input && own == Outlook::Changes || is_doubt_of_stack) {
             return vec![(own, hosts)];
         }
         let mut parts: BTreeMap<Outlook, Hosts<'d>> = BTreeMap::new();
@@ -175,7 +177,10 @@ impl<'d> Builder<'d> {
 
     fn finish(mut self) -> Vec<Section<'d>> {
         for (hosts, doubt) in std::mem::take(&mut self.doubts).into_list() {
-            self.section(Outlook::MayChange, Cow::Owned(hosts)).doubts.push(doubt);
+            let changes = |host: &HostId| self.outlooks[*host as usize] == Outlook::Changes;
+            let is_settled = self.diff.has_stacks && hosts.iter().all(changes);
+            let outlook = if is_settled { Outlook::Changes } else { Outlook::MayChange };
+            self.section(outlook, Cow::Owned(hosts)).doubts.push(doubt);
         }
         let mut sections: Vec<_> = self.sections.into_values().collect();
         for section in &mut sections {

@@ -59,7 +59,7 @@ fn of_key(fleet: &LayeredFleet, key: &RootKey, hosts: &[HostId]) -> Vec<(LayerId
         let chain = fleet.chain(*host, name);
         if fleet.result(*host).is_ok() {
             chains.insert(chain);
-        } else if fleet.has_catalogs() {
+        } else if fleet.has_variables() {
             needed.extend(chain.iter().map(|link| link.layer));
         } else {
             return Vec::new();
@@ -83,7 +83,10 @@ fn of_key(fleet: &LayeredFleet, key: &RootKey, hosts: &[HostId]) -> Vec<(LayerId
     let mut trials = Trials { fleet, key, removed: HashSet::new() };
     let mut findings = Vec::new();
     for (layer, (_, chains)) in uses {
-        let Some(entry) = fleet.table.layers[layer].values.entry(name) else { continue };
+        let own = &fleet.table.layers[layer];
+        let Some(entry) = own.values.entry(name).filter(|_| !fleet.has_defaults(own)) else {
+            continue;
+        };
         let Some((rule, others)) = trials.verdict(layer, &entry.value, &chains) else { continue };
         if rule == Rule::Redundant {
             trials.removed.insert(layer);

@@ -2,6 +2,7 @@
 
 mod dead;
 mod hosts;
+mod stacks;
 
 use std::sync::Arc;
 
@@ -41,6 +42,11 @@ impl LayeredFleet {
             }
         }
         findings.extend(dead::check(self));
+        if let Some(stacks) = self.stacks() {
+            // People repeat a default on purpose, so that the environments read alike.
+            findings.retain(|it| it.code != Rule::Redundant.code());
+            findings.extend(stacks::check(self, stacks));
+        }
         findings.retain(|finding| !settings.ignore.iter().any(|rule| rule.code() == finding.code));
 
         let subject = Subject {
@@ -56,7 +62,7 @@ impl LayeredFleet {
         report.sort(&self.sources);
 
         report.files = self.by_file.len();
-        if self.has_catalogs() {
+        if self.has_variables() {
             report.values = self.table.layers.iter().map(|layer| layer.values.len()).sum();
             report.typed_values = report.values;
         }
@@ -143,7 +149,7 @@ impl LayeredFleet {
 /// Gives an error of a layer or a document the rule that says the same about Hiera's data.
 fn adopt(error: Diagnostic) -> Diagnostic {
     let rule = match error.code {
-        "manifest-type" | "document-rule" => Rule::TypeMismatch,
+        "manifest-type" | "document-rule" | "module-variable" => Rule::TypeMismatch,
         "manifest-unset" | "manifest-incomplete" => Rule::MissingValue,
         "manifest-variable" => Rule::UnknownParameter,
         "manifest-fact" => Rule::UndefinedFact,

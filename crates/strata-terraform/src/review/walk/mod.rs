@@ -19,12 +19,9 @@ use crate::variable::Variable;
 use crate::{EPHEMERAL, digest};
 
 pub(super) fn review(run: Run<'_, '_>) -> Review {
-    let malformed: Vec<_> =
-        run.configuration.modules.iter().map(|it| form::of_module(&it.declarations)).collect();
     let mut walk = Walk {
         run,
         review: Review::default(),
-        malformed,
         spellings: Memo::new(),
         inputs: HashMap::new(),
         independent: HashSet::new(),
@@ -41,8 +38,6 @@ pub(super) fn review(run: Run<'_, '_>) -> Review {
 struct Walk<'c, 's> {
     run: Run<'c, 's>,
     review: Review,
-    /// By the position of the module.
-    malformed: Vec<Vec<form::Malformed>>,
     spellings: Memo,
     /// The digests of parts of nodes. Each instance of a block may read the same large map.
     inputs: HashMap<(Node, Vec<Step>), u64>,
@@ -97,7 +92,7 @@ impl<'c> Walk<'c, '_> {
     fn module(&mut self, at: &Position<'c>) {
         let module = self.run.state.frames[at.place.frame].module;
         let declared = &self.run.configuration.modules[module].declarations;
-        for block in &self.malformed[module] {
+        for block in form::of_module(declared) {
             let statement = self.review.statement(&at.member(&block.address).address, Span::NONE);
             statement.observe(block.code);
             statement.fail(&block.errors, true);
@@ -177,7 +172,7 @@ impl<'c> Walk<'c, '_> {
         }
         for (name, code) in parts {
             let statement = self.review.statement(&at.address.with_part(name), variable.span);
-            statement.code.insert(code);
+            statement.code.insert(code, Span::NONE);
             if !is_known {
                 statement.observe((at.instance, code));
                 statement.is_open |= at.presence != Presence::Absent;
@@ -262,9 +257,10 @@ impl<'c> Walk<'c, '_> {
             self.review.statement(&at.address, block.span).fail(&errors, true);
             return;
         }
-        for (name, errors) in
-            form::of_call(block, &self.run.configuration.modules[module].declarations)
-        {
+        let installed = &self.run.state.module(self.run.configuration, node.frame).installed;
+        let is_installed = installed.contains(node.text().trim_start_matches("module."));
+        let child = &self.run.configuration.modules[module].declarations;
+        for (name, errors) in form::of_call(block, child, is_installed) {
             self.review.statement(&at.address.with_part(&name), block.span).fail(&errors, true);
         }
         let state = &mut *self.run.state;

@@ -144,21 +144,27 @@ impl<'c> Walk<'c, '_> {
         let is_present = at.presence != Presence::Absent;
         let is_open = self.has_open_input(at, expression)
             || !result.as_ref().is_ok_and(|it| !(is_present && it.contains_unknown()));
-        if is_open {
-            let inputs = if is_present { self.inputs(&at.place, expression) } else { 0 };
+        if is_open && is_present {
+            let inputs = self.inputs(&at.place, expression);
             self.observe(at, expression.span, (expression.code(), inputs));
-        } else if self.follows_block(&at.place, expression) {
-            self.observe(at, expression.span, expression.code());
+        } else if is_open || self.follows_block(&at.place, expression) {
+            // Without an instance, Terraform only validates it.
+            let code = if is_present { expression.code() } else { expression.shape() };
+            self.observe(at, expression.span, (code, is_open));
         }
+        let mut reads = Vec::new();
         if is_open && is_present {
             for path in
                 Speller::new(&mut self.run, &mut self.spellings).files(&at.place, expression)
             {
-                self.mention(MentionKind::Function, &path);
+                reads.push(Mention::new(MentionKind::Function, &path, self.run.configuration));
             }
         }
+        self.review.mentions.extend(reads.iter().cloned());
         let statement = self.review.statement(&at.address, expression.span);
-        statement.code.insert(expression.code());
+        statement.reads.extend(reads);
+        statement.has_secret |= result.as_ref().is_ok_and(Value::contains_marks);
+        statement.code.entry(expression.code()).or_insert(expression.span);
         statement.is_open |= is_open && is_present;
         if let Err(errors) = &result {
             // Terraform checks references whatever the instances are.

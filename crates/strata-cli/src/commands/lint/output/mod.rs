@@ -74,7 +74,8 @@ pub(super) fn render(
 /// Says how much of the data has a type, and how to check more.
 fn coverage(result: &Linted<LintedSite>) -> String {
     let report = &result.report;
-    if report.values == 0 {
+    // Terraform checks the type of every value.
+    if report.values == 0 || result.site.has_stacks() {
         return String::new();
     }
     let percent = 100 * report.typed_values / report.values;
@@ -193,9 +194,10 @@ impl Findings<'_> {
     fn summary(&self, result: &Linted<LintedSite>) -> String {
         let files = count(result.report.files, "data file");
         let partly = if self.notices.is_empty() { "" } else { "partly " };
+        let noun = if result.site.has_stacks() { "stack" } else { "host" };
         let checked = match result.hosts {
             0 => format!("{partly}checked {files} without facts"),
-            hosts => format!("{partly}checked {files} for {}", count(hosts, "host")),
+            hosts => format!("{partly}checked {files} for {}", count(hosts, noun)),
         };
         let since =
             self.args.since.as_ref().map(|name| format!(" since `{name}`")).unwrap_or_default();

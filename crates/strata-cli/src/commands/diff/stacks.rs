@@ -1,0 +1,169 @@
+//! `strata diff` for the stacks of a Terraform repository.
+
+use std::fmt::Write as _;
+
+use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_site::records::{list as list_of, record};
+use strata_terraform::stacks::{Repository, StackDefinition, from_directory};
+use strata_value::Value;
+use strata_workspace::terraform::StacksComparison;
+use strata_workspace::{Settings, Workspace};
+
+use super::{Args, terraform};
+use crate::changes::{Changes, Sides};
+use crate::global::Global;
+use crate::report::{Failure, Report, Status, one_line};
+use crate::{output, terminal};
+
+pub(super) fn run(
+    args: &Args,
+    workspace: &Workspace,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
+    terraform::check_options(args)?;
+    let failed = |errors| Ok(report.errors(&errors, workspace.sources()));
+    if let [old, new] = &args.between[..] {
+        return match workspace.diff_between_stacks([old, new], &|it| args.wants(it)) {
+            Ok(comparison) => {
+                terraform::print(args, comparison, workspace.sources(), global, report)
+            }
+            Err(errors) => failed(errors),
+        };
+    }
+    match compare(args, workspace, report) {
+        Ok(comparison) => args.print(&changes(&comparison, &names(&comparison)), global, report),
+        Err(errors) => failed(errors),
+    }
+}
+
+/// Prints the diff of another kind of site with that of the stacks.
+pub(super) fn run_beside(
+    args: &Args,
+    workspace: &Workspace,
+    main: &Changes<'_>,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
+    let comparison = match compare(args, workspace, report) {
+        Ok(comparison) => comparison,
+        Err(errors) => {
+            let status = args.print(main, global, report)?;
+            return Ok(status.joined(report.errors(&errors, workspace.sources())));
+        }
+    };
+    let names = names(&comparison);
+    let status = main.print_beside(&changes(&comparison, &names), args.format, global, report)?;
+    Ok(args.status(status, main.diff.has_new_errors() || comparison.diff.has_new_errors()))
+}
+
+/// Prints the stacks that need a plan. What was not compared goes to standard error.
+pub(super) fn list(
+    args: &Args,
+    site: &Settings,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
+    let mut options = args.fleet.plain()?;
+    options.tree.stacks = true;
+    let workspace = Workspace::with_settings(site.clone(), options)?;
+    let comparison = match compare(args, &workspace, report) {
+        Ok(comparison) => comparison,
+        Err(errors) => return Ok(report.errors(&errors, workspace.sources())),
+    };
+    let stacks = comparison
+        .to_plan
+        .iter()
+        .map(|at| Plan::of(&comparison.stacks[*at], &comparison.repository));
+    if args.format.is_json() {
+        output::print(&list_of(stacks.map(|it| it.record())), output::Format::Json, global)?;
+    } else {
+        let mut text = String::new();
+        for plan in stacks {
+            let _ = writeln!(text, "{}", one_line(&plan.command()));
+        }
+        terminal::show_text(&text, global)?;
+    }
+    let mut notes = comparison.notes.clone();
+    notes.extend(comparison.diff.notes());
+    report.show(&notes, &SourceMap::default());
+    Ok(Status::Success)
+}
+
+fn compare(
+    args: &Args,
+    workspace: &Workspace,
+    report: &Report,
+) -> Result<StacksComparison, Diagnostics> {
+    let compare = || workspace.diff_stacks(&args.revisions, args.staged, &|it| args.wants(it));
+    report.with_progress(workspace, "comparing", compare)
+}
+
+fn names(comparison: &StacksComparison) -> Vec<&str> {
+    comparison.stacks.iter().map(|it| it.name.as_str()).collect()
+}
+
+fn changes<'c>(comparison: &'c StacksComparison, names: &'c [&'c str]) -> Changes<'c> {
+    Changes {
+        diff: &comparison.diff,
+        names,
+        pair: None,
+        sides: Sides::Stacks,
+        notes: comparison.notes.iter().cloned().collect(),
+        warnings: Vec::new(),
+    }
+}
+
+/// How to plan one stack.
+struct Plan<'p> {
+    stack: &'p StackDefinition,
+    /// From the working directory.
+    directory: String,
+    /// From the root module, where `tofu` looks for them.
+    var_files: Vec<String>,
+}
+
+impl<'p> Plan<'p> {
+    fn of(stack: &'p StackDefinition, repository: &Repository) -> Self {
+        let var_files =
+            stack.var_files.iter().map(|it| from_directory(&stack.directory, it)).collect();
+        Self { stack, directory: repository.locate(&stack.directory), var_files }
+    }
+
+    /// Returns the options of `tofu plan`, quoted for a shell.
+    fn options(&self) -> String {
+        let options: Vec<_> =
+            self.var_files.iter().map(|it| format!("-var-file={}", quoted(it))).collect();
+        options.join(" ")
+    }
+
+    fn command(&self) -> String {
+        let workspace =
+            self.stack.workspace.as_ref().map(|it| format!("TF_WORKSPACE={} ", quoted(it)));
+        let start = format!(
+            "{}tofu -chdir={} plan",
+            workspace.unwrap_or_default(),
+            quoted(&self.directory)
+        );
+        let command = format!("{start} {}", self.options());
+        format!("{}  # {}", command.trim_end(), self.stack.name)
+    }
+
+    fn record(&self) -> Value {
+        record([
+            ("name", Value::string(&self.stack.name)),
+            ("directory", Value::string(&self.directory)),
+            ("workspace", self.stack.workspace.as_ref().map_or(Value::NULL, Value::string)),
+            ("var_files", list_of(self.var_files.iter().map(Value::string))),
+            ("options", Value::string(self.options())),
+        ])
+    }
+}
+
+/// The names come from a pull request, and a shell must take them as text.
+fn quoted(word: &str) -> String {
+    if word.bytes().all(|it| it.is_ascii_alphanumeric() || b"-_./".contains(&it)) {
+        return word.to_owned();
+    }
+    format!("'{}'", word.replace('\'', r"'\''"))
+}

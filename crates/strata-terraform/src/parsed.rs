@@ -1,0 +1,41 @@
+//! [`ParsedModules`]: reads each directory once, however many stacks use it.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+
+use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_files::Files;
+
+use crate::declarations::Declarations;
+
+type Parsed = (Arc<Declarations>, Diagnostics);
+
+/// The modules of one version of the files. All its users must share one [`SourceMap`].
+#[derive(Debug, Default)]
+pub struct ParsedModules(Mutex<HashMap<String, Arc<OnceLock<Parsed>>>>);
+
+impl ParsedModules {
+    /// Reads a directory now, so that the caller can spread the work over threads.
+    pub fn preload(&self, files: &dyn Files, directory: &str, sources: &SourceMap) {
+        self.get(files, directory, sources);
+    }
+
+    /// Shares a directory with another version, in which its files are the same.
+    pub fn share(&self, directory: &str, other: &Self) {
+        let slot = other.slot(directory);
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).insert(directory.to_owned(), slot);
+    }
+
+    pub(crate) fn get(&self, files: &dyn Files, directory: &str, sources: &SourceMap) -> Parsed {
+        let read = || {
+            let (declarations, errors) = Declarations::read(files, directory, sources);
+            (Arc::new(declarations), errors)
+        };
+        self.slot(directory).get_or_init(read).clone()
+    }
+
+    fn slot(&self, directory: &str) -> Arc<OnceLock<Parsed>> {
+        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        Arc::clone(all.entry(directory.to_owned()).or_default())
+    }
+}

@@ -1,0 +1,72 @@
+//! Walks a repository for the files of Terraform and its tools.
+
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_files::{Entries, Files, path};
+
+use super::Repository;
+use crate::declarations::{names, stem, unreadable};
+use crate::limits::MAX_DIRECTORIES;
+
+/// These hold the files of other people or of builds. A module there counts only through its calls.
+const SKIPPED: [&str; 4] = ["node_modules", "site-packages", "target", "vendor"];
+
+/// The files of a repository that may belong to stacks. All paths start at its top, and are sorted.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Listing {
+    /// The directories with code.
+    pub modules: Vec<String>,
+    /// The directories with `terragrunt.hcl`.
+    pub terragrunt_units: Vec<String>,
+    /// All `.tfvars` and `.tfvars.json` files.
+    pub(super) variable_files: Vec<String>,
+}
+
+impl Listing {
+    /// Walks the whole repository. It follows no links, and leaves out hidden directories.
+    pub fn read(files: &dyn Files, repository: &Repository) -> Result<Self, Diagnostics> {
+        let mut listing = Self::default();
+        let mut pending = vec![".".to_owned()];
+        for _ in 0..MAX_DIRECTORIES {
+            let Some(directory) = pending.pop() else {
+                listing.modules.sort();
+                listing.terragrunt_units.sort();
+                listing.variable_files.sort();
+                return Ok(listing);
+            };
+            let full = repository.locate(&directory);
+            listing.add(&directory, &names(files, &full)?);
+            let children = files.list(&full, Entries::Directories).map_err(unreadable)?;
+            for name in children.iter().flatten().filter(|it| Self::enters(it)) {
+                pending.push(path::join(&directory, name));
+            }
+        }
+        let message = format!("the repository has more than {MAX_DIRECTORIES} directories");
+        Err(Diagnostic::error("module-limit", message)
+            .hint("name one module with `--module`")
+            .into())
+    }
+
+    /// Whether the walk goes into a directory with this name.
+    pub fn enters(name: &str) -> bool {
+        !name.starts_with('.') && !SKIPPED.contains(&name)
+    }
+
+    /// Whether a file with this name makes its directory a module or a unit.
+    pub fn is_code(name: &str) -> bool {
+        stem(name).is_some() || name == "terragrunt.hcl"
+    }
+
+    fn add(&mut self, directory: &str, names: &[String]) {
+        if names.iter().any(|it| stem(it).is_some()) {
+            self.modules.push(directory.to_owned());
+        }
+        for name in names {
+            if name == "terragrunt.hcl" {
+                self.terragrunt_units.push(directory.to_owned());
+            } else if name.ends_with(".tfvars") || name.ends_with(".tfvars.json") {
+                self.variable_files.push(path::join(directory, name));
+            }
+        }
+    }
+}

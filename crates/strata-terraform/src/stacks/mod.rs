@@ -1,0 +1,109 @@
+//! Finds the stacks of a repository. A *stack* is a root module with its variable files and its workspace.
+//!
+//! ```text
+//! app/main.tf               has a backend: a root module
+//! app/env/common.tfvars     goes with each of the others
+//! app/env/live.tfvars       the stack app:live
+//! app/env/test.tfvars       the stack app:test
+//! dns/main.tf               no module calls it: the stack dns
+//! modules/net/main.tf       app calls it: no stack
+//! ```
+//!
+//! A [`Listing`] has the files, and a [`Survey`] what they declare. `variants` pairs root modules with variable
+//! files, `workspaces` reads the names of workspaces from the code, and `atlantis` takes the word of its file.
+
+mod atlantis;
+mod listing;
+mod repository;
+mod survey;
+mod variants;
+mod workspaces;
+
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_files::{Files, path};
+
+pub use listing::Listing;
+pub use repository::{Repository, RepositoryHost, below, from_directory};
+pub use survey::{Reach, Survey};
+
+use crate::declarations::source;
+use crate::inputs::WorkspaceChoice;
+use crate::{Input, Inputs, ParsedModules};
+
+/// A stack. Its paths start at the top of the repository.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct StackDefinition {
+    /// For example `envs/live`, or `app:live` if the root module has several.
+    pub name: String,
+    /// That of the root module.
+    pub directory: String,
+    /// Those for `-var-file`. The last one wins.
+    pub var_files: Vec<String>,
+    /// `None` stands for any.
+    pub workspace: Option<String>,
+}
+
+impl StackDefinition {
+    /// Returns the stack of a root module alone, which has its name.
+    pub fn new(directory: &str) -> Self {
+        let directory = path::clean(directory);
+        Self { name: directory.clone(), directory, var_files: Vec::new(), workspace: None }
+    }
+
+    /// Reads its variable files.
+    pub fn inputs(
+        &self,
+        files: &dyn Files,
+        repository: &Repository,
+        parsed: &Arc<ParsedModules>,
+        sources: &SourceMap,
+    ) -> Result<Inputs, Diagnostics> {
+        let mut inputs = Inputs { parsed: Arc::clone(parsed), ..Inputs::default() };
+        inputs.workspace =
+            self.workspace.clone().map_or(WorkspaceChoice::None, WorkspaceChoice::Named);
+        for file in &self.var_files {
+            inputs.options.push(Input::File(source(files, &repository.locate(file), sources)?));
+        }
+        Ok(inputs)
+    }
+
+    /// Makes its paths start at the directory `start` instead of the top.
+    #[must_use]
+    pub fn seen_from(mut self, start: &str) -> Self {
+        for path in self.var_files.iter_mut().chain([&mut self.directory]) {
+            *path = from_directory(start, path);
+        }
+        self
+    }
+
+    /// Undoes [`Self::seen_from`].
+    #[must_use]
+    pub fn seen_from_top(mut self, start: &str) -> Self {
+        for path in self.var_files.iter_mut().chain([&mut self.directory]) {
+            *path = path::join(start, path);
+        }
+        self
+    }
+
+    /// Shortens a name that starts with its directory, for a user in `start`.
+    pub fn name_from(&mut self, start: &str) {
+        let directory = from_directory(start, &self.directory);
+        match self.name.strip_prefix(&self.directory).map(|rest| (rest, rest.strip_prefix(':'))) {
+            Some(("", _)) => self.name = directory,
+            Some((_, Some(label))) => self.name = with_label(&directory, label),
+            _ => {}
+        }
+    }
+
+    fn labeled(mut self, label: &str) -> Self {
+        self.name = with_label(&self.directory, label);
+        self
+    }
+}
+
+fn with_label(directory: &str, label: &str) -> String {
+    if directory == "." { label.to_owned() } else { format!("{directory}:{label}") }
+}

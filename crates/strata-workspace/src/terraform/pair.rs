@@ -1,0 +1,236 @@
+//! Compares the two revisions of one stack of a repository.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_files::path;
+use strata_site::State;
+use strata_site::diff::{Change, Diff, Evidence, Gap, Kind, Ledger, StackChanges, WHOLE_HOST};
+use strata_terraform::stacks::StackDefinition;
+use strata_terraform::{ParsedModules, has_module, locked_versions};
+use strata_value::Value;
+
+use super::account::{Account, AllStacks, Verdicts};
+use super::compare::{Comparer, Found, without_keys};
+use super::hiding;
+use super::plan::{Recipe, Side};
+use super::site::StackSite;
+use crate::Sides;
+
+const LOCK_FILE: &str = ".terraform.lock.hcl";
+
+/// What the stacks of one comparison share.
+pub(super) struct Revised<'r> {
+    pub site: &'r StackSite,
+    pub revisions: &'r Sides,
+    pub parsed: &'r [Arc<ParsedModules>; 2],
+    pub all: AllStacks,
+    pub is_wanted: &'r (dyn Fn(&str) -> bool + Sync),
+    pub sources: &'r Arc<SourceMap>,
+}
+
+/// A stack as each side defines it.
+pub(super) struct Pair<'p> {
+    pub revised: &'p Revised<'p>,
+    pub stacks: [Option<&'p StackDefinition>; 2],
+}
+
+#[derive(Default)]
+pub(super) struct Outcome {
+    pub changes: StackChanges,
+    verdicts: Verdicts,
+}
+
+impl Outcome {
+    /// Puts each stack without a difference in doubt, if a changed file may reach it in a way that Strata cannot see.
+    pub(super) fn add_doubts(all: &mut [Self]) {
+        let read = all.iter().flat_map(|it| it.verdicts.read_by_functions()).cloned().collect();
+        for Self { changes, verdicts } in all {
+            verdicts.leave_to_others(&read);
+            if let Some(reason) = verdicts.doubt().filter(|_| changes.planned.is_empty()) {
+                changes.planned.push(Change::doubtful(WHOLE_HOST, WHOLE_HOST, &reason, None));
+            }
+        }
+    }
+
+    pub(super) fn enter(self, ledger: &mut Ledger<'_>) -> StackChanges {
+        self.verdicts.enter(ledger);
+        self.changes
+    }
+
+    fn of_whole(kind: Kind, old: State, new: State) -> Self {
+        let mut outcome = Self::default();
+        outcome.changes.planned.push(Change::of_host(kind, old, new));
+        outcome
+    }
+}
+
+impl Pair<'_> {
+    pub(super) fn compare(&self) -> Outcome {
+        let Revised { revisions, sources, .. } = self.revised;
+        let recipes = [0, 1].map(|side| self.recipe(side));
+        let exists = recipes.each_ref().map(Option::is_some);
+        let failed = |errors: &Diagnostics| State::failed(errors, sources);
+        let sides = match Side::pair(recipes) {
+            [Ok(_), Ok(_)] if !exists[1] && exists[0] => {
+                return Outcome::of_whole(Kind::Removed, State::Missing, State::Missing);
+            }
+            [Ok(old), Ok(new)] => [old, new],
+            [Ok(_), Err(errors)] => {
+                return Outcome::of_whole(Kind::Fails, State::Missing, failed(&errors));
+            }
+            [Err(errors), Ok(_)] => {
+                let kind = if exists[1] { Kind::Recovers } else { Kind::Removed };
+                return Outcome::of_whole(kind, failed(&errors), State::Missing);
+            }
+            [Err(_), Err(errors)] => {
+                let reason = format!("it loads on neither side: {}", message_of(&errors));
+                let mut outcome = Outcome::default();
+                outcome
+                    .changes
+                    .planned
+                    .push(Change::doubtful(WHOLE_HOST, WHOLE_HOST, &reason, None));
+                return outcome;
+            }
+        };
+
+        let account = Account::new(&sides, revisions).among(&self.revised.all);
+        let is_changed = account.changed_reads();
+        let comparer =
+            Comparer { is_changed: Some(&is_changed), is_wanted: self.revised.is_wanted, sources };
+        let Found { mut changes, remaining, failing, .. } = comparer.sides(&sides);
+        let mut verdicts = account.verdicts(!changes.is_empty());
+        changes.extend(self.providers(&mut verdicts));
+        if changes.iter().all(is_input) {
+            changes.extend(remaining.into_iter().map(as_planned));
+        }
+        if let Some(errors) = failing.values().next().filter(|_| verdicts.has_compared()) {
+            if changes.iter().all(is_input) {
+                let reason = format!("a value fails on both sides: {}", message_of(errors));
+                let location = failed(errors).error().and_then(|it| it.location.clone());
+                changes.push(Change::doubtful(WHOLE_HOST, WHOLE_HOST, &reason, location));
+            }
+            verdicts.gaps.extend(self.stacks[1].map(|it| (Gap::FailingStack, it.name.clone())));
+        }
+
+        let mut diff = Diff::of_changes(changes);
+        hiding::hide(&mut diff, &sides, &self.revised.site.settings);
+        let mut changes = sorted(diff.groups.into_iter().flat_map(|it| it.changes), &verdicts);
+        if !exists[0] && exists[1] {
+            // Everything is new, and the resources say what that is.
+            changes.inputs.clear();
+            changes
+                .planned
+                .retain(|it| it.edit.kind == Kind::Fails || is_resource(&it.edit.key, &sides[1]));
+            changes.planned.insert(0, Change::of_host(Kind::Added, State::Missing, State::Missing));
+        }
+        Outcome { changes, verdicts }
+    }
+
+    /// Returns `None` if the side does not have the stack.
+    fn recipe(&self, side: usize) -> Option<Result<Recipe, Diagnostics>> {
+        let Revised { site, revisions, parsed, sources, .. } = self.revised;
+        let stack = self.stacks[side]?;
+        let files = &revisions.files()[side];
+        // The site file may be newer than the revision.
+        let lacks_file = |file: &String| !files.exists(&site.repository.locate(file));
+        let is_absent = !has_module(&**files, &site.repository.locate(&stack.directory))
+            || side == 0 && stack.var_files.iter().any(lacks_file);
+        (!is_absent)
+            .then(|| Recipe::of_stack(stack, &site.repository, files, &parsed[side], sources))
+    }
+
+    /// Compares the versions in the lock file. Its other content only verifies the downloads.
+    fn providers(&self, verdicts: &mut Verdicts) -> Vec<Change> {
+        let Revised { site, revisions, sources, .. } = self.revised;
+        let Some(stack) = self.stacks[1] else { return Vec::new() };
+        let name = site.repository.locate(&path::join(&stack.directory, LOCK_FILE));
+        let files = revisions.files();
+        let identities = files.each_ref().map(|it| it.identity(&name));
+        let Some(verdict) = verdicts.files.iter_mut().find(|it| identities.contains(&it.path))
+        else {
+            return Vec::new();
+        };
+        let versions = files.map(|files| {
+            let text = String::from_utf8(
+                files
+                    .read(&name, u64::MAX)
+                    .ok()?
+                    .map_or_else(Vec::new, strata_files::Contents::into_vec),
+            );
+            let versions = locked_versions(&sources.add(name.as_str(), text.ok()?.into()))?;
+            Some(State::Value(Value::object(versions)))
+        });
+        let [Some(old), Some(new)] = &versions else { return Vec::new() };
+        verdict.result = Ok(Evidence::Compared);
+        Change::between("locked_providers", [old, new], [sources; 2])
+    }
+}
+
+/// Whether a change is that of a variable or a local of the root module, which a plan does not show.
+fn is_input(change: &Change) -> bool {
+    (change.edit.key.starts_with("var.") || change.edit.key.starts_with("local."))
+        && !matches!(change.edit.kind, Kind::Fails | Kind::Recovers)
+}
+
+/// The type of an unset variable can fail a plan, although it is an input.
+fn as_planned(mut change: Change) -> Change {
+    if is_input(&change) {
+        let reason = format!("`{}` may differ, or fail", change.edit.path);
+        change =
+            Change::doubtful(WHOLE_HOST, WHOLE_HOST, &reason, change.new_locations.pop_first());
+    }
+    change
+}
+
+fn is_resource(address: &str, side: &Side) -> bool {
+    side.plan.items.iter().any(|it| it.address == address && it.has_objects)
+}
+
+fn message_of(errors: &Diagnostics) -> &str {
+    errors.iter().next().map_or("", |it| &it.message)
+}
+
+/// Separates what a plan shows from its inputs.
+fn sorted(all: impl Iterator<Item = Change>, verdicts: &Verdicts) -> StackChanges {
+    let mut changes = StackChanges::default();
+    for change in all {
+        let repeats_error = change.edit.kind == Kind::Fails
+            && changes.planned.iter().any(|it| it.edit.new == change.edit.new);
+        if is_input(&change) {
+            changes.inputs.push(change);
+        } else if !repeats_error {
+            changes.planned.push(change);
+        }
+    }
+    drop_settings_of_whole_blocks(&mut changes.planned);
+    // People remove these blocks once they have had their effect.
+    changes.planned.sort_by_key(|it| matches!(&*it.edit.key, "import" | "moved" | "removed"));
+    // A local only passes a change on.
+    if changes.planned.iter().any(|it| it.edit.doubt.is_none() || it.edit.new.value().is_some()) {
+        changes.inputs.retain(|it| it.edit.key.starts_with("var."));
+    }
+    let variables: BTreeSet<_> = changes.inputs.iter().map(|it| it.edit.key.clone()).collect();
+    if variables.len() == 1 && verdicts.has_only_variable_files() {
+        for change in &mut changes.planned {
+            change.edit.cause = variables.first().cloned();
+        }
+    }
+    changes
+}
+
+/// The `lifecycle` and the like of a resource are items of their own, which say nothing if it comes or goes.
+fn drop_settings_of_whole_blocks(changes: &mut Vec<Change>) {
+    let is_whole = |it: &&Change| {
+        matches!(it.edit.kind, Kind::Added | Kind::Removed) && it.edit.path == it.edit.key
+    };
+    let whole = changes.iter().filter(is_whole);
+    let blocks: BTreeSet<_> = whole.map(|it| without_keys(&it.edit.key)).collect();
+    changes.retain(|it| match without_keys(&it.edit.key).rsplit_once('.') {
+        Some((block, "lifecycle" | "provider" | "providers" | "depends_on")) => {
+            !blocks.contains(block)
+        }
+        _ => true,
+    });
+}

@@ -1,0 +1,184 @@
+//! A Terraform repository as a site. The site file lists its stacks, or else a survey guesses them.
+
+use std::fs;
+use std::path::Path;
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, count};
+use strata_files::Files;
+use strata_files::path::{self, PathExt as _};
+use strata_hiera::Facts;
+use strata_site::layered::{Project, host_of_stack};
+use strata_site::parallel;
+use strata_terraform::ParsedModules;
+use strata_terraform::stacks::{Listing, Repository, StackDefinition, Survey, below};
+
+use crate::repository::real;
+use crate::{Options, Settings, Sides, Workspace, settings};
+
+/// Beside another kind of site, the search for a first module goes only this deep, because every command makes it.
+const DEPTH_BESIDE_SITE: usize = 5;
+
+/// Where the stacks are.
+#[derive(Clone, Debug)]
+pub(crate) struct StackSite {
+    pub repository: Repository,
+    pub settings: Settings,
+}
+
+/// The stacks of one version of the files.
+pub(crate) struct FoundStacks {
+    pub stacks: Vec<StackDefinition>,
+    /// Says what was guessed.
+    pub note: Option<Diagnostic>,
+}
+
+impl StackSite {
+    pub(crate) fn around(settings: &Settings) -> Self {
+        let home = Self::home(settings);
+        let top = settings::find(home, ".git").unwrap_or_else(|| home.to_owned());
+        let from_top = |directory: &Path| {
+            Some(real(directory).strip_prefix(real(&top)).ok()?.slashed().into_owned())
+        };
+        let scope = from_top(home).unwrap_or_default();
+        let here = from_top(Path::new("."));
+        let repository = Repository::new(&top.slashed(), &scope, here.as_deref());
+        Self { repository, settings: settings.clone() }
+    }
+
+    pub(crate) fn home(settings: &Settings) -> &Path {
+        settings.file().and_then(Path::parent).unwrap_or(&settings.directory)
+    }
+
+    /// Whether the site file lists stacks, or there is Terraform code at its level or below.
+    pub(crate) fn exists(settings: &Settings, is_beside_site: bool) -> bool {
+        let depth = if is_beside_site { DEPTH_BESIDE_SITE } else { usize::MAX };
+        !settings.stacks.is_empty() || has_code(&Self::home(settings).join("."), depth)
+    }
+
+    pub(crate) fn project(&self) -> Project {
+        Project::Stacks(self.repository.clone())
+    }
+
+    /// Reads the listed modules on all cores.
+    pub(super) fn survey<'s>(
+        &'s self,
+        files: &'s Arc<dyn Files>,
+        listing: &'s Listing,
+        parsed: &'s Arc<ParsedModules>,
+        sources: &'s Arc<SourceMap>,
+    ) -> Survey<'s> {
+        parallel::map(&listing.modules, |directory| {
+            parsed.preload(&**files, &self.repository.locate(directory), sources);
+        });
+        Survey::new(files, &self.repository, listing, parsed, sources)
+    }
+
+    pub(crate) fn find(
+        &self,
+        files: &Arc<dyn Files>,
+        sources: &Arc<SourceMap>,
+    ) -> Result<FoundStacks, Diagnostics> {
+        if let Some(stacks) = self.listed(&self.settings) {
+            return Ok(FoundStacks { stacks, note: None });
+        }
+        let listing = Listing::read(&**files, &self.repository)?;
+        self.guessed(&self.survey(files, &listing, &Arc::default(), sources))
+    }
+
+    /// Returns the stacks of a site file, with their paths from the top.
+    pub(super) fn listed(&self, settings: &Settings) -> Option<Vec<StackDefinition>> {
+        let all = settings.stacks.iter().cloned();
+        let stacks: Vec<_> = all.map(|it| it.seen_from_top(&self.repository.scope)).collect();
+        (!stacks.is_empty()).then_some(stacks)
+    }
+
+    pub(super) fn guessed(&self, survey: &Survey<'_>) -> Result<FoundStacks, Diagnostics> {
+        let (mut stacks, has_atlantis) = survey.stacks()?;
+        stacks.retain(|it| below(&self.repository.scope, &it.directory).is_some());
+        for stack in &mut stacks {
+            stack.name_from(&self.repository.scope);
+        }
+        let mut signs = vec!["directories"];
+        if stacks.iter().any(|it| !it.var_files.is_empty()) {
+            signs.push("variable files");
+        }
+        if has_atlantis {
+            signs.push("`atlantis.yaml`");
+        } else if stacks.iter().any(|it| it.workspace.is_some()) {
+            signs.push("the workspaces in the code");
+        }
+        let message = format!("guessed {} from {}", count(stacks.len(), "stack"), signs.join(", "));
+        let note = Diagnostic::info("site-found", message)
+            .hint("`strata hosts` lists them, and `strata init` saves them for you to correct");
+        Ok(FoundStacks { stacks, note: Some(note) })
+    }
+}
+
+impl Workspace {
+    /// Whether the site is a Terraform repository.
+    pub fn has_stacks(&self) -> bool {
+        self.options.tree.stack_site.is_some()
+    }
+
+    /// Opens the stacks of a repository that also has another kind of site, unless an option is only for that one.
+    pub fn stacks_beside(&self) -> Option<Self> {
+        let is_plain = super::Stack::check_options(&self.given).is_ok();
+        if self.has_stacks() || !is_plain || !StackSite::exists(&self.settings, true) {
+            return None;
+        }
+        let mut options = Options::default();
+        options.tree.stacks = true;
+        Self::with_settings(self.settings.clone(), options).ok()
+    }
+
+    /// Whether the user is in a root module, and means it alone: it is below the top, or it is the only stack
+    /// in the revisions. `arguments` are as for git-diff(1).
+    pub fn is_in_one_module(&self, arguments: &[String], is_staged: bool) -> bool {
+        let Some(site) = &self.options.tree.stack_site else { return false };
+        let here = path::join(".", &self.settings.directory.slashed());
+        if self.given.tree.stacks
+            || !self.settings.stacks.is_empty()
+            || !strata_terraform::has_module(&*self.version.files, &here)
+        {
+            return false;
+        }
+        if site.repository.top != here {
+            return true;
+        }
+        match Sides::open(site.repository.top.as_ref(), arguments, is_staged) {
+            Ok(revisions) => site.has_only_top(&revisions.files()),
+            Err(_) => site.has_only_top(std::slice::from_ref(&self.version.files)),
+        }
+    }
+
+    pub(crate) fn stacks_as_hosts(
+        &self,
+        site: &StackSite,
+    ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
+        let FoundStacks { stacks, note } = site.find(&self.version.files, self.sources())?;
+        Ok((
+            stacks.iter().map(|it| host_of_stack(it, &site.repository)).collect(),
+            note.map(Diagnostics::from).unwrap_or_default(),
+        ))
+    }
+}
+
+/// A module of Puppet has none that counts, and most of the directories of a control repository.
+fn has_code(directory: &Path, depth: usize) -> bool {
+    let mut children = Vec::new();
+    let mut is_of_puppet = false;
+    for entry in fs::read_dir(directory).into_iter().flatten().flatten() {
+        let name = entry.file_name();
+        let name = name.to_string_lossy();
+        is_of_puppet |= depth < DEPTH_BESIDE_SITE && name == "manifests";
+        if !entry.file_type().is_ok_and(|it| it.is_dir()) {
+            if Listing::is_code(&name) {
+                return true;
+            }
+        } else if depth > 0 && Listing::enters(&name) {
+            children.push(entry.path());
+        }
+    }
+    !is_of_puppet && children.iter().any(|it| has_code(it, depth - 1))
+}

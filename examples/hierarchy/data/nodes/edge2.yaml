@@ -1,0 +1,2 @@
+proxy:
+  bind: {port: 4443}

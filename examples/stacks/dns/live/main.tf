@@ -1,0 +1,5 @@
+module "zone" {
+  source = "../../modules/zone"
+  domain = "example.com"
+  ttl    = 3600
+}

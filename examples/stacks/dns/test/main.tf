@@ -1,0 +1,4 @@
+module "zone" {
+  source = "../../modules/zone"
+  domain = "test.example.com"
+}

@@ -1,0 +1,2 @@
+size     = "t3.small"
+database = { class = "db.t3.micro" }
