@@ -56,6 +56,16 @@ class GitHub(Scenario):
         self.assertEqual(annotations(log)[0]["kvPairs"]["file"], "data/common.yaml")
         self.assertEqual(self.builds(), 0)
 
+    def test_the_workflow_for_terraform_lists_the_stacks_to_plan(self) -> None:
+        self.git("rm", "-r", ".")
+        code = 'variable "size" {}\nresource "terraform_data" "a" { input = var.size }\n'
+        self.base = self.commit({"app/main.tf": code, "app/live.tfvars": "size = 8\n", "app/test.tfvars": "size = 1\n"})
+        self.commit({"app/test.tfvars": "size = 2\n"})
+        log = self.github(0, example="github-terraform.yaml")
+        self.assertIn("1 of 2 stacks changes", self.comment())
+        self.assertIn("-var-file=test.tfvars", log)
+        self.assertNotIn("-var-file=live.tfvars", log)
+
     def test_only_its_own_comment_changes(self) -> None:
         self.service.comments = [Comment(PERSON, MARKER), *[Comment(BOT, "Coverage")] * 120, Comment(BOT, MARKER)]
         self.commit(CHANGE)

@@ -1,0 +1,92 @@
+#!/usr/bin/env python3
+"""Law: `strata diff --to-plan` names each stack whose plan has a change, and under 5 % of the others.
+
+Each case generates a repository, and applies all its stacks with OpenTofu. Then it tries some commits, each alone,
+and plans every stack. Strata gets no option and no site file, so it must also find the stacks and their options.
+
+Needs `strata`, git and `tofu` on PATH. Give it no network.
+"""
+
+import json
+import os
+import random
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from pathlib import Path
+
+from cases import check, require, run
+from repositories import Stack, edit, generate
+
+COMMITS_PER_CASE = 4
+MOST_NEEDLESS = 0.05
+
+
+@dataclass(frozen=True)
+class Tofu:
+    """Runs OpenTofu for one stack, and keeps its files out of the repository."""
+
+    top: Path
+    stack: Stack
+    data: Path
+
+    def run(self, *arguments: str) -> subprocess.CompletedProcess[str]:
+        environment = {**os.environ, "TF_DATA_DIR": str(self.data), "TF_WORKSPACE": self.stack.workspace or "default"}
+        directory = self.top / self.stack.directory
+        command = ["tofu", *arguments, "-no-color"]
+        return subprocess.run(command, cwd=directory, env=environment, capture_output=True, text=True, check=False)
+
+    def options(self) -> list[str]:
+        files = [f"-var-file={file}" for file in self.stack.var_files]
+        return ["-input=false", "-lock=false", f"-state={self.data}/state", *files]
+
+    def apply(self) -> None:
+        for result in self.run("get"), self.run("apply", "-auto-approve", *self.options()):
+            require(result.returncode == 0, f"{self.stack}: {result.stderr}")
+
+    def has_changes(self) -> bool:
+        """A plan that fails counts too."""
+        return self.run("plan", "-detailed-exitcode", *self.options()).returncode != 0
+
+
+def commit(top: Path) -> None:
+    run(top, "git", "init", "--quiet")
+    run(top, "git", "add", "--all")
+    run(top, "git", "-c", "user.name=Test", "-c", "user.email=test@example.com", "commit", "--quiet", "-m", "Start")
+
+
+def named_by_strata(top: Path) -> set[Stack]:
+    entries = json.loads(run(top, "strata", "diff", "--to-plan", "--format", "json"))
+    return {Stack(entry["directory"], tuple(entry["var_files"]), entry["workspace"]) for entry in entries}
+
+
+def law(rng: random.Random, scratch: Path) -> list[str]:
+    top = scratch / "repository"
+    stacks = generate(rng, top, 6)
+    files = sorted(path for path in top.rglob("*") if path.is_file() and path.name != "atlantis.yaml")
+    shared = [file for file in files if "modules" in file.parts or file.name == "common.tfvars"]
+    commit(top)
+    tofus = [Tofu(top, stack, scratch / str(at)) for at, stack in enumerate(stacks)]
+    events = []
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        list(pool.map(Tofu.apply, tofus))
+        for _ in range(COMMITS_PER_CASE):
+            run(top, "git", "checkout", "--quiet", ".")
+            chosen = {rng.choice(rng.choice([files, files, shared])) for _ in range(rng.randrange(1, 3))}
+            story = ", ".join(f"{file.relative_to(top)}: {edit(rng, file)}" for file in sorted(chosen))
+            changed = {
+                stack for stack, differs in zip(stacks, pool.map(Tofu.has_changes, tofus), strict=True) if differs
+            }
+            named = named_by_strata(top)
+            require(changed <= named, f"{story}; Strata misses {changed - named}")
+            require(named <= set(stacks), f"{story}; nobody plans {named - set(stacks)}")
+            events += ["changed"] * len(changed)
+            events += ["needless" if stack in named else "spared" for stack in stacks if stack not in changed]
+    return events
+
+
+if __name__ == "__main__":
+    counts = check(law, ["changed", "spared"])
+    if counts["needless"] >= MOST_NEEDLESS * (counts["needless"] + counts["spared"]):
+        sys.exit("Strata names too many stacks that do not change")
