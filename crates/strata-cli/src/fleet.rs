@@ -41,7 +41,22 @@ impl FleetOptions {
 
     /// Freeing a large site takes time, and the program is about to end. So the workspace is never dropped.
     pub(crate) fn open(&self, settings: &Settings) -> Result<&'static Workspace, Diagnostics> {
-        Ok(Box::leak(Box::new(Workspace::with_settings(settings.clone(), self.plain()?)?)))
+        self.open_for(&self.select.plain().names, settings)
+    }
+
+    /// Opens the stacks beside a site, if these are their names.
+    pub(crate) fn open_for(
+        &self,
+        names: &[String],
+        settings: &Settings,
+    ) -> Result<&'static Workspace, Diagnostics> {
+        let mut options = self.plain()?;
+        let mut workspace = Workspace::with_settings(settings.clone(), options.clone())?;
+        if workspace.are_stacks_beside(names) {
+            options.tree.stacks = true;
+            workspace = Workspace::with_settings(settings.clone(), options)?;
+        }
+        Ok(Box::leak(Box::new(workspace)))
     }
 }
 

@@ -13,7 +13,7 @@ const FOR_CONSOLE: [&str; 2] = ["TF_CLI_ARGS_console", "TF_CLI_ARGS"];
 const FOR_RUNS: [&str; 2] = ["TF_CLI_ARGS_plan", "TF_CLI_ARGS_apply"];
 
 /// An option that sets variables, with its argument.
-enum Setting {
+pub(crate) enum Setting {
     File(String),
     Variable(String),
 }
@@ -69,10 +69,10 @@ fn malformed(name: &str) -> Diagnostic {
         .hint("write them as in a shell, for example `-var 'zone=eu' -var-file=live.tfvars`")
 }
 
-/// Lists the files that a command line passes with `-var-file`.
-pub(crate) fn var_files(words: Vec<String>) -> Vec<String> {
-    let file = |it| if let Setting::File(file) = it { Some(file) } else { None };
-    settings(words).into_iter().flatten().filter_map(file).collect()
+/// Picks the settings from a command for a shell, which may have several parts.
+pub(crate) fn settings_in(command: &str) -> Vec<Setting> {
+    let roughly = || command.split_whitespace().map(|it| it.replace(['"', '\''], "")).collect();
+    settings(words(command).unwrap_or_else(roughly)).unwrap_or_default()
 }
 
 /// Picks the settings from a command line. As in Go's `flag`, an option has one dash or two, and its

@@ -160,10 +160,14 @@ impl Loader<'_> {
         let Self { host, base, inputs, workspace, sources } = self;
         let full = if directory == "." { (*base).to_owned() } else { path::join(base, directory) };
         let (declarations, errors) = inputs.parsed.get(host.files(), &full, sources);
+        let mut start = host.working_directory();
+        if inputs.starts_in_root {
+            start = path::join(&start, base);
+        }
         let paths = object([
             ("module", Value::text(directory)),
             ("root", Value::string(".")),
-            ("cwd", Value::text(&host.working_directory())),
+            ("cwd", Value::text(&start)),
         ]);
         let run = object([
             ("workspace", workspace.clone()),

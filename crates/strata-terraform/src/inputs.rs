@@ -31,6 +31,8 @@ pub struct Inputs {
     /// What the [items](crate::Module::items) are for.
     pub purpose: Purpose,
     pub(crate) workspace: WorkspaceChoice,
+    /// Whether `path.cwd` is the directory of the root module, wherever the user is.
+    pub(crate) starts_in_root: bool,
 }
 
 /// Decides the form of [items](crate::Module::items).

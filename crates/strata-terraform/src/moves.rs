@@ -46,7 +46,7 @@ impl Module {
 impl Moves {
     /// Returns the items of an older version at the addresses that they move to, and the old address for each new one.
     ///
-    /// Besides the `moved` blocks, Terraform moves a resource that gains or loses `count`.
+    /// Besides the `moved` blocks, Terraform moves a resource that gains or loses `count`, if none names it.
     pub fn applied_to(&self, old: &[Item], new: &[Item]) -> (Vec<Item>, BTreeMap<String, String>) {
         let old_addresses: BTreeSet<_> = old.iter().map(|it| it.address.as_str()).collect();
         // A block whose `count` fails has an address without a key, but is no place to move to.
@@ -57,7 +57,8 @@ impl Moves {
         let mut former = BTreeMap::new();
         for item in items.iter_mut().filter(|it| !new_addresses.contains(&*it.address)) {
             let mut address = self.destination(&item.address);
-            if item.is_resource && !new_addresses.contains(&*address) {
+            if item.is_resource && !self.names(&item.address) && !new_addresses.contains(&*address)
+            {
                 let other = match address.strip_suffix("[0]") {
                     Some(single) => single.to_owned(),
                     None => format!("{address}[0]"),
@@ -85,7 +86,13 @@ impl Moves {
     /// Whether a `moved` or a `removed` block names an object below an address, as in a call of a remote module.
     pub fn takes_from(&self, address: &str) -> bool {
         let mut sources = self.moved.iter().map(|[from, _]| from).chain(&self.forgotten);
-        sources.any(|from| rest_after(address, from).is_some_and(|rest| !rest.is_empty()))
+        sources.any(|from| rest_after(address, from).is_some_and(|rest| rest.contains('.')))
+    }
+
+    /// Whether a `moved` block names a resource or one of its instances.
+    fn names(&self, address: &str) -> bool {
+        let resource = address.strip_suffix("[0]").unwrap_or(address);
+        self.moved.iter().flatten().any(|end| rest_after(resource, end).is_some())
     }
 
     /// Follows a chain of moves, in which each counts once.

@@ -69,13 +69,96 @@ fn moves_are_no_removals() {
             format!(": >one/main.tf; {}", moved("aws_vpc.a", "module.far.aws_vpc.a")),
             "~ aws_vpc.a  moved to module.far.aws_vpc.a",
         ),
+        (
+            "sed -i 's/{ /{\\ncount = length(module.far.all)\\n/; s/ }/\\n}/' one/main.tf"
+                .to_owned(),
+            "? aws_vpc.a  gone",
+        ),
         (format!(": >one/main.tf; {}", removed("aws_vpc.a")), "~ aws_vpc.a  no longer managed"),
-        (format!("rm one/far.tf; {}", removed("module.far.aws_vpc.inner")), "- module.far  was"),
+        (format!("rm one/far.tf; {}", removed("module.far.aws_vpc.inner")), "? module.far  gone"),
     ] {
         let text = site.diff_after(4, &change);
         has(&text, wanted);
         assert!(!text.contains("destroys"), "{text}");
     }
+}
+
+#[test]
+fn only_what_is_sure_to_go_is_destroyed() {
+    let Some(site) = stacks("") else { return };
+    let moved =
+        |to| format!("put shop/moved.tf 'moved {{' 'from = aws_instance.web[0]' 'to = {to}' '}}'");
+    let rename = r#"sed -i 's/"web"/"app"/' shop/main.tf"#;
+    let text = site.diff_after(4, &format!("{rename}; {}", moved("aws_instance.app[0]")));
+    has(&text, "destroys 3 resources");
+    let text = site.diff_after(
+        4,
+        r#"sed -i 's/"orders" {/"db" {\ncount = 1/' shop/main.tf
+        put shop/moved.tf 'moved {' 'from = aws_db_instance.orders' 'to = aws_db_instance.db' '}'"#,
+    );
+    has(&text, "aws_db_instance.orders  DESTROYED");
+    for change in ["s|../../modules/zone|git::https://git.example/zone|", r"s/{/{\ncount = 1/"] {
+        let text = site.diff_after(4, &format!("sed -i '{change}' dns/live/main.tf"));
+        has(&text, "? module.zone.aws_route53_zone.this  gone");
+    }
+}
+
+#[test]
+fn a_stack_outlives_what_its_guess_rests_on() {
+    let Some(site) = stacks(
+        r#"put vars/live.tfvars 'memory = 8'; put vars/test.tfvars 'memory = 1'
+        put app/settings.tf 'terraform { required_version = "~> 1.8" }' 'variable "memory" { default = 2 }'
+        put app/main.tf 'resource "aws_instance" "a" { memory = var.memory }'"#,
+    ) else {
+        return;
+    };
+    for (change, wanted) in [
+        (": >vars/live.tfvars", "memory: 8 → 2"),
+        ("sed -i s/memory/memroy/ vars/live.tfvars", "memory: 8 → 2"),
+        ("echo 'tags = {' >>vars/live.tfvars", "starts failing"),
+        ("echo 'locals {' >>app/main.tf", "starts failing"),
+        ("rm app/main.tf", "DESTROYED"),
+    ] {
+        has(&site.diff_after(4, change), wanted);
+        assert_eq!(site.to_plan_after(change)[0], "app:live");
+    }
+    site.says(4, "echo 'tags = {' >>vars/live.tfvars; strata lint", "vars/live.tfvars:");
+}
+
+#[test]
+fn other_workspaces_and_options_of_atlantis_count() {
+    let Some(site) = stacks(
+        r#"put spaces/main.tf 'output "a" { value = terraform.workspace == "live" }' \
+            'output "b" { value = startswith(terraform.workspace, "pr-") ? 3 : 1 }'
+        put paid/main.tf 'variable "plan" { default = "none" }' 'variable "on" { default = false }' \
+            'output "a" { value = var.plan }' 'output "b" { value = var.on ? 3 : 1 }'
+        put atlantis.yaml 'projects: [{dir: paid, workflow: w}]' \
+            'workflows: {w: {plan: {steps: [plan: {extra_args: [-var, plan=gold, "-var=on=$ON"]}]}}}'"#,
+    ) else {
+        return;
+    };
+    assert_eq!(site.to_plan_after("sed -i s/3/4/ spaces/main.tf"), ["spaces"]);
+    assert_eq!(site.to_plan_after("sed -i s/3/4/ paid/main.tf"), ["paid"]);
+    has(&site.diff_after(4, "sed -i s/gold/iron/ atlantis.yaml"), r#""gold" → "iron""#);
+    site.says(0, "sed -i s/3/4/ paid/main.tf; strata diff --to-plan", "plan -var 'plan=gold')");
+}
+
+#[test]
+fn a_path_may_be_absolute_or_lead_through_links() {
+    let Some(site) = stacks(
+        r#"put dns/live/paths.tf 'output "a" { value = file("${path.cwd}/note.md") }' \
+            'data "local_file" "b" { filename = "${abspath(path.root)}/../../data/b.json" }'
+        put dns/live/note.md old; put data/b.json 1; put dns/test/terraform.tfvars.json {}
+        put .parts/a.txt 'output "c" { value = 1 }'; put .parts/b.txt 'output "c" { value = 2 }'
+        ln -s a.txt .parts/current; ln -s ../../.parts/current dns/test/part.tf"#,
+    ) else {
+        return;
+    };
+    assert_eq!(site.to_plan_after("echo new >dns/live/note.md"), ["dns/live"]);
+    assert_eq!(site.to_plan_after("echo 2 >data/b.json"), ["dns/live"]);
+    assert_eq!(site.to_plan_after("ln -sf b.txt .parts/current"), ["dns/test"]);
+    let with_mark = r"printf '\357\273\277{}' >dns/test/terraform.tfvars.json";
+    assert_eq!(site.to_plan_after(with_mark), ["dns/test"]);
 }
 
 #[test]
@@ -187,6 +270,7 @@ fn puppet_and_terraform_share_a_repository() {
     has(&hosts, "web1");
     has(&hosts, "shop:live");
     has(&site.run("strata lookup var.size --node shop:live"), "m5.large");
+    site.says(4, "strata diff --between shop:test shop:live", "m5.large");
     let change = "sed -i s/m5.large/m6.large/ shop/env/live.tfvars";
     assert!(site.diff_after(4, change).starts_with("1 of 5 stacks changes"));
     let both = format!("{change}; sed -i s/443/8443/ data/roles/web.yaml");
@@ -202,7 +286,7 @@ fn the_site_file_corrects_the_guess_from_any_directory() {
     };
     site.run(r#"sed -i 's|, "shop/env/live.tfvars"|, "shop/env/test.tfvars"|' infra/strata.toml"#);
     site.says(4, "cd infra/shop; strata diff", "1 of 5 stacks changes");
-    site.says(0, "cd infra/shop; strata diff --to-plan", "tofu -chdir=. plan -var-file=env/common");
+    site.says(0, "cd infra/shop; strata diff --to-plan", "(cd . && tofu plan -var-file=env/common");
     site.says(0, "cd infra; strata test", "for 5 stacks: 1 passed");
 }
 
@@ -220,7 +304,9 @@ fn a_name_from_a_pull_request_stays_text_in_the_command() {
 fn no_command_shows_a_secret() {
     let Some(site) = stacks(
         r#"put shop/boot.tftpl 'connect ${host} ${pin} old'
-        put shop/secret.tf 'variable "pin" { sensitive = true }' 'variable "db_password" {}' \
+        put shop/secret.tf 'variable "pin" { sensitive = true }' 'variable "db_password" {' 'validation {' \
+            'condition = length(var.db_password) < 20' 'error_message = "Not ${var.db_password}."' '}' '}' \
+            'output "encoded" { value = base64encode(var.db_password) }' \
             'resource "aws_instance" "a" {' 'password = var.db_password' \
             'user_data = templatefile("boot.tftpl", { host = aws_db_instance.orders.address, pin = var.pin })' \
             'tags = merge(aws_db_instance.orders.tags, { api_token = "orchid-5555" })' '}'
@@ -237,7 +323,9 @@ fn no_command_shows_a_secret() {
         for _ in $(seq 200); do get compare/revisions | grep 'stacks change' && break; sleep 0.05; done"
     ));
     has(&text, "(sensitive)");
-    let leaks: Vec<_> = text.lines().filter(|it| it.contains("orchid")).collect();
+    let text = text + &site.expect(4, "sed -i s/2222/22222222222222/ shop/*.tfvars; strata lint");
+    let is_leak = |line: &&str| line.contains("orchid") || line.contains("b3JjaGlk");
+    let leaks: Vec<_> = text.lines().filter(is_leak).collect();
     assert!(leaks.is_empty(), "{leaks:?}");
 }
 

@@ -213,7 +213,7 @@ impl Gap {
                 "compare their two results yourself",
             ),
             Self::ByteOrderMark => (
-                "files with a byte order mark, which makes Puppet fail or lose their keys",
+                "files with a byte order mark, which makes Terraform fail, and Puppet fail or lose their keys",
                 "save them as UTF-8 without one; hosts then get the keys that were lost",
             ),
             Self::PrivateData => (

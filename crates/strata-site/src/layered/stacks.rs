@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use hashbrown::{HashMap, HashSet};
-use strata_diagnostics::Diagnostics;
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_eval::Scope;
 use strata_hiera::Facts;
 use strata_terraform::stacks::{Repository, RepositoryHost, StackDefinition};
@@ -14,10 +14,12 @@ use strata_terraform::{Data, DroppedMember, Item, Module, ParsedModules, Variabl
 use strata_value::{Key, Map, Origin, Value};
 
 use super::{Choice, Form, Layer, LayeredFleet, Level, Reading, RootKey, Table};
+use crate::secrets::suggests_secret;
 use crate::{HostId, host_name, parallel};
 
 const DIRECTORY: &str = "directory";
 const VAR_FILES: &str = "var_files";
+const VARS: &str = "vars";
 const WORKSPACE: &str = "workspace";
 
 /// What only stacks have.
@@ -31,14 +33,16 @@ pub(crate) struct Stacks {
     pub dropped: Vec<Vec<DroppedMember>>,
 }
 
-/// Returns a stack as a host, whose facts are `directory`, `var_files` and `workspace`. Their paths start at the
+/// Returns a stack as a host, whose facts are `directory`, `var_files`, `vars` and `workspace`. Their paths start at the
 /// scope of the repository.
 pub fn host_of_stack(stack: &StackDefinition, repository: &Repository) -> Facts {
     let stack = stack.clone().seen_from(&repository.scope);
     let mut facts = vec![(Key::new(DIRECTORY), Value::string(&stack.directory))];
-    if !stack.var_files.is_empty() {
-        let files: Vec<_> = stack.var_files.iter().map(Value::string).collect();
-        facts.push((Key::new(VAR_FILES), Value::list(files)));
+    for (name, list) in [(VAR_FILES, &stack.var_files), (VARS, &stack.vars)] {
+        if !list.is_empty() {
+            let list: Vec<_> = list.iter().map(Value::string).collect();
+            facts.push((Key::new(name), Value::list(list)));
+        }
     }
     facts.extend(stack.workspace.iter().map(|it| (Key::new(WORKSPACE), Value::string(it))));
     Facts::from(Map::from_iter(facts)).with_name(&stack.name)
@@ -49,8 +53,10 @@ fn stack_of(host: &Facts) -> StackDefinition {
     let text = |value: &Value| value.as_str().map(str::to_owned);
     let mut stack = StackDefinition::new(fact(DIRECTORY).and_then(Value::as_str).unwrap_or("."));
     host_name(host).clone_into(&mut stack.name);
-    let files = fact(VAR_FILES).and_then(Value::as_seq);
-    stack.var_files.extend(files.into_iter().flat_map(|all| all.iter().filter_map(text)));
+    for (name, list) in [(VAR_FILES, &mut stack.var_files), (VARS, &mut stack.vars)] {
+        let all = fact(name).and_then(Value::as_seq);
+        list.extend(all.into_iter().flat_map(|all| all.iter().filter_map(text)));
+    }
     stack.workspace = fact(WORKSPACE).and_then(text);
     stack
 }
@@ -94,7 +100,7 @@ pub(super) fn read(repository: &Repository, reading: &Reading, hosts: &[Facts]) 
         let names = |data: &Data| data.variables.iter().map(|it| it.name).collect();
         stacks.declared.push(data.as_ref().ok().map(names));
         stacks.dropped.push(data.as_ref().map(|it| it.dropped.clone()).unwrap_or_default());
-        results.push(data.and_then(|it| it.values));
+        results.push(data.and_then(values_of));
     }
     Table {
         form: Form::Stacks(Box::new(stacks)),
@@ -105,6 +111,25 @@ pub(super) fn read(repository: &Repository, reading: &Reading, hosts: &[Facts]) 
         results,
         result_of: (0..hosts.len() as u32).collect(),
     }
+}
+
+/// The message of a validation can quote a password that no `sensitive` marks.
+fn values_of(data: Data) -> Result<Map, Diagnostics> {
+    let Err(errors) = data.values else { return data.values };
+    let mut secrets = Vec::new();
+    for entry in data.files.iter().flat_map(|it| &it.values) {
+        for (path, leaf) in entry.value.leaves() {
+            if suggests_secret(&format!("{} {path}", entry.key)) {
+                secrets.extend(leaf.as_str().filter(|it| !it.is_empty()).map(str::to_owned));
+            }
+        }
+    }
+    let mut shown = Diagnostics::new();
+    for mut error in errors {
+        error.notes.retain(|note| !secrets.iter().any(|it| note.contains(it)));
+        shown.push(error);
+    }
+    Err(shown)
 }
 
 fn rank(kind: &str) -> Option<usize> {
@@ -158,7 +183,7 @@ impl Stacks {
         let directory = self.repository.locate(&stack.directory);
         if !strata_terraform::has_module(&**files, &directory) {
             let message = format!("there is no Terraform module in `{directory}`");
-            let error = strata_diagnostics::Diagnostic::error("site-setting", message);
+            let error = Diagnostic::error("site-setting", message);
             return Err(error.hint("correct the `directory` of the stack in `strata.toml`").into());
         }
         let mut module = Module::load(&*machine, &directory, &inputs, sources)?;

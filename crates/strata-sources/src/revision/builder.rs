@@ -200,7 +200,6 @@ impl Builder {
                 self.changes.changed.push(path);
             }
         }
-        self.changes.changed.sort_unstable();
         for revision in &self.revisions {
             let links = revision.nodes.iter().filter(|(_, node)| matches!(node, Node::Link(_)));
             let links = links.map(|(path, _)| text(path));
@@ -208,6 +207,12 @@ impl Builder {
         }
         self.changes.links.sort_unstable();
         self.changes.links.dedup();
+        // A link also changes if one on its way does.
+        for pair in self.changes.links.windows(2).filter(|pair| pair[0].0 == pair[1].0) {
+            self.changes.changed.push(pair[0].0.clone());
+        }
+        self.changes.changed.sort_unstable();
+        self.changes.changed.dedup();
         (self.revisions, self.changes)
     }
 }

@@ -58,7 +58,7 @@ impl Mention {
                 let end = rest.rsplit("..").next().unwrap_or(rest);
                 path::clean(&format!("{ANY}{end}"))
             }
-            _ => path::join(home, written),
+            _ => path::clean(&path::join(home, written)),
         };
         let known = pattern.trim_end_matches([ANY, '/', '.']);
         let mut directories =

@@ -6,15 +6,13 @@ use strata_diagnostics::Diagnostics;
 use strata_files::path;
 use strata_value::{Key, Value};
 
-use super::{StackDefinition, Survey};
-use crate::arguments::var_files;
+use super::{ATLANTIS_FILE, StackDefinition, Survey};
+use crate::arguments::{Setting, settings_in};
 use crate::declarations::source;
-
-const FILE: &str = "atlantis.yaml";
 
 /// Lists the projects that are Terraform modules. They have only the variable files that the file names.
 pub(super) fn projects(survey: &Survey<'_>) -> Result<Vec<StackDefinition>, Diagnostics> {
-    let path = survey.repository.locate(FILE);
+    let path = survey.repository.locate(ATLANTIS_FILE);
     if !survey.files.exists(&path) {
         return Ok(Vec::new());
     }
@@ -33,26 +31,25 @@ pub(super) fn projects(survey: &Survey<'_>) -> Result<Vec<StackDefinition>, Diag
         let workspace = text("workspace").unwrap_or("default");
         let workflow = text("workflow").unwrap_or("default");
         let steps = elements(at(&root, &["workflows", workflow, "plan", "steps"]));
-        let mut names: Vec<_> = steps.flat_map(files_of_step).collect();
+        let mut settings: Vec<_> = steps.flat_map(settings_of_step).collect();
         // The built-in step `plan` adds this one.
-        names.push("env/$WORKSPACE.tfvars".to_owned());
-        for mut name in names {
-            for (variable, value) in [
-                ("WORKSPACE", workspace),
-                ("PROJECT_NAME", text("name").unwrap_or_default()),
-                ("DIR", "."),
-            ] {
-                name = name
-                    .replace(&format!("${{{variable}}}"), value)
-                    .replace(&format!("${variable}"), value);
-            }
-            let file = path::join(&stack.directory, &name);
-            // The server may have others, such as one with secrets.
-            if !path::is_absolute(&file)
-                && survey.files.exists(&survey.repository.locate(&file))
-                && !stack.var_files.contains(&file)
-            {
-                stack.var_files.push(file);
+        settings.push(Setting::File("env/$WORKSPACE.tfvars".to_owned()));
+        let environment = [
+            ("WORKSPACE", workspace),
+            ("PROJECT_NAME", text("name").unwrap_or_default()),
+            ("DIR", "."),
+        ];
+        for setting in settings {
+            match setting {
+                Setting::File(name) => add_file(&mut stack, &expanded(name, &environment), survey),
+                Setting::Variable(assignment) => {
+                    let mut assignment = expanded(assignment, &environment);
+                    // Only the server knows its other variables.
+                    if assignment.contains('$') {
+                        assignment.truncate(assignment.find('=').unwrap_or(0));
+                    }
+                    stack.vars.push(assignment);
+                }
             }
         }
         stack.workspace = Some(workspace.to_owned());
@@ -84,13 +81,30 @@ pub(super) fn completed(
     stacks
 }
 
-fn files_of_step(step: &Value) -> Vec<String> {
+fn settings_of_step(step: &Value) -> Vec<Setting> {
     let arguments = elements(at(step, &["plan", "extra_args"])).filter_map(Value::as_str);
     let command = at(step, &["run"]);
     let command = command.and_then(|it| it.as_str().or_else(|| at(it, &["command"])?.as_str()));
     // Atlantis gives both to a shell.
-    let words = arguments.chain(command).flat_map(str::split_whitespace);
-    var_files(words.map(|it| it.replace(['"', '\''], "")).collect())
+    settings_in(&arguments.chain(command).collect::<Vec<_>>().join(" "))
+}
+
+fn expanded(mut text: String, environment: &[(&str, &str)]) -> String {
+    for (name, value) in environment {
+        text = text.replace(&format!("${{{name}}}"), value).replace(&format!("${name}"), value);
+    }
+    text
+}
+
+/// The server may have files that the repository lacks, such as one with secrets.
+fn add_file(stack: &mut StackDefinition, name: &str, survey: &Survey<'_>) {
+    let file = path::join(&stack.directory, name);
+    if !path::is_absolute(&file)
+        && survey.files.exists(&survey.repository.locate(&file))
+        && !stack.var_files.contains(&file)
+    {
+        stack.var_files.push(file);
+    }
 }
 
 fn at<'v>(value: &'v Value, names: &[&str]) -> Option<&'v Value> {

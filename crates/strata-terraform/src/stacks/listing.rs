@@ -7,8 +7,8 @@ use super::Repository;
 use crate::declarations::{names, stem, unreadable};
 use crate::limits::MAX_DIRECTORIES;
 
-/// These hold the files of other people or of builds. A module there counts only through its calls.
-const SKIPPED: [&str; 4] = ["node_modules", "site-packages", "target", "vendor"];
+/// These hold the files of other people. A module there counts only through its calls.
+const SKIPPED: [&str; 3] = ["node_modules", "site-packages", "vendor"];
 
 /// The files of a repository that may belong to stacks. All paths start at its top, and are sorted.
 #[derive(Clone, Debug, Default)]
@@ -23,6 +23,9 @@ pub struct Listing {
 }
 
 impl Listing {
+    /// A directory with this file has the results of a build, as `target` of Cargo does.
+    pub const CACHE_TAG: &str = "CACHEDIR.TAG";
+
     /// Walks the whole repository. It follows no links, and leaves out hidden directories.
     pub fn read(files: &dyn Files, repository: &Repository) -> Result<Self, Diagnostics> {
         let mut listing = Self::default();
@@ -35,7 +38,11 @@ impl Listing {
                 return Ok(listing);
             };
             let full = repository.locate(&directory);
-            listing.add(&directory, &names(files, &full)?);
+            let names = names(files, &full)?;
+            if names.iter().any(|it| it == Self::CACHE_TAG) {
+                continue;
+            }
+            listing.add(&directory, &names);
             let children = files.list(&full, Entries::Directories).map_err(unreadable)?;
             for name in children.iter().flatten().filter(|it| Self::enters(it)) {
                 pending.push(path::join(&directory, name));

@@ -23,6 +23,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_files::{Files, path};
+use strata_value::{Key, Map, Value};
 
 pub use listing::Listing;
 pub use repository::{Repository, RepositoryHost, below, from_directory};
@@ -31,6 +32,9 @@ pub use survey::{Reach, Survey};
 use crate::declarations::source;
 use crate::inputs::WorkspaceChoice;
 use crate::{Input, Inputs, ParsedModules};
+
+/// The file that lists the projects of Atlantis, at the top of a repository.
+pub const ATLANTIS_FILE: &str = "atlantis.yaml";
 
 /// A stack. Its paths start at the top of the repository.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -42,6 +46,8 @@ pub struct StackDefinition {
     pub directory: String,
     /// Those for `-var-file`. The last one wins.
     pub var_files: Vec<String>,
+    /// Those for `-var`, as `NAME=VALUE`. They win over the files. A name alone has an unknown value.
+    pub vars: Vec<String>,
     /// `None` stands for any.
     pub workspace: Option<String>,
 }
@@ -50,7 +56,13 @@ impl StackDefinition {
     /// Returns the stack of a root module alone, which has its name.
     pub fn new(directory: &str) -> Self {
         let directory = path::clean(directory);
-        Self { name: directory.clone(), directory, var_files: Vec::new(), workspace: None }
+        Self {
+            name: directory.clone(),
+            directory,
+            var_files: Vec::new(),
+            vars: Vec::new(),
+            workspace: None,
+        }
     }
 
     /// Reads its variable files.
@@ -61,11 +73,25 @@ impl StackDefinition {
         parsed: &Arc<ParsedModules>,
         sources: &SourceMap,
     ) -> Result<Inputs, Diagnostics> {
-        let mut inputs = Inputs { parsed: Arc::clone(parsed), ..Inputs::default() };
+        let mut inputs =
+            Inputs { parsed: Arc::clone(parsed), starts_in_root: true, ..Inputs::default() };
         inputs.workspace =
             self.workspace.clone().map_or(WorkspaceChoice::None, WorkspaceChoice::Named);
         for file in &self.var_files {
             inputs.options.push(Input::File(source(files, &repository.locate(file), sources)?));
+        }
+        let mut unknown = Vec::new();
+        for assignment in &self.vars {
+            if let Some((name, value)) = assignment.split_once('=') {
+                let value = sources.add_private(format!("-var {name}"), value.into());
+                inputs.options.push(Input::Variable(name.to_owned(), value));
+            } else {
+                unknown.push((Key::new(assignment), Value::dynamic()));
+            }
+        }
+        if !unknown.is_empty() {
+            inputs.given =
+                Map::from_iter([(Key::new("var"), Value::object(Map::from_iter(unknown)))]);
         }
         Ok(inputs)
     }

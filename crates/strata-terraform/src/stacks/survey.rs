@@ -31,6 +31,7 @@ pub(super) struct SurveyedModule {
     pub declared: Arc<Declarations>,
     /// The directories of its local calls.
     calls: Vec<String>,
+    errors: Diagnostics,
     may_leave: bool,
     reads_files: bool,
     uses_workspace: bool,
@@ -64,6 +65,7 @@ impl<'s> Survey<'s> {
             let mut module = SurveyedModule::new(directory, declared);
             // A broken file may have any call.
             module.may_leave |= !errors.is_empty();
+            module.errors = errors;
             modules.insert(directory.as_str(), module);
         }
         let data_files =
@@ -165,7 +167,9 @@ impl<'s> Survey<'s> {
 impl SurveyedModule {
     /// Others have only variables or settings, which modules share through links.
     pub(super) fn declares_anything(&self) -> bool {
-        !self.declared.objects.is_empty() || !self.declared.outputs.is_empty()
+        !self.errors.is_empty()
+            || !self.declared.objects.is_empty()
+            || !self.declared.outputs.is_empty()
     }
 
     fn new(directory: &str, declared: Arc<Declarations>) -> Self {
@@ -187,6 +191,7 @@ impl SurveyedModule {
         let has = |word: &str| texts().any(|text| text.contains(word));
         Self {
             calls,
+            errors: Diagnostics::new(),
             may_leave: has_computed_source
                 || has("dirname(")
                 || texts().map(steps_up).sum::<usize>() > steps_in_sources,

@@ -58,7 +58,6 @@ const OF_BACKENDS: [&str; 5] = ["bucket", "container_name", "key", "path", "pref
 
 pub(super) struct DataFile<'s> {
     pub path: &'s str,
-    /// Empty if it is not valid.
     names: BTreeSet<String>,
     pub may_leave: bool,
 }
@@ -75,7 +74,8 @@ impl<'s> DataFile<'s> {
         let bytes = files.read(&repository.locate(path), u64::MAX).ok().flatten();
         let text = bytes.and_then(|it| strata_codec::decode(path, it.into_vec()).ok());
         let text = text.as_deref().unwrap_or_default();
-        let names = assigned_names(path, text).into_iter().flatten().collect();
+        let names = assigned_names(path, text).unwrap_or_else(|| apparent_names(text));
+        let names = names.into_iter().collect();
         Self { path, names, may_leave: steps_up(text) > 0 }
     }
 
@@ -92,6 +92,17 @@ impl<'s> DataFile<'s> {
         self.name().split(['.', '-', '_']).any(|it| words.contains(&it))
     }
 
+    /// `global.tfvars` is a region like `eu.tfvars`, if all the files beside it would replace all its values.
+    fn is_environment(&self, all: &[&DataFile<'_>]) -> bool {
+        let is_beside = |it: &&&DataFile<'_>| {
+            it.path != self.path && path::parent(it.path) == path::parent(self.path)
+        };
+        let mut others = all.iter().filter(is_beside).peekable();
+        matches!(self.name(), "global" | "main" | "shared")
+            && others.peek().is_some()
+            && others.all(|it| self.names.is_subset(&it.names))
+    }
+
     /// `vars/live.tfvars` is for `envs/live`, and `live/network.tfvars` for `stacks/network`.
     fn names_root(&self, root: &str) -> bool {
         let own = root.rsplit('/').next().unwrap_or(root);
@@ -103,6 +114,12 @@ impl<'s> DataFile<'s> {
         let directories = path::parent(self.path).split('/').filter(|it| *it != ".");
         directories.chain(self.name().split('.').filter(|it| *it != "auto"))
     }
+}
+
+/// A file with a syntax error must stay with its stacks, so that they fail.
+fn apparent_names(text: &str) -> Vec<String> {
+    let starts = text.lines().filter_map(|line| Some(line.split_once(['=', ':'])?.0));
+    starts.map(|it| it.trim_matches([' ', '\t', '"', '{']).to_owned()).collect()
 }
 
 /// Returns the stacks of each root module.
@@ -146,6 +163,7 @@ fn roots_of<'r>(
     let fits = |root: &&str| {
         let variables = survey.modules.get(root).map(|it| &it.declared.variables);
         variables.is_some_and(|all| file.names.iter().any(|name| all.contains_key(name)))
+            || file.names.is_empty() && file.names_root(root)
     };
     let mut fitting: Vec<_> = roots.iter().copied().filter(fits).collect();
     let homes = survey
@@ -224,7 +242,7 @@ impl<'f> Labeled<'f> {
     fn new(file: &'f DataFile<'f>, root: &str, all: &[&DataFile<'_>]) -> Self {
         let says_more = |word: &&str| {
             !GENERIC.contains(word)
-                && !COMMON.contains(word)
+                && (!COMMON.contains(word) || *word == file.name() && file.is_environment(all))
                 && root.split('/').all(|it| it != *word)
         };
         let directory = path::parent(file.path);

@@ -1,6 +1,6 @@
 //! Reads the names of workspaces from the code of a root module and its children.
 //!
-//! `terraform.workspace == "live"` names one, and leaves the rest to `default`. `local.sizes[terraform.workspace]`
+//! `terraform.workspace == "live"` names one, and leaves the rest to a stack without a workspace. `local.sizes[terraform.workspace]`
 //! names all that can work.
 
 use std::collections::BTreeSet;
@@ -15,8 +15,6 @@ use strata_value::Value;
 use super::{RepositoryHost, StackDefinition, Survey};
 use crate::declarations::Declarations;
 use crate::{Expression, Module, functions};
-
-const DEFAULT: &str = "default";
 
 #[derive(Default)]
 struct Workspaces {
@@ -42,7 +40,7 @@ pub(super) fn add(
     let Some(first) = stacks.first().filter(|it| survey.reach(it).uses_workspace) else {
         return stacks;
     };
-    let Workspaces { mut names, are_all } = read(survey, first);
+    let Workspaces { names, are_all } = read(survey, first);
     if first.name != root || stacks.len() > 1 {
         for stack in &mut stacks {
             let mut words = stack.name.rsplit([':', '/']);
@@ -50,17 +48,16 @@ pub(super) fn add(
         }
         return stacks;
     }
-    if names.is_empty() {
-        return stacks;
-    }
-    if !are_all {
-        names.insert(DEFAULT.to_owned());
-    }
     let in_workspace = |name: String| StackDefinition {
         workspace: Some(name.clone()),
         ..first.clone().labeled(&name)
     };
-    names.into_iter().map(in_workspace).collect()
+    let named: Vec<_> = names.into_iter().map(in_workspace).collect();
+    if are_all {
+        return named;
+    }
+    stacks.extend(named);
+    stacks
 }
 
 fn read(survey: &Survey<'_>, stack: &StackDefinition) -> Workspaces {
@@ -96,7 +93,14 @@ fn read(survey: &Survey<'_>, stack: &StackDefinition) -> Workspaces {
 fn aliases(declared: &Declarations) -> BTreeSet<String> {
     let mut all = BTreeSet::from(["terraform.workspace".to_owned(), "tofu.workspace".to_owned()]);
     for (name, expression) in &declared.locals {
-        if all.contains(bare(expression.source_at(&[]))) {
+        // `lower(replace(terraform.workspace, "_", "-"))` leaves usual names as they are.
+        let mut code = bare(expression.source_at(&[]));
+        while let Some(inner) =
+            code.strip_prefix("lower(").or_else(|| code.strip_prefix("replace("))
+        {
+            code = inner.split([',', ')']).next().unwrap_or(inner);
+        }
+        if all.contains(code) {
             all.insert(format!("local.{name}"));
         }
     }

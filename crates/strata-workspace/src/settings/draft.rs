@@ -93,12 +93,14 @@ fn stack_tables(stacks: &[StackDefinition]) -> String {
             "# The last of its `var-files` wins. Without a `workspace`, it stands for any.",
         );
     }
-    for StackDefinition { name, directory, var_files, workspace, .. } in stacks {
+    for StackDefinition { name, directory, var_files, vars, workspace, .. } in stacks {
         let mut lines =
             vec![format!("name = {}", quoted(name)), format!("directory = {}", quoted(directory))];
-        if !var_files.is_empty() {
-            let files: Vec<_> = var_files.iter().map(|it| quoted(it)).collect();
-            lines.push(format!("var-files = [{}]", files.join(", ")));
+        for (setting, list) in [("var-files", var_files), ("vars", vars)] {
+            if !list.is_empty() {
+                let list: Vec<_> = list.iter().map(|it| quoted(it)).collect();
+                lines.push(format!("{setting} = [{}]", list.join(", ")));
+            }
         }
         lines.extend(workspace.iter().map(|it| format!("workspace = {}", quoted(it))));
         text.extend(["\n[[stack]]\n", &lines.join("\n"), "\n"]);

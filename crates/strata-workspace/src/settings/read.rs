@@ -127,8 +127,10 @@ impl Reader<'_> {
                 "name" => name = self.string(value),
                 "directory" => stack.directory = join(".", self.string(value).unwrap_or(".")),
                 "var-files" => stack.var_files = self.owned_strings(value),
+                "vars" => stack.vars = self.owned_strings(value),
                 "workspace" => stack.workspace = self.string(value).map(str::to_owned),
-                _ => self.unknown_setting(key, &["name", "directory", "var-files", "workspace"]),
+                _ => self
+                    .unknown_setting(key, &["name", "directory", "var-files", "vars", "workspace"]),
             }
         }
         stack.name = name.unwrap_or(&stack.directory).to_owned();

@@ -144,6 +144,13 @@ impl<'a> Account<'a> {
         if self.differs_only_in_comments(file) {
             return Ok(Evidence::NoInput);
         }
+        if file.is_loaded && file.has_suffix(&[".json"]) {
+            let marks =
+                self.texts(file).map(|it| it.is_some_and(|text| text.starts_with('\u{feff}')));
+            if marks[0] != marks[1] {
+                return Err(Gap::ByteOrderMark);
+            }
+        }
         if file.is_loaded {
             // A call that was not entered may use the same child with other arguments.
             let is_shared = mentions.iter().any(|it| it.kind == MentionKind::Module)
@@ -344,7 +351,12 @@ impl Verdicts {
     /// Says why the stack may change although no difference was found.
     pub(super) fn doubt(&self) -> Option<String> {
         let open = self.files.iter().find(|it| it.result.is_err())?;
-        Some(format!("a provider or a script may read `{}`", open.name))
+        Some(match open.result {
+            Err(Gap::ByteOrderMark) => {
+                format!("Terraform refuses a byte order mark in `{}`", open.name)
+            }
+            _ => format!("a provider or a script may read `{}`", open.name),
+        })
     }
 
     fn compared(&self) -> impl Iterator<Item = &Verdict> {

@@ -17,8 +17,8 @@ use strata_terraform::{
 };
 use strata_value::Value;
 
-use super::illustrate;
 use super::plan::{Plan, Side};
+use super::{fates, illustrate};
 
 #[derive(Default)]
 pub(super) struct Found {
@@ -135,10 +135,8 @@ impl Comparer<'_> {
             if let [Some(before), Some(_)] = sides {
                 drop_renamed_references(&mut changes, [before, item], &moved);
             }
-            if self.is_changed.is_some() && sides[1].is_none() && item.has_objects {
-                for change in changes.iter_mut().filter(|it| it.edit.kind == Kind::Removed) {
-                    change.edit.fate = fate(&item.address, new_plan);
-                }
+            if self.is_changed.is_some() && item.has_objects {
+                fates::add(&mut changes, &item.address, &old_items, new_plan);
             }
             found.changes.extend(changes);
         }
@@ -255,29 +253,6 @@ fn drop_renamed_references(
             }
         }
     }
-}
-
-/// Says what happens to the objects at an address that only the old side has, if that is certain.
-fn fate(address: &str, new: &Plan) -> Option<ResourceFate> {
-    let block = without_keys(address);
-    if new.moves.forgets(address) || new.moves.forgets(&block) {
-        return Some(ResourceFate::Forgotten);
-    }
-    let destination = new.moves.destination(address);
-    let is_around =
-        |call: &Item| call.has_objects && destination.starts_with(&format!("{}.", call.address));
-    if destination != address && new.items.iter().any(is_around) {
-        return Some(ResourceFate::MovedTo(destination));
-    }
-    // With unknown instances on either side, it may be one of them.
-    let target = without_keys(&destination);
-    let may_be_it =
-        |it: &Item| it.address.contains("[*]") && target.starts_with(&without_keys(&it.address));
-    let may_stay = address.contains("[*]")
-        || new.items.iter().any(may_be_it)
-        || new.moves.takes_from(address)
-        || new.moves.takes_from(&block);
-    (!may_stay).then_some(ResourceFate::Destroyed)
 }
 
 /// Adds the changes for an unknown workspace as doubts, unless `default` has one at the same place.

@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 use std::convert::Infallible;
 
+use base64ct::{Base64, Encoding as _};
 use strata_site::State;
 use strata_site::diff::{Diff, Edit};
 use strata_site::secrets::PublishingFilter;
@@ -27,6 +28,9 @@ pub(super) fn hide(diff: &mut Diff, sides: &[Side; 2], settings: &Settings) {
             }
             if let Ok(value) = &item.value {
                 add(&item.address, value.clone());
+                if item.address.starts_with("var.") {
+                    add(&item.address, in_base64(value));
+                }
                 for secret in secrets_of_providers(&item.address, value) {
                     add("sensitive", secret.clone().marked(Marks::SENSITIVE));
                 }
@@ -51,6 +55,14 @@ pub(super) fn hide(diff: &mut Diff, sides: &[Side; 2], settings: &Settings) {
         hide_numbers(&mut edit.old, &secret);
         hide_numbers(&mut edit.new, &secret);
     }
+}
+
+/// Kubernetes and cloud-init take secrets in this form.
+fn in_base64(value: &Value) -> Value {
+    let Ok(encoded) = value.replace_leaves::<Infallible>(&mut |_: &Path, leaf| {
+        Ok(leaf.as_str().map(|text| Value::text(&Base64::encode_string(text.as_bytes()))))
+    });
+    encoded
 }
 
 /// Lists the arguments that common providers take as secrets, although they have names such as `value`.

@@ -6,6 +6,8 @@
 
 mod account;
 mod compare;
+mod continuity;
+mod fates;
 mod hiding;
 mod illustrate;
 mod pair;

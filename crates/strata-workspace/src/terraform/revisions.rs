@@ -14,10 +14,13 @@ use strata_files::path::{self, PathExt as _};
 use strata_site::diff::{Diff, Evidence, Gap, Ledger};
 use strata_site::layered::host_of_stack;
 use strata_site::parallel;
-use strata_terraform::stacks::{Listing, Reach, Repository, StackDefinition, Survey, below};
+use strata_terraform::stacks::{
+    ATLANTIS_FILE, Listing, Reach, Repository, StackDefinition, Survey, below,
+};
 use strata_terraform::{ParsedModules, is_same_code};
 
 use super::account::{AllStacks, aliases, is_incidental, is_of_terraform};
+use super::continuity::carry_over;
 use super::pair::{Outcome, Pair, Revised};
 use super::site::{FoundStacks, StackSite};
 use crate::{Select, Sides};
@@ -74,7 +77,15 @@ impl StackSite {
         }
         let surveys = [0, 1].map(|at| self.survey(&files[at], &listings[at], &parsed[at], sources));
         let [old, new] = [0, 1].map(|at| self.stacks_in(&*files[at], &surveys[at]));
-        let found = [old?, new?];
+        let mut found = [old?, new?];
+        if found[1].note.is_some() && changed.all().all(|it| it != ATLANTIS_FILE) {
+            let [old, new] = found.each_mut().map(|it| &mut it.stacks);
+            // A new workspace or root is a new stack, but a file that is repaired is not.
+            let has_files =
+                |it: &StackDefinition| !it.var_files.is_empty() && it.workspace.is_none();
+            carry_over(new, old, &*files[0], &self.repository, has_files);
+            carry_over(old, new, &*files[1], &self.repository, |_| true);
+        }
         let all = paired(&found);
 
         let mut reached = BTreeSet::new();

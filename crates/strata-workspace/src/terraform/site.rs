@@ -29,7 +29,7 @@ pub(crate) struct StackSite {
 /// The stacks of one version of the files.
 pub(crate) struct FoundStacks {
     pub stacks: Vec<StackDefinition>,
-    /// Says what was guessed.
+    /// Says what was guessed. It is `None` if the site file lists them.
     pub note: Option<Diagnostic>,
 }
 
@@ -132,6 +132,17 @@ impl Workspace {
         Self::with_settings(self.settings.clone(), options).ok()
     }
 
+    /// Whether some names are all those of stacks beside another kind of site.
+    pub fn are_stacks_beside(&self, names: &[String]) -> bool {
+        // A host can have the name of a directory, but hardly such a one.
+        let may_be = !names.is_empty() && names.iter().all(|it| it.contains([':', '/']));
+        if !may_be || self.has_stacks() || !StackSite::exists(&self.settings, true) {
+            return false;
+        }
+        let found = StackSite::around(&self.settings).find(&self.version.files, &Arc::default());
+        found.is_ok_and(|all| names.iter().all(|name| all.stacks.iter().any(|it| it.name == *name)))
+    }
+
     /// Whether the user is in a root module, and means it alone: it is below the top, or it is the only stack
     /// in the revisions. `arguments` are as for git-diff(1).
     pub fn is_in_one_module(&self, arguments: &[String], is_staged: bool) -> bool {
@@ -167,11 +178,12 @@ impl Workspace {
 /// A module of Puppet has none that counts, and most of the directories of a control repository.
 fn has_code(directory: &Path, depth: usize) -> bool {
     let mut children = Vec::new();
-    let mut is_of_puppet = false;
+    let mut is_foreign = false;
     for entry in fs::read_dir(directory).into_iter().flatten().flatten() {
         let name = entry.file_name();
         let name = name.to_string_lossy();
-        is_of_puppet |= depth < DEPTH_BESIDE_SITE && name == "manifests";
+        is_foreign |=
+            depth < DEPTH_BESIDE_SITE && name == "manifests" || name == Listing::CACHE_TAG;
         if !entry.file_type().is_ok_and(|it| it.is_dir()) {
             if Listing::is_code(&name) {
                 return true;
@@ -180,5 +192,5 @@ fn has_code(directory: &Path, depth: usize) -> bool {
             children.push(entry.path());
         }
     }
-    !is_of_puppet && children.iter().any(|it| has_code(it, depth - 1))
+    !is_foreign && children.iter().any(|it| has_code(it, depth - 1))
 }

@@ -85,7 +85,11 @@ pub(crate) fn run(
         return stacks::list(args, site, global, report);
     }
     // With the wrong options for stacks, the user of one module gets the hint for that.
-    let workspace = match args.fleet.open(site) {
+    let opened = match &args.between[..] {
+        [] => args.fleet.open(site),
+        names => args.fleet.open_for(names, site),
+    };
+    let workspace = match opened {
         Err(_) if terraform::is_here() => return terraform::run(args, site, global, report),
         opened => opened?,
     };

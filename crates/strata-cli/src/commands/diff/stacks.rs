@@ -132,21 +132,19 @@ impl<'p> Plan<'p> {
 
     /// Returns the options of `tofu plan`, quoted for a shell.
     fn options(&self) -> String {
-        let options: Vec<_> =
-            self.var_files.iter().map(|it| format!("-var-file={}", quoted(it))).collect();
+        let files = self.var_files.iter().map(|it| format!("-var-file={}", quoted(it)));
+        let known = self.stack.vars.iter().filter(|it| it.contains('='));
+        let options: Vec<_> = files.chain(known.map(|it| format!("-var {}", quoted(it)))).collect();
         options.join(" ")
     }
 
+    /// With `-chdir`, `path.cwd` would be another directory than the one that Strata has taken.
     fn command(&self) -> String {
-        let workspace =
-            self.stack.workspace.as_ref().map(|it| format!("TF_WORKSPACE={} ", quoted(it)));
-        let start = format!(
-            "{}tofu -chdir={} plan",
-            workspace.unwrap_or_default(),
-            quoted(&self.directory)
-        );
-        let command = format!("{start} {}", self.options());
-        format!("{}  # {}", command.trim_end(), self.stack.name)
+        let start = if self.directory.starts_with('-') { "./" } else { "" };
+        let mut words = vec![format!("cd {start}{} &&", quoted(&self.directory))];
+        words.extend(self.stack.workspace.iter().map(|it| format!("TF_WORKSPACE={}", quoted(it))));
+        words.push(format!("tofu plan {}", self.options()));
+        format!("({})  # {}", words.join(" ").trim_end(), self.stack.name)
     }
 
     fn record(&self) -> Value {

@@ -110,5 +110,5 @@ fn no_effect(files: &BTreeSet<String>) -> Diagnostic {
     let message = format!("the changes in {} have no effect with these variables", first_of(files));
     Diagnostic::info("diff-unread", message)
         .note("a block without instances, as with `count = 0`, has nothing to compare")
-        .hint("to try other variables, pass `--var-file FILE`")
+        .hint("to try other variables, pass `--var-file FILE`, or `--stacks` for all files")
 }
