@@ -131,7 +131,7 @@ impl Filter<'_> {
             return state.clone();
         }
         let message = match self.names {
-            Some(_) => "the message may quote a secret; the text format shows it",
+            Some(_) => "the message may quote a secret, so it is left out",
             None => "the message quotes a secret",
         };
         State::Failed(Arc::new(Error {

@@ -38,6 +38,8 @@ pub(super) struct Comparer<'c> {
     pub is_changed: Option<&'c dyn Fn(&Mention) -> bool>,
     pub is_wanted: &'c dyn Fn(&str) -> bool,
     pub sources: &'c SourceMap,
+    /// Whether the sides are among the stacks of a repository, which ignore the environment.
+    pub has_site: bool,
 }
 
 /// The paths that have a change, without the keys of instances.
@@ -52,8 +54,13 @@ impl Comparer<'_> {
                 sides.each_ref().map(|side| side.in_any_workspace.as_ref().unwrap_or(&side.plan));
             let Found { mut changes, remaining, code, readers, .. } = self.plans(plans);
             changes.extend(code.into_iter().map(|(change, _)| change).chain(readers));
-            add_from_other_workspaces(&mut found.changes, changes);
-            add_from_other_workspaces(&mut found.remaining, remaining);
+            let doubt = if self.has_site {
+                "it depends on the workspace; give the stack one in `strata.toml`"
+            } else {
+                "it depends on the workspace; set `TF_WORKSPACE`"
+            };
+            add_from_other_workspaces(&mut found.changes, changes, doubt);
+            add_from_other_workspaces(&mut found.remaining, remaining, doubt);
         }
         found
     }
@@ -256,7 +263,7 @@ fn drop_renamed_references(
 }
 
 /// Adds the changes for an unknown workspace as doubts, unless `default` has one at the same place.
-fn add_from_other_workspaces(changes: &mut Vec<Change>, others: Vec<Change>) {
+fn add_from_other_workspaces(changes: &mut Vec<Change>, others: Vec<Change>, doubt: &str) {
     let shown = Shown::of(&*changes);
     let is_move = |it: &Change| matches!(it.edit.fate, Some(ResourceFate::MovedFrom(_)));
     let has_moves = changes.iter().any(is_move);
@@ -265,7 +272,7 @@ fn add_from_other_workspaces(changes: &mut Vec<Change>, others: Vec<Change>) {
         let is_repeated =
             change.edit.doubt.is_some() && !paths.insert(without_keys(&change.edit.path));
         if !(shown.covers(&change) || is_repeated || has_moves && is_move(&change)) {
-            change.edit.doubt = Some("it depends on the workspace; set `TF_WORKSPACE`".to_owned());
+            change.edit.doubt = Some(doubt.to_owned());
             change.edit.fate.take_if(|it| *it == ResourceFate::Destroyed);
             changes.push(change);
         }

@@ -1,8 +1,9 @@
 //! Evaluates a root module of Terraform, and compares two states of it.
 //!
 //! `plan` evaluates each side, and `compare` finds the differences. `account` tells the ledger what each
-//! changed file is to the module, and `hiding` removes the secrets. `site` finds the stacks of a repository, and
-//! `revisions` compares them all.
+//! changed file is to the module, and `hiding` removes the secrets. `fates` and `illustrate` add to the differences.
+//!
+//! `site` finds the stacks of a repository. `revisions` compares them all, each as a `pair`.
 
 mod account;
 mod compare;
@@ -100,7 +101,9 @@ impl Stack {
             stack.variables.push(VariableOption::File(file.into()));
             stack.recipe(None)
         });
-        between(recipes, files, is_wanted, settings, &self.sources)
+        let comparer =
+            Comparer { is_changed: None, is_wanted, sources: &self.sources, has_site: false };
+        between(recipes, files, &comparer, settings)
     }
 
     /// Compares the wanted addresses in two revisions. `arguments` are as for git-diff(1).
@@ -124,8 +127,12 @@ impl Stack {
 
         let account = Account::new(&sides, &revisions);
         let is_changed = account.changed_reads();
-        let comparer =
-            Comparer { is_changed: Some(&is_changed), is_wanted, sources: &self.sources };
+        let comparer = Comparer {
+            is_changed: Some(&is_changed),
+            is_wanted,
+            sources: &self.sources,
+            has_site: false,
+        };
         let found = comparer.sides(&sides);
         let verdicts = account.verdicts(!found.changes.is_empty() || !found.remaining.is_empty());
         let mut ledger = Ledger::of_changes(&revisions.changes, &[&name]);
@@ -226,7 +233,9 @@ impl Workspace {
             };
             Recipe::of_stack(stack, &site.repository, files, &parsed, self.sources())
         });
-        between(recipes, names, is_wanted, &self.settings, self.sources())
+        let comparer =
+            Comparer { is_changed: None, is_wanted, sources: self.sources(), has_site: true };
+        between(recipes, names, &comparer, &self.settings)
     }
 
     fn stack_site(&self) -> Result<&site::StackSite, Diagnostics> {
@@ -238,13 +247,12 @@ impl Workspace {
 fn between(
     recipes: [Result<Recipe, Diagnostics>; 2],
     names: [&str; 2],
-    is_wanted: &dyn Fn(&str) -> bool,
+    comparer: &Comparer<'_>,
     settings: &Settings,
-    sources: &SourceMap,
 ) -> Result<StackComparison, Diagnostics> {
     let [old, new] = Side::pair(recipes.map(Some));
     let sides = [old?, new?];
-    let found = Comparer { is_changed: None, is_wanted, sources }.sides(&sides);
+    let found = comparer.sides(&sides);
     Ok(settle(Ledger::of_hosts(&[names[1]]), found, &sides, names.map(str::to_owned), settings))
 }
 

@@ -97,8 +97,12 @@ impl Pair<'_> {
 
         let account = Account::new(&sides, revisions).among(&self.revised.all);
         let is_changed = account.changed_reads();
-        let comparer =
-            Comparer { is_changed: Some(&is_changed), is_wanted: self.revised.is_wanted, sources };
+        let comparer = Comparer {
+            is_changed: Some(&is_changed),
+            is_wanted: self.revised.is_wanted,
+            sources,
+            has_site: true,
+        };
         let Found { mut changes, remaining, failing, .. } = comparer.sides(&sides);
         let mut verdicts = account.verdicts(!changes.is_empty());
         changes.extend(self.providers(&mut verdicts));
