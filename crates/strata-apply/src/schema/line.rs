@@ -5,11 +5,12 @@ use std::path::PathBuf;
 use regex::Regex;
 
 use super::Desired;
+use super::block::Block;
 use super::claims::{Assignment, Claims, Declared, Thing};
 use super::command::Command;
 use crate::properties::Properties;
 
-/// A `line` or an `ini_setting`.
+/// A `line`, an `ini_setting` or a `block`.
 #[expect(clippy::struct_excessive_bools, reason = "they are independent properties")]
 pub(crate) struct Editor {
     pub(crate) path: PathBuf,
@@ -24,6 +25,7 @@ pub(crate) struct Editor {
 pub(crate) enum Part {
     Line(Line),
     Setting(Setting),
+    Block(Block),
 }
 
 pub(crate) struct Line {
@@ -43,23 +45,16 @@ pub(crate) struct Setting {
 
 pub(super) fn read_line(p: &mut Properties<'_>) -> Box<dyn Desired> {
     p.instead_of("regexp", "write `match`");
-    p.instead_of("insertafter", "write `after`");
-    p.instead_of("insertbefore", "write `before`");
-    let line = Line {
-        text: single_line(p, "line"),
-        pattern: pattern(p, "match"),
-        after: pattern(p, "after"),
-        before: pattern(p, "before"),
-    };
+    let text = single_line(p, "line");
+    let pattern = pattern(p, "match");
+    let [after, before] = anchors(p);
+    let line = Line { text, pattern, after, before };
     if line.text.as_deref() == Some("") {
         p.invalid("line", "`line` is empty", "give the text of the line");
     }
     // Patterns such as `^#?` or `a|` would replace the whole file.
     if line.pattern.as_ref().is_some_and(|it| it.is_match("") && it.is_match("\u{1}")) {
         p.invalid("match", "`match` matches every line", "use a `file` to set the whole content");
-    }
-    if p.has("after") && p.has("before") {
-        p.invalid("before", "a line cannot have both `after` and `before`", "remove one of them");
     }
     let editor = Editor::read(p, Part::Line(line), &["line", "match"]);
     if editor.is_present || !p.has("match") {
@@ -89,7 +84,7 @@ pub(super) fn read_ini_setting(p: &mut Properties<'_>) -> Box<dyn Desired> {
 
 impl Editor {
     /// `content` names the properties that end up in the file, or tell what is in it.
-    fn read(p: &mut Properties<'_>, part: Part, content: &[&str]) -> Self {
+    pub(super) fn read(p: &mut Properties<'_>, part: Part, content: &[&str]) -> Self {
         p.choice("provider", &[("posix", ())]);
         let validate = Command::read(p, "validate", false);
         if validate.as_ref().is_some_and(|command| !command.words.concat().contains('%')) {
@@ -114,13 +109,17 @@ impl Declared for Editor {
         if self.is_present {
             claims.keeps.push(self.path.clone());
         }
-        if let Part::Setting(Setting { section, name, value, .. }) = &self.part {
-            let file = self.path.display().to_string();
-            claims.sets = Some(Assignment {
-                key: vec![file, section.clone().unwrap_or_default(), name.clone()],
-                value: self.is_present.then(|| value.clone()),
-            });
-        }
+        let file = self.path.display().to_string();
+        let (key, value) = match &self.part {
+            Part::Line(_) => return claims,
+            Part::Setting(Setting { section, name, value, .. }) => {
+                (vec![file, section.clone().unwrap_or_default(), name.clone()], value.clone())
+            }
+            Part::Block(Block { markers: [begin, _], lines, .. }) => {
+                (vec![file, begin.clone()], lines.join("\n"))
+            }
+        };
+        claims.sets = Some(Assignment { key, value: self.is_present.then_some(value) });
         claims
     }
 }
@@ -187,6 +186,17 @@ pub(super) fn single_line(p: &mut Properties<'_>, name: &'static str) -> Option<
         );
     }
     Some(text)
+}
+
+/// Reads `after` and `before`.
+pub(super) fn anchors(p: &mut Properties<'_>) -> [Option<Regex>; 2] {
+    p.instead_of("insertafter", "write `after`");
+    p.instead_of("insertbefore", "write `before`");
+    let both = [pattern(p, "after"), pattern(p, "before")];
+    if p.has("after") && p.has("before") {
+        p.invalid("before", "a line cannot have both `after` and `before`", "remove one of them");
+    }
+    both
 }
 
 fn pattern(p: &mut Properties<'_>, name: &'static str) -> Option<Regex> {

@@ -4,6 +4,7 @@
 
 pub(crate) mod account;
 pub(crate) mod archive;
+pub(crate) mod block;
 pub(crate) mod claims;
 pub(crate) mod command;
 pub(crate) mod directory;
@@ -24,8 +25,9 @@ pub(crate) use crate::types::Desired;
 /// Reads a resource. If it records an error, its result is discarded.
 pub(crate) type Reader = fn(&mut Properties<'_>) -> Box<dyn Desired>;
 
-pub(crate) const TYPES: [(&str, Reader); 15] = [
+pub(crate) const TYPES: [(&str, Reader); 16] = [
     ("archive", archive::read),
+    ("block", block::read),
     ("directory", directory::read),
     ("exec", command::read_exec),
     ("file", path::read_file),

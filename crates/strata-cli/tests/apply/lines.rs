@@ -205,3 +205,56 @@ fn edits_that_cannot_converge_are_refused() {
     let run = cases.iter().fold(host.plan().exits(2), |run, (.., message)| run.says(message));
     assert!(!run.stderr.contains("Planted"));
 }
+
+#[test]
+fn a_block_changes_only_what_is_between_its_markers() {
+    let host = Host::folder();
+    let two = r#"marker = "m"; content = "x\ny\n""#;
+    for (old, properties, new) in [
+        ("a", two, "a\n# BEGIN m\nx\ny\n# END m\n"),
+        (
+            "a\r\nb\r\n",
+            &format!("{two}; before = \"^b\""),
+            "a\r\n# BEGIN m\r\nx\r\ny\r\n# END m\r\nb\r\n",
+        ),
+        (
+            "  # BEGIN m \nold\n# END m\n# BEGIN mm\nz",
+            two,
+            "  # BEGIN m \nx\ny\n# END m\n# BEGIN mm\nz",
+        ),
+        ("# BEGIN m\nold\n# END m\n", r#"marker = "m"; content = """#, "# BEGIN m\n# END m\n"),
+        ("a\n# BEGIN m\nold\n# END m\nb\n", r#"marker = "m"; ensure = "absent""#, "a\nb\n"),
+        (
+            "<a>\n</a>\n",
+            r#"marker = "m"; content = "x"; after = "<a>"; comment = "<!--"; comment_end = "-->""#,
+            "<a>\n<!-- BEGIN m -->\nx\n<!-- END m -->\n</a>\n",
+        ),
+    ] {
+        assert_eq!(edit(&host, "block", old, properties), new, "{old}");
+    }
+    for broken in
+        ["# BEGIN m\nkeep\n", "# END m\nkeep\n# BEGIN m\n", &"# BEGIN m\n# END m\n".repeat(2)]
+    {
+        host.write("/srv/t/f", broken);
+        fails(
+            &host,
+            &format!("block f: path = \"/srv/t/f\"; {two}"),
+            "the markers are not one pair",
+        );
+        assert_eq!(host.read("/srv/t/f"), broken);
+    }
+}
+
+#[test]
+fn a_block_does_not_land_in_a_match_block_unannounced() {
+    let host = Host::folder();
+    let block =
+        |properties: &str| format!(r#"block f: path = "/srv/t/f"; marker = "m"; {properties}"#);
+    host.write("/srv/t/f", "Port 22\nUsePAM yes\nMatch User ann\n  PermitTTY no\n");
+    let global = r#"content = "X11Forwarding no""#;
+    fails(&host, &block(global), "the end of the file belongs to the `Match` block at line 3");
+    converge(&host, &block(&format!("{global}; after = \"^Match\"")))
+        .says("in the `Match` block at line 3");
+    converge(&host, &block(r#"content = "Match User bob""#))
+        .says("from line 7 on will apply to other");
+}

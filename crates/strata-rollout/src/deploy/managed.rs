@@ -11,7 +11,7 @@ use crate::{HostState, Result, to_json};
 const FILE: &str = "deployed.json";
 
 /// Many resources of these types have the same subject, because each manages only a part of it.
-const PARTIAL_TYPES: [&str; 3] = ["ini_setting", "line", "ssh_key"];
+const PARTIAL_TYPES: [&str; 4] = ["block", "ini_setting", "line", "ssh_key"];
 
 #[derive(Default, Serialize, Deserialize)]
 pub(super) struct ManagedResources {

@@ -126,6 +126,14 @@ impl Ssh {
         words(lines.get(first)).skip(1).ne(words(text).skip(1)).then_some(first)
     }
 
+    /// Returns the warning for a header that comes or goes, if it changes the condition of the settings from `start` on.
+    pub(super) fn moved_lines(self, lines: &Lines, start: usize) -> Option<String> {
+        let next = (start..lines.len()).find(|at| is_content(lines.get(*at)))?;
+        let line = next + 1;
+        (!self.is_header(lines.get(next)))
+            .then(|| format!("the settings from line {line} on will apply to other connections"))
+    }
+
     /// Returns the index of the client's last `Host *`, which would override a block after it.
     pub(super) fn defaults(self, lines: &Lines) -> Option<usize> {
         let last = lines.find(|line| self.is_header(line)).pop()?;

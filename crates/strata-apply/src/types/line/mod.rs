@@ -1,9 +1,10 @@
-//! The `line` and `ini_setting` types, and what other types need to edit a file.
+//! The `line`, `ini_setting` and `block` types, and what other types need to edit a file.
 
 mod blocks;
 mod dialect;
 mod includes;
 mod lines;
+mod marked;
 mod setting;
 mod text_file;
 mod whole_line;
@@ -97,6 +98,14 @@ impl Editor {
                     edit.add(self.declared_lines(host))
                 } else {
                     Ok(edit.remove())
+                }
+            }
+            Part::Block(block) => {
+                let ssh = blocks::Ssh::of(&self.path, &file.lines);
+                if self.is_present {
+                    block.add_to(&mut file.lines, ssh)
+                } else {
+                    block.remove_from(&mut file.lines, ssh)
                 }
             }
             Part::Setting(setting) => {

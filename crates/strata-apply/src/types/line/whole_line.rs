@@ -19,12 +19,12 @@ use regex::Regex;
 
 use super::blocks::{self, Scope, Ssh};
 use super::dialect::Dialect;
-use super::lines::{indentation, is_content};
+use super::lines::indentation;
 use super::{Lines, Remarks};
 use crate::problem::{Problem, Result};
 use crate::schema::line::Line;
 
-const SCOPE_HELP: &str =
+pub(super) const SCOPE_HELP: &str =
     "set `after` to the block's first line, or `before = \"^(Match|Host) \"` for a global line";
 
 /// One `line` in one file.
@@ -218,16 +218,8 @@ impl<'e> LineEdit<'e> {
         }
     }
 
-    /// A header that comes or goes changes the condition of the settings from `start` on.
     fn warn_of_moved_lines(&mut self, start: usize) {
-        if let Some(next) = (start..self.lines.len()).find(|at| is_content(self.lines.get(*at)))
-            && !self.is_header(self.lines.get(next))
-        {
-            let line = next + 1;
-            self.remarks
-                .warnings
-                .push(format!("the settings from line {line} on will apply to other connections"));
-        }
+        self.remarks.warnings.extend(self.ssh.and_then(|it| it.moved_lines(self.lines, start)));
     }
 
     /// Whether the line is written as a global setting is.
@@ -245,6 +237,6 @@ impl<'e> LineEdit<'e> {
 }
 
 /// Decodes the line first, so that `.` also matches a byte of another encoding.
-fn is_match(pattern: &Regex, line: &[u8]) -> bool {
+pub(super) fn is_match(pattern: &Regex, line: &[u8]) -> bool {
     pattern.is_match(&String::from_utf8_lossy(line))
 }

@@ -33,10 +33,11 @@ struct Scenario {
 const EDITS: Scenario = Scenario {
     setup: "echo downloaded >m/tool",
     reset: r"rm -rf srv/.ssh; cd srv/t; mkdir tree; echo stale >tree/stale
-        echo a >real; ln -s real link; printf '[A]\nk=1\n' >ini",
+        echo a >real; echo a >marked; ln -s real link; printf '[A]\nk=1\n' >ini",
     resources: &[
         ("line.a", r#"path = "/srv/t/link"; line = "b""#),
         ("ini_setting.a", r#"path = "/srv/t/ini"; section = "A"; setting = "k"; value = 2"#),
+        ("block.a", r#"path = "/srv/t/marked"; marker = "m"; content = "b""#),
         (
             "ssh_key.a",
             r#"user = "app"
@@ -51,6 +52,7 @@ const EDITS: Scenario = Scenario {
     files: &[
         "/srv/t/real",
         "/srv/t/ini",
+        "/srv/t/marked",
         "/srv/.ssh/authorized_keys",
         "/srv/t/tool",
         "/srv/t/tree/d/f",
