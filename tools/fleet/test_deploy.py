@@ -207,6 +207,51 @@ def test_the_logs_of_sudo_have_no_secret(lab: Lab) -> None:
         assert b"age-encryption" in logged and SECRET.encode() not in logged and b"private-" not in logged
 
 
+def test_sudo_gets_its_password_only_when_it_asks(lab: Lab) -> None:
+    asking, trusting = (lab.host(name, has_program=False).with_sshd() for name in ["web1", "web2"])
+    password = "tulip's $bed"
+    asking.write("/etc/sudoers.d/admin", "admin ALL=(ALL) ALL\n")
+    asking.write("/root/new", f"admin:{password}\n")
+    asking.sh("chpasswd </root/new")
+    for host in asking, trusting:
+        host.write("/etc/sudoers.d/log", "Defaults log_input, log_output, !compress_io, timestamp_timeout=0\n")
+    (lab.work / "password").write_text(f"{password}\r\nlogin: admin\n")
+    lab.configure(1)
+    deploy = ["deploy", "--yes", "--node", "web1", "--node", "web2"]
+
+    lab.strata(*deploy).exits(1).says("a password is required")
+    lab.strata(*deploy, "--sudo-password-command", "echo wrong").exits(1).says("refuses the password")
+    lab.strata(*deploy, "--sudo-password-command", "true").exits(2).says("it is empty")
+    assert asking.version() is None
+    trusting.sh("rm /usr/local/lib/strata/strata")
+    lab.configure(2)
+    result = lab.strata(*deploy, "--sudo-password-file", lab.work / "password").exits(0)
+    assert (asking.version(), trusting.version()) == (2, 2)
+    assert "tulip" not in result.out + result.err
+    for host in asking, trusting:
+        logs = [file for file in host.path("/var/log/sudo-io").rglob("*") if file.is_file()]
+        assert logs and not any(password.encode() in file.read_bytes() for file in logs)
+
+
+def test_only_applies_a_part_where_there_is_one(lab: Lab) -> None:
+    first, second = fleet(lab, 2)
+    second.write("/etc/choria/ccm/facts.yaml", "extras: [a]\n")
+    extra = 'resource "file" "extra" {\nfor_each = toset(try(facts.extras, []))\npath = "/srv/extra"\ncontent = "x"\n}'
+    lab.configure(1, extra)
+    lab.strata("deploy", "--yes", "--only", "file.exrta").exits(2).says("no resource of any host")
+    lab.strata("deploy", "--only", "file.extra", stdin="y\n").exits(0).says("Apply this to 1 host", "names none")
+    assert (first.read("/srv/extra"), second.read("/srv/extra")) == (None, "x")
+    assert (first.version(), second.version()) == (None, None)
+    second.strata("status").exits(4).says("no whole run")
+
+    lab.strata("deploy", "--yes").exits(0)
+    lab.configure(2)
+    part = lab.strata("deploy", "--yes", "--only", 'file.version["first"]').exits(0)
+    assert "no longer managed" not in part.out
+    assert (second.read("/srv/first"), second.read("/srv/last")) == ("2 on web2\n", "1 on web2\n")
+    lab.strata("deploy", "--plan").exits(4).says("no longer managed")
+
+
 def test_the_users_timeout_wins_and_an_earlier_build_is_passed_over(lab: Lab) -> None:
     host = lab.host("web1").with_sshd().with_facts()
     lab.configure(1)

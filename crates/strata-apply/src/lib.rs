@@ -59,6 +59,6 @@ mod types;
 pub use extract::extract;
 pub use options::{Diffs, Mode, Options};
 #[cfg(unix)]
-pub use run::{Event, Health, HealthResult, Outcome, Run, RunLock, StateDirectory, Tally};
+pub use run::{Event, Health, HealthResult, Outcome, Run, RunLock, StateDirectory, Tally, selects};
 pub use source::*;
 pub use strata_diagnostics::messages::APPLY as PAGES;

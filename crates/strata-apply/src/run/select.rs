@@ -9,13 +9,10 @@ use crate::source::Resource;
 pub(super) fn select(list: &[Resource<'_>], patterns: &[String]) -> Result<Vec<bool>, Diagnostics> {
     let mut selected = vec![patterns.is_empty(); list.len()];
     for pattern in patterns {
-        // A block with `for_each` stands for its instances, and a module for its resources.
-        let mut forms = vec![pattern.clone(), format!("{pattern}[*")];
-        forms.extend(pattern.starts_with("module.").then(|| format!("{pattern}.*")));
         let mut is_used = false;
         for (resource, selected) in list.iter().zip(&mut selected) {
             let mut ids = resource.other_id.as_deref().into_iter().chain([&*resource.id]);
-            if ids.any(|id| forms.iter().any(|form| matches(form, id))) {
+            if ids.any(|id| selects(pattern, id)) {
                 (*selected, is_used) = (true, true);
             }
         }
@@ -32,6 +29,15 @@ pub(super) fn select(list: &[Resource<'_>], patterns: &[String]) -> Result<Vec<b
         }
     }
     Ok(selected)
+}
+
+/// Whether a pattern of [`Options::only`](crate::Options::only) names a resource.
+///
+/// A block with `for_each` stands for its instances, and a module for its resources.
+pub fn selects(pattern: &str, id: &str) -> bool {
+    matches(pattern, id)
+        || matches(&format!("{pattern}[*"), id)
+        || pattern.starts_with("module.") && matches(&format!("{pattern}.*"), id)
 }
 
 /// Only `*` and `?` are special, since ids contain brackets, slashes and backslashes.

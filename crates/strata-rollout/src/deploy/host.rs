@@ -37,6 +37,7 @@ pub fn serve(
         machine: facts::identity(&options),
         boot: fs::read_to_string("/proc/sys/kernel/random/boot_id").ok(),
         trouble: host_run::trouble(&state),
+        takes_only: true,
     };
     protocol::write(&mut output, &hello)?;
     let mut peer_key = None;

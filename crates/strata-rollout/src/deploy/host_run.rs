@@ -33,6 +33,7 @@ pub(super) fn run(
     answers: &Sender<Answer>,
 ) -> Result<Answer> {
     options.wait = LOCK_WAIT;
+    options.only.clone_from(&request.only);
     let bundle = &Bundle::read(bytes).map_err(|damage| damage.diagnostic("<stdin>"))?;
     options.check_host(bundle)?;
     let resources = &Resources::of_catalog(bundle.catalog(), false)?;
@@ -50,7 +51,7 @@ pub(super) fn run(
         // If another run has made all the changes, there is nothing to ask about.
         if ending.plan != request.approved && events.iter().any(Event::may_change) {
             host.send(&events);
-            return Ok(Answer::Done(Ending { trouble: trouble(state), ..ending }));
+            return Ok(Answer::Done(host.with_trouble(ending, trouble(state))));
         }
     }
     host.apply(lock).map(Answer::Done)
@@ -80,7 +81,22 @@ impl<'r> HostRun<'r> {
             ending.seems_unhealthy = !run.seems_healthy();
         }
         self.send(&events);
-        Ok(Ending { trouble, is_finished: !self.options.is_interrupted(), ..ending })
+        ending.is_finished = !self.options.is_interrupted();
+        Ok(self.with_trouble(ending, trouble))
+    }
+
+    /// A part of a run cannot cure what is wrong with the rest, so there it is only a warning.
+    fn with_trouble(&self, mut ending: Ending, trouble: Option<String>) -> Ending {
+        if self.is_whole() {
+            ending.trouble = trouble;
+        } else {
+            ending.notes.extend(trouble);
+        }
+        ending
+    }
+
+    fn is_whole(&self) -> bool {
+        self.options.only.is_empty()
     }
 
     /// A run in progress has the same record as a killed one, so this waits for its end.
@@ -124,10 +140,11 @@ impl<'r> HostRun<'r> {
         if record.is_unwritten {
             ending.trouble = Some("the host could not record the run".to_owned());
         } else if record.failures().is_empty() {
-            ending.trouble = trouble(self.state);
+            ending = self.with_trouble(ending, trouble(self.state));
         }
         ending.notes.extend(record.notes);
         if ending.is_finished
+            && self.is_whole()
             && let Err(errors) = managed.write(self.state)
         {
             ending.notes.push(summary(&errors));
@@ -138,7 +155,7 @@ impl<'r> HostRun<'r> {
     fn ending(&self, managed: &ManagedResources) -> Ending {
         let mut ending =
             Ending { is_finished: !self.options.is_interrupted(), ..Ending::default() };
-        if ending.is_finished {
+        if ending.is_finished && self.is_whole() {
             match ManagedResources::read(self.state) {
                 Ok(earlier) => ending.unmanaged = earlier.missing_in(managed),
                 Err(errors) => {

@@ -24,6 +24,7 @@ mod managed;
 mod program;
 mod protocol;
 mod ssh;
+mod sudo;
 mod target;
 mod visit;
 
@@ -40,6 +41,7 @@ pub use batches::Batch;
 pub use host::serve;
 pub use machine::MachineIdentity;
 use program::Programs;
+pub use sudo::SudoPassword;
 use target::Risk;
 pub use target::{Failure, Stage, Target};
 
@@ -76,6 +78,10 @@ pub struct DeployOptions {
     pub state: Option<PathBuf>,
     /// Tells these hosts from those of the same names that another site keeps in [`Self::state`].
     pub site: String,
+    /// Limits each run to the resources that these name, and their dependencies. A host without any stays as it is.
+    pub only: Vec<String>,
+    /// Without it, `sudo` must not ask for one.
+    pub sudo_password: Option<SudoPassword>,
 }
 
 /// Makes the catalog of a host from its name and the facts that it reports. It reports its errors itself.
@@ -110,6 +116,8 @@ impl DeployOptions {
             accepted: Vec::new(),
             state: None,
             site: String::new(),
+            only: Vec::new(),
+            sudo_password: None,
         }
     }
 }
@@ -142,6 +150,14 @@ impl<'c> Deployment<'c> {
     /// Like [`Self::plan`], for a deployment that nobody reviews. [`Self::apply`] calls it if need be.
     pub fn survey(&self, targets: &mut [Target]) {
         self.survey_where(targets, |target| target.stage == Stage::Waiting);
+    }
+
+    /// Returns a pattern of [`DeployOptions::only`] that names no resource of any host, once all have compiled.
+    pub fn unused_pattern(&self, targets: &[Target]) -> Option<&str> {
+        let compiled: Option<Vec<_>> = targets.iter().map(|it| it.compiled.as_ref()).collect();
+        let compiled = compiled?;
+        let is_unused = |pattern: &&String| !compiled.iter().any(|it| it.has_match(pattern));
+        self.options.only.iter().find(is_unused).map(String::as_str)
     }
 
     /// Whether so many hosts have failed already that [`Self::apply`] would start none.

@@ -41,6 +41,9 @@ pub(super) struct RunRequest {
     /// Whether a plan runs health checks even if it has changes.
     #[serde(default)]
     pub always_checks_health: bool,
+    /// Those patterns of `--only` that name a resource of this host.
+    #[serde(default)]
+    pub only: Vec<String>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -84,6 +87,9 @@ pub(super) struct Hello {
     pub boot: Option<String>,
     /// What the records of its last runs say is wrong.
     pub trouble: Option<String>,
+    /// A build that ignores [`RunRequest::only`] would apply everything.
+    #[serde(default)]
+    pub takes_only: bool,
 }
 
 /// The parts of an [`Event`] that are shown.

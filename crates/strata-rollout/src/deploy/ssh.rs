@@ -12,7 +12,7 @@ use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 use super::cipher::{self, ConnectionKey};
 use super::program::Programs;
 use super::protocol::{self, Answer, Hello, MARK, Request};
-use super::{DeployOptions, HOST_COMMAND};
+use super::{DeployOptions, HOST_COMMAND, SudoPassword};
 
 /// Only root can write there, which matters for a program that root runs.
 const DIRECTORY: &str = "/usr/local/lib/strata";
@@ -25,6 +25,9 @@ const SETTINGS: [&str; 5] = [
     "ServerAliveInterval=15",
     "ServerAliveCountMax=4",
 ];
+
+/// A host is not trusted with all of this machine's disk.
+const MAX_ERROR_BYTES: u64 = 1 << 20;
 
 const DEFAULT_TIMEOUT: &str = "ConnectTimeout=20";
 
@@ -121,22 +124,28 @@ impl Session {
 
     fn start(route: &Route<'_>, candidates: &str) -> Result<Greeting, String> {
         let version = &route.options.version;
+        let (choose_sudo, errors) = match route.options.sudo_password {
+            Some(_) => (SudoPassword::choose_sudo(), " 2>&1"),
+            None => (CHOOSE_SUDO.to_owned(), ""),
+        };
         let script = [
-            CHOOSE_SUDO,
+            &choose_sudo,
             &format!("for program in {candidates}"),
-            &format!(r#"do [ "$($program --version 2>/dev/null)" = "{version}" ] && exec $sudo $program {HOST_COMMAND}"#),
+            &format!(r#"do [ "$($program --version 2>/dev/null)" = "{version}" ] && exec $sudo $program {HOST_COMMAND}{errors}"#),
             "done",
             &format!(r#"echo "{MARK}$(uname -sm)""#),
         ]
         .join("; ");
         let mut ssh = Ssh::start(route, &script, Stdio::piped(), Stdio::piped())?;
-        let input = ssh.child.stdin.take().expect("it is piped");
-        let mut output = BufReader::new(ssh.child.stdout.take().expect("it is piped"));
-        let line = ssh.received(protocol::read(&mut output))?;
+        let (mut input, mut output) = ssh.pipes();
+        let line = ssh.first_answer(route, &mut input, &mut output)?;
         let Ok(mut hello) = serde_json::from_slice::<Hello>(&line) else {
             return Ok(Greeting::Missing(String::from_utf8_lossy(&line).trim().to_owned()));
         };
         let Some(host_key) = hello.key.take() else { return Ok(Greeting::EarlierBuild) };
+        if !hello.takes_only && !route.options.only.is_empty() {
+            return Ok(Greeting::EarlierBuild);
+        }
         let key = ConnectionKey::new();
         let request = Request::Encrypt(key.public());
         let mut session = Self { ssh, input, output, key, host_key, unread: VecDeque::new() };
@@ -190,11 +199,35 @@ fn copy(program: &Path, route: &Route<'_>) -> Result<(), String> {
         "{CHOOSE_SUDO}; umask 022; new={DIRECTORY}/.new-$$; {}; $sudo rm -f $new 2>/dev/null; exit 1",
         steps.join(" && ")
     );
-    let mut ssh = Ssh::start(route, &script, file.into(), Stdio::null())?;
+    let mut ssh = match route.options.sudo_password {
+        Some(_) => feed_to_root(route, &script, file)
+            .map_err(|why| format!("cannot copy the program: {why}"))?,
+        None => Ssh::start(route, &script, file.into(), Stdio::null())?,
+    };
     if ssh.child.wait().is_ok_and(|status| status.success()) {
         return Ok(());
     }
     Err(format!("cannot copy the program: {}", ssh.last_words()))
+}
+
+/// Runs a script of one line as root, with a file as its input. So `sudo` asks only once.
+fn feed_to_root(route: &Route<'_>, script: &str, mut file: File) -> Result<Ssh, String> {
+    let shell = format!(
+        r#"{}; exec $sudo sh -c "echo {MARK}root; exec sh" 2>&1"#,
+        SudoPassword::choose_sudo()
+    );
+    let mut ssh = Ssh::start(route, &shell, Stdio::piped(), Stdio::piped())?;
+    let (mut input, mut output) = ssh.pipes();
+    ssh.first_answer(route, &mut input, &mut output)?;
+    // A shell reads ahead, so the file waits until the script runs.
+    writeln!(input, "echo {MARK}ready; {script}").map_err(|error| error.to_string())?;
+    ssh.received(protocol::read(&mut output))?;
+    // The script checks the size, and says why it has stopped reading.
+    let _ = io::copy(&mut file, &mut input);
+    drop(input);
+    io::copy(&mut output.take(MAX_ERROR_BYTES), &mut ssh.errors)
+        .map_err(|error| error.to_string())?;
+    Ok(ssh)
 }
 
 impl Ssh {
@@ -218,6 +251,24 @@ impl Ssh {
             })
         };
         start().map_err(|error| format!("cannot run `{}`: {error}", route.options.ssh[0]))
+    }
+
+    fn pipes(&mut self) -> (ChildStdin, BufReader<ChildStdout>) {
+        let input = self.child.stdin.take().expect("it is piped");
+        (input, BufReader::new(self.child.stdout.take().expect("it is piped")))
+    }
+
+    fn first_answer(
+        &mut self,
+        route: &Route<'_>,
+        input: &mut ChildStdin,
+        output: &mut BufReader<ChildStdout>,
+    ) -> Result<Vec<u8>, String> {
+        let read = match &route.options.sudo_password {
+            Some(password) => password.log_in(output, input, &mut self.errors),
+            None => protocol::read(output),
+        };
+        self.received(read)
     }
 
     /// Turns the end of the stream into an error.

@@ -45,6 +45,12 @@ pub(super) struct Compiled {
     pub machine: MachineIdentity,
 }
 
+impl Compiled {
+    pub(super) fn has_match(&self, pattern: &str) -> bool {
+        self.catalog.resources.iter().any(|it| strata_apply::selects(pattern, &it.id))
+    }
+}
+
 /// How likely a host is to fail, most likely first.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Risk {

@@ -177,6 +177,13 @@ impl Deployment<'_> {
         is_plan: bool,
     ) -> Result<Ending, Failure> {
         let compiled = target.compiled.as_ref().ok_or(Failure::NotCompiled)?;
+        let mut only = self.options.only.clone();
+        only.retain(|pattern| compiled.has_match(pattern));
+        if only.is_empty() && !self.options.only.is_empty() {
+            target.note("`--only` names none of its resources");
+            let plan = is_plan.then(String::new);
+            return Ok(Ending { is_finished: true, plan, ..Ending::default() });
+        }
         let bundle = bundle::encode_for(&compiled.catalog, compiled.host.as_deref())
             .map_err(|it| Failure::Refused(it.to_string()))?;
         let encrypted = session.encrypt(&bundle.bytes).map_err(Failure::Refused)?;
@@ -187,6 +194,7 @@ impl Deployment<'_> {
             bytes: encrypted.len() as u64,
             approved: if target.is_reviewed { target.plan.clone() } else { None },
             always_checks_health: self.options.max_failures.is_some(),
+            only,
         };
         session.send(&Request::Run(request), &encrypted).map_err(Failure::Unreachable)?;
         drop(encrypted);

@@ -36,6 +36,9 @@ pub(crate) struct DeployArgs {
     /// Apply without a plan and without asking
     #[arg(short, long)]
     yes: bool,
+    /// Limit each run to these resources and their dependencies; `*` and `?` are wildcards
+    #[arg(long, value_name = "ID")]
+    only: Vec<String>,
     /// Finish this many hosts, or this share of them, before the next ones start: `5` or `10%`
     #[arg(long, value_name = "SIZE")]
     batch: Option<String>,
@@ -71,7 +74,23 @@ pub(crate) struct DeployArgs {
     #[arg(long, value_name = "FILE", help_heading = "Connections")]
     program: Vec<PathBuf>,
     #[command(flatten)]
+    sudo: SudoArgs,
+    #[command(flatten)]
     servers: remote::Args,
+}
+
+#[derive(clap::Args, Debug)]
+#[group(multiple = false)]
+struct SudoArgs {
+    /// Ask once for the password that `sudo` needs on the hosts
+    #[arg(long = "ask-sudo-password", help_heading = "Connections")]
+    asks: bool,
+    /// Read the password for `sudo` from the first line of this file
+    #[arg(long = "sudo-password-file", value_name = "FILE", help_heading = "Connections")]
+    file: Option<PathBuf>,
+    /// Take the password for `sudo` from this command, such as `'pass show sudo'`
+    #[arg(long = "sudo-password-command", value_name = "COMMAND", help_heading = "Connections")]
+    command: Option<String>,
 }
 
 /// The host's side of `strata deploy`

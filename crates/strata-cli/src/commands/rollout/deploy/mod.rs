@@ -1,6 +1,7 @@
 //! `strata deploy`, and its other side.
 
 mod compiler;
+mod password;
 mod print;
 
 use std::io::{self, Write as _};
@@ -74,6 +75,7 @@ pub(crate) fn run(
         sources: &sources,
         failures: Mutex::default(),
     };
+    options.sudo_password = args.sudo.password()?;
     let compile = |name: &str, facts| compiler.compile(name, facts);
     let deployment = Deployment::new(options, &compile)?;
     let mut targets: Vec<_> = hosts.iter().map(|host| Target::new(host.name.clone())).collect();
@@ -87,6 +89,13 @@ pub(crate) fn run(
     }
     workers::for_each(&mut targets, args.jobs.into(), |target| compiler.save_facts(target));
     let of_compiling = compiler.report(report);
+    if let Some(pattern) = deployment.unused_pattern(&targets) {
+        let error =
+            Diagnostic::error("usage", format!("no resource of any host matches `{pattern}`"));
+        return Err(Failure::Usage(
+            error.hint("`strata catalog --node NAME` lists the ids").into(),
+        ));
+    }
     if args.yes {
         apply(&deployment, &mut targets, report)?;
         print::results(targets.iter(), Mode::Apply, global)?;
@@ -180,6 +189,7 @@ impl DeployArgs {
             })?;
         options.max_failures = self.max_failures.or_else(|| options.batch.map(|_| 0));
         options.programs.clone_from(&self.program);
+        options.only.clone_from(&self.only);
         options.jobs = self.jobs.into();
         options.diffs = self.diff.into();
         options.interrupt = Some(interrupt::flag());
