@@ -17,6 +17,7 @@ import test_deploy
 import test_lockout
 import test_mixed
 import test_nats
+import test_order
 import test_publish
 import test_release
 import test_s3
@@ -28,7 +29,17 @@ from lab import NAMESPACES, Lab
 AT_ONCE = 5
 TESTS: dict[str, Callable[[Lab], None]] = {
     f"{module.__name__}.{name}": function
-    for module in [test_release, test_publish, test_agent, test_lockout, test_assets, test_deploy, test_nats, test_s3]
+    for module in [
+        test_release,
+        test_publish,
+        test_agent,
+        test_lockout,
+        test_assets,
+        test_deploy,
+        test_nats,
+        test_order,
+        test_s3,
+    ]
     for name, function in vars(module).items()
     if name.startswith("test_")
 }

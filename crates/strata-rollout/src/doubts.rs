@@ -10,6 +10,7 @@ use crate::fleet::is_late;
 use crate::{HostState, Record, Result, Trigger, to_json};
 
 const AGENT: &str = "agent.json";
+const DRAINED: &str = "drained";
 const HEALTH: &str = "health.json";
 
 /// The sticky bit of the lock says that a run has no record. A full disk still has room for that.
@@ -34,6 +35,9 @@ impl HostState {
                 "`--only` has applied a part of a source that has had no whole run".to_owned(),
             );
         }
+        if self.is_drained()? {
+            doubts.push("`deploy` has drained the host, and has not enabled it again".to_owned());
+        }
         if let Some(agent) = self.agent_notice()? {
             doubts.extend(agent.problems);
             for source in self.agent_sources()? {
@@ -46,6 +50,18 @@ impl HostState {
         doubts.sort();
         doubts.dedup();
         Ok(doubts)
+    }
+
+    pub(crate) fn is_drained(&self) -> Result<bool> {
+        Ok(self.directory.read(DRAINED)?.is_some())
+    }
+
+    pub(crate) fn set_drained(&self, is_drained: bool) -> Result<()> {
+        if is_drained {
+            self.directory.write(DRAINED, b"")
+        } else {
+            self.directory.remove(DRAINED).map(drop)
+        }
     }
 
     /// Says what has gone wrong since the last record. Any whole run settles these.

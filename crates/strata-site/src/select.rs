@@ -118,6 +118,24 @@ impl Selection {
         environment: Option<&str>,
         facts: impl Fn(usize) -> Option<Facts> + Sync,
     ) -> Result<Vec<usize>, Diagnostics> {
+        let selected = self.any_of_names(names, environment, facts)?;
+        if let (Some((_, file)), []) = (&self.condition, &selected[..]) {
+            return Err(Diagnostic::error(CODE, "the condition matches no host")
+                .at(file.span(0..file.text().len()), "")
+                .note("a variable that Puppet code or a classifier sets is not a fact")
+                .hint("check the names and values of the facts; a missing fact is `nil`")
+                .into());
+        }
+        Ok(selected)
+    }
+
+    /// Like [`Self::of_names`], but the condition need not match a host.
+    pub fn any_of_names(
+        &self,
+        names: &[&str],
+        environment: Option<&str>,
+        facts: impl Fn(usize) -> Option<Facts> + Sync,
+    ) -> Result<Vec<usize>, Diagnostics> {
         let candidates = self.named(names)?;
         let Some((condition, file)) = &self.condition else { return Ok(candidates) };
         let results = parallel::map(&candidates, |at| {
@@ -135,13 +153,6 @@ impl Selection {
             if holds.map_err(|error| Diagnostics::from(*error))? {
                 selected.push(*at);
             }
-        }
-        if selected.is_empty() {
-            return Err(Diagnostic::error(CODE, "the condition matches no host")
-                .at(file.span(0..file.text().len()), "")
-                .note("a variable that Puppet code or a classifier sets is not a fact")
-                .hint("check the names and values of the facts; a missing fact is `nil`")
-                .into());
         }
         Ok(selected)
     }

@@ -9,8 +9,8 @@ use strata_diagnostics::SourceMap;
 use zeroize::Zeroizing;
 
 use super::cipher::ConnectionKey;
-use super::host_run;
-use super::protocol::{self, Answer, Hello, Request};
+use super::protocol::{self, Answer, Ending, Hello, Request};
+use super::{host_run, step};
 use crate::facts::{self, Gatherer};
 use crate::{HostState, summary};
 
@@ -37,19 +37,24 @@ pub fn serve(
         machine: facts::identity(&options),
         boot: fs::read_to_string("/proc/sys/kernel/random/boot_id").ok(),
         trouble: host_run::trouble(&state),
-        takes_only: true,
+        is_drained: state.is_drained().map_err(|it| io::Error::other(summary(&it)))?,
+        knows_parts: true,
     };
     protocol::write(&mut output, &hello)?;
     let mut peer_key = None;
     let request = loop {
         let Some(line) = protocol::read(&mut input)? else { return Ok(()) };
-        match serde_json::from_slice(&line)? {
-            Request::Encrypt(public_key) => peer_key = Some(public_key),
-            Request::Facts => {
-                protocol::write_answers(&mut output, &[facts(&options)], peer_key.as_deref())?;
+        let answer = match serde_json::from_slice(&line)? {
+            Request::Encrypt(public_key) => {
+                peer_key = Some(public_key);
+                continue;
             }
+            Request::Facts => facts(&options),
+            Request::Mark(is_set) => done(state.set_drained(is_set).map_err(|it| summary(&it))),
+            Request::Step { command, host } => done(step::run(&command, &host)),
             Request::Run(request) => break request,
-        }
+        };
+        protocol::write_answers(&mut output, &[answer], peer_key.as_deref())?;
     };
     let mut bundle = Zeroizing::new(Vec::new());
     input.take(request.bytes).read_to_end(&mut bundle)?;
@@ -80,6 +85,10 @@ pub fn serve(
     let _ = answers.send(last);
     drop(answers);
     writer.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+}
+
+fn done(result: Result<(), String>) -> Answer {
+    result.map_or_else(Answer::Refused, |()| Answer::Done(Ending::default()))
 }
 
 fn facts(options: &Options) -> Answer {

@@ -21,9 +21,11 @@ mod host_run;
 mod lockout;
 mod machine;
 mod managed;
+mod order;
 mod program;
 mod protocol;
 mod ssh;
+mod step;
 mod sudo;
 mod target;
 mod visit;
@@ -40,6 +42,7 @@ use strata_value::Map;
 pub use batches::Batch;
 pub use host::serve;
 pub use machine::MachineIdentity;
+pub use order::{GroupStep, HostGroup};
 use program::Programs;
 pub use sudo::SudoPassword;
 use target::Risk;
@@ -80,6 +83,10 @@ pub struct DeployOptions {
     pub site: String,
     /// Limits each run to the resources that these name, and their dependencies. A host without any stays as it is.
     pub only: Vec<String>,
+    /// In their order. They need [`Self::max_failures`], with which each host gets a plan first.
+    pub groups: Vec<HostGroup>,
+    /// Whether a host that is not reached counts as failed after all.
+    pub counts_unreachable: bool,
     /// Without it, `sudo` must not ask for one.
     pub sudo_password: Option<SudoPassword>,
 }
@@ -117,6 +124,8 @@ impl DeployOptions {
             state: None,
             site: String::new(),
             only: Vec::new(),
+            groups: Vec::new(),
+            counts_unreachable: false,
             sudo_password: None,
         }
     }
@@ -162,7 +171,7 @@ impl<'c> Deployment<'c> {
 
     /// Whether so many hosts have failed already that [`Self::apply`] would start none.
     pub fn is_stopped(&self, targets: &[Target]) -> bool {
-        self.is_too_many(failures(targets))
+        self.is_too_many(self.failures(targets))
     }
 
     /// Applies to the hosts that [are due](Target::is_due). One with a plan gets exactly the changes of that.
@@ -178,20 +187,16 @@ impl<'c> Deployment<'c> {
             self.replan_idle_hosts(targets);
         }
         self.visited.store(0, Ordering::Relaxed);
-        let failures = AtomicUsize::new(failures(targets));
+        let failures = AtomicUsize::new(self.failures(targets));
         let mut is_outdated = targets.iter().any(|target| target.is_outdated);
-        let due = targets.iter().filter(|target| target.is_due()).count();
-        let size = self.options.batch.map_or(usize::MAX, |batch| batch.of(due));
-        let mut groups = self.by_risk(targets);
-        for batch in groups.values_mut().flat_map(|group| group.chunks_mut(size)) {
-            workers::for_each(batch, self.options.jobs, |target| {
+        for mut batch in self.batches(targets) {
+            workers::for_each(&mut batch, self.options.jobs, |target| {
                 if self.is_interrupted() || self.is_too_many(failures.load(Ordering::Relaxed)) {
                     target.spare();
                 } else if !is_outdated {
                     self.visit(target, Stage::Applied);
                     self.visited.fetch_add(1, Ordering::Relaxed);
-                    failures
-                        .fetch_add(target.counts_against_the_change().into(), Ordering::Relaxed);
+                    failures.fetch_add(self.counts_as_failed(target).into(), Ordering::Relaxed);
                 }
                 if !target.is_due() {
                     target.compiled = None;
@@ -201,15 +206,32 @@ impl<'c> Deployment<'c> {
         }
     }
 
-    /// Groups the hosts that are due. Broken ones go first, so that they either recover or stop the rest.
-    fn by_risk<'t>(&self, targets: &'t mut [Target]) -> BTreeMap<Risk, Vec<&'t mut Target>> {
-        let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    /// Splits the hosts that are due. In each group, broken ones go first, so that they either recover or stop the rest.
+    fn batches<'t>(&self, targets: &'t mut [Target]) -> Vec<Vec<&'t mut Target>> {
+        let mut groups: BTreeMap<_, BTreeMap<_, Vec<_>>> = BTreeMap::new();
         for target in targets.iter_mut().filter(|target| target.is_due()) {
             let risk =
                 if self.options.max_failures.is_some() { target.risk() } else { Risk::Healthy };
-            groups.entry(risk).or_default().push(target);
+            groups
+                .entry(self.group_of(&target.name))
+                .or_default()
+                .entry(risk)
+                .or_default()
+                .push(target);
         }
-        groups
+        let mut batches = Vec::new();
+        for (group, by_risk) in groups {
+            let due = by_risk.values().map(Vec::len).sum();
+            let batch = self.options.batch.or_else(|| self.options.groups[group?].batch);
+            let size = batch.map_or(usize::MAX, |batch| batch.of(due));
+            for alike in by_risk.into_values() {
+                let mut alike = alike.into_iter().peekable();
+                while alike.peek().is_some() {
+                    batches.push(alike.by_ref().take(size).collect());
+                }
+            }
+        }
+        batches
     }
 
     /// A host that was as desired may have changed or broken while the user read the plan.
@@ -248,9 +270,22 @@ impl<'c> Deployment<'c> {
         let result = if stage == Stage::Planned {
             self.survey_host(target)
         } else {
-            self.apply_to_host(target)
+            self.apply_with_steps(target)
         };
         target.failure = result.err();
+        // An outdated plan is replaced with a new one.
+        if target.stage == Stage::Planned {
+            self.plan_steps(target);
+        }
+    }
+
+    fn failures(&self, targets: &[Target]) -> usize {
+        targets.iter().filter(|target| self.counts_as_failed(target)).count()
+    }
+
+    fn counts_as_failed(&self, target: &Target) -> bool {
+        let is_unreachable = matches!(target.failure, Some(Failure::Unreachable(_)));
+        is_unreachable && self.options.counts_unreachable || target.counts_against_the_change()
     }
 
     fn is_too_many(&self, failures: usize) -> bool {
@@ -260,8 +295,4 @@ impl<'c> Deployment<'c> {
     fn is_interrupted(&self) -> bool {
         self.options.interrupt.is_some_and(|flag| flag.load(Ordering::Relaxed))
     }
-}
-
-fn failures(targets: &[Target]) -> usize {
-    targets.iter().filter(|target| target.counts_against_the_change()).count()
 }

@@ -26,6 +26,13 @@ pub(super) enum Request {
     /// With the public key for the answers.
     Encrypt(String),
     Facts,
+    /// Sets or removes the mark of a host that is drained.
+    Mark(bool),
+    /// With the host whose turn it is.
+    Step {
+        command: String,
+        host: String,
+    },
     Run(RunRequest),
 }
 
@@ -87,9 +94,11 @@ pub(super) struct Hello {
     pub boot: Option<String>,
     /// What the records of its last runs say is wrong.
     pub trouble: Option<String>,
-    /// A build that ignores [`RunRequest::only`] would apply everything.
     #[serde(default)]
-    pub takes_only: bool,
+    pub is_drained: bool,
+    /// Whether it knows steps and [`RunRequest::only`]. A build that ignores that would apply everything.
+    #[serde(default)]
+    pub knows_parts: bool,
 }
 
 /// The parts of an [`Event`] that are shown.

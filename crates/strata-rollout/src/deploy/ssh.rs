@@ -12,7 +12,7 @@ use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 use super::cipher::{self, ConnectionKey};
 use super::program::Programs;
 use super::protocol::{self, Answer, Hello, MARK, Request};
-use super::{DeployOptions, HOST_COMMAND, SudoPassword};
+use super::{DeployOptions, HOST_COMMAND, HostGroup, SudoPassword};
 
 /// Only root can write there, which matters for a program that root runs.
 const DIRECTORY: &str = "/usr/local/lib/strata";
@@ -143,7 +143,9 @@ impl Session {
             return Ok(Greeting::Missing(String::from_utf8_lossy(&line).trim().to_owned()));
         };
         let Some(host_key) = hello.key.take() else { return Ok(Greeting::EarlierBuild) };
-        if !hello.takes_only && !route.options.only.is_empty() {
+        let DeployOptions { only, groups, .. } = route.options;
+        let needs_parts = !only.is_empty() || groups.iter().any(HostGroup::has_steps);
+        if needs_parts && !hello.knows_parts {
             return Ok(Greeting::EarlierBuild);
         }
         let key = ConnectionKey::new();

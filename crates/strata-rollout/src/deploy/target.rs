@@ -8,6 +8,7 @@ use strata_manifest::Catalog;
 use super::MachineIdentity;
 
 /// One host, with the result of the latest visit.
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 #[non_exhaustive]
 pub struct Target {
     /// As `ssh` gets it.
@@ -26,6 +27,11 @@ pub struct Target {
     pub trouble: Option<String>,
     /// Whether the host has changed since its plan. The events are then those of a new plan.
     pub is_outdated: bool,
+    /// Describes the steps of its group, if its plan calls for them.
+    pub steps: Vec<String>,
+    /// Whether steps before a run have begun, and those after it have not ended.
+    pub is_drained: bool,
+    pub(super) takes_steps: bool,
     pub(super) outdated_plans: usize,
     pub(super) seems_unhealthy: bool,
     /// Whether the user sees its plan, and so nothing else may be applied.
@@ -117,6 +123,9 @@ impl Target {
             unmanaged: Vec::new(),
             trouble: None,
             is_outdated: false,
+            steps: Vec::new(),
+            is_drained: false,
+            takes_steps: false,
             outdated_plans: 0,
             seems_unhealthy: false,
             is_reviewed: false,

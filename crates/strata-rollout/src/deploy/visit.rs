@@ -32,6 +32,7 @@ impl Deployment<'_> {
             mark.clear(&mut target.notes);
         }
         target.trouble.clone_from(&hello.trouble);
+        target.is_drained = hello.is_drained;
         if target.compiled.is_none() {
             let facts = gather(&mut session, target)?;
             let catalog = (self.compile)(&target.name, facts).ok_or(Failure::NotCompiled)?;
@@ -143,7 +144,11 @@ impl Deployment<'_> {
         }
     }
 
-    fn open(&self, target: &mut Target, sharing: Sharing) -> Result<(Session, Hello), String> {
+    pub(super) fn open(
+        &self,
+        target: &mut Target,
+        sharing: Sharing,
+    ) -> Result<(Session, Hello), String> {
         let mut route =
             Route { host: &target.name, options: &self.options, sharing, has_timeout: false };
         route.has_timeout = *target.has_timeout.get_or_insert_with(|| route.finds_timeout());
@@ -251,6 +256,6 @@ fn gather(session: &mut Session, target: &mut Target) -> Result<Map, Failure> {
     }
 }
 
-fn out_of_turn() -> Failure {
+pub(super) fn out_of_turn() -> Failure {
     Failure::Refused("the host's program answers out of turn".to_owned())
 }

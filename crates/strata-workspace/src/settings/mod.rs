@@ -1,6 +1,7 @@
 //! The site file, `strata.toml`: defaults for the options that describe a site.
 
 mod draft;
+mod groups;
 mod read;
 
 use std::path::{Path, PathBuf};
@@ -14,6 +15,9 @@ use strata_site::{lint, secrets};
 use strata_terraform::stacks::StackDefinition;
 
 use crate::input;
+pub(crate) use groups::GroupSettings;
+#[cfg(unix)]
+pub(crate) use groups::StepSettings;
 pub use read::rule_named;
 
 const MAX_BYTES: u64 = 1 << 20;
@@ -28,6 +32,8 @@ pub struct Settings {
     pub(crate) project: Option<Project>,
     /// Those of `[[stack]]`. Their paths start at the site file.
     pub(crate) stacks: Vec<StackDefinition>,
+    #[cfg_attr(not(unix), allow(dead_code, reason = "only Unix can deploy"))]
+    pub(crate) groups: Vec<GroupSettings>,
     pub(crate) config: Option<PathBuf>,
     pub(crate) global_config: Option<PathBuf>,
     pub(crate) environmentpath: Option<PathBuf>,

@@ -72,7 +72,7 @@ fn syntax_error(error: &toml_span::Error, file: &SourceFile) -> Diagnostic {
         .hint(hint)
 }
 
-struct Reader<'a> {
+pub(super) struct Reader<'a> {
     file: &'a SourceFile,
     directory: &'a Path,
     errors: Diagnostics,
@@ -86,26 +86,28 @@ impl Reader<'_> {
         let mut secret_names = Names::default();
         let mut puppetdb = Settings::default();
         let mut stacks = Vec::new();
+        let mut groups = Vec::new();
         for (key, value) in self.entries(root) {
             match &*key.name {
                 "site" => site = self.site(value),
                 "lint" => self.lint(value),
                 "secrets" => secret_names = self.secrets(value),
                 "puppetdb" => puppetdb = self.puppetdb(value),
+                "group" => groups = self.groups(value),
                 "stack" => stacks = self.stacks(value),
-                _ => self.unknown_setting(key, &["site", "lint", "secrets", "puppetdb", "stack"]),
+                _ => self.unknown_setting(
+                    key,
+                    &["site", "lint", "secrets", "puppetdb", "group", "stack"],
+                ),
             }
         }
         let Settings { host_filter, more_facts, .. } = puppetdb;
-        Settings { stacks, host_filter, more_facts, secret_names, ..site }
+        Settings { stacks, groups, host_filter, more_facts, secret_names, ..site }
     }
 
     fn stacks(&mut self, value: &Value<'_>) -> Vec<StackDefinition> {
-        if value.as_array().is_none() {
-            self.error(value.span, "expected a list of tables", "start each with `[[stack]]`");
-        }
         let mut stacks: Vec<StackDefinition> = Vec::new();
-        for table in value.as_array().into_iter().flatten() {
+        for table in self.tables(value, "start each with `[[stack]]`") {
             let stack = self.stack(table);
             if stacks.iter().any(|it| it.name == stack.name) {
                 let message = format!("there are two stacks `{}`", stack.name.escape_debug());
@@ -335,7 +337,7 @@ impl Reader<'_> {
         parts.collect::<Vec<_>>().join(":")
     }
 
-    fn string<'v>(&mut self, value: &'v Value<'_>) -> Option<&'v str> {
+    pub(super) fn string<'v>(&mut self, value: &'v Value<'_>) -> Option<&'v str> {
         match value.as_str() {
             None => self.error(value.span, "expected a string", "write one value, in quotes"),
             Some("") => self.error(value.span, "the value is empty", "fill it in, or remove it"),
@@ -356,7 +358,10 @@ impl Reader<'_> {
             .collect()
     }
 
-    fn entries<'v, 't>(&mut self, value: &'v Value<'t>) -> Vec<(&'v Key<'t>, &'v Value<'t>)> {
+    pub(super) fn entries<'v, 't>(
+        &mut self,
+        value: &'v Value<'t>,
+    ) -> Vec<(&'v Key<'t>, &'v Value<'t>)> {
         if value.as_table().is_none() {
             let hint = "start it with a header in single brackets, such as `[site]`";
             self.error(value.span, "expected a table", hint);
@@ -364,7 +369,14 @@ impl Reader<'_> {
         value.as_table().into_iter().flatten().collect()
     }
 
-    fn unknown_setting(&mut self, key: &Key<'_>, known: &[&str]) {
+    pub(super) fn tables<'v, 't>(&mut self, value: &'v Value<'t>, hint: &str) -> &'v [Value<'t>] {
+        if value.as_array().is_none() {
+            self.error(value.span, "expected a list of tables", hint);
+        }
+        value.as_array().map_or(&[], Vec::as_slice)
+    }
+
+    pub(super) fn unknown_setting(&mut self, key: &Key<'_>, known: &[&str]) {
         let hint = if SITE_SETTINGS.contains(&&*key.name) {
             "move it under `[site]`".to_owned()
         } else {
@@ -373,7 +385,7 @@ impl Reader<'_> {
         self.error(key.span, &format!("unknown setting `{}`", key.name.escape_debug()), &hint);
     }
 
-    fn error(&mut self, span: Span, message: &str, hint: &str) {
+    pub(super) fn error(&mut self, span: Span, message: &str, hint: &str) {
         self.errors.push(self.diagnostic(span, message, hint));
     }
 

@@ -27,6 +27,7 @@ use crate::remote;
 /// host that lacks this version.
 #[derive(clap::Args, Debug)]
 #[command(mut_arg("directory", here))]
+#[expect(clippy::struct_excessive_bools, reason = "they are options")]
 pub(crate) struct DeployArgs {
     #[command(flatten)]
     project: ProjectArgs,
@@ -43,9 +44,12 @@ pub(crate) struct DeployArgs {
     #[arg(long, value_name = "SIZE")]
     batch: Option<String>,
     /// Stop once more hosts than these have failed; unreachable and paused ones do not count [default:
-    /// 0 with `--batch`, otherwise no limit]
+    /// 0 with batches or groups, otherwise no limit]
     #[arg(long, value_name = "N")]
     max_failures: Option<usize>,
+    /// Count an unreachable host as failed, and allow no failure by default
+    #[arg(long)]
+    stop_if_unreachable: bool,
     /// Which diffs the plan shows; never those of sensitive content
     #[arg(
         long = "show-diff",

@@ -7,6 +7,8 @@ mod assets;
 mod disk;
 #[cfg(unix)]
 mod fact_update;
+#[cfg(unix)]
+mod groups;
 pub(crate) mod hosts;
 #[cfg(unix)]
 mod save;

@@ -84,7 +84,11 @@ impl HostFinder {
         Ok(identities.into_iter().collect())
     }
 
-    fn known(&self, from: Option<&Path>, sources: &SourceMap) -> Result<Vec<ProjectHost>, Failure> {
+    pub(super) fn known(
+        &self,
+        from: Option<&Path>,
+        sources: &SourceMap,
+    ) -> Result<Vec<ProjectHost>, Failure> {
         match from {
             Some(file) if is_one_host(file) && self.select.name().is_some() => {
                 Ok(vec![self.one(file, "--facts", sources)?])

@@ -56,12 +56,17 @@ pub(crate) fn run(
     }
     let found = args.host.finder().and_then(|finder| {
         options.identities = finder.identities(facts.as_deref(), &sources)?;
-        finder.to_deploy(facts.as_deref(), &sources)
+        let hosts = finder.to_deploy(facts.as_deref(), &sources)?;
+        options.groups = finder.groups(site, &hosts, facts.as_deref(), &sources)?;
+        Ok(hosts)
     });
     let hosts = match found {
         Ok(hosts) => hosts,
         Err(failure) => return Ok(show(failure, report, &sources)),
     };
+    if options.batch.is_some() || !options.groups.is_empty() || options.counts_unreachable {
+        options.max_failures.get_or_insert(0);
+    }
     for name in &args.accept_machine {
         options.accepted.push(accepted_host(name, &hosts)?);
     }
@@ -187,7 +192,8 @@ impl DeployArgs {
             self.batch.as_deref().map(str::parse::<Batch>).transpose().map_err(|expected| {
                 Diagnostic::error("usage", "`--batch` is not valid").hint(expected)
             })?;
-        options.max_failures = self.max_failures.or_else(|| options.batch.map(|_| 0));
+        options.max_failures = self.max_failures;
+        options.counts_unreachable = self.stop_if_unreachable;
         options.programs.clone_from(&self.program);
         options.only.clone_from(&self.only);
         options.jobs = self.jobs.into();

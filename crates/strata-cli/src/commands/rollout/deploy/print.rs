@@ -37,6 +37,9 @@ fn items(target: &Target, mode: Mode, global: Global) -> Vec<Vec<Line>> {
         for resource in &target.unmanaged {
             items.push(vec![("", format!("  {resource}  no longer managed"))]);
         }
+        if mode == Mode::Plan && target.is_due() {
+            items.extend(target.steps.iter().map(|step| vec![("", format!("> {step}"))]));
+        }
         if target.is_outdated {
             items
                 .push(vec![(YELLOW, "  warning: the host has changed since the last plan".into())]);
@@ -44,6 +47,10 @@ fn items(target: &Target, mode: Mode, global: Global) -> Vec<Vec<Line>> {
         for note in target.notes.iter().chain(&target.trouble) {
             items.push(vec![(YELLOW, format!("  warning: {note}"))]);
         }
+    }
+    if target.is_drained {
+        let text = "  warning: it stays drained until a deployment has run the steps `after`";
+        items.push(vec![(YELLOW, text.to_owned())]);
     }
     let ending = match &target.failure {
         None if target.stage == Stage::Spared => {

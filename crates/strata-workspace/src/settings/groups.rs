@@ -1,0 +1,79 @@
+//! Reads the tables `[[group]]`, which give a deployment its order.
+
+use toml_span::Value;
+
+use super::read::Reader;
+
+#[derive(Clone, Debug, Default)]
+#[cfg_attr(not(unix), allow(dead_code, reason = "only Unix can deploy"))]
+pub(crate) struct GroupSettings {
+    pub name: String,
+    /// Without one, it takes all hosts that are left.
+    pub condition: Option<String>,
+    pub batch: Option<String>,
+    pub before: Vec<StepSettings>,
+    pub after: Vec<StepSettings>,
+}
+
+#[derive(Clone, Debug, Default)]
+#[cfg_attr(not(unix), allow(dead_code, reason = "only Unix can deploy"))]
+pub(crate) struct StepSettings {
+    pub command: String,
+    /// The name of the group whose hosts run it.
+    pub group: Option<String>,
+}
+
+impl Reader<'_> {
+    pub(super) fn groups(&mut self, value: &Value<'_>) -> Vec<GroupSettings> {
+        let mut groups: Vec<GroupSettings> = Vec::new();
+        for table in self.tables(value, "start each with `[[group]]`") {
+            let group = self.group(table);
+            if groups.iter().any(|it| it.name == group.name) {
+                let message = format!("there are two groups `{}`", group.name.escape_debug());
+                self.error(table.span, &message, "give each its own `name`");
+            }
+            groups.push(group);
+        }
+        groups
+    }
+
+    fn group(&mut self, table: &Value<'_>) -> GroupSettings {
+        if !table.has_key("name") {
+            self.error(table.span, "the group has no `name`", "add one, such as `name = \"web\"`");
+        }
+        let mut group = GroupSettings::default();
+        for (key, value) in self.entries(table) {
+            match &*key.name {
+                "name" => self.string(value).unwrap_or_default().clone_into(&mut group.name),
+                "where" => group.condition = self.string(value).map(str::to_owned),
+                "batch" => {
+                    let number = value.as_integer().map(|it| it.to_string());
+                    group.batch = number.or_else(|| self.string(value).map(str::to_owned));
+                }
+                "before" => group.before = self.steps(value),
+                "after" => group.after = self.steps(value),
+                _ => self.unknown_setting(key, &["name", "where", "batch", "before", "after"]),
+            }
+        }
+        group
+    }
+
+    fn steps(&mut self, value: &Value<'_>) -> Vec<StepSettings> {
+        let mut steps = Vec::new();
+        for table in self.tables(value, "write `[{ run = \"COMMAND\" }]`") {
+            if !table.has_key("run") {
+                self.error(table.span, "the step has no `run`", "write `{ run = \"COMMAND\" }`");
+            }
+            let mut step = StepSettings::default();
+            for (key, value) in self.entries(table) {
+                match &*key.name {
+                    "run" => self.string(value).unwrap_or_default().clone_into(&mut step.command),
+                    "on" => step.group = self.string(value).map(str::to_owned),
+                    _ => self.unknown_setting(key, &["run", "on"]),
+                }
+            }
+            steps.push(step);
+        }
+        steps
+    }
+}

@@ -1,0 +1,80 @@
+"""The groups of `strata deploy`, and their steps."""
+
+import json
+import subprocess
+
+from lab import Host, Lab, soon
+
+GROUPS = """
+[[group]]
+name = "web"
+where = 'facts.role == "web"'
+batch = 1
+before = [{ on = "balancer", run = "echo drain $STRATA_HOST >>/srv/log" }]
+after = [
+  { run = "while [ -e /srv/hold ]; do touch /srv/held; sleep 0.1; done; test ! -e /srv/unfit || { echo unfit; exit 3; }" },
+  { on = "balancer", run = "echo enable $STRATA_HOST >>/srv/log" },
+]
+
+[[group]]
+name = "balancer"
+where = 'facts.role == "balancer"'
+before = [{ run = "echo update $STRATA_HOST >>/srv/log" }]
+"""
+
+
+def cluster(lab: Lab) -> list[Host]:
+    hosts = []
+    for name, role in [("lb1", "balancer"), ("web1", "web"), ("web2", "web")]:
+        hosts.append(lab.host(name).with_sshd().with_facts())
+        file = lab.site / f"facts/{name}.json"
+        file.write_text(json.dumps({**json.loads(file.read_text()), "role": role}))
+    (lab.site / "strata.toml").write_text(f'[site]\nfacts = "facts"\n{GROUPS}')
+    lab.configure(1)
+    return hosts
+
+
+def take_log(balancer: Host) -> str:
+    log = balancer.read("/srv/log") or ""
+    balancer.write("/srv/log", "")
+    return ", ".join(log.splitlines())
+
+
+def test_groups_go_in_order_and_a_failed_host_stays_drained(lab: Lab) -> None:
+    balancer, first, second = cluster(lab)
+    lab.strata("deploy", stdin="y\n").exits(0).says("before, on lb1: echo drain", "3 changed")
+    assert take_log(balancer) == "drain web1, enable web1, drain web2, enable web2, update lb1"
+    lab.strata("deploy", "--yes").exits(0)
+    assert take_log(balancer) == ""
+
+    lab.configure(2)
+    first.write("/srv/unfit", "")
+    lab.strata("deploy", "--yes").exits(1).says("a step `after` on `web1`", "unfit", "stays drained", "2 not started")
+    assert (take_log(balancer), second.version()) == ("drain web1", 1)
+    first.strata("status").exits(4).says("drained")
+    first.path("/srv/unfit").unlink()
+
+    # The next try is killed after its run, and the last one has no change left there.
+    first.write("/srv/hold", "")
+    deploy = subprocess.Popen([lab.program, "deploy", "--yes"], cwd=lab.site, env=lab.env)
+    soon("the step", lambda: first.path("/srv/held").exists())
+    deploy.kill()
+    deploy.wait()
+    first.path("/srv/hold").unlink()
+    assert take_log(balancer) == "drain web1"
+    lab.strata("deploy", stdin="y\n").exits(0).says("1 to run again")
+    assert take_log(balancer) == "drain web1, enable web1, drain web2, enable web2, update lb1"
+    first.strata("status").exits(0)
+
+
+def test_a_host_without_a_group_or_a_connection_can_stop_all(lab: Lab) -> None:
+    balancer, first, second = cluster(lab)
+    lab.strata("deploy", "--yes", "--node", "web*", "--node", "db1").exits(2).says("`db1` is in no group")
+    second.path("/etc/sudoers.d/admin").unlink()
+    lab.strata("deploy", "--yes", "--stop-if-unreachable").exits(1).says("2 not started")
+    assert (take_log(balancer), first.version()) == ("", None)
+    lab.strata("deploy", "--yes").exits(1).says("2 changed, 1 unreachable")
+
+    site = lab.site / "strata.toml"
+    site.write_text(site.read_text().replace('on = "balancer"', 'on = "balancers"'))
+    lab.strata("deploy", "--yes").exits(2).says("no group `balancers`", "in the group `web`")
