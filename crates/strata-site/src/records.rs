@@ -105,6 +105,7 @@ pub fn change(change: &Change) -> Vec<Field> {
             fields.push(("moved_from", Value::string(from)));
         }
         Some(diff::ResourceFate::MovedTo(to)) => fields.push(("moved_to", Value::string(to))),
+        Some(diff::ResourceFate::Imported) => fields.push(("imported", Value::bool(true))),
         Some(diff::ResourceFate::Forgotten) => fields.push(("forgotten", Value::bool(true))),
         None => {}
     }

@@ -6,13 +6,14 @@ use strata_value::{Key, Value};
 
 use crate::{Item, ItemKind, Module};
 
-/// The `moved` and `removed` blocks of all instances of all local modules.
+/// The `moved`, `removed` and `import` blocks of all instances of all local modules.
 #[derive(Clone, Debug, Default)]
 pub struct Moves {
     /// From and to.
     moved: Vec<[String; 2]>,
     /// What leaves the state, but is not destroyed.
     forgotten: Vec<String>,
+    imported: Vec<String>,
 }
 
 impl Module {
@@ -32,6 +33,7 @@ impl Module {
                 let ends = address(&block, "from").zip(address(&block, "to"));
                 moves.moved.extend(ends.map(<[String; 2]>::from));
             }
+            moves.imported.extend(blocks("import").iter().filter_map(|it| address(it, "to")));
             for block in blocks("removed") {
                 let destroys = member(&block, "lifecycle").and_then(|it| member(it, "destroy"));
                 if destroys.and_then(Value::as_bool) != Some(true) {
@@ -81,6 +83,11 @@ impl Moves {
     /// Whether a `removed` block keeps the object at an address from being destroyed.
     pub fn forgets(&self, address: &str) -> bool {
         self.forgotten.iter().any(|start| rest_after(start, address).is_some())
+    }
+
+    /// Whether an `import` block without `for_each` names an address.
+    pub fn imports(&self, address: &str) -> bool {
+        self.imported.iter().any(|it| it == address)
     }
 
     /// Whether a `moved` or a `removed` block names an object below an address, as in a call of a remote module.

@@ -201,7 +201,7 @@ fn of_resource(item: Item<'_>, name: String, sides: Sides, brief: Brief<'_>) -> 
     let sign = match edit.kind {
         _ if edit.doubt.is_some() => '?',
         _ if attribute.is_some() || sides.unmanages(edit) => '~',
-        _ if edit.fate.as_ref().is_some_and(|it| *it != ResourceFate::Destroyed) => '~',
+        Kind::Removed if edit.fate.as_ref().is_some_and(|it| *it != ResourceFate::Destroyed) => '~',
         kind => sign(kind),
     };
     let mut parts = Vec::new();
@@ -249,6 +249,7 @@ fn fate(edit: &Edit) -> String {
     match &edit.fate {
         Some(ResourceFate::MovedFrom(address)) => format!("moved from {}", one_line(address)),
         Some(ResourceFate::MovedTo(address)) => format!("moved to {}", one_line(address)),
+        Some(ResourceFate::Imported) => "imported".to_owned(),
         Some(ResourceFate::Forgotten) => UNMANAGED.to_owned(),
         _ => "DESTROYED".to_owned(),
     }
@@ -281,6 +282,9 @@ fn description(
             }
             Kind::Recovers => Some("stops failing".to_owned()),
             Kind::Added if edit.doubt.is_some() => Some("new".to_owned()),
+            Kind::Added if matches!(sides, Sides::Stacks) && !values.is_empty() => {
+                Some(values.to_owned())
+            }
             Kind::Removed if sides.unmanages(edit) => Some(UNMANAGED.to_owned()),
             Kind::Removed if edit.doubt.is_some() => Some("gone".to_owned()),
             _ => None,

@@ -74,6 +74,10 @@ fn moves_are_no_removals() {
                 .to_owned(),
             "? aws_vpc.a  gone",
         ),
+        (
+            r#"put one/b.tf 'resource "aws_vpc" "b" {}' 'import {' 'to = aws_vpc.b' 'id = "v-1"' '}'"#.to_owned(),
+            "+ aws_vpc.b  imported",
+        ),
         (format!(": >one/main.tf; {}", removed("aws_vpc.a")), "~ aws_vpc.a  no longer managed"),
         (format!("rm one/far.tf; {}", removed("module.far.aws_vpc.inner")), "? module.far  gone"),
     ] {
@@ -177,6 +181,11 @@ fn settings_show_their_values() {
     has(&text, r#"terraform  required_version: "~> 1.8" → "~> 1.9""#);
     has(&text, "aws_vpc.a.lifecycle  prevent_destroy: true → false");
     has(&text, r#""5.1.0" → "6.0.0""#);
+    site.run(r"sed -i 's/^lifecycle/count = var.servers > 2 ? 1 : 0\n&/' shop/settings.tf; commit");
+    has(
+        &site.diff_after(4, "sed -i s/true/false/ shop/settings.tf"),
+        "1 of 5 stacks changes, 2 may",
+    );
 }
 
 #[test]
@@ -259,6 +268,8 @@ fn the_top_alone_is_one_module_unless_a_revision_has_more_stacks() {
         return;
     };
     has(&site.diff_after(4, "sed -i s/1/2/ main.tf"), "1 difference between HEAD and");
+    site.run("mkdir examples; cp main.tf examples; commit");
+    has(&site.diff_after(0, "sed -i s/1/2/ examples/main.tf"), "not the changes in `examples`");
     site.run("mkdir more; cp main.tf more; commit");
     has(&site.diff_after(4, "rm -r more"), "the stack is gone");
 }

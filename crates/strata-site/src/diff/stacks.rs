@@ -21,7 +21,7 @@ pub struct StackChanges {
     pub planned: Vec<Change>,
 }
 
-/// What Terraform does with an object whose address is gone.
+/// What Terraform does with an object whose address comes or goes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum ResourceFate {
@@ -33,6 +33,8 @@ pub enum ResourceFate {
     MovedTo(String),
     /// A `removed` block takes it out of the state, and it stays.
     Forgotten,
+    /// It exists already, and an `import` block gives it this new address.
+    Imported,
 }
 
 impl Ledger<'_> {

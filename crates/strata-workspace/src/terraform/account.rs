@@ -127,6 +127,19 @@ impl<'a> Account<'a> {
         verdicts
     }
 
+    /// Names the modules below the root that have changed code, and that it does not call.
+    pub(super) fn other_modules(&self) -> BTreeSet<String> {
+        let mut names = BTreeSet::new();
+        for file in self.changed().filter(|it| !it.is_loaded && it.has_suffix(&CODE)) {
+            let path = Path::new(file.path);
+            let is_below = self.plans.iter().flat_map(|it| &it.home).any(|it| path.starts_with(it));
+            if is_below && !self.is_inside(path) && !self.differs_only_in_comments(&file) {
+                names.extend(path.parent().map(|it| self.name(it)));
+            }
+        }
+        names
+    }
+
     fn judge(&self, file: &Changed<'_>, has_differences: bool) -> Result<Evidence, Gap> {
         let is_absent = self.changes.absent.iter().any(|it| it == file.path);
         if is_absent && (file.is_loaded || file.is_looked_at) {

@@ -222,7 +222,7 @@ impl Shown {
     pub(super) fn of<'c>(changes: impl IntoIterator<Item = &'c Change>) -> Self {
         let of_values = changes
             .into_iter()
-            .filter(|it| it.edit.fate.is_none() || it.edit.kind == Kind::Removed);
+            .filter(|it| it.edit.fate.is_none() || it.edit.kind != Kind::Changed);
         Self(of_values.map(|it| without_keys(&it.edit.path)).collect())
     }
 

@@ -16,6 +16,7 @@ pub(super) fn add(changes: &mut [Change], address: &str, old: &[Item], new: &Pla
                 Ok(fate) => edit.fate = Some(fate),
                 Err(doubt) => edit.doubt = Some(doubt.to_owned()),
             },
+            Kind::Added if new.moves.imports(address) => edit.fate = Some(ResourceFate::Imported),
             Kind::Added if old.iter().any(|it| may_be_same(&it.address, address)) => {
                 edit.doubt = Some(UNKNOWN_INSTANCES.to_owned());
             }

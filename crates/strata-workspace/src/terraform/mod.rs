@@ -65,6 +65,8 @@ pub struct StackComparison {
     pub messages: Diagnostics,
     /// The changed files of code and variables that were compared.
     pub changed_code: BTreeSet<String>,
+    /// The changed modules below it that are not part of it, such as examples.
+    pub other_modules: BTreeSet<String>,
 }
 
 impl Stack {
@@ -140,6 +142,7 @@ impl Stack {
         revisions.check()?;
         Ok(StackComparison {
             changed_code: verdicts.changed_code(),
+            other_modules: account.other_modules(),
             ..settle(ledger, found, &sides, revisions.names.clone(), settings)
         })
     }
@@ -299,5 +302,11 @@ fn settle(
     for error in diff.unknown.iter().filter_map(|address| found.failing.get(address)).flatten() {
         messages.push_once(error.clone());
     }
-    StackComparison { diff, names, messages, changed_code: BTreeSet::new() }
+    StackComparison {
+        diff,
+        names,
+        messages,
+        changed_code: BTreeSet::new(),
+        other_modules: BTreeSet::new(),
+    }
 }

@@ -64,11 +64,19 @@ pub(super) fn print(
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
-    let StackComparison { diff, names: [old, new], messages, changed_code, .. } = comparison;
+    let StackComparison { diff, names: [old, new], messages, changed_code, other_modules, .. } =
+        comparison;
     report.list_files(global.verbose, sources);
     let mut notes = Vec::new();
     if diff.verdict() == Verdict::Clear && !changed_code.is_empty() {
         notes.push(no_effect(&changed_code));
+    }
+    if !other_modules.is_empty() {
+        let message =
+            format!("this covers one module, and not the changes in {}", first_of(&other_modules));
+        notes.push(
+            Diagnostic::info("diff-unread", message).hint("compare each with `--module DIR`"),
+        );
     }
     let changes = Changes {
         diff: &diff,
