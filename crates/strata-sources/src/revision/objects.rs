@@ -1,17 +1,29 @@
 //! Reads the contents of files from the object store of one repository.
 
+use std::collections::HashMap;
 use std::io::{self, BufRead as _, BufReader, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdin, ChildStdout, Stdio};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use super::RevisionError;
 use super::git::{self, git};
+
+/// The most bytes of blobs to keep.
+const MAX_KEPT_BYTES: usize = 16 << 20;
 
 pub(super) struct Objects {
     root: PathBuf,
     /// Starts with the first read.
     batch: Mutex<Option<Batch>>,
+    kept: Mutex<KeptBlobs>,
+}
+
+/// Both revisions have most blobs, and every host may read one again. Asking git takes a round trip.
+#[derive(Default)]
+struct KeptBlobs {
+    by_id: HashMap<String, Vec<u8>>,
+    bytes: usize,
 }
 
 /// One process that reads all files. See "Batch output" in git-cat-file(1).
@@ -23,11 +35,29 @@ struct Batch {
 
 impl Objects {
     pub(super) fn new(root: &Path) -> Self {
-        Self { root: root.to_owned(), batch: Mutex::new(None) }
+        Self { root: root.to_owned(), batch: Mutex::new(None), kept: Mutex::default() }
     }
 
     /// Returns up to `limit` bytes of a blob.
     pub(super) fn read(&self, id: &str, limit: u64) -> Result<Vec<u8>, RevisionError> {
+        let is_whole = |bytes: &[u8]| (bytes.len() as u64) < limit;
+        if let Some(bytes) = self.kept().by_id.get(id).filter(|it| is_whole(it)) {
+            return Ok(bytes.clone());
+        }
+        let bytes = self.ask(id, limit)?;
+        let mut kept = self.kept();
+        if is_whole(&bytes) && kept.bytes + bytes.len() <= MAX_KEPT_BYTES {
+            kept.bytes += bytes.len();
+            kept.by_id.insert(id.to_owned(), bytes.clone());
+        }
+        Ok(bytes)
+    }
+
+    fn kept(&self) -> MutexGuard<'_, KeptBlobs> {
+        self.kept.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn ask(&self, id: &str, limit: u64) -> Result<Vec<u8>, RevisionError> {
         let mut guard = self.batch.lock().unwrap_or_else(PoisonError::into_inner);
         let batch = match &mut *guard {
             Some(batch) => batch,

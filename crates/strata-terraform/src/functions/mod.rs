@@ -20,8 +20,14 @@ use crate::Host;
 pub fn functions(host: Arc<dyn Host>, directory: &str, sources: Arc<SourceMap>) -> Arc<Functions> {
     Arc::new_cyclic(|all| {
         let (directory, all) = (directory.to_owned(), Weak::clone(all));
-        let context =
-            Arc::new(Context { host, directory, sources, all, templates: Mutex::default() });
+        let context = Arc::new(Context {
+            host,
+            directory,
+            sources,
+            all,
+            templates: Mutex::default(),
+            compiled: Mutex::default(),
+        });
         let mut table = Table { functions: strata_eval::functions::terraform().clone(), context };
         for builtin in pure::TABLE {
             table.functions.insert(builtin.name, Function::Builtin(builtin));
@@ -46,6 +52,7 @@ struct Context {
     /// The finished table, for templates.
     all: Weak<Functions>,
     templates: Mutex<template::Nesting>,
+    compiled: Mutex<template::Compiled>,
 }
 
 struct Table {

@@ -1,6 +1,7 @@
 //! `templatefile`.
 
-use std::sync::{MutexGuard, PoisonError};
+use std::collections::HashMap;
+use std::sync::{Arc, MutexGuard, PoisonError};
 
 use strata_diagnostics::Diagnostics;
 use strata_eval::{FunctionError, Scope};
@@ -18,6 +19,9 @@ pub(super) struct Nesting {
     depth: u32,
     count: u32,
 }
+
+/// By the name and the text of their files, which may change under a console.
+pub(super) type Compiled = HashMap<(String, String), Arc<Expression>>;
 
 pub(super) fn define(table: &mut Table) {
     let parameters = [PATH, ("vars", Type::Dynamic, "An object with the template's variables.")];
@@ -56,17 +60,27 @@ impl Context {
         Ok(())
     }
 
+    fn compile(&self, file: (String, String)) -> Result<Arc<Expression>, Diagnostics> {
+        let mut compiled = self.compiled.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(template) = compiled.get(&file) {
+            return Ok(Arc::clone(template));
+        }
+        let (name, text) = &file;
+        let parsed = Parsed::template(self.sources.add(name.as_str(), text.as_str().into()));
+        if !parsed.errors().is_empty() {
+            return Err(parsed.diagnostics());
+        }
+        let template = Arc::new(Expression::of_tree(&parsed, parsed.file()));
+        compiled.insert(file, Arc::clone(&template));
+        Ok(template)
+    }
+
     fn render(&self, path: &str, variables: &Map) -> Result<Value, FunctionError> {
         let failed = |errors: Diagnostics| {
             FunctionError::argument(0, "the template has errors")
                 .because(errors.into_iter().collect())
         };
-        let (name, text) = self.text(path)?;
-        let parsed = Parsed::template(self.sources.add(name, text.into()));
-        if !parsed.errors().is_empty() {
-            return Err(failed(parsed.diagnostics()));
-        }
-        let template = Expression::of_tree(&parsed, parsed.file());
+        let template = self.compile(self.text(path)?).map_err(failed)?;
         // Terraform requires even the variables of a branch that is not taken.
         if let Some(missing) =
             template.references.iter().find(|it| variables.get(it.root).is_none())
