@@ -25,6 +25,7 @@ mod path;
 pub mod secret_content;
 mod seq;
 mod summary;
+mod text_len;
 mod types;
 mod unify;
 mod unknown;

@@ -13,6 +13,7 @@ use triomphe::{Arc, ThinArc};
 
 use crate::map_index::Index;
 use crate::summary::{Summary, drop_deep, is_deep};
+use crate::text_len::TextLen;
 use crate::types::Type;
 use crate::value::Value;
 use crate::{Key, Origin};
@@ -45,6 +46,7 @@ pub struct Duplicate {
 
 struct Header {
     summary: Summary,
+    text_len: TextLen,
     element: Option<std::sync::Arc<Type>>,
     index: Index,
 }
@@ -110,6 +112,10 @@ impl Map {
     /// Whether both maps share one allocation.
     pub fn ptr_eq(&self, other: &Self) -> bool {
         self.0.ptr() == other.0.ptr()
+    }
+
+    pub(crate) fn text_len(&self) -> &TextLen {
+        &self.0.header.header.text_len
     }
 
     pub(crate) fn summary(&self) -> Summary {

@@ -7,6 +7,7 @@ use std::ops::Deref;
 use triomphe::{Arc, ThinArc};
 
 use crate::summary::{Summary, drop_deep, is_deep};
+use crate::text_len::TextLen;
 use crate::types::Type;
 use crate::value::Value;
 
@@ -16,6 +17,7 @@ pub struct Seq(ThinArc<Header, Value>);
 
 struct Header {
     summary: Summary,
+    text_len: TextLen,
     element: Option<std::sync::Arc<Type>>,
 }
 
@@ -33,12 +35,15 @@ impl Seq {
     /// Like [`Seq::typed`], with a shared type.
     pub fn of_type(elements: Vec<Value>, element: Option<std::sync::Arc<Type>>) -> Self {
         let summary = Summary::of_collection(elements.iter().map(Value::summary));
-        Self(ThinArc::from_header_and_iter(Header { summary, element }, elements.into_iter()))
+        Self(ThinArc::from_header_and_iter(
+            Header { summary, text_len: TextLen::default(), element },
+            elements.into_iter(),
+        ))
     }
 
     /// Builds a sequence in place from an iterator of known length.
     pub fn of_exact(elements: impl ExactSizeIterator<Item = Value>) -> Self {
-        let header = Header { summary: Summary::NONE, element: None };
+        let header = Header { summary: Summary::NONE, text_len: TextLen::default(), element: None };
         let mut seq = Self(ThinArc::from_header_and_iter(header, elements));
         seq.0.with_arc_mut(|arc| {
             let own = Arc::get_mut(arc).expect("the sequence is not shared yet");
@@ -73,6 +78,10 @@ impl Seq {
     /// Whether both sequences share one allocation.
     pub fn ptr_eq(&self, other: &Self) -> bool {
         self.0.ptr() == other.0.ptr()
+    }
+
+    pub(crate) fn text_len(&self) -> &TextLen {
+        &self.0.header.header.text_len
     }
 
     pub(crate) fn summary(&self) -> Summary {

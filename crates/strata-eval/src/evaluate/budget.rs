@@ -6,7 +6,7 @@
 use std::cell::Cell;
 
 use strata_diagnostics::Span;
-use strata_value::{BigNumber, Kind, Map, Value};
+use strata_value::{Kind, Map, Value};
 
 use super::Evaluation;
 #[cfg(feature = "functions")]
@@ -20,9 +20,6 @@ pub(super) const BYTES_PER_STEP: u64 = 8;
 
 /// The rate for strings inside collections, which are only copied or compared.
 const COPIED_BYTES_PER_STEP: u64 = 128;
-
-/// Covers the binary exponent of a fraction such as 0.1 with a 512-bit mantissa.
-const USUAL_EXPONENT: u64 = 1024;
 
 /// The extra cost of a 512-bit mantissa.
 const STEPS_PER_BIG_NUMBER: u64 = 4;
@@ -55,6 +52,12 @@ impl Effort {
             "concat" | "keys" | "merge" | "reverse" | "values" => Self::Shallow,
             _ => Self::Deep,
         }
+    }
+
+    /// A collection that the embedder's function still holds was not built for this call, however large it is.
+    pub(super) fn for_result(self, function: &Function, result: &Value) -> Self {
+        let is_held = matches!(function, Function::Custom(_)) && result.owners() > Some(1);
+        if is_held { Self::Constant } else { self }
     }
 }
 
@@ -107,7 +110,7 @@ impl Evaluation<'_> {
         before.settle(self.budget);
         // A shared string is stored once, but takes its full size each time it is written out.
         let is_new = self.budget.bytes < before.bytes && CALLER.get().is_none();
-        if is_new && self.budget.steps > 0 && text_len(&value) > MAX_TEXT {
+        if is_new && self.budget.steps > 0 && value.text_len() > MAX_TEXT {
             return self.exhausted(self.code.span(root), message::too_much_memory);
         }
         value
@@ -155,7 +158,7 @@ impl Evaluation<'_> {
         if !self.spend(len, len * BYTES_PER_ELEMENT, span) {
             return false;
         }
-        let text = text_len(&result);
+        let text = result.text_len();
         self.spend(text / BYTES_PER_STEP, text, span)
     }
 
@@ -168,7 +171,7 @@ impl Evaluation<'_> {
     /// Charges for parsing or computing with a number wider than 64 bits.
     pub(super) fn spend_on_number(&mut self, value: &Value, span: Span) {
         if matches!(value.kind(), Kind::Big(_)) {
-            self.spend(STEPS_PER_BIG_NUMBER + text_len(value) / BYTES_PER_STEP, 0, span);
+            self.spend(STEPS_PER_BIG_NUMBER + value.text_len() / BYTES_PER_STEP, 0, span);
         }
     }
 
@@ -205,22 +208,8 @@ fn elements(value: &Value) -> Option<u64> {
 fn content(value: &Value, most: u64) -> u64 {
     let len = u64::from(value.content_len());
     match len {
-        0 => text_len(value) / BYTES_PER_STEP,
+        0 => value.text_len() / BYTES_PER_STEP,
         len if len > most => len,
-        len => len + text_len(value) / COPIED_BYTES_PER_STEP,
-    }
-}
-
-/// Returns the total length of a value's strings, plus the digits of very large or small numbers.
-fn text_len(value: &Value) -> u64 {
-    match value.kind() {
-        Kind::String(text) => text.len() as u64,
-        Kind::Big(BigNumber::Float(number)) => {
-            (number.repr().exponent().unsigned_abs() as u64).saturating_sub(USUAL_EXPONENT) / 3
-        }
-        Kind::List(seq) | Kind::Tuple(seq) | Kind::Set(seq) => seq.iter().map(text_len).sum(),
-        Kind::Map(map) | Kind::Object(map) => map.iter().map(|e| text_len(&e.value)).sum(),
-        Kind::Marked(_) => text_len(&value.reveal(value.marks())),
-        _ => 0,
+        len => len + value.text_len() / COPIED_BYTES_PER_STEP,
     }
 }

@@ -73,8 +73,11 @@ impl<'e> Evaluation<'e> {
             return self.exhausted(site.name_span, message::too_many_steps);
         }
         match result {
-            Ok(result) if self.spend_on_result(effort, &result, site.name_span) => result,
-            Ok(_) => Value::dynamic(),
+            Ok(result) => {
+                let effort = effort.for_result(function, &result);
+                let is_paid = self.spend_on_result(effort, &result, site.name_span);
+                if is_paid { result } else { Value::dynamic() }
+            }
             Err(error) => self.call_failed(function, site, &error, show_values),
         }
     }

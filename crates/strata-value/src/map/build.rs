@@ -7,6 +7,7 @@ use triomphe::{HeaderWithLength, ThinArc};
 use super::{Duplicate, Entry, Header, Map};
 use crate::map_index::{Index, duplicates, extended, has_duplicates, index_of, remove_duplicates};
 use crate::summary::Summary;
+use crate::text_len::TextLen;
 use crate::types::Type;
 use crate::value::Value;
 use crate::{Key, Origin};
@@ -141,7 +142,7 @@ impl Map {
     /// The keys must be distinct and match `index`.
     fn of_distinct(entries: Vec<Entry>, index: Index) -> Self {
         let summary = summarize(&entries);
-        let header = Header { summary, element: None, index };
+        let header = Header { summary, text_len: TextLen::default(), element: None, index };
         let header = HeaderWithLength::new(header, entries.len());
         Self(triomphe::Arc::into_thin(triomphe::Arc::from_header_and_vec(header, entries)))
     }
@@ -153,7 +154,8 @@ impl Map {
         index: Index,
         mut entry: impl FnMut(usize) -> Entry,
     ) -> Self {
-        let header = Header { summary: Summary::NONE, element, index };
+        let header =
+            Header { summary: Summary::NONE, text_len: TextLen::default(), element, index };
         let blank = (0..len).map(|_| BLANK);
         let mut map = Self(ThinArc::from_header_and_iter(header, blank));
         map.0.with_arc_mut(|arc| {
