@@ -25,11 +25,16 @@ gate() {
     esac
 }
 
+# Whether the site is a layered project with modules from git.
+has_lock_file() {
+    grep -qs data-hierarchy strata.toml && [ -n "$(git ls-files strata.lock '*/strata.lock')" ]
+}
+
 fetch() {
-    if [ -e Puppetfile ] || [ -e .fixtures.yml ] || [ -e metadata.json ]; then
-        strata fetch modules --revision HEAD || return
+    if [ -e Puppetfile ] || [ -e .fixtures.yml ] || [ -e metadata.json ] || has_lock_file; then
+        strata fetch modules --locked --revision HEAD || return
         # A change that repairs the Puppetfile must be able to pass. The report says what was not compared.
-        [ -z "$base" ] || strata fetch modules --revision "$base" || warn 'cannot fetch all modules of the base'
+        [ -z "$base" ] || strata fetch modules --locked --revision "$base" || warn 'cannot fetch all modules of the base'
     fi
     if [ -n "${STRATA_PUPPETDB_URL:-}" ] && [ -z "${STRATA_CI_FACTS:-}" ]; then
         strata fetch hosts

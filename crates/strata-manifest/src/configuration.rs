@@ -1,5 +1,6 @@
 //! Loads a configuration and compiles it for hosts.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
@@ -12,9 +13,12 @@ use crate::failure::failure;
 use crate::functions::{self, FileCache};
 use crate::graph::{self, PathTask};
 use crate::limits::MAX_ERRORS;
-use crate::module::{self, Tree};
+use crate::module::{self, Alone, Loaded, NOT_FETCHED, Tree};
 use crate::reference::{Resolver, Target, message};
-use crate::{Catalog, Draft, Failure, Files, Resource, Variables, evaluate};
+use crate::{
+    Catalog, Draft, Failure, Files, GitSource, Inventory, Lock, Resource, SharedModules, Variables,
+    evaluate, inventory,
+};
 
 /// A root module and the modules it calls. Load it once, then compile it for any number of hosts.
 #[derive(Debug)]
@@ -25,6 +29,7 @@ pub struct Configuration {
     pub(crate) cache: Arc<FileCache>,
     /// Each module's host-independent functions.
     pub(crate) functions: Vec<Arc<Functions>>,
+    pub(crate) inventory: Option<Arc<Inventory>>,
     variables: Arc<Variables>,
     usage: Usage,
 }
@@ -33,6 +38,8 @@ pub struct Configuration {
 #[derive(Debug, Default)]
 struct Usage {
     facts: Vec<Vec<Key>>,
+    /// The first call of `hosts`.
+    hosts: Option<Span>,
     unused_variables: Vec<(Key, Span)>,
 }
 
@@ -43,8 +50,18 @@ impl Configuration {
     /// references and cycles. A missing root directory is a [`Cause::Operation`](crate::Cause)
     /// failure. A missing module directory is a configuration error.
     pub fn new(sources: &SourceMap, files: Arc<dyn Files>) -> Result<Self, Failure> {
+        Self::with_shared_modules(sources, files, &Alone)
+    }
+
+    /// Like [`Self::new`], but modules may also come from elsewhere in the repository, and from git.
+    pub fn with_shared_modules(
+        sources: &SourceMap,
+        files: Arc<dyn Files>,
+        shared: &dyn SharedModules,
+    ) -> Result<Self, Failure> {
         let mut errors = Vec::new();
-        let (mut modules, is_complete) = module::load(sources, &*files, &mut errors);
+        let Loaded { mut modules, is_complete, files, .. } =
+            module::load(sources, files, shared, None, &mut errors);
         if !is_complete || modules.is_empty() {
             return Err(failure(errors));
         }
@@ -59,7 +76,46 @@ impl Configuration {
         let functions = modules.iter().map(shared).collect();
         let variables = modules[0].variables.iter().map(|variable| variable.declared.clone());
         let variables = Arc::new(Variables::new(variables.collect()));
-        Ok(Self { modules, tree, order, cache, functions, variables, usage })
+        Ok(Self { modules, tree, order, cache, functions, inventory: None, variables, usage })
+    }
+
+    /// Lists the repositories that a root module needs, each with the first `source` that names it.
+    ///
+    /// A module from git may name others. They appear once its commit is in `lock` and in `shared`.
+    pub fn repositories(
+        sources: &SourceMap,
+        files: Arc<dyn Files>,
+        shared: &dyn SharedModules,
+        lock: &Lock,
+    ) -> Result<BTreeMap<GitSource, Span>, Failure> {
+        let mut errors = Vec::new();
+        let loaded = module::load(sources, files, shared, Some(lock), &mut errors);
+        errors.retain(|error| error.code != NOT_FETCHED);
+        if errors.is_empty() { Ok(loaded.repositories) } else { Err(failure(errors)) }
+    }
+
+    /// Whether an expression calls `hosts`. Then evaluation needs an [inventory](Self::set_inventory).
+    pub const fn lists_hosts(&self) -> bool {
+        self.usage.hosts.is_some()
+    }
+
+    /// Sets the hosts that `hosts` lists.
+    pub fn set_inventory(&mut self, inventory: Arc<Inventory>) {
+        self.inventory = Some(inventory);
+    }
+
+    /// The argument of [`Self::set_inventory`].
+    pub const fn inventory(&self) -> Option<&Arc<Inventory>> {
+        self.inventory.as_ref()
+    }
+
+    /// Fails if the configuration lists hosts, and has none. An empty list would be a wrong answer, also inside `try`.
+    pub fn check_inventory(&self) -> Result<(), Failure> {
+        let (Some(call), None) = (self.usage.hosts, &self.inventory) else { return Ok(()) };
+        let error =
+            Diagnostic::error(inventory::CODE, "`hosts` needs the saved facts of all hosts");
+        let hint = "pass their directory with `--facts`, or set `facts` in strata.toml";
+        Err(Failure::of_configuration(error.at(call, "").hint(hint)))
     }
 
     /// The variables of the root module.
@@ -102,6 +158,7 @@ impl Configuration {
         values: &Map,
         interrupt: &AtomicBool,
     ) -> Result<Draft, Failure> {
+        self.check_inventory()?;
         evaluate::run(self, facts, values, interrupt).map_err(failure)
     }
 
@@ -132,10 +189,15 @@ impl Usage {
                     match used.target {
                         Target::Variable(at) => counts[at] += 1,
                         Target::Facts => usage.add_fact(&used.path),
+                        Target::Hosts => usage.hosts = usage.hosts.or(Some(used.span)),
                         _ => {}
                     }
                 }
             });
+            // The user cannot edit those of another repository.
+            if module::is_fetched(&module.directory) {
+                continue;
+            }
             for (at, variable) in module.variables.iter().enumerate() {
                 let own = variable.validations.iter().flat_map(|it| &it.uses.list);
                 if own.filter(|used| used.target == Target::Variable(at)).count() == counts[at] {

@@ -14,6 +14,19 @@ pub fn is_in_repository_url(url: &str) -> bool {
     url.contains(['@', '?'])
 }
 
+/// Whether an address for git has more than the user of SSH before its server. On the web, a user may be a token.
+pub fn is_in_git_url(url: &str) -> bool {
+    let Some((scheme, rest)) = url.split_once("://") else { return false };
+    // A password with a `/` that is not escaped would look like a server and a port.
+    let authority = rest.split('/').next().unwrap_or_default();
+    let has_odd_port =
+        authority.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_err());
+    match authority.rsplit_once('@') {
+        Some((user, _)) => user.contains(':') || !scheme.ends_with("ssh"),
+        None => has_odd_port && rest.contains('@'),
+    }
+}
+
 /// Whether an entry of a repository's `options` is a credential.
 pub fn is_repository_option(name: &str) -> bool {
     name.contains("password")
@@ -46,11 +59,12 @@ fn is_credential(resource_type: &str, attributes: &Map, attribute: &Entry) -> bo
     let value = &attribute.value;
     match (resource_type, name) {
         _ if value.is_null() => false,
-        ("user", "password") => true,
+        ("user", "password") | ("git", "username" | "password") => true,
         ("file" | "archive", "url") => value.as_str().is_some_and(is_in_download_url),
         ("file" | "archive", _) => {
             OF_REQUEST.contains(&name) && attributes.get(Key::new("url")).is_some()
         }
+        ("git", "url") => value.as_str().is_some_and(is_in_git_url),
         ("repository", "url") => value.as_str().is_some_and(is_in_repository_url),
         // The user's name is one of the other options.
         ("repository", "options") => {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{SourceFile, Span};
 use strata_eval::Program;
-use strata_eval::static_analysis::{StepKind, Traversal, variables};
+use strata_eval::static_analysis::{StepKind, Traversal, variables_and_calls};
 use strata_syntax::schema;
 use strata_value::{Key, Value};
 
@@ -28,9 +28,10 @@ impl Expression {
 }
 
 impl RawReference {
-    /// Lists an expression's references in source order.
+    /// Lists an expression's references in source order. A call of `hosts` counts as one.
     pub(crate) fn all(syntax: schema::Expression<'_>, file: &SourceFile) -> Vec<Self> {
-        variables(syntax).into_iter().map(|traversal| Self::new(traversal, file)).collect()
+        let all = variables_and_calls(syntax, crate::functions::hosts::NAME);
+        all.into_iter().map(|traversal| Self::new(traversal, file)).collect()
     }
 
     pub(crate) fn new(traversal: Traversal, file: &SourceFile) -> Self {

@@ -4,6 +4,7 @@ use std::fmt;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 
+use crate::module::NOT_FETCHED;
 use crate::{Cause, FileError};
 
 /// One or more errors, and their cause.
@@ -34,6 +35,11 @@ impl Failure {
     /// Whether the only trouble is that a value was not decrypted. With the key, the host may compile.
     pub fn is_opaque(&self) -> bool {
         self.diagnostics.iter().all(|error| error.code == crate::evaluate::OPAQUE)
+    }
+
+    /// Whether a module from git is missing, which `strata fetch modules` brings.
+    pub fn needs_fetch(&self) -> bool {
+        self.diagnostics.iter().any(|error| error.code == NOT_FETCHED)
     }
 
     /// Combines two failures. [`Cause::Configuration`] takes precedence.
@@ -67,8 +73,8 @@ impl fmt::Display for Failure {
 impl std::error::Error for Failure {}
 
 /// The codes that mean [`Cause::Operation`].
-const OPERATION: [&str; 3] =
-    ["config-directory-missing", "config-file-missing", "config-file-unreadable"];
+const OPERATION: [&str; 4] =
+    ["config-directory-missing", "config-file-missing", "config-file-unreadable", NOT_FETCHED];
 
 pub(crate) fn file_code(error: &FileError) -> &'static str {
     match error.cause {

@@ -3,15 +3,15 @@
 //! Only functions read files, and each takes the path as its first argument. The text around the computed part
 //! of that path limits it: `file("motd/${var.stage}.txt")` may read `motd/live.txt`, but not `README.md`.
 
-use strata_files::escape_glob;
+use strata_files::{Files as _, escape_glob};
 use strata_syntax::ast::{Call, Expression, Part};
 use strata_syntax::{SyntaxKind, Tree, parse_template};
 
-use crate::Configuration;
 use crate::declaration::Module;
 use crate::expression::{ModuleFile, Syntax, key};
 use crate::functions::{self, Assets};
 use crate::module::joined;
+use crate::{Configuration, Lock};
 
 /// The code of a [`Configuration`], and the files that it may read. Paths start at the root module.
 #[derive(Debug)]
@@ -42,10 +42,23 @@ impl<'c> Footprint<'c> {
         self.configuration.cache.files.display(".")
     }
 
-    /// Whether a file is part of a module.
+    /// Lists the directories above that have modules, each as a path such as `../..`, and as messages name it.
+    pub fn directories_above(&self) -> Vec<(&str, String)> {
+        let files = &self.configuration.cache.files;
+        files.bases_above().map(|base| (base, files.display(base))).collect()
+    }
+
+    /// Whether a file is part of a module, or is the lock file that pins one.
     pub fn has_code_in(&self, path: &str) -> bool {
-        let name = self.configuration.cache.files.display(path);
+        let files = &self.configuration.cache.files;
+        let name = files.display(path);
         self.files().any(|it| it.file.name() == name)
+            || path == Lock::FILE_NAME && !files.fetched.is_empty()
+    }
+
+    /// Whether two configurations have the same commits of the same repositories.
+    pub fn has_same_commits(&self, other: &Footprint<'_>) -> bool {
+        self.configuration.cache.files.fetched == other.configuration.cache.files.fetched
     }
 
     /// Whether a function may read a file, or look for it.
@@ -56,7 +69,7 @@ impl<'c> Footprint<'c> {
     /// Whether the modules of two configurations differ only in comments, spaces and blank lines.
     pub fn is_same_code(&self, other: &Footprint<'_>) -> bool {
         let own = self.files().map(|it| (it.file.name(), tokens(it)));
-        own.eq(other.files().map(|it| (it.file.name(), tokens(it))))
+        self.has_same_commits(other) && own.eq(other.files().map(|it| (it.file.name(), tokens(it))))
     }
 
     fn files(&self) -> impl Iterator<Item = &'c ModuleFile> {
@@ -165,7 +178,9 @@ impl PathPattern {
             .start
             .strip_prefix(path)
             .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
-        is_on_the_way || path.starts_with(&self.start) && path.ends_with(&self.end)
+        // No function leaves its module.
+        let is_inside = path.strip_prefix(&self.start).is_some_and(|rest| !rest.starts_with("../"));
+        is_on_the_way || is_inside && path.ends_with(&self.end)
     }
 }
 

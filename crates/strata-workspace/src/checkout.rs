@@ -112,7 +112,7 @@ impl Checkout {
         // Its own sources end with it, however often the site is read again.
         Arc::new(LayeredFleet::new(
             &site.project,
-            &reading(&self.version.files, &Arc::default()),
+            &reading(&self.version.files, &site.outside, &Arc::default()),
             hosts,
         ))
     }

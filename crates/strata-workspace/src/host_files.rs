@@ -105,7 +105,7 @@ fn tree_of(site: &Settings) -> impl PartialEq {
 }
 
 /// Whether a path is in a directory, is behind a link in it, or is a link to it.
-fn is_reached(path: &Path, directory: &Path, changes: &Changes) -> bool {
+pub(crate) fn is_reached(path: &Path, directory: &Path, changes: &Changes) -> bool {
     path.starts_with(directory)
         || changes.links.iter().any(|(link, target)| {
             Path::new(link).starts_with(directory) && path.starts_with(target)

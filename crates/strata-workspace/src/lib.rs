@@ -47,7 +47,7 @@ pub use changes::Change;
 pub use checkout::Checkout;
 pub use hosts::new_host::NewHost;
 pub use options::{Options, Select, TreeOptions};
-pub use project::{compile, only_for_hiera};
+pub use project::{LockUpdate, ModuleLocker, compile, only_for_hiera};
 pub use repository::{Repository, real};
 pub use revisions::Comparison;
 pub use settings::{Settings, rule_named};

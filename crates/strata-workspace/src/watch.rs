@@ -21,6 +21,7 @@ use std::time::{Duration, Instant, SystemTime};
 use notify::event::{AccessKind, AccessMode};
 use notify::{Config, Event, EventKind, RecommendedWatcher, RecursiveMode, Watcher as _};
 use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_manifest::Lock;
 
 /// Editors save in several steps, so a change counts as complete after this pause.
 const QUIET_TIME: Duration = Duration::from_millis(20);
@@ -281,7 +282,7 @@ fn is_noise(inside: &Path) -> bool {
         }
     }
     let name = inside.to_string_lossy();
-    NOISE.iter().any(|ending| name.ends_with(ending))
+    NOISE.iter().any(|ending| name.ends_with(ending)) && !inside.ends_with(Lock::FILE_NAME)
 }
 
 fn is_reading(event: &Event) -> bool {

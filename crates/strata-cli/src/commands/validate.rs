@@ -81,10 +81,11 @@ impl Args {
         global: Global,
         report: &Report,
     ) -> Result<Status, Failure> {
-        let project = match self.project.open(strata_sources::Options::default(), sources) {
-            Ok(project) => project,
-            Err(failure) => return Ok(show(failure, report, sources)),
-        };
+        let project =
+            match self.project.open(&self.host, strata_sources::Options::default(), sources) {
+                Ok(project) => project,
+                Err(failure) => return Ok(show(failure, report, sources)),
+            };
         match (&self.host.from.facts, &self.host.from.hosts) {
             (Some(facts), _) => {
                 let done = self.validate(facts, &project, sources, global)?;

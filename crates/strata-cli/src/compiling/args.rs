@@ -29,6 +29,8 @@ pub(crate) struct ProjectArgs {
     /// Treat warnings about resources as errors
     #[arg(long)]
     strict: bool,
+    #[arg(skip)]
+    site_facts: Option<PathBuf>,
 }
 
 impl ProjectArgs {
@@ -37,10 +39,13 @@ impl ProjectArgs {
         if self.data_hierarchy.is_none() {
             self.data_hierarchy = site.manifest_of(&self.directory);
         }
+        // If they are missing, the command says so when it needs them.
+        self.site_facts = site.find_facts().ok().flatten();
     }
 
     pub(crate) fn open<'s>(
         &self,
+        hosts: &HostArgs,
         servers: strata_sources::Options,
         sources: &'s Arc<SourceMap>,
     ) -> Result<ProjectCompiler<'s>, Failure> {
@@ -51,6 +56,9 @@ impl ProjectArgs {
         options.is_strict = self.strict;
         options.servers = servers;
         options.asset_cache = directories::cache().map(|cache| cache.join("assets"));
+        options.module_cache = directories::cache().map(strata_fetch::Cache::new);
+        options.given_facts = hosts.from.hosts.clone().or_else(|| hosts.from.facts.clone());
+        options.site_facts.clone_from(&self.site_facts);
         ProjectCompiler::open(options, sources, interrupt::flag())
     }
 }

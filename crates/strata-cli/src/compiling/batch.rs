@@ -72,7 +72,7 @@ impl<'a> HostBatch<'a> {
         host: &ProjectHost,
         work: &impl Fn(&ProjectHost, &Value) -> Result<(), Failure>,
     ) -> Result<(), Failure> {
-        let first = host.facts_without_locations(self.sources).and_then(|facts| work(host, &facts));
+        let first = self.project.facts(host, self.sources).and_then(|facts| work(host, &facts));
         match first {
             Err(failure) if failure.cause == Cause::Configuration => {
                 host.facts(self.sources).and_then(|facts| work(host, &facts))

@@ -38,4 +38,4 @@ pub use start_range::start_range;
 pub use strata_diagnostics::messages::HCL_STATIC as PAGES;
 pub use traversal::{Step, StepKind, Traversal};
 pub use traversal::{absolute_traversal, keyword, relative_traversal};
-pub use variables::variables;
+pub use variables::{variables, variables_and_calls};

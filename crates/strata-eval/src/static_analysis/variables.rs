@@ -11,40 +11,49 @@ use super::traversal::{JsonString, is_literal};
 /// Each reference ends before its first computed step. Variables bound by `for` are excluded. A
 /// JSON string that is not a valid template has no references.
 pub fn variables(expression: Expression<'_>) -> Vec<Traversal> {
+    of_any(expression, None)
+}
+
+/// Like [`variables`], but each call of one function is a reference too. Its root is `NAME()`.
+pub fn variables_and_calls(expression: Expression<'_>, function: &str) -> Vec<Traversal> {
+    of_any(expression, Some(function))
+}
+
+fn of_any(expression: Expression<'_>, function: Option<&str>) -> Vec<Traversal> {
     match expression {
-        Expression::Native(native) => of_native(native),
+        Expression::Native(native) => of_native(native, function),
         Expression::Json(value) => {
             let mut found = Vec::new();
-            of_json(value, &mut found);
+            of_json(value, function, &mut found);
             found
         }
     }
 }
 
-fn of_native(expression: ast::Expression<'_>) -> Vec<Traversal> {
-    let mut walk = Walk::default();
+fn of_native<'t>(expression: ast::Expression<'t>, function: Option<&'t str>) -> Vec<Traversal> {
+    let mut walk = Walk { function, ..Walk::default() };
     walk.expression(expression);
     walk.found
 }
 
 /// [`MAX_DEPTH`](strata_syntax::MAX_DEPTH) bounds this recursion.
-fn of_json(value: json::Value<'_>, found: &mut Vec<Traversal>) {
+fn of_json(value: json::Value<'_>, function: Option<&str>, found: &mut Vec<Traversal>) {
     if let Some(text) = JsonString::of_value(value) {
-        return of_text(&text, found);
+        return of_text(&text, function, found);
     }
     for element in value.elements() {
-        of_json(element, found);
+        of_json(element, function, found);
     }
     for property in value.properties() {
-        of_text(&JsonString::of_name(property), found);
-        of_json(property.value(), found);
+        of_text(&JsonString::of_name(property), function, found);
+        of_json(property.value(), function, found);
     }
 }
 
-fn of_text(text: &JsonString<'_>, found: &mut Vec<Traversal>) {
+fn of_text(text: &JsonString<'_>, function: Option<&str>, found: &mut Vec<Traversal>) {
     let tree = parse_template(text.as_str());
     if let Some(root) = ast::Expression::cast(tree.root()).filter(|_| tree.errors().is_empty()) {
-        let variables = of_native(root).into_iter();
+        let variables = of_native(root, function).into_iter();
         found.extend(variables.map(|variable| variable.moved(|offset| text.in_file(offset))));
     }
 }
@@ -54,6 +63,8 @@ fn of_text(text: &JsonString<'_>, found: &mut Vec<Traversal>) {
 struct Walk<'t> {
     /// The loop variables in scope.
     bound: Vec<&'t str>,
+    /// The function whose calls count as references.
+    function: Option<&'t str>,
     found: Vec<Traversal>,
 }
 
@@ -77,7 +88,12 @@ impl<'t> Walk<'t> {
                     walk.all([view.key(), view.value(), view.condition()].into_iter().flatten());
                 });
             }
-            E::Call(view) => self.all(view.arguments()),
+            E::Call(view) => {
+                if let Some(name) = self.function.filter(|name| *name == view.name()) {
+                    self.found.push(Traversal::root_at(&format!("{name}()"), view.range()));
+                }
+                self.all(view.arguments());
+            }
             E::Unary(view) => self.all(view.operand()),
             E::Binary(view) => {
                 self.all(view.first());

@@ -50,8 +50,8 @@ impl Cache {
         Some(CachedModule { directory, version, is_pinned: pinned })
     }
 
-    /// Returns the directory of a tree, if the cache has it.
-    pub(crate) fn tree(&self, id: &str) -> Option<PathBuf> {
+    /// Returns the directory with the files of a commit or an archive, if the cache has it.
+    pub fn tree(&self, id: &str) -> Option<PathBuf> {
         let is_id = !id.is_empty() && id.bytes().all(|it| it.is_ascii_hexdigit());
         Some(self.trees().join(id)).filter(|path| is_id && path.is_dir())
     }

@@ -10,15 +10,17 @@ use percent_encoding::percent_decode_str;
 use strata_diagnostics::one_line;
 use strata_puppet::dependencies::{Dependencies, Reference};
 
-use super::{Job, Resolved};
-use crate::{Result, cannot_write, failure};
+use super::{Job, Resolved, Servers};
+use crate::{Cache, Result, cannot_write, failure};
 
 /// Other protocols, such as `ext`, run a command that the address names.
 const PROTOCOLS: &str = "file:git:http:https:ssh";
 
 /// A repository to fetch from.
-struct Remote<'r> {
-    job: Job<'r>,
+pub(super) struct Remote<'r> {
+    home: &'r Path,
+    cache: &'r Cache,
+    servers: &'r Servers,
     /// Without the user and the password of a web address.
     url: String,
     /// The header that has them instead. It reaches git through its environment.
@@ -26,12 +28,12 @@ struct Remote<'r> {
 }
 
 /// What a name stands for.
-struct Target {
+pub(super) struct Target {
     /// What to ask the remote for.
-    name: String,
+    pub name: String,
     /// `None` if only a fetch can tell.
-    commit: Option<String>,
-    is_pinned: bool,
+    pub commit: Option<String>,
+    pub is_pinned: bool,
 }
 
 pub(super) fn fetch(
@@ -52,7 +54,7 @@ pub(super) fn fetch(
         // r10k 3 stops without `master`, while g10k takes the default branch.
         names.push("HEAD".to_owned());
     }
-    let remote = Remote::new(job, url);
+    let remote = Remote::new(url, job.home, job.cache, job.servers);
     let references = remote.references()?;
     for (at, name) in names.iter().enumerate() {
         let Some(target) = Target::of(name, &references) else { continue };
@@ -69,7 +71,7 @@ pub(super) fn fetch(
 
 impl Target {
     /// Searches in the order of gitrevisions(7).
-    fn of(name: &str, references: &HashMap<String, String>) -> Option<Self> {
+    pub(super) fn of(name: &str, references: &HashMap<String, String>) -> Option<Self> {
         let branch = name.strip_prefix("origin/").unwrap_or(name);
         let candidates = [
             name.to_owned(),
@@ -90,7 +92,7 @@ impl Target {
 }
 
 impl<'r> Remote<'r> {
-    fn new(job: Job<'r>, url: &str) -> Self {
+    pub(super) fn new(url: &str, home: &'r Path, cache: &'r Cache, servers: &'r Servers) -> Self {
         if let Some((scheme @ ("http" | "https"), rest)) = url.split_once("://")
             && let Some((user_info, _)) = rest.split('/').next().and_then(|it| it.rsplit_once('@'))
         {
@@ -100,20 +102,20 @@ impl<'r> Remote<'r> {
             }
             let header = format!("Authorization: Basic {}", Base64::encode_string(&credentials));
             let url = format!("{scheme}://{}", &rest[user_info.len() + 1..]);
-            return Self { job, url, authorization: Some(header) };
+            return Self { home, cache, servers, url, authorization: Some(header) };
         }
-        Self { job, url: url.to_owned(), authorization: None }
+        Self { home, cache, servers, url: url.to_owned(), authorization: None }
     }
 
-    fn references(&self) -> Result<HashMap<String, String>> {
+    pub(super) fn references(&self) -> Result<HashMap<String, String>> {
         let listing = self.run(None, &["ls-remote", "--", &self.url])?;
         let lines = listing.lines().filter_map(|line| line.split_once('\t'));
         Ok(lines.map(|(id, name)| (name.to_owned(), id.to_owned())).collect())
     }
 
     /// Returns the commit, or `None` if the remote lacks it.
-    fn install(&self, target: &Target) -> Result<Option<String>> {
-        let cache = self.job.cache;
+    pub(super) fn install(&self, target: &Target) -> Result<Option<String>> {
+        let cache = self.cache;
         if let Some(commit) = target.commit.as_ref().filter(|id| cache.tree(id).is_some()) {
             return Ok(Some(commit.clone()));
         }
@@ -135,7 +137,8 @@ impl<'r> Remote<'r> {
         fs::create_dir(&files).map_err(|error| cannot_write(&files, &error))?;
         // Unlike `git archive`, this ignores `export-ignore`.
         let work_tree = format!("--work-tree={}", files.display());
-        git(&[&work_tree, "-c", "core.autocrlf=false", "read-tree", "--reset", "-u", &commit])?;
+        let as_stored = [&work_tree, "-c", "core.autocrlf=false", "-c", "core.eol=lf"];
+        git(&[&as_stored[..], &["read-tree", "--reset", "-u", &commit]].concat())?;
         let confined = files.canonicalize().and_then(|root| remove_outward_links(&root, &root));
         confined.map_err(|error| cannot_write(&files, &error))?;
         cache.add_tree(&commit, &files)?;
@@ -143,10 +146,10 @@ impl<'r> Remote<'r> {
     }
 
     fn run(&self, repository: Option<&Path>, arguments: &[&str]) -> Result<String> {
-        let mut git = git_in(self.job.home);
+        let mut git = git_in(self.home);
         git.env("GIT_ALLOW_PROTOCOL", PROTOCOLS).env("GIT_TERMINAL_PROMPT", "0");
         git.envs(repository.map(|path| ("GIT_DIR", path)));
-        let seconds = self.job.servers.http.whole_limit.as_secs().to_string();
+        let seconds = self.servers.http.whole_limit.as_secs().to_string();
         let mut settings = vec![
             ("http.lowSpeedLimit".to_owned(), "1"),
             ("http.lowSpeedTime".to_owned(), &seconds),
@@ -241,16 +244,30 @@ fn control_branch(home: &Path) -> Option<String> {
 /// Lists the revisions that a diff most often starts from, as far as the checkout has them.
 pub fn usual_revisions(home: &Path) -> Vec<String> {
     let base = ask(home, &["merge-base", "HEAD", "origin/HEAD"]).map(|it| it.trim().to_owned());
-    ["HEAD", "HEAD~1", "origin/HEAD"].map(str::to_owned).into_iter().chain(base).collect()
+    let names = ["HEAD", "HEAD~1", "origin/HEAD"].map(str::to_owned).into_iter();
+    names.filter(|name| commit_of(home, name).is_ok()).chain(base).collect()
 }
 
 /// Reads the list of modules that a directory has in a revision. An unknown revision is an error.
 pub fn dependencies_at(home: &Path, revision: &str) -> Result<Option<Dependencies>> {
+    let commit = commit_of(home, revision)?;
+    Ok(Dependencies::find(|name| file_in(home, &commit, name)))
+}
+
+/// Reads a file that a directory has in a revision. An unknown revision is an error.
+pub fn file_at(home: &Path, revision: &str, name: &str) -> Result<Option<String>> {
+    Ok(file_in(home, &commit_of(home, revision)?, name))
+}
+
+fn commit_of(home: &Path, revision: &str) -> Result<String> {
     let name = format!("{revision}^{{commit}}");
     let Some(commit) = ask(home, &["rev-parse", "--verify", "--end-of-options", &name]) else {
         let message = format!("cannot find the revision `{}`", one_line(revision));
         return Err(failure(message, "check its name; a shallow clone may lack it"));
     };
-    let commit = commit.trim();
-    Ok(Dependencies::find(|name| ask(home, &["cat-file", "blob", &format!("{commit}:./{name}")])))
+    Ok(commit.trim().to_owned())
+}
+
+fn file_in(home: &Path, commit: &str, name: &str) -> Option<String> {
+    ask(home, &["cat-file", "blob", &format!("{commit}:./{name}")])
 }

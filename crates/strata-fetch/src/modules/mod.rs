@@ -3,10 +3,12 @@
 mod archive;
 mod forge;
 mod git;
+mod pin;
 
 use std::path::Path;
 
-pub use git::{dependencies_at, usual_revisions};
+pub use git::{dependencies_at, file_at, usual_revisions};
+pub use pin::GitRepository;
 use strata_puppet::dependencies::{Module, Source};
 use strata_sources::Options;
 

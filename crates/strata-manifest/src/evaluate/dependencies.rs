@@ -128,7 +128,7 @@ impl Run<'_> {
             Target::Resource(at, key) => joined.add(&of.resources[at].dependencies(key)),
             Target::Everything(call) => joined.add(&self.everything(instance, call)),
             Target::Instance => joined.add(each),
-            Target::Facts => {}
+            Target::Facts | Target::Hosts => {}
         }
     }
 

@@ -23,7 +23,7 @@ use super::instance::{Declared, Slot};
 use super::keys::KEYS;
 use crate::InstanceKey;
 use crate::declaration::{Body, Call, Control, Expansion};
-use crate::reference::{Target, Uses};
+use crate::reference::{Target, Use, Uses};
 
 /// One value on the way. It belongs to the last step before it that has a lower depth.
 #[derive(Clone, Debug)]
@@ -39,6 +39,8 @@ pub struct Step {
     pub spans: Vec<Span>,
     /// For a variable of the root module, its name and the path into it.
     pub input: Option<Path>,
+    /// For a host that `hosts` lists, the file of its facts.
+    pub file: Option<String>,
 }
 
 /// The module instance of an expression, with the meaning of `each` and `count` there.
@@ -112,7 +114,7 @@ impl Inspection<'_> {
                     if step.spans == [used.span] {
                         steps.extend(path.steps());
                     }
-                    next.extend(self.targets(used.target, context, &steps));
+                    next.extend(self.targets(used, context, &steps));
                 }
             }
             for pending in &mut next {
@@ -126,13 +128,14 @@ impl Inspection<'_> {
 
     fn targets<'i>(
         &'i self,
-        target: Target,
+        used: &Use,
         context: Context<'i>,
         path: &[PathStep],
     ) -> Vec<Pending<'i>> {
         let Context { instance, each } = context;
         let of = &self.instances[instance];
-        match target {
+        match used.target {
+            Target::Hosts => self.listed_hosts(used.span, context, path),
             Target::Facts => vec![Pending::new("facts", Some(&self.facts), path)],
             Target::Variable(at) => vec![self.variable(instance, at, path)],
             Target::Local(at) => {
@@ -175,6 +178,29 @@ impl Inspection<'_> {
             }
             Target::Everything(_) => Vec::new(),
         }
+    }
+
+    /// A step has no value if it stands for all facts of a host, which are too many to show.
+    fn listed_hosts(
+        &self,
+        call: Span,
+        context: Context<'_>,
+        path: &[PathStep],
+    ) -> Vec<Pending<'_>> {
+        let Some(inventory) = self.configuration.inventory() else { return Vec::new() };
+        let each = context.each.map(|(variables, _)| variables);
+        let mut steps = Vec::new();
+        for at in self.listed.by(context.instance, call, each) {
+            let host = &inventory.hosts()[at];
+            let name = Key::new(&host.name);
+            let Some(path) = below(name, path) else { continue };
+            let facts = if path.is_empty() { None } else { Some(&host.facts) };
+            let mut pending =
+                Pending::new(format!("hosts(…){}", InstanceKey::Name(name)), facts, path);
+            pending.step.file = Some(host.file.clone());
+            steps.push(pending);
+        }
+        steps
     }
 
     fn variable(&self, instance: usize, at: usize, path: &[PathStep]) -> Pending<'_> {
@@ -264,7 +290,7 @@ impl<'i> Pending<'i> {
         }
         let value = whole.and_then(|whole| part_of(whole, &path));
         Self {
-            step: Step { depth: 0, name, value, spans: Vec::new(), input: None },
+            step: Step { depth: 0, name, value, spans: Vec::new(), input: None, file: None },
             uses: None,
             path,
         }

@@ -6,6 +6,7 @@ use strata_diagnostics::Span;
 use strata_value::{Map, Value};
 
 use super::instance::Instance;
+use super::listed::Listed;
 use super::resource::{Place, in_order};
 use super::run::Run;
 use crate::declaration::Module;
@@ -23,6 +24,7 @@ pub struct Inspection<'c> {
     pub(super) instances: Vec<Instance>,
     /// In the order of evaluation, which `instances` refer to.
     pub(super) resources: Vec<Inspected>,
+    pub(super) listed: Listed,
     catalog: Catalog,
     has_remote_assets: bool,
     concealed: Vec<Value>,
@@ -41,8 +43,9 @@ impl Configuration {
     /// All that is computed from an encrypted value is unknown. If that decides which resources there are,
     /// the failure [says so](Failure::is_opaque).
     pub fn inspect(&self, facts: &Value, values: &Map) -> Result<Inspection<'_>, Failure> {
+        self.check_inventory()?;
         let interrupt = AtomicBool::new(false);
-        let mut run = Run::new(self, facts, &interrupt);
+        let mut run = Run::new(self, facts, &interrupt, Some(Listed::default()));
         let sensitive = run.concealed.function();
         for functions in &mut run.functions {
             functions.insert("sensitive", sensitive.clone());
@@ -72,6 +75,7 @@ impl Configuration {
             values: values.clone(),
             instances: run.instances,
             resources,
+            listed: run.listed.unwrap_or_default(),
             catalog,
             has_remote_assets: !remote.is_empty(),
             concealed: run.concealed.take(),

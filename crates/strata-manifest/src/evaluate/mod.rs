@@ -9,6 +9,7 @@ mod expand;
 mod inspection;
 mod instance;
 mod keys;
+mod listed;
 mod notify;
 mod resource;
 mod run;

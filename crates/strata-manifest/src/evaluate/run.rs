@@ -11,9 +11,10 @@ use strata_value::{Key, Map, Value};
 use super::concealed::Concealed;
 use super::instance::Instance;
 use super::keys::KEYS;
+use super::listed::Listed;
 use super::notify::LateEdges;
 use super::resource::Evaluated;
-use crate::functions::{self, Assets, Collected};
+use crate::functions::{self, Assets, Collected, hosts};
 use crate::graph::Task;
 use crate::limits::MAX_ERRORS;
 use crate::{Catalog, Configuration, Draft};
@@ -30,6 +31,8 @@ pub(super) struct Run<'r> {
     pub(super) has_undecided_validation: bool,
     pub(super) collected: Assets,
     pub(super) concealed: Concealed,
+    /// Only an inspection has it.
+    pub(super) listed: Option<Listed>,
     /// Each module's asset-collecting functions.
     pub(super) functions: Vec<Functions>,
     /// Module instances, starting with the root.
@@ -57,7 +60,7 @@ pub(crate) fn run(
     values: &Map,
     interrupt: &AtomicBool,
 ) -> Result<Draft, Vec<Diagnostic>> {
-    Run::new(configuration, facts, interrupt).all_tasks(values).map(Run::draft)
+    Run::new(configuration, facts, interrupt, None).all_tasks(values).map(Run::draft)
 }
 
 impl<'r> Run<'r> {
@@ -65,10 +68,18 @@ impl<'r> Run<'r> {
         configuration: &'r Configuration,
         facts: &'r Value,
         interrupt: &'r AtomicBool,
+        listed: Option<Listed>,
     ) -> Self {
         let collected = Assets::default();
+        let listings = listed.as_ref().map(Listed::listings);
+        let hosts = configuration.inventory.as_ref().map(|it| hosts::function(it, listings));
         let per_host = |(module, shared): (&crate::declaration::Module, &Arc<Functions>)| {
-            functions::per_host(&configuration.cache, &module.directory, shared, &collected)
+            let mut all =
+                functions::per_host(&configuration.cache, &module.directory, shared, &collected);
+            if let Some(function) = &hosts {
+                all.insert(hosts::NAME, function.clone());
+            }
+            all
         };
         let functions = configuration.modules.iter().zip(&configuration.functions);
         Self {
@@ -80,6 +91,7 @@ impl<'r> Run<'r> {
             has_undecided_validation: false,
             functions: functions.map(per_host).collect(),
             concealed: Concealed::default(),
+            listed,
             collected,
             instances: Vec::new(),
             by_path: vec![Vec::new(); configuration.tree.paths.len()],

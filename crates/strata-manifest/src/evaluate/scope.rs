@@ -72,7 +72,11 @@ impl Run<'_> {
         scope: &Scope<'_>,
         expression: &Expression,
     ) -> Result<Value, Blocked> {
-        match expression.program.evaluate(scope) {
+        let result = expression.program.evaluate(scope);
+        if let Some(listed) = &mut self.listed {
+            listed.record(instance, expression.span, scope);
+        }
+        match result {
             Ok(value) if self.has_opaque_values || !value.contains_unknown() => Ok(value),
             Ok(_) => Err(self.fail(
                 Diagnostic::error("config-unknown", "the value is not known")

@@ -11,12 +11,12 @@ use super::file_set::{depth, matching};
 use super::path::Candidates;
 use crate::failure::file_code;
 use crate::limits::MAX_FILES;
-use crate::module::joined;
-use crate::{Entries, FileError, Files};
+use crate::module::{ModuleFiles, joined};
+use crate::{Entries, FileError, Files as _};
 
 /// Shared between hosts, so that each file is read once.
 pub(crate) struct FileCache {
-    pub(crate) files: Arc<dyn Files>,
+    pub(crate) files: ModuleFiles,
     known: Mutex<HashMap<String, Arc<Content>>>,
     /// The results of `fileset` by module directory, path and pattern.
     sets: Mutex<HashMap<[String; 3], Value>>,
@@ -35,7 +35,7 @@ pub(crate) struct Content {
 type Tree = Vec<(Key, Arc<Content>)>;
 
 impl FileCache {
-    pub(crate) fn new(files: Arc<dyn Files>) -> Self {
+    pub(crate) fn new(files: ModuleFiles) -> Self {
         Self { files, known: Mutex::default(), sets: Mutex::default() }
     }
 

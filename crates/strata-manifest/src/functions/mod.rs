@@ -4,6 +4,7 @@ mod asset;
 mod cache;
 mod file;
 mod file_set;
+pub(crate) mod hosts;
 mod path;
 mod template_file;
 

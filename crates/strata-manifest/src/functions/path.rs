@@ -23,12 +23,16 @@ impl Candidates {
         if path.starts_with('/') {
             return Err(refused(path, "it must be a relative path"));
         }
-        if path.split('/').any(|part| matches!(part, "" | "." | "..")) {
+        let inside = path.strip_prefix(directory).and_then(|rest| rest.strip_prefix('/'));
+        let inside = inside.filter(|_| !is_root);
+        if inside.unwrap_or(path).split('/').any(|part| matches!(part, "" | "." | "..")) {
             return Err(refused(path, "path components must not be empty, `.` or `..`"));
         }
-        let begins = path.strip_prefix(directory).is_some_and(|rest| rest.starts_with('/'));
-        let whole = (begins && !is_root).then(|| path.to_owned());
-        Ok(Self { below: joined(directory, path), whole })
+        if inside.is_some() && directory.starts_with("..") {
+            // Joined to the directory, its `..` would leave the module.
+            return Ok(Self { below: path.to_owned(), whole: None });
+        }
+        Ok(Self { below: joined(directory, path), whole: inside.map(|_| path.to_owned()) })
     }
 
     /// Like [`Self::new`], but also accepts the module directory itself and a trailing `/`.
@@ -81,6 +85,7 @@ mod tests {
             ("modules/unit", "a.txt", "modules/unit/a.txt", None),
             ("m", "m/a.txt", "m/m/a.txt", Some("m/a.txt")),
             ("m", "mm/a.txt", "m/mm/a.txt", None),
+            ("../m", "../m/a.txt", "../m/a.txt", None),
         ] {
             let whole = whole.map(str::to_owned);
             assert_eq!(
@@ -94,6 +99,7 @@ mod tests {
                 "{path}"
             );
         }
+        assert!(Candidates::new("../m", "../m/../a").is_err());
         assert!(Candidates::new("m", "./a").is_err(), "it would be `path.root` in Terraform");
     }
 

@@ -149,7 +149,7 @@ impl<'g> Graph<'g> {
                 }
                 Target::Whole(call) => (path, Task::Whole(call)),
                 Target::Everything(call) => (path, Task::Everything(call)),
-                Target::Instance | Target::Facts => continue,
+                Target::Instance | Target::Facts | Target::Hosts => continue,
             };
             needs.push((self.number(path, task), used.span));
         }

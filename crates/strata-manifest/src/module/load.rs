@@ -1,30 +1,59 @@
 //! Reads module directories.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
+use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, SourceMap, did_you_mean};
+use strata_diagnostics::{Code, Diagnostic, SourceMap, Span, did_you_mean};
 use strata_syntax::{json, parse_body};
 
-use super::source::directory;
+use super::source::{Source, split};
+use super::{GitSource, Lock, ModuleFiles, SharedModules};
+use crate::credentials::is_in_git_url;
 use crate::declaration::Module;
 use crate::expression::{ModuleFile, Syntax};
 use crate::failure::file_code;
-use crate::{Entries, FileError, Files};
+use crate::{Entries, Failure, FileError, Files};
+
+const SOURCE: Code = "config-module-source";
+
+/// The code for a repository that is not pinned, or whose commit is missing.
+pub(crate) const NOT_FETCHED: Code = "config-module-not-fetched";
+
+/// The result of [`load`].
+pub(crate) struct Loaded {
+    /// The root module comes first.
+    pub modules: Vec<Module>,
+    /// It is `false` if something could not be read or parsed, so that declarations may be missing.
+    pub is_complete: bool,
+    pub files: ModuleFiles,
+    /// The repositories that the modules name, fetched or not, each with its first `source`.
+    pub repositories: BTreeMap<GitSource, Span>,
+}
 
 /// Loads the root module, then the modules it calls, reading each directory once.
 ///
-/// The flag is `false` if something could not be read or parsed, so that declarations may be
-/// missing.
+/// Without a `lock`, it reads the lock file when a module needs that.
 pub(crate) fn load(
     sources: &SourceMap,
-    files: &dyn Files,
+    root: Arc<dyn Files>,
+    shared: &dyn SharedModules,
+    lock: Option<&Lock>,
     errors: &mut Vec<Diagnostic>,
-) -> (Vec<Module>, bool) {
-    let mut loader = Loader { sources, files, errors, modules: Vec::new(), is_complete: true };
+) -> Loaded {
+    let mut loader = Loader {
+        sources,
+        files: ModuleFiles::new(root),
+        shared,
+        lock: lock.cloned().map(Ok),
+        repositories: BTreeMap::new(),
+        errors,
+        modules: Vec::new(),
+        is_complete: true,
+    };
     let mut known = HashMap::new();
     let root = loader.list(".");
     if let Listed::Missing = root {
-        let message = format!("the directory `{}` does not exist", files.display("."));
+        let message = format!("the directory `{}` does not exist", loader.files.display("."));
         let error = Diagnostic::error("config-directory-missing", message);
         let hint = "pass the directory that contains the `*.hcl` files";
         loader.errors.push(error.hint(hint));
@@ -39,8 +68,8 @@ pub(crate) fn load(
         }
         at += 1;
     }
-    let Loader { modules, is_complete, .. } = loader;
-    (modules, is_complete)
+    let Loader { modules, is_complete, files, repositories, .. } = loader;
+    Loaded { modules, is_complete, files, repositories }
 }
 
 enum Listed {
@@ -52,7 +81,10 @@ enum Listed {
 
 struct Loader<'l> {
     sources: &'l SourceMap,
-    files: &'l dyn Files,
+    files: ModuleFiles,
+    shared: &'l dyn SharedModules,
+    lock: Option<Result<Lock, Failure>>,
+    repositories: BTreeMap<GitSource, Span>,
     errors: &'l mut Vec<Diagnostic>,
     modules: Vec<Module>,
     is_complete: bool,
@@ -63,15 +95,15 @@ impl Loader<'_> {
     fn follow(&mut self, at: usize, call: usize, known: &mut HashMap<String, usize>) {
         let called = &self.modules[at].calls[call];
         let Some((source, span)) = called.source.clone() else { return self.is_complete = false };
-        let refused = |why: String| {
-            Diagnostic::error("config-module-source", why)
-                .at(span, "")
-                .note("`source` is relative to the calling module and must stay inside the root module's directory")
-        };
-        let directory = match directory(&source, &self.modules[at].directory) {
+        let directory = match self.open(&source, span, at) {
             Ok(directory) => directory,
-            Err(why) => {
-                self.errors.push(refused(format!("the source `{source}` is invalid: {why}")));
+            Err(failure) => {
+                for error in failure.diagnostics {
+                    // Each call may meet the same broken lock file.
+                    if !self.errors.contains(&error) {
+                        self.errors.push(error);
+                    }
+                }
                 return self.is_complete = false;
             }
         };
@@ -86,12 +118,71 @@ impl Loader<'_> {
                 Some(close) => format!("did you mean `{close}`?"),
                 None => "correct the source, or create the directory".to_owned(),
             };
-            self.errors.push(refused(message).hint(hint));
+            self.errors.push(refused(message, span).hint(hint));
             return self.is_complete = false;
         }
         self.module(&directory, &listed);
         self.modules[at].calls[call].module = module;
         known.insert(directory, module);
+    }
+
+    /// Makes the files of a source readable, and returns their directory.
+    fn open(&mut self, source: &str, span: Span, caller: usize) -> Result<String, Failure> {
+        let invalid = |why: &str| {
+            Failure::of_configuration(refused(
+                format!("the source `{source}` is invalid: {why}"),
+                span,
+            ))
+        };
+        if is_in_git_url(source) {
+            return Err(Failure::of_configuration(self.with_credentials(span)));
+        }
+        match Source::parse(source, &self.modules[caller].directory).map_err(invalid)? {
+            Source::Git(repository, inner) => {
+                self.repositories.entry(repository.clone()).or_insert(span);
+                let base = self.open_repository(&repository, span)?;
+                Ok(if inner == "." { base } else { joined(&base, &inner) })
+            }
+            Source::Directory(directory) => {
+                let (base, _) = split(&directory);
+                if !self.files.has(base) {
+                    let files = self.shared.above(base.split('/').count())?;
+                    self.files
+                        .add(base, files.ok_or_else(|| invalid("it is outside the repository"))?);
+                }
+                Ok(directory)
+            }
+        }
+    }
+
+    /// Returns the base of its files.
+    fn open_repository(&mut self, repository: &GitSource, span: Span) -> Result<String, Failure> {
+        if let Some((base, _)) = self.files.fetched.get(repository) {
+            return Ok(base.clone());
+        }
+        let missing = |message: String, hint: &str| {
+            Failure::of_operation(Diagnostic::error(NOT_FETCHED, message).at(span, "").hint(hint))
+        };
+        let lock = self.lock.get_or_insert_with(|| Lock::read(&self.files));
+        let Some(commit) = lock.as_ref().map_err(Clone::clone)?.commits.get(repository) else {
+            let message = format!("`{}` has no commit for `{repository}`", Lock::FILE_NAME);
+            return Err(missing(message, "run `strata fetch modules`, and commit the lock file"));
+        };
+        let Some(files) = self.shared.commit(commit)? else {
+            let message = format!("the commit {commit:.7} of `{repository}` was not fetched");
+            return Err(missing(message, "run `strata fetch modules`"));
+        };
+        Ok(self.files.add_commit(repository, commit, files))
+    }
+
+    /// The error quotes neither the source nor its line.
+    fn with_credentials(&self, span: Span) -> Diagnostic {
+        let mut error =
+            Diagnostic::error(SOURCE, "the source of a module has a password or a token");
+        if let Some(it) = self.sources.locate(span.start) {
+            error = error.note(format!("it is in {}:{}", it.file.name(), it.line));
+        }
+        error.hint("remove it from the address; git's credential helpers and SSH keys work")
     }
 
     /// Suggests a `source` that names a similar existing directory.
@@ -180,6 +271,12 @@ impl Loader<'_> {
         self.errors.push(found);
         self.is_complete = false;
     }
+}
+
+fn refused(message: String, span: Span) -> Diagnostic {
+    Diagnostic::error(SOURCE, message).at(span, "").note(
+        "`source` is a directory in the repository, relative to the calling module, or `git::ADDRESS//DIRECTORY?ref=TAG`",
+    )
 }
 
 /// Ignores case, because some programs write uppercase extensions.

@@ -1,8 +1,15 @@
 //! Loads modules and builds their call tree.
 
+mod files;
 mod load;
+mod lock;
 mod source;
 mod tree;
 
-pub(crate) use load::{joined, load};
+pub use files::SharedModules;
+pub(crate) use files::{Alone, ModuleFiles};
+pub(crate) use load::{Loaded, NOT_FETCHED, joined, load};
+pub use lock::Lock;
+pub use source::GitSource;
+pub(crate) use source::is_fetched;
 pub(crate) use tree::Tree;

@@ -10,6 +10,9 @@ const ROOTS: [&str; 8] = ["var", "local", "facts", "each", "count", "module", "r
 pub(crate) fn no_root(name: &str, meant: Option<&str>, span: Span) -> Diagnostic {
     let found =
         Diagnostic::error("config-reference", format!("`{name}` is not defined")).at(span, "");
+    if meant.is_none() && ["hosts", "groups", "hostvars"].contains(&name) {
+        return found.hint("to list other hosts, write `hosts({ role = \"web\" })`");
+    }
     match meant.or_else(|| did_you_mean(name, ROOTS)) {
         Some(close) => found.hint(format!("did you mean `{close}`?")),
         None => found.hint(format!(

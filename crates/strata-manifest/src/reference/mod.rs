@@ -53,6 +53,8 @@ pub(crate) enum Target {
     /// `each` or `count`.
     Instance,
     Facts,
+    /// A call of `hosts`.
+    Hosts,
 }
 
 /// The declarations that must be in scope, without duplicates.

@@ -67,6 +67,7 @@ impl Resolver<'_> {
         };
         match written.root() {
             "facts" => Ok(Some(Target::Facts)),
+            "hosts()" => Ok(Some(Target::Hosts)),
             // Types may be the second argument of `convert`.
             "path" | "string" | "number" | "bool" | "any" => Ok(None),
             "each" => instance(ExpansionKind::ForEach),
@@ -155,7 +156,7 @@ impl Resolver<'_> {
                 Target::Resource(at, _) => drop(resources.insert(at)),
                 Target::Whole(call) => drop(calls.insert(call, None)),
                 Target::Output { call, output } => drop(outputs.insert((call, output))),
-                Target::Everything(_) | Target::Instance | Target::Facts => {}
+                Target::Everything(_) | Target::Instance | Target::Facts | Target::Hosts => {}
             }
         }
         for (call, output) in outputs {
@@ -198,7 +199,7 @@ fn find(
 /// Returns the steps after those that name the target.
 fn path_into(target: Target, written: &RawReference) -> Path {
     let name_length = match target {
-        Target::Facts | Target::Instance => 1,
+        Target::Facts | Target::Hosts | Target::Instance => 1,
         Target::Variable(_) | Target::Local(_) | Target::Whole(_) | Target::Everything(_) => 2,
         Target::Resource(..) | Target::Output { .. } => 3,
     };

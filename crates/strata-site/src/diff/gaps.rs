@@ -77,6 +77,8 @@ pub enum Gap {
     UncalledModule,
     /// Stacks with a value that fails on both sides.
     FailingStack,
+    /// Hosts whose facts only one side has, or that the working tree lacks.
+    NewHost,
 }
 
 /// The files, keys or modules of each kind of gap.
@@ -118,6 +120,7 @@ impl Gap {
             Self::Terragrunt => "terragrunt",
             Self::UncalledModule => "uncalled-module",
             Self::FailingStack => "failing-stack",
+            Self::NewHost => "new-host",
         }
     }
 
@@ -232,6 +235,10 @@ impl Gap {
             Self::FailingStack => (
                 "the values that fail on both sides, in",
                 "`strata diff --module DIR` with their files shows why",
+            ),
+            Self::NewHost => (
+                "the hosts that are new or gone",
+                "`strata catalog --node HOST` shows what a new one gets",
             ),
             Self::Unreached => ("changed lines that no sample runs", BY_HAND),
             Self::Skipped => ("to save time, the catalogs of", "choose some with `--node`"),

@@ -1,10 +1,10 @@
 //! The resources that a configuration makes of a host's values.
 
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::{Diagnostic, Span};
 use strata_hiera::LevelReport;
-use strata_manifest::{Configuration, Failure, Inspection, Resource, Step, check_facts};
+use strata_manifest::{Configuration, Failure, Inspection, Inventory, Resource, Step, check_facts};
 use strata_value::{Entry, Key, Map, Origin, Value};
 
 use super::values::of_hcl;
@@ -116,6 +116,10 @@ impl LayeredFleet {
         }
     }
 
+    pub(crate) fn inventory(&self) -> Option<&Arc<Inventory>> {
+        self.configuration()?.inventory()
+    }
+
     /// Gives the same number to hosts that get the same catalog: they share their values, and the facts in use.
     pub(crate) fn catalog_column(&self) -> Column {
         let paths = self.configuration().map_or(&[][..], Configuration::fact_paths);
@@ -154,7 +158,7 @@ impl Compiled<'_> {
         // The depth of the secret that the next steps are parts of.
         let mut secret_depth = None;
         let steps = self.steps(resource, attribute);
-        for Step { depth, name, value, spans, input, .. } in steps.iter().cloned() {
+        for Step { depth, name, value, spans, input, file, .. } in steps.iter().cloned() {
             secret_depth.take_if(|secret| depth <= *secret);
             let key = input.as_ref().and_then(root_of);
             let is_hidden = secret_depth.is_some()
@@ -176,6 +180,7 @@ impl Compiled<'_> {
             }
             let origin = value.as_ref().and_then(|it| it.origin().address()).map(Span::at);
             let location = spans.first().copied().or(origin).and_then(|span| self.locate(span));
+            let location = file.map(|file| Location { file, line: 1 }).or(location);
             all.push(Derived { depth, name, value, location, key, sources });
         }
         all

@@ -64,7 +64,7 @@ use crate::HostId;
 use crate::hosts::Column;
 pub(crate) use catalog::root_of;
 pub use catalog::{Compiled, CompiledResource, Derived};
-pub use open::{OpenProject, ProjectFiles};
+pub use open::{OpenProject, OutsideFiles, ProjectFiles};
 pub(crate) use stacks::Stacks;
 pub use stacks::host_of_stack;
 pub(crate) use values::{Link, of_hcl};
@@ -124,12 +124,14 @@ pub struct Reading {
     pub sops: Option<Arc<dyn DecryptSops>>,
     /// The time for `now()` in a document, in nanoseconds since 1970.
     pub now: Option<i128>,
+    /// See [`ProjectFiles::outside`].
+    pub outside: Option<Arc<dyn OutsideFiles>>,
 }
 
 impl Reading {
     /// Reads all files, and decrypts none.
     pub fn new(files: Arc<dyn Files>, sources: Arc<SourceMap>) -> Self {
-        Self { files, sources, wants_all_files: true, sops: None, now: None }
+        Self { files, sources, wants_all_files: true, sops: None, now: None, outside: None }
     }
 }
 
@@ -300,6 +302,11 @@ impl LayeredFleet {
         let layers = self.table.layers.iter().zip(&self.readers);
         let unread = layers.filter(|(_, readers)| readers.is_empty()).map(|(layer, _)| &layer.file);
         unread.chain(strays).map(String::as_str).collect()
+    }
+
+    /// Whether its configuration calls `hosts`.
+    pub fn lists_hosts(&self) -> bool {
+        self.configuration().is_some_and(Configuration::lists_hosts)
     }
 
     /// Whether it is a CCM manifest. Its resources are not evaluated.

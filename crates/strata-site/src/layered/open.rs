@@ -1,12 +1,13 @@
 //! Reads a configuration and the inputs of its variables. Every command opens a layered project here.
 
-use std::path::Path;
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_diagnostics::{SourceFile, SourceMap};
+use strata_diagnostics::{SourceFile, SourceMap, Span};
 use strata_files::Files;
 use strata_files::path::PathExt as _;
-use strata_manifest::{Configuration, Failure, Inputs};
+use strata_manifest::{Configuration, Failure, GitSource, Inputs, Inventory, Lock, SharedModules};
 
 use super::Reading;
 use super::directory::Directory;
@@ -21,6 +22,29 @@ pub trait ProjectFiles {
 
     /// Reads the manifest or the vars file.
     fn text(&self, path: &Path) -> Result<Arc<str>, Failure>;
+
+    /// Without these, the project has only its own modules, and cannot list hosts.
+    fn outside(&self) -> Option<&dyn OutsideFiles> {
+        None
+    }
+}
+
+/// What a project may read outside its two directories.
+pub trait OutsideFiles: Send + Sync {
+    /// Returns the directory so many levels above the root module, unless that is outside the repository.
+    fn above(&self, root_module: &Path, levels: usize) -> Option<PathBuf>;
+
+    /// Opens the files of a commit, if it was fetched.
+    fn commit(&self, id: &str) -> Result<Option<Arc<dyn Files>>, Failure>;
+
+    /// Reads the saved facts of all hosts, if there are any.
+    fn inventory(&self, sources: &SourceMap) -> Result<Option<Arc<Inventory>>, Failure>;
+}
+
+/// The modules that one root module may call.
+struct Shared<'s> {
+    files: &'s dyn ProjectFiles,
+    root_module: &'s Path,
 }
 
 /// The parts of a layered project that all hosts share.
@@ -42,7 +66,15 @@ impl<'s> OpenProject<'s> {
         vars_file: Option<&Path>,
         sources: &'s SourceMap,
     ) -> Result<Self, Failure> {
-        let configuration = Configuration::new(sources, files.root_module(root_module)?)?;
+        let shared = Shared { files, root_module };
+        let mut configuration =
+            Configuration::with_shared_modules(sources, files.root_module(root_module)?, &shared)?;
+        if configuration.lists_hosts()
+            && let Some(outside) = files.outside()
+            && let Some(inventory) = outside.inventory(sources)?
+        {
+            configuration.set_inventory(inventory);
+        }
         let directory = manifest.and_then(Path::parent).unwrap_or(Path::new(""));
         let manifest = match manifest {
             Some(path) => Some(sources.add(path.slashed(), files.text(path)?)),
@@ -62,6 +94,33 @@ impl<'s> OpenProject<'s> {
         )?;
         Ok(Self { configuration, inputs, manifest })
     }
+
+    /// Reads the lock file of a root module.
+    pub fn lock(files: &dyn ProjectFiles, root_module: &Path) -> Result<Lock, Failure> {
+        Lock::read(&*files.root_module(root_module)?)
+    }
+
+    /// See [`Configuration::repositories`].
+    pub fn repositories(
+        files: &dyn ProjectFiles,
+        root_module: &Path,
+        lock: &Lock,
+        sources: &SourceMap,
+    ) -> Result<BTreeMap<GitSource, Span>, Failure> {
+        let shared = Shared { files, root_module };
+        Configuration::repositories(sources, files.root_module(root_module)?, &shared, lock)
+    }
+}
+
+impl SharedModules for Shared<'_> {
+    fn above(&self, levels: usize) -> Result<Option<Arc<dyn Files>>, Failure> {
+        let directory = self.files.outside().and_then(|it| it.above(self.root_module, levels));
+        directory.map(|directory| self.files.root_module(&directory)).transpose()
+    }
+
+    fn commit(&self, id: &str) -> Result<Option<Arc<dyn Files>>, Failure> {
+        self.files.outside().map_or(Ok(None), |outside| outside.commit(id))
+    }
 }
 
 impl ProjectFiles for Reading {
@@ -75,5 +134,9 @@ impl ProjectFiles for Reading {
 
     fn text(&self, path: &Path) -> Result<Arc<str>, Failure> {
         super::main_text(&path.slashed(), self).map_err(Failure::of_operation)
+    }
+
+    fn outside(&self) -> Option<&dyn OutsideFiles> {
+        self.outside.as_deref()
     }
 }

@@ -1,11 +1,12 @@
 //! Directories with one facts file per host.
 
-use std::fs;
-use std::io::{self, Read as _};
+use std::io;
 use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, count, is_short_for};
 use strata_files::path::PathExt as _;
+
+use super::place::{Listed, Place};
 
 /// The facts file of one host.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -30,7 +31,11 @@ const ANSIBLE_PREFIX: &str = "s1_";
 ///
 /// A top-level file wins over copies such as `old/web1.json`.
 pub fn files(directory: &Path) -> Result<Vec<HostFile>, Diagnostics> {
-    let files = listed(directory)?;
+    files_in(directory, Place::Disk)
+}
+
+pub(crate) fn files_in(directory: &Path, place: Place<'_>) -> Result<Vec<HostFile>, Diagnostics> {
+    let (files, _) = listed_with_others(directory, place)?;
     let mut chosen = Vec::new();
     for of_host in files.chunk_by(|a, b| a.name == b.name) {
         // Top-level files come first, so the first file wins only if the second is further down.
@@ -72,21 +77,22 @@ pub(crate) fn only_host(path: &Path) -> Option<String> {
 }
 
 pub(super) fn listed(directory: &Path) -> Result<Vec<HostFile>, Diagnostics> {
-    Ok(listed_with_others(directory)?.0)
+    Ok(listed_with_others(directory, Place::Disk)?.0)
 }
 
 /// Returns the facts files, and those that are left out for their names.
 pub(super) fn listed_with_others(
     directory: &Path,
+    place: Place<'_>,
 ) -> Result<(Vec<HostFile>, Vec<HostFile>), Diagnostics> {
     let mut files = Vec::new();
     let mut others = Vec::new();
-    add(directory, None, &mut files, &mut others).map_err(|error| {
+    add(directory, place, None, &mut files, &mut others).map_err(|error| {
         let message = format!("cannot read the directory `{}`: {error}", directory.slashed());
         Diagnostic::error("io", message).hint(crate::input::CHECK_PATH)
     })?;
     if files.is_empty() {
-        files = of_ansible(std::mem::take(&mut others));
+        files = of_ansible(std::mem::take(&mut others), place);
     }
     if files.is_empty() {
         let message = format!("no facts files in `{}`", directory.slashed());
@@ -105,7 +111,9 @@ pub(super) fn skipped(others: &[HostFile]) -> Option<Diagnostic> {
     let has_facts = |file: &&HostFile| {
         !is_backup(&file.name)
             && file.path.is_file()
-            && start_of(&file.path).is_ok_and(|it| it.starts_with('{') || it.starts_with("---"))
+            && Place::Disk
+                .start_of(&file.path)
+                .is_ok_and(|it| it.starts_with('{') || it.starts_with("---"))
     };
     let mut skipped = others.iter().filter(has_facts);
     let message = format!("`{}` is not read as a host", skipped.next()?.path.slashed());
@@ -132,23 +140,20 @@ pub(super) fn is_yaml(path: &Path) -> bool {
 /// Adds the facts files to `files`, and those without a known extension to `others`.
 fn add(
     directory: &Path,
+    place: Place<'_>,
     environment: Option<&str>,
     files: &mut Vec<HostFile>,
     others: &mut Vec<HostFile>,
 ) -> io::Result<()> {
-    for entry in fs::read_dir(directory)? {
-        let entry = entry?;
-        let name = entry.file_name().to_string_lossy().into_owned();
+    for Listed { name, is_directory, is_link } in place.list(directory)? {
         // Skip what systems and editors leave around: `.DS_Store`, `._web1.json`, `.web1.json.swp`.
         if name.starts_with('.') {
             continue;
         }
-        let path = entry.path();
-        let kind = entry.file_type()?;
-        let is_link = kind.is_symlink();
-        if kind.is_dir() || is_link && path.is_dir() {
+        let path = directory.join(&name);
+        if is_directory {
             if environment.is_none() {
-                add(&path, Some(&name), files, others)?;
+                add(&path, place, Some(&name), files, others)?;
             }
             continue;
         }
@@ -173,10 +178,10 @@ fn split_name(name: &str) -> Option<(&str, &str)> {
 /// Ansible names its files like their hosts, without an extension. Returns them all, if one is Ansible's.
 ///
 /// The file of an unreachable host has no facts. It must be reported, so no file is left out.
-fn of_ansible(mut files: Vec<HostFile>) -> Vec<HostFile> {
-    files.retain(|file| file.path.is_file());
+fn of_ansible(mut files: Vec<HostFile>, place: Place<'_>) -> Vec<HostFile> {
+    files.retain(|file| place.is_file(&file.path));
     for file in &files {
-        let start = start_of(&file.path).unwrap_or_default();
+        let start = place.start_of(&file.path).unwrap_or_default();
         if !start.starts_with('{') {
             continue;
         }
@@ -193,13 +198,6 @@ fn of_ansible(mut files: Vec<HostFile>) -> Vec<HostFile> {
         }
     }
     Vec::new()
-}
-
-fn start_of(path: &Path) -> io::Result<String> {
-    const LENGTH: u64 = 256;
-    let mut bytes = Vec::new();
-    fs::File::open(path)?.take(LENGTH).read_to_end(&mut bytes)?;
-    Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
 
 #[cold]

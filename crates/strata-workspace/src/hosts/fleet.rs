@@ -13,7 +13,7 @@ use strata_site::parallel;
 
 use super::input::FactsInput;
 use super::on_demand::{Deferrer, Extent, SMALL_HOST};
-use super::{Content, HostFile, Reader, directory, facts_of, named_by_file};
+use super::{Content, HostFile, Place, Reader, directory, facts_of, named_by_file};
 use crate::repository::real;
 
 /// A broken export breaks thousands of files in the same way.
@@ -84,7 +84,7 @@ impl FactsFiles {
     }
 
     fn read_directory(&self, reader: Reader<'_>, path: &Path) -> (Vec<Facts>, Diagnostics) {
-        let (files, others) = match directory::listed_with_others(path) {
+        let (files, others) = match directory::listed_with_others(path, Place::Disk) {
             Ok((files, others)) => (without_copies(files, reader.environment), others),
             Err(errors) => return (Vec::new(), errors),
         };

@@ -27,7 +27,7 @@ pub(super) struct FactsInput {
 impl FactsInput {
     pub(super) fn open(path: &Path) -> io::Result<Self> {
         let mut size = None;
-        let mut reader: Box<dyn Read> = if path == Path::new("-") {
+        let reader: Box<dyn Read> = if path == Path::new("-") {
             Box::new(input::take_stdin()?)
         } else {
             let file = input::open(path)?;
@@ -37,6 +37,10 @@ impl FactsInput {
             }
             Box::new(file)
         };
+        Self::of_reader(reader, size)
+    }
+
+    pub(super) fn of_reader(mut reader: Box<dyn Read>, size: Option<u64>) -> io::Result<Self> {
         let mut buffer = first_bytes(&mut reader)?;
         let is_compressed = buffer == GZIP_MAGIC;
         if is_compressed {

@@ -13,6 +13,7 @@ mod fleet;
 mod input;
 pub(crate) mod new_host;
 mod on_demand;
+mod place;
 mod record;
 mod samples;
 mod site;
@@ -33,11 +34,12 @@ use strata_hiera::Facts;
 use strata_value::{Key, Map, Value};
 
 pub use directory::{HostFile, files};
-pub(crate) use directory::{has_host, only_host};
+pub(crate) use directory::{files_in, has_host, only_host};
 pub use fetched::age_in_words;
 pub(crate) use fleet::FactsFiles;
 use input::FactsInput;
 use on_demand::Deferrer;
+pub(crate) use place::Place;
 pub(crate) use samples::samples_of;
 pub(crate) use site::{SiteHosts, environment_of};
 use stream::{BLOCK, Stream, StreamError};
@@ -65,12 +67,20 @@ pub struct Reader<'s> {
     /// Without a source map, values have no locations.
     sources: Option<&'s SourceMap>,
     environment: Option<&'s str>,
+    place: Place<'s>,
 }
 
 impl<'s> Reader<'s> {
     /// Registers the files in `sources`, as private ones.
     pub fn new(flavor: Flavor, sources: &'s SourceMap) -> Self {
-        Self { flavor, limit: MAX_BYTES, io_code: "io", sources: Some(sources), environment: None }
+        Self {
+            flavor,
+            limit: MAX_BYTES,
+            io_code: "io",
+            sources: Some(sources),
+            environment: None,
+            place: Place::Disk,
+        }
     }
 
     /// Sets the size limit for a file, in bytes.
@@ -88,6 +98,11 @@ impl<'s> Reader<'s> {
     /// Prefers this environment's directory if a host has facts in several.
     pub(crate) const fn in_environment(self, environment: Option<&'s str>) -> Self {
         Self { environment, ..self }
+    }
+
+    /// Says where [`Self::all`] and [`Self::file`] find a file.
+    pub(crate) const fn in_place(self, place: Place<'s>) -> Self {
+        Self { place, ..self }
     }
 
     /// Keeps no text, so values have no locations.
@@ -209,7 +224,7 @@ impl<'s> Reader<'s> {
     }
 
     fn open(self, path: &Path) -> Result<FactsInput, Diagnostics> {
-        FactsInput::open(path).map_err(|error| self.read_error(path, error.into()))
+        self.place.open(path).map_err(|error| self.read_error(path, error.into()))
     }
 
     fn bytes(self, path: &Path, input: FactsInput) -> Result<Vec<u8>, Diagnostics> {

@@ -31,8 +31,9 @@ pub(super) fn lint(
         of_listing = listing_errors(&workspace.facts_path()?, &hosts);
     }
 
+    let outside = workspace.outside();
     let lint = |files: Arc<dyn Files>| -> (Report, Arc<SourceMap>) {
-        let reading = reading(&files, &Arc::default());
+        let reading = reading(&files, &outside, &Arc::default());
         let refusals = Refusals { reading: &reading, of_listing: &of_listing };
         let report_for = |hosts| {
             let fleet = LayeredFleet::new(project, &reading, hosts);

@@ -1,7 +1,10 @@
 //! Chooses between the kinds of site. A layered manifest or a CCM document is a *project*.
 
 pub mod compile;
+mod lock;
+mod outside;
 mod revisions;
+mod saved;
 
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock};
@@ -14,6 +17,8 @@ use strata_site::AnyFleet;
 use strata_site::layered::{LayeredFleet, Project, Reading};
 
 use crate::{Options, Settings, Workspace};
+pub use lock::{LockUpdate, ModuleLocker};
+use outside::Outside;
 pub(crate) use revisions::Revisions;
 
 /// Both sides of a diff must have the same time.
@@ -44,7 +49,7 @@ impl Workspace {
         let Some(project) = self.project() else {
             return Err(Diagnostic::error("usage", "the site is a Hiera tree").into());
         };
-        let mut reading = reading(&self.version.files, self.sources());
+        let mut reading = reading(&self.version.files, &self.outside(), self.sources());
         reading.wants_all_files = false;
         reading.sops = sops;
         self.checked_project(LayeredFleet::new(project, &reading, &[host].into()))
@@ -66,14 +71,26 @@ impl Workspace {
     ) -> Result<LayeredFleet, Diagnostics> {
         self.checked_project(LayeredFleet::new(
             project,
-            &reading(&self.version.files, self.sources()),
+            &reading(&self.version.files, &self.outside(), self.sources()),
             hosts,
         ))
     }
 
     pub(crate) fn revisions_of(&self, project: &Project) -> Result<Revisions, Diagnostics> {
         let host_files = self.host_files()?;
-        Ok(Revisions { project: project.clone(), settings: self.settings.clone(), host_files })
+        Ok(Revisions {
+            project: project.clone(),
+            settings: self.settings.clone(),
+            host_files,
+            outside: self.outside(),
+            overrides: self.options.overrides.clone(),
+        })
+    }
+
+    pub(crate) fn outside(&self) -> Arc<Outside> {
+        let beside = Options { facts: None, ..self.options.clone() }.facts_path().ok();
+        let of_site = self.settings.facts.clone().or(beside).filter(|path| path.exists());
+        Arc::new(Outside::new(self.options.tree.cache.clone(), self.given.facts.clone(), of_site))
     }
 
     fn checked_project(&self, fleet: LayeredFleet) -> Result<LayeredFleet, Diagnostics> {
@@ -109,9 +126,14 @@ pub(crate) fn paths(project: &Project) -> Vec<PathBuf> {
     }
 }
 
-pub(crate) fn reading(files: &Arc<dyn Files>, sources: &Arc<SourceMap>) -> Reading {
+pub(crate) fn reading(
+    files: &Arc<dyn Files>,
+    outside: &Arc<Outside>,
+    sources: &Arc<SourceMap>,
+) -> Reading {
     let mut reading = Reading::new(Arc::clone(files), Arc::clone(sources));
     reading.now = *START;
+    reading.outside = Some(outside.clone());
     reading
 }
 

@@ -99,7 +99,7 @@ impl Args {
         sources: &Arc<SourceMap>,
         report: &Report,
     ) -> Result<Status, manifest::Failure> {
-        let project = self.project.open(self.servers.options(), sources)?;
+        let project = self.project.open(&self.host, self.servers.options(), sources)?;
         let host = self.host.one(facts, sources)?;
         let bundle = compile(&project, &host, &host.facts(sources)?)?;
         report.show(&project.warnings(), sources);
@@ -114,7 +114,7 @@ impl Args {
         global: Global,
         report: &Report,
     ) -> Result<Status, manifest::Failure> {
-        let project = self.project.open(self.servers.options(), sources)?;
+        let project = self.project.open(&self.host, self.servers.options(), sources)?;
         let hosts = self.host.all(directory, sources)?;
         let is_new = !out.exists();
         let store = BundleDirectory::create(out, self.replace)?;

@@ -2,6 +2,7 @@
 
 mod hosts;
 mod modules;
+mod project;
 
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
@@ -17,11 +18,13 @@ use crate::report::{Failure, Report, Status};
 use crate::tree::TreeOptions;
 use crate::{directories, interrupt};
 
-/// Fetch the modules and the hosts that a control repository lacks
+/// Fetch the modules and the hosts that a repository lacks
 ///
 /// Modules come from the Forge and from git, as the Puppetfile says. Hosts come from PuppetDB, with the
 /// settings of `puppet query`. Both go to a private cache outside the checkout, which all other commands
 /// read. If a fetch fails, the cache keeps what it had.
+///
+/// In a layered project, it fetches the modules with a `git::` source, and pins their commits in `strata.lock`.
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// What to fetch [default: all that the site has settings for]
@@ -45,7 +48,7 @@ pub(crate) struct Args {
 enum Part {
     /// The facts that the site reads, and the output of a node classifier.
     Hosts,
-    /// The modules of the Puppetfile, of `.fixtures.yml` or of `metadata.json`.
+    /// The modules of the Puppetfile, of `.fixtures.yml`, of `metadata.json` or of a layered project.
     Modules,
 }
 
@@ -78,6 +81,13 @@ pub(crate) fn run(
     // If this fails, a signal may leave a harmless temporary file in the cache.
     let _ = interrupt::finish_files();
     let context = Context { args, site, cache, global, report };
+    if let Some(root_module) = project::root_module(site) {
+        return project::fetch(&context, &root_module);
+    }
+    if args.modules.upgrade {
+        let error = Diagnostic::error("usage", "`--upgrade` is only for a layered project");
+        return Err(Diagnostics::from(error.hint("change the versions in the Puppetfile")).into());
+    }
     let mut endings = Vec::new();
     // The modules come first, because their code says which facts to ask for.
     if args.part != Some(Part::Hosts) {
@@ -113,7 +123,10 @@ impl Context<'_> {
         let mut options = Options::default();
         options.tree = self.args.tree.plain();
         if self.site.project().is_some() {
-            let error = Diagnostic::error("usage", "`strata fetch` is only for a Hiera tree");
+            let error = Diagnostic::error(
+                "usage",
+                "`strata fetch` is only for a Hiera tree or a layered project",
+            );
             return Err(error.hint("to gather facts, use `strata deploy --save-facts`").into());
         }
         // The site file may name a directory of facts that only this command will write.

@@ -24,7 +24,13 @@ pub(super) struct Args {
     /// Also fetch the modules of this revision; `strata diff` needs them; repeatable [default: HEAD, HEAD~1,
     /// origin/HEAD and where the branch left it]
     #[arg(long, value_name = "REVISION")]
-    revision: Vec<String>,
+    pub(super) revision: Vec<String>,
+    /// In a layered project, pin the present commit of each branch and tag
+    #[arg(long)]
+    pub(super) upgrade: bool,
+    /// Fail instead of changing `strata.lock`, as a job of CI should
+    #[arg(long, conflicts_with = "upgrade")]
+    pub(super) locked: bool,
     /// Ask this Forge instead of the one that the Puppetfile names [default: `STRATA_FORGE_URL`]
     #[arg(long, value_name = "URL")]
     forge: Option<String>,

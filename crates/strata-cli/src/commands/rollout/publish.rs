@@ -103,7 +103,7 @@ impl PublishArgs {
         global: Global,
         report: &Report,
     ) -> Result<Status, manifest::Failure> {
-        let project = self.project.open(self.servers.options(), sources)?;
+        let project = self.project.open(&self.host, self.servers.options(), sources)?;
         let hosts = match (&self.host.from.hosts, &self.host.from.facts) {
             (Some(all), _) => self.host.all(all, sources)?,
             (None, Some(one)) => vec![self.host.one(one, sources)?],

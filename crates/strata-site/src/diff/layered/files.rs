@@ -1,7 +1,7 @@
 //! Accounts for the changed files of a layered manifest or a CCM document.
 //!
 //! A layered project reads its manifest, its layers, the files of its modules, and the files that their
-//! functions name. No path leaves its directories or follows a link, so any other file is not an input.
+//! functions name. No path leaves a module or follows a link, so any other file is not an input.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -25,6 +25,8 @@ struct Side<'f> {
     layers: BTreeMap<String, (&'f str, bool)>,
     /// The directory of the root module, and the files that the configuration depends on.
     code: Option<(String, Footprint<'f>)>,
+    /// The directories above that have modules, each with the way to it.
+    above: Vec<(String, String)>,
 }
 
 /// Closes the changed paths that the comparison covers, and says how much it must evaluate for that.
@@ -59,6 +61,10 @@ pub(super) fn account(
         _ => false,
     };
     let mut files = ChangedFiles { has_code, ..ChangedFiles::default() };
+    if let [Some((_, old)), Some((_, new))] = [&sides[0].code, &sides[1].code] {
+        // Any file of another commit may differ.
+        files.has_other_than_code = !old.has_same_commits(new);
+    }
     for side in &sides {
         for path in &paths {
             let is_code = !is_same_code && side.in_code(path, Footprint::has_code_in);
@@ -118,14 +124,21 @@ impl<'f> Side<'f> {
         }
 
         let footprint = fleet.configuration().map(Footprint::of);
+        let above = footprint.iter().flat_map(Footprint::directories_above);
+        let above =
+            above.map(|(way, directory)| (identity(&directory), format!("{way}/"))).collect();
         let code = footprint.map(|it| (identity(&it.directory()), it));
-        Self { fleet, main_file, layers, code }
+        Self { fleet, main_file, layers, code, above }
     }
 
-    /// Asks about a path below the root module.
+    /// Asks about each name that a path has from the root module.
     fn in_code(&self, path: &str, ask: impl Fn(&Footprint<'f>, &str) -> bool) -> bool {
         let Some((root, footprint)) = &self.code else { return false };
-        Path::new(path).strip_prefix(root).is_ok_and(|inside| ask(footprint, &inside.slashed()))
+        let ask_from = |directory: &str, way: &str| {
+            let inside = Path::new(path).strip_prefix(directory);
+            inside.is_ok_and(|inside| ask(footprint, &format!("{way}{}", inside.slashed())))
+        };
+        ask_from(root, "") || self.above.iter().any(|(directory, way)| ask_from(directory, way))
     }
 
     /// Accounts for a file that the configuration does not depend on.

@@ -8,6 +8,7 @@ mod resources;
 mod subscriptions;
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use strata_value::{Key, Map, Origin};
 
@@ -41,6 +42,8 @@ struct Sides<'f> {
     pair: Option<[HostId; 2]>,
     names: Vec<&'f str>,
     files: ChangedFiles,
+    /// Whether `hosts` may give other results on the two sides.
+    has_other_hosts: bool,
     secret_inputs: SharedInputs,
 }
 
@@ -75,7 +78,7 @@ impl LayeredFleet {
     fn diff_files(
         &self,
         new: &Self,
-        files: ChangedFiles,
+        mut files: ChangedFiles,
         mut ledger: Ledger<'_>,
         is_wanted: Wanted<'_>,
     ) -> Diff {
@@ -93,7 +96,12 @@ impl LayeredFleet {
         }
         let names = (new as &dyn AnyFleet).names();
         let secret_inputs = SharedInputs::default();
-        Sides { fleets: [self, new], pair: None, names, files, secret_inputs }
+        let has_other_hosts = match (self.inventory(), new.inventory()) {
+            (Some(old), Some(new)) => !Arc::ptr_eq(old, new) && old.hosts() != new.hosts(),
+            _ => false,
+        };
+        files.has_other_than_layers |= has_other_hosts;
+        Sides { fleets: [self, new], pair: None, names, files, has_other_hosts, secret_inputs }
             .diff(ledger, is_wanted)
     }
 
@@ -104,8 +112,15 @@ impl LayeredFleet {
         let files = ChangedFiles { has_other_than_layers: true, ..ChangedFiles::default() };
         let ledger = Ledger::of_hosts(&names);
         let secret_inputs = SharedInputs::default();
-        Sides { fleets: [self, self], pair: Some(hosts), names, files, secret_inputs }
-            .diff(ledger, is_wanted)
+        Sides {
+            fleets: [self, self],
+            pair: Some(hosts),
+            names,
+            files,
+            has_other_hosts: false,
+            secret_inputs,
+        }
+        .diff(ledger, is_wanted)
     }
 }
 

@@ -81,7 +81,13 @@ impl Sides<'_> {
         changed_keys: &[&[Key]],
         ledger: &mut Ledger<'_>,
     ) -> Vec<Group> {
-        let groups = self.groups(LayeredFleet::catalog_column);
+        let mut groups = self.groups(LayeredFleet::catalog_column);
+        for hosts in &mut groups {
+            for host in hosts.extract_if(.., |host| self.is_on_one_side(*host)) {
+                ledger.leave_host_open(host, Gap::NewHost);
+            }
+        }
+        groups.retain(|hosts| !hosts.is_empty());
         let tally = Mutex::new(Tally::default());
         let outcomes = parallel::map_deep(&groups, |hosts| {
             let (outcome, changes) =
@@ -99,6 +105,14 @@ impl Sides<'_> {
             tally.into_inner().unwrap_or_else(PoisonError::into_inner),
             Some(&self.names),
         )
+    }
+
+    /// Whether only one side has saved facts for a host.
+    fn is_on_one_side(&self, host: HostId) -> bool {
+        let is_in = |fleet: &LayeredFleet| {
+            fleet.inventory().is_some_and(|all| all.get(self.names[host as usize]).is_some())
+        };
+        self.has_other_hosts && is_in(self.fleets[OLD]) != is_in(self.fleets[NEW])
     }
 
     fn compare_host(&self, host: HostId, changed_keys: Vec<Key>) -> (HostOutcome, Vec<Change>) {
@@ -261,7 +275,12 @@ impl Catalogs<'_> {
         let reads_files = |step: &Step| {
             texts(NEW, step).iter().flatten().any(|it| it.contains("file") || it.contains("asset"))
         };
+        let lists_hosts = |step: &Step| {
+            step.value.as_ref().is_none_or(strata_value::Value::contains_unknown)
+                && texts(NEW, step).iter().flatten().any(|it| it.contains("hosts"))
+        };
         self.sides.files.has_other_than_code && new.iter().any(reads_files)
+            || self.sides.has_other_hosts && new.iter().any(lists_hosts)
             || old.len() != new.len()
             || !old.iter().zip(new).all(is_same)
     }

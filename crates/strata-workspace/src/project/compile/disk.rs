@@ -14,12 +14,23 @@ use strata_files::path::PathExt as _;
 use strata_files::{Contents, Entries, FileError, Files};
 use strata_manifest::limits::MAX_READ;
 use strata_manifest::{Cause, Failure};
-use strata_site::layered::ProjectFiles;
+use strata_site::layered::{OutsideFiles, ProjectFiles};
 use strata_sources::{ConfigurationFiles, ManifestFiles};
 
-pub(super) struct OnDisk<'s> {
+use crate::project::outside::Outside;
+
+pub(crate) struct OnDisk<'s> {
     pub sources: &'s Arc<SourceMap>,
     pub interrupt: &'static AtomicBool,
+    pub outside: &'s Outside,
+}
+
+impl<'s> OnDisk<'s> {
+    /// For a caller that decrypts nothing, and so has nothing to interrupt.
+    pub(crate) fn without_layers(sources: &'s Arc<SourceMap>, outside: &'s Outside) -> Self {
+        static NEVER: AtomicBool = AtomicBool::new(false);
+        Self { sources, interrupt: &NEVER, outside }
+    }
 }
 
 impl ProjectFiles for OnDisk<'_> {
@@ -38,6 +49,10 @@ impl ProjectFiles for OnDisk<'_> {
         let name = path.slashed();
         let bytes = bytes(path, MAX_READ).map_err(|error| error.diagnostic(&name, MAX_READ))?;
         strata_codec::decode(&name, bytes).map_err(Failure::of_configuration)
+    }
+
+    fn outside(&self) -> Option<&dyn OutsideFiles> {
+        Some(self.outside)
     }
 }
 
@@ -65,7 +80,7 @@ impl Files for RecordedFiles {
     }
 }
 
-fn cannot_open(directory: &Path, error: &io::Error) -> Failure {
+pub(crate) fn cannot_open(directory: &Path, error: &io::Error) -> Failure {
     let message = format!("cannot open the directory `{}`: {error}", directory.slashed());
     let code = match error.kind() {
         io::ErrorKind::NotFound => "config-directory-missing",

@@ -1,5 +1,6 @@
 //! Selects the hosts to compile, and reads the facts of each in its turn.
 
+use std::borrow::Cow;
 use std::path::Path;
 
 use strata_codec::yaml::Flavor;
@@ -10,7 +11,7 @@ use strata_manifest::{Failure, check_facts, limits};
 use strata_value::{Key, Map, Value};
 
 use crate::hosts::new_host::merged;
-use crate::hosts::{self, HostFile, Reader, hiera_facts};
+use crate::hosts::{self, HostFile, Place, Reader, hiera_facts};
 use crate::{Select, input};
 
 /// Facter's names for a host, best first. `strata facts` is read with the same names.
@@ -71,15 +72,29 @@ impl HostFinder {
         from: &Path,
         sources: &SourceMap,
     ) -> Result<Vec<ProjectHost>, Failure> {
-        if from.is_dir() {
+        self.listed_in(from, Place::Disk, sources)
+    }
+
+    pub(super) fn listed_in(
+        &self,
+        from: &Path,
+        place: Place<'_>,
+        sources: &SourceMap,
+    ) -> Result<Vec<ProjectHost>, Failure> {
+        if place.is_directory(from) {
             let host = |file: HostFile| ProjectHost {
                 name: file.name.clone(),
                 facts: HostFacts::In(file),
                 overrides: self.overrides.clone(),
             };
-            return Ok(hosts::files(from).map_err(failure)?.into_iter().map(host).collect());
+            return Ok(hosts::files_in(from, place)
+                .map_err(failure)?
+                .into_iter()
+                .map(host)
+                .collect());
         }
-        let all = reader(sources).at_most(input::MAX_BYTES).all(from).map_err(failure)?;
+        let all =
+            reader(sources).in_place(place).at_most(input::MAX_BYTES).all(from).map_err(failure)?;
         let host = |host: &strata_facts::Host| match &host.name {
             Some(name) if is_file_name(name) => Ok(self.host(host.clone(), from)),
             _ => Err(failure(nameless(&input::name(from)).into())),
@@ -118,13 +133,24 @@ impl ProjectHost {
         Some(hiera_facts(self.read(reader(sources).without_locations()).ok()?.1))
     }
 
-    fn facts_by(&self, reader: Reader<'_>) -> Result<Value, Failure> {
+    /// The file of its facts, as messages name it.
+    pub(super) fn file(&self) -> Cow<'_, str> {
+        match &self.facts {
+            HostFacts::Read { source, .. } => source.into(),
+            HostFacts::In(file) => file.path.slashed(),
+        }
+    }
+
+    pub(super) fn facts_by(&self, reader: Reader<'_>) -> Result<Value, Failure> {
         let (source, host) = self.read(reader).map_err(failure)?;
         check_facts(&source, &host.facts)
     }
 
     /// Returns the name of the facts file, and the host with `--fact` applied.
-    fn read(&self, reader: Reader<'_>) -> Result<(String, strata_facts::Host), Diagnostics> {
+    pub(super) fn read(
+        &self,
+        reader: Reader<'_>,
+    ) -> Result<(String, strata_facts::Host), Diagnostics> {
         let (source, host) = self.as_written(reader)?;
         let mut facts = with_facter_names(&host.facts);
         if !self.overrides.is_empty() {

@@ -10,6 +10,7 @@ mod fact_update;
 #[cfg(unix)]
 mod groups;
 pub(crate) mod hosts;
+mod inventory;
 #[cfg(unix)]
 mod save;
 #[cfg(unix)]
@@ -27,9 +28,10 @@ use strata_site::layered::{OpenProject, Project};
 use strata_sources::DecryptSops;
 use strata_value::{Map, Value};
 
+use super::outside::Outside;
 use crate::{Settings, real};
 use assets::Assets;
-use disk::OnDisk;
+pub(super) use disk::{OnDisk, cannot_open};
 pub use hosts::{HostFinder, ProjectHost};
 #[cfg(unix)]
 pub use targets::SelectedNames;
@@ -50,6 +52,12 @@ pub struct CompileOptions {
     pub servers: strata_sources::Options,
     /// The directory that keeps fetched assets.
     pub asset_cache: Option<PathBuf>,
+    /// It has the modules from git.
+    pub module_cache: Option<strata_fetch::Cache>,
+    /// The facts that the user has named. If they have more than one host, the function `hosts` lists those.
+    pub given_facts: Option<PathBuf>,
+    /// Otherwise it lists these; see [`Settings::find_facts`].
+    pub site_facts: Option<PathBuf>,
 }
 
 impl Settings {
@@ -78,13 +86,15 @@ impl<'s> ProjectCompiler<'s> {
         sources: &'s Arc<SourceMap>,
         interrupt: &'static AtomicBool,
     ) -> Result<Self, Failure> {
+        let outside = Outside::new(options.module_cache, options.given_facts, options.site_facts);
         let OpenProject { configuration, inputs, .. } = OpenProject::read(
-            &OnDisk { sources, interrupt },
+            &OnDisk { sources, interrupt, outside: &outside },
             &options.directory,
             options.manifest.as_deref(),
             options.vars_file.as_deref(),
             sources,
         )?;
+        configuration.check_inventory()?;
         Ok(Self {
             configuration,
             inputs: inputs.with_sops(Arc::new(sops(interrupt))),
@@ -93,6 +103,17 @@ impl<'s> ProjectCompiler<'s> {
             is_strict: options.is_strict,
             assets: Assets::new(options.servers, options.asset_cache),
         })
+    }
+
+    /// Like [`ProjectHost::facts_without_locations`], but it reads no file twice.
+    pub fn facts(&self, host: &ProjectHost, sources: &SourceMap) -> Result<Value, Failure> {
+        let known = self.configuration.inventory().and_then(|all| host.facts_in(all));
+        known.map_or_else(|| host.facts_without_locations(sources), Ok)
+    }
+
+    /// Whether the configuration lists hosts, and this one is not among them.
+    pub fn lists_hosts_without(&self, name: &str) -> bool {
+        self.configuration.inventory().is_some_and(|all| all.get(name).is_none())
     }
 
     /// Evaluates a host and checks its resources. `host` tells the hosts apart in [`Self::warnings`].

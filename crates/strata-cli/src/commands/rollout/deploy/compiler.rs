@@ -40,6 +40,11 @@ impl<'a> Compiler<'a> {
     }
 
     pub(super) fn save_facts(&self, target: &mut Target) {
+        if self.project.lists_hosts_without(&target.name) {
+            let remedy =
+                if self.saved_in.is_some() { "run `deploy` again" } else { "save its facts" };
+            target.notes.push(format!("`hosts(…)` does not list it yet; {remedy}"));
+        }
         let fresh =
             self.unsaved.lock().unwrap_or_else(PoisonError::into_inner).remove(&*target.name);
         let (Some(directory), Some(fresh)) = (self.saved_in, fresh) else { return };

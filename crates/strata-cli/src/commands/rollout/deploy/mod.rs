@@ -46,7 +46,7 @@ pub(crate) fn run(
         return Err(Failure::Usage(error.into()));
     }
     let sources = Arc::new(SourceMap::default());
-    let project = match args.project.open(args.servers.options(), &sources) {
+    let project = match args.project.open(&args.host, args.servers.options(), &sources) {
         Ok(project) => project,
         Err(failure) => return Ok(show(failure, report, &sources)),
     };

@@ -1,0 +1,102 @@
+//! `hosts(…)`, on `examples/cluster`.
+
+use crate::Scratch;
+
+const ADD_WEB3: &str = r"printf 'role: web\naddress: 192.0.2.13\n' >facts/web3.yaml";
+
+fn cluster() -> Option<Scratch> {
+    let site = Scratch::with("git --version")?;
+    site.run(r#"rm -rf ./* ./.[a-z]*; cp -R "$PROJECT/examples/cluster/." .; commit"#);
+    Some(site)
+}
+
+#[test]
+fn a_new_host_changes_the_balancer() {
+    let Some(site) = cluster() else { return };
+    site.run(ADD_WEB3);
+    for diff in
+        ["strata diff", "git add facts; strata diff --staged", "commit; strata diff HEAD~ HEAD"]
+    {
+        let text = site.expect(4, diff);
+        assert!(
+            text.contains("1 host  lb1") && text.contains("+    server web3 192.0.2.13:8080"),
+            "{text}"
+        );
+        assert!(text.contains("refreshes module.balancer.service.haproxy"), "{text}");
+        assert!(text.contains("new or gone: `web3`") && !text.contains("changed facts"), "{text}");
+    }
+    site.says(
+        0,
+        "strata catalog --node lb1 '*.config' --explain",
+        r#"hosts(…)["web3"]  facts/web3.yaml:1"#,
+    );
+    site.says(4, "git rm -q facts/web1.yaml; strata diff", "-    server web1");
+    // Neither side is the working tree.
+    let text = site.expect(4, "strata diff HEAD~ HEAD");
+    assert!(text.contains("+    server web3") && !text.contains("-    server"), "{text}");
+}
+
+#[test]
+fn each_side_has_its_own_facts() {
+    let Some(site) = cluster() else { return };
+    let text = site.expect(4, "sed -i s/.11/.31/ facts/web1.yaml; strata diff");
+    assert!(text.contains("2 of 4 hosts change") && !text.contains("not compared"), "{text}");
+    assert!(
+        text.contains("+    server web1 192.0.2.31") && text.contains("-p 192.0.2.31"),
+        "{text}"
+    );
+    site.says(
+        0,
+        "git checkout -q .; echo 'rack: 7' >>facts/web1.yaml; strata diff",
+        "no host changes",
+    );
+    site.says(
+        4,
+        "git checkout -q .; sed -i s/.20/.21/ facts/db1.yaml; strata diff",
+        "3 of 4 hosts change",
+    );
+    // A host that nothing lists is still news.
+    site.says(1, "git checkout -q .; echo 'role: mail' >facts/mail1.yaml; strata diff", "`mail1`");
+}
+
+#[test]
+fn all_commands_list_the_same_hosts() {
+    let Some(site) = cluster() else { return };
+    site.run(
+        "strata compile . --out-dir ~/all
+        strata compile . --node lb1 --out ~/selected; cmp ~/selected ~/all/lb1.bundle
+        strata compile . --facts facts/lb1.yaml --node lb1 --out ~/alone; cmp ~/alone ~/all/lb1.bundle
+        strata compile . --fact role=web --node lb1 --out ~/other; tar -xOf ~/other | grep -q 192.0.2.20",
+    );
+    site.says(0, "strata catalog --facts facts/lb1.yaml '*.config' --verbose", "server web2");
+    site.says(
+        2,
+        "rm strata.toml; strata validate . --facts facts/lb1.yaml",
+        "needs the saved facts",
+    );
+}
+
+#[test]
+fn a_broken_file_is_never_a_shorter_list() {
+    let Some(site) = cluster() else { return };
+    site.run(r#"sed -i 's/in hosts({ role = "web" })/in try(hosts({ role = "web" }), {})/' main.hcl; commit"#);
+    site.run("echo '[' >facts/web2.yaml");
+    for command in ["validate . --node lb1", "deploy --node lb1 --ssh false", "catalog --node lb1"]
+    {
+        site.says(2, &format!("strata {command}"), "facts/web2.yaml:");
+    }
+    site.says(2, "commit; git checkout -q HEAD~ facts; strata diff", "facts/web2.yaml:");
+}
+
+#[test]
+fn a_list_beside_an_encrypted_value_may_change() {
+    let Some(site) = Scratch::with("sops --help; age-keygen --version") else { return };
+    site.run(
+        r#"rm -rf ./* ./.[a-z]*; cp -R "$PROJECT/examples/cluster/." .; age-keygen -o ~/key
+        sops encrypt --age "$(age-keygen -y ~/key)" --in-place layers/common.yaml
+        echo '    decrypt: sops' >>layers/hierarchy.yaml
+        echo 'output "all" { value = [for it in split(",", var.greeting) : hosts({ role = "web" }).web1.rack] }' >all.hcl
+        echo 'rack: 1' >>facts/web1.yaml; commit"#,
+    );
+    site.says(4, "sed -i 's/rack: 1/rack: 2/' facts/web1.yaml; strata diff", "? output.all");
+}
