@@ -22,6 +22,13 @@ REPOSITORY = Path(__file__).resolve().parents[2]
 ADDRESS = "10.77.0.1"
 HOST_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 NAMESPACES = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
+SSHD = [
+    "/usr/sbin/sshd",
+    "-De",
+    "-oAuthorizedKeysFile=/etc/ssh/keys",
+    "-oUsePAM=no",
+    "-oHostKey=/etc/ssh/ssh_host_ed25519_key",
+]
 SECRET = "planted-Zq81mXv4-secret"
 AWS = {
     "AWS_ACCESS_KEY_ID": "lab",
@@ -234,17 +241,19 @@ class Host:
         return self.strata("agent", "--once", "--from", store, *words)
 
     def with_sshd(self) -> "Host":
-        """The lab can log in as `admin`, who may use `sudo`."""
+        self.admit_lab()
+        self.lab.start(f"sshd-{self.name}", *self.command(*SSHD)).logs("listening")
+        return self
+
+    def admit_lab(self) -> None:
+        """Once `SSHD` runs, the lab can log in as `admin`, who may use `sudo`."""
         self.write("/etc/ssh/keys", (self.lab.work / "admin.pub").read_text())
         self.write("/etc/sudoers.d/admin", "admin ALL=(ALL) NOPASSWD: ALL\n")
         self.sh("useradd --create-home --password '*' admin")
-        options = ["-oAuthorizedKeysFile=/etc/ssh/keys", "-oUsePAM=no", "-oHostKey=/etc/ssh/ssh_host_ed25519_key"]
-        self.lab.start(f"sshd-{self.name}", *self.command("/usr/sbin/sshd", "-De", *options)).logs("listening")
         with (self.lab.work / "ssh.conf").open("a") as file:
             file.write(f"Host {self.name}\n  HostName {self.address}\n")
         with (self.lab.work / "known_hosts").open("a") as file:
             file.write(f"{self.address} {Path(f'{self.key}.pub').read_text()}")
-        return self
 
     def with_facts(self) -> "Host":
         """The site knows its facts."""

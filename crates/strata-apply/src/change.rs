@@ -1,8 +1,8 @@
 //! The result of checking a resource: the steps that remove the difference.
 
-use crate::Outcome;
 use crate::host::Host;
 use crate::problem::Result;
+use crate::{Outcome, Reboot};
 
 /// The difference between a resource and the host. It has no steps if there is none.
 pub(crate) struct Change {
@@ -14,6 +14,8 @@ pub(crate) struct Change {
     pub(crate) also: Vec<String>,
     /// Whether it changes only bookkeeping, so that subscribers need no refresh.
     pub(crate) is_bookkeeping: bool,
+    /// Set if the change is complete only after a reboot.
+    pub(crate) reboot: Option<Reboot>,
     pub(crate) steps: Vec<Box<dyn Step>>,
 }
 
@@ -29,6 +31,7 @@ impl Change {
             diff: None,
             also: Vec::new(),
             is_bookkeeping: false,
+            reboot: None,
             steps: Vec::new(),
         }
     }

@@ -60,5 +60,6 @@ pub use extract::extract;
 pub use options::{Diffs, Mode, Options};
 #[cfg(unix)]
 pub use run::{Event, Health, HealthResult, Outcome, Run, RunLock, StateDirectory, Tally, selects};
+pub use schema::reboot::Reboot;
 pub use source::*;
 pub use strata_diagnostics::messages::APPLY as PAGES;

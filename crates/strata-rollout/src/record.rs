@@ -234,6 +234,9 @@ impl<'s> Recorder<'s> {
     pub fn add(&mut self, event: &Event) {
         self.tally.add(event);
         self.record.resources.extend(RecordedResource::of(event));
+        if event.reboot.is_some() {
+            self.record.notes.push(format!("{} asks for a reboot", event.resource));
+        }
     }
 
     /// Writes the record. Returns it, with a warning if that has failed.

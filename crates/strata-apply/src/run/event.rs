@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use strata_value::Value;
 
+use crate::Reboot;
 use crate::secret::Secrets;
 use crate::source::Resource;
 use crate::types::Desired;
@@ -44,6 +45,8 @@ pub struct Event {
     pub health: Vec<HealthResult>,
     /// The entries of `register_when_stable`, whatever the outcome. Secrets in them are marked.
     pub registrations: Vec<Value>,
+    /// Set if the resource asks for a reboot. Those that depend on it wait for a run after that.
+    pub reboot: Option<Reboot>,
 }
 
 /// The last try of one health check.

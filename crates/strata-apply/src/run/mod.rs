@@ -29,6 +29,7 @@ use crate::{Mode, Options};
 pub use directory::StateDirectory;
 pub use event::{Event, Health, HealthResult, Outcome};
 use owed::Owed;
+pub(crate) use owed::boot_id;
 pub use select::selects;
 pub use state::RunLock;
 use subscriptions::Subscriptions;

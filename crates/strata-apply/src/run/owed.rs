@@ -23,7 +23,7 @@ const MANY_DEBTS: usize = 8;
 #[derive(Clone, Default)]
 pub(super) struct Owed {
     path: PathBuf,
-    /// Identifies the boot that the recorded times belong to (`random(4)`).
+    /// The boot that the recorded times belong to.
     boot: Option<String>,
     /// By subscriber, then by the id of the resource that changed.
     debts: BTreeMap<String, BTreeMap<String, Debt>>,
@@ -44,8 +44,7 @@ pub(super) struct Debt {
 
 impl Owed {
     pub(super) fn load(host: &Host, path: PathBuf) -> Result<Self> {
-        let boot = std::fs::read_to_string("/proc/sys/kernel/random/boot_id").ok();
-        let mut owed = Self { path, boot: boot.map(|id| id.trim().to_owned()), ..Self::default() };
+        let mut owed = Self { path, boot: boot_id(), ..Self::default() };
         if host.files.target(&owed.path)?.exists()
             && owed.parse(&host.files.read(&owed.path)?).is_none()
         {
@@ -160,6 +159,11 @@ impl Owed {
         }
         Some(())
     }
+}
+
+/// Identifies this boot (`random(4)`).
+pub(crate) fn boot_id() -> Option<String> {
+    Some(std::fs::read_to_string("/proc/sys/kernel/random/boot_id").ok()?.trim().to_owned())
 }
 
 impl Debt {

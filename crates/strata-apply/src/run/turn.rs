@@ -28,6 +28,8 @@ pub(super) struct Record {
     is_broken: bool,
     /// The packages to be installed that it is or depends on.
     packages: BTreeSet<Rc<str>>,
+    /// The resource that has asked for a reboot: this one, or one that it depends on.
+    reboot: Option<Rc<str>>,
     /// Whether it only pretended to change.
     is_noop: bool,
 }
@@ -90,6 +92,14 @@ impl<'r> Turn<'r> {
             _ => resource.desired().map_or(Ok(()), |desired| self.converge(desired))?,
         }
         if self.host.is_plan() {
+            if let Some(id) = self.record.reboot.as_ref().filter(|id| **id != resource.id)
+                && self.event.changed
+            {
+                self.host.note(format!("after the reboot for {id}"));
+            }
+            return Ok(());
+        }
+        if self.record.reboot.is_some() {
             return Ok(());
         }
         resource
@@ -105,6 +115,13 @@ impl<'r> Turn<'r> {
             self.event.because.push(failed.to_string());
             let verb = if self.host.is_plan() { "will fail" } else { "failed" };
             self.event.end(Outcome::Skipped, format!("{failed} {verb}"));
+            return Ok(false);
+        }
+        let mut dependencies = self.earlier(self.resource.dependencies());
+        self.record.reboot = dependencies.find_map(|record| record.reboot.clone());
+        if let Some(id) = self.record.reboot.as_ref().filter(|_| !self.host.is_plan()) {
+            self.event.because.push(id.to_string());
+            self.event.end(Outcome::Skipped, format!("it waits for the reboot for {id}"));
             return Ok(false);
         }
         if let Body::LeftOut(reason, _) = &self.resource.body {
@@ -166,6 +183,12 @@ impl<'r> Turn<'r> {
                 self.host.notes.extend(rest.iter().map(|action| format!("still to do: {action}")));
                 return Err(Problem::new("it still differs after the change"));
             }
+        }
+        if change.reboot.is_some() {
+            self.event.reboot = change.reboot;
+            self.record.reboot = Some(self.resource.id.clone());
+            // Only the reboot pays this debt.
+            return Ok(());
         }
         // The refresh of a unit counts for its aliases too.
         for name in

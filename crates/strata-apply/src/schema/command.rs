@@ -104,8 +104,7 @@ pub(super) fn read_exec(p: &mut Properties<'_>) -> Box<dyn Desired> {
     p.instead_of("env", "write `environment`");
     let is_shell = p.choice("provider", &[("posix", false), ("shell", true)]).unwrap_or(false);
     let (directory, timeout) = (p.absolute_path("cwd"), p.duration("timeout"));
-    let expected = "a list of `NAME=value` strings or, in HCL, a map";
-    let mut environment = p.parse("environment", expected, variables).unwrap_or_default();
+    let mut environment = read_environment(p);
     environment.extend(p.parse("path", "absolute directories, separated by `:`", |value| {
         let path =
             scalar(value).filter(|path| path.split(':').all(|part| part.starts_with('/')))?;
@@ -137,7 +136,12 @@ pub(super) fn read_exec(p: &mut Properties<'_>) -> Box<dyn Desired> {
     })
 }
 
-fn read_user(p: &mut Properties<'_>) -> Option<String> {
+pub(super) fn read_environment(p: &mut Properties<'_>) -> Vec<(String, String)> {
+    let expected = "a list of `NAME=value` strings or, in HCL, a map";
+    p.parse("environment", expected, variables).unwrap_or_default()
+}
+
+pub(super) fn read_user(p: &mut Properties<'_>) -> Option<String> {
     if p.is_manifest() {
         return None;
     }

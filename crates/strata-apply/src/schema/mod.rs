@@ -9,10 +9,12 @@ pub(crate) mod claims;
 pub(crate) mod command;
 pub(crate) mod directory;
 pub(crate) mod download;
+pub(crate) mod git;
 pub(crate) mod line;
 pub(crate) mod mount;
 pub(crate) mod package;
 pub(crate) mod path;
+pub(crate) mod reboot;
 pub(crate) mod repository;
 pub(crate) mod service;
 pub(crate) mod ssh_key;
@@ -25,17 +27,19 @@ pub(crate) use crate::types::Desired;
 /// Reads a resource. If it records an error, its result is discarded.
 pub(crate) type Reader = fn(&mut Properties<'_>) -> Box<dyn Desired>;
 
-pub(crate) const TYPES: [(&str, Reader); 16] = [
+pub(crate) const TYPES: [(&str, Reader); 18] = [
     ("archive", archive::read),
     ("block", block::read),
     ("directory", directory::read),
     ("exec", command::read_exec),
     ("file", path::read_file),
+    ("git", git::read),
     ("group", account::read_group),
     ("ini_setting", line::read_ini_setting),
     ("line", line::read_line),
     ("mount", mount::read),
     ("package", package::read),
+    ("reboot", reboot::read),
     ("repository", repository::read),
     ("service", service::read),
     ("ssh_key", ssh_key::read),

@@ -202,7 +202,7 @@ pub(super) const PAGES: &[Page] = &[
             (0, "The host has its state"),
             (1, "A resource failed, or another run holds the lock"),
             (2, "The source or the command line is wrong"),
-            (4, "With `--noop`: there may be changes"),
+            (4, "The host needs a reboot; with `--noop`: there may be changes"),
         ],
     },
     Page {

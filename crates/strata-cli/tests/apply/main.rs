@@ -5,6 +5,7 @@
 mod accounts;
 mod archives;
 mod bundles;
+mod checkouts;
 mod commands;
 mod downloads;
 mod engine;
@@ -16,6 +17,7 @@ mod manifests;
 mod mounts;
 mod packages;
 mod promises;
+mod reboots;
 mod relations;
 mod scaffolds;
 mod services;

@@ -52,6 +52,7 @@ pub fn serve(
             Request::Facts => facts(&options),
             Request::Mark(is_set) => done(state.set_drained(is_set).map_err(|it| summary(&it))),
             Request::Step { command, host } => done(step::run(&command, &host)),
+            Request::Reboot(command) => done(step::reboot(&command)),
             Request::Run(request) => break request,
         };
         protocol::write_answers(&mut output, &[answer], peer_key.as_deref())?;

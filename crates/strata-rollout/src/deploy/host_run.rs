@@ -4,11 +4,11 @@ use std::sync::mpsc::Sender;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use strata_apply::{Diffs, Event, Mode, Options, Outcome, Resources, Run, RunLock};
+use strata_apply::{Diffs, Event, Mode, Options, Outcome, Reboot, Resources, Run, RunLock};
 use strata_manifest::bundle::Bundle;
 
 use super::managed::ManagedResources;
-use super::protocol::{Answer, Ending, RunRequest};
+use super::protocol::{Answer, Ending, RebootRequest, RunRequest};
 use crate::{HostState, Record, Recorder, Result, Trigger, facts, summary};
 
 /// An agent's run is usually over by then.
@@ -137,12 +137,24 @@ impl<'r> HostRun<'r> {
         let managed = ManagedResources::of(self.bundle.catalog(), &events);
         let mut ending = self.ending(&managed);
         ending.machine = Some(facts::identity(&options));
+        for event in &events {
+            if let Some(Reboot { command, timeout, .. }) = event.reboot.clone() {
+                ending.reboots.push(RebootRequest {
+                    resource: event.resource.clone(),
+                    command,
+                    timeout,
+                });
+            }
+        }
         if record.is_unwritten {
             ending.trouble = Some("the host could not record the run".to_owned());
         } else if record.failures().is_empty() {
             ending = self.with_trouble(ending, trouble(self.state));
         }
-        ending.notes.extend(record.notes);
+        // The deployment answers a request for a reboot, so that needs no warning.
+        if ending.reboots.is_empty() {
+            ending.notes.extend(record.notes);
+        }
         if ending.is_finished
             && self.is_whole()
             && let Err(errors) = managed.write(self.state)

@@ -110,6 +110,14 @@ impl MachineIdentity {
         ))
     }
 
+    /// Fails if this cannot be the machine that was there before.
+    pub(super) fn require_same(&self, earlier: &Self) -> Result<(), String> {
+        match self.contradiction(earlier) {
+            Some(what) => Err(format!("{} has another {what}", self.description())),
+            None => Ok(()),
+        }
+    }
+
     pub(super) fn description(&self) -> String {
         format!("the machine `{}`", self.name.as_deref().unwrap_or_default())
     }

@@ -24,6 +24,7 @@ mod managed;
 mod order;
 mod program;
 mod protocol;
+mod reboot;
 mod ssh;
 mod step;
 mod sudo;

@@ -33,6 +33,8 @@ pub(super) enum Request {
         command: String,
         host: String,
     },
+    /// With the command.
+    Reboot(String),
     Run(RunRequest),
 }
 
@@ -77,6 +79,16 @@ pub(super) struct Ending {
     pub unmanaged: Vec<String>,
     /// The machine after a run, which may have changed its name or its keys.
     pub machine: Option<MachineIdentity>,
+    /// What the run has asked for.
+    #[serde(default)]
+    pub reboots: Vec<RebootRequest>,
+}
+
+#[derive(Serialize, Deserialize)]
+pub(super) struct RebootRequest {
+    pub resource: String,
+    pub command: String,
+    pub timeout: std::time::Duration,
 }
 
 /// The first message of a host.

@@ -1,4 +1,4 @@
-//! Runs the step of a group on a host.
+//! Runs the step of a group on a host, or the command that reboots it.
 
 use std::io::{self, Read as _, Seek as _};
 use std::os::unix::process::CommandExt as _;
@@ -14,17 +14,31 @@ const SHOWN_BYTES: u64 = 500;
 
 /// Returns why it has failed, with the end of its output.
 pub(super) fn run(command: &str, host: &str) -> Result<(), String> {
-    try_run(command, host).unwrap_or_else(|error| Err(format!("cannot run `sh`: {error}")))
+    try_run(command, host, ExitStatus::success).unwrap_or_else(|error| Err(cannot_run(&error)))
 }
 
-fn try_run(command: &str, host: &str) -> io::Result<Result<(), String>> {
+/// The shutdown may end the command with a signal, for which a shell exits with more than 128.
+pub(super) fn reboot(command: &str) -> Result<(), String> {
+    let is_success = |status: &ExitStatus| status.code().is_none_or(|code| code == 0 || code > 128);
+    try_run(command, "", is_success).unwrap_or_else(|error| Err(cannot_run(&error)))
+}
+
+fn cannot_run(error: &io::Error) -> String {
+    format!("cannot run `sh`: {error}")
+}
+
+fn try_run(
+    command: &str,
+    host: &str,
+    is_success: fn(&ExitStatus) -> bool,
+) -> io::Result<Result<(), String>> {
     // A pipe would stay open in a daemon that the command starts.
     let mut output = tempfile::tempfile()?;
     let mut shell = Command::new("sh");
     shell.args(["-c", command]).env("STRATA_HOST", host).current_dir("/").process_group(0);
     shell.stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output.try_clone()?);
     let ending = match wait(shell.spawn()?)? {
-        Some(status) if status.success() => return Ok(Ok(())),
+        Some(status) if is_success(&status) => return Ok(Ok(())),
         Some(status) => status.to_string(),
         None => format!("no end after {} seconds", TIMEOUT.as_secs()),
     };

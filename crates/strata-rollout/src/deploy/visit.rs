@@ -88,6 +88,7 @@ impl Deployment<'_> {
             return take_new_plan(target, ending);
         }
         target.trouble = None;
+        let ending = self.reboot_as_asked(target, ending)?;
         if may_have_changed || was_marked {
             let sharing = if needs_master { Sharing::AsConfigured } else { Sharing::Never };
             if let Err(why) = self.reconnect(target, sharing, &ending.machine.unwrap_or_default()) {
@@ -138,10 +139,7 @@ impl Deployment<'_> {
             }
         }
         let (_, hello) = opened?;
-        match hello.machine.contradiction(machine) {
-            Some(what) => Err(format!("{} has another {what}", hello.machine.description())),
-            None => Ok(()),
-        }
+        hello.machine.require_same(machine)
     }
 
     pub(super) fn open(
@@ -175,7 +173,7 @@ impl Deployment<'_> {
     }
 
     /// Sends the bundle, and collects the events.
-    fn run(
+    pub(super) fn run(
         &self,
         session: &mut Session,
         target: &mut Target,
@@ -212,7 +210,8 @@ impl Deployment<'_> {
                     for note in &ending.notes {
                         target.note(note);
                     }
-                    target.unmanaged.clone_from(&ending.unmanaged);
+                    // After a reboot, there is a second run.
+                    target.unmanaged.extend_from_slice(&ending.unmanaged);
                     let signal = || Failure::Unfinished("a signal has ended the run".to_owned());
                     return if ending.is_finished { Ok(ending) } else { Err(signal()) };
                 }

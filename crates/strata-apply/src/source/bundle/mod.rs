@@ -25,8 +25,8 @@ pub use host::is_same_host;
 pub use warnings::Warnings;
 
 /// An earlier release skipped these as unknown, so a project may use the names for types of its own.
-const NEWER_TYPES: [&str; 7] =
-    ["block", "ini_setting", "line", "mount", "repository", "ssh_key", "sysctl"];
+const NEWER_TYPES: [&str; 9] =
+    ["block", "git", "ini_setting", "line", "mount", "reboot", "repository", "ssh_key", "sysctl"];
 
 impl Resources<'_> {
     /// Validates a catalog, and derives the order of its resources. With `skip_unknown`, resources of unknown types count as met.

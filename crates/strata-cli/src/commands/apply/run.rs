@@ -68,9 +68,11 @@ fn execute(
     let mut recorder = (options.mode == Mode::Apply).then(|| Recorder::start(&state, record));
     let mut failures = Vec::new();
     let mut has_work = false;
+    let mut needs_reboot = false;
     for event in &mut run {
         failures.extend(RecordedResource::failure_of(&event));
         has_work |= event.may_change();
+        needs_reboot |= event.reboot.is_some();
         if let Some(recorder) = &mut recorder {
             recorder.add(&event);
         }
@@ -95,6 +97,7 @@ fn execute(
     Ok(match options.mode {
         _ if has_failed || is_interrupted => Status::Operational,
         Mode::Plan if has_work => Status::Found,
+        Mode::Apply if needs_reboot => Status::Found,
         _ => Status::Success,
     })
 }

@@ -18,6 +18,8 @@ const LEFTOVERS: &str = r"find etc home srv var/lib/strata ! -path '*/strata/run
     \( -name '*.strata-*' -o -name '*.owed' -o -name owed.json \)";
 
 struct Scenario {
+    /// The layers of the Debian tree that it needs.
+    layers: &'static [&'static str],
     /// The script that runs once.
     setup: &'static str,
     /// The script that brings back the old state, after `/srv/t` was emptied.
@@ -31,6 +33,7 @@ struct Scenario {
 }
 
 const EDITS: Scenario = Scenario {
+    layers: &[],
     setup: "echo downloaded >m/tool",
     reset: r"rm -rf srv/.ssh; cd srv/t; mkdir tree; echo stale >tree/stale
         echo a >real; echo a >marked; ln -s real link; printf '[A]\nk=1\n' >ini",
@@ -62,6 +65,7 @@ const EDITS: Scenario = Scenario {
 
 /// The key belongs to the test's own network namespace.
 const KERNEL: Scenario = Scenario {
+    layers: &[],
     setup: "mount --bind proc/sys/net proc/sys/net; mount -o remount,rw proc/sys/net",
     reset: r"echo 64 >proc/sys/net/ipv4/ip_default_ttl; rm -rf etc/sysctl.d
         printf 'tmpfs /srv/t/%s tmpfs size=1m\n' grown gone >etc/fstab
@@ -84,6 +88,7 @@ const KERNEL: Scenario = Scenario {
 
 /// The new member sorts last, so the list is the same whether the user or the group adds it.
 const ACCOUNTS: Scenario = Scenario {
+    layers: &[],
     setup: "useradd -u 2000 bob; useradd -u 3000 cy; cp -a etc old",
     reset: "cp -a old/passwd old/shadow old/group old/gshadow etc
         rm -rf home/*; install -d -o bob home/bob; install -d -o cy home/cy",
@@ -99,6 +104,7 @@ const ACCOUNTS: Scenario = Scenario {
 };
 
 const PACKAGES: Scenario = Scenario {
+    layers: &[],
     setup: "rm etc/apt/sources.list",
     reset: "dpkg --force-hold --purge demo; rm -rf etc/apt/sources.list.d var/lib/apt/lists/*Packages*",
     resources: &[
@@ -108,6 +114,24 @@ const PACKAGES: Scenario = Scenario {
     files: &["/etc/apt/sources.list.d/a.sources"],
     state: "dpkg-query --show --showformat '${Status} ${Version}' demo; ls var/lib/apt/lists",
 };
+
+const CHECKOUTS: Scenario = Scenario {
+    layers: &["git"],
+    setup: "git init -qb main origin; cd origin; git config user.name T; git config user.email t@example.com
+        for version in 1 2; do echo $version >file; git add file; git commit -qm $version; git tag v$version; done",
+    reset: "git clone -q --no-tags origin srv/t/old; git -C srv/t/old reset -q --hard HEAD~",
+    resources: &[
+        ("git.new", r#"path = "/srv/t/new"; url = "/origin""#),
+        ("git.old", r#"path = "/srv/t/old"; url = "file:///origin"; ref = "v2""#),
+    ],
+    files: &[],
+    state: "for it in srv/t/*; do cat $it/file; git -C $it status --short; git -C $it remote --verbose; done",
+};
+
+#[test]
+fn checkouts() {
+    CHECKOUTS.check(ends_a_step);
+}
 
 #[test]
 fn edits_downloads_and_trees() {
@@ -132,7 +156,7 @@ fn repositories_and_packages() {
 #[test]
 #[ignore = "it takes minutes; see `.ci/run compare`"]
 fn each_type_can_be_killed_at_any_moment() {
-    for scenario in [EDITS, KERNEL, ACCOUNTS, PACKAGES] {
+    for scenario in [EDITS, KERNEL, ACCOUNTS, PACKAGES, CHECKOUTS] {
         scenario.check(|_, moment| moment.call != "pwrite64");
     }
 }
@@ -146,7 +170,11 @@ fn ends_a_step(previous: &Moment, moment: &Moment) -> bool {
 impl Scenario {
     /// `is_chosen` gets each moment after the one before it.
     fn check(&self, is_chosen: fn(&Moment, &Moment) -> bool) {
-        let Some(host) = has_program("strace").then(Host::system).flatten() else { return };
+        let Some(host) =
+            has_program("strace").then(|| Host::system_with_all(self.layers)).flatten()
+        else {
+            return;
+        };
         self.declare(&host);
         self.start_over(&host);
         let old = self.read_files(&host);

@@ -1,0 +1,34 @@
+//! The properties of a `reboot`.
+
+use std::time::Duration;
+
+use super::Desired;
+use super::claims::Declared;
+use crate::properties::Properties;
+
+const DEFAULT_TIMEOUT: Duration = Duration::from_secs(600);
+
+/// How to reboot a host that asks for it. A run never does that itself.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Reboot {
+    /// A command for `sh`. It is no secret.
+    pub command: String,
+    /// How long the host may take to come back.
+    pub timeout: Duration,
+}
+
+pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
+    p.require_public("command");
+    let command = p.string("command").unwrap_or_else(|| "reboot".to_owned());
+    if command.trim().is_empty() {
+        p.invalid("command", "`command` is empty", "leave it out for `reboot`");
+    }
+    let timeout = p.duration("timeout").unwrap_or(DEFAULT_TIMEOUT);
+    if timeout.is_zero() {
+        p.invalid("timeout", "`timeout` is zero", "give the host time, such as \"10m\"");
+    }
+    Box::new(Reboot { command, timeout })
+}
+
+impl Declared for Reboot {}
