@@ -2,6 +2,8 @@
 
 Usage: run.py [PART_OF_A_NAME...]
 
+The slow tests run only if a part has `slow_test`.
+
 It needs root, `STRATA_PROGRAM`, and `STRATA_TREE` from `.ci/tree`. `.ci/run fleet` installs the rest.
 """
 
@@ -13,12 +15,15 @@ from concurrent.futures import ThreadPoolExecutor
 
 import test_agent
 import test_assets
+import test_cluster
 import test_deploy
 import test_lockout
 import test_mixed
 import test_nats
 import test_order
 import test_publish
+import test_reboot
+import test_recipes
 import test_release
 import test_s3
 import test_sequences
@@ -30,6 +35,9 @@ AT_ONCE = 5
 TESTS: dict[str, Callable[[Lab], None]] = {
     f"{module.__name__}.{name}": function
     for module in [
+        test_cluster,
+        test_recipes,
+        test_reboot,
         test_release,
         test_publish,
         test_agent,
@@ -41,7 +49,7 @@ TESTS: dict[str, Callable[[Lab], None]] = {
         test_s3,
     ]
     for name, function in vars(module).items()
-    if name.startswith("test_")
+    if name.startswith(("test_", "slow_test_"))
 }
 TESTS = test_sequences.TESTS | TESTS | test_upgrade.TESTS | test_mixed.TESTS
 
@@ -70,7 +78,9 @@ def main(words: list[str]) -> int:
     if words[:1] == ["--inside"]:
         inside(words[1])
         return 0
-    names = [name for name in TESTS if not words or any(word in name for word in words)]
+    names = [name for name in TESTS if any(word in name for word in words or [""])]
+    if not any("slow_test" in word for word in words):
+        names = [name for name in names if "slow_test" not in name]
     with ThreadPoolExecutor(AT_ONCE) as pool:
         passed = sum(pool.map(passes, names))
     print(f"{passed} of {len(names)} passed")

@@ -1,0 +1,2 @@
+role: database
+address: 192.0.2.20

@@ -1,0 +1,2 @@
+role: balancer
+address: 192.0.2.10

@@ -1,0 +1,2 @@
+role: web
+address: 192.0.2.11
