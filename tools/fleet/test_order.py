@@ -52,6 +52,9 @@ def test_groups_go_in_order_and_a_failed_host_stays_drained(lab: Lab) -> None:
     lab.strata("deploy", "--yes").exits(1).says("a step `after` on `web1`", "unfit", "stays drained", "2 not started")
     assert (take_log(balancer), second.version()) == ("drain web1", 1)
     first.strata("status").exits(4).says("drained")
+    for part in ["--node=web2", "--only=file.*"]:
+        lab.strata("deploy", "--yes", part).exits(1).says("all other hosts of its group are drained: `web1`")
+    assert (take_log(balancer), second.version()) == ("", 1)
     first.path("/srv/unfit").unlink()
 
     # The next try is killed after its run, and the last one has no change left there.
@@ -77,4 +80,4 @@ def test_a_host_without_a_group_or_a_connection_can_stop_all(lab: Lab) -> None:
 
     site = lab.site / "strata.toml"
     site.write_text(site.read_text().replace('on = "balancer"', 'on = "balancers"'))
-    lab.strata("deploy", "--yes").exits(2).says("no group `balancers`", "in the group `web`")
+    lab.strata("deploy", "--yes").exits(2).says("there is no group `balancers`")

@@ -66,6 +66,15 @@ impl<'c> Footprint<'c> {
         self.patterns.iter().any(|pattern| pattern.matches(path))
     }
 
+    /// Like [`Self::may_read`], but leaves out the calls that could read any file of their module.
+    pub fn names(&self, path: &str) -> bool {
+        let is_whole_module = |pattern: &PathPattern| {
+            let mut modules = self.configuration.modules.iter();
+            pattern.end.is_empty() && modules.any(|it| pattern.start == joined(&it.directory, ""))
+        };
+        self.patterns.iter().any(|pattern| pattern.matches(path) && !is_whole_module(pattern))
+    }
+
     /// Whether the modules of two configurations differ only in comments, spaces and blank lines.
     pub fn is_same_code(&self, other: &Footprint<'_>) -> bool {
         let own = self.files().map(|it| (it.file.name(), tokens(it)));

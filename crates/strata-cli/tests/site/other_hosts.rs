@@ -60,6 +60,29 @@ fn each_side_has_its_own_facts() {
 }
 
 #[test]
+fn inputs_that_git_lacks_are_no_all_clear() {
+    let Some(site) = cluster() else { return };
+    site.run(r#"echo 'output "keys" { value = fileset("keys", "*.key") }' >keys.hcl"#);
+    site.run(
+        r"printf 'web3.yaml\n*.key\n*.log\n' >.gitignore; mkdir keys; touch keys/README; commit",
+    );
+    site.says(0, "touch facts/.old.log keys/old.log; strata diff", "no host changes");
+    site.says(1, "touch keys/a.key; strata diff", "does not track: `keys/a.key`");
+    site.run(ADD_WEB3);
+    site.says(1, "rm keys/a.key; strata diff", "does not track: `facts/web3.yaml`");
+    site.says(1, "cp -R facts ~/saved; strata diff --facts ~/saved", "/saved`");
+}
+
+#[test]
+fn broken_groups_fail_without_a_connection() {
+    let Some(site) = cluster() else { return };
+    site.says(1, "strata deploy --plan --node web3 --fact role=web --ssh false", "1 unreachable");
+    site.says(4, "echo 'role: mail' >facts/mail1.yaml; strata lint --catalogs", "in no group");
+    site.run(r#"sed -i 's/on = "balancer"/on = "balancr"/' strata.toml"#);
+    site.says(2, "strata lint", "there is no group `balancr`");
+}
+
+#[test]
 fn all_commands_list_the_same_hosts() {
     let Some(site) = cluster() else { return };
     site.run(

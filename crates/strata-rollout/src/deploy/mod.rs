@@ -18,7 +18,7 @@ mod batches;
 mod cipher;
 mod host;
 mod host_run;
-mod lockout;
+mod local_mark;
 mod machine;
 mod managed;
 mod order;
@@ -263,6 +263,7 @@ impl<'c> Deployment<'c> {
                 target.failure = Some(Failure::of_shared_machine(names));
             }
         }
+        self.guard_groups(targets);
     }
 
     fn visit(&self, target: &mut Target, stage: Stage) {
@@ -274,6 +275,7 @@ impl<'c> Deployment<'c> {
             self.apply_with_steps(target)
         };
         target.failure = result.err();
+        self.remember_drain(target);
         // An outdated plan is replaced with a new one.
         if target.stage == Stage::Planned {
             self.plan_steps(target);

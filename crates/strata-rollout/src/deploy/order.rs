@@ -7,8 +7,9 @@
 //! The *mark* is a file on the host. It makes the host due until a deployment has come to the end, so the one after
 //! a kill enables a host that has no changes left.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use super::local_mark::LocalMark;
 use super::protocol::{Answer, Request};
 use super::ssh::Sharing;
 use super::{Batch, Deployment, Failure, Stage, Target};
@@ -73,6 +74,50 @@ impl Deployment<'_> {
         }
     }
 
+    pub(super) fn remember_drain(&self, target: &mut Target) {
+        let mark = LocalMark::of_drain(&target.name, &self.options);
+        if target.is_drained {
+            if let Err(error) = mark.set() {
+                target.note(&format!("a deployment without it will not know of this: {error}"));
+            }
+        } else if target.failure.is_none() {
+            mark.clear(&mut target.notes);
+        }
+    }
+
+    /// Warns of the hosts that stay drained, and refuses to drain the last one of their group.
+    pub(super) fn guard_groups(&self, targets: &mut [Target]) {
+        for group in self.options.groups.iter().filter(|group| group.has_steps()) {
+            let selected: BTreeMap<_, _> = targets.iter().map(|it| (&it.name, it)).collect();
+            let stays_drained = |name: &&String| match selected.get(name) {
+                Some(target) if target.failure.is_none() => {
+                    target.is_drained && !target.takes_steps
+                }
+                _ => LocalMark::of_drain(name, &self.options).is_set(),
+            };
+            let drained = group.hosts.iter().filter(stays_drained);
+            let drained: Vec<_> = drained.map(|name| format!("`{name}`")).collect();
+            if drained.is_empty() {
+                continue;
+            }
+            let names = drained.join(", ");
+            for target in targets.iter_mut().filter(|it| group.hosts.contains(&it.name)) {
+                if !target.takes_steps || target.is_drained || target.failure.is_some() {
+                    continue;
+                }
+                if drained.len() + 1 < group.hosts.len() {
+                    target.note(&format!("still drained in its group: {names}"));
+                } else {
+                    target.forget_events();
+                    target.failure = Some(Failure::Refused(format!(
+                        "all other hosts of its group are drained: {names}\n\
+                         help: deploy to one of those first, without `--only`"
+                    )));
+                }
+            }
+        }
+    }
+
     pub(super) fn apply_with_steps(&self, target: &mut Target) -> Result<(), Failure> {
         if !target.takes_steps {
             return self.apply_to_host(target);
@@ -93,6 +138,9 @@ impl Deployment<'_> {
             self.ask(&target.name, &Request::Mark(false))
                 .map_err(|it| unfinished("removing its mark", &it))?;
             target.is_drained = false;
+            if was_drained {
+                target.note("it was drained, and has had the steps `after` now");
+            }
         }
         Ok(())
     }

@@ -8,7 +8,7 @@ use strata_apply::Diffs;
 use strata_manifest::bundle;
 use strata_value::Map;
 
-use super::lockout::LockoutMark;
+use super::local_mark::LocalMark;
 use super::protocol::{Answer, Ending, Hello, Request, RunRequest};
 use super::ssh::{Route, Session, Sharing};
 use super::target::Compiled;
@@ -23,7 +23,7 @@ const MAX_OUTDATED_PLANS: usize = 5;
 impl Deployment<'_> {
     /// Checks the machine, gathers its facts and compiles. It plans too, if anything depends on that.
     pub(super) fn survey_host(&self, target: &mut Target) -> Result<(), Failure> {
-        let mark = LockoutMark::of(&target.name, &self.options);
+        let mark = LocalMark::of_lockout(&target.name, &self.options);
         let may_be_locked_out = mark.is_set();
         let first = if may_be_locked_out { Sharing::Never } else { Sharing::AsConfigured };
         let (mut session, hello, sharing) = self.connect(target, first, &mark)?;
@@ -59,7 +59,7 @@ impl Deployment<'_> {
 
     /// Applies the bundle, and checks that the user can still get in.
     pub(super) fn apply_to_host(&self, target: &mut Target) -> Result<(), Failure> {
-        let mark = LockoutMark::of(&target.name, &self.options);
+        let mark = LocalMark::of_lockout(&target.name, &self.options);
         let was_marked = mark.is_set();
         let (mut session, hello, sharing) = self.connect(target, Sharing::Never, &mark)?;
         self.check_machine(target, &hello)?;
@@ -111,7 +111,7 @@ impl Deployment<'_> {
         &self,
         target: &mut Target,
         sharing: Sharing,
-        mark: &LockoutMark,
+        mark: &LocalMark,
     ) -> Result<(Session, Hello, Sharing), Failure> {
         match self.open(target, sharing) {
             Ok((session, hello)) => Ok((session, hello, sharing)),

@@ -28,7 +28,7 @@ pub(super) fn lint(
     let (hosts, selected) = super::hosts(workspace, None, options.catalogs)?;
     let mut of_listing = Diagnostics::new();
     if options.catalogs && selected.is_none() && matches!(project, Project::Manifest { .. }) {
-        of_listing = listing_errors(&workspace.facts_path()?, &hosts);
+        of_listing = listing_errors(&workspace.facts_path()?, &hosts, &workspace.settings);
     }
 
     let outside = workspace.outside();

@@ -12,7 +12,8 @@ use strata_site::layered::Reading;
 use strata_site::lint::RunCheck;
 use strata_value::{Map, Value};
 
-use crate::compile::HostFinder;
+use crate::Settings;
+use crate::compile::{HostFinder, ProjectHost};
 use crate::hosts::is_fleet;
 
 pub(super) struct Refusals<'r> {
@@ -63,10 +64,10 @@ impl RunCheck for Refusals<'_> {
     }
 }
 
-/// Lists the hosts as `publish` does. It names a file after each, so it is stricter than a site.
+/// Lists the hosts as `publish` and `deploy` do. They need a file name and a group for each, so they are stricter than a site.
 ///
 /// The errors have no locations. `known` are the hosts that the site has found in `path`.
-pub(super) fn listing_errors(path: &Path, known: &[Facts]) -> Diagnostics {
+pub(super) fn listing_errors(path: &Path, known: &[Facts], site: &Settings) -> Diagnostics {
     let mut errors = Vec::new();
     let sources = SourceMap::default();
     if is_fleet(path) {
@@ -79,6 +80,7 @@ pub(super) fn listing_errors(path: &Path, known: &[Facts]) -> Diagnostics {
                         errors.extend(failure.diagnostics);
                     }
                 }
+                errors.extend(group_errors(site, &listed, path));
             }
             Err(failure) => errors = failure.diagnostics,
         }
@@ -88,6 +90,18 @@ pub(super) fn listing_errors(path: &Path, known: &[Facts]) -> Diagnostics {
         unlocated.push(Diagnostic { primary: None, labels: Vec::new(), ..error });
     }
     unlocated
+}
+
+#[cfg(unix)]
+fn group_errors(site: &Settings, hosts: &[ProjectHost], path: &Path) -> Vec<Diagnostic> {
+    let groups = HostFinder::default().groups(site, hosts, Some(path), &SourceMap::default());
+    groups.err().map(|failure| failure.diagnostics).unwrap_or_default()
+}
+
+/// There is no `deploy` on other systems.
+#[cfg(not(unix))]
+const fn group_errors(_: &Settings, _: &[ProjectHost], _: &Path) -> Vec<Diagnostic> {
+    Vec::new()
 }
 
 fn all_facts(host: &Facts) -> Result<Map, Diagnostics> {

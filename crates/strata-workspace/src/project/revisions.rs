@@ -69,7 +69,8 @@ impl Revisions {
         let saved = saved.as_ref().filter(|_| fleets.iter().any(|fleet| fleet.lists_hosts()));
         for (side, fleet) in fleets.iter_mut().enumerate() {
             let Some(saved) = saved else { break };
-            let own = saved.hosts(side, hosts, &self.overrides)?;
+            let own = saved.hosts(side, hosts, &self.overrides);
+            let own = own.map_err(|errors| noted(errors, &format!("in {}", sides.names[side])))?;
             if !Arc::ptr_eq(&own, hosts) {
                 *fleet = open(side, &own)?;
             }
@@ -104,10 +105,7 @@ impl Revisions {
         }
         let note =
             format!("in {side}; `strata fetch modules --revision NAME` fetches for a revision");
-        let mut all = Diagnostics::new();
-        let errors = with_notes(errors.clone(), fleet.source_map());
-        all.extend(errors.into_iter().map(|error| error.note(&note)));
-        Err(all)
+        Err(noted(with_notes(errors.clone(), fleet.source_map()), &note))
     }
 
     /// Names the parts of the project whose changes git cannot show.
@@ -124,4 +122,10 @@ impl Revisions {
             }
         }
     }
+}
+
+fn noted(errors: Diagnostics, note: &str) -> Diagnostics {
+    let mut all = Diagnostics::new();
+    all.extend(errors.into_iter().map(|error| error.note(note)));
+    all
 }

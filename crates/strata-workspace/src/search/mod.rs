@@ -281,6 +281,10 @@ pub(crate) fn nothing_in(directory: &Path) -> Diagnostics {
             "pass the Puppet server's hiera.yaml with `--global-config FILE --datadir DIR`"
                 .to_owned()
         }
+        _ if directory.join("main.hcl").is_file() => {
+            "for a layered project, write a manifest and run `strata init`; `layers: []` is enough"
+                .to_owned()
+        }
         Some(above) => {
             format!("run Strata in `{0}`, or pass `--config {0}/hiera.yaml`", above.slashed())
         }

@@ -26,8 +26,10 @@ pub(crate) struct StepSettings {
 impl Reader<'_> {
     pub(super) fn groups(&mut self, value: &Value<'_>) -> Vec<GroupSettings> {
         let mut groups: Vec<GroupSettings> = Vec::new();
-        for table in self.tables(value, "start each with `[[group]]`") {
-            let group = self.group(table);
+        let tables = self.tables(value, "start each with `[[group]]`");
+        let names: Vec<_> = tables.iter().filter_map(|it| it.pointer("/name")?.as_str()).collect();
+        for table in tables {
+            let group = self.group(table, &names);
             if groups.iter().any(|it| it.name == group.name) {
                 let message = format!("there are two groups `{}`", group.name.escape_debug());
                 self.error(table.span, &message, "give each its own `name`");
@@ -37,7 +39,7 @@ impl Reader<'_> {
         groups
     }
 
-    fn group(&mut self, table: &Value<'_>) -> GroupSettings {
+    fn group(&mut self, table: &Value<'_>, names: &[&str]) -> GroupSettings {
         if !table.has_key("name") {
             self.error(table.span, "the group has no `name`", "add one, such as `name = \"web\"`");
         }
@@ -50,15 +52,15 @@ impl Reader<'_> {
                     let number = value.as_integer().map(|it| it.to_string());
                     group.batch = number.or_else(|| self.string(value).map(str::to_owned));
                 }
-                "before" => group.before = self.steps(value),
-                "after" => group.after = self.steps(value),
+                "before" => group.before = self.steps(value, names),
+                "after" => group.after = self.steps(value, names),
                 _ => self.unknown_setting(key, &["name", "where", "batch", "before", "after"]),
             }
         }
         group
     }
 
-    fn steps(&mut self, value: &Value<'_>) -> Vec<StepSettings> {
+    fn steps(&mut self, value: &Value<'_>, names: &[&str]) -> Vec<StepSettings> {
         let mut steps = Vec::new();
         for table in self.tables(value, "write `[{ run = \"COMMAND\" }]`") {
             if !table.has_key("run") {
@@ -68,12 +70,21 @@ impl Reader<'_> {
             for (key, value) in self.entries(table) {
                 match &*key.name {
                     "run" => self.string(value).unwrap_or_default().clone_into(&mut step.command),
-                    "on" => step.group = self.string(value).map(str::to_owned),
+                    "on" => step.group = self.name_of_group(value, names),
                     _ => self.unknown_setting(key, &["run", "on"]),
                 }
             }
             steps.push(step);
         }
         steps
+    }
+
+    fn name_of_group(&mut self, value: &Value<'_>, names: &[&str]) -> Option<String> {
+        let name = self.string(value)?;
+        if !names.contains(&name) {
+            let message = format!("there is no group `{}`", name.escape_debug());
+            self.error(value.span, &message, "write the `name` of a `[[group]]`");
+        }
+        Some(name.to_owned())
     }
 }

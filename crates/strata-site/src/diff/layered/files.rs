@@ -4,7 +4,7 @@
 //! functions name. No path leaves a module or follows a link, so any other file is not an input.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use strata_files::Changes;
 use strata_files::path::PathExt as _;
@@ -89,15 +89,34 @@ pub(super) fn account(
 
 /// Names the files that were read, and that are the same on both sides only because git does not have them.
 pub(super) fn add_untracked(new: &LayeredFleet, changes: &Changes, ledger: &mut Ledger<'_>) {
-    if !changes.has_working_tree || changes.untracked.is_empty() {
+    if !changes.has_working_tree {
         return;
     }
+    let mut add = |path: &Path| {
+        ledger.add_gap(Gap::Untracked, from_root(&path.slashed(), changes).slashed());
+    };
     let untracked: BTreeSet<_> = changes.untracked.iter().map(Path::new).collect();
-    for name in new.sources.names() {
-        let file = new.files.identity(&name);
-        if let Some(around) = Path::new(&file).ancestors().find(|it| untracked.contains(it)) {
-            ledger.add_gap(Gap::Untracked, from_root(&around.slashed(), changes).slashed());
+    let untracked_around = |file: &Path| file.ancestors().find_map(|it| untracked.get(it).copied());
+    for host in new.inventory().iter().flat_map(|it| it.hosts()) {
+        let file = PathBuf::from(new.files.identity(&host.file));
+        if !file.starts_with(&changes.root) {
+            add(file.parent().unwrap_or(&file));
+        } else if let Some(around) = untracked_around(&file) {
+            add(around);
         }
+    }
+    if untracked.is_empty() {
+        return;
+    }
+    for name in new.sources.names() {
+        if let Some(around) = untracked_around(new.files.identity(&name).as_ref()) {
+            add(around);
+        }
+    }
+    // Without a change, no host is evaluated, so the files that functions read are not among the sources.
+    let side = Side::new(new, &[]);
+    for path in changes.untracked.iter().filter(|it| side.in_code(it, Footprint::names)) {
+        add(path.as_ref());
     }
 }
 

@@ -24,7 +24,8 @@ impl HostFinder {
         if site.groups.is_empty() {
             return Ok(Vec::new());
         }
-        let known = self.known(from, sources)?;
+        // `--fact` is only for the selected hosts.
+        let known = Self { select: self.select.clone(), ..Self::default() }.known(from, sources)?;
         let names: BTreeSet<_> = selected.iter().map(|it| &it.name).collect();
         let others = known.iter().filter(|it| !names.contains(&it.name));
         let mut left: Vec<_> = selected.iter().chain(others).collect();
@@ -76,10 +77,9 @@ fn with_steps(
         let runners = all.iter().zip(members).find(|(it, _)| it.name == *name);
         step.hosts.extend(runners.into_iter().flat_map(|(_, hosts)| hosts.iter().cloned()));
         if step.hosts.is_empty() {
-            let error = Diagnostic::error("site-setting", format!("no group `{name}` has a host"));
-            return Err(error
-                .hint("let `on` name a group, and save the facts of its hosts")
-                .into());
+            let message = format!("the group `{name}` has no host to run a step on");
+            let error = Diagnostic::error("site-setting", message);
+            return Err(error.hint("check its `where`, and save the facts of its hosts").into());
         }
         Ok(step)
     };

@@ -1,7 +1,4 @@
-//! Remembers the hosts that a deployment may have locked its user out of.
-//!
-//! Such a host cannot say so itself, and on the next try it looks like one that is switched off. So this
-//! side makes a file before each run, and removes it once a new connection has worked.
+//! Remembers on this side what the next deployment cannot ask a host.
 
 use std::fs;
 use std::io::{self, ErrorKind};
@@ -9,11 +6,23 @@ use std::path::PathBuf;
 
 use super::DeployOptions;
 
-pub(super) struct LockoutMark(Option<PathBuf>);
+/// An empty file in the state directory.
+pub(super) struct LocalMark(Option<PathBuf>);
 
-impl LockoutMark {
-    pub(super) fn of(host: &str, options: &DeployOptions) -> Self {
-        let name = crate::sha256(format!("{}\n{host}", options.site).as_bytes());
+impl LocalMark {
+    /// A host that has locked the user out looks like one that is switched off. So this is set before
+    /// each run, and cleared once a new connection has worked.
+    pub(super) fn of_lockout(host: &str, options: &DeployOptions) -> Self {
+        Self::of(host, options)
+    }
+
+    /// A host that is not selected gets no connection. This says that it was drained when it was last seen.
+    pub(super) fn of_drain(host: &str, options: &DeployOptions) -> Self {
+        Self::of(&format!("{host}\ndrained"), options)
+    }
+
+    fn of(subject: &str, options: &DeployOptions) -> Self {
+        let name = crate::sha256(format!("{}\n{subject}", options.site).as_bytes());
         Self(options.state.as_ref().map(|directory| directory.join(name)))
     }
 
