@@ -1,10 +1,15 @@
-//! The error that stops reading. Its message never quotes a string, which may be a secret.
+//! A syntax error. Its message never quotes a string, which may be a secret.
 
 use std::ops::Range;
 
 use strata_diagnostics::{Diagnostic, SourceFile};
 
 use crate::MAX_DEPTH;
+
+/// After so many errors, the rest of a file is not read.
+pub(crate) const MAX_ERRORS: usize = 100;
+
+const LIMIT: &str = "puppet-limit";
 
 pub(crate) type Result<T> = std::result::Result<T, Error>;
 
@@ -13,19 +18,24 @@ pub(crate) struct Error {
     diagnostic: Box<Diagnostic>,
     range: Range<usize>,
     opening: Option<usize>,
+    /// Whether it only says that the file has too few or too many closing brackets.
+    pub is_of_balance: bool,
+    /// Whether it is unknown where the code goes on.
+    pub hides_rest: bool,
 }
 
 impl Error {
     pub(crate) fn new(range: Range<usize>, message: impl Into<String>) -> Self {
-        Self {
-            diagnostic: Diagnostic::error("puppet-syntax", message).into(),
-            range,
-            opening: None,
-        }
+        Self::of(Diagnostic::error("puppet-syntax", message), range)
+    }
+
+    fn of(diagnostic: Diagnostic, range: Range<usize>) -> Self {
+        let diagnostic = diagnostic.into();
+        Self { diagnostic, range, opening: None, is_of_balance: false, hides_rest: false }
     }
 
     pub(crate) fn limit(range: Range<usize>, message: String) -> Self {
-        Self { diagnostic: Diagnostic::error("puppet-limit", message).into(), range, opening: None }
+        Self::of(Diagnostic::error(LIMIT, message), range)
     }
 
     pub(crate) fn too_deep(at: usize) -> Self {
@@ -40,6 +50,18 @@ impl Error {
     pub(crate) fn hint(mut self, hint: impl Into<String>) -> Self {
         self.diagnostic.hint = Some(hint.into());
         self
+    }
+
+    pub(crate) fn hiding_rest(self) -> Self {
+        Self { hides_rest: true, ..self }
+    }
+
+    pub(crate) fn is_limit(&self) -> bool {
+        self.diagnostic.code == LIMIT
+    }
+
+    pub(crate) const fn start(&self) -> usize {
+        self.range.start
     }
 
     pub(crate) fn opened_at(self, offset: usize) -> Self {

@@ -1,11 +1,13 @@
 //! Splits Puppet code into tokens ("Lexical Structure" in the Puppet language specification).
 
+mod recovery;
 mod strings;
 mod template;
 
 use crate::Language;
 use crate::error::{Error, Result};
 use crate::tree::{Expr, Kind};
+pub(crate) use recovery::tokenize_leniently;
 
 /// The last token is `Absent`.
 pub(crate) fn tokenize(text: &str, language: Language) -> Result<Vec<Expr<'_>>> {
@@ -42,6 +44,8 @@ struct Lexer<'a> {
     after_heredocs: Option<usize>,
     open_tag: Option<usize>,
     depth: u32,
+    /// Whether the end of the text closes all strings.
+    is_cut: bool,
 }
 
 impl<'a> Lexer<'a> {
@@ -77,10 +81,13 @@ impl<'a> Lexer<'a> {
                     self.line_start = self.at;
                 }
                 rest @ [b'#', ..] => self.at += memchr::memchr(b'\n', rest).unwrap_or(rest.len()),
-                [b'/', b'*', ..] => match self.rest()[2..].find("*/") {
-                    Some(len) => self.at += len + 4,
-                    None => return Err(Error::unclosed(self.at..self.at + 2, "comment", "*/")),
-                },
+                [b'/', b'*', ..] => {
+                    let Some(len) = self.rest()[2..].find("*/") else {
+                        let error = Error::unclosed(self.at..self.at + 2, "comment", "*/");
+                        return Err(error.hiding_rest());
+                    };
+                    self.at += len + 4;
+                }
                 [0x80..=0xff, ..] if self.rest().starts_with(is_blank) => {
                     self.at = self.text.len() - self.rest().trim_start_matches(is_blank).len();
                 }
@@ -96,7 +103,7 @@ impl<'a> Lexer<'a> {
             [b'0'..=b'9', ..] => self.number()?,
             [b'$', ..] => self.variable(),
             [quote @ (b'\'' | b'"'), ..] => self.quoted(*quote)?,
-            [b'@', b'(', ..] => self.heredoc()?,
+            [b'@', b'(', ..] => self.heredoc().map_err(Error::hiding_rest)?,
             [b'%', b'>', ..] | [b'-', b'%', b'>', ..] if self.open_tag.is_some() => {
                 self.close_tag()?;
             }

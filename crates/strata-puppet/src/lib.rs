@@ -39,6 +39,7 @@ mod ruby;
 mod signatures;
 mod slice;
 mod statements;
+pub mod symbols;
 mod texts;
 mod tree;
 mod validate;
@@ -86,15 +87,27 @@ pub enum Language {
 
 /// Reads one file.
 ///
-/// Fails at the first syntax error (`puppet-syntax`) or exceeded limit (`puppet-limit`). Ruby and
+/// Fails with its syntax errors (`puppet-syntax`), or at an exceeded limit (`puppet-limit`). Ruby and
 /// ERB are parsed only if their words show that they may look up a key or a variable.
 pub fn read(file: &SourceFile, language: Language) -> Result<Signatures, Diagnostics> {
-    let root = parse(file.text(), language).map_err(|error| error.locate(file))?;
+    let root = parse(file.text(), language).map_err(|all| {
+        let mut errors = Diagnostics::new();
+        errors.extend(all.into_iter().map(|error| error.locate(file)));
+        errors
+    })?;
     let mut found = collect::signatures(file, &root, language);
     if !matches!(language, Language::Erb | Language::Ruby) {
         found.refusals = validate::refusals(file, &root, language);
     }
     Ok(found)
+}
+
+/// Finds the classes and the defined types in a manifest that has syntax errors. They may lack parameters.
+pub fn read_definitions(file: &SourceFile) -> Signatures {
+    let root = parser::parse_leniently(file.text(), Language::Manifest).root;
+    let Signatures { classes, defined_types, .. } =
+        collect::signatures(file, &root, Language::Manifest);
+    Signatures { classes, defined_types, ..Signatures::default() }
 }
 
 /// Whether two manifests differ only in their comments and in spaces that mean nothing.
@@ -106,11 +119,11 @@ pub fn is_same_code(old: &str, new: &str) -> bool {
     old.len() == new.len() && old.iter().zip(&new).all(|(old, new)| old.is(new.kind, &new.text))
 }
 
-fn parse(text: &str, language: Language) -> error::Result<tree::Expr<'_>> {
-    match language {
-        Language::Erb | Language::Ruby => {
-            ruby::calls::as_puppet(text, || ruby::parse_text(text, language))
-        }
-        Language::Manifest | Language::Plan | Language::Epp => parser::parse(text, language),
+fn parse(text: &str, language: Language) -> Result<tree::Expr<'_>, Vec<error::Error>> {
+    if matches!(language, Language::Erb | Language::Ruby) {
+        let root = ruby::calls::as_puppet(text, || ruby::parse_text(text, language));
+        return root.map_err(|error| vec![error]);
     }
+    let parser::Recovered { root, errors, .. } = parser::parse_leniently(text, language);
+    if errors.is_empty() { Ok(root) } else { Err(errors) }
 }

@@ -1,27 +1,30 @@
 //! Finds the names in code that lead nowhere, without running it.
 //!
-//! Only literal names count. One that the file tests with `defined` or `find_template` is left alone.
+//! Only literal names count. One that the file tests with `defined` or `find_template` is left alone. So is one
+//! that the lines around a syntax error may explain.
 
 use std::sync::Arc;
 
 use hashbrown::HashSet;
-use strata_diagnostics::{Diagnostic, Diagnostics, Span, did_you_mean};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span, did_you_mean};
 use strata_value::{Key, Value};
 
 use crate::agent::sources::name_in_module;
 use crate::ast::{
-    Call, Callable, Declaration, Definition, DefinitionKind, Expr, Form, Place, Setting, Variable,
+    Call, Callable, Declaration, Definition, DefinitionKind, Expr, Form, Manifest, Place, Setting,
+    Variable,
 };
 use crate::environment::Reads;
 use crate::environment::loader::check_placement;
 use crate::eval::Evaluator;
-use crate::eval::resource_types::{METAPARAMETERS, TypeKind};
+use crate::eval::resource_types::METAPARAMETERS;
 use crate::eval::stop::Stop;
 use crate::functions::{Effect, FileUse};
 use crate::loading::module_of;
+use crate::parser::{Recovered, parse_leniently};
 use crate::ruby::nodes::word;
 use crate::value::{flat, text_of};
-use crate::{Environment, Found, Host, Language, Question, Variables};
+use crate::{Environment, Found, Host, Language, Question, Variables, lower};
 
 /// Classes that inherit from each other would otherwise be followed forever.
 const MAX_PARENTS: usize = 16;
@@ -105,19 +108,18 @@ impl Environment {
             module: None,
             found: Vec::new(),
         };
+        let module = name.map(|it| Key::new(module_of(it)));
         match language {
             Language::Erb => {
                 if let Some(error) = file.syntax_error(language) {
                     checker.add_refusal(error);
                 }
             }
-            Language::Epp => {
-                if let Ok(template) = file.template() {
-                    checker.check_all(&parts_of(&template));
-                }
-            }
-            Language::Manifest => match file.manifest(name.map(|it| Key::new(module_of(it)))) {
-                Err(error) => checker.add_refusal(*error),
+            Language::Epp => match file.template() {
+                Ok(template) => checker.check_all(&parts_of(&template)),
+                Err(_) => checker.check_broken(file.source(), language, None),
+            },
+            Language::Manifest => match file.manifest(module) {
                 Ok(manifest) => {
                     // Puppet never loads a file such as `init-old.pp`.
                     if let Some(name) = name
@@ -126,11 +128,12 @@ impl Environment {
                     {
                         checker.add_refusal(*error);
                     }
-                    checker.check_all(&descendants(manifest.statements.iter().collect()));
-                    for definition in &manifest.definitions {
-                        checker.check_definition(definition);
-                    }
+                    checker.check_manifest(&manifest);
                 }
+                Err(error) if crate::read(file.source(), language).is_ok() => {
+                    checker.add_refusal(*error);
+                }
+                Err(_) => checker.check_broken(file.source(), language, module),
             },
             Language::Plan | Language::Ruby => {}
         }
@@ -156,6 +159,32 @@ impl Checker<'_> {
 
     fn add_refusal(&mut self, error: Diagnostic) {
         self.found.push(UnknownName { kind: NameKind::Syntax, name: String::new(), error });
+    }
+
+    fn check_manifest(&mut self, manifest: &Manifest) {
+        self.check_all(&descendants(manifest.statements.iter().collect()));
+        for definition in &manifest.definitions {
+            self.check_definition(definition);
+        }
+    }
+
+    /// Checks the parts of a file that its syntax errors leave intact.
+    fn check_broken(&mut self, file: &SourceFile, language: Language, module: Option<Key>) {
+        let Recovered { root, skipped, .. } = parse_leniently(file.text(), language);
+        if language == Language::Epp {
+            self.check_all(&parts_of(&lower::template_of_tree(file, &root)));
+        } else {
+            self.check_manifest(&lower::manifest_of_tree(file, &root, module));
+        }
+        self.found.retain(|UnknownName { name, error, .. }| {
+            let Some(label) = &error.primary else { return false };
+            let offset = label.span.start.saturating_sub(file.base()) as usize;
+            // The skipped text may set the variable, or test the name.
+            let explains = |text: &str| !name.is_empty() && text.contains(name);
+            !skipped.iter().any(|range| {
+                range.contains(&offset) || file.text().get(range.clone()).is_some_and(explains)
+            })
+        });
     }
 
     fn check_definition(&mut self, definition: &Arc<Definition>) {
@@ -332,15 +361,7 @@ impl Checker<'_> {
             }
             return None;
         };
-        match &ty.kind {
-            TypeKind::Core(core) => Some(core.keys().to_vec()),
-            TypeKind::Written(definition) => Some(parameters_of(definition)),
-            TypeKind::Ruby(_) => match environment.ruby_type(word(ty.name)) {
-                Some(file) => file.attributes(environment),
-                None => environment.vendored_attributes(word(ty.name)),
-            },
-            TypeKind::Missing(_) => None,
-        }
+        environment.attributes_of(&ty)
     }
 
     fn check_settings(&mut self, owner: &str, known: &[Key], settings: &[Setting]) {

@@ -5,31 +5,22 @@
 
 mod definitions;
 mod expressions;
+mod recovery;
 mod resources;
 mod statements;
 
 use crate::error::{Error, Result};
 use crate::tree::{Expr, Kind};
 use crate::{Language, MAX_DEPTH, lexer};
+use recovery::{Item, Recovery};
+pub(crate) use recovery::{Recovered, parse_leniently};
 
 /// One level of nesting adds up to four nodes, and a chain such as `$a.b.c` adds one for each link.
 const MAX_HEIGHT: u32 = 4 * MAX_DEPTH;
 
-/// Returns a `Block` or a `Template`.
+/// Returns a `Block` or a `Template`, or the first error.
 pub(crate) fn parse(text: &str, language: Language) -> Result<Expr<'_>> {
-    let mut parser = Parser { tokens: lexer::tokenize(text, language)?, ..Parser::default() };
-    let mut parameters = Expr::ABSENT;
-    if language == Language::Epp && parser.at("|") {
-        parameters = parser.parameters("|")?;
-    }
-    let body = parser.statements()?;
-    if parser.peek().kind != Kind::Absent {
-        return Err(parser.error("unmatched `}`").hint("remove it, or add the missing `{`"));
-    }
-    Ok(match language {
-        Language::Epp => parser.node(Kind::Template, 0, vec![parameters, body]),
-        _ => body,
-    })
+    Parser { tokens: lexer::tokenize(text, language)?, ..Parser::default() }.file(language)
 }
 
 #[derive(Default)]
@@ -41,6 +32,8 @@ struct Parser<'a> {
     depth: u32,
     /// The name of the enclosing class, followed by `::`.
     namespace: String,
+    /// Without it, the first error ends the parse.
+    recovery: Option<Recovery<'a>>,
 }
 
 type Parsed<'a> = Result<Expr<'a>>;
@@ -52,6 +45,27 @@ enum TrailingComma {
 }
 
 impl<'a> Parser<'a> {
+    fn file(&mut self, language: Language) -> Parsed<'a> {
+        let mut parameters = Expr::ABSENT;
+        if language == Language::Epp && self.at("|") {
+            parameters = self.parameters("|")?;
+        }
+        let mut body = self.statements()?;
+        while self.peek().kind != Kind::Absent {
+            let mut error = self.error("unmatched `}`").hint("remove it, or add the missing `{`");
+            error.is_of_balance = true;
+            self.tolerate(error)?;
+            self.skip();
+            for statement in self.statements()?.children {
+                body.push(statement);
+            }
+        }
+        Ok(match language {
+            Language::Epp => self.node(Kind::Template, 0, vec![parameters, body]),
+            _ => body,
+        })
+    }
+
     fn peek(&self) -> &Expr<'a> {
         &self.tokens[self.index]
     }
@@ -67,7 +81,9 @@ impl<'a> Parser<'a> {
     /// The caller has checked the token, so it is not the final one.
     fn take(&mut self) -> Expr<'a> {
         self.skip();
-        std::mem::replace(&mut self.tokens[self.index - 1], Expr::ABSENT)
+        let token = &mut self.tokens[self.index - 1];
+        // A recovery may read it again.
+        if self.recovery.is_some() { token.clone() } else { std::mem::replace(token, Expr::ABSENT) }
     }
 
     fn skip(&mut self) {
@@ -100,7 +116,7 @@ impl<'a> Parser<'a> {
     }
 
     fn close(&mut self, symbol: &str, opening: usize) -> Result<()> {
-        self.expect(symbol).map(drop).map_err(|error| error.opened_at(opening))
+        self.expect(symbol).map(drop).or_else(|error| self.tolerate(error.opened_at(opening)))
     }
 
     fn node(&self, kind: Kind, start: usize, children: Vec<Expr<'a>>) -> Expr<'a> {
@@ -122,15 +138,28 @@ impl<'a> Parser<'a> {
         let opening = self.take().range.start;
         let mut items = Vec::new();
         while !self.eat(closing) {
-            items.push(item(self)?);
+            let count = items.len();
+            match self.item(Some(opening), item)? {
+                Item::Read(item) => items.push(item),
+                Item::Skipped => {}
+                Item::Outside => return self.close(closing, opening).map(|()| items),
+            }
             if trailing == TrailingComma::Rejected
                 && self.at(",")
                 && self.second().symbol() == closing
             {
-                return Err(self.error("a trailing comma is not allowed here").hint("remove it"));
+                self.tolerate(
+                    self.error("a trailing comma is not allowed here").hint("remove it"),
+                )?;
             }
-            if !self.eat(",") && !self.at(closing) {
-                return Err(self.expected(&format!("`,` or `{closing}`")).opened_at(opening));
+            if self.eat(",") || self.at(closing) {
+                continue;
+            }
+            if items.len() > count {
+                self.tolerate(self.expected(&format!("`,` or `{closing}`")).opened_at(opening))?;
+            }
+            if !self.resume(opening) {
+                break;
             }
         }
         Ok(items)

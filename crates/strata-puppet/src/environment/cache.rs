@@ -7,11 +7,11 @@ use strata_value::Key;
 
 use super::Reads;
 
-pub(crate) struct Cache<T>(RwLock<HashMap<Key, T>>);
+pub(crate) struct Cache<T>(Arc<RwLock<HashMap<Key, T>>>);
 
 impl<T> Default for Cache<T> {
     fn default() -> Self {
-        Self(RwLock::default())
+        Self(Arc::default())
     }
 }
 
@@ -41,6 +41,11 @@ impl<T: Clone> Searches<T> {
 }
 
 impl<T: Clone> Cache<T> {
+    /// Returns a cache that fills this one too.
+    pub(crate) fn shared(&self) -> Self {
+        Self(Arc::clone(&self.0))
+    }
+
     pub(crate) fn known(&self, key: Key) -> Option<T> {
         self.0.read().unwrap_or_else(PoisonError::into_inner).get(&key).cloned()
     }

@@ -116,18 +116,30 @@ impl Environment {
         name: &str,
         reads: &mut Reads,
     ) -> Loaded<Option<Arc<Manifest>>> {
+        let Some((path, module)) = self.autoload_path(kind, name, reads) else { return Ok(None) };
+        self.manifest(&path, module, reads)
+    }
+
+    /// Returns the path of that file, and the name of its module.
+    pub(super) fn autoload_path(
+        &self,
+        kind: &str,
+        name: &str,
+        reads: &mut Reads,
+    ) -> Option<(String, Option<Key>)> {
         if !name.split("::").all(is_segment) {
-            return Ok(None);
+            return None;
         }
-        let own = path::join(&self.layout.directory, kind);
-        let own = format!("{own}/{}.pp", name.replace("::", "/"));
-        let module = match name.split_once("::") {
-            Some(("environment", _)) | None => return self.manifest(&own, None, reads),
-            Some((module, _)) => module,
-        };
-        let Some(directory) = self.module(module, reads) else { return Ok(None) };
-        let path = manifest_path(&directory, kind, name);
-        self.manifest(&path, Some(Key::new(module)), reads)
+        match name.split_once("::") {
+            Some(("environment", _)) | None => {
+                let own = path::join(&self.layout.directory, kind);
+                Some((format!("{own}/{}.pp", name.replace("::", "/")), None))
+            }
+            Some((module, _)) => {
+                let directory = self.module(module, reads)?;
+                Some((manifest_path(&directory, kind, name), Some(Key::new(module))))
+            }
+        }
     }
 
     /// Finds a Ruby file such as `lib/puppet/type/firewall.rb` in the environment or in any module.

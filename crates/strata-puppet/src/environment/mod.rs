@@ -4,6 +4,7 @@ mod ahead;
 mod cache;
 mod keys;
 pub(crate) mod loader;
+mod locate;
 pub(crate) mod main_manifest;
 mod passages;
 mod questions;
@@ -12,7 +13,7 @@ pub(crate) mod types;
 mod unset;
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_files::{FileError, Files, path};
@@ -79,9 +80,9 @@ pub struct Environment {
     /// Its address tells the types of this environment from those of others.
     token: Arc<()>,
     pub(crate) reader: Reader,
-    main: OnceLock<Loaded<MainManifest>>,
+    main: Arc<OnceLock<Loaded<MainManifest>>>,
     /// The directories of all modules, also of those that an earlier one hides.
-    module_directories: OnceLock<Vec<String>>,
+    module_directories: Arc<OnceLock<Vec<String>>>,
     /// The directory of each module, by its name.
     modules: Searches<Option<Arc<str>>>,
     definitions: Searches<Loaded<Option<Arc<Definition>>>>,
@@ -110,6 +111,8 @@ pub struct Environment {
     pub(crate) stdlib_version: OnceLock<Option<u32>>,
     types: Cache<Arc<TypeInfo>>,
     assigned: OnceLock<Assigned>,
+    /// What [`Self::variables`] has read, also before edits of other files.
+    read_for_variables: Arc<Mutex<Reads>>,
     /// These two are by the name of the type.
     pub(crate) ruby_types: Cache<Option<Arc<RubyType>>>,
     pub(crate) providers: Cache<Arc<[Arc<ParsedFile>]>>,
@@ -147,8 +150,8 @@ impl Environment {
             parsed,
             token: Arc::default(),
             reader: Reader::default(),
-            main: OnceLock::new(),
-            module_directories: OnceLock::new(),
+            main: Arc::default(),
+            module_directories: Arc::default(),
             modules: Cache::default(),
             definitions: Cache::default(),
             functions: Cache::default(),
@@ -167,6 +170,7 @@ impl Environment {
             stdlib_version: OnceLock::new(),
             types: Cache::default(),
             assigned: OnceLock::new(),
+            read_for_variables: Arc::default(),
             ruby_types: Cache::default(),
             providers: Cache::default(),
             missing_files: Cache::default(),
@@ -176,6 +180,31 @@ impl Environment {
             recordings: Recordings::default(),
             sizes: Mutex::default(),
         }
+    }
+
+    /// Returns the environment after an edit that adds and removes no file, and leaves alone the main manifest,
+    /// the type aliases and all `.rb` files. It keeps what it knows about those.
+    #[must_use]
+    pub fn after_edit(&self, files: Arc<dyn Files>, parsed: Arc<ParsedFiles>) -> Self {
+        Self {
+            token: Arc::clone(&self.token),
+            main: Arc::clone(&self.main),
+            module_directories: Arc::clone(&self.module_directories),
+            modules: self.modules.shared(),
+            module_paths: self.module_paths.shared(),
+            plugins: self.plugins.shared(),
+            missing_files: self.missing_files.shared(),
+            ruby_types: self.ruby_types.shared(),
+            providers: self.providers.shared(),
+            read_for_variables: Arc::clone(&self.read_for_variables),
+            ..Self::with_parsed_files(self.layout.clone(), files, parsed)
+        }
+    }
+
+    /// Whether a result of [`Self::variables`] so far may depend on a class or a template in this file.
+    pub fn has_read_for_variables(&self, file: &str) -> bool {
+        let reads = self.read_for_variables.lock().unwrap_or_else(PoisonError::into_inner);
+        reads.iter().filter_map(|it| it.as_str()).any(|it| path::clean(it) == path::clean(file))
     }
 
     /// Where the code is.

@@ -1,6 +1,6 @@
 //! Questions that need only a part of the code: one variable, or the classes that one body declares.
 
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, OnceLock, PoisonError};
 
 use hashbrown::HashSet;
 use strata_diagnostics::{Diagnostics, Span};
@@ -170,7 +170,10 @@ impl Environment {
             if selection.needs.classes {
                 evaluator = Evaluator::new(self, host, false);
             }
-            run_main(&mut evaluator, main, &selection, node)?;
+            let ending = run_main(&mut evaluator, main, &selection, node);
+            let all_reads = self.read_for_variables.lock();
+            all_reads.unwrap_or_else(PoisonError::into_inner).extend(&evaluator.log.reads);
+            ending?;
             if is_top {
                 evaluator.scopes.current = TOP;
             }

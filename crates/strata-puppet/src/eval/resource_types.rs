@@ -178,6 +178,22 @@ impl Environment {
         })
     }
 
+    /// Lists the attributes of a type, if they are certain. Some metaparameters may be among them.
+    pub(crate) fn attributes_of(&self, ty: &ResourceType) -> Option<Vec<Key>> {
+        let name = ty.name.as_str()?;
+        match &ty.kind {
+            TypeKind::Core(core) => Some(core.keys().to_vec()),
+            TypeKind::Written(definition) => {
+                Some(definition.code.parameters().iter().map(|it| it.name).collect())
+            }
+            TypeKind::Ruby(_) => match self.ruby_type(name) {
+                Some(file) => file.attributes(self),
+                None => self.vendored_attributes(name),
+            },
+            TypeKind::Missing(_) => None,
+        }
+    }
+
     fn find_type(&self, name: &str, reads: &mut Reads) -> Loaded<Option<TypeKind>> {
         if let Some(core) = CORE.iter().chain([&STAGE, &TIDY]).find(|core| core.name == name) {
             return Ok(Some(TypeKind::Core(core)));
@@ -195,6 +211,12 @@ impl Environment {
         let definition = self.definition(Key::new(name), reads)?;
         Ok(definition.filter(|it| it.kind == DefinitionKind::Define).map(TypeKind::Written))
     }
+}
+
+/// Lists the types that come with Puppet.
+#[cfg(test)]
+pub(crate) fn built_in_types() -> impl Iterator<Item = &'static str> {
+    CORE.iter().chain([&STAGE, &TIDY]).map(|core| core.name).chain(VENDORED.split(' '))
 }
 
 fn lower_case(name: Key) -> String {

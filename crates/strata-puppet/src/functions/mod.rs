@@ -205,6 +205,17 @@ pub(crate) fn is_builtin(name: &str) -> bool {
     core_function(name).is_some() || stdlib::kept_function(name).is_some()
 }
 
+/// Lists Puppet's own functions.
+#[cfg(test)]
+pub(crate) fn core_names() -> impl Iterator<Item = &'static str> {
+    CORE.into_iter().chain([unevaluated::CORE]).flatten().map(|builtin| builtin.name)
+}
+
+/// Lists the functions of stdlib that Strata knows without its files.
+pub(crate) fn stdlib_names() -> impl Iterator<Item = &'static str> {
+    stdlib::entries().map(|builtin| builtin.name).filter(|it| stdlib::kept_function(it).is_some())
+}
+
 fn core_function(name: &str) -> Option<&'static Builtin> {
     static BY_NAME: LazyLock<Builtins> = LazyLock::new(|| by_name(&CORE));
     BY_NAME.get(name).copied()

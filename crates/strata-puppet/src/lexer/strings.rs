@@ -63,6 +63,7 @@ impl Lexer<'_> {
             let text = style.decode(raw, start == opening);
             let kind = match (self.bytes(), style.quote) {
                 ([b'$', ..], _) => more,
+                ([], Some(_)) if self.is_cut => last,
                 ([], Some(_)) => {
                     let quote = opening..opening + 1;
                     return Err(Error::unclosed(quote.clone(), "string", &self.text[quote]));
@@ -106,10 +107,11 @@ impl Lexer<'_> {
         }
         self.depth -= 1;
         // `${x}`, `${x[0]}` and `${x.f}` name a variable.
+        let is_closed = self.text[..self.at].ends_with('}');
+        let may_follow = |next: &Expr<'_>| next.symbol() == "." || next.is(Kind::Symbol, "[");
         if let [head, rest @ ..] = &mut self.tokens[first..]
-            && self.text[..self.at].ends_with('}')
             && matches!(head.kind, Kind::Name | Kind::Word | Kind::Number | Kind::Keyword)
-            && rest.first().is_none_or(|next| next.symbol() == "." || next.is(Kind::Symbol, "["))
+            && if is_closed { rest.first().is_none_or(may_follow) } else { self.is_cut }
         {
             head.kind = Kind::Variable;
         }

@@ -69,7 +69,7 @@ impl Lexer<'_> {
         let mut candidates = rest.match_indices("%>").map(|(end, _)| &rest[..end]);
         let comment = candidates
             .find(|comment| !comment.ends_with('%'))
-            .ok_or_else(|| Error::unclosed(self.at..self.at + 3, "comment", "%>"))?;
+            .ok_or_else(|| Error::unclosed(self.at..self.at + 3, "comment", "%>").hiding_rest())?;
         self.at += comment.len() + 2;
         Ok(comment.ends_with('-'))
     }

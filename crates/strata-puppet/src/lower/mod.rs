@@ -38,8 +38,11 @@ pub(crate) fn manifest_of_tree(
 
 /// Reads an EPP template.
 pub(crate) fn template(file: &SourceFile) -> Result<Callable, Box<Diagnostic>> {
-    let root = parse(file, Language::Epp)?;
-    Ok(Lowering { file, module: None, manifest: Manifest::default() }.callable(&root))
+    Ok(template_of_tree(file, &parse(file, Language::Epp)?))
+}
+
+pub(crate) fn template_of_tree(file: &SourceFile, root: &Node<'_>) -> Callable {
+    Lowering { file, module: None, manifest: Manifest::default() }.callable(root)
 }
 
 fn parse(file: &SourceFile, language: Language) -> Result<Node<'_>, Box<Diagnostic>> {

@@ -1,7 +1,7 @@
 //! Resources, their defaults and overrides, and collectors.
 
 use super::statements::is_statement_function;
-use super::{Parsed, Parser};
+use super::{Item, Parsed, Parser};
 use crate::error::{Error, Result};
 use crate::tree::{Expr, Kind};
 
@@ -39,27 +39,27 @@ impl<'a> Parser<'a> {
         if untitled && !head.is(Kind::Name, "class") {
             return self.without_title(head, opening);
         }
-        let mut children = vec![head, self.body()?];
+        let mut children = vec![head, self.body(opening)?];
         while self.eat(";") && !self.at("}") {
-            children.push(self.body()?);
+            children.push(self.body(opening)?);
         }
         self.close("}", opening)?;
         Ok(self.node_of(Kind::Resource, children))
     }
 
-    fn body(&mut self) -> Parsed<'a> {
+    fn body(&mut self, opening: usize) -> Parsed<'a> {
         let title = self.expression()?;
         if !self.eat(":") {
-            return Err(self.expected("`:` after the resource title"));
+            self.tolerate(self.expected("`:` after the resource title"))?;
         }
-        let children = self.attributes(vec![title])?;
+        let children = self.attributes(vec![title], opening)?;
         Ok(self.node_of(Kind::Body, children))
     }
 
     fn without_title(&mut self, head: Expr<'a>, opening: usize) -> Parsed<'a> {
         let head_kind = head.kind;
         let is_call = is_statement_function(&head);
-        let mut children = self.attributes(vec![head])?;
+        let mut children = self.attributes(vec![head], opening)?;
         self.close("}", opening)?;
         let kind = match head_kind {
             Kind::Type => Kind::Defaults,
@@ -85,20 +85,37 @@ impl<'a> Parser<'a> {
         let mut children = vec![head, query];
         let opening = self.start();
         if self.eat("{") {
-            children = self.attributes(children)?;
+            children = self.attributes(children, opening)?;
             self.close("}", opening)?;
         }
         Ok(Expr { text: bracket.text, ..self.node(Kind::Collector, start, children) })
     }
 
     /// Appends to `children`. The grammar allows a comma before the first attribute.
-    fn attributes(&mut self, mut children: Vec<Expr<'a>>) -> Result<Vec<Expr<'a>>> {
+    fn attributes(&mut self, mut children: Vec<Expr<'a>>, opening: usize) -> Result<Vec<Expr<'a>>> {
         let at_end = |parser: &Self| matches!(parser.peek().symbol(), "}" | ";");
         self.eat(",");
         while !at_end(self) {
-            children.push(self.attribute()?);
-            if !self.eat(",") && !at_end(self) {
-                return Err(self.expected("`,` or `}` after the attribute"));
+            let first = self.index;
+            let attribute = self.item(Some(opening), Self::attribute)?;
+            let is_read = matches!(attribute, Item::Read(_));
+            match attribute {
+                Item::Read(attribute) => children.push(attribute),
+                // An editor completes the name.
+                Item::Skipped if self.tokens[first].kind == Kind::Name => {
+                    children.push(Expr { kind: Kind::Attribute, ..self.tokens[first].clone() });
+                }
+                Item::Skipped => {}
+                Item::Outside => break,
+            }
+            if self.eat(",") || at_end(self) {
+                continue;
+            }
+            if is_read {
+                self.tolerate(self.expected("`,` or `}` after the attribute"))?;
+            }
+            if !self.resume(opening) {
+                break;
             }
         }
         Ok(children)

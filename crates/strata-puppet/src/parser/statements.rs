@@ -1,6 +1,7 @@
 //! Blocks, assignments and conditionals.
 
-use super::{Parsed, Parser, TrailingComma, chain};
+use super::{Item, Parsed, Parser, TrailingComma, chain};
+use crate::error::Result;
 use crate::tree::{Expr, Kind};
 
 /// The functions that need no parentheses ("Statement calls" in Puppet's "Function calls").
@@ -25,23 +26,30 @@ impl<'a> Parser<'a> {
         let start = self.start();
         let mut statements = Vec::new();
         while !self.at("}") && self.peek().kind != Kind::Absent {
-            if !statements.is_empty() {
-                self.eat(";");
-            }
-            let mut statement = self.assignment()?;
-            if let Some(function) = statements.pop_if(|last| is_statement_function(last)) {
-                statement = self.node(Kind::Call, function.range.start, vec![function, statement]);
-                while self.eat(",") {
-                    statement.push(self.assignment()?);
-                }
-            } else if self.at(",") {
-                return Err(self
-                    .error("unexpected `,` after a statement")
-                    .hint("remove it, or put the arguments of a call in parentheses"));
-            }
-            statements.push(statement);
+            self.item(None, |parser| parser.statement(&mut statements))?;
+            statements.append(&mut self.take_strays());
         }
         Ok(self.node(Kind::Block, start, statements))
+    }
+
+    /// Appends to `statements`, or makes a call of their last one.
+    fn statement(&mut self, statements: &mut Vec<Expr<'a>>) -> Result<()> {
+        if !statements.is_empty() {
+            self.eat(";");
+        }
+        let mut statement = self.assignment()?;
+        if let Some(function) = statements.pop_if(|last| is_statement_function(last)) {
+            statement = self.node(Kind::Call, function.range.start, vec![function, statement]);
+            while self.eat(",") {
+                statement.push(self.assignment()?);
+            }
+        } else if self.at(",") {
+            let error = self.error("unexpected `,` after a statement");
+            self.tolerate(error.hint("remove it, or put the arguments of a call in parentheses"))?;
+            self.skip();
+        }
+        statements.push(statement);
+        Ok(())
     }
 
     pub(super) fn assignment(&mut self) -> Parsed<'a> {
@@ -73,17 +81,33 @@ impl<'a> Parser<'a> {
     pub(super) fn case(&mut self) -> Parsed<'a> {
         let start = self.take().range.start;
         let mut children = vec![self.expression()?];
-        self.expect("{")?;
-        while children.len() == 1 || !self.eat("}") {
-            let mut arm = vec![self.expression()?];
-            while self.eat(",") {
-                arm.push(self.expression()?);
+        let opening = self.expect("{")?;
+        loop {
+            match self.item(Some(opening), Self::case_arm)? {
+                Item::Read(arm) => children.push(arm),
+                Item::Skipped if matches!(self.peek().symbol(), "," | ")" | "]") => self.skip(),
+                Item::Skipped => {}
+                Item::Outside => break,
             }
-            self.expect(":")?;
-            arm.push(self.block()?);
-            children.push(self.node_of(Kind::Arm, arm));
+            if self.at("}") {
+                break;
+            }
         }
+        if children.len() == 1 && self.at("}") {
+            self.tolerate(self.expected("an expression"))?;
+        }
+        self.close("}", opening)?;
         Ok(self.node(Kind::Case, start, children))
+    }
+
+    fn case_arm(&mut self) -> Parsed<'a> {
+        let mut arm = vec![self.expression()?];
+        while self.eat(",") {
+            arm.push(self.expression()?);
+        }
+        self.expect(":")?;
+        arm.push(self.block()?);
+        Ok(self.node_of(Kind::Arm, arm))
     }
 
     pub(super) fn selector(&mut self, subject: Expr<'a>) -> Parsed<'a> {

@@ -1,20 +1,36 @@
 //! Holds for any input. The fuzz target `puppet` shares this file.
 
 use strata_diagnostics::{SourceFile, Span};
-use strata_puppet::Language::{Epp, Erb, Manifest, Plan, Ruby};
-use strata_puppet::{Owner, Signatures, read};
+use strata_puppet::Language::{self, Epp, Erb, Manifest, Plan, Ruby};
+use strata_puppet::symbols::FileSymbols;
+use strata_puppet::{Owner, Signatures, read, read_definitions};
 
 /// Reading never panics, and every span and index points at something.
 pub(crate) fn check(text: &str) {
-    let file = SourceFile::new("input", text);
     for language in [Manifest, Plan, Epp, Erb, Ruby] {
-        match read(&file, language) {
-            Ok(found) => check_signatures(&file, &found),
-            Err(errors) => errors.iter().for_each(|error| {
+        check_as(text, language);
+    }
+}
+
+pub(crate) fn check_as(text: &str, language: Language) {
+    let file = SourceFile::new("input", text);
+    match read(&file, language) {
+        Ok(found) => check_signatures(&file, &found),
+        Err(errors) => {
+            assert!(!errors.is_empty());
+            for error in &errors {
                 slice(&file, error.primary.as_ref().expect("a location").span);
                 assert!(!error.message.contains('\n'));
-            }),
+            }
+            if language == Manifest {
+                check_signatures(&file, &read_definitions(&file));
+            }
         }
+    }
+    let symbols = FileSymbols::read(text, language);
+    for occurrence in &symbols.occurrences {
+        assert!(text.get(occurrence.range.clone()).is_some());
+        assert!(text.get(symbols.scopes[occurrence.scope].range.clone()).is_some());
     }
 }
 

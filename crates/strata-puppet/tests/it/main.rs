@@ -7,6 +7,7 @@ mod errors;
 mod laws;
 mod lookups;
 mod properties;
+mod recovery;
 mod replays;
 mod running_ruby;
 
