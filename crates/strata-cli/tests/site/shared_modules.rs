@@ -103,11 +103,11 @@ fn a_moved_tag_is_an_error_and_a_branch_waits_for_an_upgrade() {
     project.says(1, "strata fetch modules", "the tag `v1` of");
     project.says(1, "rm -r ~/.cache; strata fetch modules", "has moved from");
     project.says(0, "git diff --exit-code; strata catalog --node web1", "one");
-    project.says(4, "strata fetch modules --upgrade; strata diff", "+evil");
+    project.says(4, "strata fetch modules --update; strata diff", "+evil");
 
     project.says(0, "use $roles?ref=main; strata fetch modules; save; release three v3", "");
     project.says(0, "rm -r ~/.cache; strata fetch modules; strata diff", "but stays at");
-    project.says(4, "strata fetch modules --upgrade; strata diff", "+three");
+    project.says(4, "strata fetch modules --update; strata diff", "+three");
 }
 
 #[test]
@@ -121,7 +121,7 @@ fn the_modules_of_a_fetched_module_are_pinned_too() {
     project.says(0, "strata catalog --node web1", "module.motd.module.motd.file.motd");
     project.says(
         2,
-        "(cd ~/outer; use ../roles/motd; commit); strata fetch modules --upgrade",
+        "(cd ~/outer; use ../roles/motd; commit); strata fetch modules --update",
         "leaves its repository",
     );
 }

@@ -41,7 +41,7 @@ impl<'r> GitRepository<'r> {
             return Ok(());
         }
         let message = format!("`{}` no longer has the commit {id:.7}", self.url);
-        Err(failure(message, "to pin the present one, run `strata fetch modules --upgrade`"))
+        Err(failure(message, "to pin the present one, run `strata fetch modules --update`"))
     }
 
     /// Fetches the commit that is pinned for a name, and checks that the name still stands for it.
@@ -58,7 +58,7 @@ impl<'r> GitRepository<'r> {
     }
 
     fn compare(&self, name: &str, pinned: &str) -> Result<Option<Diagnostic>> {
-        const UPGRADE: &str = "`strata fetch modules --upgrade`";
+        const UPDATE: &str = "`strata fetch modules --update`";
         let references = match self.remote.references() {
             Ok(references) => references,
             Err(error) if self.cache.tree(pinned).is_some() => {
@@ -77,14 +77,14 @@ impl<'r> GitRepository<'r> {
             Some(now) if now != pinned && target.is_pinned => Err(failure(
                 format!("the tag `{name}` of `{url}` has moved from {pinned:.7} to {now:.7}"),
                 format!(
-                    "if you trust the new commit, run {UPGRADE}; otherwise write `ref={pinned}`"
+                    "if you trust the new commit, run {UPDATE}; otherwise write `ref={pinned}`"
                 ),
             )),
             Some(now) if now != pinned => {
                 let message =
                     format!("`{name}` of `{url}` is at {now:.7}, but stays at {pinned:.7}");
                 Ok(Some(
-                    Diagnostic::info(FETCH, message).hint(format!("to follow it, run {UPGRADE}")),
+                    Diagnostic::info(FETCH, message).hint(format!("to follow it, run {UPDATE}")),
                 ))
             }
             _ => Ok(None),

@@ -104,7 +104,7 @@ fn arguments_must_match_the_module_variables() {
         ("source = \"m\"", "the module argument `name` is missing"),
         ("name = \"x\"", "`source`"),
         ("source = \"n\"", "the module directory `n` does not exist"),
-        ("source = \"../m\"", "it is outside the root module's directory"),
+        ("source = \"../m\"", "it is outside the repository"),
         ("source = \"/m\"", "it is an absolute path"),
         ("source = \"${path.root}/m\"", "variables are not allowed here"),
         ("source = 5", "`source` must be a quoted string"),

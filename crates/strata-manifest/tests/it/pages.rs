@@ -15,7 +15,10 @@ fn codes(example: &str) -> Vec<&'static str> {
 #[test]
 fn page_examples_produce_their_codes() {
     let mut shown = 0;
-    let elsewhere = |page: &&Page| page.code == "config-directory-missing";
+    // These need what the program adds, so its tests run them.
+    let of_program =
+        ["config-directory-missing", "config-hosts", "config-lock", "config-module-not-fetched"];
+    let elsewhere = |page: &&Page| of_program.contains(&page.code);
     for page in PAGES.iter().filter(|page| !page.wrong.is_empty() && !elsewhere(page)) {
         assert_eq!(codes(page.wrong), [page.code]);
         assert_eq!(codes(page.right), [""; 0], "{}", page.code);

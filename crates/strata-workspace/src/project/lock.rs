@@ -21,7 +21,7 @@ use super::outside::Outside;
 #[non_exhaustive]
 pub struct ModuleLocker<'l> {
     /// Whether each name gets its present commit, instead of the pinned one.
-    pub upgrades: bool,
+    pub updates: bool,
     /// Otherwise a lock file that does not fit the configuration is an error.
     pub may_write: bool,
     root_module: PathBuf,
@@ -42,10 +42,10 @@ pub struct LockUpdate {
 }
 
 impl<'l> ModuleLocker<'l> {
-    /// It may write, but does not upgrade.
+    /// It may write, but does not update.
     pub fn new(root_module: &Path, cache: &'l Cache, servers: &'l Servers) -> Self {
         Self {
-            upgrades: false,
+            updates: false,
             may_write: true,
             root_module: root_module.to_owned(),
             cache,
@@ -120,7 +120,7 @@ impl<'l> ModuleLocker<'l> {
         let was_cached = pinned.is_some_and(|commit| self.cache.tree(commit).is_some());
         let repository = self.repository(source);
         let fetched = match pinned {
-            Some(commit) if !self.upgrades => repository.fetch_pinned(name, commit).map(|remark| {
+            Some(commit) if !self.updates => repository.fetch_pinned(name, commit).map(|remark| {
                 update.messages.extend(remark);
                 commit.clone()
             }),

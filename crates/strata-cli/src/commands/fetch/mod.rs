@@ -84,8 +84,8 @@ pub(crate) fn run(
     if let Some(root_module) = project::root_module(site) {
         return project::fetch(&context, &root_module);
     }
-    if args.modules.upgrade {
-        let error = Diagnostic::error("usage", "`--upgrade` is only for a layered project");
+    if args.modules.update {
+        let error = Diagnostic::error("usage", "`--update` is only for a layered project");
         return Err(Diagnostics::from(error.hint("change the versions in the Puppetfile")).into());
     }
     let mut endings = Vec::new();

@@ -27,9 +27,9 @@ pub(super) struct Args {
     pub(super) revision: Vec<String>,
     /// In a layered project, pin the present commit of each branch and tag
     #[arg(long)]
-    pub(super) upgrade: bool,
+    pub(super) update: bool,
     /// Fail instead of changing `strata.lock`, as a job of CI should
-    #[arg(long, conflicts_with = "upgrade")]
+    #[arg(long, conflicts_with = "update")]
     pub(super) locked: bool,
     /// Ask this Forge instead of the one that the Puppetfile names [default: `STRATA_FORGE_URL`]
     #[arg(long, value_name = "URL")]

@@ -43,7 +43,7 @@ pub(super) fn fetch(context: &Context<'_>, root_module: &Path) -> Result<Status,
     let mut servers = Servers::default();
     servers.http = context.http();
     let mut locker = ModuleLocker::new(root_module, &context.cache, &servers);
-    locker.upgrades = args.modules.upgrade;
+    locker.updates = args.modules.update;
     locker.may_write = !args.modules.locked;
     let sources = Arc::new(SourceMap::default());
     let update = match report.during(|| "fetching modules".to_owned(), || locker.update(&sources)) {
