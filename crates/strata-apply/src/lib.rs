@@ -61,5 +61,6 @@ pub use options::{Diffs, Mode, Options};
 #[cfg(unix)]
 pub use run::{Event, Health, HealthResult, Outcome, Run, RunLock, StateDirectory, Tally, selects};
 pub use schema::reboot::Reboot;
+pub use schema::type_names;
 pub use source::*;
 pub use strata_diagnostics::messages::APPLY as PAGES;

@@ -297,6 +297,13 @@ impl<'a> Properties<'a> {
         }
     }
 
+    /// Lists the properties that were asked for.
+    pub(crate) fn into_known(mut self) -> Vec<&'static str> {
+        self.known.sort_unstable();
+        self.known.dedup();
+        self.known
+    }
+
     /// Returns all errors, including one for each property that was not read.
     pub(crate) fn finish(mut self) -> Diagnostics {
         for &(name, entry) in &self.entries {

@@ -81,6 +81,7 @@ enum Command {
     Diff(Box<commands::diff::Args>),
     Test(Box<commands::test::Args>),
     Serve(Box<commands::serve::Args>),
+    Lsp(commands::lsp::Args),
     Init(commands::init::Args),
     Fetch(Box<commands::fetch::Args>),
     Fmt(commands::fmt::Args),
@@ -138,6 +139,7 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
         Command::Init(_)
         | Command::Explain(_)
         | Command::Completions(_)
+        | Command::Lsp(_)
         | Command::Man(_)
         | Command::Version => Ok(Settings::default()),
         // These work on the real host, so a site's facts must not reach them.
@@ -175,6 +177,7 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
         Command::Diff(args) => commands::diff::run(&args, &site, global, report),
         Command::Test(args) => commands::test::run(&args, &site, global, report),
         Command::Serve(args) => commands::serve::run(&args, report),
+        Command::Lsp(_) => Ok(commands::lsp::run(report)),
         Command::Resolve(args) => commands::resolve::run(&args.in_site(&site)?, global, report),
         Command::Facts(args) => commands::facts::run(&args.in_site(&site)?, global, report),
         Command::Render(args) => commands::render::run(&args.in_site(&site)?, global, report),

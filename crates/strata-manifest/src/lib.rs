@@ -56,6 +56,7 @@ mod inventory;
 pub mod layers;
 pub mod limits;
 mod module;
+pub mod outline;
 mod reference;
 pub mod types;
 mod variable;

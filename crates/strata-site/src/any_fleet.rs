@@ -204,9 +204,19 @@ impl dyn AnyFleet + '_ {
         self.layered().is_some_and(|it| it.stacks().is_some())
     }
 
+    /// What to call one of the hosts.
+    pub fn noun(&self) -> &'static str {
+        crate::host_noun(self.has_samples(), self.has_stacks())
+    }
+
     /// Whether hosts have resources besides their keys.
     pub fn has_catalogs(&self) -> bool {
         self.by_kind(Fleet::has_catalogs, LayeredFleet::has_catalogs)
+    }
+
+    /// See [`Fleet::fact_names`].
+    pub fn fact_names(&self, path: &[&str]) -> BTreeSet<&'static str> {
+        self.by_kind(|it| it.fact_names(path), |it| crate::select::fact_names(it.hosts(), path))
     }
 
     /// Lists the [names](host_name) of the hosts.

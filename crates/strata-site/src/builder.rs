@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use strata_files::Files;
 use strata_hiera::{Facts, Tree};
 use strata_puppet::ParsedFiles;
 
@@ -99,6 +100,25 @@ impl Builder {
         Self { code: Mutex::default(), parsed: Mutex::new(kept.collect()) }
     }
 
+    /// Like [`Self::without`], if only the content of one file has changed, and that is known as Puppet code or a template.
+    ///
+    /// It reads that file again from `files`, and keeps the indexes.
+    pub fn after_edit(&self, identity: &str, files: &Arc<dyn Files>) -> Option<Self> {
+        let known = self.code.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let edits: Option<Vec<_>> = known.iter().map(|it| it.edit(identity, &**files)).collect();
+        let edits = edits.filter(|all| all.iter().any(|it| !it.is_empty()))?;
+        let mut paths = BTreeSet::new();
+        for (code, edit) in known.iter().zip(&edits) {
+            paths.extend(edit.places(code).map(|it| strata_files::path::clean(&it.path)));
+        }
+        let next = self.without(|path| paths.contains(path));
+        let mut edited = Vec::new();
+        for (code, edit) in known.iter().zip(&edits) {
+            edited.push(code.after_edit(edit, files, next.parsed_files_of(code.tree())));
+        }
+        Some(Self { code: Mutex::new(edited), ..next })
+    }
+
     /// Creates a fleet in which each host reads the tree of its environment, by default `production`.
     pub fn fleet_of_environments<E>(
         &self,
@@ -134,7 +154,7 @@ impl Builder {
     }
 
     /// Returns the code of an earlier tree of the same environment, if there is one.
-    fn code_of(&self, tree: &Tree) -> LazyCode {
+    pub(crate) fn code_of(&self, tree: &Tree) -> LazyCode {
         let mut known = self.code.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(code) = known.iter().find(|code| code.is_of(tree)) {
             return code.clone();

@@ -59,8 +59,8 @@ mod variables_in_use;
 
 pub use any_fleet::{AnyFile, AnyFleet, LevelName, LevelOfHost, Place};
 pub use builder::Builder;
-pub use code::module_directories;
 pub use code::puppetfile::{missing_modules, missing_modules_warning};
+pub use code::{CodeIndex, CodePlace, module_directories};
 pub use fleet::{
     Call, Error, Fate, File, Fleet, HostLevel, Location, Parameter, State, merging_call,
 };
@@ -68,11 +68,15 @@ pub use hosts::HostId;
 pub use listing::Line;
 pub use rows::Row;
 pub use secrets::marks::Ciphertext;
-pub use select::{DEFAULT_ENVIRONMENT, Selection, facts_changed, host_name, unknown_fact};
+pub use select::{
+    DEFAULT_ENVIRONMENT, Selection, facts_changed, host_name, host_noun, unknown_fact,
+};
 pub use site::{Answer, Site};
 pub use strata_hiera::index::Outcome;
 
 /// Reads the type aliases in a tree's module path, without its data. Broken files define none.
 pub fn type_aliases(tree: &strata_hiera::Tree) -> strata_hiera::types::Aliases {
-    code::Code::read(&code::LazyCode::of(tree), |text| text.contains("type")).aliases
+    let code = code::Code::read(&code::LazyCode::of(tree), |text| text.contains("type"));
+    // Only code that was edited shares them.
+    std::sync::Arc::into_inner(code.aliases).expect("fresh code has its own aliases")
 }

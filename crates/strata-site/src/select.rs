@@ -1,5 +1,6 @@
 //! Selects hosts by name and by an Expr condition.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use globset::{Glob, GlobSet};
@@ -274,5 +275,28 @@ fn not_a_condition(stage: Stage, length: usize) -> ExprError {
         message: "the condition does not give a boolean".to_owned(),
         range: 0..length,
         hint: Some("compare the value, for example `facts.role == \"web\"`".to_owned()),
+    }
+}
+
+/// Lists the names in the map at a path into the facts of a few hosts, which are spread over all.
+pub(crate) fn fact_names(hosts: &[Facts], path: &[&str]) -> BTreeSet<&'static str> {
+    const MAX_HOSTS: usize = 8;
+    let path: Vec<_> = path.iter().map(|name| Key::new(name)).collect();
+    let mut names = BTreeSet::new();
+    for host in hosts.iter().step_by(hosts.len().div_ceil(MAX_HOSTS).max(1)) {
+        // A sample knows only some of its facts.
+        let facts = host.along(std::slice::from_ref(&path)).unwrap_or_else(|_| host.values.clone());
+        let map = path.iter().try_fold(&facts, |map, name| map.get(*name)?.as_map());
+        names.extend(map.into_iter().flatten().filter_map(|entry| entry.key.as_str()));
+    }
+    names
+}
+
+/// Says what to call a host in messages.
+pub const fn host_noun(are_samples: bool, are_stacks: bool) -> &'static str {
+    match (are_samples, are_stacks) {
+        (true, _) => "sample host",
+        (_, true) => "stack",
+        _ => "host",
     }
 }

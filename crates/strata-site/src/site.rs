@@ -96,6 +96,29 @@ impl Site {
         Self::of_index(tree, self.code.clone(), Arc::clone(&self.hosts), hierarchy, keys)
     }
 
+    /// Returns the site with the code of a builder from [`Builder::after_edit`], unless its hosts may read other files now.
+    ///
+    /// `facts` are those that the site was made with.
+    pub fn with_code_of(
+        &self,
+        builder: &Builder,
+        facts: &[&Facts],
+        store: &Arc<Store>,
+    ) -> Option<Self> {
+        let code = builder.code_of(&self.tree);
+        let levels = self.hierarchy.levels.iter();
+        let variables = levels.flat_map(|it| &it.tokens().variables).map(|it| it.name.as_str());
+        if !code.keeps_hierarchy_of(&self.code, variables) {
+            return None;
+        }
+        let tree =
+            code.attach_to(self.tree.reopened(code.tree().shared_files(), Arc::clone(store)));
+        let hosts = Arc::new(Hosts::new(&tree, facts, &code, self.hosts.assume));
+        let hierarchy = self.hierarchy.with_files_read_again(&tree, &[]);
+        let keys = self.keys.after_edit(&self.hierarchy, &hierarchy);
+        Some(Self::of_index(tree, code, hosts, hierarchy, keys))
+    }
+
     /// Returns the site for other hosts. `old_ids` has the id of each one whose facts are as before.
     pub(crate) fn with_hosts(
         &self,

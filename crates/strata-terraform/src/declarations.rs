@@ -19,6 +19,21 @@ pub fn has_module(files: &dyn Files, directory: &str) -> bool {
     names(files, directory).is_ok_and(|names| names.iter().any(|name| stem(name).is_some()))
 }
 
+/// Lists the names of the configuration files in a directory.
+pub fn module_files(files: &dyn Files, directory: &str) -> Result<Vec<String>, Diagnostics> {
+    let mut names = names(files, directory)?;
+    // OpenTofu reads `main.tofu` instead of `main.tf`.
+    let replaced: BTreeSet<String> = names
+        .iter()
+        .filter_map(|name| {
+            let (stem, rest) = name.rsplit_once(".tofu")?;
+            Some(format!("{stem}.tf{rest}"))
+        })
+        .collect();
+    names.retain(|name| stem(name).is_some() && !replaced.contains(name));
+    Ok(names)
+}
+
 /// Lists the files that declare each name of a module, by its path, such as `locals.region` or
 /// `resource.aws_vpc.main`. A valid module has one for each. Override files do not count.
 pub fn declaring_files(files: &dyn Files, directory: &str) -> BTreeMap<String, Vec<String>> {
@@ -62,23 +77,15 @@ impl Declarations {
         directory: &str,
         sources: &SourceMap,
     ) -> (Self, Diagnostics) {
-        let names = match names(files, directory) {
+        let names = match module_files(files, directory) {
             Ok(names) => names,
             Err(errors) => return (Self::default(), errors),
         };
         let mut reader = Reader::default();
         let is_override = |stem: &str| stem == "override" || stem.ends_with("_override");
-        // OpenTofu reads `main.tofu` instead of `main.tf`.
-        let replaced: BTreeSet<String> = names
-            .iter()
-            .filter_map(|name| {
-                let (stem, rest) = name.rsplit_once(".tofu")?;
-                Some(format!("{stem}.tf{rest}"))
-            })
-            .collect();
         for overrides in [false, true] {
             let is_due = |name: &&String| stem(name).is_some_and(|it| is_override(it) == overrides);
-            for name in names.iter().filter(is_due).filter(|name| !replaced.contains(*name)) {
+            for name in names.iter().filter(is_due) {
                 reader.found.paths.push(path::join(directory, name));
                 let read = source(files, &path::join(directory, name), sources).and_then(|file| {
                     with_body(&file, |body| reader.file(&body, &file, overrides))?;

@@ -60,6 +60,21 @@ impl InstalledModule {
     }
 }
 
+/// Returns the directory of the module that a call in `directory` names, if it is local or installed there.
+pub fn called_directory(
+    files: &dyn Files,
+    directory: &str,
+    call: &str,
+    source: &str,
+) -> Option<String> {
+    if crate::early::is_local(source) {
+        return Some(path::join(directory, source));
+    }
+    let installed = InstalledModule::list(files, directory);
+    let module = installed.iter().find(|it| it.serves(call, source, None))?;
+    Some(path::join(directory, &module.directory))
+}
+
 /// Leaves out what Terraform adds to a source as it is written.
 fn short_source(mut source: &str) -> String {
     for start in ["git::", "https://", "registry.terraform.io/", "registry.opentofu.org/"] {

@@ -107,6 +107,46 @@ impl Module {
         items.extend(declared.outputs.keys().map(|name| run.named(Kind::Output, name)));
         items
     }
+
+    /// Evaluates `var.NAME` or `local.NAME` in all instances of the modules whose directories fit.
+    pub fn values_in(
+        &mut self,
+        is_wanted: impl Fn(&str) -> bool,
+        address: &str,
+        scope: &Scope<'_>,
+    ) -> Vec<Result<Value, Diagnostics>> {
+        let (kind, name) = match address.split_once('.') {
+            Some(("var", name)) => (Kind::Variable, name),
+            Some(("local", name)) => (Kind::Local, name),
+            _ => return Vec::new(),
+        };
+        let mut wanted: Vec<_> = self.directories().iter().map(|it| is_wanted(it)).collect();
+        for (is_wanted, module) in wanted.iter_mut().zip(&self.configuration.modules) {
+            let declared = &module.declarations;
+            *is_wanted &= match kind {
+                Kind::Variable => declared.variables.contains_key(name),
+                _ => declared.locals.contains_key(name),
+            };
+        }
+        let needs_calls = wanted[1..].contains(&true);
+        let mut run = Run::new(&self.configuration, &mut self.state, scope);
+        let mut values = Vec::new();
+        // Each call adds its instances to the frames.
+        let mut frame = 0;
+        while let Some(position) = run.state.frames.get(frame).map(|it| it.module) {
+            if wanted[position] {
+                values.push(run.node(Node { frame, kind, name: Key::new(name) }));
+            }
+            for call in self.configuration.modules[position].children.keys().filter(|_| needs_calls)
+            {
+                let name = Key::new(&format!("module.{call}"));
+                // A call that fails has no instances, and so no values.
+                drop(run.node(Node { frame, kind: Kind::Instances, name }));
+            }
+            frame += 1;
+        }
+        values
+    }
 }
 
 /// An expression in a block, with its result and the path to that.

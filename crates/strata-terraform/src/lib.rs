@@ -38,6 +38,7 @@
 mod arguments;
 mod blocks;
 mod causes;
+mod check;
 mod configuration;
 mod data;
 mod declarations;
@@ -71,8 +72,9 @@ mod unknown;
 mod variable;
 
 pub use causes::{Cause, Source};
+pub use check::check_module;
 pub use data::{Data, DeclaredVariable, DroppedMember, VariableFile};
-pub use declarations::{declaring_files, has_module};
+pub use declarations::{declaring_files, has_module, module_files};
 pub use digest::{is_same_code, without_comments};
 pub use doubts::{Doubt, doubts};
 pub use explain::{Assignment, Dependency};
@@ -80,7 +82,7 @@ pub use expression::Expression;
 pub use functions::functions;
 pub use host::Host;
 pub use inputs::{Input, Inputs, Purpose, assigned_names};
-pub use installed::{InstalledModule, locked_versions};
+pub use installed::{InstalledModule, called_directory, locked_versions};
 pub use items::{Item, ItemKind};
 pub use module::Module;
 pub use moves::Moves;

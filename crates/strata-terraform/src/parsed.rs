@@ -26,6 +26,14 @@ impl ParsedModules {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).insert(directory.to_owned(), slot);
     }
 
+    /// Returns the modules of the next version, in which some directories have changed.
+    #[must_use]
+    pub fn without(&self, has_changed: impl Fn(&str) -> bool) -> Self {
+        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        all.retain(|directory, slot| slot.get().is_some() && !has_changed(directory));
+        Self(Mutex::new(all))
+    }
+
     pub(crate) fn get(&self, files: &dyn Files, directory: &str, sources: &SourceMap) -> Parsed {
         let read = || {
             let (declarations, errors) = Declarations::read(files, directory, sources);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
+use strata_diagnostics::{Diagnostic, Diagnostics, Span, did_you_mean};
 use strata_value::{Key, Step};
 
 use crate::Source;
@@ -88,7 +88,7 @@ impl Configuration {
             return Ok(Target::Other);
         }
         let all: Vec<String> = declared.keys().map(|it| it.join(".")).collect();
-        Err(undeclared(reference, &start.join("."), &all))
+        Err(undeclared(reference.span, &start.join("."), &all))
     }
 }
 
@@ -103,18 +103,18 @@ fn named(
         Some(name) => {
             let all: Vec<String> =
                 declared.keys().map(|it| format!("{}.{it}", reference.root)).collect();
-            return Err(undeclared(reference, &format!("{}.{name}", reference.root), &all));
+            return Err(undeclared(reference.span, &format!("{}.{name}", reference.root), &all));
         }
     };
     Ok(Target::Values(kind, names))
 }
 
 /// As in Terraform, `try` does not catch this.
-fn undeclared(reference: &Reference, address: &str, declared: &[String]) -> Diagnostics {
+pub(crate) fn undeclared(span: Span, address: &str, declared: &[String]) -> Diagnostics {
     let error = Diagnostic::error("module-undeclared", format!("the module has no `{address}`"));
     let hint = match did_you_mean(address, declared.iter().map(String::as_str)) {
         Some(close) => format!("did you mean `{close}`?"),
         None => "declare it, or name the directory of the module that has it".to_owned(),
     };
-    error.at(reference.span, "").hint(hint).into()
+    error.at(span, "").hint(hint).into()
 }

@@ -4,7 +4,8 @@
 //! | --- | --- |
 //! | the content of a data file | that file; the table of hosts and files stays |
 //! | a facts file | that file; only its hosts move in the table |
-//! | code, any other file, or one that comes or goes | that file; the indexes are built again from the parsed files |
+//! | the content of one manifest or template | that file, and the indexes in which its part differs |
+//! | any other file, several of code, or one that comes or goes | that file; the indexes are built again from the parsed files |
 //! | a directory, a link or the Puppetfile | all files, because any path may now lead elsewhere |
 //! | the site file | everything |
 //!
@@ -14,10 +15,11 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::{Diagnostics, Report, SourceMap};
 use strata_files::path::PathExt as _;
+use strata_site::Builder;
 
 use crate::hosts::{FactsFiles, is_stream};
 use crate::repository::real;
@@ -55,6 +57,8 @@ struct Reach {
     files: BTreeSet<PathBuf>,
     /// The paths by which the index reads those of them that are data files, and still exist.
     data_paths: Vec<String>,
+    /// The builder that has read one of them again, as Puppet code or a template.
+    edited_code: Option<Builder>,
     /// Whether one of the `files` is something else.
     has_other_file: bool,
 }
@@ -67,7 +71,9 @@ impl Workspace {
         let mut reach = Reach { settings: self.has_old_settings, ..Reach::default() };
         let mut overlay = (*self.overlay).clone();
         let mut paths = Vec::new();
+        let mut is_typing = true;
         for change in changes {
+            is_typing &= matches!(&change, Change::Text(path, _) if !lists_modules(path));
             match change {
                 Change::Text(path, text) => paths.push(overlay.set(&path, Some(text.into_bytes()))),
                 Change::Removed(path) => paths.push(overlay.set(&path, None)),
@@ -78,12 +84,19 @@ impl Workspace {
                 Change::Hosts => reach.all_facts = true,
             }
         }
+        overlay.finish();
         self.overlay = Arc::new(overlay);
-        self.version.files = self.modules().beside(self.overlay.clone());
+        if !is_typing {
+            // `strata fetch` may have run.
+            let mounts = self.modules().mounts(&*self.overlay);
+            reach.all_files = mounts != self.mounts;
+            self.mounts = mounts;
+        }
+        self.version.files = self.mounts.over(self.overlay.clone());
         for path in &paths {
             self.classify(path, &mut reach);
         }
-        self.forget(&reach);
+        self.forget(&mut reach);
         if reach.settings {
             let sources = SourceMap::default();
             let result = self.read_settings(&sources);
@@ -121,17 +134,25 @@ impl Workspace {
         reach.hosts |=
             self.options.classified.iter().chain(&self.options.scope).any(|it| is_related(it));
         reach.all_facts |= is_link || is_about_facts && path.is_dir();
-        let lists_modules =
-            strata_puppet::dependencies::FILES.iter().any(|name| path.ends_with(name));
         reach.all_facts |= self.fetched_hosts_path().is_some_and(|it| real(it) == path);
-        if is_link || path.is_dir() || lists_modules {
+        if is_link || path.is_dir() || lists_modules(&path) {
             reach.all_files = true;
         } else if let Some(paths) = self.paths_of_data(&path) {
             reach.data_paths.extend(paths);
+        } else if let Some(builder) = self.builder_after_edit(&path, reach) {
+            reach.edited_code = Some(builder);
         } else {
             reach.has_other_file |= !path.starts_with(real(&facts));
         }
         reach.files.insert(path);
+    }
+
+    fn builder_after_edit(&self, path: &Path, reach: &Reach) -> Option<Builder> {
+        if reach.edited_code.is_some() || reach.has_other_file || reach.all_files {
+            return None;
+        }
+        let Version { files, builder, .. } = &self.version;
+        builder.after_edit(&files.identity(&path.slashed()), files)
     }
 
     /// Returns the paths by which the indexes read a data file, if they all know it and it still exists.
@@ -147,7 +168,7 @@ impl Workspace {
         let files = &self.version.files;
         let identity = files.identity(&path.slashed());
         let of_fleet = self.fleet.get().map(|fleet| fleet.paths_of(&identity));
-        let of_site = self.site.get().map(|site| site.paths_of(&identity));
+        let of_site = self.site.get().map(|(site, _)| site.paths_of(&identity));
         let mut paths = Vec::new();
         for of_index in of_fleet.into_iter().chain(of_site) {
             if of_index.is_empty() || !of_index.iter().all(|path| files.exists(path)) {
@@ -158,11 +179,12 @@ impl Workspace {
         if paths.is_empty() { None } else { Some(paths) }
     }
 
-    fn forget(&mut self, reach: &Reach) {
+    fn forget(&mut self, reach: &mut Reach) {
         let has_new_hosts = self.forget_hosts(reach);
-        let fleet = self.fleet.take();
-        let site = self.site.take();
-        let older_fleet = self.fleet_of_old_hosts.take();
+        let mut fleet = self.fleet.take();
+        let mut site = self.site.take();
+        let mut older_fleet = self.fleet_of_old_hosts.take();
+        self.layered.take();
         if reach.settings || reach.all_files || self.has_too_many_old_files() {
             self.version = Version::of(Arc::clone(&self.version.files));
             self.first_size = None;
@@ -171,24 +193,42 @@ impl Workspace {
         self.forget_parsed_files(reach);
         if reach.has_other_file {
             // It may be Puppet code, which the builder keeps.
-            self.forget_code(reach);
-        } else if has_new_hosts {
+            return self.forget_code(reach);
+        }
+        let Version { files, store, builder, .. } = &mut self.version;
+        if let Some(edited) = reach.edited_code.take() {
+            *builder = Arc::new(edited);
+            older_fleet = None;
+            fleet = fleet.and_then(|it| it.with_code_of(builder, store)).map(Arc::new);
+            site = site.and_then(|(site, hosts)| {
+                Some((site.with_code_of(builder, &Vec::from_iter(&hosts), store)?, hosts))
+            });
+            // The main manifest names samples, and may be why the hierarchy differs.
+            if fleet.is_none() && self.hosts.get().is_some_and(|it| it.all.is_empty()) {
+                self.hosts.take();
+            }
+            if reach.data_paths.is_empty() && !has_new_hosts {
+                self.fleet = fleet.map(OnceLock::from).unwrap_or_default();
+                self.site = site.map(OnceLock::from).unwrap_or_default();
+                return;
+            }
+        }
+        if has_new_hosts {
             if reach.data_paths.is_empty() {
                 self.fleet_of_old_hosts = fleet.or(older_fleet);
             }
-        } else {
-            let Version { files, store, .. } = &self.version;
-            if let Some(fleet) = fleet {
-                let fleet = fleet.with_files_read_again(&reach.data_paths, files, store);
-                if !fleet.has_variables_from_data() {
-                    self.fleet = Arc::new(fleet).into();
-                }
+            return;
+        }
+        if let Some(fleet) = fleet {
+            let fleet = fleet.with_files_read_again(&reach.data_paths, files, store);
+            if !fleet.has_variables_from_data() {
+                self.fleet = Arc::new(fleet).into();
             }
-            if let Some(site) = site {
-                let site = site.with_files_read_again(&reach.data_paths, files, store);
-                if !site.has_variables_from_data() {
-                    self.site = site.into();
-                }
+        }
+        if let Some((site, hosts)) = site {
+            let site = site.with_files_read_again(&reach.data_paths, files, store);
+            if !site.has_variables_from_data() {
+                self.site = (site, hosts).into();
             }
         }
     }
@@ -235,17 +275,25 @@ impl Workspace {
     }
 
     fn forget_code(&mut self, reach: &Reach) {
-        let Version { files, builder, .. } = &self.version;
+        let Version { files, builder, modules, .. } = &self.version;
         // A file also goes with its directory, or with the target of its link.
         let has_changed = |path: &str| reach.files.contains(&real(path)) || !files.exists(path);
+        let directories: BTreeSet<_> = reach.files.iter().filter_map(|it| it.parent()).collect();
+        let modules = modules.without(|directory| directories.contains(&*real(directory)));
         self.version.builder = Arc::new(builder.without(has_changed));
+        self.version.modules = Arc::new(modules);
     }
 
     fn read_settings(&mut self, sources: &SourceMap) -> Result<(), Diagnostics> {
         let settings = Settings::load(&self.settings.directory, sources)?.for_lint()?;
         self.options = self.given.clone().in_site(&settings)?;
         self.settings = settings;
-        self.version.files = self.modules().beside(self.overlay.clone());
+        self.mounts = self.modules().mounts(&*self.overlay);
+        self.version.files = self.mounts.over(self.overlay.clone());
         Ok(())
     }
+}
+
+fn lists_modules(path: &Path) -> bool {
+    strata_puppet::dependencies::FILES.iter().any(|name| path.ends_with(name))
 }

@@ -20,6 +20,7 @@
 mod changes;
 mod checkout;
 mod compat;
+mod editing;
 mod host_files;
 pub mod hosts;
 pub mod input;

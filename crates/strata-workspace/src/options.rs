@@ -53,6 +53,8 @@ pub struct TreeOptions {
     pub codedir: Option<PathBuf>,
     pub data_hierarchy: Option<PathBuf>,
     pub stacks: bool,
+    /// Whether Puppet code without any `hiera.yaml` is a site too. It has no data.
+    pub may_lack_hierarchy: bool,
     /// What `strata fetch` has brought. Without it, only the checkout counts.
     pub cache: Option<Cache>,
     /// From the site file, which may name levels that only some revisions have.
@@ -187,6 +189,9 @@ impl TreeOptions {
         self.directory.clone_from(&site.directory);
         if !self.names_tree() {
             let search = match search(site).transpose() {
+                None | Some(Err(_)) if self.may_lack_hierarchy => {
+                    Ok(Found::of_code(&site.directory))
+                }
                 Some(search) => search,
                 None if StackSite::exists(site, false) => return Ok(self.with_stacks(site)),
                 None => Err(nothing_in(&site.directory)),

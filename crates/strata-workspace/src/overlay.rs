@@ -9,9 +9,13 @@ use strata_files::{Contents, Disk, Entries, FileError, Files};
 
 use crate::repository::real;
 
-/// By [real] path, the content of each changed file. A removed one has none.
 #[derive(Clone, Default)]
-pub(crate) struct Overlay(BTreeMap<PathBuf, Option<Arc<[u8]>>>);
+pub(crate) struct Overlay {
+    /// By [real] path, the content of each changed file. A removed one has none.
+    files: BTreeMap<PathBuf, Option<Arc<[u8]>>>,
+    /// Whether a file was added or removed.
+    changes_listings: bool,
+}
 
 /// Files with the default `glob`, which asks for each listing.
 pub(crate) struct Listed<'f>(pub &'f dyn Files);
@@ -20,36 +24,44 @@ impl Overlay {
     /// Replaces, adds or removes a file. Returns its real path.
     pub(crate) fn set(&mut self, path: &Path, bytes: Option<Vec<u8>>) -> PathBuf {
         let path = real(path);
-        self.0.insert(path.clone(), bytes.map(Arc::from));
+        self.files.insert(path.clone(), bytes.map(Arc::from));
         path
     }
 
     pub(crate) fn unset(&mut self, path: &Path) {
-        self.0.remove(&real(path));
+        self.files.remove(&real(path));
     }
 
-    /// Resolving a path is slow, so an empty overlay does not.
+    /// Compares it with the disk. Call this after the last change.
+    pub(crate) fn finish(&mut self) {
+        self.changes_listings = self.files.iter().any(|(path, it)| it.is_some() != path.exists());
+    }
+
+    /// Resolving a path is slow. So this does it only if the disk may be wrong about which files exist.
     fn real(&self, path: &str) -> Option<PathBuf> {
-        (!self.0.is_empty()).then(|| real(path))
+        self.changes_listings.then(|| real(path))
+    }
+
+    /// Like [`Self::real`], and also if the disk may be wrong about the content. Only a link has another name than its file.
+    fn real_of_file(&self, path: &str) -> Option<PathBuf> {
+        let given = Path::new(path);
+        let may_be_changed = self.files.keys().any(|it| it.file_name() == given.file_name())
+            || !self.files.is_empty() && given.is_symlink();
+        if may_be_changed { Some(real(path)) } else { None }
     }
 
     /// Lists the changes at or below a real path, each with whether its file exists.
     fn below<'o>(&'o self, path: &'o Path) -> impl Iterator<Item = (&'o Path, bool)> {
-        let changes = self.0.range(path.to_owned()..);
+        let changes = self.files.range(path.to_owned()..);
         changes.map_while(move |(inner, bytes)| {
             Some((inner.strip_prefix(path).ok()?, bytes.is_some()))
         })
-    }
-
-    /// Whether a file was added or removed.
-    fn changes_listings(&self) -> bool {
-        self.0.iter().any(|(path, bytes)| bytes.is_some() != path.exists())
     }
 }
 
 impl Files for Overlay {
     fn read(&self, path: &str, limit: u64) -> Result<Option<Contents>, FileError> {
-        match self.real(path).and_then(|path| self.0.get(&path)) {
+        match self.real_of_file(path).and_then(|path| self.files.get(&path)) {
             Some(Some(bytes)) => Contents::from(Arc::clone(bytes)).within(limit).map(Some),
             Some(None) => Ok(None),
             None => Files::read(&Disk::unconfined(), path, limit),
@@ -80,24 +92,24 @@ impl Files for Overlay {
         }
         if let Some(names) = &mut listed
             && matches!(entries, Entries::Files)
-            && self.0.values().any(Option::is_none)
+            && self.files.values().any(Option::is_none)
         {
             // A link to a removed file is no file either.
-            names.retain(|name| !matches!(self.0.get(&real(directory.join(name))), Some(None)));
+            names.retain(|name| !matches!(self.files.get(&real(directory.join(name))), Some(None)));
         }
         Ok(listed)
     }
 
     fn exists(&self, path: &str) -> bool {
         let Some(real) = self.real(path) else { return Disk::unconfined().exists(path) };
-        match self.0.get(&real) {
+        match self.files.get(&real) {
             Some(bytes) => bytes.is_some(),
             None => Disk::unconfined().exists(path) || self.below(&real).any(|(_, exists)| exists),
         }
     }
 
     fn glob(&self, pattern: &str) -> Result<Vec<String>, FileError> {
-        if self.changes_listings() {
+        if self.changes_listings {
             Listed(self).glob(pattern)
         } else {
             Files::glob(&Disk::unconfined(), pattern)

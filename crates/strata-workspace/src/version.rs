@@ -6,6 +6,7 @@ use strata_diagnostics::Diagnostics;
 use strata_files::Files;
 use strata_hiera::{Facts, Store, Tree};
 use strata_site::{Builder, Fleet};
+use strata_terraform::ParsedModules;
 
 use crate::{TreeOptions, layout};
 
@@ -15,11 +16,13 @@ pub(crate) struct Version {
     pub files: Arc<dyn Files>,
     pub store: Arc<Store>,
     pub builder: Arc<Builder>,
+    /// Those of Terraform. Their files are among the sources of the `store`.
+    pub modules: Arc<ParsedModules>,
 }
 
 impl Version {
     pub(crate) fn of(files: Arc<dyn Files>) -> Self {
-        Self { files, store: Arc::default(), builder: Arc::default() }
+        Self { files, store: Arc::default(), builder: Arc::default(), modules: Arc::default() }
     }
 
     /// `of_host` is the environment that a host's facts name.

@@ -118,8 +118,7 @@ impl Watcher {
 
         let start = Instant::now();
         while changed.is_empty()
-            && let Some(left) = timeout.checked_sub(start.elapsed())
-            && let Ok(event) = self.events.recv_timeout(left)
+            && let Ok(event) = self.events.recv_timeout(timeout.saturating_sub(start.elapsed()))
         {
             self.collect(event, &mut changed);
         }

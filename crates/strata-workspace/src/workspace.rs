@@ -7,10 +7,11 @@ use std::time::SystemTime;
 use strata_diagnostics::{Diagnostics, Report, SourceMap};
 use strata_files::path::PathExt as _;
 use strata_hiera::{Facts, Tree};
+use strata_site::layered::LayeredFleet;
 use strata_site::{Fleet, Site, host_name};
 
 use crate::hosts::{FactsFiles, SiteHosts, has_host, is_fleet, is_one_host, only_host};
-use crate::modules::Modules;
+use crate::modules::{Modules, Mounts};
 use crate::overlay::Overlay;
 use crate::version::Version;
 use crate::{Options, Repository, Settings, layout};
@@ -28,6 +29,8 @@ pub struct Workspace {
     /// Whether the last attempt to read the site file again has failed.
     pub(crate) has_old_settings: bool,
     pub(crate) overlay: Arc<Overlay>,
+    /// The fetched modules.
+    pub(crate) mounts: Mounts,
     pub(crate) version: Version,
     /// The size of the sources at the first change since they were new.
     pub(crate) first_size: Option<usize>,
@@ -36,8 +39,10 @@ pub struct Workspace {
     pub(crate) fleet: OnceLock<Arc<Fleet>>,
     /// The last fleet, if only facts have changed since. The next one can start from it.
     pub(crate) fleet_of_old_hosts: Option<Arc<Fleet>>,
-    /// The site that [`Self::findings_in`] checks.
-    pub(crate) site: OnceLock<Site>,
+    /// See [`Self::site`]. It comes with the facts that it was made with.
+    pub(crate) site: OnceLock<(Site, Vec<Facts>)>,
+    /// For a layered project or a document, the fleet that [`Self::findings_in`] checks.
+    pub(crate) layered: OnceLock<Arc<LayeredFleet>>,
     /// When `strata fetch` brought the hosts that were read last.
     pub(crate) fetched: Mutex<Option<SystemTime>>,
     warnings: Mutex<Vec<Report>>,
@@ -57,12 +62,14 @@ impl Workspace {
         let overlay = Arc::new(Overlay::default());
         let in_site = options.clone().in_site(&settings)?;
         let modules = Modules::new(&in_site.tree);
+        let mounts = modules.mounts(&*overlay);
         let workspace = Self {
             options: in_site,
             given: options,
             settings,
             has_old_settings: false,
-            version: Version::of(modules.beside(overlay.clone())),
+            version: Version::of(mounts.over(overlay.clone())),
+            mounts,
             overlay,
             first_size: None,
             facts_files: FactsFiles::default(),
@@ -70,6 +77,7 @@ impl Workspace {
             fleet: OnceLock::new(),
             fleet_of_old_hosts: None,
             site: OnceLock::new(),
+            layered: OnceLock::new(),
             fetched: Mutex::default(),
             warnings: Mutex::default(),
         };

@@ -48,6 +48,11 @@ pub(crate) const TYPES: [(&str, Reader); 18] = [
     ("user", account::read_user),
 ];
 
+/// Lists the resource types of a layered project.
+pub fn type_names() -> impl Iterator<Item = &'static str> {
+    TYPES.iter().map(|(name, _)| *name)
+}
+
 pub(crate) fn reader(ty: &str) -> Option<Reader> {
     TYPES.iter().find(|(name, _)| *name == ty).map(|(_, read)| *read)
 }

@@ -18,6 +18,7 @@ pub(crate) mod hosts;
 pub(crate) mod init;
 pub(crate) mod lint;
 pub(crate) mod lookup;
+pub(crate) mod lsp;
 pub(crate) mod man;
 pub(crate) mod query;
 pub(crate) mod render;

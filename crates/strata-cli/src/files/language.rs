@@ -5,10 +5,9 @@
 use std::ffi::OsStr;
 use std::path::Path;
 
-use crate::input::Notation;
+use strata_edit::format::EXTENSIONS as HCL;
 
-/// Extensions that always mean native HCL syntax.
-const HCL: [&str; 9] = ["fp", "hcl", "nomad", "tf", "tfbackend", "tfvars", "tm", "tofu", "variant"];
+use crate::input::Notation;
 
 /// Extensions and whole names of files in other languages.
 const OTHERS: &[&str] = &[
@@ -70,13 +69,6 @@ pub(crate) fn is_template(text: &str) -> bool {
 
 pub(crate) fn has_hcl_extension(path: &Path) -> bool {
     path.extension().and_then(OsStr::to_str).is_some_and(|extension| is_among(extension, &HCL))
-}
-
-/// Whether `terraform fmt` or `tofu fmt` would format the file.
-pub(crate) fn is_terraform(path: &Path) -> bool {
-    let name = path.file_name().unwrap_or_default().to_string_lossy().to_ascii_lowercase();
-    let tests = [".tftest.hcl", ".tofutest.hcl", ".tfmock.hcl", ".tfquery.hcl"];
-    [".tf", ".tofu", ".tfvars"].iter().chain(&tests).any(|ending| name.ends_with(ending))
 }
 
 /// Whether messages may quote the file. Variables and unknown files can hold secrets.

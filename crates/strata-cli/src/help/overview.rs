@@ -12,7 +12,7 @@ pub(super) const GROUPS: [(&str, &[&str]); 8] = [
     ("Set up a site", &["init", "fetch", "facts"]),
     ("Configure hosts", &["plan", "apply", "deploy", "publish", "agent", "status"]),
     ("Build bundles", &["validate", "compile", "bundle"]),
-    ("Work on files", &["fmt", "query", "edit", "convert"]),
+    ("Work on files", &["fmt", "query", "edit", "convert", "lsp"]),
     ("Evaluate", &["eval", "console", "resolve", "render"]),
     ("Get help", &["explain", "man", "completions"]),
 ];

@@ -93,6 +93,15 @@ pub(super) const PAGES: &[Page] = &[
         ],
     },
     Page {
+        command: "strata lsp",
+        examples: &["strata lsp"],
+        common: &[],
+        statuses: &[
+            (0, "The editor has shut the server down"),
+            (1, "The editor has left without that, or has broken the protocol"),
+        ],
+    },
+    Page {
         command: "strata diff",
         examples: &[
             "strata diff",

@@ -1,6 +1,7 @@
 //! Short forms of hosts, values and locations, for reports that should fit a screen.
 
 pub(crate) use strata_diagnostics::count;
+pub(crate) use strata_site::host_noun;
 use strata_site::records::{SENSITIVE, json};
 use strata_site::{HostId, Location, State};
 use strata_value::Value;
@@ -137,14 +138,6 @@ impl Brief<'_> {
 /// Counts the characters up to the first difference.
 fn shared(a: impl Iterator<Item = char>, b: impl Iterator<Item = char>) -> usize {
     a.zip(b).take_while(|(a, b)| a == b).count()
-}
-
-pub(crate) const fn host_noun(are_samples: bool, are_stacks: bool) -> &'static str {
-    match (are_samples, are_stacks) {
-        (true, _) => "sample host",
-        (_, true) => "stack",
-        _ => "host",
-    }
 }
 
 /// For example "`a`, `b`, `c` and 2 more".

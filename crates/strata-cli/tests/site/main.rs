@@ -5,6 +5,7 @@
 mod backends;
 mod consumers;
 mod diff;
+mod editor;
 mod explorer;
 mod fetch;
 mod fix;

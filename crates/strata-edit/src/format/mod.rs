@@ -36,6 +36,10 @@ use layout::{Gap, changed_gaps};
 pub use terraform::format_terraform;
 pub(crate) use width::columns;
 
+/// The extensions that always mean native HCL syntax.
+pub const EXTENSIONS: [&str; 9] =
+    ["fp", "hcl", "nomad", "tf", "tfbackend", "tfvars", "tm", "tofu", "variant"];
+
 /// The maximum growth from formatting, as a multiple of the input size, on top of [`FREE_GROWTH`].
 ///
 /// Indentation and alignment can grow quadratically with the input. Real files never approach this
@@ -76,6 +80,18 @@ pub fn format(text: &str) -> Cow<'_, str> {
 /// ```
 pub fn format_file(tree: &Tree) -> Option<Cow<'_, str>> {
     tree.errors().is_empty().then(|| format(tree.text()))
+}
+
+/// Is [`format_terraform`] or [`format_file`], as the name of the file asks.
+pub fn format_named<'t>(name: &str, tree: &'t Tree) -> Option<Cow<'t, str>> {
+    if is_terraform(name) { format_terraform(tree) } else { format_file(tree) }
+}
+
+/// Whether `terraform fmt` or `tofu fmt` would format a file with this name.
+pub fn is_terraform(name: &str) -> bool {
+    let name = name.to_ascii_lowercase();
+    let tests = [".tftest.hcl", ".tofutest.hcl", ".tfmock.hcl", ".tfquery.hcl"];
+    [".tf", ".tofu", ".tfvars"].iter().chain(&tests).any(|ending| name.ends_with(ending))
 }
 
 /// Returns the formatting changes as sorted edits, one per gap between tokens.

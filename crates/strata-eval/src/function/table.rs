@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use strata_value::Key;
 
-use super::{Builtin, Custom, Parameter};
+use super::{Body, Builtin, Custom, Parameter};
+use crate::type_expression::type_string;
 
 /// A function that expressions can call.
 #[derive(Clone, Debug)]
@@ -44,6 +45,29 @@ impl Function {
             Self::Custom(custom) => {
                 custom.variadic.as_ref().map(super::OwnedParameter::as_parameter)
             }
+        }
+    }
+
+    /// Lists the fixed parameters, and then the variadic one.
+    pub fn parameters(&self) -> impl Iterator<Item = Parameter<'_>> {
+        (0..self.arity()).filter_map(|at| self.parameter(at)).chain(self.variadic())
+    }
+
+    /// For example `separator: string, lists: list(string)...`.
+    pub fn parameter_list(&self) -> String {
+        let text = |it: Parameter<'_>| format!("{}: {}", it.name, type_string(&it.ty.to_type()));
+        let texts: Vec<_> = self.parameters().map(text).collect();
+        texts.join(", ") + if self.variadic().is_some() { "..." } else { "" }
+    }
+
+    /// For example `upper(str: string) -> string`. The result is left out if its type depends on the arguments.
+    pub fn signature(&self, name: &str) -> String {
+        let call = format!("{name}({})", self.parameter_list());
+        match self {
+            Self::Builtin(Builtin { body: Body::Fixed(ty, _), .. }) => {
+                format!("{call} -> {}", type_string(&ty.to_type()))
+            }
+            _ => call,
         }
     }
 

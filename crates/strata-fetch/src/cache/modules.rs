@@ -39,7 +39,12 @@ struct Record {
 impl Cache {
     /// Whether any module was ever fetched.
     pub fn has_modules(&self) -> bool {
-        self.directory.join("modules-1/sources").is_dir()
+        self.records().is_dir()
+    }
+
+    /// The directory in which a fetch of modules adds or replaces a record. It may not exist yet.
+    pub fn records(&self) -> PathBuf {
+        self.directory.join("modules-1/sources")
     }
 
     /// Finds the module from a source. `home` is the directory of the file that lists it.
@@ -129,7 +134,7 @@ impl Cache {
             }
             _ => return None,
         };
-        Some(self.directory.join("modules-1/sources").join(name))
+        Some(self.records().join(name))
     }
 }
 

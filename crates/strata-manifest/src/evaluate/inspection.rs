@@ -3,9 +3,10 @@
 use std::sync::atomic::AtomicBool;
 
 use strata_diagnostics::Span;
+use strata_files::Files as _;
 use strata_value::{Map, Value};
 
-use super::instance::Instance;
+use super::instance::{Instance, Slot};
 use super::listed::Listed;
 use super::resource::{Place, in_order};
 use super::run::Run;
@@ -108,6 +109,33 @@ impl<'c> Inspection<'c> {
     /// The values of the root module's variables, with their ciphertext.
     pub const fn values(&self) -> &Map {
         &self.values
+    }
+
+    /// Lists the values of `var.NAME` or `local.NAME` in all instances of the modules whose directories fit.
+    ///
+    /// `is_wanted` gets a directory as messages name it.
+    pub fn values_in(&self, is_wanted: impl Fn(&str) -> bool, address: &str) -> Vec<&Value> {
+        let mut values = Vec::new();
+        for (at, instance) in self.instances.iter().enumerate() {
+            let module = self.module(at);
+            let slot = match address.split_once('.') {
+                Some(("var", name)) => {
+                    let mut all = module.variables.iter().zip(&instance.variables);
+                    all.find(|(it, _)| it.declared.name.as_str() == Some(name)).map(|it| it.1)
+                }
+                Some(("local", name)) => {
+                    let mut all = module.locals.iter().zip(&instance.locals);
+                    all.find(|(it, _)| it.name.as_str() == Some(name)).map(|it| it.1)
+                }
+                _ => None,
+            };
+            if let Some(Slot::Known(value, _)) = slot
+                && is_wanted(&self.configuration.cache.files.display(&module.directory))
+            {
+                values.push(value);
+            }
+        }
+        values
     }
 
     /// Whether a validation depends on an encrypted value, so that the host may fail after all.

@@ -280,7 +280,7 @@ fn refused(message: String, span: Span) -> Diagnostic {
 }
 
 /// Ignores case, because some programs write uppercase extensions.
-fn is_configuration(name: &str) -> bool {
+pub(crate) fn is_configuration(name: &str) -> bool {
     ends_with(name, ".hcl") || ends_with(name, ".hcl.json")
 }
 

@@ -8,8 +8,8 @@ mod tree;
 
 pub use files::SharedModules;
 pub(crate) use files::{Alone, ModuleFiles};
-pub(crate) use load::{Loaded, NOT_FETCHED, joined, load};
+pub(crate) use load::{Loaded, NOT_FETCHED, is_configuration, joined, load};
 pub use lock::Lock;
 pub use source::GitSource;
-pub(crate) use source::is_fetched;
+pub(crate) use source::{Source, is_fetched};
 pub(crate) use tree::Tree;

@@ -27,7 +27,7 @@ pub struct GitSource {
 
 /// What a `source` names.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Source {
+pub(crate) enum Source {
     Directory(String),
     /// With the directory in the repository.
     Git(GitSource, String),
@@ -35,7 +35,7 @@ pub(super) enum Source {
 
 impl Source {
     /// `caller` is the directory of the module that has the call.
-    pub(super) fn parse(source: &str, caller: &str) -> Result<Self, &'static str> {
+    pub(crate) fn parse(source: &str, caller: &str) -> Result<Self, &'static str> {
         let Some(address) = source.strip_prefix(GIT) else {
             if source.contains("://") || source.starts_with("git@") {
                 return Err("the address of a repository must start with `git::`");

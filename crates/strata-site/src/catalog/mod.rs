@@ -14,6 +14,7 @@ pub(crate) mod record;
 mod run;
 mod sample;
 mod secrets;
+mod templates;
 mod typical;
 mod unlogged;
 mod variables;
@@ -44,6 +45,7 @@ pub(crate) use sample::hides_classes;
 use sample::{Doubts, Indexed};
 use secrets::mark_secrets;
 pub use strata_puppet::catalog::{Catalog, Content, Resource, forms};
+pub use templates::Rendering;
 pub(crate) use unlogged::{Unlogged, is_content};
 pub use variables::{Source, Variable, main_manifest};
 

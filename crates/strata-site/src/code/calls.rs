@@ -4,6 +4,7 @@
 //! [`Wildcard`] of the pieces `web::` and `::port`, and is only tried for the keys of the module `web`.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use hashbrown::HashMap;
 use strata_puppet::{Lookup, Part, Pattern};
@@ -31,7 +32,7 @@ pub(crate) enum Precision {
 pub(crate) struct Wildcard(Vec<String>);
 
 impl Calls {
-    pub(super) fn new(files: &[CodeFile]) -> Self {
+    pub(super) fn new(files: &[Arc<CodeFile>]) -> Self {
         let mut calls = Self::default();
         for file in files {
             for call in &file.found.lookups {
@@ -109,7 +110,7 @@ impl Wildcard {
     }
 
     /// The text before the first computed part.
-    pub(super) fn prefix(&self) -> &str {
+    pub(crate) fn prefix(&self) -> &str {
         &self.0[0]
     }
 

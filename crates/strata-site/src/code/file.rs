@@ -13,9 +13,11 @@ use crate::data_file::{io_error, located};
 
 pub(crate) struct CodeFile {
     pub place: Place,
-    /// With the names that the file determines filled in. Empty if the file was not parsed.
+    /// With the names that the file determines filled in. After a syntax error, it has only definitions.
     pub found: Arc<Signatures>,
     pub errors: Vec<Diagnostic>,
+    /// In bytes. It is 0 if the file was not wanted.
+    pub(super) size: usize,
     /// `None` if the file was not read, or is Puppet code with an error.
     pub source: Option<Arc<SourceFile>>,
     pub(super) unparsed: Option<Unparsed>,
@@ -30,6 +32,7 @@ impl CodeFile {
             place: place.clone(),
             found: Arc::default(),
             errors: Vec::new(),
+            size: 0,
             source: None,
             unparsed: None,
             variables: Vec::new(),
@@ -56,6 +59,7 @@ impl CodeFile {
     }
 
     fn parse(&mut self, code: &LazyCode, parsed: &ParsedFile) {
+        self.size = parsed.bytes().len();
         let path = &self.place.path;
         let legible_source = || match legible(parsed) {
             Cow::Borrowed(_) => Arc::clone(parsed.source()),
@@ -89,7 +93,12 @@ impl CodeFile {
             Ok(found) => self.found = found,
             // Its strings may still name facts and data files.
             Err(errors) if is_ruby => self.fail(&source, errors),
-            Err(errors) => return self.fail(&source, errors),
+            Err(errors) => {
+                if self.place.directory == "manifests" {
+                    self.found = Arc::new(strata_puppet::read_definitions(&source));
+                }
+                return self.fail(&source, errors);
+            }
         }
         self.source = Some(source);
     }

@@ -129,6 +129,10 @@ impl Module {
         self.root.name.as_deref().unwrap_or_default()
     }
 
+    pub(super) fn directory(&self) -> &str {
+        &self.root.path
+    }
+
     pub(super) fn contains(&self, path: &str) -> bool {
         path.strip_prefix(&self.root.path).is_some_and(|rest| rest.starts_with('/'))
     }

@@ -4,14 +4,14 @@ use std::collections::BTreeSet;
 use std::ops::Deref;
 use std::sync::{Arc, OnceLock};
 
-use strata_files::FileError;
+use strata_files::{FileError, Files};
 use strata_hiera::{Store, Tree};
 use strata_puppet::{Environment, Language, ParsedFile, ParsedFiles, Part};
 
-use super::Code;
 use super::layout::Layout;
 use super::sensitive::SensitiveKeys;
 use super::sensitive_types::SensitiveTypes;
+use super::{Code, CodeEdit};
 
 /// Code that is read on first use. Clones share it.
 #[derive(Clone)]
@@ -23,10 +23,10 @@ pub(crate) struct LazyCode {
 struct Shared {
     tree: Tree,
     parsed: Arc<ParsedFiles>,
-    layout: OnceLock<Layout>,
+    layout: Arc<OnceLock<Layout>>,
     code: OnceLock<Code>,
     environment: OnceLock<Environment>,
-    sensitive_types: SensitiveTypes,
+    sensitive_types: Arc<SensitiveTypes>,
 }
 
 impl LazyCode {
@@ -36,10 +36,10 @@ impl LazyCode {
         let shared = Shared {
             tree: tree.reopened(tree.shared_files(), empty_store),
             parsed,
-            layout: OnceLock::new(),
+            layout: Arc::default(),
             code: OnceLock::new(),
             environment: OnceLock::new(),
-            sensitive_types: SensitiveTypes::default(),
+            sensitive_types: Arc::default(),
         };
         Self { shared: Arc::new(shared), sensitive_keys: Arc::default() }
     }
@@ -61,6 +61,42 @@ impl LazyCode {
     pub(crate) fn with_secrets_of(&self, modules: BTreeSet<String>) -> Self {
         let sensitive_keys = Arc::new(SensitiveKeys::among(modules));
         Self { shared: Arc::clone(&self.shared), sensitive_keys }
+    }
+
+    /// Returns the code after an edit. `parsed` must lack the old versions of its files.
+    pub(crate) fn after_edit(
+        &self,
+        edit: &CodeEdit,
+        files: &Arc<dyn Files>,
+        parsed: Arc<ParsedFiles>,
+    ) -> Self {
+        let old = &*self.shared;
+        let empty_store = Arc::new(Store::new(Arc::clone(old.tree.sources())));
+        let mut shared = Shared {
+            tree: old.tree.reopened(Arc::clone(files), empty_store),
+            parsed,
+            layout: Arc::clone(&old.layout),
+            code: OnceLock::new(),
+            environment: OnceLock::new(),
+            sensitive_types: Arc::default(),
+        };
+        let mut sensitive_keys = SensitiveKeys::default();
+        if edit.is_contained {
+            shared.sensitive_types = Arc::clone(&old.sensitive_types);
+            sensitive_keys = self.sensitive_keys.after_edit(edit.places(self));
+            if let Some(environment) = old.environment.get() {
+                let parsed = Arc::clone(&shared.parsed);
+                shared.environment = environment.after_edit(Arc::clone(files), parsed).into();
+            }
+        }
+        let new = Self { shared: Arc::new(shared), sensitive_keys: Arc::new(sensitive_keys) };
+        new.shared.code.get_or_init(|| self.read().after_edit(edit, &new));
+        new
+    }
+
+    /// Returns the index only if it was made already.
+    pub(crate) fn if_read(&self) -> Option<&Code> {
+        self.shared.code.get()
     }
 
     /// Whether a tree has the same code.
@@ -133,7 +169,7 @@ impl LazyCode {
         self.shared.layout.get_or_init(|| Layout::find(self.tree()))
     }
 
-    pub(super) fn tree(&self) -> &Tree {
+    pub(crate) fn tree(&self) -> &Tree {
         &self.shared.tree
     }
 

@@ -2,7 +2,9 @@
 
 mod calls;
 mod clues;
+mod edit;
 mod file;
+mod index;
 mod layout;
 mod lazy;
 mod modules;
@@ -16,19 +18,21 @@ mod unseen;
 mod uses;
 
 use std::collections::BTreeMap;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::{Diagnostic, Span};
 use strata_hiera::types::Aliases;
-use strata_puppet::{Definition, Lookup, Merge, Owner, Parameter};
+use strata_puppet::{Assignment, Definition, Lookup, Merge, Owner, Parameter};
 use strata_value::{Key, Value};
 
 use crate::parallel;
 use calls::Calls;
 pub(crate) use calls::{Precision, Wildcard};
 use clues::Unparsed;
+pub(crate) use edit::CodeEdit;
 pub(crate) use file::CodeFile;
+pub use index::{CodeIndex, CodePlace};
 pub use layout::module_directories;
 pub(crate) use layout::{empty_modules, main_manifest_path, own_module};
 pub(crate) use lazy::LazyCode;
@@ -42,10 +46,10 @@ type Position = (usize, usize);
 
 #[derive(Default)]
 pub(crate) struct Code {
-    pub aliases: Aliases,
-    pub files: Vec<CodeFile>,
-    pub calls: Calls,
-    pub modules: Modules,
+    pub aliases: Arc<Aliases>,
+    pub files: Vec<Arc<CodeFile>>,
+    pub calls: Arc<Calls>,
+    pub modules: Arc<Modules>,
     /// Errors that concern no file of code, such as an unreadable directory.
     pub errors: Vec<Diagnostic>,
     /// The positions in `files` of those that were not parsed.
@@ -53,16 +57,21 @@ pub(crate) struct Code {
     // These four are searched for on first use, and then serve all versions of the data.
     declared: OnceLock<Declared>,
     strings: OnceLock<HashSet<String>>,
-    loaded_files: OnceLock<HashSet<String>>,
+    loaded_files: Arc<OnceLock<HashSet<String>>>,
     unseen: OnceLock<Unseen>,
-    classes: BTreeMap<String, Position>,
-    defined_types: BTreeMap<String, Position>,
-    /// The variables that code sets in the top scope.
-    top_variables: HashSet<String>,
-    /// Those that it sets in any other scope.
-    local_variables: HashSet<String>,
-    /// Those of the `local_variables` that a node definition sets.
-    node_variables: HashSet<String>,
+    classes: Arc<BTreeMap<String, Position>>,
+    defined_types: Arc<BTreeMap<String, Position>>,
+    variables: Arc<Variables>,
+}
+
+/// The variables that code sets.
+#[derive(Default, PartialEq)]
+struct Variables {
+    top: HashSet<String>,
+    /// Those in any other scope.
+    local: HashSet<String>,
+    /// Those of the `local` ones that a node definition sets.
+    of_nodes: HashSet<String>,
 }
 
 impl Code {
@@ -71,22 +80,20 @@ impl Code {
         let listings = lazy.layout().listings(lazy.tree().files(), |_| true);
         let places: Vec<_> = listings.iter().flat_map(|listing| &listing.places).collect();
         let errors = listings.iter().flat_map(|listing| listing.errors.clone()).collect();
-        let files =
-            parallel::map_cheap(&places, |place| CodeFile::read_if(lazy, place, &is_wanted));
-        let mut modules = lazy.layout().modules.clone();
-        modules.add_code(&files);
+        let files = parallel::map_cheap(&places, |place| {
+            Arc::new(CodeFile::read_if(lazy, place, &is_wanted))
+        });
         let mut code = Self {
-            calls: Calls::new(&files),
-            unparsed: (0..files.len()).filter(|id| files[*id].unparsed.is_some()).collect(),
-            modules,
+            calls: Calls::new(&files).into(),
+            unparsed: unparsed_among(&files),
+            modules: lazy.layout().modules.with_code(&files).into(),
+            variables: Variables::of(&files).into(),
             errors,
+            files,
             ..Self::default()
         };
-        code.add_definitions(&files);
-        for file in &files {
-            code.add_variables(file);
-        }
-        Self { files, ..code }
+        code.index_definitions();
+        code
     }
 
     pub(crate) fn class(&self, name: &str) -> Option<&Definition> {
@@ -163,8 +170,14 @@ impl Code {
         if self.unparsed().any(|file| file.may_name(key)) {
             return true;
         }
-        let Some((class, _)) = key.rsplit_once("::") else { return false };
-        !self.classes.contains_key(class) && self.may_hide_class(class)
+        let Some((class, name)) = key.rsplit_once("::") else { return false };
+        match self.classes.get(class) {
+            // A syntax error may have cost it this parameter.
+            Some(&(file, _)) => {
+                self.files[file].unparsed.as_ref().is_some_and(|it| it.words.contains(name))
+            }
+            None => self.may_hide_class(class),
+        }
     }
 
     /// Locates the calls that may read a root key although they spell out none of it.
@@ -196,13 +209,13 @@ impl Code {
 
     /// Whether the code may set a variable, written as in a token: `role` or `::role`.
     pub(crate) fn sets_variable(&self, name: &str) -> bool {
-        self.top_variables.contains(name.trim_start_matches("::"))
-            || self.local_variables.contains(name)
+        self.variables.top.contains(name.trim_start_matches("::"))
+            || self.variables.local.contains(name)
     }
 
     /// Whether a node definition sets a variable, so that `%{role}` need not be the fact of that name.
     pub(crate) fn hides_fact(&self, name: &str) -> bool {
-        self.node_variables.contains(name.split('.').next().unwrap_or(name))
+        self.variables.of_nodes.contains(name.split('.').next().unwrap_or(name))
     }
 
     /// Whether the code or the Puppetfile names a module that is not in the module path.
@@ -223,11 +236,15 @@ impl Code {
         self.unparsed.iter().filter_map(|id| self.files[*id].unparsed.as_ref())
     }
 
-    fn add_definitions(&mut self, files: &[CodeFile]) {
+    fn index_definitions(&mut self) {
+        let files = &self.files;
+        let [mut classes, mut defined_types] = [BTreeMap::new(), BTreeMap::new()];
+        let mut aliases = Aliases::default();
         let homes: HashSet<_> = files.iter().filter_map(|file| file.place.home()).collect();
         let mut best_ranks = HashMap::new();
         // In reverse, so that the first of two files with the same rank wins.
-        for (id, CodeFile { place, found, .. }) in files.iter().enumerate().rev() {
+        for (id, file) in files.iter().enumerate().rev() {
+            let CodeFile { place, found, .. } = &**file;
             if place.module().is_some_and(|it| self.modules.lacks(it)) {
                 continue;
             }
@@ -238,10 +255,9 @@ impl Code {
                 *best = rank.min(*best);
                 *best == rank
             };
-            for (index, definitions) in [
-                (&mut self.classes, &found.classes),
-                (&mut self.defined_types, &found.defined_types),
-            ] {
+            for (index, definitions) in
+                [(&mut classes, &found.classes), (&mut defined_types, &found.defined_types)]
+            {
                 for (position, definition) in definitions.iter().enumerate() {
                     let name = definition.name.to_lowercase();
                     if is_loaded("manifests", &name) {
@@ -251,32 +267,49 @@ impl Code {
             }
             for alias in &found.aliases {
                 if is_loaded("types", &alias.name.to_lowercase()) {
-                    self.aliases.insert(&alias.name, &alias.ty.text);
+                    aliases.insert(&alias.name, &alias.ty.text);
                 }
             }
         }
+        self.classes = classes.into();
+        self.defined_types = defined_types.into();
+        self.aliases = aliases.into();
+    }
+}
+
+impl Variables {
+    fn of(files: &[Arc<CodeFile>]) -> Self {
+        let mut all = Self::default();
+        for file in files {
+            all.add(file);
+        }
+        all
     }
 
-    fn add_variables(&mut self, file: &CodeFile) {
-        self.top_variables.extend(file.variables.iter().cloned());
+    fn add(&mut self, file: &CodeFile) {
+        let add = |set: &mut HashSet<String>, name: &str| {
+            set.get_or_insert_with(name, str::to_owned);
+        };
+        self.top.extend(file.variables.iter().cloned());
         if file.place.is_external {
             return;
         }
-        for assignment in &file.found.assignments {
-            let variables = match assignment.context.owner {
-                Owner::Top => &mut self.top_variables,
-                _ => &mut self.local_variables,
-            };
-            variables.insert(assignment.name.clone());
-            if matches!(assignment.context.owner, Owner::Node(_)) {
-                self.node_variables.insert(assignment.name.clone());
+        for Assignment { name, context, .. } in &file.found.assignments {
+            add(if context.owner == Owner::Top { &mut self.top } else { &mut self.local }, name);
+            if matches!(context.owner, Owner::Node(_)) {
+                add(&mut self.of_nodes, name);
             }
         }
         // Tokens see the scope of the call.
         if !file.found.lookups.is_empty() {
             let definitions = file.found.classes.iter().chain(&file.found.defined_types);
-            let parameters = definitions.flat_map(|definition| &definition.parameters);
-            self.local_variables.extend(parameters.map(|parameter| parameter.name.clone()));
+            for parameter in definitions.flat_map(|definition| &definition.parameters) {
+                add(&mut self.local, &parameter.name);
+            }
         }
     }
+}
+
+fn unparsed_among(files: &[Arc<CodeFile>]) -> Vec<usize> {
+    (0..files.len()).filter(|id| files[*id].unparsed.is_some()).collect()
 }

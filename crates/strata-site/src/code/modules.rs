@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use hashbrown::HashSet;
 use strata_hiera::Layer;
@@ -43,7 +44,7 @@ pub(super) struct Declared {
 }
 
 impl Declared {
-    fn new(files: &[CodeFile]) -> Self {
+    fn new(files: &[Arc<CodeFile>]) -> Self {
         let mut declared = Self::default();
         declared.keys.insert(CLASSES.to_owned());
         for file in files {
@@ -90,17 +91,21 @@ impl Modules {
         }
     }
 
-    pub(super) fn add_code(&mut self, files: &[CodeFile]) {
-        for CodeFile { place, found, .. } in files {
+    pub(super) fn with_code(&self, files: &[Arc<CodeFile>]) -> Self {
+        let mut all = self.clone();
+        for CodeFile { place, found, .. } in files.iter().map(|it| &**it) {
             // `$settings::…` is built in.
-            self.mentioned.extend(found.modules.iter().filter(|name| *name != "settings").cloned());
+            for name in found.modules.iter().filter(|name| *name != "settings") {
+                all.mentioned.get_or_insert_with(name, Clone::clone);
+            }
             // A class in the main manifest needs no module.
             if place.is_main_manifest() {
                 let definitions = found.classes.iter().chain(&found.defined_types);
                 let own = definitions.map(|definition| module_of(&definition.name));
-                self.installed.extend(own.filter(|name| !self.expected.contains(name)));
+                all.installed.extend(own.filter(|name| !self.expected.contains(name)));
             }
         }
+        all
     }
 
     pub(super) fn lacks(&self, name: &str) -> bool {

@@ -1,4 +1,4 @@
-//! Finds what the comment above a class says about one of its parameters.
+//! Finds what the comment above a definition says about it, or about one of its parameters.
 //!
 //! ```puppet
 //! # @param port The port to listen on.
@@ -10,11 +10,7 @@
 
 /// `before` is the file up to the keyword `class`. The lines of the text are joined.
 pub(crate) fn parameter_text(before: &str, name: &str) -> Option<String> {
-    let above = before.lines().rev().map(str::trim);
-    let comment = above.skip_while(|line| line.is_empty()).map_while(|it| it.strip_prefix('#'));
-    let mut lines: Vec<_> = comment.collect();
-    lines.reverse();
-
+    let lines = comment_lines(before);
     let (start, first) = lines
         .iter()
         .enumerate()
@@ -25,6 +21,34 @@ pub(crate) fn parameter_text(before: &str, name: &str) -> Option<String> {
     let words: Vec<_> =
         [&first].into_iter().chain(rest).flat_map(|it| it.split_whitespace()).collect();
     if words.is_empty() { None } else { Some(words.join(" ")) }
+}
+
+/// Returns the summary of that comment, or else its first paragraph. Headings are left out.
+pub(crate) fn summary(before: &str) -> Option<String> {
+    let mut lines: Vec<_> = comment_lines(before).into_iter().map(str::trim).collect();
+    if let Some(at) = lines.iter().position(|line| line.starts_with("@summary")) {
+        lines.drain(..at);
+        lines[0] = lines[0].trim_start_matches("@summary");
+    }
+    let is_filler = |line: &str| {
+        !line.contains(char::is_alphanumeric)
+            || ["=", "#", "Class:", "Define:", "SPDX-", "frozen_string"]
+                .iter()
+                .any(|it| line.starts_with(it))
+    };
+    let paragraph = lines.iter().skip_while(|line| is_filler(line));
+    let paragraph = paragraph.take_while(|it| !is_filler(it) && !it.starts_with(['@', '[']));
+    let words: Vec<_> = paragraph.flat_map(|line| line.split_whitespace()).collect();
+    if words.is_empty() { None } else { Some(words.join(" ")) }
+}
+
+/// Lists the lines of the comment that ends a text, without their `#`.
+fn comment_lines(before: &str) -> Vec<&str> {
+    let above = before.lines().rev().map(str::trim);
+    let comment = above.skip_while(|line| line.is_empty()).map_while(|it| it.strip_prefix('#'));
+    let mut lines: Vec<_> = comment.collect();
+    lines.reverse();
+    lines
 }
 
 /// Returns the text after `@param NAME`, which may have a type in brackets on either side, or after `[*NAME*]`.
@@ -58,7 +82,7 @@ fn after_type(text: &str) -> &str {
 
 #[cfg(test)]
 mod tests {
-    use super::parameter_text;
+    use super::{parameter_text, summary};
 
     const CLASS: &str = "\
 # @summary A server.
@@ -82,6 +106,11 @@ mod tests {
     #[test]
     fn each_style_of_comment_is_read() {
         let text = |name| parameter_text(CLASS, name);
+        assert_eq!(summary(CLASS).unwrap(), "A server.");
+        assert_eq!(
+            summary("# == Class: web\n#\n# Serves\n# pages.\n#\n# More.\n").unwrap(),
+            "Serves pages."
+        );
         assert_eq!(text("port").unwrap(), "The port. It must be free. Really.");
         assert_eq!(text("names").unwrap(), "Other names.");
         assert_eq!(text("root").unwrap(), "A directory.");

@@ -19,7 +19,7 @@ use strata_puppet::loading::{module_of, namespaces};
 use strata_puppet::{Inputs, Language, Pattern};
 
 use super::clues::Unparsed;
-use super::layout::{Listing, Module, Place};
+use super::layout::{Module, Place};
 use super::{CodeFile, LazyCode, Precision, Wildcard};
 use crate::parallel;
 
@@ -29,6 +29,8 @@ pub(super) struct SensitiveKeys {
     modules: Option<BTreeSet<String>>,
     /// What those and the environment declare. A list leaves out the modules that were searched alone before.
     declared: OnceLock<Declarations>,
+    /// After an edit, the only files that may name a sensitive type.
+    candidates: Option<Vec<Place>>,
 }
 
 /// The keys that some files make secret.
@@ -40,11 +42,22 @@ pub(super) struct Declarations {
     broken: BTreeMap<String, Unparsed>,
     /// The classes whose files cannot be read at all.
     unreadable: HashSet<String>,
+    /// The files that name a sensitive type, or cannot be read.
+    naming: Vec<Place>,
 }
 
 impl SensitiveKeys {
     pub(super) fn among(modules: BTreeSet<String>) -> Self {
-        Self { modules: Some(modules), declared: OnceLock::new() }
+        Self { modules: Some(modules), ..Self::default() }
+    }
+
+    /// The edit must leave the type aliases alone.
+    pub(super) fn after_edit<'p>(&self, edited: impl Iterator<Item = &'p Place>) -> Self {
+        let known = self.declared.get().map(|it| &it.naming).or(self.candidates.as_ref());
+        let Some(known) = known.filter(|_| self.modules.is_none()) else { return Self::default() };
+        let mut candidates = known.clone();
+        candidates.extend(edited.filter(|new| known.iter().all(|it| it.path != new.path)).cloned());
+        Self { candidates: Some(candidates), ..Self::default() }
     }
 
     fn includes(&self, module: &Module) -> bool {
@@ -72,7 +85,8 @@ impl LazyCode {
         // A module that is left out still decides about its own keys.
         match self.layout().module(&module_of(key).to_lowercase()) {
             Some(module) if !self.sensitive_keys.includes(module) => {
-                let find = || Declarations::find(self, &[module.listing(self.tree().files())]);
+                let places = &module.listing(self.tree().files()).places;
+                let find = || Declarations::find(self, &Vec::from_iter(places));
                 module.declarations.get_or_init(find).has(key)
             }
             _ => false,
@@ -89,11 +103,16 @@ impl LazyCode {
     fn declarations(&self) -> &Declarations {
         self.sensitive_keys.declared.get_or_init(|| {
             let keys = &self.sensitive_keys;
+            if let Some(candidates) = &keys.candidates {
+                return Declarations::find(self, &Vec::from_iter(candidates));
+            }
             let is_wanted = |module: &Module| {
                 keys.modules.is_none()
                     || keys.includes(module) && module.declarations.get().is_none()
             };
-            Declarations::find(self, &self.layout().listings(self.tree().files(), is_wanted))
+            let listings = self.layout().listings(self.tree().files(), is_wanted);
+            let places: Vec<_> = listings.iter().flat_map(|listing| &listing.places).collect();
+            Declarations::find(self, &places)
         })
     }
 
@@ -113,9 +132,8 @@ impl LazyCode {
 }
 
 impl Declarations {
-    fn find(code: &LazyCode, listings: &[&Listing]) -> Self {
-        let places: Vec<_> = listings.iter().flat_map(|listing| &listing.places).collect();
-        let files = parallel::map_cheap(&places, |place| {
+    fn find(code: &LazyCode, places: &[&Place]) -> Self {
+        let files = parallel::map_cheap(places, |place| {
             CodeFile::read_if(code, place, |text| match place.language {
                 // Ruby's classes look like aliases, and it names the type `PSensitiveType::Sensitive`.
                 Some(Language::Erb | Language::Ruby) => text.contains("Sensitive"),
@@ -125,6 +143,9 @@ impl Declarations {
         let mut found = Self::default();
         let mut variables = Vec::new();
         for file in files {
+            if file.size > 0 || file.unparsed.is_some() {
+                found.naming.push(file.place.clone());
+            }
             if matches!(file.place.language, Some(Language::Erb | Language::Ruby)) {
                 for lookup in &file.found.lookups {
                     found.add_key(&lookup.key);

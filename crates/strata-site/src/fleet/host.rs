@@ -15,7 +15,7 @@ use crate::code::parameter_text::parameter_text;
 use crate::question::{FleetQuestion, Merge};
 use crate::records::SENSITIVE;
 use crate::samples::short_name;
-use crate::secrets::{content, suggests_secret};
+use crate::secrets::content;
 
 /// A level, resolved for one host.
 #[non_exhaustive]
@@ -200,17 +200,10 @@ impl Fleet {
     pub fn parameter(&self, host: HostId, key: &str) -> Option<Parameter> {
         let part = self.place(host).0;
         let parameter = part.site.code.parameter(key)?;
-        let is_secret = |text: &str| {
-            self.is_secret(&LookupKey::root_only(key))
-                || suggests_secret(key)
-                || suggests_secret(text)
-                || content::is_secret(text)
-                || part.site.code.names_sensitive_type(text)
-        };
-        let default = parameter
-            .default
-            .as_ref()
-            .map(|it| if is_secret(&it.text) { SENSITIVE } else { &it.text });
+        let is_secret = self.is_secret(&LookupKey::root_only(key));
+        let default = parameter.default.as_ref().map(|it| {
+            if is_secret { SENSITIVE } else { part.site.code_index().shown(key, &it.text) }
+        });
         let (class, name) = key.rsplit_once("::")?;
         let (file, range) = part.site.sources().resolve(part.site.code.class(class)?.span)?;
         let description = parameter_text(&file.text()[..range.start], name);

@@ -101,6 +101,16 @@ impl Fleet {
         Self::of_sites(&self.facts, sites).with_systems(&self.systems)
     }
 
+    /// See [`Site::with_code_of`].
+    pub fn with_code_of(&self, builder: &Builder, store: &Arc<Store>) -> Option<Self> {
+        let mut sites = Vec::new();
+        for Part { site, ids, .. } in &self.parts {
+            let facts: Vec<_> = ids.iter().map(|id| &self.facts[*id as usize]).collect();
+            sites.push((site.with_code_of(builder, &facts, store)?, Arc::clone(ids)));
+        }
+        Some(Self::of_sites(&self.facts, sites).with_systems(&self.systems))
+    }
+
     /// The hosts, in the order given. A [`HostId`] is a position in this list.
     pub fn hosts(&self) -> &[Facts] {
         &self.facts

@@ -116,6 +116,15 @@ impl LayeredFleet {
         }
     }
 
+    /// Whether a host has a key that the evaluation takes as plain, although it is a secret of the fleet.
+    ///
+    /// A filter of git may have decrypted its file, or only other hosts read it from an encrypted one.
+    pub(super) fn has_unmarked_secrets(&self, host: HostId) -> bool {
+        let Ok(values) = self.result(host) else { return false };
+        let mut secrets = self.keys.values().filter(|key| key.is_secret);
+        secrets.any(|key| values.get(key.name.root()).is_some_and(|value| value.marks().is_empty()))
+    }
+
     pub(crate) fn inventory(&self) -> Option<&Arc<Inventory>> {
         self.configuration()?.inventory()
     }
@@ -141,8 +150,9 @@ impl Compiled<'_> {
 
     /// Returns the attributes with their secrets marked. One that needs a key to compute is a marked null.
     pub fn attributes(&self, resource: &CompiledResource) -> Map {
-        let is_hidden =
-            |name: Key| self.has_unmarked_secrets() && self.reads_secret(resource, name);
+        let is_hidden = |name: Key| {
+            self.fleet.has_unmarked_secrets(self.host) && self.reads_secret(resource, name)
+        };
         resource.attributes.map_values(|_, entry| {
             let value = hidden_if(is_hidden(entry.key), &resource_value(&entry.value));
             if self.secret_inputs().is_empty() {
@@ -164,7 +174,7 @@ impl Compiled<'_> {
             let is_hidden = secret_depth.is_some()
                 || key.is_some_and(|key| self.fleet.is_secret_key(key))
                 || attribute.is_some_and(|it| {
-                    self.has_unmarked_secrets() && self.reads_secret(resource, it)
+                    self.fleet.has_unmarked_secrets(self.host) && self.reads_secret(resource, it)
                 });
             // `depends_on` has no step with a value.
             let own = attribute.filter(|_| depth == 0).and_then(|it| resource.attributes.get(it));
@@ -207,15 +217,6 @@ impl Compiled<'_> {
 
     pub(crate) fn locate(&self, span: Span) -> Option<Location> {
         Location::at(span.start, &self.fleet.sources).filter(|_| !span.is_none())
-    }
-
-    /// Whether the host has a key that the evaluation takes as plain, although it is a secret of the fleet.
-    ///
-    /// A filter of git may have decrypted its file, or only other hosts read it from an encrypted one.
-    fn has_unmarked_secrets(&self) -> bool {
-        let Ok(values) = self.fleet.result(self.host) else { return false };
-        let mut secrets = self.fleet.keys.values().filter(|key| key.is_secret);
-        secrets.any(|key| values.get(key.name.root()).is_some_and(|value| value.marks().is_empty()))
     }
 
     fn reads_secret(&self, resource: &CompiledResource, attribute: Key) -> bool {

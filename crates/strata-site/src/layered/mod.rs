@@ -43,6 +43,7 @@ mod file;
 mod inputs;
 mod links;
 mod manifest;
+mod module_values;
 mod open;
 mod record;
 mod stacks;
@@ -57,6 +58,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span};
 use strata_files::{DecryptSops, Files};
 use strata_hiera::{Dialect, Facts, LookupKey, Terms};
 use strata_manifest::Configuration;
+use strata_terraform::ParsedModules;
 use strata_terraform::stacks::Repository;
 use strata_value::{Entry, Key, Map, Origin, Value};
 
@@ -66,7 +68,7 @@ pub(crate) use catalog::root_of;
 pub use catalog::{Compiled, CompiledResource, Derived};
 pub use open::{OpenProject, OutsideFiles, ProjectFiles};
 pub(crate) use stacks::Stacks;
-pub use stacks::host_of_stack;
+pub use stacks::{host_of_stack, stack_of_host};
 pub(crate) use values::{Link, of_hcl};
 
 /// Names the files of a site that is not a Hiera tree.
@@ -126,12 +128,23 @@ pub struct Reading {
     pub now: Option<i128>,
     /// See [`ProjectFiles::outside`].
     pub outside: Option<Arc<dyn OutsideFiles>>,
+    /// The Terraform modules that were read from `files` into `sources` before.
+    pub modules: Arc<ParsedModules>,
 }
 
 impl Reading {
     /// Reads all files, and decrypts none.
     pub fn new(files: Arc<dyn Files>, sources: Arc<SourceMap>) -> Self {
-        Self { files, sources, wants_all_files: true, sops: None, now: None, outside: None }
+        let modules = Arc::default();
+        Self {
+            files,
+            sources,
+            wants_all_files: true,
+            sops: None,
+            now: None,
+            outside: None,
+            modules,
+        }
     }
 }
 

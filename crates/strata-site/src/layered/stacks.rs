@@ -10,7 +10,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_eval::Scope;
 use strata_hiera::Facts;
 use strata_terraform::stacks::{Repository, RepositoryHost, StackDefinition};
-use strata_terraform::{Data, DroppedMember, Item, Module, ParsedModules, VariableFile, functions};
+use strata_terraform::{Data, DroppedMember, Item, Module, VariableFile, functions};
 use strata_value::{Key, Map, Origin, Value};
 
 use super::{Choice, Form, Layer, LayeredFleet, Level, Reading, RootKey, Table};
@@ -26,7 +26,6 @@ const WORKSPACE: &str = "workspace";
 pub(crate) struct Stacks {
     repository: Repository,
     reading: Reading,
-    parsed: Arc<ParsedModules>,
     /// For each host, the variables of its root module. `None` if that does not load.
     pub declared: Vec<Option<HashSet<Key>>>,
     /// For each host.
@@ -48,7 +47,8 @@ pub fn host_of_stack(stack: &StackDefinition, repository: &Repository) -> Facts 
     Facts::from(Map::from_iter(facts)).with_name(&stack.name)
 }
 
-fn stack_of(host: &Facts) -> StackDefinition {
+/// The reverse of [`host_of_stack`]. The paths of the result start at the top of the repository.
+pub fn stack_of_host(host: &Facts, repository: &Repository) -> StackDefinition {
     let fact = |name| host.values.get(Key::new(name));
     let text = |value: &Value| value.as_str().map(str::to_owned);
     let mut stack = StackDefinition::new(fact(DIRECTORY).and_then(Value::as_str).unwrap_or("."));
@@ -58,14 +58,13 @@ fn stack_of(host: &Facts) -> StackDefinition {
         list.extend(all.into_iter().flat_map(|all| all.iter().filter_map(text)));
     }
     stack.workspace = fact(WORKSPACE).and_then(text);
-    stack
+    stack.seen_from_top(&repository.scope)
 }
 
 pub(super) fn read(repository: &Repository, reading: &Reading, hosts: &[Facts]) -> Table {
     let mut stacks = Stacks {
         repository: repository.clone(),
         reading: reading.clone(),
-        parsed: Arc::default(),
         declared: Vec::new(),
         dropped: Vec::new(),
     };
@@ -171,14 +170,14 @@ impl Stacks {
     /// The names of the facts of a stack, as [`crate::AnyFleet::variables`] has them.
     pub(super) const FACTS: [&str; 3] = ["facts.directory", "facts.workspace", "facts.var_files"];
 
-    fn evaluate<T>(
+    pub(super) fn evaluate<T>(
         &self,
         host: &Facts,
-        ask: fn(&mut Module, &Scope<'_>) -> T,
+        ask: impl FnOnce(&mut Module, &Scope<'_>) -> T,
     ) -> Result<T, Diagnostics> {
-        let Reading { files, sources, .. } = &self.reading;
-        let stack = stack_of(host).seen_from_top(&self.repository.scope);
-        let inputs = stack.inputs(&**files, &self.repository, &self.parsed, sources)?;
+        let Reading { files, sources, modules, .. } = &self.reading;
+        let stack = stack_of_host(host, &self.repository);
+        let inputs = stack.inputs(&**files, &self.repository, modules, sources)?;
         let machine = Arc::new(RepositoryHost::new(Arc::clone(files), &self.repository));
         let directory = self.repository.locate(&stack.directory);
         if !strata_terraform::has_module(&**files, &directory) {

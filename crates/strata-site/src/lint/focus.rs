@@ -18,6 +18,7 @@ use strata_diagnostics::Diagnostic;
 
 use super::location;
 use crate::Site;
+use crate::code::CodeFile;
 use crate::data_file::DataFile;
 use crate::keys::{IndexedKey, Link};
 
@@ -25,7 +26,7 @@ use crate::keys::{IndexedKey, Link};
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Focus<'a> {
     Site,
-    /// The data file with this name. Levels with different formats each have their own copy of it.
+    /// The file of data or code with this name. Levels with different formats each have their own copy of it.
     File(&'a str),
 }
 
@@ -35,6 +36,20 @@ impl Focus<'_> {
             Self::Site => true,
             Self::File(name) => file.text.name() == name,
         }
+    }
+
+    /// Lists the files in focus that are the site's own code.
+    pub(super) fn own_code(self, site: &Site) -> impl Iterator<Item = &CodeFile> {
+        let is_in_focus = move |file: &&CodeFile| match self {
+            Self::Site => true,
+            Self::File(name) => file.place.path == name,
+        };
+        site.code
+            .files
+            .iter()
+            .map(|it| &**it)
+            .filter(is_in_focus)
+            .filter(|it| !it.place.is_external)
     }
 
     pub(super) fn has_finding(self, site: &Site, finding: &Diagnostic) -> bool {

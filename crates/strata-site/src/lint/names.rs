@@ -1,9 +1,10 @@
 //! `unknown-class`, `unknown-name` and `unknown-variable` in the site's own code, whether or not a host runs it.
 
 use strata_diagnostics::{Diagnostic, Severity, did_you_mean};
-use strata_puppet::{NameKind, UnknownName};
+use strata_puppet::{Language, NameKind, UnknownName};
 
 use super::{Focus, Report, Rule};
+use crate::code::CodeFile;
 use crate::{Site, legacy_facts, parallel};
 
 /// The server and the agent add these to the facts.
@@ -23,11 +24,13 @@ const BUILT_IN: [&str; 9] = [
 const OF_STDLIB: [&str; 2] = ["anchor", "file_line"];
 
 pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
-    if focus != Focus::Site {
+    // The errors of Ruby are reported with the file.
+    let is_checked =
+        |it: &&CodeFile| it.errors.is_empty() || it.place.language != Some(Language::Erb);
+    let places: Vec<_> = focus.own_code(site).filter(is_checked).map(|it| &it.place).collect();
+    if places.is_empty() {
         return;
     }
-    let files = site.code.files.iter().filter(|it| !it.place.is_external && it.errors.is_empty());
-    let places: Vec<_> = files.map(|it| &it.place).collect();
     let environment = site.code.environment();
     let of_files = parallel::map_deep(&places, |place| {
         place.language.map(|it| environment.unknown_names(&place.path, place.name.as_deref(), it))

@@ -8,10 +8,10 @@ use strata_value::{Entry, Key, Map, Value};
 
 use super::marks::{hidden_if, redacted};
 use super::texts::{TextSearch, text_of};
-use super::{Names, SecretInputs, content, lines};
+use super::{Names, SecretInputs, content, is_suspect_path, lines};
 use crate::diff::{self, Diff, Edit, Excerpt, MissingInput};
 use crate::records::SENSITIVE;
-use crate::{Error, State};
+use crate::{Error, Row, State};
 
 /// Says which places are secret.
 #[derive(Default)]
@@ -32,6 +32,26 @@ pub(super) struct Place {
     /// Whether this is a resource with a name such as `file.db_password`. That describes its `content`,
     /// but not its owner or mode.
     has_secret_content: bool,
+}
+
+impl Names {
+    /// Hides what these names, or the names of its files, suggest to be a secret in a row of a key.
+    pub fn hidden_in(&self, key: &str, row: &Row) -> State {
+        let filter = Filter { names: Some(self), ..Filter::default() };
+        let mut place = filter.root(key);
+        place.is_secret |= row.locations.iter().any(|it| is_suspect_path(&it.file));
+        filter.hidden_state(&place, &row.state, &TextSearch::new(&HashSet::new()))
+    }
+
+    /// Hides the parts of a computed value that have a secret text of some inputs.
+    pub(crate) fn without_texts_of(&self, inputs: &Map, value: &Value) -> Value {
+        let filter = Filter { names: Some(self), ..Filter::default() };
+        let mut texts = Vec::new();
+        for entry in inputs {
+            filter.collect(&filter.root(&entry.key.to_string()), &entry.value, &mut texts);
+        }
+        filter.hidden_value(&filter.root(""), value, &TextSearch::new(&texts.into_iter().collect()))
+    }
 }
 
 impl Filter<'_> {

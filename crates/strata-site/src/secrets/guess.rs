@@ -1,6 +1,8 @@
 //! Guesses from names what may be a secret, although nothing declares it.
 
+use super::content;
 use crate::data_file::DataFile;
+use crate::records::SENSITIVE;
 
 /// A generous guess, for places where a hidden value is hardly missed: excerpts, comments and hints.
 pub(crate) fn suggests_secret(text: &str) -> bool {
@@ -12,6 +14,12 @@ pub(crate) fn suggests_secret(text: &str) -> bool {
     let mut words = words.flat_map(|word| [word, word.trim_end_matches('s')]);
     PARTS.iter().any(|part| text.contains(part))
         || words.any(|word| ENDINGS.iter().any(|ending| word.ends_with(ending)))
+}
+
+/// Returns the code of a default or an assignment, or a placeholder if its name or its text suggests a secret.
+pub fn shown_code<'c>(name: &str, code: &'c str) -> &'c str {
+    let may_be_secret = suggests_secret(name) || suggests_secret(code) || content::is_secret(code);
+    if may_be_secret { SENSITIVE } else { code }
 }
 
 /// Whether a file's name or directory says that it is for secrets.

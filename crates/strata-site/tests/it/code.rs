@@ -109,11 +109,13 @@ fn broken_code_hides_only_what_it_may_read() {
         ]
     };
     let stale = "unused-key data/common.yaml:4";
+    // The error comes after the class's parameters, so those are known.
+    let unknown = "unknown-parameter data/common.yaml:1";
     for own in ["# mod 'web'", "mod 'web', local: true", "mod('web',\r\n\t:local => true)"] {
-        assert_eq!(lint(&with(own)), [stale, "syntax modules/web/manifests/init.pp:1"]);
+        assert_eq!(lint(&with(own)), [unknown, stale, "syntax modules/web/manifests/init.pp:1"]);
     }
     let fetched = with("mod \"acme/web\", '1.0'\n");
-    assert_eq!(lint(&fetched), [stale]);
+    assert_eq!(lint(&fetched), [unknown, stale]);
     assert_eq!(notices(&fetched), ["puppet-syntax"]);
 }
 

@@ -32,10 +32,10 @@ pub(crate) struct Malformed {
     pub(super) address: String,
     /// The digest of the block. A later version of Terraform may accept it, and then all of it counts.
     pub(super) code: u64,
-    pub(super) errors: Diagnostics,
+    pub(crate) errors: Diagnostics,
 }
 
-pub(super) fn of_module(declared: &Declarations) -> &[Malformed] {
+pub(crate) fn of_module(declared: &Declarations) -> &[Malformed] {
     declared.malformed.get_or_init(|| of_files(declared))
 }
 

@@ -29,7 +29,7 @@ use strata_value::{Key, Marks, Type, Value};
 
 use crate::run::Run;
 use crate::{Module, digest};
-pub(crate) use form::Malformed;
+pub(crate) use form::{Malformed, of_module as malformed_blocks};
 pub use mentions::{Mention, MentionKind};
 
 /// All that decides the plan of a module. It holds secrets in plain text, so it has no `Debug`.

@@ -8,11 +8,10 @@ mod project;
 mod refusals;
 mod since;
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_files::path::PathExt as _;
 use strata_hiera::{Dialect, Facts};
 use strata_secrets::HieraEyaml;
 use strata_site::lint::{self, Rule, Settings};
@@ -156,23 +155,6 @@ impl Workspace {
         let hosts = linter.selected.as_ref().unwrap_or(&linter.hosts).len();
         let config = linter.filter.configs.first().cloned();
         Ok(Linted { site, report, older, hosts, config, repository: linter.repository, fixes })
-    }
-
-    /// Returns the findings in one data file. After an [edit](Self::apply), this is much faster than `lint`.
-    ///
-    /// Locations refer to [`Self::sources`].
-    pub fn findings_in(&self, path: &Path) -> Result<Vec<Diagnostic>, Diagnostics> {
-        let site = if let Some(site) = self.site.get() {
-            site
-        } else {
-            let tree = self.version.tree(&self.options.tree, None)?;
-            let environment = tree.environment().filter(|_| self.options.tree.has_environments());
-            let (hosts, _) = self.read_hosts_quietly(environment)?;
-            self.site.get_or_init(|| self.version.builder.site(tree, &hosts))
-        };
-        let identity = self.version.files.identity(&path.slashed());
-        let Some(name) = site.paths_of(&identity).first().copied() else { return Ok(Vec::new()) };
-        Ok(site.lint_file(name, &self.settings.lint))
     }
 }
 

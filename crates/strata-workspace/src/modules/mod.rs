@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use mounted::Mounted;
+pub(crate) use mounted::Mounts;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_fetch::Cache;
 use strata_files::path::{PathExt as _, clean};
@@ -56,7 +56,7 @@ impl Modules {
 
     /// Adds the modules that are not installed.
     pub(crate) fn beside(&self, files: Arc<dyn Files>) -> Arc<dyn Files> {
-        if self.cache.is_none() { files } else { self.mounted(&files).finish() }
+        self.mounts(&*files).over(files)
     }
 
     /// Like [`Self::beside`], for the sides of a diff. It adds the files in which their modules differ to `changes`.
@@ -65,8 +65,7 @@ impl Modules {
         revisions: &[Arc<Revision>; 2],
         changes: &mut Changes,
     ) -> [Arc<dyn Files>; 2] {
-        let mut sides =
-            revisions.clone().map(|revision| self.mounted(&(revision as Arc<dyn Files>)));
+        let mut sides = revisions.each_ref().map(|revision| self.mounts(&**revision));
         let mut unresolved = BTreeSet::new();
         let mut resolved = Vec::new();
         for home in &self.homes {
@@ -106,7 +105,7 @@ impl Modules {
                 resolved.push((name.to_owned(), places));
             }
         }
-        let sides = sides.map(Mounted::finish);
+        let sides = [0, 1].map(|side| sides[side].over(revisions[side].clone()));
         for (name, places) in resolved {
             let is_compared = places.iter().all(|place| add_differences(&sides, place, 0, changes));
             if is_compared && !unresolved.contains(&name) {
@@ -166,12 +165,12 @@ impl Modules {
         Some((installed, pinned.or_else(fetched)?))
     }
 
-    fn mounted(&self, files: &Arc<dyn Files>) -> Mounted {
-        let mut mounted = Mounted::new(Arc::clone(files));
+    pub(crate) fn mounts(&self, files: &dyn Files) -> Mounts {
+        let mut mounted = Mounts::default();
         for home in &self.homes {
-            for module in dependencies(&**files, home).modules {
+            for module in dependencies(files, home).modules {
                 let place = place(home, &module);
-                if !has_entries(&**files, &place)
+                if !has_entries(files, &place)
                     && let Some(directory) = self.fetched(&module, home)
                 {
                     mounted.mount(&place, &directory);

@@ -10,14 +10,20 @@ use strata_files::{Contents, Disk, Entries, FileError, Files};
 use crate::overlay::Listed;
 use crate::repository::real;
 
-pub(super) struct Mounted {
+struct Mounted {
     files: Arc<dyn Files>,
-    working_directory: String,
-    /// By absolute path, both as it is written and without links.
-    mounts: BTreeMap<String, Mount>,
+    table: Mounts,
 }
 
-#[derive(Clone)]
+/// Which directories show which others. Clones share it.
+#[derive(Clone, Default, PartialEq)]
+pub(crate) struct Mounts {
+    working_directory: String,
+    /// By absolute path, both as it is written and without links.
+    mounts: Arc<BTreeMap<String, Mount>>,
+}
+
+#[derive(Clone, PartialEq)]
 struct Mount {
     /// The [identity](Files::identity) of the place.
     identity: String,
@@ -25,11 +31,7 @@ struct Mount {
     target: Option<String>,
 }
 
-impl Mounted {
-    pub(super) fn new(files: Arc<dyn Files>) -> Self {
-        Self { files, working_directory: String::new(), mounts: BTreeMap::new() }
-    }
-
+impl Mounts {
     pub(super) fn mount(&mut self, place: &str, target: &Path) {
         self.add(place, Some(real(target).slashed().into_owned()));
     }
@@ -41,12 +43,22 @@ impl Mounted {
     pub(super) fn unmount(&mut self, place: &str) {
         if let Some(identity) = self.mounts.get(&self.absolute(place)).map(|it| it.identity.clone())
         {
-            self.mounts.retain(|_, mount| mount.identity != identity);
+            Arc::make_mut(&mut self.mounts).retain(|_, mount| mount.identity != identity);
         }
     }
 
-    pub(super) fn finish(self) -> Arc<dyn Files> {
-        if self.mounts.is_empty() { self.files } else { Arc::new(self) }
+    pub(crate) fn over(&self, files: Arc<dyn Files>) -> Arc<dyn Files> {
+        if self.mounts.is_empty() {
+            files
+        } else {
+            Arc::new(Mounted { files, table: self.clone() })
+        }
+    }
+
+    /// Returns where the disk has a path that is inside a mount.
+    pub(crate) fn on_disk(&self, path: &str) -> Option<String> {
+        let (mount, rest) = self.find(path)?;
+        mount.on_disk(&rest)
     }
 
     fn add(&mut self, place: &str, target: Option<String>) {
@@ -57,7 +69,7 @@ impl Mounted {
         let (parent, name) = written.rsplit_once('/').unwrap_or_default();
         let identity = clean(&real(parent).join(name).slashed());
         let mount = Mount { identity: identity.clone(), target };
-        self.mounts.extend([(written, mount.clone()), (identity, mount)]);
+        Arc::make_mut(&mut self.mounts).extend([(written, mount.clone()), (identity, mount)]);
     }
 
     fn absolute(&self, path: &str) -> String {
@@ -91,18 +103,20 @@ impl Mount {
 
 impl Files for Mounted {
     fn read(&self, path: &str, limit: u64) -> Result<Option<Contents>, FileError> {
-        let Some((mount, rest)) = self.find(path) else { return self.files.read(path, limit) };
+        let Some((mount, rest)) = self.table.find(path) else {
+            return self.files.read(path, limit);
+        };
         mount.on_disk(&rest).map_or(Ok(None), |it| Files::read(&Disk::unconfined(), &it, limit))
     }
 
     fn list(&self, directory: &str, entries: Entries) -> Result<Option<Vec<String>>, FileError> {
-        if let Some((mount, rest)) = self.find(directory) {
+        if let Some((mount, rest)) = self.table.find(directory) {
             let list = |path: String| Files::list(&Disk::unconfined(), &path, entries);
             return mount.on_disk(&rest).map_or(Ok(None), list);
         }
         let mut names: Option<BTreeSet<_>> =
             self.files.list(directory, entries)?.map(BTreeSet::from_iter);
-        for (way, mount) in self.below(directory) {
+        for (way, mount) in self.table.below(directory) {
             if mount.target.is_some() {
                 let names = names.get_or_insert_default();
                 if entries.includes(true) {
@@ -116,16 +130,18 @@ impl Files for Mounted {
     }
 
     fn exists(&self, path: &str) -> bool {
-        match self.find(path) {
+        match self.table.find(path) {
             Some((mount, rest)) => mount.on_disk(&rest).is_some_and(|it| Path::new(&it).exists()),
-            None => self.files.exists(path) || self.below(path).any(|it| it.1.target.is_some()),
+            None => {
+                self.files.exists(path) || self.table.below(path).any(|it| it.1.target.is_some())
+            }
         }
     }
 
     fn glob(&self, pattern: &str) -> Result<Vec<String>, FileError> {
         let literal = pattern.split(['*', '?', '[', '{', '\\']).next().unwrap_or_default();
         let directory = literal.rfind('/').map_or(".", |at| &literal[..=at]);
-        if self.find(directory).is_some() || self.below(directory).next().is_some() {
+        if self.table.find(directory).is_some() || self.table.below(directory).next().is_some() {
             Listed(self).glob(pattern)
         } else {
             self.files.glob(pattern)
@@ -134,7 +150,7 @@ impl Files for Mounted {
 
     /// Two releases of a module have the same identities, as two commits of a file do.
     fn identity(&self, path: &str) -> String {
-        let Some((mount, rest)) = self.find(path) else { return self.files.identity(path) };
+        let Some((mount, rest)) = self.table.find(path) else { return self.files.identity(path) };
         let resolved = mount.on_disk(&rest).map(|it| real(it).slashed().into_owned());
         let inner = resolved.as_ref().zip(mount.target.as_ref());
         let inner = inner.and_then(|(resolved, target)| resolved.strip_prefix(target));

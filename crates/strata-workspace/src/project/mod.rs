@@ -5,6 +5,7 @@ mod lock;
 mod outside;
 mod revisions;
 mod saved;
+mod variables_only;
 
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock};
@@ -20,6 +21,7 @@ use crate::{Options, Settings, Workspace};
 pub use lock::{LockUpdate, ModuleLocker};
 use outside::Outside;
 pub(crate) use revisions::Revisions;
+pub(crate) use variables_only::VariablesOnly;
 
 /// Both sides of a diff must have the same time.
 static START: LazyLock<Option<i128>> = LazyLock::new(|| {

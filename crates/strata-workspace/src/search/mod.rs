@@ -71,6 +71,13 @@ impl Found {
         Ok(Some(found))
     }
 
+    /// Finds the modules of an environment that has no hierarchy.
+    pub(crate) fn of_code(directory: &Path) -> Self {
+        let mut found = Self { config: Some(directory.join("hiera.yaml")), ..Self::default() };
+        parts::complete(&mut found, directory);
+        found
+    }
+
     /// Finds the parts around a hierarchy that an option names, if that has its data only on a server.
     pub(crate) fn around(options: &TreeOptions) -> Option<Self> {
         let TreeOptions { directory, config, global_config, .. } = options;

@@ -74,7 +74,7 @@ fn find(directory: &Path) -> Result<Draft, Diagnostics> {
     let site = StackSite::around(&settings);
     let mut stacks = Vec::new();
     if StackSite::exists(&settings, main.is_some()) {
-        let found = site.find(&disk(), &Arc::default())?.stacks;
+        let found = site.find(&disk(), &Arc::default(), &Arc::default())?.stacks;
         stacks.extend(found.into_iter().map(|it| it.seen_from(&site.repository.scope)));
     }
     if main.is_none() && stacks.is_empty() {

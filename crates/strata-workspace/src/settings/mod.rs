@@ -107,6 +107,11 @@ impl Settings {
         read::read(&file, path.parent()?).ok()
     }
 
+    /// The directory in which the search for the site file has started.
+    pub fn directory(&self) -> &Path {
+        &self.directory
+    }
+
     /// The path of the site file, if there is one.
     pub fn file(&self) -> Option<&Path> {
         self.file.as_deref()

@@ -227,7 +227,7 @@ impl Workspace {
     ) -> Result<StackComparison, Diagnostics> {
         let site = self.stack_site()?;
         let files = &self.version.files;
-        let all = site.find(files, self.sources())?.stacks;
+        let all = site.find(files, &Arc::default(), self.sources())?.stacks;
         let parsed = Arc::default();
         let recipes = names.map(|name| {
             let Some(stack) = all.iter().find(|it| it.name == name.trim_end_matches('/')) else {

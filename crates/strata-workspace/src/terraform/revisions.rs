@@ -147,7 +147,7 @@ impl StackSite {
     /// Whether the top is the only stack on both sides.
     pub(super) fn has_only_top(&self, sides: &[Arc<dyn Files>]) -> bool {
         sides.iter().all(|files| {
-            let found = self.find(files, &Arc::default());
+            let found = self.find(files, &Arc::default(), &Arc::default());
             found.is_ok_and(|it| it.stacks.iter().all(|stack| *stack == StackDefinition::new(".")))
         })
     }

@@ -77,13 +77,14 @@ impl StackSite {
     pub(crate) fn find(
         &self,
         files: &Arc<dyn Files>,
+        parsed: &Arc<ParsedModules>,
         sources: &Arc<SourceMap>,
     ) -> Result<FoundStacks, Diagnostics> {
         if let Some(stacks) = self.listed(&self.settings) {
             return Ok(FoundStacks { stacks, note: None });
         }
         let listing = Listing::read(&**files, &self.repository)?;
-        self.guessed(&self.survey(files, &listing, &Arc::default(), sources))
+        self.guessed(&self.survey(files, &listing, parsed, sources))
     }
 
     /// Returns the stacks of a site file, with their paths from the top.
@@ -139,7 +140,11 @@ impl Workspace {
         if !may_be || self.has_stacks() || !StackSite::exists(&self.settings, true) {
             return false;
         }
-        let found = StackSite::around(&self.settings).find(&self.version.files, &Arc::default());
+        let found = StackSite::around(&self.settings).find(
+            &self.version.files,
+            &Arc::default(),
+            &Arc::default(),
+        );
         found.is_ok_and(|all| names.iter().all(|name| all.stacks.iter().any(|it| it.name == *name)))
     }
 
@@ -167,7 +172,8 @@ impl Workspace {
         &self,
         site: &StackSite,
     ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
-        let FoundStacks { stacks, note } = site.find(&self.version.files, self.sources())?;
+        let FoundStacks { stacks, note } =
+            site.find(&self.version.files, &self.version.modules, self.sources())?;
         Ok((
             stacks.iter().map(|it| host_of_stack(it, &site.repository)).collect(),
             note.map(Diagnostics::from).unwrap_or_default(),

@@ -12,17 +12,30 @@ use std::ops::Range;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_manifest::Catalog;
-use strata_value::{Key, Value};
+use strata_value::{Key, Map, Value};
 
 use super::relations::Relations;
 use super::resource::{Body, Resource, Resources, declared_paths, unknown_type};
 use crate::properties::{Dialect, Properties};
+use crate::schema::command::HealthCheck;
 use crate::schema::{self, TYPES};
 
 pub use check::CatalogCheck;
 #[cfg(unix)]
 pub use host::is_same_host;
 pub use warnings::Warnings;
+
+/// Lists the properties that a type has in a layered project.
+pub fn property_names(ty: &str) -> Vec<&'static str> {
+    let Some(read) = schema::reader(ty) else { return Vec::new() };
+    let (catalog, none) = (Catalog::default(), Map::default());
+    let mut p = Properties::new(ty, "", &none, Span::NONE, Dialect::Bundle { catalog: &catalog });
+    p.value("notify");
+    p.value("subscribe");
+    read(&mut p);
+    HealthCheck::read_all(&mut p);
+    p.into_known()
+}
 
 /// An earlier release skipped these as unknown, so a project may use the names for types of its own.
 const NEWER_TYPES: [&str; 9] =

@@ -6,7 +6,6 @@ use strata_syntax::{SyntaxKind, is_identifier, lex};
 use strata_value::{Key, Kind, Map, Value};
 
 use super::command::COMMANDS;
-use super::help::{arguments, signature};
 use crate::evaluation::all_functions;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -52,7 +51,7 @@ pub(super) fn hint(before: &str) -> Option<String> {
     let name = before.strip_suffix('(')?;
     let tokens = tokens(name);
     let Some(Reference::Name(range)) = reference(&tokens, name) else { return None };
-    all_functions().get(Key::new(&name[range])).map(arguments)
+    all_functions().get(Key::new(&name[range])).map(|it| format!("{})", it.parameter_list()))
 }
 
 /// Completes command names, and function names after `:help`.
@@ -190,7 +189,7 @@ fn names(prefix: &str, variables: &Map) -> Vec<Candidate> {
     let table = all_functions();
     let callable = table.names().into_iter().filter(|name| name.starts_with(prefix));
     let callable = callable.filter_map(|name| {
-        let shown = signature(name, table.get(Key::new(name))?);
+        let shown = table.get(Key::new(name))?.signature(name);
         Some(Candidate { shown, text: format!("{name}(") })
     });
     known.chain(callable).collect()

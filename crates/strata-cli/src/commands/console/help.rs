@@ -1,10 +1,9 @@
-//! The output of `:help`, `:functions` and `:vars`, and function signatures.
+//! The output of `:help`, `:functions` and `:vars`.
 
 use std::fmt::Write as _;
 
 use strata_diagnostics::{Diagnostic, did_you_mean};
 use strata_eval::type_expression::type_string;
-use strata_eval::{Body, Function, Parameter};
 use strata_value::{Key, Map};
 
 use super::command::COMMANDS;
@@ -35,8 +34,9 @@ pub(super) fn function(name: &str) -> Result<String, Box<Diagnostic>> {
             None => error.hint(format!("search the descriptions with `:functions {name}`")),
         }));
     };
-    let mut text = format!("{}\n\n{}\n", signature(name, function), function.description());
-    let rows: Vec<(String, String)> = parameters(function)
+    let mut text = format!("{}\n\n{}\n", function.signature(name), function.description());
+    let rows: Vec<(String, String)> = function
+        .parameters()
         .map(|parameter| (parameter.name.to_owned(), parameter.description.to_owned()))
         .collect();
     if !rows.is_empty() {
@@ -75,35 +75,4 @@ fn columns(rows: &[(String, String)]) -> String {
         let _ = writeln!(text, "  {first:width$}  {second}");
         text
     })
-}
-
-/// Returns the fixed parameters, then the variadic one.
-fn parameters(function: &Function) -> impl Iterator<Item = Parameter<'_>> {
-    let fixed = (0..function.arity()).filter_map(|at| function.parameter(at));
-    fixed.chain(function.variadic())
-}
-
-/// For example `join(separator: string, lists: list(string)...) -> string`. The return type is
-/// omitted if it depends on the arguments.
-pub(super) fn signature(name: &str, function: &Function) -> String {
-    let result = match function {
-        Function::Builtin(builtin) => match &builtin.body {
-            Body::Fixed(ty, _) => format!(" -> {}", type_string(&ty.to_type())),
-            _ => String::new(),
-        },
-        Function::Custom(_) => String::new(),
-    };
-    format!("{name}({}{result}", arguments(function))
-}
-
-/// Returns the parameter list that follows `(`.
-pub(super) fn arguments(function: &Function) -> String {
-    let text = |parameter: Parameter<'_>| {
-        format!("{}: {}", parameter.name, type_string(&parameter.ty.to_type()))
-    };
-    let mut texts: Vec<String> = parameters(function).map(text).collect();
-    if let Some(last) = texts.last_mut().filter(|_| function.variadic().is_some()) {
-        last.push_str("...");
-    }
-    format!("{})", texts.join(", "))
 }

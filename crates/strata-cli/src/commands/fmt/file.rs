@@ -4,13 +4,13 @@ use std::borrow::Cow;
 use std::path::Path;
 
 use strata_diagnostics::Diagnostic;
-use strata_edit::format::{format_file, format_terraform};
+use strata_edit::format::format_named;
 use strata_files::path::PathExt as _;
 use strata_sources::publish::PublishError;
 use strata_syntax::{Tree, parse_body};
 
 use crate::diff;
-use crate::files::{is_other_language, is_terraform};
+use crate::files::is_other_language;
 use crate::input::{self, CHECK_PATH};
 use crate::report::Status;
 
@@ -112,8 +112,7 @@ pub(super) fn format_bytes(
         }
     };
     let tree = parse_body(text);
-    let layout = match if is_terraform(path) { format_terraform(&tree) } else { format_file(&tree) }
-    {
+    let layout = match format_named(&path.to_string_lossy(), &tree) {
         Some(Cow::Owned(layout)) => Some(layout),
         _ => None,
     };

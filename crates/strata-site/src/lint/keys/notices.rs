@@ -17,13 +17,13 @@ pub(super) fn unreadable_code(site: &Site, report: &mut Report) {
         report.notices.push(overlooked(site, directory));
     }
     for file in &site.code.files {
-        for error in &file.errors {
-            // The user cannot correct other people's code.
-            if file.place.is_external {
-                report.notices.push(notice(error));
-            } else {
-                report.findings.push(Rule::Syntax.adopt(explain(error)));
-            }
+        let Some((first, others)) = file.errors.split_first() else { continue };
+        // The user cannot correct other people's code.
+        if file.place.is_external {
+            report.notices.push(notice(first));
+        } else {
+            report.findings.push(Rule::Syntax.adopt(explain(first)));
+            report.findings.extend(others.iter().map(|error| Rule::Syntax.adopt(error.clone())));
         }
     }
 }

@@ -6,9 +6,9 @@ use hashbrown::HashSet;
 
 use crate::Site;
 use crate::data_file::words;
-use crate::lint::{Report, Rule};
+use crate::lint::{Focus, Report, Rule};
 
-pub(super) fn check(site: &Site, report: &mut Report) {
+pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
     // The file may be for a host without facts, or be a sample of private data on the server.
     let elsewhere = LazyCell::new(|| -> HashSet<_> {
         let unread =
@@ -16,7 +16,7 @@ pub(super) fn check(site: &Site, report: &mut Report) {
         let unnamed = site.unnamed_files().texts.iter().map(|(_, text)| &**text);
         unread.chain(unnamed).flat_map(words).collect()
     });
-    let own_files = site.code.files.iter().filter(|file| !file.place.is_external);
+    let own_files = focus.own_code(site);
     for call in own_files.flat_map(|file| &file.found.lookups).filter(|call| call.must_find) {
         let Some(name) = call.key.as_literal().and_then(|key| key.split('.').next()) else {
             continue;

@@ -41,9 +41,7 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
     // If only test data has a value, the server probably has a private one.
     let elsewhere: HashSet<_> =
         site.unnamed_files().read_otherwise.iter().flat_map(|text| words(text)).collect();
-    if focus == Focus::Site {
-        calls::check(site, report);
-    }
+    calls::check(site, focus, report);
     let required = required(site, &classes, &elsewhere);
     if required.is_empty() {
         return;
@@ -56,7 +54,7 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
     }
 }
 
-/// Lists the classes that some string in focus names. With a token, `role::%{x}` names every `role::…`.
+/// Lists the classes that some string or code in focus names. With a token, `role::%{x}` names every `role::…`.
 fn classes_named_in<'s>(site: &'s Site, focus: Focus<'_>) -> BTreeSet<&'s str> {
     let mut names = HashSet::new();
     let mut prefixes = BTreeSet::new();
@@ -70,7 +68,18 @@ fn classes_named_in<'s>(site: &'s Site, focus: Focus<'_>) -> BTreeSet<&'s str> {
             };
         }
     }
-    let mut classes: BTreeSet<_> = site.code.classes("").filter(|it| names.contains(*it)).collect();
+    for found in focus.own_code(site).map(|file| &file.found) {
+        names.extend(found.classes.iter().filter_map(|class| class.inherits.clone()));
+        for Declaration { class, .. } in &found.declarations {
+            match class.as_literal() {
+                Some(name) => names.insert(name.to_owned()),
+                None => prefixes.insert(Wildcard::new(class).prefix().to_owned()),
+            };
+        }
+    }
+    let known =
+        names.iter().filter_map(|name| site.code.classes(name).next().filter(|it| it == name));
+    let mut classes: BTreeSet<_> = known.collect();
     for prefix in &prefixes {
         classes.extend(site.code.classes(prefix));
     }

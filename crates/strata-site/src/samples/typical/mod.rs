@@ -66,6 +66,11 @@ impl Fleet {
         self.has_twin().then(|| &**self.twin.get_or_init(make))
     }
 
+    /// Lists the names in a map of facts, for completion. It asks only a few hosts, which for samples are typical ones.
+    pub fn fact_names(&self, path: &[&str]) -> BTreeSet<&'static str> {
+        crate::select::fact_names(self.typical().unwrap_or(self).hosts(), path)
+    }
+
     /// Like [`Self::typical`], with the same hosts for two versions. Neither may have a twin yet.
     pub(crate) fn typical_pair([old, new]: [&Self; 2]) -> Option<[&Self; 2]> {
         if !old.has_twin() || !new.has_twin() {

@@ -1,0 +1,34 @@
+//! `strata lsp`: the language server.
+
+use std::io;
+
+use strata_diagnostics::SourceMap;
+use strata_fetch::Cache;
+use strata_lsp::Config;
+
+use crate::directories;
+use crate::report::{Report, Status};
+
+/// Serve an editor, with errors, definitions, values and completion
+///
+/// An editor starts this command, and speaks the Language Server Protocol on its standard input and
+/// output. The server finds the site of each file that is opened. It covers Puppet code, templates,
+/// Hiera data, layered projects and Terraform.
+#[derive(clap::Args)]
+pub(crate) struct Args {
+    /// Some editors add it. There is no other transport.
+    #[arg(long, hide = true)]
+    stdio: bool,
+}
+
+pub(crate) fn run(report: &Report) -> Status {
+    let cache = directories::cache();
+    let mut config = Config::default();
+    config.version = crate::VERSION;
+    config.directory = cache.as_ref().map(|cache| cache.join("editor"));
+    config.options.tree.cache = cache.map(Cache::new);
+    match strata_lsp::serve(io::stdin().lock(), io::stdout(), config) {
+        Ok(()) => Status::Success,
+        Err(error) => report.errors(&error.into(), &SourceMap::default()),
+    }
+}

@@ -1,0 +1,121 @@
+//! Layered projects and Terraform.
+
+use super::client::{Editor, strings};
+use super::site;
+
+const LAYER: &str = "layers/common.yaml";
+const LIVE: &str = "shop/env/live.tfvars";
+const VARIABLES: &str = "shop/variables.tf";
+
+#[test]
+fn findings_in_layers_variable_files_and_modules() {
+    let scratch = site("cluster");
+    let mut editor = Editor::start(&scratch);
+    editor.replace(LAYER, "Hello", "[1]");
+    assert_eq!(editor.findings(LAYER), ["1: type-mismatch"]);
+    editor.close(LAYER);
+    editor.replace("main.hcl", "var.greeting", "var.greting");
+    assert_eq!(editor.findings("main.hcl"), ["28: syntax"]);
+
+    let scratch = site("stacks");
+    let mut editor = Editor::start(&scratch);
+    editor.replace(LIVE, "= 3", "= \"three\"\nsi");
+    assert_eq!(editor.findings(LIVE), ["2: type-mismatch", "3: syntax"]);
+    editor.replace("shop/main.tf", "var.size", "var.sise\n  tags =");
+    assert_eq!(editor.findings("shop/main.tf"), ["4: module-undeclared", "5: syntax"]);
+}
+
+#[test]
+fn names_in_a_layered_project_lead_to_each_other() {
+    let scratch = site("cluster");
+    let mut editor = Editor::start(&scratch);
+    editor.replace("main.hcl", "max_age = \"1d\"", "max_age = var.");
+    for (file, place, expected) in [
+        ("main.hcl", "var.‸greeting", "main.hcl:1"),
+        ("main.hcl", "local.‸web_port", "main.hcl:11"),
+        ("main.hcl", "\"./‸web\"", "web/main.hcl:1"),
+        ("main.hcl", "‸greeting = var", "web/main.hcl:5"),
+        ("main.hcl", "variable \"‸greeting", "layers/common.yaml:1"),
+        (LAYER, "‸greeting", "main.hcl:1"),
+        ("web/main.hcl", "resource.file.‸settings", "web/main.hcl:30"),
+    ] {
+        assert_eq!(editor.places("definition", file, place), [expected], "{place}");
+    }
+    assert_eq!(
+        editor.places("references", LAYER, "‸greeting"),
+        ["layers/common.yaml:1", "main.hcl:1", "main.hcl:28"]
+    );
+}
+
+#[test]
+fn names_in_terraform_lead_to_each_other() {
+    let scratch = site("stacks");
+    let mut editor = Editor::start(&scratch);
+    assert_eq!(editor.places("definition", LIVE, "‸servers"), ["shop/variables.tf:6"]);
+    let files = [
+        "shop/env/common.tfvars:1",
+        "shop/env/live.tfvars:1",
+        "shop/main.tf:4",
+        "shop/variables.tf:1",
+    ];
+    assert_eq!(editor.places("references", "shop/main.tf", "var.‸size"), files);
+    assert_eq!(editor.places("definition", "dns/live/main.tf", "‸ttl"), ["modules/zone/main.tf:5"]);
+    let calls = editor.places("definition", "modules/zone/main.tf", "variable \"‸domain");
+    assert_eq!(calls, ["dns/live/main.tf:3", "dns/test/main.tf:3"]);
+    assert_eq!(
+        strings(&editor.at("documentSymbol", VARIABLES, "‸"), "name")[0],
+        "variable \"size\""
+    );
+}
+
+#[test]
+fn a_hover_has_the_value_for_each_host_or_stack() {
+    let scratch = site("stacks");
+    let mut editor = Editor::start(&scratch);
+    let hover = editor.hover("shop/main.tf", "var.‸size");
+    for part in
+        ["var.size: string = \"t3.nano\"", "\"m5.large\"", "shop/env/live.tfvars:1", "\"t3.small\""]
+    {
+        assert!(hover.contains(part), "{hover}");
+    }
+    let hover = editor.hover("modules/zone/main.tf", "var.‸ttl");
+    assert!(hover.contains("3600  dns/live") && hover.contains("300   dns/test"), "{hover}");
+    assert_eq!(editor.hints("shop/env/common.tfvars")[0], "1: wins for 2 of 3 stacks");
+
+    let scratch = site("cluster");
+    let mut editor = Editor::start(&scratch);
+    assert!(
+        editor
+            .hover("main.hcl", "var.‸greeting")
+            .contains("\"Hello\"  all 4 hosts  layers/common.yaml:1")
+    );
+    assert!(editor.hover("web/main.hcl", "var.‸database}").contains("web1, web2"));
+    assert!(editor.hover("main.hcl", "‸values(").starts_with("```hcl\nvalues("));
+}
+
+#[test]
+fn completion_knows_what_may_stand_at_the_cursor() {
+    let scratch = site("cluster");
+    let mut editor = Editor::start(&scratch);
+    for (typed, expected) in [
+        ("locals {\n  a = var.‸\n}", "database_password greeting"),
+        ("locals {\n  a = \"${local.w‸", "web_port"),
+        ("locals {\n  a = facts.r‸\n}", "role"),
+        ("locals {\n  a = jsonen‸\n}", "jsonencode"),
+        ("resource \"serv‸\"", "service"),
+        ("resource \"file\" \"a\" {\n  ow‸\n}", "owner"),
+        ("module \"a\" {\n  source = \"./web\"\n  gr‸\n}", "greeting"),
+    ] {
+        editor.set("new.hcl", &typed.replace('‸', ""));
+        assert_eq!(editor.completions("new.hcl", typed).join(" "), expected, "{typed}");
+    }
+    editor.set(LAYER, "gre");
+    assert_eq!(editor.completions(LAYER, "gre‸"), ["greeting"]);
+
+    let scratch = site("stacks");
+    let mut editor = Editor::start(&scratch);
+    editor.replace("shop/main.tf", "var.database.class", "var.database.");
+    assert_eq!(editor.completions("shop/main.tf", "var.database.‸"), ["backup_days", "class"]);
+    editor.set(LIVE, "s");
+    assert_eq!(editor.completions(LIVE, "s‸"), ["servers", "size"]);
+}

@@ -1,0 +1,118 @@
+//! Asks everything at each word of each file. No answer may have a secret of another file.
+
+use super::client::Editor;
+use super::{COMMON, TEMPLATE, WEB, site};
+use crate::Scratch;
+
+const SECRET: &str = "hunter2";
+
+/// Returns all that the server has sent or logged.
+fn sweep(mut editor: Editor, files: &[&str]) -> String {
+    for file in files {
+        editor.findings(file);
+        editor.hints(file);
+        let text = editor.text(file);
+        for (at, _) in text.match_indices(|c: char| !c.is_alphanumeric() && c != ' ') {
+            let place = format!("{}‸{}", &text[..=at], &text[at + 1..]);
+            for method in ["hover", "completion"] {
+                editor.at(method, file, &place);
+            }
+        }
+    }
+    let sent = serde_json::to_string(&editor.received).unwrap();
+    editor.write(&format!("{{\"not a message\": \"{SECRET}\"}}"));
+    let log = String::from_utf8(editor.leave().stderr).unwrap();
+    assert!(log.contains("not a message of the Language Server Protocol"), "{log}");
+    sent + &log
+}
+
+#[track_caller]
+fn assert_hidden(output: &str) {
+    assert!(output.contains("(sensitive"), "no hover has shown a hidden value");
+    if let Some(at) = output.find(SECRET) {
+        panic!(
+            "{}",
+            String::from_utf8_lossy(&output.as_bytes()[at.saturating_sub(300)..at + SECRET.len()])
+        );
+    }
+}
+
+fn site_with_secrets() -> Scratch {
+    let scratch = site("puppet");
+    scratch.run(&format!(
+        r"cat >site/profile/manifests/db.pp <<'END'
+class profile::db (
+  Sensitive[String] $login = Sensitive('{SECRET}-default'),
+  String $admin_password = '{SECRET}-by-name',
+  Integer $api_token = 1,
+  String $converted = 'none',
+  String $url = 'none',
+  Hash $users = {{}},
+) {{
+  $root_password = '{SECRET}-local'
+}}
+END
+        cat >>data/roles/web.yaml <<'END'
+lookup_options:
+  profile::db::converted: {{ convert_to: Sensitive }}
+profile::db::login: {SECRET}-typed
+profile::db::converted: {SECRET}-converted
+profile::db::admin_password: {SECRET}-named
+profile::db::api_token: {SECRET}-mistyped
+profile::db::url: postgres://app:{SECRET}@db/app
+profile::db::users: {{ ann: {{ password: {SECRET}-nested }} }}
+END"
+    ));
+    scratch
+}
+
+const READER: &str = "class profile::web (Integer $port = 80, $ensure = 1) {
+  class { 'profile::db': login => 1, admin_password => 2, api_token => 3 }
+  notice($profile::db::login, $profile::db::admin_password, $profile::db::api_token, $profile::db::converted)
+  notice($profile::db::url, $profile::db::users, $profile::db::root_password, lookup('copy'))
+  file { '/a': content => template('profile/site.conf.erb') }
+}
+";
+
+#[test]
+fn in_a_hiera_tree() {
+    let scratch = site_with_secrets();
+    let mut editor = Editor::start(&scratch);
+    editor.set(WEB, READER);
+    editor.replace(
+        COMMON,
+        "classes",
+        "copy: \"%{lookup('profile::db::converted')}\"\nprofile::db::users: {}\nclasses",
+    );
+    editor.set(TEMPLATE, "<%= scope['profile::db::converted'] %>\n");
+    let arguments = serde_json::json!({ "command": "strata.render", "arguments": [editor.uri(TEMPLATE), "web1"] });
+    editor.request("workspace/executeCommand", &arguments);
+    assert_hidden(&sweep(editor, &[WEB, COMMON, TEMPLATE]));
+}
+
+#[test]
+fn while_the_line_that_marks_a_secret_is_half_typed() {
+    let scratch = site_with_secrets();
+    let mut editor = Editor::start(&scratch);
+    editor.set(WEB, READER);
+    editor.replace("data/roles/web.yaml", "Sensitive }", "Sensitive");
+    editor.replace("site/profile/manifests/db.pp", "Sensitive[String]", "Sensitive[");
+    assert_hidden(&sweep(editor, &[WEB]));
+}
+
+#[test]
+fn in_a_layered_project_and_in_terraform() {
+    let scratch = site("cluster");
+    scratch.run(&format!("sed -i s/only-an-example/{SECRET}/ layers/common.yaml"));
+    assert_hidden(&sweep(Editor::start(&scratch), &["main.hcl", "database/main.hcl"]));
+
+    let scratch = site("stacks");
+    scratch.run(&format!(
+        r#"printf 'variable "pin" {{\n  sensitive = true\n  default = "{SECRET}"\n}}\n' >>shop/variables.tf
+        echo 'pin = "{SECRET}-live"' >>shop/env/live.tfvars"#
+    ));
+    let mut editor = Editor::start(&scratch);
+    let code = "locals {\n  a = \"x${var.pin}\"\n}\nmodule \"z\" {\n  source = \"../modules/zone\"\n  domain = local.a\n}\n";
+    editor.set("shop/new.tf", code);
+    assert_hidden(&sweep(editor, &["shop/new.tf", "modules/zone/main.tf"]));
+}

@@ -1,0 +1,132 @@
+//! Describes a variable, a local, an output or a function.
+
+use std::sync::{Arc, LazyLock};
+
+use strata_eval::Functions;
+use strata_files::{Files, Memory};
+use strata_site::records::SENSITIVE;
+use strata_site::secrets::shown_code;
+use strata_value::secret_content;
+
+use super::Subject;
+use super::file::{Declaration, HclFile};
+use super::modules::{Modules, Target};
+use crate::kind::FileKind;
+use crate::request::{Request, excerpt};
+use crate::{Hover, values};
+
+/// A machine without files, for the descriptions of Terraform's functions.
+struct NoHost(Memory);
+
+impl strata_terraform::Host for NoHost {
+    fn files(&self) -> &dyn Files {
+        &self.0
+    }
+}
+
+/// Returns the functions that the open file can call.
+pub(super) fn functions(request: &Request<'_>) -> &'static Functions {
+    static OF_TERRAFORM: LazyLock<Arc<Functions>> = LazyLock::new(|| {
+        strata_terraform::functions(Arc::new(NoHost(Memory::default())), ".", Arc::default())
+    });
+    static OF_PROJECTS: LazyLock<Functions> =
+        LazyLock::new(strata_manifest::outline::all_functions);
+    if request.kind == FileKind::Hcl && request.project().is_some() {
+        &OF_PROJECTS
+    } else {
+        &OF_TERRAFORM
+    }
+}
+
+pub(crate) fn hover(request: &Request<'_>, offset: usize) -> Option<Hover> {
+    let modules = Modules::new(request);
+    if let Some((_, file)) = modules.own()
+        && let Some(range) = file.calls.iter().find(|it| it.start <= offset && offset <= it.end)
+    {
+        let described = describe_function(request, file.text_of(range))?;
+        return Some(Hover { range: range.clone(), language: "hcl", ..described });
+    }
+    let Subject { range, targets, .. } = modules.subject(offset)?;
+    let described = targets.iter().find_map(|target| modules.describe(target));
+    // A CCM document has keys, and no module.
+    let of_key = || {
+        let fleet =
+            request.project()?.fleet_around(request.path).ok().filter(|_| targets.is_empty())?;
+        let values =
+            values::of_key(request, &*fleet, request.text.get(range.clone())?, "(not found)");
+        Some(Hover { values, ..Hover::default() })
+    };
+    Some(Hover { language: "hcl", range: range.clone(), ..described.or_else(of_key)? })
+}
+
+fn describe_function(request: &Request<'_>, name: &str) -> Option<Hover> {
+    let function = functions(request).get(name.trim_start_matches("core::").into())?;
+    let mut paragraphs = vec![function.description().to_owned()];
+    for parameter in function.parameters().filter(|it| !it.description.is_empty()) {
+        paragraphs.push(format!("`{}`: {}", parameter.name, parameter.description));
+    }
+    let documentation = paragraphs.join("\n\n");
+    Some(Hover { declaration: function.signature(name), documentation, ..Hover::default() })
+}
+
+impl Modules<'_> {
+    fn describe(&self, target: &Target) -> Option<Hover> {
+        let module = self.load(&target.directory);
+        let (file, declaration) = module.declaration(&target.address)?;
+        let documentation = file.string_of(declaration, "description");
+        let documentation =
+            documentation.filter(|it| !secret_content::is_secret(it)).unwrap_or_default();
+        let lines = match target.address.split_once('.')? {
+            ("var", name) => variable(file, declaration, name),
+            // Its expression may hold a secret that only evaluation can tell.
+            _ => target.address.clone(),
+        };
+        Some(Hover {
+            declaration: excerpt(&lines),
+            documentation: documentation.trim().to_owned(),
+            values: self.values(target).unwrap_or_default(),
+            ..Hover::default()
+        })
+    }
+
+    fn values(&self, target: &Target) -> Option<Vec<String>> {
+        let request = self.request;
+        let (kind, name) =
+            target.address.split_once('.').filter(|(it, _)| ["var", "local"].contains(it))?;
+        if kind == "var"
+            && let Some(fleet) = self.fleet_of_root(&target.directory)
+        {
+            return Some(values::of_key(request, &*fleet, name, "(not set)"));
+        }
+        if !request.repairs.is_empty() {
+            return Some(vec!["(unknown while an open file has a syntax error)".to_owned()]);
+        }
+        let workspace = request.project()?;
+        let fleet = workspace.fleet_around(target.directory.as_ref()).ok()?;
+        let names = workspace.settings().secret_names();
+        let Some(rows) = fleet.layered()?.rows_in_module(&target.directory, &target.address, names)
+        else {
+            return Some(vec![
+                "(too many hosts differ; `strata catalog --explain` shows one)".to_owned(),
+            ]);
+        };
+        Some(values::table(request, &*fleet, name, &rows, ""))
+    }
+}
+
+fn variable(file: &HclFile, declaration: &Declaration, name: &str) -> String {
+    let value = |name| declaration.value_of(name).map(|range| file.text_of(range));
+    let is_marked =
+        ["sensitive", "ephemeral"].into_iter().any(|it| value(it).is_some_and(|it| it != "false"));
+    let mut text = format!("var.{name}");
+    if let Some(ty) = value("type") {
+        // `optional(string, "…")` has a default too.
+        let has_default = ty.contains("optional(") && ty.contains('"');
+        let is_hidden = has_default && (is_marked || shown_code(name, ty) == SENSITIVE);
+        text.extend([": ", if is_hidden { "object" } else { ty }]);
+    }
+    if let Some(default) = value("default") {
+        text.extend([" = ", if is_marked { SENSITIVE } else { shown_code(name, default) }]);
+    }
+    text
+}

@@ -1,0 +1,169 @@
+//! Layered projects and Terraform: their modules, layers and variable files.
+//!
+//! A name means the same thing throughout a module, so a [`Target`] is a directory and an address. The argument of a
+//! call, the key of a layer and the entry of a variable file all name a variable of another module.
+
+mod completion;
+mod file;
+mod hover;
+mod modules;
+
+use std::ops::Range;
+use std::rc::Rc;
+
+use strata_site::Location;
+
+use crate::data::{self, Role};
+use crate::kind::FileKind;
+use crate::request::Request;
+use crate::{Place, SymbolKind};
+pub(crate) use completion::completions;
+pub(crate) use hover::hover;
+use modules::{Modules, Target};
+
+/// The most results of a search.
+const MAX_FOUND: usize = 100;
+
+/// The name at an offset.
+struct Subject {
+    range: Range<usize>,
+    /// Several root modules can share a variable file.
+    targets: Vec<Target>,
+    is_declaration: bool,
+}
+
+pub(crate) fn definition(request: &Request<'_>, offset: usize) -> Vec<Place> {
+    let modules = Modules::new(request);
+    if let Some(called) = modules.source_at(offset) {
+        // By convention, a module starts there.
+        let main = called.files.iter().find(|it| it.path.contains("/main."));
+        return main
+            .or(called.files.first())
+            .map(|it| modules.place(it, &(0..0)))
+            .into_iter()
+            .collect();
+    }
+    let Some(subject) = modules.subject(offset) else { return Vec::new() };
+    let mut places = Vec::new();
+    for target in &subject.targets {
+        let setters =
+            if subject.is_declaration { modules.setters(target, &|| false) } else { Vec::new() };
+        places.extend(if setters.is_empty() { modules.declarations(target) } else { setters });
+    }
+    places
+}
+
+pub(crate) fn references(
+    request: &Request<'_>,
+    offset: usize,
+    is_cancelled: &dyn Fn() -> bool,
+) -> Vec<(Place, bool)> {
+    let modules = Modules::new(request);
+    let mut all = Vec::new();
+    for target in modules.subject(offset).map(|it| it.targets).unwrap_or_default() {
+        all.extend(modules.declarations(&target).into_iter().map(|place| (place, true)));
+        let mut others = modules.setters(&target, is_cancelled);
+        if target.address.starts_with("output.") {
+            others.extend(modules.uses_in(&modules.all(is_cancelled), &target));
+        }
+        others.extend(modules.uses_in(&[modules.load(&target.directory)], &target));
+        all.extend(others.into_iter().map(|place| (place, false)));
+    }
+    all
+}
+
+pub(crate) fn search(request: &Request<'_>, text: &str) -> Vec<(String, SymbolKind, Place)> {
+    let modules = Modules::new(request);
+    let mut found = Vec::new();
+    for module in modules.all(&|| false) {
+        for (file, declaration) in module.declarations() {
+            if found.len() < MAX_FOUND && declaration.address.to_ascii_lowercase().contains(text) {
+                let place = modules.place(file, &declaration.name);
+                found.push((declaration.address.clone(), declaration.kind(), place));
+            }
+        }
+    }
+    found
+}
+
+impl Modules<'_> {
+    fn subject(&self, offset: usize) -> Option<Subject> {
+        let request = self.request;
+        let touches = |range: &Range<usize>| range.start <= offset && offset <= range.end;
+        let Some((module, file)) = self.own() else {
+            let range = if request.kind == FileKind::Data || crate::kind::is_json(request.path) {
+                let (role, range) = data::name_at(request, offset)?;
+                (role == Role::Key && crate::values::is_data(request)).then_some(range)?
+            } else {
+                file::attribute_names(request.text).into_iter().find(touches)?
+            };
+            let address = format!("var.{}", request.text.get(range.clone())?);
+            let target = |module: Rc<modules::Module>| module.target(&address);
+            let targets = self.root_modules().into_iter().map(target).collect();
+            return Some(Subject { range, targets, is_declaration: false });
+        };
+        if let Some(declaration) = file.declarations.iter().find(|it| touches(&it.name)) {
+            let targets = vec![module.target(&declaration.address)];
+            return Some(Subject {
+                range: declaration.name.clone(),
+                targets,
+                is_declaration: true,
+            });
+        }
+        let mut mentions =
+            self.arguments(&module, &file).into_iter().chain(self.uses(&module, &file));
+        let (range, target) = mentions.find(|(range, _)| touches(range))?;
+        Some(Subject { range, targets: vec![target], is_declaration: false })
+    }
+
+    /// Returns the module whose `source` is at an offset.
+    fn source_at(&self, offset: usize) -> Option<Rc<modules::Module>> {
+        let (module, file) = self.own()?;
+        let mut calls = file.declarations.iter();
+        let call =
+            calls.find(|it| it.value_of("source").is_some_and(|range| range.contains(&offset)))?;
+        self.called(&module, call.address.strip_prefix("module.")?)
+    }
+
+    fn declarations(&self, target: &Target) -> Vec<Place> {
+        let module = self.load(&target.directory);
+        let own = module.declarations().filter(|(_, it)| it.address == target.address);
+        own.map(|(file, it)| self.place(file, &it.name)).collect()
+    }
+
+    /// Locates what gives a variable its values: layers, variable files and the arguments of calls.
+    fn setters(&self, target: &Target, is_cancelled: &dyn Fn() -> bool) -> Vec<Place> {
+        let Some(name) = target.address.strip_prefix("var.") else { return Vec::new() };
+        let mut places = Vec::new();
+        if let Some(fleet) = self.fleet_of_root(&target.directory) {
+            // Among the stacks, the defaults count as a layer.
+            let is_data = |it: &Location| FileKind::of(it.file.as_ref()) != FileKind::Terraform;
+            for location in fleet.definitions(name).into_iter().filter(is_data) {
+                let text = self.request.read(&location.file);
+                let start: usize =
+                    text.split_inclusive('\n').take(location.line - 1).map(str::len).sum();
+                let column = crate::request::line_after(&text, start).find(name);
+                let range = column.map_or(start..start, |at| start + at..start + at + name.len());
+                places.push(self.request.place(&location.file, &text, range));
+            }
+        }
+        for module in self.all(is_cancelled) {
+            for file in module.files.iter().filter(|it| it.text.contains(name)) {
+                let own = self.arguments(&module, file).into_iter().filter(|(_, it)| it == target);
+                places.extend(own.map(|(range, _)| self.place(file, &range)));
+            }
+        }
+        places
+    }
+
+    fn uses_in(&self, modules: &[Rc<modules::Module>], target: &Target) -> Vec<Place> {
+        let mut places = Vec::new();
+        for module in modules {
+            for file in &module.files {
+                let own = self.uses(module, file).into_iter().filter(|(_, it)| it == target);
+                places.extend(own.map(|(range, _)| self.place(file, &range)));
+            }
+        }
+        places
+    }
+}

@@ -1,0 +1,172 @@
+//! Words which hosts get which value, for hovers and hints.
+
+use std::ops::Range;
+use std::path::Path;
+
+use strata_diagnostics::{count, one_line};
+use strata_files::path::PathExt as _;
+use strata_hiera::LookupKey;
+use strata_site::records::{SENSITIVE, json};
+use strata_site::{AnyFleet, Fate, Location, Row, State};
+use strata_workspace::Workspace;
+
+use crate::Hint;
+use crate::kind::FileKind;
+use crate::request::{Request, cut, line_after};
+
+const MAX_LINES: usize = 5;
+const MAX_NAMES: usize = 2;
+const VALUE_COLUMNS: usize = 48;
+
+/// Looks up a root key for all hosts. `missing` words the result of those that have no value.
+pub(crate) fn of_key(
+    request: &Request<'_>,
+    fleet: &dyn AnyFleet,
+    key: &str,
+    missing: &str,
+) -> Vec<String> {
+    let root = LookupKey::root_only(key);
+    let merge = fleet.hiera().and_then(|it| it.merging_call(&root)?.merge);
+    table(
+        request,
+        fleet,
+        key,
+        &fleet.rows(&root, merge.as_ref(), None).unwrap_or_default(),
+        missing,
+    )
+}
+
+/// Gives each row a line with its value, its hosts and its locations.
+pub(crate) fn table(
+    request: &Request<'_>,
+    fleet: &dyn AnyFleet,
+    key: &str,
+    rows: &[Row],
+    missing: &str,
+) -> Vec<String> {
+    let Some(workspace) = request.workspace else { return Vec::new() };
+    // A token in a part that was set aside may take this value into a secret.
+    let may_be_source =
+        request.repairs.iter().any(|it| it.set_aside.contains("%{") && it.has_word(key));
+    let shown = if rows.len() > MAX_LINES { MAX_LINES - 1 } else { rows.len() };
+    let mut cells = Vec::new();
+    for row in &rows[..shown] {
+        let value = match workspace.settings().secret_names().hidden_in(key, row) {
+            State::Value(_) if may_be_source => SENSITIVE.to_owned(),
+            State::Value(value) if !value.marks().is_empty() => SENSITIVE.to_owned(),
+            State::Value(value) => cut(&json(&value), VALUE_COLUMNS),
+            State::Missing => missing.to_owned(),
+            State::Unknown => "(unknown)".to_owned(),
+            State::Failed(error) => format!("(fails with {})", error.code),
+        };
+        cells.push([value, hosts(fleet, row), origins(workspace, row)]);
+    }
+    let [first, second] =
+        [0, 1].map(|at| cells.iter().map(|it| it[at].chars().count()).max().unwrap_or(0));
+    let mut lines = Vec::new();
+    for [value, hosts, origins] in cells {
+        lines.push(format!("{value:first$}  {hosts:second$}  {origins}").trim_end().to_owned());
+    }
+    if shown < rows.len() {
+        let hosts = count(rows[shown..].iter().map(|row| row.hosts.len()).sum(), fleet.noun());
+        lines.push(format!("and {} more values for {hosts}", rows.len() - shown));
+    }
+    lines
+}
+
+fn hosts(fleet: &dyn AnyFleet, row: &Row) -> String {
+    let all = count(row.hosts.len(), fleet.noun());
+    if row.hosts.len() == fleet.hosts().len() && row.hosts.len() > MAX_NAMES {
+        return format!("all {all}");
+    }
+    let name = |host: &u32| one_line(strata_site::host_name(&fleet.hosts()[*host as usize]));
+    let names: Vec<_> = row.hosts.iter().take(MAX_NAMES).map(name).collect();
+    if row.hosts.len() > MAX_NAMES { format!("{all}: {}, …", names[0]) } else { names.join(", ") }
+}
+
+fn origins(workspace: &Workspace, row: &Row) -> String {
+    let of_error = row.state.error().and_then(|error| error.location.as_ref());
+    let all: Vec<&Location> = row.locations.iter().chain(of_error).collect();
+    let mut parts = Vec::new();
+    if let Some(Location { file, line, .. }) = all.first() {
+        let file =
+            Path::new(file).strip_prefix(workspace.settings().directory()).unwrap_or(file.as_ref());
+        parts.push(one_line(&format!("{}:{line}", strata_files::path::clean(&file.slashed()))));
+    }
+    if all.len() > 1 {
+        parts.push(format!("and {} more", all.len() - 1));
+    }
+    if let Some(variable) = row.depends_on.first() {
+        parts.push(format!("(may depend on {})", one_line(variable)));
+    }
+    parts.join(" ")
+}
+
+pub(crate) fn hints(request: &Request<'_>, range: Range<usize>) -> Vec<Hint> {
+    if !matches!(request.kind, FileKind::Data | FileKind::TerraformVariables) || !is_data(request) {
+        return Vec::new();
+    }
+    let Some(fleet) = request.workspace.and_then(|it| it.fleet_around(request.path).ok()) else {
+        return Vec::new();
+    };
+    let Some(file) = name_in(request, &*fleet).and_then(|name| fleet.file(name)) else {
+        return Vec::new();
+    };
+    let mut starts = vec![0];
+    starts.extend(request.text.match_indices('\n').map(|(at, _)| at + 1));
+    let mut hints = Vec::new();
+    for (key, line) in file.keys() {
+        let Some(start) = line.checked_sub(1).and_then(|at| starts.get(at)) else { continue };
+        let offset = start + line_after(request.text, *start).len();
+        if *start <= range.end && offset >= range.start {
+            hints.extend(
+                wording(&file.fate(key, line), fleet.noun()).map(|text| Hint { offset, text }),
+            );
+        }
+    }
+    hints
+}
+
+/// Says nothing if no host reads the value. `lint` explains that.
+fn wording(fate: &Fate, noun: &str) -> Option<String> {
+    let Fate { won, merged, unknown, failed, .. } = *fate;
+    let readers = won + merged + unknown + failed + fate.shadowed.values().sum::<usize>();
+    if readers == 0 {
+        return None;
+    }
+    let all = count(readers, noun);
+    let mut parts = Vec::new();
+    for (number, verb) in
+        [(won, "wins"), (merged, "merged"), (unknown, "unknown"), (failed, "fails")]
+    {
+        if number == readers {
+            return Some(format!("{verb} for {all}"));
+        } else if number > 0 {
+            parts.push(format!("{verb} for {number}"));
+        }
+    }
+    if parts.is_empty() {
+        parts.push("wins for 0".to_owned());
+    }
+    Some(format!("{} of {all}", parts.join(", ")))
+}
+
+/// Whether a level of the site can name the file.
+pub(crate) fn is_data(request: &Request<'_>) -> bool {
+    if let Some(workspace) = request.tree() {
+        return workspace.site().is_ok_and(|it| it.code_index().is_data(&request.identity()));
+    }
+    let fleet = request.workspace.and_then(|it| it.fleet_around(request.path).ok());
+    fleet.is_some_and(|fleet| name_in(request, &*fleet).is_some())
+}
+
+fn name_in<'f>(request: &Request<'_>, fleet: &'f dyn AnyFleet) -> Option<&'f str> {
+    if let Some(fleet) = fleet.hiera() {
+        return fleet.paths_of(&request.identity()).first().copied();
+    }
+    let is_it = |name: &&str| {
+        Path::new(name).file_name() == request.path.file_name()
+            && strata_workspace::real(name) == request.path
+    };
+    fleet.files().into_iter().find(is_it)
+}

@@ -1,0 +1,150 @@
+//! Follows an edit of one file of code, at a cost that hardly depends on the size of the site.
+//!
+//! The list of files stays. Each index is made again only if the edited file's part in it differs. So a
+//! keystroke inside a resource parses one file, and replaces one entry of that list.
+
+use std::sync::Arc;
+
+use strata_files::Files;
+use strata_files::path::clean;
+use strata_puppet::{Definition, Language};
+
+use super::calls::Calls;
+use super::clues::{defined_types, loaded_files};
+use super::file::lossy;
+use super::layout::Place;
+use super::{Code, CodeFile, LazyCode, Variables, unparsed_among};
+
+/// A change to the content of one file.
+pub(crate) struct CodeEdit {
+    /// Its positions among the files. Symbolic links give it several.
+    positions: Vec<usize>,
+    /// Whether it is a class, a defined type, a plan or a template, with no type alias in either version.
+    pub(super) is_contained: bool,
+}
+
+impl CodeEdit {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.positions.is_empty()
+    }
+
+    pub(crate) fn places<'c>(&'c self, code: &'c Code) -> impl Iterator<Item = &'c Place> {
+        self.positions.iter().map(|at| &code.files[*at].place)
+    }
+}
+
+impl LazyCode {
+    /// `files` have the new version. Returns `None` if the code must be read again as a whole.
+    pub(crate) fn edit(&self, identity: &str, files: &dyn Files) -> Option<CodeEdit> {
+        let code = self.if_read()?;
+        let positions = code.positions_of(identity, files);
+        let mut is_contained = true;
+        for file in positions.iter().map(|at| &code.files[*at]) {
+            let Place { path, directory, language, .. } = &file.place;
+            if *language == Some(Language::Ruby) {
+                return None;
+            }
+            let old = lossy(self.file(path, u64::MAX).ok()??.bytes());
+            let new = lossy(&files.read(path, u64::MAX).ok()??);
+            if loaded_files(&old) != loaded_files(&new) {
+                return None;
+            }
+            // The search for `type` finds more than aliases, so only a difference counts.
+            let has_alias = !file.found.aliases.is_empty()
+                || file.unparsed.as_ref().is_some_and(|it| !it.aliases.is_empty())
+                || !defined_types(&old).eq(defined_types(&new));
+            is_contained &= matches!(*directory, "manifests" | "templates" | "plans")
+                && !file.place.is_main_manifest()
+                && !(has_alias && *directory == "manifests");
+        }
+        Some(CodeEdit { positions, is_contained })
+    }
+
+    /// Whether each host reads the same files as with the code before an edit. `variables` are those in the levels.
+    pub(crate) fn keeps_hierarchy_of<'v>(
+        &self,
+        old: &Self,
+        mut variables: impl Iterator<Item = &'v str>,
+    ) -> bool {
+        let keeps_file = |(old_file, new_file): (&Arc<CodeFile>, &Arc<CodeFile>)| {
+            let place = &new_file.place;
+            Arc::ptr_eq(old_file, new_file)
+                || place.directory != "functions"
+                    && !place.is_main_manifest()
+                    && !old.environment().has_read_for_variables(&place.path)
+        };
+        let keeps_variable = |written: &str| {
+            let name = written.split('.').next().unwrap_or(written);
+            self.sets_variable(name) == old.sets_variable(name)
+        };
+        self.files.len() == old.files.len()
+            && old.files.iter().zip(&self.files).all(keeps_file)
+            && variables.all(keeps_variable)
+    }
+}
+
+impl Code {
+    /// Finds the file with this [identity](Files::identity), and the links to it.
+    pub(super) fn positions_of(&self, identity: &str, files: &dyn Files) -> Vec<usize> {
+        let is_it = |file: &CodeFile| files.identity(&file.place.path) == identity;
+        // Resolving a path is slow, so the likely files go first, and then only those of the same size.
+        let name = identity.rsplit('/').next().unwrap_or(identity);
+        let named = || self.files.iter().filter(|it| it.place.path.ends_with(name));
+        let exact = named().find(|it| clean(&it.place.path) == identity);
+        let Some(known) = exact.or_else(|| named().find(|it| is_it(it))) else { return Vec::new() };
+        let is_same =
+            |it: &Arc<CodeFile>| Arc::ptr_eq(it, known) || it.size == known.size && is_it(it);
+        (0..self.files.len()).filter(|at| is_same(&self.files[*at])).collect()
+    }
+
+    pub(super) fn after_edit(&self, edit: &CodeEdit, lazy: &LazyCode) -> Self {
+        let mut files = self.files.clone();
+        for at in &edit.positions {
+            files[*at] = Arc::new(CodeFile::read(lazy, &files[*at].place));
+        }
+        let differs = |differs: fn(&CodeFile, &CodeFile) -> bool| {
+            edit.positions.iter().any(|at| differs(&self.files[*at], &files[*at]))
+        };
+        let mut code = Self {
+            unparsed: unparsed_among(&files),
+            errors: self.errors.clone(),
+            aliases: Arc::clone(&self.aliases),
+            calls: Arc::clone(&self.calls),
+            modules: Arc::clone(&self.modules),
+            loaded_files: Arc::clone(&self.loaded_files),
+            classes: Arc::clone(&self.classes),
+            defined_types: Arc::clone(&self.defined_types),
+            variables: Arc::clone(&self.variables),
+            ..Self::default()
+        };
+        // The entries of the calls have locations, which any edit moves.
+        if differs(|old, new| !old.found.lookups.is_empty() || !new.found.lookups.is_empty()) {
+            code.calls = Calls::new(&files).into();
+        }
+        if differs(|old, new| variables_of(old) != variables_of(new)) {
+            code.variables = Variables::of(&files).into();
+        }
+        let has_other_names = !edit.is_contained || differs(|old, new| names(old) != names(new));
+        if has_other_names || differs(|old, new| old.found.modules != new.found.modules) {
+            code.modules = lazy.layout().modules.with_code(&files).into();
+        }
+        code.files = files;
+        if has_other_names {
+            code.index_definitions();
+        }
+        code
+    }
+}
+
+fn variables_of(file: &CodeFile) -> Variables {
+    let mut variables = Variables::default();
+    variables.add(file);
+    variables
+}
+
+fn names(file: &CodeFile) -> [Vec<&str>; 2] {
+    fn of(definitions: &[Definition]) -> Vec<&str> {
+        definitions.iter().map(|it| it.name.as_str()).collect()
+    }
+    [of(&file.found.classes), of(&file.found.defined_types)]
+}

@@ -1,0 +1,85 @@
+//! The values of a local, or of a variable of any module, for each host or stack.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+use strata_diagnostics::Diagnostics;
+use strata_terraform::{placeholder, replace_unknown};
+use strata_value::{Key, Map, Value};
+
+use super::{LayeredFleet, of_hcl};
+use crate::hosts::by_columns;
+use crate::secrets::marks::hidden_if;
+use crate::secrets::{Names, content};
+use crate::{HostId, Row, State, parallel};
+
+/// The most catalogs to evaluate for one question.
+const MAX_EVALUATIONS: usize = 200;
+
+impl LayeredFleet {
+    /// Evaluates `var.NAME` or `local.NAME` in the module whose directory has this [identity](strata_files::Files::identity).
+    ///
+    /// A host is in one row for each value that its instances of the module have. A value that is computed from
+    /// a secret, also by `names`, is hidden. Returns `None` if too many hosts differ.
+    pub fn rows_in_module(&self, identity: &str, address: &str, names: &Names) -> Option<Vec<Row>> {
+        let groups = by_columns(&self.all_hosts(), [self.catalog_column()]);
+        if groups.len() > MAX_EVALUATIONS && self.stacks().is_none() {
+            return None;
+        }
+        let is_wanted = |directory: &str| self.files.identity(directory) == identity;
+        let states = parallel::map_deep(&groups, |hosts| {
+            self.states_in_module(hosts[0], &is_wanted, address, names)
+        });
+        let mut rows: Vec<Row> = Vec::new();
+        for (hosts, states) in groups.iter().zip(states) {
+            for state in states {
+                if let Some(row) = rows.iter_mut().find(|row| row.state == state) {
+                    row.hosts.extend(hosts);
+                } else {
+                    let (locations, depends_on) = (BTreeSet::new(), BTreeSet::new());
+                    rows.push(Row { hosts: hosts.clone(), state, locations, depends_on });
+                }
+            }
+        }
+        for row in &mut rows {
+            row.hosts.sort_unstable();
+            row.hosts.dedup();
+        }
+        rows.sort_by_key(|row| (Reverse(row.hosts.len()), row.hosts[0]));
+        Some(rows)
+    }
+
+    fn states_in_module(
+        &self,
+        host: HostId,
+        is_wanted: &dyn Fn(&str) -> bool,
+        address: &str,
+        names: &Names,
+    ) -> Vec<State> {
+        let variables = self.result(host).iter().flatten();
+        let mut inputs: Vec<_> = variables.map(|it| (it.key, it.value.clone())).collect();
+        let results: Vec<Result<Value, Diagnostics>> = if let Some(stacks) = self.stacks() {
+            let facts = &self.hosts[host as usize];
+            // A stack that does not load is not known to call the module.
+            let all = stacks.evaluate(facts, |it, scope| it.values_in(is_wanted, address, scope));
+            let known =
+                |value| replace_unknown(&value, &mut |_, _| Value::string(placeholder(&[])));
+            all.unwrap_or_default().into_iter().map(|it| it.map(known)).collect()
+        } else {
+            let Ok(compiled) = self.compile(host) else { return vec![State::Unknown] };
+            let concealed = hidden_if(true, &Value::list(compiled.inspection.concealed()));
+            inputs.push((Key::new(""), concealed));
+            compiled.inspection.values_in(is_wanted, address).into_iter().cloned().map(Ok).collect()
+        };
+        let inputs = Map::from_iter(inputs);
+        let state = |result: Result<Value, Diagnostics>| match result {
+            Ok(value) => {
+                let value = names.without_texts_of(&inputs, &content::mark(&of_hcl(&value)));
+                State::Value(hidden_if(self.has_unmarked_secrets(host), &value))
+            }
+            // Its message may quote any input.
+            Err(_) => State::Unknown,
+        };
+        results.into_iter().map(state).collect()
+    }
+}

@@ -1,0 +1,252 @@
+//! The questions of an editor, which asks about one file after each [change](Workspace::apply).
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_files::path::{self, PathExt as _};
+use strata_files::{Entries, Files};
+use strata_hiera::Facts;
+use strata_manifest::{Lock, outline};
+use strata_site::layered::{LayeredFleet, OpenProject, Project, Reading, stack_of_host};
+use strata_site::lint::{self, Rule};
+use strata_site::{AnyFleet, Site};
+use strata_terraform::stacks::{Listing, Repository};
+
+use crate::project::{VariablesOnly, reading};
+use crate::{Workspace, real};
+
+impl Workspace {
+    /// The files as the site sees them: with unsaved texts, and with fetched modules in their places.
+    pub fn files(&self) -> &dyn Files {
+        &*self.version.files
+    }
+
+    /// Returns the [real] path at which an editor finds one of [`Self::files`]. For a fetched module, that is in the cache.
+    pub fn on_disk(&self, path: &str) -> PathBuf {
+        real(self.mounts.on_disk(path).as_deref().unwrap_or(path))
+    }
+
+    /// Like [`Self::inputs`], with the modules that are installed elsewhere or may be fetched.
+    pub fn inputs_with_modules(&self) -> Vec<PathBuf> {
+        let mut paths = self.inputs();
+        if let Ok(tree) = self.version.tree(&self.options.tree, None) {
+            paths.extend(
+                tree.layout().module_path.iter().map(PathBuf::from).filter(|it| it.exists()),
+            );
+            paths.extend(self.options.tree.cache.as_ref().map(strata_fetch::Cache::records));
+        }
+        paths
+    }
+
+    /// Returns the Hiera tree of one environment with its code and its hosts, as `lint` sees it.
+    pub fn site(&self) -> Result<&Site, Diagnostics> {
+        if let Some((site, _)) = self.site.get() {
+            return Ok(site);
+        }
+        let tree = self.version.tree(&self.options.tree, None)?;
+        let environment = tree.environment().filter(|_| self.options.tree.has_environments());
+        let (hosts, _) = self.read_hosts_quietly(environment)?;
+        Ok(&self.site.get_or_init(|| (self.version.builder.site(tree, &hosts), hosts)).0)
+    }
+
+    /// Returns the findings of `lint` in one file. After an [edit](Self::apply), this is much faster than `lint`.
+    ///
+    /// A Terraform module is checked even if no stack uses it. Locations refer to [`Self::sources`].
+    pub fn findings_in(&self, path: &Path) -> Result<Vec<Diagnostic>, Diagnostics> {
+        let identity = self.files().identity(&path.slashed());
+        let settings = &self.settings.lint;
+        let mut findings = match self.project() {
+            None => return self.findings_in_tree(&identity),
+            Some(Project::Stacks(repository)) if is_terraform_code(path) => {
+                self.findings_in_module(repository, &identity)
+            }
+            Some(project) => {
+                let mut fleet = self.whole_project(project, &identity)?;
+                let is_layer = !outline::is_module_file(file_name(&identity));
+                if is_layer {
+                    fleet = self.with_variables_only(project, fleet);
+                }
+                let mut findings = fleet.lint(settings, false).findings;
+                // Without the rest of the configuration, every variable looks unused.
+                findings.retain(|it| !is_layer || it.code != Rule::UnusedKey.code());
+                findings
+            }
+        };
+        findings.retain(|finding| self.is_in(finding, &identity));
+        Ok(findings)
+    }
+
+    /// Makes the fix of one of [those findings](Self::findings_in) in memory, unless `lint --fix` would refuse it.
+    pub fn fix(&self, finding: &Diagnostic) -> Option<lint::Change> {
+        finding.fix.as_ref()?;
+        let site = self.site().ok()?;
+        let is_a_guess = matches!(&self.options.tree.search, Some(Ok(it)) if it.is_a_guess());
+        let is_sparse =
+            self.repository().ok()?.sparse_notice(&self.inputs_with_modules()).is_some();
+        if is_a_guess || is_sparse {
+            return None;
+        }
+        lint::changes(site, std::slice::from_ref(finding)).pop()
+    }
+
+    /// Returns the hosts that a file or a directory may concern, with their values.
+    ///
+    /// If a configuration has errors outside its variables, the fleet has those variables and no resources.
+    pub fn fleet_around(&self, path: &Path) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
+        let Some(project) = self.project() else { return Ok(self.fleet()?) };
+        let fleet = self.whole_project(project, &self.files().identity(&path.slashed()))?;
+        Ok(self.with_variables_only(project, fleet))
+    }
+
+    /// Lists the directories of the root modules whose variables a layer or a variable file sets.
+    pub fn root_modules_of(&self, file: &Path) -> Vec<String> {
+        match self.project() {
+            Some(Project::Manifest { configuration, .. }) => vec![configuration.clone()],
+            Some(Project::Stacks(repository)) => {
+                let identity = self.files().identity(&file.slashed());
+                let hosts = self.stacks_of(repository, &identity).unwrap_or_default();
+                let stacks = hosts.iter().map(|host| stack_of_host(host, repository));
+                let mut all: Vec<_> = stacks.map(|it| repository.locate(&it.directory)).collect();
+                all.sort_unstable();
+                all.dedup();
+                if all.is_empty() { vec![path::parent(&identity).to_owned()] } else { all }
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    /// Lists the directories from which calls lead to all modules of HCL.
+    pub fn first_modules(&self) -> Vec<String> {
+        match self.project() {
+            Some(Project::Manifest { configuration, .. }) => vec![configuration.clone()],
+            Some(Project::Stacks(repository)) => {
+                let listed = Listing::read(self.files(), repository).map(|it| it.modules);
+                listed.unwrap_or_default().iter().map(|it| repository.locate(it)).collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    /// Lists the files of the HCL module in a directory.
+    pub fn module_files(&self, directory: &str) -> Vec<String> {
+        let names = if self.has_stacks() {
+            strata_terraform::module_files(self.files(), directory).unwrap_or_default()
+        } else {
+            let all = self.files().list(directory, Entries::Files).ok().flatten();
+            all.into_iter().flatten().filter(|name| outline::is_module_file(name)).collect()
+        };
+        names.iter().map(|name| path::join(directory, name)).collect()
+    }
+
+    /// Returns the directory of the module that a call in `directory` names, if its files are here.
+    pub fn called_directory(&self, directory: &str, call: &str, source: &str) -> Option<String> {
+        let Some(Project::Manifest { configuration, .. }) = self.project() else {
+            return strata_terraform::called_directory(self.files(), directory, call, source);
+        };
+        let Some((repository, inner)) = outline::repository_of(source) else {
+            return Some(path::join(directory, source));
+        };
+        let Lock { commits, .. } =
+            OpenProject::lock(&self.reading(), configuration.as_ref()).ok()?;
+        let tree = self.options.tree.cache.as_ref()?.tree(commits.get(&repository)?)?;
+        Some(path::join(&tree.slashed(), &inner))
+    }
+
+    fn findings_in_tree(&self, identity: &str) -> Result<Vec<Diagnostic>, Diagnostics> {
+        let site = self.site()?;
+        let settings = &self.settings.lint;
+        let of_data = site.paths_of(identity).first().copied();
+        if let Some(name) = of_data.or_else(|| Some(site.code_index().place_of(identity)?.path)) {
+            return Ok(site.lint_file(name, settings));
+        }
+        if file_name(identity) != "hiera.yaml" {
+            return Ok(Vec::new());
+        }
+        let mut findings = site.lint(settings).findings;
+        findings.retain(|finding| self.is_in(finding, identity));
+        Ok(findings)
+    }
+
+    fn findings_in_module(&self, repository: &Repository, identity: &str) -> Vec<Diagnostic> {
+        // With the path that the stacks use, it is parsed only once.
+        let top = self.files().identity(&repository.top);
+        let directory = path::parent(identity);
+        let directory = strata_terraform::stacks::below(&top, directory).unwrap_or(directory);
+        let directory = repository.locate(directory);
+        let modules = &self.version.modules;
+        let errors =
+            strata_terraform::check_module(self.files(), &directory, modules, self.sources());
+        errors.into_iter().collect()
+    }
+
+    /// Of a Terraform repository, it has only the stacks that the path may concern.
+    fn whole_project(
+        &self,
+        project: &Project,
+        identity: &str,
+    ) -> Result<Arc<LayeredFleet>, Diagnostics> {
+        if let Project::Stacks(repository) = project {
+            let mut hosts: Arc<[_]> = self.stacks_of(repository, identity)?.into();
+            if hosts.is_empty()
+                && self.files().list(identity, Entries::Files).is_ok_and(|it| it.is_some())
+            {
+                // Any stack may call this module.
+                hosts = Arc::clone(&self.hosts()?.all);
+            }
+            return Ok(Arc::new(LayeredFleet::new(project, &self.reading(), &hosts)));
+        }
+        let hosts = &self.hosts()?.all;
+        let read = || Arc::new(LayeredFleet::new(project, &self.reading(), hosts));
+        Ok(Arc::clone(self.layered.get_or_init(read)))
+    }
+
+    /// Lists the stacks whose root module is a directory, or that read a variable file.
+    fn stacks_of(
+        &self,
+        repository: &Repository,
+        identity: &str,
+    ) -> Result<Vec<Facts>, Diagnostics> {
+        let top = self.files().identity(&repository.top);
+        let is_concerned = |host: &&Facts| {
+            let stack = stack_of_host(host, repository);
+            let directory = path::join(&top, &stack.directory);
+            directory == identity
+                || directory == path::parent(identity) && identity.contains(".tfvars")
+                || stack.var_files.iter().any(|file| path::join(&top, file) == identity)
+        };
+        Ok(self.hosts()?.all.iter().filter(is_concerned).cloned().collect())
+    }
+
+    fn with_variables_only(
+        &self,
+        project: &Project,
+        whole: Arc<LayeredFleet>,
+    ) -> Arc<LayeredFleet> {
+        if whole.errors().is_none() || !matches!(project, Project::Manifest { .. }) {
+            return whole;
+        }
+        let mut reading = self.reading();
+        reading.files = Arc::new(VariablesOnly(reading.files));
+        Arc::new(LayeredFleet::new(project, &reading, &whole.hosts().into()))
+    }
+
+    fn reading(&self) -> Reading {
+        let mut reading = reading(&self.version.files, &self.outside(), self.sources());
+        reading.modules = Arc::clone(&self.version.modules);
+        reading
+    }
+
+    fn is_in(&self, finding: &Diagnostic, identity: &str) -> bool {
+        let file = finding.primary.as_ref().and_then(|it| self.sources().file_at(it.span.start));
+        file.is_some_and(|file| self.files().identity(file.name()) == identity)
+    }
+}
+
+fn file_name(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
+}
+
+fn is_terraform_code(path: &Path) -> bool {
+    path.file_name().is_some_and(|name| Listing::is_code(&name.to_string_lossy()))
+}
