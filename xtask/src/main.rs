@@ -76,8 +76,11 @@ enum Task {
         /// Directory for the packages (default: `dist`)
         #[arg(long, value_name = "DIR")]
         out: Option<PathBuf>,
+        /// Also pack the extension for VS Code with the program; this needs npm
+        #[arg(long)]
+        vscode: bool,
         /// Build nothing; write the formula, recipe and checksums for the packages that are there
-        #[arg(long, conflicts_with = "targets")]
+        #[arg(long, conflicts_with_all = ["targets", "vscode"])]
         index: bool,
     },
 }
@@ -97,7 +100,7 @@ fn main() -> ExitCode {
         Task::Programs { count, seed, out } => {
             catalog::puppet::compare_programs(seed..seed + count, &out).map(|it| print_suite(&it))
         }
-        Task::Dist { targets, out, index } => run_dist(targets, out, index),
+        Task::Dist { targets, out, vscode, index } => run_dist(targets, out, vscode, index),
     };
     match done {
         Ok(true) => ExitCode::SUCCESS,
@@ -147,13 +150,18 @@ fn run_compare(options: compare::Options, show: usize) -> Result<bool, String> {
 }
 
 #[expect(clippy::print_stdout, reason = "a command-line program")]
-fn run_dist(mut targets: Vec<Target>, out: Option<PathBuf>, index: bool) -> Result<bool, String> {
+fn run_dist(
+    mut targets: Vec<Target>,
+    out: Option<PathBuf>,
+    vscode: bool,
+    index: bool,
+) -> Result<bool, String> {
     if targets.is_empty() {
         targets.push(
             Target::native().ok_or("there are no packages for this machine; pass `--target`")?,
         );
     }
-    let paths = if index { dist::index(out) } else { dist::run(&targets, out) };
+    let paths = if index { dist::index(out) } else { dist::run(&targets, out, vscode) };
     for path in paths.map_err(|error| error.to_string())? {
         println!("{}", path.display());
     }

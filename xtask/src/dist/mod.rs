@@ -9,6 +9,7 @@ mod index;
 mod linux;
 mod sbom;
 mod target;
+mod vscode;
 mod wheel;
 
 use std::fs;
@@ -44,16 +45,20 @@ struct Contents {
 /// Writes the packages for `targets` to `out`, in place of those of an earlier run.
 ///
 /// Returns the paths of all files.
-pub fn run(targets: &[Target], out: Option<PathBuf>) -> Result<Vec<PathBuf>> {
+pub fn run(targets: &[Target], out: Option<PathBuf>, with_vscode: bool) -> Result<Vec<PathBuf>> {
     for target in targets {
         build::require_tools(*target)?;
     }
+    let extension = with_vscode.then(vscode::Extension::read).transpose()?;
     let mut packages = Vec::new();
     for target in targets {
         let contents = build::contents(*target)?;
         packages.extend([plain_archive(&contents)?, wheel::build(&contents)?]);
         if target.system == System::Linux {
             packages.extend([linux::deb(&contents)?, linux::rpm(&contents)?]);
+        }
+        if let Some(extension) = &extension {
+            packages.push(extension.build(&contents)?);
         }
         packages.push(contents.sbom);
     }
