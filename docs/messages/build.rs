@@ -1,7 +1,7 @@
 //! Turns each family that README.md lists into a constant of pages.
 //!
 //! A page is a `## CODE` heading, a title paragraph and the text. Fenced examples may follow, after
-//! the lines `Wrong:` and `Right:`.
+//! the lines `Wrong:` and `Right:`, or a single one after `Example:`.
 
 #![expect(clippy::disallowed_methods, reason = "this runs at build time")]
 
@@ -31,7 +31,7 @@ fn page(markdown: &str) -> Option<String> {
     let (code, rest) = markdown.split_once("\n\n")?;
     let (title, rest) = rest.split_once("\n\n")?;
     let (rest, right) = split_example(rest, "Right");
-    let (text, wrong) = split_example(rest, "Wrong");
+    let (text, wrong) = split_example(rest, if right.is_empty() { "Example" } else { "Wrong" });
     let text = text.trim_end();
     Some(format!(
         "Page {{ code: {code:?}, title: {title:?}, text: {text:?}, wrong: {wrong:?}, right: {right:?} }},\n"

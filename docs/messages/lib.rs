@@ -18,7 +18,7 @@ pub fn page(code: &str) -> Option<&'static Page> {
 /// The explanation of a message code, with a wrong and a right example.
 ///
 /// An example is the text of one file. With several files, each starts with `==> NAME <==`, and
-/// the last line is the command to run, after `$ `.
+/// the last lines are the shell commands to run, each after `$ `.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Page {
     /// The code, for example `hcl-single-quote`.
@@ -27,9 +27,9 @@ pub struct Page {
     pub title: &'static str,
     /// The cause and the fix.
     pub text: &'static str,
-    /// An example that triggers the message, or empty if no short one exists.
+    /// An example that triggers the message, or empty if none exists.
     pub wrong: &'static str,
-    /// The corrected example.
+    /// The corrected example, or empty if there is nothing to correct.
     pub right: &'static str,
 }
 
@@ -38,7 +38,8 @@ impl Page {
     pub fn markdown(&self) -> String {
         let Self { code, title, text, .. } = self;
         let mut page = format!("# {code}\n\n{title}\n\n{text}\n");
-        for (heading, example) in [("Wrong", self.wrong), ("Right", self.right)] {
+        let first = if self.right.is_empty() { "Example" } else { "Wrong" };
+        for (heading, example) in [(first, self.wrong), ("Right", self.right)] {
             if !example.is_empty() {
                 page.extend(["\n", heading, ":\n\n"]);
                 for line in example.lines() {
@@ -68,7 +69,9 @@ mod tests {
         let mut page = Page { code: "c", title: "T.", text: "X.", wrong: "a\nb", right: "b" };
         let both = "# c\n\nT.\n\nX.\n\nWrong:\n\n    a\n    b\n\nRight:\n\n    b\n";
         assert_eq!(page.markdown(), both);
-        (page.wrong, page.right) = ("", "");
+        page.right = "";
+        assert_eq!(page.markdown(), "# c\n\nT.\n\nX.\n\nExample:\n\n    a\n    b\n");
+        page.wrong = "";
         assert_eq!(page.markdown(), "# c\n\nT.\n\nX.\n");
     }
 }

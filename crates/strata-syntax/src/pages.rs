@@ -17,30 +17,29 @@ pub fn page(code: &str) -> Option<&'static Page> {
 mod tests {
     use super::*;
     use crate::schema::{self, Body, Schema};
-    use crate::{ErrorKind, json, parse_body};
+    use crate::{ErrorKind, json, parse_body, parse_traversal_abs};
 
     #[test]
     fn native_pages_cover_every_code_with_valid_examples() {
         for kind in ErrorKind::ALL {
             assert!(page(kind.code()).is_some(), "no page for {}", kind.code());
         }
-        // A short example file cannot trigger these.
-        let special = [
-            "hcl-encoding",
-            "hcl-limit-size",
-            "hcl-limit-depth",
-            "hcl-template",
-            "hcl-traversal",
-            "hcl-extra-characters",
-        ];
         for page in HCL_SYNTAX {
-            let right = parse_body(page.right);
+            // The program's tests run the examples that have a command.
+            if page.wrong.is_empty() || page.wrong.contains("$ strata ") {
+                continue;
+            }
+            let parse = |text: &str| match page.code {
+                "hcl-traversal" => parse_traversal_abs(text.trim_end()),
+                _ => parse_body(text),
+            };
+            let right = parse(page.right);
             assert!(right.errors().is_empty(), "{}: {:?}", page.code, right.errors());
             // A fenced example always ends in a newline, but this error needs the file to end first.
             let unterminated = page.code == "hcl-unclosed-quote";
-            let wrong = parse_body(if unterminated { page.wrong.trim_end() } else { page.wrong });
+            let wrong = parse(if unterminated { page.wrong.trim_end() } else { page.wrong });
             let found = wrong.errors().iter().any(|error| error.kind.code() == page.code);
-            assert_eq!(found, !special.contains(&page.code), "{}: {:?}", page.code, wrong.errors());
+            assert!(found, "{}: {:?}", page.code, wrong.errors());
         }
     }
 

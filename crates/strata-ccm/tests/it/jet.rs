@@ -207,7 +207,8 @@ fn deep_and_long_templates_end_within_the_usual_limits() {
 
 #[test]
 fn page_examples_behave_as_documented() {
-    for page in strata_ccm::jet::PAGES.iter().filter(|page| !page.wrong.is_empty()) {
+    // The program's tests run the examples that have a command.
+    for page in strata_ccm::jet::PAGES.iter().filter(|page| !page.wrong.contains("$ strata ")) {
         let error = render_within(page.wrong, Limits::default()).expect_err(page.code);
         assert_eq!(error.code, page.code, "{}", page.wrong);
         // There are no files here.

@@ -1,106 +1,54 @@
 //! Checks that every message code has a page, and runs the commands in the pages' examples.
 
 use std::collections::BTreeSet;
-use std::fs;
 use std::path::Path;
+use std::{env, fs};
 
 use libtest_mimic::{Failed, Trial};
+use strata_testing::require;
 
 use crate::console::Site;
 use crate::document::File;
 
-/// Codes that a short example cannot trigger. They depend on raw bytes, large inputs, the machine
-/// or the library API.
+/// Codes that no example can trigger.
 const NO_EXAMPLE: &[&str] = &[
-    "agent-input",
-    "apply-locked",
-    "apply-state",
-    "bundle-value",
-    "config-asset-fetch",
-    "config-file-encoding",
-    "config-file-refused",
-    "config-file-unreadable",
-    "config-interrupted",
-    "config-opaque",
-    "config-type-depth",
+    // Only the library reports these.
+    "hcl-decode",   // The program deserializes no HCL. `from_str` has a doc test.
+    "hcl-encoding", // The program reports `encoding` first.
+    "hcl-function-disabled", // The program has every function.
+    "hcl-limit-size", // The program reports `limit-bytes` first.
+    "merge-nothing-to-remove", // The program reports `manifest-remove` instead.
+    // These are fallbacks that no known input reaches.
     "config-unknown",
-    "console-history",
-    "diff-not-compared",
-    "diff-unread",
-    "document-query",
-    "encoding",
     "eval-unknown",
-    "facts-file",
-    "facts-gather",
-    "facts-late",
-    "facts-platform",
-    "facts-query",
-    "facts-syntax",
-    "fetch",
-    "file-read",
-    "fmt-changed",
-    "fmt-encoding",
-    "fmt-write",
-    "hcl-decode",
-    "hcl-encoding",
-    "hcl-extra-characters",
-    "hcl-function-disabled",
-    "hcl-function-refused",
-    "hcl-functions-not-allowed",
-    "hcl-interrupted",
-    "hcl-limit",
-    "hcl-limit-depth",
-    "hcl-limit-size",
-    "hcl-splat-types",
     "hcl-template",
-    "hcl-traversal",
-    "hcl-variables-not-allowed",
-    "hiera-warnings",
     "internal",
-    "limit-bytes",
-    "limit-depth",
-    "limit-digits",
-    "limit-jet-nesting",
-    "limit-jet-steps",
-    "limit-keys",
-    "limit-nodes",
-    "manifest-facts",
-    "manifest-key",
-    "manifest-limit",
-    "manifest-message",
-    "merge-limit",
-    "merge-nothing-to-remove",
-    "output",
-    "puppet-computed-key",
-    "puppet-limit",
-    "puppet-no-code",
-    "puppet-syntax",
-    "release-key",
-    "release-plaintext",
-    "release-refused",
-    "run-record",
-    "serve-access",
-    "serve-busy",
-    "serve-limit",
-    "serve-not-found",
-    "serve-open",
-    "serve-ready",
-    "serve-request",
-    "serve-watch",
-    "site-absent-data",
-    "site-fix",
-    "site-fixed",
-    "site-long-merge",
-    "site-module-version",
-    "site-other-environments",
-    "site-sparse",
-    "site-untracked",
-    "sops-decrypt",
-    "sops-output",
-    "store",
-    "test-not-checked",
-    "vault-denied",
+    // These depend on timing.
+    "fmt-changed",     // A write between Strata's read and its rename.
+    "hcl-interrupted", // A signal in the middle of an expression.
+    "serve-busy",      // A slow answer, or hundreds of connections.
+    // These depend on the machine.
+    "facts-platform", // Another system than Linux.
+    "serve-watch",    // The kernel's limit on watches.
+    "vault-denied",   // A Vault server.
 ];
+
+/// Codes whose examples use a device, a tool or a fact that only Linux has.
+const LINUX_ONLY: &[&str] =
+    &["apply-locked", "console-history", "facts-gather", "facts-late", "output"];
+
+/// The programs that examples run and that a machine may lack.
+const TOOLS: &[&str] = &["curl", "flock", "git", "script", "ssh-keygen"];
+
+/// Runs before each example. It keeps the user's settings out, and puts `strata` on `PATH`, so that
+/// other programs can start it and `$!` is its process.
+const PRELUDE: &str = r#"unset -f strata
+mkdir ~/bin && ln -s "$GUARD" ~/bin/strata && PATH=~/bin:$PATH
+unset XDG_CACHE_HOME XDG_CONFIG_HOME XDG_RUNTIME_DIR XDG_STATE_HOME
+unset GIT_CONFIG_GLOBAL GIT_DIR GIT_INDEX_FILE GIT_WORK_TREE
+export GIT_CONFIG_NOSYSTEM=1 SHELL=/bin/sh no_proxy=127.0.0.1
+printf '[user]\nname = Test\nemail = test@example.com\n' > ~/.gitconfig
+"#;
 
 pub(crate) fn trials() -> Vec<Trial> {
     vec![
@@ -204,25 +152,54 @@ fn examples_behave_as_documented() -> Result<(), Failed> {
     let (mut shown, mut failures) = (0, Vec::new());
     for code in codes()? {
         let page = explain(&code)?;
-        let wrong = example(&page, "Wrong");
+        // A page has at most one of these two headings.
+        let wrong = example(&page, "Wrong") + &example(&page, "Example");
         let right = example(&page, "Right");
         if wrong.is_empty() != NO_EXAMPLE.contains(&code.as_str()) {
             failures.push(format!("{code}: add an example, or update `NO_EXAMPLE`"));
         }
         // Examples without a command are tested by the crate that reports the code.
-        if wrong.contains("$ strata ") {
-            shown += 1;
-            for (example, expected) in [(wrong, true), (right, false)] {
-                let output = run(&example)
-                    .map_err(|e| format!("{code}: {}", e.message().unwrap_or_default()))?;
-                if output.contains(&format!("[{code}]")) != expected {
-                    failures.push(format!("{code}: should be reported: {expected}, got\n{output}"));
-                }
+        if !wrong.lines().any(|line| line.starts_with("$ ")) {
+            continue;
+        }
+        if !can_run(&code, &format!("{wrong}{right}")) {
+            continue;
+        }
+        shown += 1;
+        for (example, expected) in [(wrong, true), (right, false)] {
+            if example.is_empty() {
+                continue;
+            }
+            let output = run(&example)
+                .map_err(|e| format!("{code}: {}", e.message().unwrap_or_default()))?;
+            if reports(&output, &code) != expected {
+                failures.push(format!("{code}: should be reported: {expected}, got\n{output}"));
             }
         }
     }
     assert!(shown > 30, "only {shown} pages have a command");
     if failures.is_empty() { Ok(()) } else { Err(failures.join("\n").into()) }
+}
+
+/// Whether this machine has what the examples need. If not, this records the reason.
+fn can_run(code: &str, examples: &str) -> bool {
+    if LINUX_ONLY.contains(&code) && !require(cfg!(target_os = "linux"), "it needs Linux") {
+        return false;
+    }
+    let path = env::var_os("PATH").unwrap_or_default();
+    TOOLS.iter().filter(|tool| examples.contains(&format!(" {tool} "))).all(|tool| {
+        let is_installed = env::split_paths(&path).any(|directory| directory.join(tool).is_file());
+        require(is_installed, &format!("it needs `{tool}`"))
+    })
+}
+
+/// Whether the output has a message with this code, as text or as JSON.
+fn reports(output: &str, code: &str) -> bool {
+    // The agent's log has no codes.
+    if code == "agent-input" {
+        return output.ends_with("[exit 1]\n");
+    }
+    output.contains(&format!("[{code}]")) || output.contains(&format!(r#""code":"{code}""#))
 }
 
 fn example(page: &str, heading: &str) -> String {
@@ -231,12 +208,21 @@ fn example(page: &str, heading: &str) -> String {
     lines.fold(String::new(), |text, line| text + line + "\n")
 }
 
+/// Writes the files of an example, and runs its commands in one shell with an empty home directory.
 fn run(example: &str) -> Result<String, Failed> {
-    let (files, command) = example.split_once("$ ").ok_or("no command")?;
+    let (mut files, mut script) = (String::new(), PRELUDE.to_owned());
+    for line in example.lines() {
+        match line.strip_prefix("$ ") {
+            Some(command) => script.extend([command, "\n"]),
+            None => files.extend([line, "\n"]),
+        }
+    }
     let files = files.split("==> ").skip(1).map(|file| {
         let (name, text) = file.split_once(" <==\n").ok_or("a file has no name")?;
         Ok(File { name: name.to_owned(), text: text.to_owned() })
     });
     let files: Vec<File> = files.collect::<Result<_, &str>>()?;
-    Ok(Site::new(&files)?.run(&format!("$ {command}"))?)
+    let home = Site::new(&[File { name: "example.sh".to_owned(), text: script }])?;
+    let command = format!("$ export HOME='{}'; . ~/example.sh", home.directory().display());
+    Ok(Site::new(&files)?.run_block(&command, true)?)
 }

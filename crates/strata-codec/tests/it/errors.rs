@@ -210,7 +210,8 @@ fn example_codes(notation: &str, profile: yaml::Profile, text: &str) -> Vec<&'st
 
 #[test]
 fn documented_examples_produce_their_codes() {
-    for page in PAGES.iter().filter(|page| !page.wrong.is_empty()) {
+    // The program's tests run the examples that have a command.
+    for page in PAGES.iter().filter(|page| !page.wrong.contains("$ strata ")) {
         let notation = page.code.split('-').next().unwrap_or_default();
         let profile = match page.code {
             "yaml-key" | "yaml-not-finite" | "yaml-documents" => yaml::Profile::Strict,

@@ -15,9 +15,20 @@ fn codes(example: &str) -> Vec<&'static str> {
 #[test]
 fn page_examples_produce_their_codes() {
     let mut shown = 0;
-    // These need what the program adds, so its tests run them.
-    let of_program =
-        ["config-directory-missing", "config-hosts", "config-lock", "config-module-not-fetched"];
+    // These need a shell or what the program adds, so its tests run them.
+    let of_program = [
+        "config-asset-fetch",
+        "config-directory-missing",
+        "config-file-encoding",
+        "config-file-refused",
+        "config-file-unreadable",
+        "config-hosts",
+        "config-interrupted",
+        "config-lock",
+        "config-module-not-fetched",
+        "config-opaque",
+        "config-type-depth",
+    ];
     let elsewhere = |page: &&Page| of_program.contains(&page.code);
     for page in PAGES.iter().filter(|page| !page.wrong.is_empty() && !elsewhere(page)) {
         assert_eq!(codes(page.wrong), [page.code]);
