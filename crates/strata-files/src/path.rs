@@ -2,6 +2,7 @@
 //!
 //! On Windows, a path may also start with a drive, as in `C:/code`, or with a share, as in
 //! `//server/share`. See "File path formats on Windows systems" in Microsoft's documentation.
+//! Other libraries leave drives, and the `;` between paths, to this module.
 
 use std::borrow::Cow;
 use std::path::Path;

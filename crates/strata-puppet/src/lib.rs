@@ -12,6 +12,17 @@
 //! assert_eq!(found.classes[0].parameters[0].name, "port");
 //! assert_eq!(found.lookups[0].key.to_string(), "*::port");
 //! ```
+//!
+//! A catalog takes these steps:
+//!
+//! ```text
+//! *.pp ─► lexer, parser ─► tree ─► lower ─► ast ─► Environment ─┐
+//! facts, Hiera data, classifier ─► Host ────────────────────────┴─► eval ─► Catalog ─► agent
+//! ```
+//!
+//! The evaluator sees a host only through the trait [`Host`], which `strata-site` implements. It is the only
+//! evaluator: smaller questions give it a `slice` of the code. `bridge` joins it to `strata-ruby`, which knows
+//! nothing of Puppet.
 
 mod agent;
 mod ast;

@@ -1,4 +1,7 @@
 //! Reads Ruby and ERB without running them. Every reader walks the tree of [`strata_ruby::syntax`].
+//!
+//! The readers and the interpreter share the one tree in a `ParsedFile`. A reader may search the text for a word
+//! first, to skip files that it need not parse.
 
 pub(crate) mod calls;
 pub(crate) mod nodes;

@@ -1,4 +1,4 @@
-//! The files that are part of the program.
+//! The front end: one style sheet, one script and an icon. The program embeds them as written, with no build step.
 
 use std::hash::{DefaultHasher, Hasher as _};
 use std::sync::LazyLock;

@@ -73,7 +73,7 @@ impl Explorer {
 
     /// Answers a request, given as its line and its headers.
     ///
-    /// A panic while answering gives status 500.
+    /// A panic while answering gives status 500. That needs a build in which panics unwind.
     pub fn respond(&self, head: &[u8]) -> Response {
         match request::parse(head) {
             Ok(head) => self.answer(head),

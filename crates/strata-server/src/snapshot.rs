@@ -20,6 +20,9 @@ use crate::{Checkout, Route};
 pub(crate) const NO_FACTS: &str = "(no facts)";
 const RECENT_COMMITS: usize = 15;
 
+/// The fleet of a [`Checkout`], with its hosts, keys and files by name.
+///
+/// Its data never changes, so requests share it without a lock.
 pub(crate) struct Snapshot {
     pub checkout: Checkout,
     pub fleet: Arc<dyn AnyFleet>,

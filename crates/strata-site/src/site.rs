@@ -20,6 +20,8 @@ use crate::question::{self, ComputedOptions, Question};
 use crate::secrets::Verdicts;
 
 /// A tree, its Puppet code and its hosts, read and indexed. It can be shared between threads.
+///
+/// Sites and fleets are immutable. After a change, the next one is built from the old one, and shares what it can.
 pub struct Site {
     pub(crate) tree: Tree,
     pub(crate) code: LazyCode,

@@ -1,4 +1,6 @@
 //! Threads for work that mostly waits for a server or another program. Strata's own crates share it.
+//!
+//! Work that mostly computes goes through `strata_site::parallel` instead.
 
 use std::sync::{Mutex, PoisonError};
 use std::thread;

@@ -28,7 +28,9 @@ use crate::{NewHost, TreeOptions, Workspace, layout};
 
 type Open = dyn Fn(Option<&str>, Arc<dyn Files>) -> Result<Tree, Report> + Send + Sync;
 
-/// A site's hosts, and the way to open its trees.
+/// One state of a workspace: the hosts of its site, and the way to open its trees.
+///
+/// It can make its fleet, its findings and its comparisons on any thread.
 #[non_exhaustive]
 pub struct Checkout {
     /// Tells this site from others, so that a client can recognize its server.

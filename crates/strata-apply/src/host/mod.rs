@@ -1,4 +1,6 @@
 //! The host that a run works on: as it is or, in a plan, as earlier resources will leave it.
+//!
+//! Checks see the machine only through `Host`, which also confines their paths to `--root`.
 
 pub(crate) mod accounts;
 mod caches;

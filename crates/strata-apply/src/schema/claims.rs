@@ -1,6 +1,7 @@
-//! What a resource says about other things, without looking at a host.
+//! The *claims* of a resource: what it provides, removes and needs. They are known without a host.
 //!
 //! A run derives its order from these claims, and finds contradictions among them.
+//! Both happen when a bundle is loaded, so the bytes and the digest of a bundle depend on neither.
 
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
@@ -100,6 +101,9 @@ pub(crate) trait Declared {
     }
 
     /// What a bundle does for the resource in further turns, so that others can come in between.
+    ///
+    /// Each turn is a *piece*. For example, a directory that purges is created first and purged last, and its
+    /// files run in between. All pieces share one id and one event.
     ///
     /// The pieces give way to what `others` say about the same paths.
     fn later_pieces(&self, _others: &DeclaredPaths) -> Vec<Box<dyn Desired>> {

@@ -1,4 +1,4 @@
-//! Tells the facts of a host from the maps that tools put around them.
+//! Takes the facts of a host out of their *wrapper*: a map that a tool puts around them, such as `{certname, facts}`.
 
 use strata_value::{Key, Map, Value, json};
 

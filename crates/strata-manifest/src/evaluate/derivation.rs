@@ -1,4 +1,5 @@
 //! Follows an attribute back to the variables and the facts that it is computed from.
+//! This *derivation* is made on demand, so compiling need not record it.
 //!
 //! The search follows references, and keeps the path into the value for as long as an expression only
 //! passes a value on. Take `port = var.shop.port` in a module that is called with `for_each = var.shops`

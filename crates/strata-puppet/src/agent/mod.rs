@@ -2,6 +2,9 @@
 //!
 //! The steps are those of the agent. Each type checks its resources and names what they need, and then
 //! all relationships must give an order. Only certain resources and known values count, so each error is real.
+//!
+//! The checks run on a finished catalog, so their errors know which values are secrets. The rules of Puppet's
+//! own types are tables here. The type of a module runs its own `ruby`.
 
 mod automatic;
 mod built_in;

@@ -151,7 +151,9 @@ pub struct Gap {
     pub inside: Option<usize>,
 }
 
-/// A place that may read any key, such as a lookup of an opaque name.
+/// A place that may read any key or file, or run any code, such as a lookup of an opaque name.
+///
+/// If a change is within its [`Range`], equal catalogs do not prove that the host stays the same.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct BlindSpot {

@@ -13,6 +13,9 @@
 //!
 //! A host that changes gets three connections. The first is part of the *survey*, which looks at all hosts
 //! before any changes. The second applies, and the third shows that the user can still log in.
+//!
+//! Each plan has a fingerprint. If the user has approved a plan, the host plans again under its lock, and
+//! applies no changes that have another fingerprint.
 
 mod batches;
 mod cipher;

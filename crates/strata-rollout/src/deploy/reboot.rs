@@ -1,5 +1,6 @@
 //! Reboots a host whose run has asked for it, and runs again for the resources that have waited.
 //!
+//! A run never reboots by itself: it only leaves a refresh owed to its `reboot` resource.
 //! Each resource gets one reboot in a deployment, so there are no more reboots than such resources.
 
 use std::collections::BTreeSet;

@@ -44,6 +44,7 @@ pub(crate) use uses::Uses;
 /// A file, and a position in one of its lists.
 type Position = (usize, usize);
 
+/// The indexes over the parsed files of one environment. They share those files with the evaluator.
 #[derive(Default)]
 pub(crate) struct Code {
     pub aliases: Arc<Aliases>,

@@ -8,7 +8,7 @@ use strata_diagnostics::SourceMap;
 use super::{Change, Edit, Kind};
 use crate::{HostId, State};
 
-/// The distinct edits so far.
+/// The distinct edits so far, each with the hosts that have it.
 #[derive(Default)]
 pub(super) struct Tally(HashMap<Edit, Tallied>);
 

@@ -27,7 +27,7 @@ pub(crate) struct Keys {
     pub all: Vec<IndexedKey>,
     /// The position of each key in `all`.
     pub positions: HashMap<Key, usize>,
-    /// The sources whose keys are unknown.
+    /// The sources whose keys are unknown, because the file is broken or the level calls a custom function.
     pub opaque: Vec<SourceId>,
     options: Arc<OptionLinks>,
 }
@@ -50,7 +50,7 @@ pub(crate) struct IndexedKey {
     pub options: Vec<Link>,
 }
 
-/// An entry of a source.
+/// An entry of a source: the value of a key, or an entry of `lookup_options`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Link {
     pub source: SourceId,

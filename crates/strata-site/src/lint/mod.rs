@@ -3,6 +3,9 @@
 //! A finding is a [`Diagnostic`] with the code of its [`Rule`]. Its `path` is the root key that it is
 //! about, if any. A rule reports only what the files prove, and is silent about the unknown.
 //!
+//! For each file, a rule sees one of three states: a host reads it, does not read it, or may read it. A site without
+//! facts is one host whose variables are all unknown, so the rules need no second mode for it.
+//!
 //! The rules run first, each on its own. Then `overlap` joins findings that have one cause, `allow` drops
 //! those that the user accepts, `fix::doubt` withholds unsafe fixes, and the judge of secrets hides excerpts.
 

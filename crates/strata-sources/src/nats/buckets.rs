@@ -68,6 +68,8 @@ impl Nats {
     }
 
     /// Reads a key from the bucket's leader, which has the latest value. A missing bucket has no keys.
+    ///
+    /// A deleted key counts as absent, here and in [`Self::constant`] and [`Self::entries`].
     pub fn latest(&self, bucket: &str, key: &str) -> Result<Option<NatsEntry>, NatsFailure> {
         let stream = stream_of(bucket);
         let subject = subject_of(bucket, key);
@@ -98,7 +100,7 @@ impl Nats {
         }
     }
 
-    /// Returns each key of a bucket with its latest value. Stops soon after `limit` bytes.
+    /// Returns each key of a bucket with its latest value, sorted by key. Stops soon after `limit` bytes.
     pub fn entries(&self, bucket: &str, limit: u64) -> Result<Vec<(String, Vec<u8>)>, NatsFailure> {
         self.0.run(async |connection| connection.entries(bucket, limit).await)
     }

@@ -51,6 +51,7 @@ enum JsonLocation {
     File(Arc<Path>, Extent),
     /// This part of a file has the host in another form, such as YAML.
     OtherForm(Arc<Path>, Extent, Flavor),
+    /// A copy in a file without a name, for input that is hard to read twice, such as a pipe.
     Temporary(Arc<Mutex<File>>, Extent),
     /// There is no room for a temporary file.
     Memory(Box<str>),

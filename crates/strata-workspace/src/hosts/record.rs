@@ -1,4 +1,4 @@
-//! Reads one JSON object of a facts file as a host, if possible without building its facts.
+//! Reads a *record*, one JSON object of a facts file, as a host. If possible, it does not build the facts.
 //!
 //! Only `strata-facts` knows the forms of wrappers. So for `{"certname": "web1", "facts": {…60 KB…}}`,
 //! it gets `{"certname": "web1", "facts": {"*":0}}` to read. If the result is a host with the one fact `*`,

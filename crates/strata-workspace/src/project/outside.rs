@@ -1,4 +1,7 @@
 //! What a layered project reads outside its own directories: shared modules, and the saved facts of all hosts.
+//!
+//! A shared module is above the root module, or in the cache at the commit that `strata.lock` pins. Only a
+//! configuration that calls `hosts(…)` gets the facts.
 
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};

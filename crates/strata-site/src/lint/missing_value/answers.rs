@@ -36,7 +36,7 @@ pub(super) struct Values {
 const MISSING: u32 = u32::MAX - 1;
 const UNKNOWN: u32 = u32::MAX;
 
-/// The host for which code runs.
+/// The host for which a body runs in outline. The result holds for all hosts that give the body the same inputs.
 #[derive(Clone, Copy)]
 pub(super) struct Witness<'w> {
     pub host: HostId,

@@ -24,7 +24,7 @@ use crate::hosts::HostId;
 use crate::keys::{Definition, IndexedKey, Link};
 use crate::question::Cohort;
 
-/// One way to look up the key.
+/// One lookup of the key, with a chain of values that this rule has chosen.
 #[derive(Clone, Copy)]
 struct Trial<'a> {
     site: &'a Site,

@@ -71,7 +71,9 @@ impl HostOutcome {
 }
 
 impl Compared {
-    /// A key that changes nothing in the catalogs is idle, unless a part that they lack may read it.
+    /// Notes the *idle* keys: those that have changed, but that both catalogs show to have no effect on the host.
+    ///
+    /// A key is not idle if a part that the catalogs lack may read it.
     fn set_idle_keys<'k>(
         &mut self,
         keys: impl Iterator<Item = &'k str>,
