@@ -185,7 +185,10 @@ def killed_deployments(lab: Lab, moment: str, stride: int) -> None:
         ]
     print(f"kills: {kills}")
     assert not failures, failures
-    assert all(kills) and (stride > 1 or moment == "during" or kills == [12, 8, 2])
+    assert all(kills)
+    if stride == 1 and moment == "before":
+        # A web host that changes has six connections, the balancer two if it changes, and any other host one.
+        assert kills == [2 * 6 + 2, 6 + 2 + 3, 2 + 3]
 
 
 def test_a_killed_deployment_can_be_repeated(lab: Lab) -> None:
