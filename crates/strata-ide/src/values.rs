@@ -8,6 +8,7 @@ use strata_files::path::PathExt as _;
 use strata_hiera::LookupKey;
 use strata_site::records::{SENSITIVE, json};
 use strata_site::{AnyFleet, Fate, Location, Row, State};
+use strata_value::{Marks, Value};
 use strata_workspace::Workspace;
 
 use crate::Hint;
@@ -25,15 +26,25 @@ pub(crate) fn of_key(
     key: &str,
     missing: &str,
 ) -> Vec<String> {
+    let mut rows = rows_of(fleet, key);
+    for row in rows.iter_mut().take(MAX_LINES) {
+        if matches!(&row.state, State::Value(value) if fleet.conceals(row.hosts[0], key, value)) {
+            hide(row);
+        }
+    }
+    table(request, fleet, key, &rows, missing)
+}
+
+pub(crate) fn rows_of(fleet: &dyn AnyFleet, key: &str) -> Vec<Row> {
     let root = LookupKey::root_only(key);
     let merge = fleet.hiera().and_then(|it| it.merging_call(&root)?.merge);
-    table(
-        request,
-        fleet,
-        key,
-        &fleet.rows(&root, merge.as_ref(), None).unwrap_or_default(),
-        missing,
-    )
+    fleet.rows(&root, merge.as_ref(), None).unwrap_or_default()
+}
+
+pub(crate) fn hide(row: &mut Row) {
+    if let State::Value(value) = &mut row.state {
+        *value = Value::NULL.marked(Marks::SENSITIVE);
+    }
 }
 
 /// Gives each row a line with its value, its hosts and its locations.

@@ -106,8 +106,8 @@ impl Worker {
         let text = match self.analysis.render(&template.path, host) {
             Ok(renderings) => joined(&renderings),
             Err(reason) => {
-                self.client
-                    .show(MessageType::Error, &format!("cannot render the template: {reason}"));
+                let message = format!("cannot render the template for {host}: {reason}");
+                self.client.show(MessageType::Error, &message);
                 return None;
             }
         };

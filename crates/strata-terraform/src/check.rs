@@ -14,7 +14,10 @@ use crate::review::malformed_blocks;
 /// These name things that are gone, or that are not declared yet.
 const WITH_FOREIGN_ADDRESSES: [&str; 3] = ["moved", "removed", "import"];
 
-/// Checks the syntax, the form of the blocks, and the references to variables, locals and calls.
+/// The addresses in these are not those of the module's resources, or a `check` declares them itself.
+const WITH_OWN_ADDRESSES: [&str; 4] = ["check", "provider", "providers", "terraform"];
+
+/// Checks the syntax, the form of the blocks, and the references to variables, locals, calls and resources.
 pub fn check_module(
     files: &dyn Files,
     directory: &str,
@@ -32,8 +35,10 @@ pub fn check_module(
         return errors;
     }
     for (file, _) in &declared.texts {
-        let mut check = Check { file, declared: &declared, errors: &mut errors };
-        if let Err(more) = with_body(file, |body| check.body(&body, &WITH_FOREIGN_ADDRESSES)) {
+        let mut check =
+            Check { file, declared: &declared, iterators: Vec::new(), errors: &mut errors };
+        if let Err(more) = with_body(file, |body| check.body(&body, &WITH_FOREIGN_ADDRESSES, true))
+        {
             errors.extend(more);
         }
     }
@@ -43,47 +48,69 @@ pub fn check_module(
 struct Check<'c> {
     file: &'c SourceFile,
     declared: &'c Declarations,
+    /// Those of the `dynamic` blocks around the present place. They hide other names.
+    iterators: Vec<String>,
     errors: &'c mut Diagnostics,
 }
 
 impl Check<'_> {
     /// The parser's limit on nesting bounds the recursion.
-    fn body(&mut self, body: &Body<'_>, skipped: &[&str]) {
+    fn body(&mut self, body: &Body<'_>, skipped: &[&str], has_resources: bool) {
         for member in members(body).iter().filter(|it| !skipped.contains(&&*it.name)) {
+            let has_resources = has_resources && !WITH_OWN_ADDRESSES.contains(&&*member.name);
             // In JSON, a block looks like an object, and a description like a template.
             if let Some(expression @ Expression::Native(_)) = member.expression {
                 for reference in variables(expression) {
-                    self.reference(&reference);
+                    self.reference(&reference, has_resources);
                 }
             }
-            // The iterator of a `dynamic` block may hide one of the roots.
-            let hides_root = member.name == "dynamic"
-                && member.labels.iter().any(|it| ["var", "local", "module"].contains(&&**it));
-            if let Some(inner) = member.body.as_ref().filter(|_| !hides_root) {
-                self.body(inner, &["ignore_changes"]);
+            let Some(inner) = &member.body else { continue };
+            let outer = self.iterators.len();
+            if member.name == "dynamic" {
+                self.iterators.extend(member.labels.iter().cloned());
+                let renamed = members(inner).into_iter().find(|it| it.name == "iterator");
+                for name in renamed.and_then(|it| it.expression).map(variables).unwrap_or_default()
+                {
+                    self.iterators.extend(name.root().map(str::to_owned));
+                }
             }
+            self.body(inner, &["ignore_changes"], has_resources);
+            self.iterators.truncate(outer);
         }
     }
 
-    fn reference(&mut self, reference: &Traversal) {
-        let (Some(root), Some(StepKind::Attribute(name))) =
-            (reference.root(), reference.steps.get(1).map(|it| &it.kind))
+    fn reference(&mut self, reference: &Traversal, has_resources: bool) {
+        let Some(root) = reference.root().filter(|it| !self.iterators.iter().any(|own| own == it))
         else {
             return;
         };
-        let Declarations { variables, locals, objects, .. } = self.declared;
-        let names: Vec<_> = match root {
-            "var" if !variables.contains_key(name) => variables.keys().collect(),
-            "local" if !locals.contains_key(name) => locals.keys().collect(),
-            "module" => {
-                objects.keys().filter(|it| it[0] == root).filter_map(|it| it.get(1)).collect()
-            }
+        let length = match root {
+            "var" | "local" | "module" => 2,
+            "data" if has_resources => 3,
+            // The name of a type starts with that of its provider.
+            _ if has_resources && root.contains('_') => 2,
             _ => return,
         };
-        if !names.contains(&name) {
-            let all: Vec<_> = names.iter().map(|it| format!("{root}.{it}")).collect();
-            let span = self.file.span(reference.range.start..reference.steps[1].range.end);
-            self.errors.extend(undeclared(span, &format!("{root}.{name}"), &all));
+        let mut address = vec![root.to_owned()];
+        for step in 1..length {
+            let Some(StepKind::Attribute(name)) = reference.steps.get(step).map(|it| &it.kind)
+            else {
+                return;
+            };
+            address.push(name.clone());
         }
+        let Declarations { variables, locals, objects, .. } = self.declared;
+        let with_root = |name: &String| format!("{root}.{name}");
+        let all: Vec<_> = match root {
+            "var" if !variables.contains_key(&address[1]) => {
+                variables.keys().map(with_root).collect()
+            }
+            "local" if !locals.contains_key(&address[1]) => locals.keys().map(with_root).collect(),
+            "var" | "local" => return,
+            _ if objects.contains_key(&address) => return,
+            _ => objects.keys().map(|it| it.join(".")).collect(),
+        };
+        let span = self.file.span(reference.range.start..reference.steps[length - 1].range.end);
+        self.errors.extend(undeclared(span, &address.join("."), &all));
     }
 }

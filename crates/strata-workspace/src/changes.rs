@@ -26,7 +26,7 @@ use crate::repository::real;
 use crate::version::Version;
 use crate::{Settings, Workspace};
 
-/// Old versions of files may take this much besides the size of the current ones, in bytes.
+/// Old versions of files may take this much besides half the size of the current ones, in bytes.
 const SPARE_BYTES: usize = 4 << 20;
 
 /// Something that has happened to a site.
@@ -257,8 +257,12 @@ impl Workspace {
     /// The sources keep every version of a file, so that an origin can stay four bytes.
     fn has_too_many_old_files(&mut self) -> bool {
         let bytes = self.sources().size();
+        // The first change may come before the site has been read.
+        if bytes < SPARE_BYTES {
+            return false;
+        }
         let first_size = *self.first_size.get_or_insert(bytes);
-        bytes > 2 * first_size + SPARE_BYTES
+        bytes > first_size + first_size / 2 + SPARE_BYTES
     }
 
     fn forget_parsed_files(&mut self, reach: &Reach) {

@@ -76,26 +76,32 @@ impl Modules<'_> {
         let documentation = file.string_of(declaration, "description");
         let documentation =
             documentation.filter(|it| !secret_content::is_secret(it)).unwrap_or_default();
+        let is_secret = self.is_made_secret(target, &mut Vec::new());
         let lines = match target.address.split_once('.')? {
-            ("var", name) => variable(file, declaration, name),
+            ("var", name) => variable(file, declaration, name, is_secret),
             // Its expression may hold a secret that only evaluation can tell.
             _ => target.address.clone(),
         };
         Some(Hover {
             declaration: excerpt(&lines),
             documentation: documentation.trim().to_owned(),
-            values: self.values(target).unwrap_or_default(),
+            values: self.values(target, is_secret).unwrap_or_default(),
             ..Hover::default()
         })
     }
 
-    fn values(&self, target: &Target) -> Option<Vec<String>> {
+    fn values(&self, target: &Target, is_secret: bool) -> Option<Vec<String>> {
         let request = self.request;
         let (kind, name) =
             target.address.split_once('.').filter(|(it, _)| ["var", "local"].contains(it))?;
         if kind == "var"
             && let Some(fleet) = self.fleet_of_root(&target.directory)
         {
+            if is_secret {
+                let mut rows = values::rows_of(&*fleet, name);
+                rows.iter_mut().for_each(values::hide);
+                return Some(values::table(request, &*fleet, name, &rows, "(not set)"));
+            }
             return Some(values::of_key(request, &*fleet, name, "(not set)"));
         }
         if !request.repairs.is_empty() {
@@ -104,29 +110,76 @@ impl Modules<'_> {
         let workspace = request.project()?;
         let fleet = workspace.fleet_around(target.directory.as_ref()).ok()?;
         let names = workspace.settings().secret_names();
-        let Some(rows) = fleet.layered()?.rows_in_module(&target.directory, &target.address, names)
+        let Some(mut rows) =
+            fleet.layered()?.rows_in_module(&target.directory, &target.address, names)
         else {
             return Some(vec![
                 "(too many hosts differ; `strata catalog --explain` shows one)".to_owned(),
             ]);
         };
+        if is_secret {
+            rows.iter_mut().for_each(values::hide);
+        }
         Some(values::table(request, &*fleet, name, &rows, ""))
+    }
+
+    /// Whether a variable or a local goes unchanged into a sensitive variable or output, or into `sensitive(…)`.
+    fn is_made_secret(&self, target: &Target, seen: &mut Vec<Target>) -> bool {
+        if seen.contains(target) {
+            return false;
+        }
+        seen.push(target.clone());
+        let module = self.load(&target.directory);
+        let wrapped = format!("sensitive({})", target.address);
+        for (file, declaration) in module.declarations() {
+            if declaration.address == target.address && is_marked(file, declaration) {
+                return true;
+            }
+            for attribute in &declaration.attributes {
+                let value = file.text_of(&attribute.value);
+                if value.replace("nonsensitive(", "").contains(&wrapped) {
+                    return true;
+                }
+                if value != target.address {
+                    continue;
+                }
+                let next = match declaration.address.split_once('.') {
+                    Some(("local" | "output", _)) => Some(module.target(&declaration.address)),
+                    Some(("module", call)) => self
+                        .called(&module, call)
+                        .map(|it| it.target(&format!("var.{}", attribute.name))),
+                    _ => None,
+                };
+                if next.is_some_and(|next| self.is_made_secret(&next, seen)) {
+                    return true;
+                }
+            }
+        }
+        false
     }
 }
 
-fn variable(file: &HclFile, declaration: &Declaration, name: &str) -> String {
+fn is_marked(file: &HclFile, declaration: &Declaration) -> bool {
+    let is_set = |name| declaration.value_of(name).is_some_and(|it| file.text_of(it) != "false");
+    !declaration.address.starts_with("local.") && (is_set("sensitive") || is_set("ephemeral"))
+}
+
+fn variable(file: &HclFile, declaration: &Declaration, name: &str, is_secret: bool) -> String {
     let value = |name| declaration.value_of(name).map(|range| file.text_of(range));
-    let is_marked =
-        ["sensitive", "ephemeral"].into_iter().any(|it| value(it).is_some_and(|it| it != "false"));
     let mut text = format!("var.{name}");
     if let Some(ty) = value("type") {
         // `optional(string, "…")` has a default too.
         let has_default = ty.contains("optional(") && ty.contains('"');
-        let is_hidden = has_default && (is_marked || shown_code(name, ty) == SENSITIVE);
-        text.extend([": ", if is_hidden { "object" } else { ty }]);
+        let is_hidden = has_default && (is_secret || shown_code(name, ty) == SENSITIVE);
+        match ty.split_once('{').filter(|_| is_hidden) {
+            Some((start, _)) => {
+                text.extend([": ", start, "{…}", &")".repeat(start.matches('(').count())])
+            }
+            None => text.extend([": ", ty]),
+        }
     }
     if let Some(default) = value("default") {
-        text.extend([" = ", if is_marked { SENSITIVE } else { shown_code(name, default) }]);
+        text.extend([" = ", if is_secret { SENSITIVE } else { shown_code(name, default) }]);
     }
     text
 }

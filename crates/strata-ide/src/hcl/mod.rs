@@ -61,7 +61,14 @@ pub(crate) fn references(
     let modules = Modules::new(request);
     let mut all = Vec::new();
     for target in modules.subject(offset).map(|it| it.targets).unwrap_or_default() {
-        all.extend(modules.declarations(&target).into_iter().map(|place| (place, true)));
+        let declarations = modules.declarations(&target);
+        // `each.value` and the variables of a `for` mean something else in each place.
+        if declarations.is_empty()
+            && !["var.", "local."].iter().any(|it| target.address.starts_with(it))
+        {
+            continue;
+        }
+        all.extend(declarations.into_iter().map(|place| (place, true)));
         let mut others = modules.setters(&target, is_cancelled);
         if target.address.starts_with("output.") {
             others.extend(modules.uses_in(&modules.all(is_cancelled), &target));

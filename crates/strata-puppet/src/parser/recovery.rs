@@ -199,7 +199,19 @@ impl<'a> Parser<'a> {
     /// Whether the next token is too far left to be between the bracket at `opening` and its partner.
     fn is_outside(&self, opening: usize) -> bool {
         matches!(self.peek().kind, Kind::Absent | Kind::TemplateText)
-            || self.starts_line() && self.indent_at(self.start()) <= self.indent_at(opening)
+            || self.starts_line()
+                && self.indent_at(self.start()) <= self.indent_at(opening)
+                && !self.is_unindented_attribute(opening)
+    }
+
+    /// An editor that does not know Puppet leaves a new line at the indentation of the one above.
+    fn is_unindented_attribute(&self, opening: usize) -> bool {
+        let symbol = |ahead: usize| self.tokens.get(self.index + ahead).map(Expr::symbol);
+        let closes_opening =
+            || self.indent_at(self.tokens[self.index + 1].range.start) == self.indent_at(opening);
+        self.peek().kind == Kind::Name
+            && ([symbol(1), symbol(2)].contains(&Some("=>"))
+                || symbol(1) == Some("}") && closes_opening())
     }
 
     fn starts_line(&self) -> bool {

@@ -48,12 +48,12 @@ impl Fleet {
 
     /// Finds hosts whose catalogs read the template at `path`. After each few, it asks whether to go on.
     ///
-    /// `goes_on` gets the number of hosts that were found so far.
+    /// `goes_on` gets the number of hosts that were found so far. If it finds none, it returns the first that has no catalog.
     pub fn readers_of_template(&self, path: &str, goes_on: &dyn Fn(usize) -> bool) -> Vec<HostId> {
         let path = clean(path);
         let reads = |host: &HostId| {
             let evaluated = self.typical_catalog(*host, false);
-            evaluated.is_ok_and(|it| it.catalog.files.iter().any(|file| clean(file) == path))
+            evaluated.ok().map(|it| it.catalog.files.iter().any(|file| clean(file) == path))
         };
         // Hosts with one role have similar names, so this takes large steps through the list.
         let count = self.hosts().len() as HostId;
@@ -63,12 +63,21 @@ impl Fleet {
 
         self.prepare_typical_catalogs();
         let mut found = Vec::new();
+        let mut failing = None;
         for hosts in order.chunks(HOSTS_AT_ONCE) {
             if !goes_on(found.len()) {
                 break;
             }
-            let results = hosts.iter().zip(parallel::map_deep(hosts, reads));
-            found.extend(results.filter(|(_, reads)| *reads).map(|(host, _)| *host));
+            for (host, reads) in hosts.iter().zip(parallel::map_deep(hosts, reads)) {
+                match reads {
+                    Some(true) => found.push(*host),
+                    Some(false) => {}
+                    None => failing = failing.or(Some(*host)),
+                }
+            }
+        }
+        if found.is_empty() {
+            found.extend(failing);
         }
         found.sort_unstable();
         found

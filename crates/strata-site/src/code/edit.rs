@@ -13,6 +13,7 @@ use super::calls::Calls;
 use super::clues::{defined_types, loaded_files};
 use super::file::lossy;
 use super::layout::Place;
+use super::modules::Declared;
 use super::{Code, CodeFile, LazyCode, Variables, unparsed_among};
 
 /// A change to the content of one file.
@@ -120,6 +121,9 @@ impl Code {
         // The entries of the calls have locations, which any edit moves.
         if differs(|old, new| !old.found.lookups.is_empty() || !new.found.lookups.is_empty()) {
             code.calls = Calls::new(&files).into();
+        }
+        if !differs(|old, new| Declared::of_file(old) != Declared::of_file(new)) {
+            code.declared = Arc::clone(&self.declared);
         }
         if differs(|old, new| variables_of(old) != variables_of(new)) {
             code.variables = Variables::of(&files).into();

@@ -56,7 +56,7 @@ pub(crate) struct Code {
     /// The positions in `files` of those that were not parsed.
     unparsed: Vec<usize>,
     // These four are searched for on first use, and then serve all versions of the data.
-    declared: OnceLock<Declared>,
+    declared: Arc<OnceLock<Declared>>,
     strings: OnceLock<HashSet<String>>,
     loaded_files: Arc<OnceLock<HashSet<String>>>,
     unseen: OnceLock<Unseen>,

@@ -33,7 +33,7 @@ pub(crate) struct Modules {
 }
 
 /// The classes that the code asks for, whether or not they exist.
-#[derive(Default)]
+#[derive(Default, PartialEq)]
 pub(super) struct Declared {
     /// Those that the site's own code names.
     classes: BTreeSet<String>,
@@ -44,7 +44,11 @@ pub(super) struct Declared {
 }
 
 impl Declared {
-    fn new(files: &[Arc<CodeFile>]) -> Self {
+    pub(super) fn of_file(file: &CodeFile) -> Self {
+        Self::new([file])
+    }
+
+    fn new<'f>(files: impl IntoIterator<Item = &'f CodeFile>) -> Self {
         let mut declared = Self::default();
         declared.keys.insert(CLASSES.to_owned());
         for file in files {
@@ -73,7 +77,7 @@ impl Code {
     }
 
     fn declared(&self) -> &Declared {
-        self.declared.get_or_init(|| Declared::new(&self.files))
+        self.declared.get_or_init(|| Declared::new(self.files.iter().map(|it| &**it)))
     }
 }
 

@@ -24,6 +24,7 @@ mod bundles;
 pub(crate) mod comments;
 pub mod content;
 mod copies;
+mod evaluated;
 mod excerpts;
 mod filter;
 mod guess;

@@ -23,6 +23,18 @@ fn findings_in_layers_variable_files_and_modules() {
     assert_eq!(editor.findings(LIVE), ["2: type-mismatch", "3: syntax"]);
     editor.replace("shop/main.tf", "var.size", "var.sise\n  tags =");
     assert_eq!(editor.findings("shop/main.tf"), ["4: module-undeclared", "5: syntax"]);
+    editor.close("shop/main.tf");
+    let code = r#"resource "aws_instance" "web" {
+  provider = aws_like.west
+  dynamic "root_device" {
+    for_each = aws_instance.wbe.id
+    content { size = root_device.value + aws_instance.web.size }
+  }
+  ami = data.aws_ami.none.id
+}
+"#;
+    editor.set("shop/new.tf", code);
+    assert_eq!(editor.findings("shop/new.tf"), ["4: module-undeclared", "7: module-undeclared"]);
 }
 
 #[test]

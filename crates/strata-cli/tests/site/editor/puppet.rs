@@ -193,6 +193,7 @@ fn completion_knows_what_may_stand_at_the_cursor() {
         (ROLE, "profile::vh‸", "profile::vhost"),
         (ROLE, "profile::vhost { 'a': ro‸ }", "root"),
         (ROLE, "file { 'a':\n    ow‸\n  }", "owner"),
+        (ROLE, "file { 'a':\n  ow‸\n  }", "owner"),
         (ROLE, "$a = profile::s‸", "profile::shout"),
         (ROLE, "$a = 'b'.regs‸", "regsubst"),
         (ROLE, "$a = $profile::web::p‸", "profile::web::port"),
@@ -252,4 +253,16 @@ fn a_template_is_rendered_for_the_chosen_host_and_the_choice_is_kept() {
 
     let actions = Editor::start(&scratch).at("codeAction", TEMPLATE, "‸listen");
     assert_eq!(strings(&actions, "title"), ["Render for web2", "Render for a host…"]);
+}
+
+#[test]
+fn a_template_whose_hosts_fail_gets_their_error() {
+    let scratch = site("puppet");
+    let mut editor = Editor::start(&scratch);
+    editor.replace("data/roles/web.yaml", "443", "eighty");
+    let actions = editor.at("codeAction", TEMPLATE, "‸listen");
+    editor.request("workspace/executeCommand", &actions[0]["command"]);
+    let shown = editor.message(|it| it["method"] == "window/showMessage");
+    let message = shown["params"]["message"].as_str().unwrap();
+    assert!(message.contains("web1") && message.contains("port"), "{message}");
 }

@@ -48,7 +48,9 @@ class profile::db (
   String $converted = 'none',
   String $url = 'none',
   Hash $users = {{}},
+  String $licence = 'none',
 ) {{
+  file {{ '/licence': content => $licence, show_diff => false }}
   $root_password = '{SECRET}-local'
 }}
 END
@@ -59,6 +61,7 @@ profile::db::login: {SECRET}-typed
 profile::db::converted: {SECRET}-converted
 profile::db::admin_password: {SECRET}-named
 profile::db::api_token: {SECRET}-mistyped
+profile::db::licence: {SECRET}-unlogged
 profile::db::url: postgres://app:{SECRET}@db/app
 profile::db::users: {{ ann: {{ password: {SECRET}-nested }} }}
 END"
@@ -70,6 +73,7 @@ const READER: &str = "class profile::web (Integer $port = 80, $ensure = 1) {
   class { 'profile::db': login => 1, admin_password => 2, api_token => 3 }
   notice($profile::db::login, $profile::db::admin_password, $profile::db::api_token, $profile::db::converted)
   notice($profile::db::url, $profile::db::users, $profile::db::root_password, lookup('copy'))
+  notice($profile::db::licence)
   file { '/a': content => template('profile/site.conf.erb') }
 }
 ";
@@ -115,4 +119,27 @@ fn in_a_layered_project_and_in_terraform() {
     let code = "locals {\n  a = \"x${var.pin}\"\n}\nmodule \"z\" {\n  source = \"../modules/zone\"\n  domain = local.a\n}\n";
     editor.set("shop/new.tf", code);
     assert_hidden(&sweep(editor, &["shop/new.tf", "modules/zone/main.tf"]));
+}
+
+#[test]
+fn that_only_their_use_makes_secret() {
+    let scratch = site("puppet");
+    scratch.run(&format!("echo 'profile::web::licence: {SECRET}' >>{COMMON}"));
+    let mut editor = Editor::start(&scratch);
+    let code = "class profile::web ($licence, $port = 80, $ensure = 1) {
+  file { '/licence': content => $licence, show_diff => false }
+}
+";
+    editor.set(WEB, code);
+    assert_hidden(&sweep(editor, &[WEB]));
+
+    let scratch = site("stacks");
+    scratch.run(&format!(
+        r#"echo 'variable "pin" {{ sensitive = true }}' >modules/zone/pin.tf
+        echo 'plain = "{SECRET}"' >>shop/env/live.tfvars"#
+    ));
+    let mut editor = Editor::start(&scratch);
+    let code = "variable \"plain\" {}\nlocals {\n  a = var.plain\n}\nmodule \"z\" {\n  source = \"../modules/zone\"\n  pin = local.a\n}\n";
+    editor.set("shop/new.tf", code);
+    assert_hidden(&sweep(editor, &["shop/new.tf"]));
 }
