@@ -132,8 +132,14 @@ pub(crate) fn run(
     let sides = if pair.is_some() { Sides::Hosts } else { Sides::Sites };
     let warnings = workspace.take_warnings();
     let changes = Changes { diff, names: &names, pair, sides, notes, warnings };
-    match workspace.stacks_beside().filter(|_| args.between.is_empty() && args.key.is_empty()) {
-        Some(other) => stacks::run_beside(args, &other, &changes, global, report),
+    match workspace.stacks_beside().filter(|_| args.between.is_empty()) {
+        Some(other) if args.key.is_empty() => {
+            stacks::run_beside(args, &other, &changes, global, report)
+        }
+        Some(_) => {
+            fleet::note_stacks(report);
+            args.print(&changes, global, report)
+        }
         None => args.print(&changes, global, report),
     }
 }

@@ -37,7 +37,8 @@ pub(super) fn is_meant(args: &Args, workspace: &Workspace) -> bool {
     };
     let has_settings =
         || std::env::vars_os().any(|(name, _)| name.to_str().is_some_and(is_of_terraform));
-    let is_guess = workspace.has_stacks() && workspace.settings().file().is_none();
+    let wants_stacks = args.fleet.plain().is_ok_and(|it| it.tree.stacks);
+    let is_guess = workspace.has_stacks() && workspace.settings().file().is_none() && !wants_stacks;
     is_here()
         && (!workspace.has_site()
             || workspace.is_in_one_module(&args.revisions, args.staged)
