@@ -149,7 +149,6 @@ impl<'t> TreeChanges<'t> {
             self.add_unseen(side, ledger);
         }
         for path in paths {
-            self.add_readers(parts, &sides, path);
             self.add_reordered_keys(&sides, path);
             let is_of_hiera = |side: &Side<'_>| {
                 side.files.contains_key(*path) || side.configs.contains_key(*path)
@@ -158,6 +157,7 @@ impl<'t> TreeChanges<'t> {
                 ledger.leave_open(path, Gap::ByteOrderMark);
             }
         }
+        self.add_readers(parts, &sides, paths);
         if !self.hierarchies.is_empty() {
             levels::add_gaps(parts.map(|part| &part.site), ledger);
         }
@@ -426,27 +426,17 @@ impl<'t> TreeChanges<'t> {
         }
     }
 
-    fn add_readers(&mut self, parts: [&Part; 2], sides: &[Side<'_>; 2], path: &str) {
+    fn add_readers(&mut self, parts: [&Part; 2], sides: &[Side<'_>; 2], paths: &[&str]) {
         let Some(readers) = &mut self.readers else { return };
-        let ids = sides.each_ref().map(|side| side.files.get(path).copied());
-        let content = |at: usize| {
-            let file = &sides[at].site.hierarchy.files[ids[at]?];
-            file.diagnostics.is_empty().then(|| Value::map(file.map.clone()))
-        };
-        if let (Some(old), Some(new)) = (content(0), content(1))
-            && old == new
-            && is_same_order(&old, &new)
-        {
-            return;
-        }
-        for (part, id) in parts.into_iter().zip(ids).filter(|(_, id)| id.is_some()) {
-            let sources = part
-                .site
-                .hierarchy
-                .sources
-                .iter()
-                .filter(|it| it.file == id && (it.slot.is_certain || !part.site.is_typical));
-            readers.extend(sources.flat_map(|source| part.in_fleet(&source.hosts)));
+        let paths: Vec<_> = paths.iter().filter(|path| !has_same_data(sides, path)).collect();
+        for (part, side) in parts.into_iter().zip(sides) {
+            let files: BTreeSet<_> = paths.iter().filter_map(|it| side.files.get(**it)).collect();
+            for source in part.site.hierarchy.sources.iter() {
+                let is_read = source.slot.is_certain || !part.site.is_typical;
+                if is_read && source.file.is_some_and(|id| files.contains(&id)) {
+                    readers.extend(part.in_fleet(&source.hosts));
+                }
+            }
         }
     }
 
@@ -466,8 +456,9 @@ impl<'t> TreeChanges<'t> {
         let has_no_history = own_files
             .iter()
             .all(|file| !file.starts_with(root) || untracked_around(file).is_some());
+        let changed_paths: BTreeSet<&Path> = changed.iter().map(Path::new).collect();
         for file in own_files {
-            let is_changed = changed.iter().any(|path| Path::new(path) == file);
+            let is_changed = changed_paths.contains(file);
             // Between two commits, untracked data is not part of the change, unless git has no data at all.
             let unseen = match untracked_around(file) {
                 Some(around) if *has_working_tree || has_no_history || is_changed => around,
@@ -487,6 +478,15 @@ impl<'t> TreeChanges<'t> {
             }
         }
     }
+}
+
+/// Whether both sides have a data file with the same values in the same order.
+fn has_same_data(sides: &[Side<'_>; 2], path: &str) -> bool {
+    let contents = sides.each_ref().map(|side| {
+        let file = &side.site.hierarchy.files[*side.files.get(path)?];
+        file.diagnostics.is_empty().then(|| Value::map(file.map.clone()))
+    });
+    matches!(&contents, [Some(old), Some(new)] if old == new && is_same_order(old, new))
 }
 
 /// Whether a file may end up in a `datadir` that the checkout lacks, as `hieradata/a.yaml` in `/etc/puppet/hieradata`.

@@ -2,22 +2,71 @@
 //!
 //! A value knows the keys that it was computed from. If `File[/a]` is new, the search takes a changed key in its
 //! title or in the tests around it. Otherwise it goes up to the classes that declare it, and asks the same of them.
+//!
+//! Only an explained catalog knows this, and takes three times as long. So hosts are compared without one. Among the hosts
+//! that read the same changed keys, the first with each edit is then explained, and speaks for the others.
 
-use hashbrown::HashSet;
+use std::collections::{BTreeMap, BTreeSet};
+
+use hashbrown::{HashMap, HashSet};
 use strata_value::Value;
 
 use crate::catalog::{HostCatalog, Reason, Resource};
+use crate::diff::Change;
+use crate::diff::tally::Tally;
+use crate::{HostId, parallel};
+
+/// The edits whose causes are still to be found, by the changed keys that their hosts read.
+#[derive(Default)]
+pub(super) struct Unexplained(BTreeMap<BTreeSet<String>, Tally>);
+
+impl Unexplained {
+    pub(super) fn of_readers(&mut self, keys: BTreeSet<String>) -> &mut Tally {
+        self.0.entry(keys).or_default()
+    }
+
+    /// Adds each edit with its cause to `tally`. `explain` lists the changes of a host with their causes.
+    pub(super) fn resolve(self, explain: impl Fn(HostId) -> Vec<Change> + Sync, tally: &mut Tally) {
+        let mut by_first_host: BTreeMap<HostId, Vec<_>> = BTreeMap::new();
+        for tallied in self.0.into_values().flat_map(Tally::into_sorted) {
+            by_first_host.entry(tallied.hosts[0]).or_default().push(tallied);
+        }
+        let by_first_host = Vec::from_iter(by_first_host);
+        let causes = parallel::map_deep(&by_first_host, |(host, wanted)| {
+            let mut causes = HashMap::new();
+            for Change { mut edit, .. } in explain(*host) {
+                let cause = edit.cause.take();
+                causes.entry(edit).or_insert(cause);
+            }
+            Vec::from_iter(wanted.iter().map(|it| causes.get(&it.change.edit).cloned().flatten()))
+        });
+        let edits = by_first_host.into_iter().flat_map(|(_, edits)| edits);
+        for (mut tallied, cause) in edits.zip(causes.into_iter().flatten()) {
+            tallied.change.edit.cause = cause;
+            tally.merge(tallied);
+        }
+    }
+}
 
 pub(super) struct Causes<'k> {
     /// The changed root keys that the host's code reads.
     keys: &'k HashSet<&'k str>,
     /// Whether nothing else has changed.
     is_all: bool,
+    is_explained: bool,
 }
 
 impl<'k> Causes<'k> {
-    pub(super) const fn new(keys: &'k HashSet<&'k str>, is_all: bool) -> Self {
-        Self { keys, is_all }
+    pub(super) const fn new(keys: &'k HashSet<&'k str>, is_all: bool, is_explained: bool) -> Self {
+        Self { keys, is_all, is_explained }
+    }
+
+    /// Returns the keys if only an explained catalog could choose among them, and these are not explained.
+    pub(super) fn undecided_keys(&self) -> BTreeSet<String> {
+        if self.is_explained || !self.need_explanation() {
+            return BTreeSet::new();
+        }
+        self.keys.iter().map(|key| (*key).to_owned()).collect()
     }
 
     /// Whether the catalogs must be [explained](crate::Fleet::explained_catalog).
@@ -30,7 +79,7 @@ impl<'k> Causes<'k> {
     }
 
     pub(super) fn of_value(&self, catalog: &HostCatalog, value: &Value) -> Option<&'k str> {
-        if !self.need_explanation() {
+        if !self.is_explained || !self.need_explanation() {
             return self.only_key();
         }
         catalog.reasons(value).iter().find_map(|reason| match reason {
@@ -44,7 +93,7 @@ impl<'k> Causes<'k> {
         catalog: &HostCatalog,
         resource: &Resource,
     ) -> Option<&'k str> {
-        if !self.need_explanation() {
+        if !self.is_explained || !self.need_explanation() {
             return self.only_key();
         }
         let resources = &catalog.catalog.resources;

@@ -36,6 +36,7 @@ use super::tally::{Tallied, Tally};
 use super::tree_changes::TreeChanges;
 use super::{Diff, Differences, Evidence, Gap, Group, Ledger, groups_of_resources, remainder};
 use crate::{Fleet, HostId, parallel};
+use causes::Unexplained;
 use coverage::Reads;
 pub(super) use coverage::has_other_options;
 use host::{HostOutcome, HostPair};
@@ -288,9 +289,12 @@ impl<'f> Sides<'f> {
         changed_keys: &ChangedKeys<'_>,
         tally: &mut Tally,
     ) -> BTreeMap<HostId, HostOutcome> {
-        let tally = Mutex::new(tally);
+        // With a host or two, or with samples, which all differ, the first comparison would be in vain.
+        let finds_causes = pairs.len() <= 2 || self.fleets[1].has_samples();
+        let tallies = Mutex::new((tally, Unexplained::default()));
         let outcomes = parallel::map_deep(pairs, |(id, hosts)| {
-            let (outcome, mut changes) = HostPair::compare(self, *hosts, &changed_keys.of(*id));
+            let (outcome, mut changes) =
+                HostPair::compare(self, *hosts, &changed_keys.of(*id), finds_causes);
             // The sample that reads the changed file for certain shows what it does.
             let is_only_possible = !self.has_other_code
                 && self.reordered_keys.is_empty()
@@ -299,12 +303,20 @@ impl<'f> Sides<'f> {
             if is_only_possible {
                 changes.retain(|it| it.edit.doubt.is_none());
             }
-            let mut tally = tally.lock().unwrap_or_else(PoisonError::into_inner);
+            let (tally, unexplained) = &mut *tallies.lock().unwrap_or_else(PoisonError::into_inner);
+            let tally = match outcome.compared().map(|it| &it.undecided_keys) {
+                Some(keys) if !keys.is_empty() => unexplained.of_readers(keys.clone()),
+                _ => tally,
+            };
             for (at, change) in changes.into_iter().enumerate() {
                 tally.merge(Tallied::new(vec![*id], change, at));
             }
             (*id, outcome)
         });
+        let (tally, unexplained) = tallies.into_inner().unwrap_or_else(PoisonError::into_inner);
+        let hosts: BTreeMap<_, _> = pairs.iter().copied().collect();
+        unexplained
+            .resolve(|id| HostPair::compare(self, hosts[&id], &changed_keys.of(id), true).1, tally);
         outcomes.into_iter().collect()
     }
 

@@ -78,10 +78,15 @@ pub(super) fn has_reordered_nodes([old, new]: [&Fleet; 2]) -> bool {
     old.parts.iter().zip(&new.parts).any(|(old, new)| {
         let [old, new] = [old, new].map(|part| {
             let nodes = part.site.code.environment().nodes();
-            nodes.filter(|it| matches!(it, NodeMatch::Regex(_))).collect::<Vec<_>>()
+            nodes.filter_map(pattern_of).collect::<Vec<_>>()
         });
-        !old.iter().filter(|it| new.contains(it)).eq(new.iter().filter(|it| old.contains(it)))
+        let [in_old, in_new] = [&old, &new].map(BTreeSet::from_iter);
+        !old.iter().filter(|it| in_new.contains(it)).eq(new.iter().filter(|it| in_old.contains(it)))
     })
+}
+
+fn pattern_of(node: &NodeMatch) -> Option<&str> {
+    if let NodeMatch::Regex(source) = node { Some(source) } else { None }
 }
 
 /// Lists the changed files that a path on the server, or Ruby that reads files, may lead to.

@@ -30,17 +30,20 @@ pub(super) fn add_refreshes(catalog: &Catalog, changes: &mut [Change]) {
 impl Subscriptions {
     fn of(catalog: &Catalog) -> Self {
         let nodes = catalog.resources.iter().map(|it| node(catalog, it)).collect();
-        let mut all = Self { graph: RefreshGraph(nodes), positions: HashMap::new() };
+        let positions = HashMap::with_capacity(catalog.resources.len());
+        let mut all = Self { graph: RefreshGraph(nodes), positions };
         let applied = || catalog.resources.iter().enumerate().filter(|(_, it)| it.is_collected);
         // Secret titles all look the same.
         for (at, resource) in applied().filter(|(_, it)| !forms::has_secret(&it.title)) {
-            all.positions.insert(normalized(&resource.reference()), at);
+            let reference = match resource.title.as_str() {
+                Some(title) => joined(resource.ty, title),
+                None => normalized(&resource.reference()),
+            };
+            all.positions.insert(reference, at);
             let has_path = matches!(resource.ty, "File" | concat::FILE);
             for attribute in [if has_path { "path" } else { "name" }, "alias"] {
                 for name in strings(resource.parameter(attribute)) {
-                    all.positions
-                        .entry(normalized(&format!("{}[{name}]", resource.ty)))
-                        .or_insert(at);
+                    all.positions.entry(joined(resource.ty, &name)).or_insert(at);
                 }
             }
         }
@@ -114,11 +117,21 @@ impl Subscriptions {
 fn normalized(reference: &str) -> String {
     let (ty, title) = reference.split_once('[').unwrap_or((reference, ""));
     let title = title.strip_suffix(']').unwrap_or(title);
-    match ty.to_lowercase().as_str() {
-        "class" => format!("class[{}]", title.trim_start_matches("::").to_lowercase()),
-        "file" => format!("file[{}]", title.trim_end_matches('/')),
-        ty => format!("{ty}[{title}]"),
-    }
+    joined(ty, title)
+}
+
+/// Returns the [`normalized`] reference with a type and a title.
+fn joined(ty: &str, title: &str) -> String {
+    let mut reference = String::with_capacity(ty.len() + title.len() + 1);
+    reference.push_str(ty);
+    reference.make_ascii_lowercase();
+    let title = match reference.as_str() {
+        "class" => &title.trim_start_matches("::").to_lowercase(),
+        "file" => title.trim_end_matches('/'),
+        _ => title,
+    };
+    reference.extend(["[", title]);
+    reference
 }
 
 fn node(catalog: &Catalog, resource: &Resource) -> RefreshNode {

@@ -43,6 +43,8 @@ pub(super) struct Compared {
     pub has_effective_key: bool,
     /// The changed root keys that have no effect.
     pub idle_keys: Arc<HashSet<String>>,
+    /// See [`Causes::undecided_keys`].
+    pub undecided_keys: BTreeSet<String>,
     /// The missing modules that may read a changed key which has no effect otherwise.
     pub missing_readers: BTreeSet<String>,
     /// The types of its exported resources that change.
@@ -94,13 +96,16 @@ impl Compared {
 
 impl<'p> HostPair<'p> {
     /// `changed_keys` are the root keys whose values differ for the host.
+    ///
+    /// Unless it `finds_causes`, the changes lack those that need an explained catalog.
     pub(super) fn compare(
         sides: &Sides<'_>,
         hosts: [HostId; 2],
         changed_keys: &HashSet<&str>,
+        finds_causes: bool,
     ) -> (HostOutcome, Vec<Change>) {
         let is_all = !sides.has_other_code && hosts[OLD] == hosts[NEW];
-        let explains = Causes::new(changed_keys, is_all).need_explanation();
+        let explains = finds_causes && Causes::new(changed_keys, is_all, true).need_explanation();
         let evaluate = if explains { Fleet::explained_catalog } else { Fleet::catalog };
         let new = evaluate(sides.fleets[NEW], hosts[NEW]);
         let is_untouched =
@@ -136,7 +141,7 @@ impl<'p> HostPair<'p> {
         if let Some(errors) = errors::certain_errors(sides, hosts, catalogs) {
             return of_failure(sides, hosts, &errors, changed_keys);
         }
-        Self::compare_catalogs(sides, hosts, catalogs, changed_keys, is_all)
+        Self::compare_catalogs(sides, hosts, catalogs, changed_keys, is_all, explains)
     }
 
     /// `is_all` says whether nothing but the keys has changed.
@@ -146,6 +151,7 @@ impl<'p> HostPair<'p> {
         catalogs: [&HostCatalog; 2],
         changed_keys: &HashSet<&str>,
         is_all: bool,
+        is_explained: bool,
     ) -> (HostOutcome, Vec<Change>) {
         let is_empty = catalogs.into_iter().all(reach::is_empty);
         if is_empty && !sides.are_typical() {
@@ -161,7 +167,7 @@ impl<'p> HostPair<'p> {
             sides,
             hosts,
             catalogs,
-            causes: Causes::new(&read_keys, is_all),
+            causes: Causes::new(&read_keys, is_all, is_explained),
             changes: Vec::new(),
             changed_exports: HashSet::new(),
             served: Vec::new(),
@@ -182,12 +188,13 @@ impl<'p> HostPair<'p> {
         }
         keys.extend(pair.add_blind_spots(changed_keys));
         pair.add_effects();
-        let HostPair { changes, changed_exports, served, .. } = pair;
+        let HostPair { changes, changed_exports, served, causes, .. } = pair;
         if sides.has_other_code {
             sides.reads().add(served, catalogs);
         }
         let mut compared = Compared {
             has_effective_key: !keys.is_empty(),
+            undecided_keys: causes.undecided_keys(),
             changed_exports,
             collectors: collectors(catalogs[NEW]),
             ..Compared::default()

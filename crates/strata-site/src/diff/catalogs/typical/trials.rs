@@ -95,7 +95,8 @@ impl Examples<'_> {
             if before == 0 || !self.has_room_for(0) {
                 continue;
             }
-            let compare = |id: &HostId| HostPair::compare(&sides, [*id; 2], &HashSet::new()).1;
+            let compare =
+                |id: &HostId| HostPair::compare(&sides, [*id; 2], &HashSet::new(), false).1;
             let mut changes = parallel::map_deep(&[id], compare).concat();
             if unreached(&trial) == before {
                 continue;
