@@ -128,12 +128,15 @@ pub struct Found {
     pub nested: Vec<(String, bool)>,
     /// For an opaque value, a list of all that it may be chosen or merged from, if that is known.
     pub bound: Option<Value>,
+    /// The number of elements that the host has merged or searched for this result. They count as steps.
+    #[doc(hidden)]
+    pub elements_read: usize,
 }
 
 impl Found {
     /// Takes the fields.
     pub const fn new(value: Option<Value>, nested: Vec<(String, bool)>) -> Self {
-        Self { value, nested, bound: None }
+        Self { value, nested, bound: None, elements_read: 0 }
     }
 }
 

@@ -15,6 +15,9 @@ pub const MAX_STRING_BYTES: usize = 16 << 20;
 /// The resources of one catalog.
 pub const MAX_RESOURCES: usize = 100_000;
 
+/// The memory of all attributes in one catalog, and of all results of one loop, in bytes.
+pub(crate) const MAX_KEPT_BYTES: u64 = 256 << 20;
+
 /// How often defined types may declare further ones. This is Puppet's own limit.
 pub const MAX_ROUNDS: u32 = 1000;
 

@@ -5,6 +5,7 @@ use std::sync::{Arc, OnceLock};
 use hashbrown::HashMap;
 use strata_diagnostics::Diagnostic;
 use strata_files::{escape_glob, path};
+use strata_ruby_text::Sieve;
 use strata_value::Key;
 
 use super::{Environment, Loaded, Reads};
@@ -22,8 +23,8 @@ pub(crate) struct MainManifest {
     pub nodes: Vec<(NodeMatch, Arc<Definition>)>,
     /// The position in `nodes` by the name that Puppet files each under.
     pub node_names: HashMap<String, usize>,
-    /// For each of `nodes`, how a name must start to match it.
-    pub starts: OnceLock<Vec<String>>,
+    /// The patterns among `nodes`, and the position there of each.
+    pub patterns: OnceLock<(Sieve, Vec<usize>)>,
     pub reads: Reads,
 }
 

@@ -21,7 +21,7 @@ impl Evaluator<'_> {
         self.arithmetic(Operator::Subtract, &Value::int(0), &value, span)
     }
 
-    pub(super) fn arithmetic(
+    pub(crate) fn arithmetic(
         &mut self,
         operator: Operator,
         left: &Value,
@@ -54,9 +54,7 @@ impl Evaluator<'_> {
                 )
             }
             (View::Hash(map), Operator::Add) => match view(right) {
-                View::Hash(other) => {
-                    Value::map(Map::new(map.iter().chain(other).cloned().collect()))
-                }
+                View::Hash(other) => Value::map(map.with_changes([], other.entries().to_vec())),
                 View::Array(_) if opaque::is_in(right) => unknown(),
                 _ => {
                     let own = map.iter().map(|entry| (key_value(entry), entry.value.clone()));

@@ -1,11 +1,12 @@
 //! Keeps an evaluation within its [limits](crate::limits).
 
+use hashbrown::HashSet;
 use strata_diagnostics::Span;
 use strata_value::{Kind, Value};
 
 use super::Evaluator;
 use super::stop::{Outcome, Stop};
-use crate::limits::{MAX_ELEMENTS, MAX_NESTING, MAX_STEPS, MAX_STRING_BYTES};
+use crate::limits::{MAX_ELEMENTS, MAX_KEPT_BYTES, MAX_NESTING, MAX_STEPS, MAX_STRING_BYTES};
 use crate::value::content;
 
 /// Reading or writing so much text counts as one step.
@@ -48,6 +49,38 @@ impl Evaluator<'_> {
         let result = run(self);
         self.nesting -= 1;
         result
+    }
+}
+
+/// Adds up the memory of values that stay alive. The limit on steps alone would let them take several gigabytes.
+#[derive(Default)]
+pub(crate) struct KeptValues {
+    bytes: u64,
+    /// A value that many resources share counts once.
+    addresses: HashSet<usize>,
+}
+
+impl KeptValues {
+    #[inline]
+    pub(crate) fn add(&mut self, value: &Value, span: Span) -> Outcome<()> {
+        /// The limit on steps is enough for smaller values.
+        const LARGE: u64 = 1024;
+        const BYTES_OF_AN_ELEMENT: u64 = 32;
+        let address = match content(value) {
+            Kind::String(text) if text.len() as u64 >= LARGE => text.as_ptr().addr(),
+            Kind::List(list) => list.as_ptr().addr(),
+            Kind::Map(map) => map.entries().as_ptr().addr(),
+            _ => return Ok(()),
+        };
+        let bytes = u64::from(value.content_len()) * BYTES_OF_AN_ELEMENT + value.text_len();
+        if bytes >= LARGE && self.addresses.insert(address) {
+            self.bytes += bytes;
+        }
+        if self.bytes > MAX_KEPT_BYTES {
+            let message = format!("the values take more than {} MiB", MAX_KEPT_BYTES >> 20);
+            return Err(Stop::limit(span, message));
+        }
+        Ok(())
     }
 }
 

@@ -5,6 +5,7 @@ use strata_diagnostics::Span;
 use strata_value::{Key, Value};
 
 use super::Evaluator;
+use super::collector_index::CollectorIndex;
 use super::conditions::{ALWAYS, ConditionId};
 use super::overrides::Change;
 use super::resources::{NAMES, ResourceId};
@@ -45,7 +46,7 @@ enum Wanted {
     Named(Vec<Value>),
 }
 
-enum Query {
+pub(super) enum Query {
     All(Vec<Query>),
     Any(Vec<Query>),
     Has(Key, Value),
@@ -150,18 +151,20 @@ impl Evaluator<'_> {
     /// Returns whether any collection has found something new.
     pub(super) fn run_collections(&mut self) -> Outcome<bool> {
         let mut collections = std::mem::take(&mut self.waiting.collections);
+        let mut index = CollectorIndex::default();
         let mut has_found = false;
         for collection in &mut collections {
             let before = collection.members.len();
-            self.under(collection.condition, |this| this.collect(collection))?;
+            self.under(collection.condition, |this| this.collect(collection, &mut index))?;
             has_found |= collection.members.len() > before;
         }
         self.waiting.collections = collections;
         Ok(has_found)
     }
 
-    fn collect(&mut self, collection: &mut Collection) -> Outcome<()> {
-        let found = self.search_new(&mut collection.wanted, &collection.seen, collection.span)?;
+    fn collect(&mut self, collection: &mut Collection, index: &mut CollectorIndex) -> Outcome<()> {
+        let found =
+            self.search_new(&mut collection.wanted, &collection.seen, index, collection.span)?;
         if let (Some(change), Wanted::Matching { ty, .. }) =
             (&mut collection.change, &collection.wanted)
         {
@@ -179,6 +182,9 @@ impl Evaluator<'_> {
                 this.make_real(id);
                 collection.change.as_ref().map_or(Ok(()), |change| this.apply_change(id, change))
             })?;
+            if let Some(change) = &collection.change {
+                self.update_index(index, id, change);
+            }
         }
         Ok(())
     }
@@ -188,6 +194,7 @@ impl Evaluator<'_> {
         &mut self,
         wanted: &mut Wanted,
         seen: &HashSet<ResourceId>,
+        index: &mut CollectorIndex,
         span: Span,
     ) -> Outcome<Vec<(ResourceId, Option<Value>)>> {
         let mut found = Vec::new();
@@ -203,7 +210,7 @@ impl Evaluator<'_> {
                 true
             }),
             Wanted::Matching { ty, is_exported, query } => {
-                let candidates = self.resources.by_type.get(&*ty).cloned().unwrap_or_default();
+                let candidates = self.possible_matches(index, *ty, query.as_ref());
                 self.spend(candidates.len(), span)?;
                 for id in candidates {
                     if seen.contains(&id) || *is_exported && !self.resources[id].is_exported {

@@ -39,7 +39,9 @@ impl Evaluator<'_> {
                 _ => self.eval(operand)?,
             };
             self.spend_on(&left, span)?;
-            self.spend_on(&right, span)?;
+            if operator != Operator::In {
+                self.spend_on(&right, span)?;
+            }
             let answer = match operator {
                 Operator::Equal => self.is_equal(&left, &right, span)?,
                 Operator::NotEqual => self.is_equal(&left, &right, span)?.map(|it| !it),
@@ -171,6 +173,10 @@ impl Evaluator<'_> {
 
     /// `needle in haystack`
     pub(super) fn includes(&mut self, haystack: &Value, needle: &Value, span: Span) -> Answer {
+        if let Some(answer) = self.haystacks.includes(haystack, needle) {
+            return Ok(Some(answer));
+        }
+        self.spend_on(haystack, span)?;
         let elements = match (view(haystack), view(needle)) {
             (View::Array(list), _) => &list[..],
             (View::Hash(map), _) => &map.iter().map(key_value).collect::<Vec<_>>(),

@@ -13,6 +13,7 @@ mod branches;
 pub(crate) mod budget;
 pub(crate) mod calls;
 mod classes;
+mod collector_index;
 pub(crate) mod collectors;
 pub(crate) mod conditions;
 pub(crate) mod declarations;
@@ -22,6 +23,7 @@ mod finish;
 pub(crate) mod hazards;
 mod inherited;
 pub(crate) mod matching;
+mod membership;
 pub(crate) mod nodes;
 pub(crate) mod outline;
 mod overrides;
@@ -62,8 +64,10 @@ use crate::opaque::bounds::Bounds;
 use crate::texts::Texts;
 use crate::value::text::Text;
 use crate::{Catalog, Environment, Host};
+use budget::KeptValues;
 use collectors::Collection;
 use conditions::{ConditionId, Conditions};
+use membership::Haystacks;
 use outline::Outline;
 use overrides::Override;
 use provenance::Provenance;
@@ -92,6 +96,7 @@ pub(crate) struct Evaluator<'e> {
     pub bridge: Bridge,
     pub replay: Replay,
     waiting: Waiting,
+    haystacks: Haystacks,
     unseen_classes: Vec<UnseenClass>,
     pub log: Log,
     pub known: Known,
@@ -101,6 +106,7 @@ pub(crate) struct Evaluator<'e> {
     is_sample: bool,
     is_typical: bool,
     hazards: Option<RefCell<hazards::Hazards>>,
+    attribute_values: KeptValues,
     steps: u64,
     nesting: u32,
 }
@@ -184,10 +190,12 @@ impl<'e> Evaluator<'e> {
             bridge: Bridge::default(),
             replay: Replay::default(),
             waiting: Waiting::default(),
+            haystacks: Haystacks::default(),
             unseen_classes: Vec::new(),
             log: Log::default(),
             known: Known::default(),
             outline: None,
+            attribute_values: KeptValues::default(),
             steps: 0,
             nesting: 0,
         }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use strata_diagnostics::Span;
+use strata_ruby_text::Sieve;
 use strata_value::{Key, Value};
 
 use super::Evaluator;
@@ -76,19 +77,18 @@ impl Evaluator<'_> {
     }
 
     pub(crate) fn choose_node(&mut self, main: &MainManifest) -> Outcome<NodeChoice> {
-        let written = |wanted: &str| {
-            main.nodes.iter().position(|(it, _)| match it {
-                NodeMatch::Regex(source) => {
-                    wanted.strip_prefix('/').and_then(|it| it.strip_suffix('/')) == Some(source)
-                }
-                _ => *it == NodeMatch::Default && wanted == "default",
-            })
+        let written = |wanted: NodeMatch| {
+            let position = *main.node_names.get(&node_name(&wanted))?;
+            (main.nodes[position].0 == wanted).then_some(position)
         };
         let position = match self.host.node() {
             None if main.nodes.is_empty() => return Ok(NodeChoice::None),
-            None => written("default").filter(|_| main.nodes.len() == 1),
-            Some(pattern) if pattern.starts_with('/') => written(pattern),
-            Some("default") if self.host.is_sample() => match written("default") {
+            None => written(NodeMatch::Default).filter(|_| main.nodes.len() == 1),
+            Some(pattern) if pattern.starts_with('/') => {
+                let source = pattern[1..].strip_suffix('/');
+                source.and_then(|it| written(NodeMatch::Regex(it.to_owned())))
+            }
+            Some("default") if self.host.is_sample() => match written(NodeMatch::Default) {
                 None => return Ok(NodeChoice::None),
                 position => position,
             },
@@ -134,12 +134,10 @@ impl Evaluator<'_> {
         if let Some(at) = main.node_names.get(name) {
             return Ok(Some(ChosenNode { position: *at, groups: None }));
         }
-        let starts = main
-            .starts
-            .get_or_init(|| main.nodes.iter().map(|(it, _)| self.start_of(it)).collect());
-        for (at, (pattern, definition)) in main.nodes.iter().enumerate() {
-            if let NodeMatch::Regex(source) = pattern
-                && name.starts_with(&starts[at])
+        let (sieve, positions) = main.patterns.get_or_init(|| self.node_patterns(main));
+        for candidate in sieve.candidates(name) {
+            let at = positions[candidate];
+            if let (NodeMatch::Regex(source), definition) = &main.nodes[at]
                 && let Some(Some(groups)) = self.find_match(source, name, 0, definition.span)?
             {
                 return Ok(Some(ChosenNode {
@@ -151,19 +149,17 @@ impl Evaluator<'_> {
         Ok(None)
     }
 
-    /// Returns what each name starts with that matches a pattern: `web` for `/^web\d/`. That spares most searches.
-    fn start_of(&self, node: &NodeMatch) -> String {
-        let NodeMatch::Regex(source) = node else { return String::new() };
-        // An invalid pattern must get its error, and an alternative may start in another way.
-        let is_plain =
-            !source.contains('|') && self.environment.reader.pattern(source).check().is_ok();
-        let Some(rest) = source.strip_prefix('^').filter(|_| is_plain) else {
-            return String::new();
-        };
-        let length =
-            rest.bytes().take_while(|it| it.is_ascii_alphanumeric() || *it == b'-').count();
-        let is_last_optional = rest[length..].starts_with(['?', '*', '{', '(']);
-        rest[..length.saturating_sub(usize::from(is_last_optional))].to_owned()
+    fn node_patterns(&self, main: &MainManifest) -> (Sieve, Vec<usize>) {
+        let mut needs = Vec::new();
+        let mut positions = Vec::new();
+        for (position, (node, _)) in main.nodes.iter().enumerate() {
+            let NodeMatch::Regex(source) = node else { continue };
+            let pattern = self.environment.reader.pattern(source);
+            // An invalid pattern must be tried, so that it gets its error.
+            needs.push(if pattern.check().is_ok() { pattern.needs().to_vec() } else { Vec::new() });
+            positions.push(position);
+        }
+        (Sieve::new(&needs), positions)
     }
 
     /// These classes run with the first round of defined types, those with parameters first.

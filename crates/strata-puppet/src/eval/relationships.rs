@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::Span;
 use strata_value::{Key, Origin, Value};
 
@@ -31,6 +32,33 @@ pub(super) struct Relationship {
 
 /// The resource if it is known, its reference, and the condition under which an arrow reaches it.
 type End = (Option<ResourceId>, Value, ConditionId);
+
+/// The references that arrows add to `before` and `notify`. Each attribute gets its own at once, since a list is copied when it grows.
+#[derive(Default)]
+struct Additions {
+    all: Vec<Addition>,
+    positions: HashMap<(ResourceId, Key), usize>,
+}
+
+struct Addition {
+    id: ResourceId,
+    name: Key,
+    references: Vec<Value>,
+    /// The last of the arrows.
+    span: Span,
+}
+
+impl Additions {
+    fn add(&mut self, id: ResourceId, name: Key, references: &[Value], span: Span) {
+        let position = *self.positions.entry((id, name)).or_insert(self.all.len());
+        if position == self.all.len() {
+            self.all.push(Addition { id, name, references: Vec::new(), span });
+        }
+        let addition = &mut self.all[position];
+        addition.references.extend(references.iter().map(|it| placed(it.clone(), span)));
+        addition.span = span;
+    }
+}
 
 impl Evaluator<'_> {
     #[inline(never)]
@@ -92,18 +120,31 @@ impl Evaluator<'_> {
                     format!("an arrow needs a resource, not {}", type_phrase(value)),
                 )
             };
-            let operand = operand.ok_or_else(refusal)?;
-            if !operands.contains(&operand) {
-                operands.push(operand);
-            }
+            operands.push(operand.ok_or_else(refusal)?);
+        }
+        if operands.len() > 1 {
+            let mut seen = HashSet::new();
+            operands.retain(|operand| seen.insert(operand.clone()));
         }
         Ok(operands)
     }
 
     pub(super) fn apply_relationships(&mut self) -> Outcome<()> {
-        for relationship in std::mem::take(&mut self.waiting.relationships) {
-            self.under(relationship.condition, |this| this.apply_relationship(&relationship))?;
-            self.add_to_gaps(&relationship);
+        let relationships = std::mem::take(&mut self.waiting.relationships);
+        for run in relationships.chunk_by(|one, next| one.condition == next.condition) {
+            self.under(run[0].condition, |this| {
+                let mut additions = Additions::default();
+                for relationship in run {
+                    this.follow_arrow(relationship, &mut additions)?;
+                }
+                for Addition { id, name, references, span } in additions.all {
+                    this.append_references(id, name, references, span)?;
+                }
+                Ok(())
+            })?;
+            for relationship in run {
+                self.add_to_gaps(relationship);
+            }
         }
         Ok(())
     }
@@ -126,10 +167,15 @@ impl Evaluator<'_> {
         }
     }
 
-    fn apply_relationship(&mut self, relationship: &Relationship) -> Outcome<()> {
+    fn follow_arrow(
+        &mut self,
+        relationship: &Relationship,
+        additions: &mut Additions,
+    ) -> Outcome<()> {
         let Relationship { first, second, notifies, span, .. } = relationship;
         let firsts = self.ends(first, true, *span)?;
         let seconds = self.ends(second, false, *span)?;
+        self.spend(firsts.len().saturating_mul(seconds.len()).saturating_mul(2), *span)?;
         let name = if *notifies { NAMES.notify } else { NAMES.before };
         if firsts.is_empty() && collection_of(first).is_none() {
             // No listed resource can hold this arrow, but a comparison must still notice it.
@@ -152,8 +198,10 @@ impl Evaluator<'_> {
                 });
             }
             if !added.is_empty() {
-                for sharer in self.sharers(id, name) {
-                    self.append_references(sharer, name, added.clone(), *span)?;
+                let sharers = self.sharers(id, name);
+                self.spend(sharers.len().saturating_sub(1).saturating_mul(2 * added.len()), *span)?;
+                for sharer in sharers {
+                    additions.add(sharer, name, &added, *span);
                 }
             }
         }
@@ -193,10 +241,6 @@ impl Evaluator<'_> {
         span: Span,
     ) -> Outcome<()> {
         let resource = &self.resources[id];
-        // Each reference keeps its own line, which the error about a cycle shows.
-        let placed = |it: Value, span: Span| {
-            if it.origin() == Origin::NONE { it.at(Origin::at(span.start)) } else { it }
-        };
         let earlier = resource.attribute(name).map_or(span, |it| it.span);
         let mut all: Vec<_> =
             flattened(resource.value(name)).into_iter().map(|it| placed(it, earlier)).collect();
@@ -296,6 +340,15 @@ impl Evaluator<'_> {
             }
         }
         Ok(())
+    }
+}
+
+/// Each reference keeps its own line, which the error about a cycle shows.
+fn placed(reference: Value, span: Span) -> Value {
+    if reference.origin() == Origin::NONE {
+        reference.at(Origin::at(span.start))
+    } else {
+        reference
     }
 }
 

@@ -397,6 +397,8 @@ impl Evaluator<'_> {
     pub(super) fn candidates(&self, wanted: &Value) -> Vec<(ResourceId, Value)> {
         let Some(text) = reference_text(wanted) else { return Vec::new() };
         let ty = reference::parts(&text).map(|(ty, _)| Key::new(ty));
+        // The type of a resource with an opaque title is open.
+        let ty = ty.filter(|ty| opaque::is(wanted) || self.resources.open_types.contains_key(ty));
         let mut found = Vec::new();
         for &id in ty.and_then(|ty| self.resources.by_type.get(&ty)).into_iter().flatten() {
             let Resource { title, reference, .. } = &self.resources[id];
@@ -447,6 +449,9 @@ impl Evaluator<'_> {
                 resource.span,
                 format!("the catalog has more than {MAX_RESOURCES} resources"),
             ));
+        }
+        for attribute in resource.attributes.iter() {
+            self.attribute_values.add(&attribute.value, attribute.span)?;
         }
         resource.guard = self.provenance.guard;
         self.add_defaults(resource.scope, resource.ty.name, &mut resource.attributes);

@@ -109,6 +109,32 @@ impl Evaluator<'_> {
         }
     }
 
+    /// Lists each tag for which [`Self::is_tagged`] may hold, in lower case. It is `None` if that may be any.
+    pub(super) fn possible_tags(&self, mut id: ResourceId) -> Option<Vec<String>> {
+        let mut tags = Vec::new();
+        loop {
+            let resource = &self.resources[id];
+            if resource.others.is_some() || !resource.other_declarers.is_empty() {
+                return None;
+            }
+            let mut own = vec![resource.ty.name.as_str()?, resource.title_text()];
+            for tag in &resource.tags {
+                let (Tag::Certain(text) | Tag::Possible(text)) = tag else { return None };
+                own.push(text);
+            }
+            for tag in own {
+                tags.push(tag.to_ascii_lowercase());
+                if tag.contains("::") {
+                    tags.extend(tag.split("::").map(str::to_ascii_lowercase));
+                }
+            }
+            if id == MAIN {
+                return Some(tags);
+            }
+            id = self.scopes.all[resource.scope].resource;
+        }
+    }
+
     /// Lists the tags of a resource and of all that declare it, without the parts of the qualified ones.
     pub(super) fn all_tags(&self, mut id: ResourceId) -> Vec<Value> {
         let mut tags = Vec::new();

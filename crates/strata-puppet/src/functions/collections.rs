@@ -27,15 +27,16 @@ pub(super) const ALL: &[Builtin] = &[
         Ok(value::array(call.hash(0)?.iter().map(|it| it.value.clone())))
     }),
     builtin("flatten", 0..=MANY, Own, flatten).with(JoinsLists),
-    builtin("length", 1..=1, Moves, length),
-    builtin("size", 1..=1, Moves, length),
-    builtin("empty", 1..=1, Own, empty),
+    builtin("length", 1..=1, Moves, length).shallow(),
+    builtin("size", 1..=1, Moves, length).shallow(),
+    builtin("empty", 1..=1, Own, empty).shallow(),
     builtin("join", 1..=2, Own, join),
     builtin("sort", 1..=1, Reads, sort).with(JoinsLists),
     builtin("unique", 1..=1, Reads, unique).with(JoinsLists),
     builtin("dig", 1..=MANY, Own, |call| dig(call, call.get(0).clone(), &call.arguments[1..]))
-        .with(Digs),
-    builtin("get", 1..=3, Own, get).with(DigsDotted),
+        .with(Digs)
+        .shallow(),
+    builtin("get", 1..=3, Own, get).with(DigsDotted).shallow(),
     builtin("getvar", 1..=2, Own, getvar).with(ReadsVariable),
 ];
 

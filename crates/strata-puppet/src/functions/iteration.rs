@@ -3,19 +3,20 @@
 //! Over an opaque value, the lambda runs once with opaque elements, as a branch that may be skipped.
 //! What it declares then stands for all rounds, and has the identity of all that the lambda reads.
 
+use strata_diagnostics::Span;
 use strata_puppet_types::Type;
 use strata_value::{Map, Value};
 
 use super::Flow::Own;
 use super::{Builtin, Call, MANY, builtin};
-use crate::eval::budget::check_count;
+use crate::eval::budget::{KeptValues, check_count};
 use crate::eval::stop::{Exit, Outcome, Stop};
 use crate::opaque;
 use crate::value::compare::{self, same};
 use crate::value::{self, View, integer, is_undef, key_value, secrecy, truth, view};
 
 pub(super) const ALL: &[Builtin] = &[
-    builtin("each", 1..=1, Own, |call| results(call).map(|_| call.get(0).clone())),
+    builtin("each", 1..=1, Own, each),
     builtin("map", 1..=1, Own, |call| {
         Ok(results(call)?.map_or_else(|it| it, |(_, all)| Value::list(all)))
     }),
@@ -165,15 +166,41 @@ pub(super) fn for_each(
     Ok(opaque::is(&end).then_some(end))
 }
 
+fn each(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    passes_two(call)?;
+    if let Some(items) = items(call)? {
+        for_each(call, &items, |call, item| yield_item(call, item).map(|_| true))?;
+    } else {
+        opaque_round(call)?;
+    }
+    Ok(call.get(0).clone())
+}
+
+/// The results of the rounds so far.
+#[derive(Default)]
+struct Results {
+    values: Vec<Value>,
+    kept: KeptValues,
+}
+
+impl Results {
+    fn push(&mut self, value: Value, span: Span) -> Outcome<()> {
+        self.kept.add(&value, span)?;
+        self.values.push(value);
+        Ok(())
+    }
+}
+
 /// Returns the items, and the result of the lambda for each one before a `break`.
 pub(super) fn results(call: &mut Call<'_, '_>) -> OrOpaque<(Items, Vec<Value>)> {
     passes_two(call)?;
     let Some(items) = items(call)? else { return opaque_round(call).map(Err) };
-    let mut results = Vec::with_capacity(items.len());
+    let mut results = Results { values: Vec::with_capacity(items.len()), ..Results::default() };
     let doubt = for_each(call, &items, |call, item| {
-        results.push(yield_item(call, item)?);
+        results.push(yield_item(call, item)?, call.span)?;
         Ok(true)
     })?;
+    let results = results.values;
     Ok(match doubt {
         Some(doubt) => {
             Err(opaque::derived(call.name, &[&doubt, call.get(0), &Value::list(results)]))
@@ -237,6 +264,9 @@ fn group_by(call: &mut Call<'_, '_>) -> Outcome<Value> {
     Ok(value::hash(groups.into_iter().map(|(key, members)| (key, Value::list(members)))))
 }
 
+/// A shorter `reduce` gains nothing from [`super::growing`].
+const MIN_ROUNDS_TO_SPLIT: usize = 32;
+
 fn reduce(call: &mut Call<'_, '_>) -> Outcome<Value> {
     if !call.required_block()?.takes(2) {
         return Err(call.error("needs a lambda with two parameters"));
@@ -247,10 +277,25 @@ fn reduce(call: &mut Call<'_, '_>) -> Outcome<Value> {
         (None, [first, rest @ ..]) => (single(call, first), rest),
         (None, []) => return Ok(Value::NULL),
     };
-    let doubt = for_each(call, rest, |call, item| {
-        memo = call.yield_to(&[memo.clone(), single(call, item)])?;
-        Ok(true)
-    })?;
+    let mut empty = None;
+    if rest.len() >= MIN_ROUNDS_TO_SPLIT {
+        empty = call.evaluator.empty_memo(call.required_block()?, &memo);
+    }
+    let doubt = if let Some(empty) = empty {
+        let mut parts = Results::default();
+        parts.push(memo, call.span)?;
+        let doubt = for_each(call, rest, |call, item| {
+            parts.push(call.yield_to(&[empty.clone(), single(call, item)])?, call.span)?;
+            Ok(true)
+        })?;
+        memo = call.evaluator.sum(&parts.values, call.span)?;
+        doubt
+    } else {
+        for_each(call, rest, |call, item| {
+            memo = call.yield_to(&[memo.clone(), single(call, item)])?;
+            Ok(true)
+        })?
+    };
     Ok(doubt.map_or_else(
         || memo.clone(),
         |doubt| opaque::derived("reduce", &[&doubt, &memo, call.get(0)]),

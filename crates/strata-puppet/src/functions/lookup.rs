@@ -58,6 +58,7 @@ impl Evaluator<'_> {
         let start = self.log.lookups.len();
         let found =
             self.ask_host(question, extra, span).map_err(|it| it.via(span, "looked up here"))?;
+        self.spend(found.elements_read / 2, span)?;
         // An opaque result does not even say whether the key exists.
         let is_certain = !found.value.as_ref().is_some_and(opaque::is_any);
         let own = Lookup {

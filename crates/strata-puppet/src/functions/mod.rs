@@ -18,6 +18,7 @@ mod deferred;
 mod effect;
 pub(crate) mod encoding;
 pub(crate) mod erb;
+mod growing;
 mod iteration;
 mod legacy;
 mod lookup;
@@ -72,6 +73,8 @@ pub(crate) struct Builtin {
     maps: Maps,
     /// See [`legacy`].
     is_legacy: bool,
+    /// Whether its time does not grow with the collection that is its first argument.
+    is_shallow: bool,
     run: Run,
 }
 
@@ -107,7 +110,16 @@ const fn builtin(
     flow: Flow,
     run: Run,
 ) -> Builtin {
-    Builtin { name, arity, flow, effect: Effect::Pure, maps: Maps::Arrays, is_legacy: false, run }
+    Builtin {
+        name,
+        arity,
+        flow,
+        effect: Effect::Pure,
+        maps: Maps::Arrays,
+        is_legacy: false,
+        is_shallow: false,
+        run,
+    }
 }
 
 impl Builtin {
@@ -121,6 +133,10 @@ impl Builtin {
 
     const fn legacy(self) -> Self {
         Self { is_legacy: true, ..self }
+    }
+
+    const fn shallow(self) -> Self {
+        Self { is_shallow: true, ..self }
     }
 
     /// Whether a [recording](crate::eval::replay) sees all that the function reads and does.
@@ -249,7 +265,9 @@ impl Evaluator<'_> {
                 None => error.hint("check its name, and that its module is installed"),
             });
         };
-        for argument in arguments {
+        let is_shallow = matches!(&callee, Callee::Builtin(it) if it.is_shallow)
+            && arguments.first().is_some_and(|it| it.depth() > 0);
+        for argument in &arguments[usize::from(is_shallow)..] {
             self.spend_on(argument, span)?;
         }
         let result = match &callee {

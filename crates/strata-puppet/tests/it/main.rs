@@ -4,6 +4,7 @@ mod declarations;
 mod dependencies;
 mod effects;
 mod errors;
+mod large_inputs;
 mod laws;
 mod lookups;
 mod properties;

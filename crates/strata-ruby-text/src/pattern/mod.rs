@@ -1,6 +1,7 @@
 //! Ruby regular expressions.
 
 mod search;
+mod sieve;
 mod syntax;
 mod traits;
 
@@ -11,6 +12,7 @@ use arcstr::ArcStr;
 use fancy_regex::{BytesMode, Regex, RegexBuilder, RegexInput};
 
 pub use self::search::Search;
+pub use self::sieve::{Need, Sieve};
 use self::syntax::{translate, translate_for_ascii};
 pub use self::traits::Fidelity;
 use self::traits::Traits;
@@ -122,6 +124,12 @@ impl Pattern {
             return Ok(None);
         }
         groups(regex, RegexInput::new(text).from_pos(from)).map_err(|it| BadPattern(it.to_string()))
+    }
+
+    /// Lists text that every match contains, for a [`Sieve`]. The list is empty if that is unknown.
+    #[doc(hidden)]
+    pub fn needs(&self) -> &[Need] {
+        self.traits().needs()
     }
 
     /// Returns the position of a named group among the [`Groups`].

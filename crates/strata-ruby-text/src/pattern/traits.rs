@@ -2,6 +2,7 @@
 
 use fancy_regex::{Assertion, Expr, LookAround};
 
+use super::sieve::{Need, needs_of};
 use super::syntax;
 
 /// Whether `fancy_regex` reads a pattern as Ruby does.
@@ -34,8 +35,7 @@ pub(super) struct Traits {
     pub(super) has_empty_loop: bool,
     /// About the number of states, with counted repetitions written out.
     pub(super) size: usize,
-    /// Some letters that a string must have for a match.
-    needed: String,
+    needs: Vec<Need>,
 }
 
 impl Traits {
@@ -46,7 +46,7 @@ impl Traits {
         let (translated, mut traits) = syntax::survey(source);
         if let Ok(tree) = Expr::parse_tree(&translated) {
             traits.size = traits.visit(&tree.expr, &mut vec![false]);
-            traits.needed = first_letters(&tree.expr);
+            traits.needs = needs_of(&tree.expr);
         } else {
             traits.peeks = true;
             traits.lower(Fidelity::Doubtful);
@@ -54,12 +54,15 @@ impl Traits {
         traits
     }
 
+    pub(super) fn needs(&self) -> &[Need] {
+        if self.fidelity == Fidelity::Exact { &self.needs } else { &[] }
+    }
+
     /// Sites try hundreds of patterns such as `/^web(1|2)/` on each host name, and the engine is slow to start.
     pub(super) fn rules_out(&self, text: &str) -> bool {
         const LONGEST_NAME: usize = 255;
-        self.fidelity == Fidelity::Exact
-            && text.len() <= LONGEST_NAME
-            && !text.contains(&self.needed)
+        let Some([literal]) = self.needs().first().map(Vec::as_slice) else { return false };
+        text.len() <= LONGEST_NAME && !text.contains(literal)
     }
 
     /// The first finding stays, because the rest of a doubtful pattern may be misread.
@@ -115,22 +118,6 @@ impl Traits {
         }
         size
     }
-}
-
-/// Returns `web` for `/^web(1|2)/`.
-fn first_letters(expr: &Expr) -> String {
-    let mut letters = String::new();
-    let Expr::Concat(parts) = expr else { return letters };
-    for part in parts {
-        match part {
-            Expr::Assertion(_) | Expr::LookAround(..) => {}
-            // The engine may take it for the start of a repetition.
-            Expr::Literal { val, .. } if val == "{" => return String::new(),
-            Expr::Literal { val, casei: false } if val.is_ascii() => letters.push_str(val),
-            _ => break,
-        }
-    }
-    letters
 }
 
 /// Lists a pattern for each literal and each class in an expression.

@@ -22,7 +22,7 @@ use strata_hiera::{
     Session, Tree,
 };
 use strata_puppet::{Found, Question, SECRET, Variables, opaque};
-use strata_value::{Key, Map, Value};
+use strata_value::{Key, Kind, Map, Value};
 
 use super::backends::CatalogInterpreter;
 use super::facts::HostFacts;
@@ -58,6 +58,8 @@ pub(super) struct HostData<'d> {
     pub found_keys: Vec<Key>,
     /// Each result, with the key that was asked for, and again with each key that its tokens looked up.
     pub found_values: Vec<(Key, Value)>,
+    /// The last large result of each root key, before and after its secrets were marked.
+    large_results: HashMap<Key, (Value, Value)>,
     /// The leaves that an earlier evaluation has shown to be secrets.
     pub secret_inputs: SecretInputs,
     /// Whether a file that a sample only may read could have changed a result.
@@ -155,6 +157,7 @@ impl<'d> HostData<'d> {
             other_session,
             found_keys: Vec::new(),
             found_values: Vec::new(),
+            large_results: HashMap::new(),
             secret_inputs: SecretInputs::default(),
             is_in_doubt: false,
             has_unknown_level: false,
@@ -193,7 +196,7 @@ impl<'d> HostData<'d> {
         self.has_run_backend |= calls.has_result;
         self.has_unknown_level |= calls.has_unknown
             || !self.is_typical && self.session.unknown_variables().next().is_some();
-        let Searched { value, references, .. } = match result {
+        let Searched { mut value, references, .. } = match result {
             Ok(searched) => searched,
             Err(errors) if Unknown::caused(&errors) && !calls.is_waiting => {
                 return Ok(Found::new(Some(self.unknown_value(asked, scope)), Vec::new()));
@@ -205,15 +208,14 @@ impl<'d> HostData<'d> {
         };
         let nested: Vec<_> =
             references.into_iter().map(|it| (it.key, it.found_at.is_some())).collect();
-        let value = value.map(|mut value| {
-            if nested.iter().any(|(_, is_found)| !is_found) {
-                value = self.with_absent_untyped(asked, &scope, &value);
-            }
-            self.marked(asked.sibling.unwrap_or_else(|| root_of(asked.key)), &value)
-        });
         let keys = [asked.key].into_iter().chain(nested.iter().map(|(key, _)| key.as_str()));
-        if let Some(value) = &value {
-            self.found_values.extend(keys.clone().map(|key| (Key::new(key), value.clone())));
+        let mut elements_read = 0;
+        if let Some(value) = &mut value {
+            if nested.iter().any(|(_, is_found)| !is_found) {
+                *value = self.with_absent_untyped(asked, &scope, value);
+            }
+            let root = asked.sibling.unwrap_or_else(|| root_of(asked.key));
+            elements_read = self.mark_and_note(root, keys.clone(), value);
         }
         let (doubt, bound) = self.doubt(keys, value.as_ref()).unzip();
         // A token or another file of a sample could bring more.
@@ -233,6 +235,7 @@ impl<'d> HostData<'d> {
         }
         let mut found = Found::new(doubt.or(value), nested);
         found.bound = bound;
+        found.elements_read = elements_read;
         Ok(found)
     }
 
@@ -330,9 +333,36 @@ impl<'d> HostData<'d> {
         all
     }
 
-    fn marked(&mut self, key: Key, value: &Value) -> Value {
-        self.found_keys.push(key);
-        self.with_secrets_marked(key, with_encrypted_opaque(value))
+    /// Marks the secrets in a result, and adds it to `found_values`. Returns how many elements that has read.
+    ///
+    /// Each of a thousand instances may look up the same large hash. It is searched and kept only once.
+    fn mark_and_note<'k>(
+        &mut self,
+        root: Key,
+        keys: impl Iterator<Item = &'k str>,
+        value: &mut Value,
+    ) -> usize {
+        const LARGE: u32 = 256;
+        self.found_keys.push(root);
+        let is_large = value.content_len() >= LARGE;
+        let last = if is_large { self.large_results.get(&root) } else { None };
+        let repeated = last.filter(|(last, _)| last.origin() == value.origin() && last == value);
+        // The result of a merge is new each time, and its equal may have another order.
+        if let Some((last, marked)) = repeated
+            && shares_memory(last, value)
+        {
+            *value = marked.clone();
+            return 0;
+        }
+        let marked = self.with_secrets_marked(root, with_encrypted_opaque(value));
+        if repeated.is_none() {
+            self.found_values.extend(keys.map(|key| (Key::new(key), marked.clone())));
+        }
+        let unmarked = std::mem::replace(value, marked);
+        if is_large {
+            self.large_results.insert(root, (unmarked, value.clone()));
+        }
+        value.content_len() as usize
     }
 
     pub(super) fn with_secrets_marked(&self, key: Key, value: Value) -> Value {
@@ -426,6 +456,14 @@ fn search(
         session.legacy_lookup(tree, scope, asked.key, asked.merge)
     } else {
         session.lookup(tree, scope, asked.key, asked.merge)
+    }
+}
+
+fn shares_memory(one: &Value, other: &Value) -> bool {
+    match (one.kind(), other.kind()) {
+        (Kind::Map(one), Kind::Map(other)) => one.ptr_eq(other),
+        (Kind::List(one), Kind::List(other)) => one.ptr_eq(other),
+        _ => false,
     }
 }
 

@@ -1,22 +1,8 @@
-//! Finds the patterns of `lookup_options` that match a key, without trying each of them.
-//!
-//! Most patterns contain text that every match has too. One search finds all such literals in a key,
-//! and only their patterns are run. Take these three:
-//!
-//! ```text
-//! ^profile::.*::users$    waits for `::users`
-//! ^profile::db::(a|b)$    waits for `profile::db::`
-//! ^(?!test).*             has no known literal
-//! ```
-//!
-//! The key `profile::web::users` runs the first and the last. The key `ntp::servers` runs only the last.
+//! Finds the patterns of `lookup_options` that match a key. A [`Sieve`] spares trying each of them.
 
-use std::cmp::Reverse;
-use std::collections::BTreeMap;
-
-use aho_corasick::{AhoCorasick, AhoCorasickKind};
 use hashbrown::HashMap;
 use regex_syntax::hir::HirKind;
+use strata_ruby_text::{Need, Sieve};
 use strata_value::Key;
 
 use super::Link;
@@ -27,11 +13,7 @@ use crate::hierarchy::Hierarchy;
 pub(crate) struct Patterns {
     /// For each pattern, the entries that have it as their name. No list is empty.
     links: Vec<Vec<Link>>,
-    /// The patterns that are run for every key, as positions in `links`.
-    unfiltered: Vec<usize>,
-    /// For each literal of `searcher`, the patterns that wait for it.
-    by_literal: Vec<Vec<usize>>,
-    searcher: Option<AhoCorasick>,
+    sieve: Sieve,
 }
 
 impl Patterns {
@@ -48,24 +30,14 @@ impl Patterns {
             }
             patterns.links[position].push(link);
         }
-        patterns.add_filter(&literals);
+        patterns.sieve = Sieve::new(&literals);
         patterns
     }
 
     /// Lists the entries that match a key, or may do so, in no particular order.
     pub(crate) fn matching(&self, hierarchy: &Hierarchy, key: &str) -> Vec<Link> {
-        let mut candidates = self.unfiltered.clone();
-        if let Some(searcher) = &self.searcher {
-            for found in searcher.find_overlapping_iter(key) {
-                candidates.extend(&self.by_literal[found.pattern().as_usize()]);
-            }
-        }
-        // A key can contain a literal twice.
-        candidates.sort_unstable();
-        candidates.dedup();
-
         let mut matching = Vec::new();
-        for candidate in candidates {
+        for candidate in self.sieve.candidates(key) {
             let links = &self.links[candidate];
             if let Some((file, position)) = links[0].entry
                 && hierarchy.files[file].options[position].matches(key)
@@ -75,35 +47,12 @@ impl Patterns {
         }
         matching
     }
-
-    /// Makes each pattern wait for the one of its literals that the fewest other patterns have.
-    fn add_filter(&mut self, literals: &[Vec<Vec<u8>>]) {
-        let mut counts: HashMap<&[u8], usize> = HashMap::new();
-        for literal in literals.iter().flatten() {
-            *counts.entry(literal).or_default() += 1;
-        }
-        let mut waiting: BTreeMap<&[u8], Vec<usize>> = BTreeMap::new();
-        for (pattern, own) in literals.iter().enumerate() {
-            match own.iter().min_by_key(|literal| (counts[&literal[..]], Reverse(literal.len()))) {
-                Some(rarest) => waiting.entry(rarest).or_default().push(pattern),
-                None => self.unfiltered.push(pattern),
-            }
-        }
-        // This kind is the fastest to build, and keys are short.
-        let kind = AhoCorasickKind::NoncontiguousNFA;
-        match AhoCorasick::builder().kind(Some(kind)).build(waiting.keys()) {
-            Ok(searcher) => {
-                self.searcher = Some(searcher);
-                self.by_literal = waiting.into_values().collect();
-            }
-            // The literals are too many for one searcher.
-            Err(_) => self.unfiltered.extend(waiting.into_values().flatten()),
-        }
-    }
 }
 
 /// Lists text that every match of a pattern contains. The list is empty if that is unknown.
-fn required_literals(pattern: &str) -> Vec<Vec<u8>> {
+///
+/// The pattern may be one of Ruby or of Go, so this reads only the syntax that they share.
+fn required_literals(pattern: &str) -> Vec<Need> {
     // A token stands for any text, including more syntax.
     if !pattern.starts_with('^') || pattern.contains("%{") {
         return Vec::new();
@@ -113,8 +62,10 @@ fn required_literals(pattern: &str) -> Vec<Vec<u8>> {
     let HirKind::Concat(parts) = parsed.kind() else { return Vec::new() };
     let mut literals = Vec::new();
     for part in parts {
-        if let HirKind::Literal(literal) = part.kind() {
-            literals.push(literal.0.to_vec());
+        if let HirKind::Literal(literal) = part.kind()
+            && let Ok(text) = str::from_utf8(&literal.0)
+        {
+            literals.push(vec![text.to_owned()]);
         }
     }
     literals

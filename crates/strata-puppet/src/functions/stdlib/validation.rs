@@ -14,7 +14,8 @@ use crate::value::{View, flattened, key_of, text_of, view};
 pub(super) const REMOVED_IN_9: &[Builtin] = &[
     builtin("has_key", 2..=2, Moves, |call| {
         Ok(Value::bool(call.hash(0)?.get(key_of(call.get(1))).is_some()))
-    }),
+    })
+    .shallow(),
     builtin("is_array", 1..=MANY, Moves, |call| is(call, is_array)),
     builtin("is_hash", 1..=1, Moves, |call| is(call, is_hash)),
     builtin("is_bool", 1..=1, Moves, |call| is(call, is_bool)),

@@ -18,7 +18,7 @@ use crate::{Site, host_name};
 pub(super) struct Conventions<'s> {
     /// Some versions of one tree. The newest comes first.
     pub sites: Vec<&'s Site>,
-    pub names: HostNames,
+    pub names: HostNames<'s>,
     pub roles: Vec<Role>,
     /// The variables that make a host read each data file.
     pub files: BTreeMap<String, Vec<Assignment>>,

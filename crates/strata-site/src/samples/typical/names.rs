@@ -6,7 +6,6 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use regex::bytes::{RegexSet, RegexSetBuilder};
 use regex_syntax::ParserBuilder;
 use regex_syntax::hir::{Class, Hir, HirKind};
 use strata_puppet::{Environment, NodeMatch};
@@ -17,29 +16,31 @@ const MAX_DOMAINS: usize = 32;
 /// That of a name in the DNS.
 const MAX_LENGTH: usize = 253;
 
-pub(super) struct HostNames {
+pub(super) struct HostNames<'e> {
     /// Of each version of the code.
-    nodes: Vec<Nodes>,
+    nodes: Vec<Nodes<'e>>,
     /// The most common comes first.
     domains: Vec<String>,
     /// The first parts of the names that have samples of their own.
     taken: BTreeSet<String>,
 }
 
-/// Guesses which definition a name matches. It leaves out the patterns that only Ruby's engine can run.
-struct Nodes {
-    names: BTreeSet<String>,
-    patterns: RegexSet,
+/// The node definitions of one version.
+struct Nodes<'e> {
+    code: &'e Environment,
+    all: Vec<&'e NodeMatch>,
+    names: BTreeSet<&'e str>,
+    patterns: BTreeSet<&'e str>,
 }
 
-impl HostNames {
+impl<'e> HostNames<'e> {
     /// `known` are the whole and the short names of the hosts with data files.
-    pub(super) fn new(versions: &[&Environment], known: &[&str]) -> Self {
+    pub(super) fn new(versions: &[&'e Environment], known: &[&str]) -> Self {
         let nodes: Vec<_> = versions.iter().map(|it| Nodes::new(it)).collect();
         let mut names: Vec<_> = known.iter().map(|it| (*it).to_owned()).collect();
-        names.extend(nodes.iter().flat_map(|it| it.names.iter().cloned()));
+        names.extend(nodes.iter().flat_map(|it| it.names.iter().map(|it| (*it).to_owned())));
         let taken = names.iter().map(|it| first_part(it).to_owned()).collect();
-        let patterns = nodes.iter().flat_map(|it| it.patterns.patterns());
+        let patterns = nodes.iter().flat_map(|it| &it.patterns);
         names.extend(patterns.filter_map(|it| examples(it).into_iter().next()));
 
         let mut counts: BTreeMap<_, usize> = BTreeMap::new();
@@ -91,8 +92,7 @@ impl HostNames {
             name.insert_str(0, "sample");
         }
         // If the pattern has changed, a host that only one version knows shows that best.
-        let has_changed =
-            self.nodes.iter().any(|it| it.patterns.patterns().iter().all(|it| it != pattern));
+        let has_changed = self.nodes.iter().any(|it| !it.patterns.contains(pattern));
         names.sort_by_cached_key(|name| {
             let is_in_all = has_changed && self.nodes.iter().all(|it| it.node_of(name).is_some());
             (is_in_all, self.taken.contains(first_part(name)))
@@ -103,29 +103,23 @@ impl HostNames {
     }
 }
 
-impl Nodes {
-    fn new(code: &Environment) -> Self {
+impl<'e> Nodes<'e> {
+    fn new(code: &'e Environment) -> Self {
         let mut names = BTreeSet::new();
-        let mut patterns = Vec::new();
+        let mut patterns = BTreeSet::new();
         for node in code.nodes() {
             match node {
-                NodeMatch::Name(name) => names.extend([name.clone()]),
-                NodeMatch::Regex(source) if parse(source).is_some() => patterns.push(source),
+                NodeMatch::Name(name) => names.extend([name.as_str()]),
+                NodeMatch::Regex(source) => patterns.extend([source.as_str()]),
                 _ => {}
             }
         }
-        // Patterns that are too large get no example, and their samples run them by force.
-        let patterns = RegexSetBuilder::new(patterns).unicode(false).build().unwrap_or_default();
-        Self { names, patterns }
+        Self { code, all: code.nodes().collect(), names, patterns }
     }
 
     fn node_of(&self, name: &str) -> Option<String> {
-        let name = name.to_lowercase();
-        if self.names.contains(&name) {
-            return Some(name);
-        }
-        let first = self.patterns.matches(name.as_bytes()).into_iter().next()?;
-        Some(format!("/{}/", self.patterns.patterns()[first]))
+        let node = self.all[self.code.node_of(Some(name))?];
+        (*node != NodeMatch::Default).then(|| node.to_string())
     }
 }
 
