@@ -28,7 +28,7 @@ pub(crate) fn of_key(
 ) -> Vec<String> {
     let mut rows = rows_of(fleet, key);
     for row in rows.iter_mut().take(MAX_LINES) {
-        if matches!(&row.state, State::Value(value) if fleet.conceals(row.hosts[0], key, value)) {
+        if matches!(&row.state, State::Value(value) if fleet.conceals(&row.hosts, key, value)) {
             hide(row);
         }
     }

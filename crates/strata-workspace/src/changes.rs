@@ -258,7 +258,7 @@ impl Workspace {
     fn has_too_many_old_files(&mut self) -> bool {
         let bytes = self.sources().size();
         // The first change may come before the site has been read.
-        if bytes < SPARE_BYTES {
+        if bytes < SPARE_BYTES / 4 {
             return false;
         }
         let first_size = *self.first_size.get_or_insert(bytes);

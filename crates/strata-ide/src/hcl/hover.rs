@@ -173,7 +173,7 @@ fn variable(file: &HclFile, declaration: &Declaration, name: &str, is_secret: bo
         let is_hidden = has_default && (is_secret || shown_code(name, ty) == SENSITIVE);
         match ty.split_once('{').filter(|_| is_hidden) {
             Some((start, _)) => {
-                text.extend([": ", start, "{…}", &")".repeat(start.matches('(').count())])
+                text.extend([": ", start, "{…}", &")".repeat(start.matches('(').count())]);
             }
             None => text.extend([": ", ty]),
         }

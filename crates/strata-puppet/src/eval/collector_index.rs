@@ -91,7 +91,7 @@ impl Evaluator<'_> {
         if changes_tags && resource.has_begun || change.attributes.others.is_some() {
             index.0.clear();
         }
-        for attribute in change.attributes.known.iter() {
+        for attribute in &change.attributes.known {
             if let Some(own) = index.0.get_mut(&(resource.ty.name, attribute.name))
                 && own.is_built()
             {

@@ -11,7 +11,7 @@
 use strata_diagnostics::Span;
 use strata_value::{Key, Value};
 
-use super::{Callee, Effect};
+use super::Callee;
 use crate::ast::{Call, Callable, Expr, Form, Operator, Place};
 use crate::eval::Evaluator;
 use crate::eval::stop::Outcome;
@@ -111,10 +111,9 @@ impl Lambda<'_, '_> {
     fn sees_only_arguments(&mut self, function: Key) -> bool {
         match self.evaluator.function(function) {
             Ok(Some(Callee::Written(_))) => true,
-            Ok(Some(Callee::Builtin(builtin))) if builtin.effect == Effect::Leaves => {
-                builtin.name == "fail"
+            Ok(Some(Callee::Builtin(builtin))) => {
+                !builtin.effect.reads_scope() && !matches!(builtin.name, "next" | "return")
             }
-            Ok(Some(Callee::Builtin(builtin))) => !builtin.effect.reads_scope(),
             _ => false,
         }
     }

@@ -117,7 +117,7 @@ fn copies_cannot_fill_the_memory() {
         Integer[1, 300]";
     for code in [".map |$id| { COPY }", ".each |$id| { notify { \"${id}\": message => COPY } }"] {
         let with = |value| compile(&format!("{start}{}", code.replace("COPY", value)), &[]);
-        let error = with("\"${large}${id}\"").unwrap_err().into_iter().next().unwrap();
+        let error = with("\"${large}${id}\"").err().unwrap().into_iter().next().unwrap();
         assert_eq!(error.message, "the values take more than 256 MiB");
         assert!(with("$large").is_ok());
     }

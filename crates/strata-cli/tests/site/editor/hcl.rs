@@ -24,7 +24,7 @@ fn findings_in_layers_variable_files_and_modules() {
     editor.replace("shop/main.tf", "var.size", "var.sise\n  tags =");
     assert_eq!(editor.findings("shop/main.tf"), ["4: module-undeclared", "5: syntax"]);
     editor.close("shop/main.tf");
-    let code = r#"resource "aws_instance" "web" {
+    let code = r#"resource "aws_instance" "own" {
   provider = aws_like.west
   dynamic "root_device" {
     for_each = aws_instance.wbe.id

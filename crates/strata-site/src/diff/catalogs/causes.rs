@@ -38,7 +38,10 @@ impl Unexplained {
                 let cause = edit.cause.take();
                 causes.entry(edit).or_insert(cause);
             }
-            Vec::from_iter(wanted.iter().map(|it| causes.get(&it.change.edit).cloned().flatten()))
+            wanted
+                .iter()
+                .map(|it| causes.get(&it.change.edit).cloned().flatten())
+                .collect::<Vec<_>>()
         });
         let edits = by_first_host.into_iter().flat_map(|(_, edits)| edits);
         for (mut tallied, cause) in edits.zip(causes.into_iter().flatten()) {
