@@ -214,7 +214,7 @@ def merge_in_each_instance(n: int) -> Site:
 
 
 def kept_in_each(n: int, start: str, value: str) -> Site:
-    return with_code(f"$large = {start}\nInteger[1, {n}].each |$id| {{ notify {{ \"n${{id}}\": message => {value} }} }}")
+    return with_code(f'$large = {start}\nInteger[1, {n}].each |$id| {{ notify {{ "n${{id}}": message => {value} }} }}')
 
 
 def lists_in_resources(n: int) -> Site:
@@ -234,7 +234,7 @@ def mapped_lists(n: int) -> Site:
 
 def mapped_strings(n: int) -> Site:
     """Each element of a list is a copy of a string of 1 MB."""
-    return with_code(f"$large = {MEGABYTE}\n$all = Integer[1, {n}].map |$id| {{ \"${{id}}${{large}}\" }}")
+    return with_code(f'$large = {MEGABYTE}\n$all = Integer[1, {n}].map |$id| {{ "${{id}}${{large}}" }}')
 
 
 def arrows_between_collectors(n: int) -> Site:

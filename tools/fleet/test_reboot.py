@@ -28,9 +28,7 @@ resource "exec" "restless" {{
 
 
 def configure(lab: Lab, version: int, settings: str = "", is_restless: bool = False) -> None:
-    text = CONFIGURATION.format(
-        version=version, settings=settings, is_restless=str(is_restless).lower()
-    )
+    text = CONFIGURATION.format(version=version, settings=settings, is_restless=str(is_restless).lower())
     (lab.site / "main.hcl").write_text(text)
 
 

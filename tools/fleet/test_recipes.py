@@ -63,8 +63,13 @@ def test_cron_a_firewall_and_a_container(lab: Lab) -> None:
         system.sh("nft list table inet other")
 
         # The host is itself a container on an overlay, and can set few limits.
-        host.write("/etc/containers/storage.conf", '[storage]\ndriver = "vfs"\nrunroot = "/run/c"\ngraphroot = "/var/c"\n')
-        host.write("/etc/containers/containers.conf", '[containers]\npids_limit = 0\ndefault_ulimits = ["nproc=1024", "nofile=1024"]\n')
+        host.write(
+            "/etc/containers/storage.conf", '[storage]\ndriver = "vfs"\nrunroot = "/run/c"\ngraphroot = "/var/c"\n'
+        )
+        host.write(
+            "/etc/containers/containers.conf",
+            '[containers]\npids_limit = 0\ndefault_ulimits = ["nproc=1024", "nofile=1024"]\n',
+        )
         system.sh("apt-get install -y busybox-static podman runc")
         system.sh(IMAGE)
         deploy(lab, "container", image="localhost/app:1", environment={"GREETING": "first"}).exits(0)
