@@ -142,7 +142,19 @@ impl SourceMap {
     /// Returns the total length of the texts, in bytes.
     pub fn size(&self) -> usize {
         let files = self.files.read().unwrap_or_else(PoisonError::into_inner);
-        files.last().map_or(0, |file| file.end() as usize)
+        files.iter().map(|file| file.text.len() + 1).sum()
+    }
+
+    /// Drops the files with an `is_old` name that nothing else holds, and returns their length. Their addresses stay taken.
+    #[doc(hidden)]
+    pub fn drop_unused(&self, is_old: impl Fn(&str) -> bool) -> usize {
+        let mut files = self.files.write().unwrap_or_else(PoisonError::into_inner);
+        // The last file tells the next address.
+        let last = files.last().map(|file| file.base);
+        let is_unused = |file: &mut Arc<SourceFile>| {
+            Arc::strong_count(file) == 1 && Some(file.base) != last && is_old(&file.name)
+        };
+        files.extract_if(.., is_unused).map(|file| file.text.len()).sum()
     }
 
     /// Returns the file that contains an address.

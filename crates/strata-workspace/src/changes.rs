@@ -28,6 +28,8 @@ use crate::{Settings, Workspace};
 
 /// Old versions of files may take this much besides half the size of the current ones, in bytes.
 const SPARE_BYTES: usize = 4 << 20;
+/// Half of all addresses.
+const MAX_DROPPED_BYTES: usize = 1 << 31;
 
 /// Something that has happened to a site.
 #[derive(Clone, Debug)]
@@ -95,6 +97,9 @@ impl Workspace {
         self.version.files = self.mounts.over(self.overlay.clone());
         for path in &paths {
             self.classify(path, &mut reach);
+        }
+        if is_typing {
+            self.drop_old_texts(&reach.files);
         }
         self.forget(&mut reach);
         if reach.settings {
@@ -188,6 +193,7 @@ impl Workspace {
         if reach.settings || reach.all_files || self.has_too_many_old_files() {
             self.version = Version::of(Arc::clone(&self.version.files));
             self.first_size = None;
+            self.dropped_bytes = 0;
             return;
         }
         self.forget_parsed_files(reach);
@@ -254,8 +260,19 @@ impl Workspace {
         true
     }
 
-    /// The sources keep every version of a file, so that an origin can stay four bytes.
+    /// Frees the earlier versions of files that are being typed, once no index has them.
+    fn drop_old_texts(&mut self, changed: &BTreeSet<PathBuf>) {
+        let names: Vec<_> = changed.iter().filter_map(|it| it.file_name()?.to_str()).collect();
+        let is_old =
+            |name: &str| names.iter().any(|it| name.ends_with(it)) && changed.contains(&real(name));
+        self.dropped_bytes += self.sources().drop_unused(is_old);
+    }
+
+    /// The sources keep the other versions of files. No address is used twice, so that an origin can stay four bytes.
     fn has_too_many_old_files(&mut self) -> bool {
+        if self.dropped_bytes > MAX_DROPPED_BYTES {
+            return true;
+        }
         let bytes = self.sources().size();
         // The first change may come before the site has been read.
         if bytes < SPARE_BYTES / 4 {

@@ -34,6 +34,8 @@ pub struct Workspace {
     pub(crate) version: Version,
     /// The size of the sources at the first change since they were new.
     pub(crate) first_size: Option<usize>,
+    /// The length of the texts that they have dropped since they were new.
+    pub(crate) dropped_bytes: usize,
     pub(crate) facts_files: FactsFiles,
     pub(crate) hosts: OnceLock<SiteHosts>,
     pub(crate) fleet: OnceLock<Arc<Fleet>>,
@@ -72,6 +74,7 @@ impl Workspace {
             mounts,
             overlay,
             first_size: None,
+            dropped_bytes: 0,
             facts_files: FactsFiles::default(),
             hosts: OnceLock::new(),
             fleet: OnceLock::new(),

@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
+use std::sync::Arc;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
@@ -188,10 +189,19 @@ fn an_edit_of_code_parses_one_file() {
 fn old_versions_do_not_pile_up() {
     let site = site();
     let mut workspace = Workspace::open(site.path(), Options::default()).unwrap();
+    let file = site.path().join(DATA_FILES[0]);
     let comment = "#".repeat(1 << 20);
+    let first_sources = Arc::clone(workspace.sources());
     for number in 0..20 {
-        let text = format!("b: {number}\n{comment}");
-        workspace.apply([Change::Text(site.path().join(DATA_FILES[0]), text)]).unwrap();
+        workspace.apply([Change::Text(file.clone(), format!("b: {number}\n{comment}"))]).unwrap();
+        workspace.fleet().unwrap();
+        assert!(workspace.sources().size() < 4 << 20);
+    }
+    assert!(Arc::ptr_eq(&first_sources, workspace.sources()), "typing has read the site again");
+
+    for number in 0..20 {
+        fs::write(&file, format!("b: {number}\n{comment}")).unwrap();
+        workspace.apply([Change::Saved(file.clone())]).unwrap();
         workspace.fleet().unwrap();
         assert!(workspace.sources().size() < 9 << 20);
     }
