@@ -287,6 +287,14 @@ fn puppet_and_terraform_share_a_repository() {
     let both = format!("{change}; sed -i s/443/8443/ data/roles/web.yaml");
     has(&site.diff_after(4, &both), "1 of 2 hosts changes");
     site.says(4, &format!("{both}; strata diff --json"), r#""stacks":{"hosts":5,"changed":1,"#);
+    site.says(4, "strata diff --key 'profile::*' 2>&1", "leaves out the Terraform stacks");
+}
+
+#[test]
+fn the_option_for_stacks_wins_over_the_variables_of_terraform() {
+    let Some(site) = stacks("rm -r dns modules; mv shop/* .; rmdir shop") else { return };
+    site.run("sed -i s/m5.large/m6.large/ env/live.tfvars");
+    site.says(4, "TF_VAR_other=1 strata diff --stacks", "1 of 3 stacks changes");
 }
 
 #[test]
