@@ -172,16 +172,17 @@ fn an_edit_of_code_parses_one_file() {
     let site = site();
     let mut workspace = Workspace::open(site.path(), Options::default()).unwrap();
     describe(&workspace, site.path());
+    let next_address = |it: &Workspace| it.sources().add("probe", "".into()).base() as usize;
     // The class is kept, but its default for `d` must be checked against each new alias.
     for (alias, compiles) in
         [("type M::A = Scalar", true), ("type M::A = String", false), ("type M::A = Any", true)]
     {
-        let before = workspace.sources().size();
+        let before = next_address(&workspace) + 1;
         workspace.apply([Change::Text(site.path().join(ALIAS_FILE), alias.to_owned())]).unwrap();
         describe(&workspace, site.path());
         assert_eq!(workspace.fleet().unwrap().catalog(0).is_ok(), compiles, "{alias}");
         // Each parsed text takes its length in addresses, and one more.
-        assert_eq!(workspace.sources().size() - before, alias.len() + 1);
+        assert_eq!(next_address(&workspace) - before, alias.len() + 1);
     }
 }
 
