@@ -146,7 +146,7 @@ impl Analysis {
         (!is_empty || !hover.values.is_empty()).then_some(hover)
     }
 
-    /// Lists the names that may stand at an offset.
+    /// Lists the names that are valid at an offset.
     pub fn completions(&mut self, path: &Path, offset: usize) -> Completions {
         let found = self.ask(path, |request| {
             let find = if is_hcl(request) { hcl::completions } else { puppet::completions };

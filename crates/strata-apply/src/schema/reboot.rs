@@ -12,7 +12,7 @@ const DEFAULT_TIMEOUT: Duration = Duration::from_secs(600);
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Reboot {
-    /// A command for `sh`. It is no secret.
+    /// A command for `sh`. It must not contain a secret.
     pub command: String,
     /// How long the host may take to come back.
     pub timeout: Duration,

@@ -16,7 +16,7 @@ use crate::report::{Report, Status};
 /// Hiera data, layered projects and Terraform.
 #[derive(clap::Args)]
 pub(crate) struct Args {
-    /// Some editors add it. There is no other transport.
+    /// Ignored. Some editors pass it, and the server always uses standard input and output.
     #[arg(long, hide = true)]
     stdio: bool,
 }

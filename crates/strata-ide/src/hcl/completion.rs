@@ -1,4 +1,4 @@
-//! Lists the names that may stand at an offset. Only the tokens of its own top-level block decide where that is.
+//! Lists the names that are valid at an offset. Only the tokens of its own top-level block decide where that is.
 
 use strata_syntax::SyntaxKind as Kind;
 use strata_syntax::ast::{Expression, Object};

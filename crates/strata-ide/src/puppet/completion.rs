@@ -1,4 +1,4 @@
-//! Lists the names that may stand at an offset.
+//! Lists the names that are valid at an offset.
 //!
 //! It inserts a made-up word there, and asks what the parser makes of that. In `include pro‸`, the word is
 //! part of a [`Name::Class`]. So completion needs no grammar of its own, and is silent in comments and strings.
