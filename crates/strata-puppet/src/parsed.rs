@@ -87,9 +87,18 @@ impl ParsedFiles {
     /// Returns a store with the same sources and files, except those whose path has changed.
     #[must_use]
     pub fn without(&self, has_changed: impl Fn(&str) -> bool) -> Self {
+        self.keeping(|path, _| !has_changed(path))
+    }
+
+    /// Like [`Self::without`], and asks whether to keep each path with its content.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn keeping(&self, is_current: impl Fn(&str, &[u8]) -> bool) -> Self {
         let mut slots = lock(&self.slots).clone();
         // A reader of the old version could still fill an empty slot.
-        slots.retain(|path, slot| lock(slot).is_some() && !has_changed(path));
+        slots.retain(|path, slot| {
+            lock(slot).as_ref().is_some_and(|it| is_current(path, it.bytes()))
+        });
         Self { sources: Arc::clone(&self.sources), slots: Mutex::new(slots) }
     }
 }

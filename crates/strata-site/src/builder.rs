@@ -94,9 +94,12 @@ impl Builder {
     #[must_use]
     pub fn without(&self, has_changed: impl Fn(&str) -> bool) -> Self {
         // Code can load a data file, and a builder is not told about the edits of those.
-        let is_stale = |path: &str| is_data(path) || has_changed(path);
+        self.keeping(|path, _| !is_data(path) && !has_changed(path))
+    }
+
+    fn keeping(&self, is_current: impl Fn(&str, &[u8]) -> bool) -> Self {
         let stores = self.parsed.lock().unwrap_or_else(PoisonError::into_inner);
-        let kept = stores.iter().map(|store| Arc::new(store.without(is_stale)));
+        let kept = stores.iter().map(|store| Arc::new(store.keeping(&is_current)));
         Self { code: Mutex::default(), parsed: Mutex::new(kept.collect()) }
     }
 
@@ -111,7 +114,11 @@ impl Builder {
         for (code, edit) in known.iter().zip(&edits) {
             paths.extend(edit.places(code).map(|it| strata_files::path::clean(&it.path)));
         }
-        let next = self.without(|path| paths.contains(path));
+        // The sources would get one more copy of each loaded data file with every keystroke.
+        let has_content = |path: &str, bytes: &[u8]| matches!(files.read(path, u64::MAX), Ok(Some(now)) if *now == *bytes);
+        let next = self.keeping(|path, bytes| {
+            !paths.contains(path) && (!is_data(path) || has_content(path, bytes))
+        });
         let mut edited = Vec::new();
         for (code, edit) in known.iter().zip(&edits) {
             edited.push(code.after_edit(edit, files, next.parsed_files_of(code.tree())));

@@ -187,6 +187,25 @@ fn an_edit_of_code_parses_one_file() {
 }
 
 #[test]
+fn an_edit_of_code_keeps_the_data_that_code_loads() {
+    let site = site();
+    let loaded = "modules/m/files/ports.json";
+    let code = "class m ($a) { fail(file('m/ports.json')) }";
+    write(site.path(), loaded, Some(r#"{"port": "eighty"}"#));
+    let mut workspace = Workspace::open(site.path(), Options::default()).unwrap();
+    let mut type_code = || {
+        let file = site.path().join("modules/m/manifests/init.pp");
+        workspace.apply([Change::Text(file, code.to_owned())]).unwrap();
+        (describe(&workspace, site.path()), workspace.sources().size())
+    };
+    let sizes: Vec<_> = (0..6).map(|_| type_code().1).collect();
+    assert_eq!(sizes[3], sizes[5]);
+
+    write(site.path(), loaded, Some(r#"{"port": "ninety"}"#));
+    assert!(type_code().0.contains("ninety"));
+}
+
+#[test]
 fn old_versions_do_not_pile_up() {
     let site = site();
     let mut workspace = Workspace::open(site.path(), Options::default()).unwrap();
