@@ -8,6 +8,8 @@ use strata_diagnostics::{Code, Severity};
 
 /// The most candidates of one completion.
 const MAX_COMPLETIONS: usize = 200;
+/// The most results of a search.
+pub(crate) const MAX_FOUND: usize = 100;
 
 /// A range in any file.
 #[derive(Clone, PartialEq, Eq)]

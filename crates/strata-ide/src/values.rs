@@ -8,7 +8,6 @@ use strata_files::path::PathExt as _;
 use strata_hiera::LookupKey;
 use strata_site::records::{SENSITIVE, json};
 use strata_site::{AnyFleet, Fate, Location, Row, State};
-use strata_value::{Marks, Value};
 use strata_workspace::Workspace;
 
 use crate::Hint;
@@ -27,11 +26,8 @@ pub(crate) fn of_key(
     missing: &str,
 ) -> Vec<String> {
     let mut rows = rows_of(fleet, key);
-    for row in rows.iter_mut().take(MAX_LINES) {
-        if matches!(&row.state, State::Value(value) if fleet.conceals(&row.hosts, key, value)) {
-            hide(row);
-        }
-    }
+    let shown = rows.len().min(MAX_LINES);
+    fleet.hide_made_secrets(key, &mut rows[..shown]);
     table(request, fleet, key, &rows, missing)
 }
 
@@ -39,12 +35,6 @@ pub(crate) fn rows_of(fleet: &dyn AnyFleet, key: &str) -> Vec<Row> {
     let root = LookupKey::root_only(key);
     let merge = fleet.hiera().and_then(|it| it.merging_call(&root)?.merge);
     fleet.rows(&root, merge.as_ref(), None).unwrap_or_default()
-}
-
-pub(crate) fn hide(row: &mut Row) {
-    if let State::Value(value) = &mut row.state {
-        *value = Value::NULL.marked(Marks::SENSITIVE);
-    }
 }
 
 /// Gives each row a line with its value, its hosts and its locations.

@@ -278,12 +278,17 @@ fn not_a_condition(stage: Stage, length: usize) -> ExprError {
     }
 }
 
-/// Lists the names in the map at a path into the facts of a few hosts, which are spread over all.
-pub(crate) fn fact_names(hosts: &[Facts], path: &[&str]) -> BTreeSet<&'static str> {
+/// Takes a few hosts from all over a list, because those with one role have similar names.
+pub(crate) fn spread<T>(hosts: &[T]) -> impl Iterator<Item = &T> {
     const MAX_HOSTS: usize = 8;
+    hosts.iter().step_by(hosts.len().div_ceil(MAX_HOSTS).max(1))
+}
+
+/// Lists the names in the map at a path into the facts of a few hosts.
+pub(crate) fn fact_names(hosts: &[Facts], path: &[&str]) -> BTreeSet<&'static str> {
     let path: Vec<_> = path.iter().map(|name| Key::new(name)).collect();
     let mut names = BTreeSet::new();
-    for host in hosts.iter().step_by(hosts.len().div_ceil(MAX_HOSTS).max(1)) {
+    for host in spread(hosts) {
         // A sample knows only some of its facts.
         let facts = host.along(std::slice::from_ref(&path)).unwrap_or_else(|_| host.values.clone());
         let map = path.iter().try_fold(&facts, |map, name| map.get(*name)?.as_map());

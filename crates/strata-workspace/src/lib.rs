@@ -26,6 +26,7 @@ pub mod hosts;
 pub mod input;
 mod layout;
 pub mod lint;
+mod made_secret;
 mod modules;
 mod moved;
 mod options;

@@ -4,6 +4,7 @@ use std::sync::{Arc, LazyLock};
 
 use strata_eval::Functions;
 use strata_files::{Files, Memory};
+use strata_site::Row;
 use strata_site::records::SENSITIVE;
 use strata_site::secrets::shown_code;
 use strata_value::secret_content;
@@ -76,7 +77,9 @@ impl Modules<'_> {
         let documentation = file.string_of(declaration, "description");
         let documentation =
             documentation.filter(|it| !secret_content::is_secret(it)).unwrap_or_default();
-        let is_secret = self.is_made_secret(target, &mut Vec::new());
+        let project = self.request.project();
+        let is_secret =
+            project.is_some_and(|it| it.is_made_secret(&target.directory, &target.address));
         let lines = match target.address.split_once('.')? {
             ("var", name) => variable(file, declaration, name, is_secret),
             // Its expression may hold a secret that only evaluation can tell.
@@ -99,7 +102,7 @@ impl Modules<'_> {
         {
             if is_secret {
                 let mut rows = values::rows_of(&*fleet, name);
-                rows.iter_mut().for_each(values::hide);
+                rows.iter_mut().for_each(Row::hide);
                 return Some(values::table(request, &*fleet, name, &rows, "(not set)"));
             }
             return Some(values::of_key(request, &*fleet, name, "(not set)"));
@@ -118,50 +121,10 @@ impl Modules<'_> {
             ]);
         };
         if is_secret {
-            rows.iter_mut().for_each(values::hide);
+            rows.iter_mut().for_each(Row::hide);
         }
         Some(values::table(request, &*fleet, name, &rows, ""))
     }
-
-    /// Whether a variable or a local goes unchanged into a sensitive variable or output, or into `sensitive(…)`.
-    fn is_made_secret(&self, target: &Target, seen: &mut Vec<Target>) -> bool {
-        if seen.contains(target) {
-            return false;
-        }
-        seen.push(target.clone());
-        let module = self.load(&target.directory);
-        let wrapped = format!("sensitive({})", target.address);
-        for (file, declaration) in module.declarations() {
-            if declaration.address == target.address && is_marked(file, declaration) {
-                return true;
-            }
-            for attribute in &declaration.attributes {
-                let value = file.text_of(&attribute.value);
-                if value.replace("nonsensitive(", "").contains(&wrapped) {
-                    return true;
-                }
-                if value != target.address {
-                    continue;
-                }
-                let next = match declaration.address.split_once('.') {
-                    Some(("local" | "output", _)) => Some(module.target(&declaration.address)),
-                    Some(("module", call)) => self
-                        .called(&module, call)
-                        .map(|it| it.target(&format!("var.{}", attribute.name))),
-                    _ => None,
-                };
-                if next.is_some_and(|next| self.is_made_secret(&next, seen)) {
-                    return true;
-                }
-            }
-        }
-        false
-    }
-}
-
-fn is_marked(file: &HclFile, declaration: &Declaration) -> bool {
-    let is_set = |name| declaration.value_of(name).is_some_and(|it| file.text_of(it) != "false");
-    !declaration.address.starts_with("local.") && (is_set("sensitive") || is_set("ephemeral"))
 }
 
 fn variable(file: &HclFile, declaration: &Declaration, name: &str, is_secret: bool) -> String {

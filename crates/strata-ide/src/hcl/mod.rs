@@ -13,6 +13,7 @@ use std::rc::Rc;
 
 use strata_site::Location;
 
+use crate::answers::MAX_FOUND;
 use crate::data::{self, Role};
 use crate::kind::FileKind;
 use crate::request::Request;
@@ -20,9 +21,6 @@ use crate::{Place, SymbolKind};
 pub(crate) use completion::completions;
 pub(crate) use hover::hover;
 use modules::{Modules, Target};
-
-/// The most results of a search.
-const MAX_FOUND: usize = 100;
 
 /// The name at an offset.
 struct Subject {

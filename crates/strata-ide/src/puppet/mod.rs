@@ -20,6 +20,7 @@ use std::ops::Range;
 
 use strata_puppet::symbols::Name;
 
+use crate::answers::MAX_FOUND;
 use crate::data::{self, Role};
 use crate::kind::FileKind;
 use crate::request::Request;
@@ -27,9 +28,6 @@ use crate::{Hover, Place, SymbolKind};
 pub(crate) use completion::completions;
 use navigator::{Navigator, Target};
 pub(crate) use templates::{hosts_of_template, render, template_path};
-
-/// The most results of a search.
-const MAX_FOUND: usize = 100;
 
 /// The name at an offset.
 struct Subject {

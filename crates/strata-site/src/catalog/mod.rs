@@ -110,6 +110,21 @@ impl Fleet {
         self.evaluate(host, &|environment, target| Some(environment.explain(target)))
     }
 
+    /// Evaluates a host as if its node classifier also gave it some classes. It is only good for finding the secret inputs.
+    pub(crate) fn catalog_with_classes(
+        &self,
+        host: HostId,
+        classes: &[&str],
+    ) -> Result<HostCatalog, Diagnostics> {
+        let run: Run<'_> = &|environment, target| {
+            let more = classes.iter().map(|class| (Key::new(class), Value::NULL));
+            let own = target.classes.iter().map(|entry| (entry.key, entry.value.clone()));
+            target.classes = more.chain(own).collect();
+            Some(environment.compile(target))
+        };
+        Ok(self.evaluate_once(host, run, Doubts::Opaque, SecretInputs::default())?.0)
+    }
+
     /// Like [`Self::typical_catalog`], explained, and with the first error as a [`State::Failed`].
     pub fn catalog_or_failure(&self, host: HostId) -> Result<HostCatalog, State> {
         self.typical_catalog(host, true)

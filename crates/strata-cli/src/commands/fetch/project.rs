@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceMap, count};
 use strata_fetch::modules::{Servers, usual_revisions};
-use strata_manifest::Lock;
+use strata_manifest::{Lock, outline};
 use strata_puppet::dependencies::FILES;
 use strata_site::layered::Project;
 use strata_workspace::{ModuleLocker, Settings};
@@ -17,13 +17,9 @@ use crate::report::{Failure, Status, one_line};
 
 /// Returns the configuration of the site file, or else the working directory if it has HCL and lists no Puppet modules.
 pub(super) fn root_module(site: &Settings) -> Option<PathBuf> {
-    let entries = fs::read_dir(".").into_iter().flatten().flatten();
-    let names: Vec<_> = entries.map(|it| it.file_name().to_string_lossy().to_lowercase()).collect();
-    let is_code = |name: &String| {
-        !name.starts_with('.') && [".hcl", ".hcl.json"].iter().any(|end| name.ends_with(end))
-    };
+    let mut entries = fs::read_dir(".").into_iter().flatten().flatten();
+    let has_code = entries.any(|it| outline::is_module_file(&it.file_name().to_string_lossy()));
     let is_puppet = ["hiera.yaml"].iter().chain(&FILES).any(|it| Path::new(it).exists());
-    let has_code = names.iter().any(is_code);
     match site.project() {
         Some(Project::Manifest { configuration, .. }) => Some(configuration.into()),
         _ => (has_code && !is_puppet).then(|| ".".into()),

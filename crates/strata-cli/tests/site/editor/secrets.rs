@@ -143,3 +143,29 @@ fn that_only_their_use_makes_secret() {
     editor.set("shop/new.tf", code);
     assert_hidden(&sweep(editor, &["shop/new.tf"]));
 }
+
+#[test]
+fn that_only_other_code_makes_secret() {
+    let scratch = site("puppet");
+    scratch.run(&format!(
+        r"cd site/profile/manifests
+        echo 'define profile::outer ($text) {{ profile::inner {{ $title: text => $text }} }}' >outer.pp
+        echo 'define profile::inner ($text) {{ file {{ $title: content => $text, show_diff => false }} }}' >inner.pp
+        echo 'class profile::account {{ user {{ ann: password => $profile::agent::hash }} }}' >account.pp
+        cat >>../../../{COMMON} <<'END'
+profile::agent::licence: {SECRET}-passed
+profile::agent::hash: {SECRET}-read
+profile::agent::server: Agents.example.com
+END"
+    ));
+    // No host has these classes.
+    let file = "site/profile/manifests/agent.pp";
+    let code = "class profile::agent ($licence, $hash, $server) {
+  profile::outer { '/licence': text => $licence }
+}
+";
+    std::fs::write(scratch.0.path().join("control").join(file), code).unwrap();
+    let output = sweep(Editor::start(&scratch), &[file]);
+    assert_hidden(&output);
+    assert!(output.contains("Agents.example.com"), "a plain value is hidden");
+}
