@@ -18,6 +18,13 @@ const MAX_LINES: usize = 5;
 const MAX_NAMES: usize = 2;
 const VALUE_COLUMNS: usize = 48;
 
+/// What a line says instead of a value.
+#[derive(Clone, Copy)]
+pub(crate) struct Placeholders<'p> {
+    pub missing: &'p str,
+    pub hidden: &'p str,
+}
+
 /// Looks up a root key for all hosts. `missing` words the result of those that have no value.
 pub(crate) fn of_key(
     request: &Request<'_>,
@@ -27,8 +34,9 @@ pub(crate) fn of_key(
 ) -> Vec<String> {
     let mut rows = rows_of(fleet, key);
     let shown = rows.len().min(MAX_LINES);
-    fleet.hide_made_secrets(key, &mut rows[..shown]);
-    table(request, fleet, key, &rows, missing)
+    let is_guess = fleet.hide_made_secrets(key, &mut rows[..shown]);
+    let hidden = if is_guess { "(may be a secret)" } else { SENSITIVE };
+    table(request, fleet, key, &rows, Placeholders { missing, hidden })
 }
 
 pub(crate) fn rows_of(fleet: &dyn AnyFleet, key: &str) -> Vec<Row> {
@@ -43,7 +51,7 @@ pub(crate) fn table(
     fleet: &dyn AnyFleet,
     key: &str,
     rows: &[Row],
-    missing: &str,
+    Placeholders { missing, hidden }: Placeholders<'_>,
 ) -> Vec<String> {
     let Some(workspace) = request.workspace else { return Vec::new() };
     // A token in a part that was set aside may take this value into a secret.
@@ -54,7 +62,7 @@ pub(crate) fn table(
     for row in &rows[..shown] {
         let value = match workspace.settings().secret_names().hidden_in(key, row) {
             State::Value(_) if may_be_source => SENSITIVE.to_owned(),
-            State::Value(value) if !value.marks().is_empty() => SENSITIVE.to_owned(),
+            State::Value(value) if !value.marks().is_empty() => hidden.to_owned(),
             State::Value(value) => cut(&json(&value), VALUE_COLUMNS),
             State::Missing => missing.to_owned(),
             State::Unknown => "(unknown)".to_owned(),

@@ -14,7 +14,10 @@ use super::file::{Declaration, HclFile};
 use super::modules::{Modules, Target};
 use crate::kind::FileKind;
 use crate::request::{Request, excerpt};
+use crate::values::Placeholders;
 use crate::{Hover, values};
+
+const PLACEHOLDERS: Placeholders<'_> = Placeholders { missing: "(not set)", hidden: SENSITIVE };
 
 /// A machine without files, for the descriptions of Terraform's functions.
 struct NoHost(Memory);
@@ -103,9 +106,9 @@ impl Modules<'_> {
             if is_secret {
                 let mut rows = values::rows_of(&*fleet, name);
                 rows.iter_mut().for_each(Row::hide);
-                return Some(values::table(request, &*fleet, name, &rows, "(not set)"));
+                return Some(values::table(request, &*fleet, name, &rows, PLACEHOLDERS));
             }
-            return Some(values::of_key(request, &*fleet, name, "(not set)"));
+            return Some(values::of_key(request, &*fleet, name, PLACEHOLDERS.missing));
         }
         if !request.repairs.is_empty() {
             return Some(vec!["(unknown while an open file has a syntax error)".to_owned()]);
@@ -123,7 +126,7 @@ impl Modules<'_> {
         if is_secret {
             rows.iter_mut().for_each(Row::hide);
         }
-        Some(values::table(request, &*fleet, name, &rows, ""))
+        Some(values::table(request, &*fleet, name, &rows, PLACEHOLDERS))
     }
 }
 

@@ -111,18 +111,25 @@ impl Fleet {
     }
 
     /// Evaluates a host as if its node classifier also gave it some classes. It is only good for finding the secret inputs.
-    pub(crate) fn catalog_with_classes(
+    ///
+    /// Returns `None` if it fails, or has left out code with a syntax error.
+    pub(crate) fn catalog_for_secrets(
         &self,
         host: HostId,
         classes: &[&str],
-    ) -> Result<HostCatalog, Diagnostics> {
+    ) -> Option<HostCatalog> {
         let run: Run<'_> = &|environment, target| {
             let more = classes.iter().map(|class| (Key::new(class), Value::NULL));
             let own = target.classes.iter().map(|entry| (entry.key, entry.value.clone()));
             target.classes = more.chain(own).collect();
             Some(environment.compile(target))
         };
-        Ok(self.evaluate_once(host, run, Doubts::Opaque, SecretInputs::default())?.0)
+        let (result, _) =
+            self.evaluate_once(host, run, Doubts::Ignored, SecretInputs::default()).ok()?;
+        let Catalog { tolerated_errors, possible_errors, .. } = &result.catalog;
+        let is_whole =
+            tolerated_errors.iter().chain(possible_errors).all(|it| it.code != "puppet-syntax");
+        is_whole.then_some(result)
     }
 
     /// Like [`Self::typical_catalog`], explained, and with the first error as a [`State::Failed`].

@@ -4,11 +4,13 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use strata_diagnostics::Diagnostics;
-use strata_terraform::{placeholder, replace_unknown};
+use strata_eval::Scope;
+use strata_terraform::{Module, placeholder, replace_unknown};
 use strata_value::{Key, Map, Value};
 
 use super::{LayeredFleet, of_hcl};
 use crate::hosts::by_columns;
+use crate::secrets::evaluated::goes_into;
 use crate::secrets::marks::hidden_if;
 use crate::secrets::{Names, content};
 use crate::{HostId, Row, State, parallel};
@@ -49,6 +51,11 @@ impl LayeredFleet {
         Some(rows)
     }
 
+    /// Lists what a stack passes to `sensitive(…)`, a sensitive variable or a sensitive output, if it loads.
+    pub(crate) fn secrets_of_stack(&self, host: HostId) -> Option<Value> {
+        self.stacks()?.evaluate(&self.hosts[host as usize], secrets_of).ok()
+    }
+
     fn states_in_module(
         &self,
         host: HostId,
@@ -58,28 +65,40 @@ impl LayeredFleet {
     ) -> Vec<State> {
         let variables = self.result(host).iter().flatten();
         let mut inputs: Vec<_> = variables.map(|it| (it.key, it.value.clone())).collect();
+        let mut secrets = Value::NULL;
         let results: Vec<Result<Value, Diagnostics>> = if let Some(stacks) = self.stacks() {
             let facts = &self.hosts[host as usize];
             // A stack that does not load is not known to call the module.
-            let all = stacks.evaluate(facts, |it, scope| it.values_in(is_wanted, address, scope));
+            let all = stacks.evaluate(facts, |module, scope| {
+                let values = module.values_in(is_wanted, address, scope);
+                if !values.is_empty() {
+                    secrets = secrets_of(module, scope);
+                }
+                values
+            });
             let known =
                 |value| replace_unknown(&value, &mut |_, _| Value::string(placeholder(&[])));
             all.unwrap_or_default().into_iter().map(|it| it.map(known)).collect()
         } else {
             let Ok(compiled) = self.compile(host) else { return vec![State::Unknown] };
-            let concealed = hidden_if(true, &Value::list(compiled.inspection.concealed()));
-            inputs.push((Key::new(""), concealed));
+            secrets = Value::list(compiled.inspection.concealed());
             compiled.inspection.values_in(is_wanted, address).into_iter().cloned().map(Ok).collect()
         };
+        inputs.push((Key::new(""), hidden_if(true, &secrets)));
         let inputs = Map::from_iter(inputs);
         let state = |result: Result<Value, Diagnostics>| match result {
             Ok(value) => {
                 let value = names.without_texts_of(&inputs, &content::mark(&of_hcl(&value)));
-                State::Value(hidden_if(self.has_unmarked_secrets(host), &value))
+                let is_secret = self.has_unmarked_secrets(host) || goes_into(&value, &secrets);
+                State::Value(hidden_if(is_secret, &value))
             }
             // Its message may quote any input.
             Err(_) => State::Unknown,
         };
         results.into_iter().map(state).collect()
     }
+}
+
+fn secrets_of(module: &mut Module, scope: &Scope<'_>) -> Value {
+    of_hcl(&Value::list(module.review(scope).secrets).unmark_deep().0)
 }

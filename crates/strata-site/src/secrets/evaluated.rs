@@ -5,44 +5,60 @@
 //! define keys::file (String $text) { file { $title: content => $text, show_diff => false } }
 //! ```
 //!
-//! An evaluation is slow for a hover, so the text of the code decides first. The *readers* of `agent::licence` are
-//! the files that get it: here only that of `agent`. From there, the search follows each name that takes arguments, and
-//! finds `show_diff` in `keys::file`. So a host is evaluated, with the class `agent` even if it lacks that.
+//! For each value of `agent::licence`, hosts are evaluated until one reads the key. Its catalog tells the secrets.
+//!
+//! No host may have the class yet, so the text of the code is searched too. The *readers* of the key are the files that
+//! get it: here only that of `agent`. From there, the search follows each name that takes arguments, and finds
+//! `show_diff` in `keys::file`. That makes `agent` a *suspect*, which a host is then evaluated with.
 
 use std::ptr;
 
 use hashbrown::{HashMap, HashSet};
 use strata_value::{Key, Marks, Value};
 
-use super::is_distinctive;
 use super::marks::has_leaf;
 use super::unevaluated::conceals;
-use crate::code::{Code, CodeFile};
+use super::{Concealed, is_distinctive};
+use crate::catalog::HostCatalog;
+use crate::code::{Code, CodeFile, LazyCode};
 use crate::data_file::words;
 use crate::layered::LayeredFleet;
 use crate::select::spread;
 use crate::{AnyFleet, Fleet, HostId, Row, State, parallel};
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Secrecy {
+    Plain,
+    /// The code that would tell cannot be evaluated.
+    Unknown,
+    Secret,
+}
+
 impl dyn AnyFleet + '_ {
-    /// Hides each value of a root key if the code makes a string in it secret, or may do so.
+    /// Hides the values of a root key if the code makes a string in any of them secret.
+    ///
+    /// If that is unknown, it hides each that may have a password. Returns whether it has hidden one on such a guess.
     #[doc(hidden)]
-    pub fn hide_made_secrets(&self, key: &str, rows: &mut [Row]) {
-        let verdicts = parallel::map_deep(rows, |row| {
-            let State::Value(value) = &row.state else { return false };
-            if !has_leaf(value, &|leaf| leaf.as_str().is_some()) {
-                return false;
-            }
+    pub fn hide_made_secrets(&self, key: &str, rows: &mut [Row]) -> bool {
+        let secrecies = parallel::map_deep(rows, |row| {
+            let Some(value) = row.value_with(|_| true) else { return Secrecy::Plain };
             match (self.hiera(), self.layered()) {
-                (Some(fleet), _) => fleet.makes_secret(&row.hosts, key, value),
-                (_, Some(fleet)) => spread(&row.hosts).any(|host| fleet.makes_secret(*host, value)),
-                _ => false,
+                (Some(fleet), _) => fleet.secrecy(&row.hosts, key, value),
+                (_, Some(fleet)) => fleet.secrecy(&row.hosts, value),
+                _ => Secrecy::Plain,
             }
         });
-        for (row, is_secret) in rows.iter_mut().zip(verdicts) {
-            if is_secret {
+        let is_secret = secrecies.contains(&Secrecy::Secret);
+        let mut has_guessed = false;
+        for (row, secrecy) in rows.iter_mut().zip(secrecies) {
+            if is_secret && row.value_with(|_| true).is_some() {
                 row.hide();
+            } else if secrecy == Secrecy::Unknown && row.value_with(is_distinctive).is_some() {
+                row.hide();
+                has_guessed = true;
             }
         }
+        has_guessed
     }
 }
 
@@ -54,41 +70,109 @@ impl Row {
             *value = Value::NULL.marked(Marks::SENSITIVE);
         }
     }
+
+    /// Returns its value if that has such a string.
+    fn value_with(&self, fits: fn(&str) -> bool) -> Option<&Value> {
+        self.state.value().filter(|it| has_leaf(it, &|leaf| leaf.as_str().is_some_and(fits)))
+    }
 }
 
 impl Fleet {
-    fn makes_secret(&self, hosts: &[HostId], key: &str, value: &Value) -> bool {
-        let code = &self.place(hosts[0]).0.site.code;
-        let mut readers = readers_of(code, key);
-        let takers = Takers::of(code);
-        readers.retain(|reader| takers.may_conceal(reader));
-        if readers.is_empty() {
-            return false;
-        }
-        // The others can read its variable only once it has been evaluated.
-        let mut classes = Vec::from_iter(owner_of(code, key));
-        for reader in readers {
-            classes.extend(reader.place.name.as_deref().filter(|name| code.class(name).is_some()));
-        }
-        // The first host that reads the key speaks for all.
-        for host in spread(hosts) {
-            if let Ok(catalog) = self.catalog_with_classes(*host, &classes)
-                && catalog.found_keys().contains(&Key::new(key))
-            {
-                return has_leaf(value, &|leaf| catalog.secret_inputs.has_leaf(leaf));
+    fn secrecy(&self, hosts: &[HostId], key: &str, value: &Value) -> Secrecy {
+        let mut has_failed = false;
+        let mut reading = None;
+        for &host in spread(hosts) {
+            match self.catalog_for_secrets(host, &[]) {
+                Some(catalog) if catalog.makes_secret(key, value) => return Secrecy::Secret,
+                Some(catalog) if catalog.reads(key) => {
+                    reading = Some((host, catalog.catalog.classes));
+                    break;
+                }
+                Some(_) => {}
+                None => has_failed = true,
             }
         }
-        has_leaf(value, &|leaf| leaf.as_str().is_some_and(is_distinctive))
+        if has_failed && reading.is_none() {
+            return Secrecy::Unknown;
+        }
+
+        let code = &self.place(hosts[0]).0.site.code;
+        let suspects = suspects_of(code, key);
+        // The others can read its variable only once it has been evaluated.
+        let mut classes = Vec::from_iter(owner_of(code, key));
+        for suspect in &suspects {
+            classes.extend(suspect.place.name.as_deref().filter(|it| suspect.may_define_class(it)));
+        }
+        if let Some((_, own)) = &reading {
+            classes.retain(|class| own.iter().all(|it| it.name != *class));
+        }
+        if classes.is_empty() && (reading.is_some() || suspects.is_empty()) {
+            return Secrecy::Plain;
+        }
+        match self.catalog_for_secrets(reading.map_or(hosts[0], |(host, _)| host), &classes) {
+            Some(catalog) if catalog.makes_secret(key, value) => Secrecy::Secret,
+            Some(catalog) if catalog.reads(key) => Secrecy::Plain,
+            _ if suspects.is_empty() => Secrecy::Plain,
+            _ => Secrecy::Unknown,
+        }
+    }
+}
+
+impl HostCatalog {
+    fn reads(&self, key: &str) -> bool {
+        self.found_keys().contains(&Key::new(key))
+    }
+
+    /// A token may have put the value into another key.
+    fn makes_secret(&self, key: &str, value: &Value) -> bool {
+        let inputs = &self.secret_inputs;
+        let is_inside =
+            |text: &str| is_distinctive(text) && inputs.texts().any(|it| it.contains(text));
+        inputs.has_key(key) || has_leaf(value, &|leaf| leaf.as_str().is_some_and(is_inside))
+    }
+}
+
+impl CodeFile {
+    fn may_define_class(&self, name: &str) -> bool {
+        !self.errors.is_empty() || self.found.classes.iter().any(|it| it.name == name)
     }
 }
 
 impl LayeredFleet {
-    fn makes_secret(&self, host: HostId, value: &Value) -> bool {
-        self.stacks().is_none()
-            && self
-                .compile(host)
-                .is_ok_and(|it| has_leaf(value, &|leaf| it.secret_inputs().has_leaf(leaf)))
+    fn secrecy(&self, hosts: &[HostId], value: &Value) -> Secrecy {
+        let makes_secret = |host: HostId| {
+            if self.stacks().is_some() {
+                return Some(goes_into(value, &self.secrets_of_stack(host)?));
+            }
+            let compiled = self.compile(host).ok()?;
+            Some(has_leaf(value, &|leaf| compiled.secret_inputs().has_leaf(leaf)))
+        };
+        let answers: Vec<_> = spread(hosts).filter_map(|host| makes_secret(*host)).collect();
+        if answers.is_empty() {
+            Secrecy::Unknown
+        } else if answers.contains(&true) {
+            Secrecy::Secret
+        } else {
+            Secrecy::Plain
+        }
     }
+}
+
+/// Whether one of some secrets may be made of a leaf of the value.
+pub(crate) fn goes_into(value: &Value, secrets: &Value) -> bool {
+    let mut concealed = Concealed::default();
+    concealed.add(secrets, |_| false);
+    !concealed.sources([(Some(""), value)].into_iter(), |origin| origin, |_| false).is_empty()
+}
+
+/// Lists the readers of a key that may make it secret.
+fn suspects_of<'c>(code: &'c LazyCode, key: &str) -> Vec<&'c CodeFile> {
+    let mut readers = readers_of(code, key);
+    if !readers.is_empty() {
+        let takers = Takers::of(code);
+        readers.retain(|reader| takers.may_conceal(reader));
+    }
+    readers
 }
 
 /// Returns the class that has a key as a parameter.
@@ -97,14 +181,19 @@ fn owner_of<'k>(code: &Code, key: &'k str) -> Option<&'k str> {
 }
 
 /// Lists the files that get a key: as a parameter, as the variable of another class, from a lookup, or in a template.
-fn readers_of<'c>(code: &'c Code, key: &str) -> Vec<&'c CodeFile> {
+fn readers_of<'c>(code: &'c LazyCode, key: &str) -> Vec<&'c CodeFile> {
     let class = owner_of(code, key);
     let is_class = |name: &str| class.is_some_and(|it| it == name.trim_start_matches("::"));
     let calls: Vec<_> = code.lookups(key).into_iter().filter(|(_, is_exact)| *is_exact).collect();
+    let is_named_in = |file: &CodeFile| {
+        let bytes = code.tree().files().read(&file.place.path, u64::MAX).ok().flatten();
+        bytes.is_some_and(|it| memchr::memmem::find(&it, key.as_bytes()).is_some())
+    };
     let mut readers = Vec::new();
     for file in &code.files {
         let found = &file.found;
-        let is_reader = found.variables.iter().any(|name| name == key)
+        let is_reader = !file.errors.is_empty() && is_named_in(file)
+            || found.variables.iter().any(|name| name == key)
             || found.lookups.iter().any(|own| calls.iter().any(|(call, _)| call.span == own.span))
             || found.classes.iter().any(|it| is_class(&it.name))
             || found.classes.iter().any(|it| it.inherits.as_deref().is_some_and(is_class));

@@ -18,6 +18,9 @@ pub(crate) fn suggests_secret(text: &str) -> bool {
 
 /// Returns the code of a default or an assignment, or a placeholder if its name or its text suggests a secret.
 pub fn shown_code<'c>(name: &str, code: &'c str) -> &'c str {
+    if matches!(code, "true" | "false" | "undef" | "null" | "''" | "\"\"" | "[]" | "{}") {
+        return code;
+    }
     let may_be_secret = suggests_secret(name) || suggests_secret(code) || content::is_secret(code);
     if may_be_secret { SENSITIVE } else { code }
 }

@@ -261,6 +261,13 @@ impl SecretInputs {
         }
     }
 
+    /// Whether an input is the value of a root key, or a part of that.
+    pub(super) fn has_key(&self, key: &str) -> bool {
+        let root = place_of(key, &Path::ROOT);
+        let mut rests = self.places.iter().filter_map(|place| place.strip_prefix(&root));
+        rests.any(|rest| rest.is_empty() || rest.starts_with('.'))
+    }
+
     /// `path` has the names from a root key on, joined with dots.
     pub(super) fn has_place(&self, path: &str) -> bool {
         let place = place_of(path, &Path::ROOT);

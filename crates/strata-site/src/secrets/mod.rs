@@ -24,7 +24,7 @@ mod bundles;
 pub(crate) mod comments;
 pub mod content;
 mod copies;
-mod evaluated;
+pub(crate) mod evaluated;
 mod excerpts;
 mod filter;
 mod guess;

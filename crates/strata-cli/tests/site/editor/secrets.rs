@@ -169,3 +169,62 @@ END"
     assert_hidden(&output);
     assert!(output.contains("Agents.example.com"), "a plain value is hidden");
 }
+
+/// Hovers over a parameter of a class that every host has.
+#[track_caller]
+fn hover_with(other_class: &str, node_block: &str) -> String {
+    let scratch = Scratch::new();
+    scratch.run(&format!(
+        r#"rm -r ./*; mkdir -p data/nodes manifests modules/app/manifests
+        echo '{{version: 5, hierarchy: [{{name: N, path: "nodes/%{{trusted.certname}}.yaml"}}, {{name: C, path: common.yaml}}]}}' >hiera.yaml
+        echo 'app::code: {SECRET}-common' >data/common.yaml
+        echo 'app::code: {SECRET}-own' >data/nodes/web1.yaml
+        echo 'class app ($code) {{ $line = "code=${{code}}" }}' >modules/app/manifests/init.pp
+        cat >modules/app/manifests/other.pp <<'END'
+class app::other {{ {other_class} }}
+END
+        cat >manifests/site.pp <<'END'
+node default {{ {node_block} include app, app::other }}
+END"#
+    ));
+    let mut editor = Editor::start(&scratch);
+    let file = "modules/app/manifests/init.pp";
+    let place = editor.text(file).replace("$code", "$co‸de");
+    editor.at("hover", file, &place).to_string()
+}
+
+#[test]
+fn on_any_way_that_a_catalog_follows() {
+    let unlogged =
+        |content: &str| format!("file {{ '/a': content => {content}, show_diff => false }}");
+    let plain = "file { '/a': content => $app::code }";
+    for (other_class, node_block) in [
+        (&*unlogged("$app::line"), ""),
+        (&unlogged("getvar('app::code')"), ""),
+        (r#"notify { a: message => "postgres://app:${app::code}@db" }"#, ""),
+        (plain, "File { show_diff => false }"),
+        (plain, "File <| |> { show_diff => false }"),
+    ] {
+        let hover = hover_with(other_class, node_block);
+        assert!(hover.contains("(sensitive)") && !hover.contains(SECRET), "{other_class}: {hover}");
+    }
+    let hover = hover_with(&format!("{} $half =", unlogged("$app::line")), "");
+    assert!(hover.contains("(may be a secret)") && !hover.contains(SECRET), "{hover}");
+    assert!(hover_with(plain, "").contains(SECRET));
+}
+
+#[test]
+fn on_any_way_that_a_stack_follows() {
+    for sink in [
+        "output \"a\" {\n  value = { pin = var.plain.pin }\n  sensitive = true\n}",
+        "locals {\n  line = \"pin=${var.plain.pin}\"\n  marked = sensitive(local.line)\n}",
+    ] {
+        let scratch = site("stacks");
+        scratch
+            .run(&format!(r#"echo 'plain = {{ pin = "{SECRET}-Live" }}' >>shop/env/live.tfvars"#));
+        let mut editor = Editor::start(&scratch);
+        let code = format!("variable \"plain\" {{}}\nlocals {{\n  copy = var.plain\n}}\n{sink}\n");
+        editor.set("shop/new.tf", &code);
+        assert_hidden(&sweep(editor, &["shop/new.tf"]));
+    }
+}
