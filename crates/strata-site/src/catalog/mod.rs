@@ -119,6 +119,9 @@ impl Fleet {
         classes: &[&str],
     ) -> Option<HostCatalog> {
         let run: Run<'_> = &|environment, target| {
+            if classes.is_empty() {
+                return environment.compile_with_replays(target);
+            }
             let more = classes.iter().map(|class| (Key::new(class), Value::NULL));
             let own = target.classes.iter().map(|entry| (entry.key, entry.value.clone()));
             target.classes = more.chain(own).collect();

@@ -20,6 +20,7 @@ use strata_hiera::{Facts, LookupKey, Store, Tree};
 
 use crate::question::Question;
 use crate::samples::{System, TypicalHost};
+use crate::secrets::evaluated::DataUses;
 use crate::select::host_name;
 use crate::{Builder, HostId, Site};
 pub use calls::{Call, merging_call};
@@ -63,6 +64,7 @@ pub struct Fleet {
     pub(crate) trials: OnceLock<Box<Self>>,
     /// It is empty unless this is such a twin.
     pub(crate) typical_hosts: Arc<[TypicalHost]>,
+    pub(crate) data_uses: DataUses,
 }
 
 /// The hosts that read one tree, usually those of one environment. Its site numbers them from 0.
@@ -209,6 +211,7 @@ impl Fleet {
             twin: OnceLock::new(),
             trials: OnceLock::new(),
             typical_hosts: Arc::default(),
+            data_uses: DataUses::default(),
         }
     }
 }

@@ -12,13 +12,15 @@
 //! `show_diff` in `keys::file`. That makes `agent` a *suspect*, which a host is then evaluated with.
 
 use std::ptr;
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use hashbrown::{HashMap, HashSet};
+use strata_puppet::catalog::Class;
 use strata_value::{Key, Marks, Value};
 
 use super::marks::has_leaf;
 use super::unevaluated::conceals;
-use super::{Concealed, is_distinctive};
+use super::{Concealed, SecretInputs, is_distinctive};
 use crate::catalog::HostCatalog;
 use crate::code::{Code, CodeFile, LazyCode};
 use crate::data_file::words;
@@ -33,6 +35,19 @@ enum Secrecy {
     Unknown,
     Secret,
 }
+
+/// What the catalog of a host does with its data.
+struct DataUse {
+    keys: Vec<Key>,
+    classes: Vec<Class>,
+    secret_inputs: SecretInputs,
+}
+
+/// Those of the hosts so far.
+#[derive(Default)]
+pub(crate) struct DataUses(Mutex<HashMap<HostId, Slot>>);
+
+type Slot = Arc<OnceLock<Option<Arc<DataUse>>>>;
 
 impl dyn AnyFleet + '_ {
     /// Hides the values of a root key if the code makes a string in any of them secret.
@@ -82,10 +97,10 @@ impl Fleet {
         let mut has_failed = false;
         let mut reading = None;
         for &host in spread(hosts) {
-            match self.catalog_for_secrets(host, &[]) {
-                Some(catalog) if catalog.makes_secret(key, value) => return Secrecy::Secret,
-                Some(catalog) if catalog.reads(key) => {
-                    reading = Some((host, catalog.catalog.classes));
+            match self.data_use(host) {
+                Some(used) if used.makes_secret(key, value) => return Secrecy::Secret,
+                Some(used) if used.reads(key) => {
+                    reading = Some((host, used));
                     break;
                 }
                 Some(_) => {}
@@ -103,24 +118,39 @@ impl Fleet {
         for suspect in &suspects {
             classes.extend(suspect.place.name.as_deref().filter(|it| suspect.may_define_class(it)));
         }
-        if let Some((_, own)) = &reading {
-            classes.retain(|class| own.iter().all(|it| it.name != *class));
+        if let Some((_, used)) = &reading {
+            classes.retain(|class| used.classes.iter().all(|it| it.name != *class));
         }
         if classes.is_empty() && (reading.is_some() || suspects.is_empty()) {
             return Secrecy::Plain;
         }
-        match self.catalog_for_secrets(reading.map_or(hosts[0], |(host, _)| host), &classes) {
-            Some(catalog) if catalog.makes_secret(key, value) => Secrecy::Secret,
-            Some(catalog) if catalog.reads(key) => Secrecy::Plain,
+        let host = reading.map_or(hosts[0], |(host, _)| host);
+        match self.catalog_for_secrets(host, &classes).map(DataUse::of) {
+            Some(used) if used.makes_secret(key, value) => Secrecy::Secret,
+            Some(used) if used.reads(key) => Secrecy::Plain,
             _ if suspects.is_empty() => Secrecy::Plain,
             _ => Secrecy::Unknown,
         }
     }
+
+    /// Evaluates a host only once. Returns `None` if it fails.
+    fn data_use(&self, host: HostId) -> Option<Arc<DataUse>> {
+        let mut all = self.data_uses.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let slot = Arc::clone(all.entry(host).or_default());
+        drop(all);
+        slot.get_or_init(|| Some(Arc::new(DataUse::of(self.catalog_for_secrets(host, &[])?))))
+            .clone()
+    }
 }
 
-impl HostCatalog {
+impl DataUse {
+    fn of(host: HostCatalog) -> Self {
+        let keys = host.found_keys().to_vec();
+        Self { keys, classes: host.catalog.classes, secret_inputs: host.secret_inputs }
+    }
+
     fn reads(&self, key: &str) -> bool {
-        self.found_keys().contains(&Key::new(key))
+        self.keys.contains(&Key::new(key))
     }
 
     /// A token may have put the value into another key.
