@@ -232,6 +232,20 @@ inBrowser("a resource leads to its key, and shows in a comparison", {}, async (p
   await shows(page, "main", "manifests/site.pp:1");
 });
 
+inBrowser("a pending page outlasts a failed request", { errors: /ERR_FAILED/ }, async (page, site, open) => {
+  site.edit("data/common.yaml", "profile::web::port:", "web_state: running\nprofile::web::port:");
+  let requests = 0;
+  await page.route("**/compare/revisions", async (route) => {
+    requests += 1;
+    if (requests === 2) return route.abort();
+    const response = await route.fetch();
+    const pending = (await response.text()).replace(/(<main[^>]*>).*<\/main>/s, "$1<p data-pending></p></main>");
+    await route.fulfill(requests === 1 ? { response, body: pending } : { response });
+  });
+  await open("/compare/revisions");
+  await shows(page, "main", "web_state");
+});
+
 async function search(page, text) {
   await press(page, "/");
   await page.keyboard.insertText(text);

@@ -49,8 +49,20 @@ async function load() {
   for (const id of ["frame", "revision"]) morph(document.getElementById(id), page.getElementById(id));
   document.title = page.title;
   document.body.dataset.version = page.body.dataset.version;
-  if ($("[data-pending]")) load();
+  loadResult();
   return before !== $("main").textContent;
+}
+
+let isWaiting = false;
+
+/** Asks until no part is pending. A request may fail, and a busy server sends no page. */
+async function loadResult() {
+  if (isWaiting) return;
+  isWaiting = true;
+  while ($("[data-pending]")) {
+    if (!(await load().catch(() => false))) await sleep(250);
+  }
+  isWaiting = false;
 }
 
 // Following changes
@@ -229,5 +241,5 @@ $("#help").addEventListener("click", () => $("dialog").showModal());
 
 const current = $("aside [aria-current]");
 if (current && current.offsetTop > $("aside").clientHeight - 100) $("aside").scrollTop = current.offsetTop - $("aside").clientHeight / 2;
-if ($("[data-pending]")) load();
+loadResult();
 follow();
