@@ -9,8 +9,10 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-cargo build --profile dist --quiet -p strata-cli -p strata-bench --bin strata --bin manifest
+cargo build --profile dist --quiet -p strata-bench --bin manifest
+[ -n "${STRATA_PROGRAM:-}" ] || cargo build --profile dist --quiet -p strata-cli
 target=$(realpath "${CARGO_TARGET_DIR:-target}/dist")
+strata=$(realpath "${STRATA_PROGRAM:-$target/strata}")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -30,7 +32,7 @@ timed() {
 asked() {
     local name=$1 hosts=$2 status=$3 pattern=$4 actual=0
     shift 4
-    /usr/bin/time -q -f "${name}_$hosts wall_s %e peak_kib %M" "$target/strata" -C "$work/project" "$@" \
+    /usr/bin/time -q -f "${name}_$hosts wall_s %e peak_kib %M" "$strata" -C "$work/project" "$@" \
         > "$work/answer" || actual=$?
     if [ "$actual" != "$status" ] || ! grep -q "$pattern" "$work/answer"; then
         cat "$work/answer" >&2
@@ -57,10 +59,10 @@ for hosts; do
     "$target/manifest" "$work/fleet" "$work/project"
     project=("$work/project" --hosts "$work/fleet/facts"
         --data-hierarchy "$work/project/data/hierarchy.yaml")
-    timed validate "$hosts" "$target/strata" validate "${project[@]}"
-    timed compile "$hosts" "$target/strata" compile "${project[@]}" --out-dir "$work/bundles"
+    timed validate "$hosts" "$strata" validate "${project[@]}"
+    timed compile "$hosts" "$strata" compile "${project[@]}" --out-dir "$work/bundles"
     [ "$(find "$work/bundles" -name '*.bundle' | wc -l)" = "$hosts" ]
-    find "$work/bundles" -name '*00.*.bundle' -exec "$target/strata" bundle verify {} \; > "$work/digests"
+    find "$work/bundles" -name '*00.*.bundle' -exec "$strata" bundle verify {} \; > "$work/digests"
     echo "bundles_$hosts mib $(du -sm --apparent-size "$work/bundles" | cut -f1)"
     ask_as_site "$hosts"
     rm -rf "$work/fleet" "$work/project" "$work/bundles"
@@ -72,7 +74,7 @@ example=(examples/webstack --facts examples/webstack/facts/web1.json
 best=1000000000
 for _ in $(seq 50); do
     start=$(date +%s%N)
-    "$target/strata" validate "${example[@]}"
+    "$strata" validate "${example[@]}"
     took=$(($(date +%s%N) - start))
     best=$((took < best ? took : best))
 done

@@ -16,8 +16,10 @@ need puppet 'install it with `apt-get install puppet-agent` (version 7 or 8)'
 need ruby 'install the Ruby that Puppet runs on, `apt-get install ruby`'
 ruby -rpuppet -e 1 2>/dev/null || { echo "puppet.sh: ruby cannot find Puppet's library" >&2; exit 4; }
 
-(cd "$root" && cargo build --quiet --profile dist -p strata-cli -p strata-bench --bins)
+(cd "$root" && cargo build --quiet --profile dist -p strata-bench --bins)
+[ -n "${STRATA_PROGRAM:-}" ] || (cd "$root" && cargo build --quiet --profile dist -p strata-cli)
 bin=${CARGO_TARGET_DIR:-$root/target}/dist
+strata=${STRATA_PROGRAM:-$bin/strata}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 get() { sed -n "s/^$2 //p" "$work/$1"; }
@@ -38,7 +40,7 @@ key=profile15::part0015::map
 node=node00000.example.net
 ruby "$here/ruby/processes.rb" \
     puppet "puppet lookup $key --render-as json --node $node --facts $work/facts.json --confdir $work/conf --vardir $work/var --environmentpath $work/environments" \
-    strata "$bin/strata lookup $key --format json --node $node --facts $work/facts.json --config $work/site/hiera.yaml" \
+    strata "$strata lookup $key --format json --node $node --facts $work/facts.json --config $work/site/hiera.yaml" \
     >"$work/processes"
 p=$(get processes puppet_ms) s=$(get processes strata_ms)
 row "one key, whole process, wall ms" "$p" "$s" "$(ratio "$p" "$s")"
