@@ -105,7 +105,7 @@ def main(strata, change, *options):
 
         expected, slow = tool('oracle_diff.py', old, new, new / 'facts', '--strata', strata)
         expected = json.loads(expected)
-        found, fast = run(strata, 'diff', '--format', 'json', cwd=new, statuses=[4 if expected['changed'] else 0])
+        found, fast = run(strata, 'diff', '--data-only', '--format', 'json', cwd=new, statuses=[4 if expected['changed'] else 0])
         check_diff(json.loads(found), expected)
 
         if change == 'merge-options':
