@@ -47,7 +47,7 @@ run() {
     if [ "$1" = puppet ]; then
         # Without facts and reports, which favors Puppet. Facter would also query cloud metadata.
         puppet apply site.pp --no-report --{conf,code,var,log,run,ssl,public}dir="$work/puppet" \
-            --facts_terminus=memory "${@:2}"
+            --no-manage_internal_file_permissions --facts_terminus=memory "${@:2}"
     else
         "$strata" apply "$1" --root root
     fi >log 2>&1 || fail "$1: $(cat log)"

@@ -39,7 +39,7 @@ ruby -rjson -e 'puts JSON.generate(JSON.parse(STDIN.gets)["facts"])' \
 key=profile15::part0015::map
 node=node00000.example.net
 ruby "$here/ruby/processes.rb" \
-    puppet "puppet lookup $key --render-as json --node $node --facts $work/facts.json --confdir $work/conf --vardir $work/var --environmentpath $work/environments" \
+    puppet "puppet lookup $key --render-as json --node $node --facts $work/facts.json --confdir $work/conf --vardir $work/var --logdir $work/var --rundir $work/var --ssldir $work/var/ssl --publicdir $work/var --no-manage_internal_file_permissions --environmentpath $work/environments" \
     strata "$strata lookup $key --format json --node $node --facts $work/facts.json --config $work/site/hiera.yaml" \
     >"$work/processes"
 p=$(get processes puppet_ms) s=$(get processes strata_ms)
