@@ -2,7 +2,7 @@
 //!
 //! An [`Analysis`] has the texts of the open files, and one [`Workspace`](strata_workspace::Workspace) for each site
 //! that they belong to. The workspace has all rules about names, values and secrets. This crate finds the name at
-//! an offset, asks about it, and words the answer. [`symbols`] and [`format`] need only the text.
+//! an offset, asks about it, and words the answer. [`symbols`] and [`format()`] need only the text.
 //!
 //! ```
 //! use strata_ide::Analysis;
