@@ -34,6 +34,8 @@ mod environment;
 mod error;
 mod eval;
 mod flows;
+#[doc(hidden)]
+pub mod follow;
 mod functions;
 mod host;
 mod lexer;

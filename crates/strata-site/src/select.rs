@@ -279,7 +279,7 @@ fn not_a_condition(stage: Stage, length: usize) -> ExprError {
 }
 
 /// Takes a few hosts from all over a list, because those with one role have similar names.
-pub(crate) fn spread<T>(hosts: &[T]) -> impl Iterator<Item = &T> {
+fn spread<T>(hosts: &[T]) -> impl Iterator<Item = &T> {
     const MAX_HOSTS: usize = 8;
     hosts.iter().step_by(hosts.len().div_ceil(MAX_HOSTS).max(1))
 }

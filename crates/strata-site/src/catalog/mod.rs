@@ -46,7 +46,7 @@ use sample::{Doubts, Indexed};
 use secrets::mark_secrets;
 pub use strata_puppet::catalog::{Catalog, Content, Resource, forms};
 pub use templates::Rendering;
-pub(crate) use unlogged::{Unlogged, is_content};
+pub(crate) use unlogged::{Unlogged, is_content, is_fragment, is_password};
 pub use variables::{Source, Variable, main_manifest};
 
 /// The catalog of one host, with what is needed to show it.
@@ -110,29 +110,17 @@ impl Fleet {
         self.evaluate(host, &|environment, target| Some(environment.explain(target)))
     }
 
-    /// Evaluates a host as if its node classifier also gave it some classes. It is only good for finding the secret inputs.
+    /// Evaluates a host only to find its secret inputs.
     ///
     /// Returns `None` if it fails, or has left out code with a syntax error.
-    pub(crate) fn catalog_for_secrets(
-        &self,
-        host: HostId,
-        classes: &[&str],
-    ) -> Option<HostCatalog> {
-        let run: Run<'_> = &|environment, target| {
-            if classes.is_empty() {
-                return environment.compile_with_replays(target);
-            }
-            let more = classes.iter().map(|class| (Key::new(class), Value::NULL));
-            let own = target.classes.iter().map(|entry| (entry.key, entry.value.clone()));
-            target.classes = more.chain(own).collect();
-            Some(environment.compile(target))
-        };
+    pub(crate) fn secret_inputs_of(&self, host: HostId) -> Option<SecretInputs> {
+        let run: Run<'_> = &|environment, target| environment.compile_with_replays(target);
         let (result, _) =
             self.evaluate_once(host, run, Doubts::Ignored, SecretInputs::default()).ok()?;
         let Catalog { tolerated_errors, possible_errors, .. } = &result.catalog;
         let is_whole =
             tolerated_errors.iter().chain(possible_errors).all(|it| it.code != "puppet-syntax");
-        is_whole.then_some(result)
+        is_whole.then_some(result.secret_inputs)
     }
 
     /// Like [`Self::typical_catalog`], explained, and with the first error as a [`State::Failed`].

@@ -191,7 +191,7 @@ impl Place {
     }
 
     /// Returns the directory and the name of the definition that Puppet loads from this file.
-    pub(super) fn home(&self) -> Option<(&str, &str)> {
+    pub(crate) fn home(&self) -> Option<(&str, &str)> {
         Some((self.directory, self.name.as_deref()?))
     }
 

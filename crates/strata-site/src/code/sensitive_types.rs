@@ -30,7 +30,7 @@ impl LazyCode {
         type_names(text).any(|name| self.is_sensitive_type(name))
     }
 
-    pub(super) fn is_sensitive_type(&self, name: &str) -> bool {
+    pub(crate) fn is_sensitive_type(&self, name: &str) -> bool {
         if !name.contains(':') && self.aliases_of_environment().is_empty() {
             return name.eq_ignore_ascii_case(SENSITIVE);
         }

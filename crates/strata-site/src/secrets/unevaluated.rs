@@ -15,7 +15,7 @@ use crate::{Fleet, Site};
 /// Code with one of these words may keep its values and files out of logs.
 const CONCEALING: [&str; 3] = ["Sensitive", "show_diff", "sensitive"];
 
-pub(super) fn conceals(code: &str) -> bool {
+fn conceals(code: &str) -> bool {
     CONCEALING.iter().any(|word| code.contains(word))
 }
 
@@ -173,19 +173,23 @@ fn variables_taken_from<'c>(code: &'c str, manifest: &str) -> Vec<&'c str> {
 
 /// Whether code sets `show_diff` in a resource default or a collector for files.
 fn hides_all_files(code: &str) -> bool {
-    code.match_indices("File").any(|(at, word)| {
-        let after = code[at + word.len()..].trim_start();
-        if !after.starts_with(['{', '<']) {
-            return false;
-        }
-        // A string in the block may have braces, but they come in pairs.
-        let mut depth = 0_usize;
-        let end = after.find(|c| {
-            depth = depth.saturating_add_signed(isize::from(c == '{') - isize::from(c == '}'));
-            c == '}' && depth == 0
-        });
-        after[..end.unwrap_or(after.len())].contains("show_diff")
-    })
+    code.match_indices("File")
+        .any(|(at, word)| starts_block_with_show_diff(&code[at + word.len()..]))
+}
+
+/// Takes the code after the name of a type.
+pub(super) fn starts_block_with_show_diff(code: &str) -> bool {
+    let code = code.trim_start();
+    if !code.starts_with(['{', '<']) {
+        return false;
+    }
+    // A string in the block may have braces, but they come in pairs.
+    let mut depth = 0_usize;
+    let end = code.find(|c| {
+        depth = depth.saturating_add_signed(isize::from(c == '{') - isize::from(c == '}'));
+        c == '}' && depth == 0
+    });
+    code[..end.unwrap_or(code.len())].contains("show_diff")
 }
 
 /// In a manifest that conceals something, any variable, default or call may lead there, and any content may be that of a

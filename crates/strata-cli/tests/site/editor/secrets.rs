@@ -170,47 +170,187 @@ END"
     assert!(output.contains("Agents.example.com"), "a plain value is hidden");
 }
 
-/// Hovers over a parameter of a class that every host has.
-#[track_caller]
-fn hover_with(other_class: &str, node_block: &str) -> String {
+/// The data and the files that the cases of [`hover_with`] use.
+const FILES: &str = r#"
+    mkdir -p data/nodes manifests modules/app
+    echo '{version: 5, hierarchy: [{name: N, path: "nodes/%{trusted.certname}.yaml"}, {name: C, path: common.yaml}]}' >hiera.yaml
+    for host in $(seq -f web%g 11) zdb; do echo "host: $host" >data/nodes/$host.yaml; done
+    cat >>data/common.yaml <<'END'
+host: other
+app::copy: *code
+app::token: "%{lookup('app::code')}"
+app::users: { ann: { password: *code } }
+END
+    cd modules/app
+    mkdir -p manifests templates functions lib/puppet/functions
+    echo 'class app ($code, $copy, $token, $users) { $line = "code=${code}" }' >manifests/init.pp
+    echo 'class app::heir inherits app { $own = $code }' >manifests/heir.pp
+    echo 'define app::conf ($text, $show_diff = true) { file { $title: content => $text, show_diff => $show_diff } }' >manifests/conf.pp
+    echo '<%= @local %>' >templates/local.erb
+    echo '<%= scope["app::code"] %>' >templates/named.erb
+    echo 'url = postgres://app:<%= $login %>@db' >templates/url.epp
+    echo 'function app::account($hash) { user { ann: password => $hash } }' >functions/account.pp
+    echo 'function app::fetch() { lookup("app::code") }' >functions/fetch.pp
+    cat >lib/puppet/functions/wrap.rb <<'END'
+Puppet::Functions.create_function(:wrap) do
+  def wrap(text)
+    Puppet::Pops::Types::PSensitiveType::Sensitive.new(text)
+  end
+end
+END
+    cd ../..
+"#;
+
+/// Hovers over `app::code`, which twelve named hosts and any other one read. Only `zdb` runs `code`.
+///
+/// Also returns the catalog of that host.
+fn hover_with(value: &str, code: &str) -> (String, String) {
     let scratch = Scratch::new();
     scratch.run(&format!(
-        r#"rm -r ./*; mkdir -p data/nodes manifests modules/app/manifests
-        echo '{{version: 5, hierarchy: [{{name: N, path: "nodes/%{{trusted.certname}}.yaml"}}, {{name: C, path: common.yaml}}]}}' >hiera.yaml
-        echo 'app::code: {SECRET}-common' >data/common.yaml
-        echo 'app::code: {SECRET}-own' >data/nodes/web1.yaml
-        echo 'class app ($code) {{ $line = "code=${{code}}" }}' >modules/app/manifests/init.pp
+        r"rm -r ./*; mkdir data; echo 'app::code: &code {value}' >data/common.yaml
+        {FILES}
         cat >modules/app/manifests/other.pp <<'END'
-class app::other {{ {other_class} }}
+class app::other {{ if lookup('host') == 'zdb' {{ {code} }} }}
 END
-        cat >manifests/site.pp <<'END'
-node default {{ {node_block} include app, app::other }}
-END"#
+        echo 'node default {{ include app, app::other }}' >manifests/site.pp"
     ));
     let mut editor = Editor::start(&scratch);
     let file = "modules/app/manifests/init.pp";
     let place = editor.text(file).replace("$code", "$co‸de");
-    editor.at("hover", file, &place).to_string()
+    let hover = editor.at("hover", file, &place).to_string();
+    assert!(hover.contains("all 13 sample hosts"), "{code}: {hover}");
+    (
+        hover,
+        String::from_utf8(scratch.output("strata catalog --node zdb 'Class[App]'").stdout).unwrap(),
+    )
+}
+
+/// The catalog says which cases have a secret. The hover must agree with it.
+#[track_caller]
+fn assert_shown(is_shown: bool, value: &str, cases: &[&str]) {
+    let mut wrong = Vec::new();
+    for code in cases {
+        let (hover, catalog) = hover_with(value, code);
+        let parameter = catalog.lines().find(|it| it.trim_start().starts_with("code "));
+        if parameter.is_none_or(|it| it.contains(value) != is_shown) {
+            wrong.push(format!("the catalog of {code}: {catalog}"));
+        } else if hover.contains(value) != is_shown {
+            wrong.push(format!("the hover of {code}: {hover}"));
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+/// Each of these takes the value unchanged, so that it makes a number secret too.
+const PASSING_ON: [&str; 12] = [
+    "user { ann: password => $app::code }",
+    "user { ann: password => $app::copy }",
+    "user { ann: * => { password => getvar('app::code') } }",
+    "user { ann: password => app::fetch() }",
+    "include app::heir user { ann: password => $app::heir::own }",
+    "app::account($app::code)",
+    "create_resources('user', $app::users)",
+    "[$app::code].each |$it| { app::conf { '/a': text => $it, show_diff => false } }",
+    "$key = ['app', 'code'].join('::') user { ann: password => lookup($key) }",
+    "file { default: show_diff => false; '/a': content => $app::code }",
+    "user { ann: } User['ann'] { password => $app::code }",
+    "ensure_resource('user', 'ann', { password => pick($app::code, 1) })",
+];
+
+#[test]
+fn that_only_the_last_host_makes_secret() {
+    assert_shown(false, "hunter2-Live", &PASSING_ON);
 }
 
 #[test]
-fn on_any_way_that_a_catalog_follows() {
-    let unlogged =
-        |content: &str| format!("file {{ '/a': content => {content}, show_diff => false }}");
-    let plain = "file { '/a': content => $app::code }";
-    for (other_class, node_block) in [
-        (&*unlogged("$app::line"), ""),
-        (&unlogged("getvar('app::code')"), ""),
-        (r#"notify { a: message => "postgres://app:${app::code}@db" }"#, ""),
-        (plain, "File { show_diff => false }"),
-        (plain, "File <| |> { show_diff => false }"),
+fn that_are_numbers() {
+    assert_shown(false, "48151623", &PASSING_ON);
+}
+
+#[test]
+fn inside_a_longer_string() {
+    let cases = [
+        "file { '/a': content => $app::line, show_diff => false }",
+        "$local = $app::code file { '/a': content => template('app/local.erb'), show_diff => false }",
+        r#"file { '/a': content => template("${module_name}/named.erb"), show_diff => false }"#,
+        "file { '/a': content => inline_epp('a <%= $app::code %>'), show_diff => false }",
+        "file { '/a': content => epp('app/url.epp', { login => $app::code }) }",
+        r#"notify { a: message => "postgres://app:${app::code}@db" }"#,
+        "notify { a: message => wrap($app::line) }",
+    ];
+    assert_shown(false, "hunter2-Live", &cases);
+}
+
+#[test]
+fn whose_diff_another_statement_turns_off() {
+    let cases = [
+        "File { show_diff => false } app::conf { '/a': text => 'a' } file { '/b': content => $app::code }",
+        "file { '/a': content => $app::code } File <| |> { show_diff => false }",
+        "file { '/a': content => $app::code } File['/a'] { show_diff => false }",
+        "App::Conf { show_diff => false } app::conf { '/a': text => $app::code }",
+        "$quiet = { 'show_diff' => false } file { '/a': content => $app::code, * => $quiet }",
+        "concat { '/a': show_diff => false } concat::fragment { a: target => '/a', content => $app::code }",
+    ];
+    assert_shown(false, "hunter2-Live", &cases);
+}
+
+#[test]
+fn a_value_beside_a_secret_stays_visible() {
+    let cases = [
+        "file { '/a': content => $app::code }",
+        "app::conf { '/a': text => $app::line }",
+        "file { '/a': content => 'a', owner => $app::code, show_diff => false }",
+        "service { a: * => { start => $app::code, logonpassword => 'x' } }",
+        "if $app::code { user { ann: password => 'x' } }",
+        "$other = $app::code $local = 'a' file { '/a': content => template('app/local.erb'), show_diff => false }",
+        "file { '/a': content => $app::code } File <| title == '/b' |> { show_diff => false }",
+        r#"notify { a: message => "postgres://app:x@${app::code}" }"#,
+    ];
+    assert_shown(true, "www.Example.com", &cases);
+    assert_shown(true, "8443", &["file { '/a': content => $app::line, show_diff => false }"]);
+}
+
+#[test]
+fn that_a_token_passes_on() {
+    let (hover, _) = hover_with("hunter2-Live", "user { ann: password => $app::token }");
+    assert!(hover.contains("(sensitive)") && !hover.contains(SECRET), "{hover}");
+}
+
+#[test]
+fn that_no_catalog_can_tell() {
+    for code in [
+        "app::conf '/a': text => $app::code, show_diff => false }",
+        "file { '/a': content => $app::code } File <| |> { show_diff => false } fail('broken')",
     ] {
-        let hover = hover_with(other_class, node_block);
-        assert!(hover.contains("(sensitive)") && !hover.contains(SECRET), "{other_class}: {hover}");
+        let (hover, _) = hover_with("hunter2-Live", code);
+        assert!(hover.contains("(may be a secret)") && !hover.contains(SECRET), "{code}: {hover}");
     }
-    let hover = hover_with(&format!("{} $half =", unlogged("$app::line")), "");
-    assert!(hover.contains("(may be a secret)") && !hover.contains(SECRET), "{hover}");
-    assert!(hover_with(plain, "").contains(SECRET));
+}
+
+#[test]
+fn that_only_one_host_of_a_layered_project_makes_secret() {
+    for (value, ty) in [("hunter2-Live", "string"), ("48151623", "number")] {
+        let scratch = Scratch::new();
+        scratch.run(&format!(
+            r#"rm -r ./*; mkdir facts layers
+            for host in $(seq -f web%g 11) zdb; do echo "name: $host" >facts/$host.yaml; done
+            printf '[site]\ndata-hierarchy = "layers/hierarchy.yaml"\nfacts = "facts"\n' >strata.toml
+            echo 'layers: [{{path: all.yaml}}]' >layers/hierarchy.yaml
+            echo 'code: {value}' >layers/all.yaml
+            cat >main.hcl <<'END'
+variable "code" {{ type = {ty} }}
+locals {{ text = var.code }}
+resource "file" "a" {{
+  count   = facts.name == "zdb" ? 1 : 0
+  path    = "/a"
+  content = "${{sensitive([local.text][0])}}\n"
+}}
+END"#
+        ));
+        assert!(!scratch.run("strata catalog --node zdb").contains(value));
+        let hover = Editor::start(&scratch).at("hover", "main.hcl", "var.co‸de").to_string();
+        assert!(hover.contains("(sensitive)") && !hover.contains(value), "{hover}");
+    }
 }
 
 #[test]
