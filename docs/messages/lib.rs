@@ -3,6 +3,8 @@
 //! The Markdown files beside this one are both the manual and the output of `strata explain`.
 //! `build.rs` turns each into a constant.
 
+mod examples;
+
 include!(concat!(env!("OUT_DIR"), "/families.rs"));
 
 /// Returns all pages, family by family.
@@ -34,7 +36,8 @@ pub struct Page {
 }
 
 impl Page {
-    /// Renders the page with indented examples, which also read well in a terminal.
+    /// Renders the page with indented examples, which also read well in a terminal. It adds the file name and the command
+    /// that an example leaves out.
     pub fn markdown(&self) -> String {
         let Self { code, title, text, .. } = self;
         let mut page = format!("# {code}\n\n{title}\n\n{text}\n");
@@ -42,7 +45,7 @@ impl Page {
         for (heading, example) in [(first, self.wrong), ("Right", self.right)] {
             if !example.is_empty() {
                 page.extend(["\n", heading, ":\n\n"]);
-                for line in example.lines() {
+                for line in examples::completed(code, example).lines() {
                     page.extend(["    ", line, "\n"]);
                 }
             }
