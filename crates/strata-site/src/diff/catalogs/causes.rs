@@ -109,6 +109,18 @@ impl<'k> Causes<'k> {
         })
     }
 
+    /// Takes a resource that is on both sides. Code or facts may have changed it, and then not the key that declares its class.
+    pub(super) fn of_kept_resource(
+        &self,
+        catalog: &HostCatalog,
+        resource: &Resource,
+    ) -> Option<&'k str> {
+        if self.is_all {
+            return self.of_resource(catalog, resource);
+        }
+        self.of_value(catalog, &Value::NULL.at(resource.guard))
+    }
+
     /// Guesses that a parameter is the cause, if it is the only candidate.
     fn of_parameters(&self, catalog: &HostCatalog, resource: &Resource) -> Option<&'k str> {
         let mut keys =

@@ -418,7 +418,7 @@ impl<'p> HostPair<'p> {
         let of_value = |side: usize| self.causes.of_value(self.catalogs[side], values[side]?);
         of_value(NEW)
             .or_else(|| of_value(OLD))
-            .or_else(|| self.causes.of_resource(self.catalogs[NEW], resources[NEW]))
+            .or_else(|| self.causes.of_kept_resource(self.catalogs[NEW], resources[NEW]))
     }
 
     fn place(&self, side: usize, span: Span) -> Place {
