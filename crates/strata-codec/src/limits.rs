@@ -48,7 +48,7 @@ impl Budget {
                 format!("the file has {size} bytes, but the limit is {}", limits.bytes),
             )
             .at(source.span(0..0), "")
-            .hint("split the file, or raise the limit")
+            .hint("split the file")
             .into());
         }
         Ok(Self { limits: *limits, nodes: 0 })
@@ -81,7 +81,7 @@ impl Budget {
         )
         .at(source.span(at..at), "the limit is reached here")
         .note("each use of an alias, merge key or substitution counts in full")
-        .hint("use fewer aliases, split the file, or raise the limit")
+        .hint("use fewer aliases, or split the file")
         .into()
     }
 
@@ -106,6 +106,6 @@ pub(crate) fn too_deep(limit: u32, at: usize, source: Source<'_>) -> ReadError {
         format!("collections are nested more than {limit} levels deep"),
     )
     .at(source.span(at..at), "one level too many")
-    .hint("flatten the data, or raise the limit")
+    .hint("flatten the data")
     .into()
 }

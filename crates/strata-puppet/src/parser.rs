@@ -178,7 +178,11 @@ impl<'a> Parser<'a> {
 
     /// Every loop that wraps its own result calls this.
     fn check_height(&self, expr: &Expr<'_>) -> Result<()> {
-        if expr.height > MAX_HEIGHT { Err(Error::too_deep(self.start())) } else { Ok(()) }
+        if expr.height <= MAX_HEIGHT {
+            return Ok(());
+        }
+        let message = format!("the expression chains or nests more than {MAX_HEIGHT} operations");
+        Err(Error::limit(self.start()..self.start(), message).hint("move parts of it to variables"))
     }
 
     fn error(&self, message: impl Into<String>) -> Error {

@@ -162,7 +162,11 @@ impl Structure<'_, '_, '_> {
         let name = block.block_type();
         let labels: Vec<String> = block.labels().map(|label| label.value().into_owned()).collect();
         if labels.len() > MAX_LABELS {
-            return self.errors.push(too_deep(block.def_range(), self.file));
+            let message = format!("the block has more than {MAX_LABELS} labels");
+            let error = Diagnostic::error("limit-depth", message);
+            return self
+                .errors
+                .push(error.at(self.file.span(block.def_range()), "").hint("use fewer labels"));
         }
         let inner = labels.iter().fold(place.block(name), |inner, label| inner.labeled(label));
         let mut value = block.body().map_or(Value::NULL, |body| self.body(body, inner));
