@@ -102,6 +102,11 @@ impl Repair {
         let is_in_name = |c: char| c.is_alphanumeric() || matches!(c, '_' | '-' | ':');
         self.set_aside.split(|c| !is_in_name(c)).any(|word| word.trim_end_matches(':') == name)
     }
+
+    /// Whether a part that was set aside reads a name of HCL, such as `var.port`.
+    pub(crate) fn has_reference(&self, root: &str, name: &str) -> bool {
+        self.set_aside.contains(&format!("{root}.{name}")) && self.has_word(name)
+    }
 }
 
 fn culprit(text: &str, offset: usize, syntax: Syntax) -> Option<Range<usize>> {

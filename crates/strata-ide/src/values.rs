@@ -21,8 +21,14 @@ const VALUE_COLUMNS: usize = 48;
 /// What a line says instead of a value.
 #[derive(Clone, Copy)]
 pub(crate) struct Placeholders<'p> {
-    pub missing: &'p str,
-    pub hidden: &'p str,
+    missing: &'p str,
+    hidden: &'p str,
+}
+
+impl<'p> Placeholders<'p> {
+    pub(crate) const fn new(missing: &'p str, is_guess: bool) -> Self {
+        Self { missing, hidden: if is_guess { "(may be a secret)" } else { SENSITIVE } }
+    }
 }
 
 /// Looks up a root key for all hosts. `missing` words the result of those that have no value.
@@ -32,11 +38,16 @@ pub(crate) fn of_key(
     key: &str,
     missing: &str,
 ) -> Vec<String> {
+    let (rows, is_guess) = judged_rows(fleet, key);
+    table(request, fleet, key, &rows, Placeholders::new(missing, is_guess))
+}
+
+/// Hides what code makes secret in the rows that a table has room for. Also returns whether that is a guess.
+pub(crate) fn judged_rows(fleet: &dyn AnyFleet, key: &str) -> (Vec<Row>, bool) {
     let mut rows = rows_of(fleet, key);
     let shown = rows.len().min(MAX_LINES);
     let is_guess = fleet.hide_made_secrets(key, &mut rows[..shown]);
-    let hidden = if is_guess { "(may be a secret)" } else { SENSITIVE };
-    table(request, fleet, key, &rows, Placeholders { missing, hidden })
+    (rows, is_guess)
 }
 
 pub(crate) fn rows_of(fleet: &dyn AnyFleet, key: &str) -> Vec<Row> {

@@ -48,6 +48,7 @@ mod workspace;
 pub use changes::Change;
 pub use checkout::Checkout;
 pub use hosts::new_host::NewHost;
+pub use made_secret::SecretUses;
 pub use options::{Options, Select, TreeOptions};
 pub use project::{LockUpdate, ModuleLocker, compile, only_for_hiera};
 pub use repository::{Repository, real};

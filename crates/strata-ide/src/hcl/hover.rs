@@ -4,10 +4,12 @@ use std::sync::{Arc, LazyLock};
 
 use strata_eval::Functions;
 use strata_files::{Files, Memory};
-use strata_site::Row;
+use strata_puppet::follow::Share;
 use strata_site::records::SENSITIVE;
 use strata_site::secrets::shown_code;
+use strata_site::{AnyFleet, Row};
 use strata_value::secret_content;
+use strata_workspace::SecretUses;
 
 use super::Subject;
 use super::file::{Declaration, HclFile};
@@ -16,8 +18,6 @@ use crate::kind::FileKind;
 use crate::request::{Request, excerpt};
 use crate::values::Placeholders;
 use crate::{Hover, values};
-
-const PLACEHOLDERS: Placeholders<'_> = Placeholders { missing: "(not set)", hidden: SENSITIVE };
 
 /// A machine without files, for the descriptions of Terraform's functions.
 struct NoHost(Memory);
@@ -80,35 +80,47 @@ impl Modules<'_> {
         let documentation = file.string_of(declaration, "description");
         let documentation =
             documentation.filter(|it| !secret_content::is_secret(it)).unwrap_or_default();
-        let project = self.request.project();
-        let is_secret =
-            project.is_some_and(|it| it.is_made_secret(&target.directory, &target.address));
+        let uses = self.secret_uses(target);
         let lines = match target.address.split_once('.')? {
-            ("var", name) => variable(file, declaration, name, is_secret),
+            ("var", name) => variable(file, declaration, name, &uses),
             // Its expression may hold a secret that only evaluation can tell.
             _ => target.address.clone(),
         };
         Some(Hover {
             declaration: excerpt(&lines),
             documentation: documentation.trim().to_owned(),
-            values: self.values(target, is_secret).unwrap_or_default(),
+            values: self.values(target, &uses).unwrap_or_default(),
             ..Hover::default()
         })
     }
 
-    fn values(&self, target: &Target, is_secret: bool) -> Option<Vec<String>> {
+    fn secret_uses(&self, target: &Target) -> SecretUses {
+        let Some(project) = self.request.project() else { return SecretUses::default() };
+        let mut uses = project.secret_uses(&target.directory, &target.address);
+        // A half-typed line is missing from the code that was searched.
+        for repair in &self.request.repairs {
+            let reads =
+                |name: &String| ["var", "local"].iter().any(|it| repair.has_reference(it, name));
+            if repair.has_word("sensitive") || uses.carriers.iter().any(reads) {
+                uses.guess = Share::Whole;
+            }
+        }
+        uses
+    }
+
+    fn values(&self, target: &Target, uses: &SecretUses) -> Option<Vec<String>> {
         let request = self.request;
         let (kind, name) =
             target.address.split_once('.').filter(|(it, _)| ["var", "local"].contains(it))?;
         if kind == "var"
             && let Some(fleet) = self.fleet_of_root(&target.directory)
         {
-            if is_secret {
-                let mut rows = values::rows_of(&*fleet, name);
-                rows.iter_mut().for_each(Row::hide);
-                return Some(values::table(request, &*fleet, name, &rows, PLACEHOLDERS));
-            }
-            return Some(values::of_key(request, &*fleet, name, PLACEHOLDERS.missing));
+            let (rows, is_guess) = if uses.is_secret {
+                (values::rows_of(&*fleet, name), false)
+            } else {
+                values::judged_rows(&*fleet, name)
+            };
+            return Some(self.table(&*fleet, name, rows, uses, is_guess));
         }
         if !request.repairs.is_empty() {
             return Some(vec!["(unknown while an open file has a syntax error)".to_owned()]);
@@ -116,27 +128,49 @@ impl Modules<'_> {
         let workspace = request.project()?;
         let fleet = workspace.fleet_around(target.directory.as_ref()).ok()?;
         let names = workspace.settings().secret_names();
-        let Some(mut rows) =
-            fleet.layered()?.rows_in_module(&target.directory, &target.address, names)
+        let Some(rows) = fleet.layered()?.rows_in_module(&target.directory, &target.address, names)
         else {
             return Some(vec![
                 "(too many hosts differ; `strata catalog --explain` shows one)".to_owned(),
             ]);
         };
-        if is_secret {
-            rows.iter_mut().for_each(Row::hide);
+        Some(self.table(&*fleet, name, rows, uses, false))
+    }
+
+    fn table(
+        &self,
+        fleet: &dyn AnyFleet,
+        name: &str,
+        mut rows: Vec<Row>,
+        uses: &SecretUses,
+        mut is_guess: bool,
+    ) -> Vec<String> {
+        for row in &mut rows {
+            if uses.is_secret {
+                row.hide();
+            } else {
+                is_guess |= row.hide_on_guess(uses.guess);
+            }
         }
-        Some(values::table(request, &*fleet, name, &rows, PLACEHOLDERS))
+        values::table(self.request, fleet, name, &rows, Placeholders::new("(not set)", is_guess))
     }
 }
 
-fn variable(file: &HclFile, declaration: &Declaration, name: &str, is_secret: bool) -> String {
+fn variable(file: &HclFile, declaration: &Declaration, name: &str, uses: &SecretUses) -> String {
+    let hides = |code: &str| {
+        let is_guessed = match uses.guess {
+            Share::None => false,
+            Share::Part => code.contains('"'),
+            Share::Whole => !matches!(code, "true" | "false" | "null"),
+        };
+        uses.is_secret || is_guessed || shown_code(name, code) == SENSITIVE
+    };
     let value = |name| declaration.value_of(name).map(|range| file.text_of(range));
     let mut text = format!("var.{name}");
     if let Some(ty) = value("type") {
         // `optional(string, "…")` has a default too.
         let has_default = ty.contains("optional(") && ty.contains('"');
-        let is_hidden = has_default && (is_secret || shown_code(name, ty) == SENSITIVE);
+        let is_hidden = has_default && hides(ty);
         match ty.split_once('{').filter(|_| is_hidden) {
             Some((start, _)) => {
                 text.extend([": ", start, "{…}", &")".repeat(start.matches('(').count())]);
@@ -145,7 +179,7 @@ fn variable(file: &HclFile, declaration: &Declaration, name: &str, is_secret: bo
         }
     }
     if let Some(default) = value("default") {
-        text.extend([" = ", if is_secret { SENSITIVE } else { shown_code(name, default) }]);
+        text.extend([" = ", if hides(default) { SENSITIVE } else { default }]);
     }
     text
 }

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::ops::Deref;
 use std::sync::{Arc, OnceLock};
 
-use strata_diagnostics::SourceFile;
 use strata_files::{FileError, Files};
 use strata_hiera::{Store, Tree};
 use strata_puppet::{Environment, Language, ParsedFile, ParsedFiles, Part};
@@ -12,7 +11,7 @@ use strata_puppet::{Environment, Language, ParsedFile, ParsedFiles, Part};
 use super::layout::Layout;
 use super::sensitive::SensitiveKeys;
 use super::sensitive_types::SensitiveTypes;
-use super::{Code, CodeEdit, CodeFile};
+use super::{Code, CodeEdit};
 
 /// Code that is read on first use. Clones share it.
 #[derive(Clone)]
@@ -164,12 +163,6 @@ impl LazyCode {
             }
         }
         texts
-    }
-
-    /// Returns the text of a file, also if it has an error or no known language.
-    pub(crate) fn source_of(&self, file: &CodeFile) -> Option<Arc<SourceFile>> {
-        let read = || Some(Arc::clone(self.file(&file.place.path, u64::MAX).ok()??.source()));
-        file.source.clone().or_else(read)
     }
 
     pub(crate) fn layout(&self) -> &Layout {

@@ -16,6 +16,7 @@ mod sensitive_types;
 pub(crate) mod settings;
 mod unseen;
 mod uses;
+mod word_search;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use strata_diagnostics::Diagnostics;
+use hashbrown::HashSet;
 use strata_eval::Scope;
 use strata_terraform::{Module, placeholder, replace_unknown};
 use strata_value::{Key, Map, Value};
@@ -18,6 +18,13 @@ use crate::{HostId, Row, State, parallel};
 /// The most catalogs to evaluate for one question.
 const MAX_EVALUATIONS: usize = 200;
 
+struct Evaluation {
+    /// One for each instance of the module. `None` stands for an error, whose message may quote any input.
+    results: Vec<Option<Value>>,
+    /// All that the host conceals.
+    secrets: Value,
+}
+
 impl LayeredFleet {
     /// Evaluates `var.NAME` or `local.NAME` in the module whose directory has this [identity](strata_files::Files::identity).
     ///
@@ -29,8 +36,18 @@ impl LayeredFleet {
             return None;
         }
         let is_wanted = |directory: &str| self.files.identity(directory) == identity;
-        let states = parallel::map_deep(&groups, |hosts| {
-            self.states_in_module(hosts[0], &is_wanted, address, names)
+        let evaluations = parallel::map_deep(&groups, |hosts| {
+            self.evaluate_in_module(hosts[0], &is_wanted, address)
+        });
+        // What one host conceals is a secret for the others too.
+        let mut seen = HashSet::new();
+        let leaves = evaluations.iter().flat_map(|it| it.secrets.leaves()).map(|(_, leaf)| leaf);
+        let secrets: Vec<_> =
+            leaves.filter(|it| seen.insert((it.origin(), *it))).cloned().collect();
+        let secrets = Value::list(secrets);
+        let evaluated: Vec<_> = groups.iter().zip(&evaluations).collect();
+        let states = parallel::map_deep(&evaluated, |(hosts, evaluation)| {
+            self.states_of(hosts[0], &evaluation.results, &secrets, names)
         });
         let mut rows: Vec<Row> = Vec::new();
         for (hosts, states) in groups.iter().zip(states) {
@@ -56,17 +73,14 @@ impl LayeredFleet {
         self.stacks()?.evaluate(&self.hosts[host as usize], secrets_of).ok()
     }
 
-    fn states_in_module(
+    fn evaluate_in_module(
         &self,
         host: HostId,
         is_wanted: &dyn Fn(&str) -> bool,
         address: &str,
-        names: &Names,
-    ) -> Vec<State> {
-        let variables = self.result(host).iter().flatten();
-        let mut inputs: Vec<_> = variables.map(|it| (it.key, it.value.clone())).collect();
+    ) -> Evaluation {
         let mut secrets = Value::NULL;
-        let results: Vec<Result<Value, Diagnostics>> = if let Some(stacks) = self.stacks() {
+        let results = if let Some(stacks) = self.stacks() {
             let facts = &self.hosts[host as usize];
             // A stack that does not load is not known to call the module.
             let all = stacks.evaluate(facts, |module, scope| {
@@ -78,24 +92,41 @@ impl LayeredFleet {
             });
             let known =
                 |value| replace_unknown(&value, &mut |_, _| Value::string(placeholder(&[])));
-            all.unwrap_or_default().into_iter().map(|it| it.map(known)).collect()
+            all.unwrap_or_default().into_iter().map(|it| it.ok().map(known)).collect()
         } else {
-            let Ok(compiled) = self.compile(host) else { return vec![State::Unknown] };
+            let Ok(compiled) = self.compile(host) else {
+                return Evaluation { results: vec![None], secrets };
+            };
             secrets = Value::list(compiled.inspection.concealed());
-            compiled.inspection.values_in(is_wanted, address).into_iter().cloned().map(Ok).collect()
+            compiled
+                .inspection
+                .values_in(is_wanted, address)
+                .into_iter()
+                .cloned()
+                .map(Some)
+                .collect()
         };
-        inputs.push((Key::new(""), hidden_if(true, &secrets)));
+        Evaluation { results, secrets }
+    }
+
+    fn states_of(
+        &self,
+        host: HostId,
+        results: &[Option<Value>],
+        secrets: &Value,
+        names: &Names,
+    ) -> Vec<State> {
+        let variables = self.result(host).iter().flatten();
+        let mut inputs: Vec<_> = variables.map(|it| (it.key, it.value.clone())).collect();
+        inputs.push((Key::new(""), hidden_if(true, secrets)));
         let inputs = Map::from_iter(inputs);
-        let state = |result: Result<Value, Diagnostics>| match result {
-            Ok(value) => {
-                let value = names.without_texts_of(&inputs, &content::mark(&of_hcl(&value)));
-                let is_secret = self.has_unmarked_secrets(host) || goes_into(&value, &secrets);
-                State::Value(hidden_if(is_secret, &value))
-            }
-            // Its message may quote any input.
-            Err(_) => State::Unknown,
+        let state = |result: &Option<Value>| {
+            let Some(value) = result else { return State::Unknown };
+            let value = names.without_texts_of(&inputs, &content::mark(&of_hcl(value)));
+            let is_secret = self.has_unmarked_secrets(host) || goes_into(&value, secrets);
+            State::Value(hidden_if(is_secret, &value))
         };
-        results.into_iter().map(state).collect()
+        results.iter().map(state).collect()
     }
 }
 

@@ -13,7 +13,7 @@ use strata_value::{Marks, Value};
 use super::marks::has_leaf;
 use super::reach::Reach;
 use super::texts::may_be_password;
-use super::{Concealed, SecretInputs, is_distinctive, scalar_text};
+use super::{Concealed, SecretInputs, is_distinctive};
 use crate::hosts::by_columns;
 use crate::layered::LayeredFleet;
 use crate::{AnyFleet, Fleet, HostId, Row, State, parallel};
@@ -39,9 +39,9 @@ impl dyn AnyFleet + '_ {
     /// Returns whether it has hidden one that may be no secret.
     #[doc(hidden)]
     pub fn hide_made_secrets(&self, key: &str, rows: &mut [Row]) -> bool {
-        let has_scalar = |value: &Value| has_leaf(value, &|leaf| scalar_text(leaf).is_some());
-        let mut rows: Vec<_> =
-            rows.iter_mut().filter(|row| row.state.value().is_some_and(has_scalar)).collect();
+        let can_be_secret =
+            |row: &&mut Row| row.state.value().is_some_and(|it| may_be_secret(it, Share::Whole));
+        let mut rows: Vec<_> = rows.iter_mut().filter(can_be_secret).collect();
         let cases: Vec<_> =
             rows.iter().filter_map(|row| Some((row.state.value()?, &row.hosts[..]))).collect();
         let secrecies = match (self.hiera(), self.layered()) {
@@ -71,6 +71,17 @@ impl Row {
             *value = Value::NULL.marked(Marks::SENSITIVE);
         }
     }
+
+    /// Hides its value if that may be a secret, given how much of it may go into one. Returns whether it has.
+    #[doc(hidden)]
+    pub fn hide_on_guess(&mut self, share: Share) -> bool {
+        let is_plain = |value: &&Value| value.marks().is_empty();
+        let hides = self.state.value().filter(is_plain).is_some_and(|it| may_be_secret(it, share));
+        if hides {
+            self.hide();
+        }
+        hides
+    }
 }
 
 impl Fleet {
@@ -86,7 +97,7 @@ impl Fleet {
         if reach.concealed == Share::Whole {
             return Secrecy::Secret;
         }
-        if (reach.concealed == Share::Part || reach.is_lost) && has_string(value, is_distinctive) {
+        if may_be_secret(value, reach.concealed.max(reach.lost)) {
             return Secrecy::Unknown;
         }
         let needs_catalogs = match reach.concealed.max(reach.possibly) {
@@ -156,6 +167,17 @@ impl LayeredFleet {
         }
         let compiled = self.compile(host).ok()?;
         Some(has_leaf(value, &|leaf| compiled.secret_inputs().has_leaf(leaf)))
+    }
+}
+
+/// Whether a value may be a secret if so much of it goes into one. Most parts of a longer string are harmless.
+fn may_be_secret(value: &Value, share: Share) -> bool {
+    match share {
+        Share::None => false,
+        Share::Part => has_string(value, is_distinctive),
+        Share::Whole => has_leaf(value, &|leaf| {
+            !leaf.is_null() && leaf.as_bool().is_none() && leaf.as_str() != Some("")
+        }),
     }
 }
 

@@ -24,7 +24,6 @@ mod bundles;
 pub(crate) mod comments;
 pub mod content;
 mod copies;
-mod diff_settings;
 pub(crate) mod evaluated;
 mod excerpts;
 mod filter;

@@ -47,6 +47,12 @@ pub struct Names {
 }
 
 impl Names {
+    /// Whether the values under a name are secrets.
+    #[doc(hidden)]
+    pub fn is_secret(&self, name: &str) -> bool {
+        self.verdict(name, name) == Some(true)
+    }
+
     /// Says whether the values under a name are secrets. `None` leaves that to the names above it.
     pub(super) fn verdict(&self, name: &str, path: &str) -> Option<bool> {
         let (namespace, own_name) = name.rsplit_once("::").unwrap_or(("", name));
@@ -71,7 +77,7 @@ impl Names {
     /// Whether a text assigns to a secret name, as in `DB_PASSWORD=orchid`, `"token": "tulip"` or `--secret rose`.
     pub(super) fn is_assigned_in(&self, text: &str) -> bool {
         let is_in_name = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '-');
-        let is_secret = |name: &str| self.verdict(name, name) == Some(true);
+        let is_secret = |name: &str| self.is_secret(name);
         let ends_with_secret = |(at, _): (usize, &str)| {
             let before = text[..at].trim_end().trim_end_matches(['"', '\'']);
             before.rsplit(|c| !is_in_name(c)).next().is_some_and(is_secret)

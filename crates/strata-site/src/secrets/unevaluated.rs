@@ -15,7 +15,7 @@ use crate::{Fleet, Site};
 /// Code with one of these words may keep its values and files out of logs.
 const CONCEALING: [&str; 3] = ["Sensitive", "show_diff", "sensitive"];
 
-fn conceals(code: &str) -> bool {
+pub(super) fn conceals(code: &str) -> bool {
     CONCEALING.iter().any(|word| code.contains(word))
 }
 

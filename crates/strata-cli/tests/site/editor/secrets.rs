@@ -186,6 +186,10 @@ END
     echo 'class app ($code, $copy, $token, $users) { $line = "code=${code}" }' >manifests/init.pp
     echo 'class app::heir inherits app { $own = $code }' >manifests/heir.pp
     echo 'define app::conf ($text, $show_diff = true) { file { $title: content => $text, show_diff => $show_diff } }' >manifests/conf.pp
+    echo 'define app::quiet ($value, $show_diff = false) { }' >manifests/quiet.pp
+    echo 'define app::login { user { ann: password => $name } }' >manifests/login.pp
+    echo '<% %w[code].each do |it| %>a <%= scope["app::#{it}"] %><% end %>' >templates/computed.erb
+    echo 'a <%= Sensitive($text).unwrap %>' >templates/wrap.epp
     echo '<%= @local %>' >templates/local.erb
     echo '<%= scope["app::code"] %>' >templates/named.erb
     echo 'url = postgres://app:<%= $login %>@db' >templates/url.epp
@@ -242,7 +246,10 @@ fn assert_shown(is_shown: bool, value: &str, cases: &[&str]) {
 }
 
 /// Each of these takes the value unchanged, so that it makes a number secret too.
-const PASSING_ON: [&str; 12] = [
+const PASSING_ON: [&str; 15] = [
+    "user { ann: password => getparam(Class['app'], 'code') }",
+    "notify { a: message => $app::code } user { ann: password => Notify['a']['message'] }",
+    "app::quiet { a: value => $app::code }",
     "user { ann: password => $app::code }",
     "user { ann: password => $app::copy }",
     "user { ann: * => { password => getvar('app::code') } }",
@@ -277,6 +284,21 @@ fn inside_a_longer_string() {
         "file { '/a': content => epp('app/url.epp', { login => $app::code }) }",
         r#"notify { a: message => "postgres://app:${app::code}@db" }"#,
         "notify { a: message => wrap($app::line) }",
+        "notify { a: message => epp('app/wrap.epp', { text => $app::code }) }",
+        "file { '/a': content => template('app/computed.erb'), show_diff => false }",
+        "app::login { $app::code: }",
+    ];
+    assert_shown(false, "hunter2-Live", &cases);
+}
+
+#[test]
+fn in_a_url_that_is_built_in_steps() {
+    let cases = [
+        r#"$api = 'https://api' notify { a: message => "${api}/join?token=${app::code}" }"#,
+        r#"$login = "app:${app::code}" notify { a: message => "mysql://${login}@db" }"#,
+        r#"$login = ":${app::code}@" notify { a: message => "redis://${login}db" }"#,
+        "notify { a: message => join(['mysql://app:', $app::code, '@db']) }",
+        "$form = 'mysql://app:%s@db' notify { a: message => sprintf($form, $app::code) }",
     ];
     assert_shown(false, "hunter2-Live", &cases);
 }
@@ -318,12 +340,18 @@ fn that_a_token_passes_on() {
 
 #[test]
 fn that_no_catalog_can_tell() {
-    for code in [
-        "app::conf '/a': text => $app::code, show_diff => false }",
-        "file { '/a': content => $app::code } File <| |> { show_diff => false } fail('broken')",
-    ] {
-        let (hover, _) = hover_with("hunter2-Live", code);
-        assert!(hover.contains("(may be a secret)") && !hover.contains(SECRET), "{code}: {hover}");
+    for value in ["hunter2-Live", "48151623"] {
+        for code in [
+            "app::conf '/a': text => $app::code, show_diff => false }",
+            "user { ann: password => $app::code + }",
+            "file { '/a': content => $app::code } File <| |> { show_diff => false } fail('broken')",
+        ] {
+            let (hover, _) = hover_with(value, code);
+            let is_hidden = hover.contains("(may be a secret)") || hover.contains("(sensitive)");
+            assert!(is_hidden && !hover.contains(value), "{code}: {hover}");
+        }
+        let (hover, _) = hover_with(value, "notify { a: message => $app::code }\n$half =");
+        assert!(hover.contains(value), "{hover}");
     }
 }
 
@@ -340,6 +368,7 @@ fn that_only_one_host_of_a_layered_project_makes_secret() {
             cat >main.hcl <<'END'
 variable "code" {{ type = {ty} }}
 locals {{ text = var.code }}
+locals {{ copy = [var.code] }}
 resource "file" "a" {{
   count   = facts.name == "zdb" ? 1 : 0
   path    = "/a"
@@ -348,8 +377,31 @@ resource "file" "a" {{
 END"#
         ));
         assert!(!scratch.run("strata catalog --node zdb").contains(value));
-        let hover = Editor::start(&scratch).at("hover", "main.hcl", "var.co‸de").to_string();
-        assert!(hover.contains("(sensitive)") && !hover.contains(value), "{hover}");
+        let mut editor = Editor::start(&scratch);
+        for place in ["var.co‸de", "co‸py ="] {
+            let hover = editor.hover("main.hcl", place);
+            assert!(hover.contains("(sensitive)") && !hover.contains(value), "{hover}");
+        }
+    }
+}
+
+#[test]
+fn that_no_plan_can_tell() {
+    for sink in [
+        "output \"a\" {\n  value = \"${a_b.c.host}:${var.plain}\"\n  sensitive = true\n}",
+        "resource \"a_b\" \"d\" {\n  password = trimspace(var.plain)\n}",
+        "locals {\n  url = \"mysql://app:${var.plain}@db\"\n}",
+        "output \"a\" {\n  value = trimspace(var.plain\n  sensitive = true\n}",
+    ] {
+        let scratch = site("stacks");
+        scratch.run(&format!(r#"echo 'plain = "{SECRET}-Live"' >>shop/env/live.tfvars"#));
+        let mut editor = Editor::start(&scratch);
+        editor.set(
+            "shop/new.tf",
+            &format!("variable \"plain\" {{}}\nresource \"a_b\" \"c\" {{}}\n{sink}\n"),
+        );
+        let hover = editor.hover("shop/new.tf", "\"pla‸in\"");
+        assert!(hover.contains("(may be a secret)") && !hover.contains(SECRET), "{sink}: {hover}");
     }
 }
 

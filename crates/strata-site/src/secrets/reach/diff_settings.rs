@@ -1,48 +1,83 @@
 //! Tells from the text of a site whether something other than its own statement may turn off the diff of a resource.
 
-use memchr::memmem::Finder;
 use strata_puppet::follow::ShowDiff;
+use strata_puppet::loading::module_of;
 
-use super::unevaluated::starts_block_with_show_diff;
 use crate::Site;
 use crate::catalog::is_fragment;
-use crate::code::CodeFile;
+use crate::code::{CodeFile, LazyCode};
+use crate::data_file::words;
+use crate::secrets::unevaluated::starts_block_with_show_diff;
 
 const SHOW_DIFF: &str = "show_diff";
 
 pub(super) struct DiffSettings<'s> {
+    code: &'s LazyCode,
     /// The manifests that may set `show_diff` to something other than `true`, with their texts.
     setters: Vec<(&'s CodeFile, &'s str)>,
     is_set_in_data: bool,
 }
 
 impl<'s> DiffSettings<'s> {
-    /// `texts` has those of all files of the code.
-    pub(super) fn of(site: &'s Site, texts: &[&'s str]) -> Self {
+    pub(super) fn of(site: &'s Site) -> Self {
         let is_set_in_data = site.hierarchy.files.iter().any(|it| turns_off(it.text.text()));
-        let finder = Finder::new(SHOW_DIFF);
         let mut setters = Vec::new();
-        for (file, text) in site.code.read().files.iter().zip(texts) {
-            if finder.find(text.as_bytes()).is_some() && (is_set_in_data || turns_off(text)) {
-                setters.push((&**file, *text));
+        for position in site.code.files_naming(SHOW_DIFF, |_, _| true) {
+            let text = site.code.text_at(position);
+            if is_set_in_data || turns_off(text) {
+                setters.push((&*site.code.files[position], text));
             }
         }
-        Self { setters, is_set_in_data }
+        Self { code: &site.code, setters, is_set_in_data }
     }
 
-    /// Asks for a resource of a type in lower case, given what its statement in a file says.
-    pub(super) fn may_be_off(&self, file: &CodeFile, ty: &str, own: ShowDiff) -> bool {
+    /// Whether a class or a defined type has a `show_diff` that may be off although no declaration says so.
+    pub(super) fn is_parameter_of(&self, name: &str) -> bool {
+        let files = self.setters.iter().map(|(file, _)| &file.found);
+        let mut definitions = files.flat_map(|it| it.classes.iter().chain(&it.defined_types));
+        definitions.any(|it| it.name == name && it.parameters.iter().any(|it| it.name == SHOW_DIFF))
+    }
+
+    /// Asks for a resource of a type in lower case, given what its statement in the file at a position says.
+    pub(super) fn may_be_off(&self, position: usize, ty: &str, own: ShowDiff) -> bool {
         let is_passed = own == ShowDiff::Passed;
         if own >= ShowDiff::Computed || is_passed && self.is_set_in_data {
             return true;
         }
-        self.setters.iter().any(|(setter, text)| {
-            let may_pass = setter.place.path == file.place.path
-                || file.place.name.as_ref().is_some_and(|name| text.contains(name));
-            let may_assemble = ["concat", "Concat", "datacat"].iter().any(|it| text.contains(it));
-            is_passed && may_pass || is_fragment(ty) && may_assemble || sets_from_outside(text, ty)
+        let file = (&*self.code.files[position], self.code.text_at(position));
+        self.setters.iter().any(|&(setter, text)| {
+            let scope = scope_of_setting(text, ty);
+            let may_assemble = is_fragment(ty)
+                && ["concat", "Concat", "datacat"].iter().any(|it| text.contains(it));
+            let may_pass = is_passed
+                && (setter.place.path == file.0.place.path
+                    || file.0.place.name.as_ref().is_some_and(|name| text.contains(name)));
+            let may_be_by_title = scope == Some(Scope::Titles) || may_assemble;
+            may_pass
+                || scope == Some(Scope::All)
+                || may_be_by_title && may_share_titles((setter, text), file)
         })
     }
+}
+
+/// The resources of a type that a statement changes.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Scope {
+    /// An override.
+    Titles,
+    /// A resource default or a collector.
+    All,
+}
+
+/// Whether two files may mean the same resource: one names the module of the other, or both have the same path.
+fn may_share_titles(first: (&CodeFile, &str), second: (&CodeFile, &str)) -> bool {
+    let knows = |(own, text): (&CodeFile, &str), other: &CodeFile| {
+        other.place.module().is_none_or(|module| {
+            own.place.module() == Some(module) || words(text).any(|it| module_of(it) == module)
+        })
+    };
+    let mut paths = first.1.split(['\'', '"']).filter(|it| it.len() > 1 && it.starts_with('/'));
+    knows(first, second.0) || knows(second, first.0) || paths.any(|it| second.1.contains(it))
 }
 
 /// Recognizes an attribute, a default of a parameter, and an entry of a hash or of the data.
@@ -56,12 +91,29 @@ fn turns_off(text: &str) -> bool {
     })
 }
 
-/// Whether code has `show_diff` in a resource default, a collector or an override for a type.
-fn sets_from_outside(code: &str, ty: &str) -> bool {
-    code.to_ascii_lowercase().match_indices(ty).any(|(at, _)| {
+/// Finds the widest statement that sets `show_diff` for a type from outside.
+fn scope_of_setting(code: &str, ty: &str) -> Option<Scope> {
+    let mut widest = None;
+    for (at, _) in code.to_ascii_lowercase().match_indices(ty) {
         let after = &code[at + ty.len()..];
-        let after_titles = after.strip_prefix('[').and_then(|it| it.split_once(']'));
-        code[at..].starts_with(char::is_uppercase)
-            && starts_block_with_show_diff(after_titles.map_or(after, |(_, rest)| rest))
-    })
+        let (scope, block) = if after.starts_with('[') {
+            (Scope::Titles, after_brackets(after))
+        } else {
+            (Scope::All, after)
+        };
+        if code[at..].starts_with(char::is_uppercase) && starts_block_with_show_diff(block) {
+            widest = widest.max(Some(scope));
+        }
+    }
+    widest
+}
+
+/// Skips `["${facts['home']}/a"]`.
+fn after_brackets(code: &str) -> &str {
+    let mut depth = 0_usize;
+    let end = code.find(|c| {
+        depth = depth.saturating_add_signed(isize::from(c == '[') - isize::from(c == ']'));
+        depth == 0
+    });
+    end.map_or("", |at| &code[at + 1..])
 }

@@ -1,114 +1,36 @@
-//! Follows one value forwards through a manifest, on every branch and without a host.
-//!
-//! ```puppet
-//! class agent ($licence) {                      # the follower says that `$licence` is the value
-//!   $line = "key=${licence}"                    # `$line` has it as a part
-//!   if $facts['role'] == 'db' {
-//!     keys::file { 'agent': text => $line }     # the follower hears that `text` gets that part
-//!   }
-//! }
-//! ```
-//!
-//! Puppet sets a variable before it reads it, so one walk in source order is enough. The walk knows only its own file.
-//! A [`Follower`] says which names of other files have the value, and hears where it leaves.
+//! Variables, calls and resources.
 
 use std::mem;
 
-use hashbrown::HashMap;
+use hashbrown::{HashMap, HashSet};
 
+use super::{Attribute, Follower, Share, ShowDiff};
 use crate::functions::{Effect, FileUse, template_arguments};
 use crate::lower::is_data_type;
 use crate::tree::{Expr, Kind, nodes};
-use crate::{Language, parser};
-
-/// Stands for the value in [`Follower::builds`]. It is valid in any part of a URL.
-pub const MARK: &str = "followed0value";
 
 /// The functions that write their arguments into a string, without their namespaces.
 const WRITERS: [&str; 7] =
     ["join", "sprintf", "to_json", "to_json_pretty", "to_yaml", "to_toml", "join_keys_to_values"];
 
-/// How much of the value an expression may have.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Share {
-    #[default]
-    None,
-    /// Its text, inside a longer string.
-    Part,
-    /// The value itself or an element of it, perhaps in a list or a hash.
-    Whole,
-}
-
-/// What a statement says about `show_diff`.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum ShowDiff {
-    /// Nothing, or `true`.
-    On,
-    /// It takes `$show_diff`, or attributes from a hash.
-    Passed,
-    Computed,
-    Off,
-}
-
-/// An attribute that gets the value.
-pub struct Attribute<'a> {
-    /// The type or the class, in lower case. `None` if it is computed.
-    pub owner: Option<&'a str>,
-    /// `None` if the value is in a hash of attributes.
-    pub name: Option<&'a str>,
-    pub share: Share,
-    pub show_diff: ShowDiff,
-}
-
-/// The search that a walk is part of. Names have no leading `::`.
-pub trait Follower<'t> {
-    /// Asks for a variable that the current definition does not set. `class` is that definition, if it is one.
-    fn variable(&self, class: Option<&str>, name: &str) -> Share;
-    fn parameter(&self, definition: &str, position: usize, name: &str) -> Share;
-    /// Asks for a string that may name a key, a variable or a template.
-    fn string(&self, text: &str) -> Share;
-    /// Asks for the result of the call whose name starts at an offset, apart from its arguments.
-    fn result(&self, function: &str, offset: usize) -> Share;
-    /// Whether the value may be in a hash under this key.
-    fn is_member(&self, key: &str) -> bool;
-    fn template(&self, name: &str) -> Option<&'t str>;
-
-    /// Other files can read this variable: `web::port` of a class, or `port` of the top scope.
-    fn sets_variable(&mut self, name: &str, share: Share);
-    fn sets_member(&mut self, key: &str);
-    fn sets_attribute(&mut self, attribute: &Attribute<'_>);
-    /// Only for functions that are not built in.
-    fn passes(&mut self, function: &str, position: usize, share: Share);
-    /// A function returns the value, whatever its arguments are.
-    fn returns(&mut self, function: &str, share: Share);
-    /// The type is `Sensitive`, or may be an alias.
-    fn converts(&mut self, ty: &str, share: Share);
-    /// A string or a template has the value at each [`MARK`].
-    fn builds(&mut self, text: &str);
-}
-
-/// Walks a manifest of a module. Returns whether it is free of syntax errors, which may hide a statement.
-pub fn follow(text: &str, module: Option<&str>, follower: &mut dyn Follower<'_>) -> bool {
-    let parser::Recovered { root, errors, .. } = parser::parse_leniently(text, Language::Manifest);
-    let mut walk = Walk { follower, module, frame: Frame::new(Owner::Top) };
-    walk.visit(&root);
-    errors.is_empty()
-}
-
-struct Walk<'w, 't> {
-    follower: &'w mut dyn Follower<'t>,
-    module: Option<&'w str>,
-    frame: Frame,
+pub(super) struct Walk<'w, 't> {
+    pub follower: &'w mut dyn Follower<'t>,
+    pub module: Option<&'w str>,
+    pub frame: Frame,
+    /// The variables that have had the value, in any scope.
+    pub carriers: HashSet<String>,
 }
 
 /// The state of the walk in one definition.
-struct Frame {
+pub(super) struct Frame {
     owner: Owner,
     /// Its variables, and then those of each open lambda.
     scopes: Vec<HashMap<String, Share>>,
     /// `$1` and its kin.
     groups: Share,
     returned: Share,
+    /// Whether it has had the start of a URL, or one with a placeholder for the password.
+    pub has_url_pattern: bool,
 }
 
 enum Owner {
@@ -120,12 +42,31 @@ enum Owner {
 
 impl Frame {
     fn new(owner: Owner) -> Self {
-        Self { owner, scopes: vec![HashMap::new()], groups: Share::None, returned: Share::None }
+        Self {
+            owner,
+            scopes: vec![HashMap::new()],
+            groups: Share::None,
+            returned: Share::None,
+            has_url_pattern: false,
+        }
+    }
+
+    pub(super) fn class(&self) -> Option<&str> {
+        if let Owner::Class(name) = &self.owner { Some(name) } else { None }
+    }
+
+    /// Returns the largest share of any of its variables.
+    pub(super) fn most(&self) -> Share {
+        self.scopes.iter().flat_map(HashMap::values).copied().max().unwrap_or_default()
     }
 }
 
-impl Walk<'_, '_> {
-    fn visit(&mut self, expr: &Expr<'_>) -> Share {
+impl<'w, 't> Walk<'w, 't> {
+    pub(super) fn new(follower: &'w mut dyn Follower<'t>, module: Option<&'w str>) -> Self {
+        Self { follower, module, frame: Frame::new(Owner::Top), carriers: HashSet::new() }
+    }
+
+    pub(super) fn visit(&mut self, expr: &Expr<'_>) -> Share {
         match expr.kind {
             Kind::Variable => self.read(&expr.text),
             Kind::String | Kind::Interpolated => self.string(expr),
@@ -134,10 +75,7 @@ impl Walk<'_, '_> {
             Kind::Pair => self.pair(nodes::Pair(expr)),
             Kind::Unary | Kind::Binary => self.operation(expr),
             Kind::If | Kind::Case | Kind::Selector => self.choice(expr),
-            Kind::Access => {
-                self.visit_all(nodes::Access(expr).keys());
-                self.visit(nodes::Access(expr).target())
-            }
+            Kind::Access => self.access(nodes::Access(expr)),
             Kind::Block | Kind::Arm => {
                 let mut last = Share::None;
                 for child in &expr.children {
@@ -197,6 +135,11 @@ impl Walk<'_, '_> {
     fn definition(&mut self, expr: &Expr<'_>, owner: Owner, takes_arguments: bool) -> Share {
         let outer = mem::replace(&mut self.frame, Frame::new(owner));
         let name = expr.name().to_lowercase();
+        if expr.kind == Kind::Define {
+            let title = self.follower.parameter(&name, usize::MAX, "title");
+            self.bind("title", title);
+            self.bind("name", title.max(self.follower.parameter(&name, usize::MAX, "name")));
+        }
         for (position, parameter) in nodes::Definition(expr).parameters().iter().enumerate() {
             let mut share = self.visit(nodes::Parameter(parameter).default());
             if takes_arguments {
@@ -208,21 +151,38 @@ impl Walk<'_, '_> {
         result.max(mem::replace(&mut self.frame, outer).returned)
     }
 
-    fn read(&self, written: &str) -> Share {
+    pub(super) fn read(&self, written: &str) -> Share {
         if written.starts_with(|c: char| c.is_ascii_digit()) {
             return self.frame.groups;
         }
         if let Some(share) = self.frame.scopes.iter().rev().find_map(|it| it.get(written)) {
             return *share;
         }
-        let class = match &self.frame.owner {
-            Owner::Class(class) if !written.contains("::") => Some(class.as_str()),
-            _ => None,
-        };
+        let class = self.frame.class().filter(|_| !written.contains("::"));
         self.follower.variable(class, written.trim_start_matches("::"))
     }
 
+    /// Reads the variable that an argument of `getvar` names, with an optional dotted path.
+    fn read_by_name(&self, name: &Expr<'_>) -> Share {
+        if let Some(path) = self.literal(name) {
+            return self.read(path.split('.').next().unwrap_or(&path));
+        }
+        let (start, end) = match (name.kind, &name.children[..]) {
+            (Kind::Interpolated, [first, .., last]) => (first.name(), &*last.text),
+            _ => ("", ""),
+        };
+        if let Some((variable, _)) = start.split_once('.') {
+            return self.read(variable);
+        }
+        let end = end.split('.').next().unwrap_or(end);
+        let of_others = self.follower.variables_like(start, end);
+        if start.contains("::") { of_others } else { of_others.max(self.frame.most()) }
+    }
+
     fn bind(&mut self, name: &str, share: Share) {
+        if share != Share::None {
+            self.carriers.insert(name.to_owned());
+        }
         let Frame { owner, scopes, .. } = &mut self.frame;
         let is_in_lambda = scopes.len() > 1;
         let Some(scope) = scopes.last_mut() else { return };
@@ -234,6 +194,16 @@ impl Walk<'_, '_> {
             Owner::Top => self.follower.sets_variable(name, share),
             Owner::Class(class) => self.follower.sets_variable(&format!("{class}::{name}"), share),
             Owner::Other => {}
+        }
+    }
+
+    fn access(&mut self, access: nodes::Access<'_, '_>) -> Share {
+        self.visit_all(access.keys());
+        let target = access.target();
+        let is_resource = target.kind == Kind::Access && target.type_name().is_some();
+        match access.keys().first().and_then(Expr::string) {
+            Some(name) if is_resource => self.follower.attribute(name),
+            _ => self.visit(target),
         }
     }
 
@@ -273,71 +243,6 @@ impl Walk<'_, '_> {
         self.frame.groups = self.frame.groups.max(subject.min(Share::Part));
     }
 
-    fn string(&mut self, expr: &Expr<'_>) -> Share {
-        if let Some(text) = self.literal(expr) {
-            return self.follower.string(&text).max(self.render(&text, true));
-        }
-        let mut text = String::new();
-        for (at, child) in expr.children.iter().enumerate() {
-            if at % 2 == 0 {
-                text += &child.text;
-            } else {
-                text += if self.visit(child) == Share::None { "x" } else { MARK };
-            }
-        }
-        self.built(&text).max(self.render(&text, true))
-    }
-
-    /// Returns the text of a string that interpolates at most `$module_name`.
-    fn literal(&self, expr: &Expr<'_>) -> Option<String> {
-        if expr.kind != Kind::Interpolated {
-            return expr.string().map(str::to_owned);
-        }
-        let mut text = String::new();
-        for (at, child) in expr.children.iter().enumerate() {
-            if at % 2 == 0 {
-                text += &child.text;
-            } else if child.is(Kind::Variable, "module_name") {
-                text += self.module?;
-            } else {
-                return None;
-            }
-        }
-        Some(text)
-    }
-
-    fn built(&mut self, text: &str) -> Share {
-        if !text.contains(MARK) {
-            return Share::None;
-        }
-        self.follower.builds(text);
-        Share::Part
-    }
-
-    /// Looks only at the words in the tags of a template. Any string with a tag may become an inline template.
-    fn render(&mut self, template: &str, sees_variables: bool) -> Share {
-        if !template.contains("<%") {
-            return Share::None;
-        }
-        let has_value = |word: &str| {
-            if sees_variables {
-                // The template that it calls sees them too.
-                self.read(word) != Share::None || word.ends_with("template")
-            } else {
-                self.follower.is_member(word)
-            }
-        };
-        let mut pieces = template.split("<%");
-        let mut text = pieces.next().unwrap_or_default().to_owned();
-        for piece in pieces {
-            let (code, after) = piece.split_once("%>").unwrap_or((piece, ""));
-            let mut words = code.split(|c: char| !c.is_alphanumeric() && !matches!(c, '_' | ':'));
-            text += if words.any(has_value) { MARK } else { "x" };
-            text += after;
-        }
-        self.built(&text)
-    }
-
     fn call(&mut self, call: nodes::Call<'_, '_>) -> Share {
         let (function, arguments) = call.resolved();
         let shares: Vec<_> = arguments.iter().map(|it| self.visit(it)).collect();
@@ -354,10 +259,13 @@ impl Walk<'_, '_> {
                 }
             }
             ("return", _) => self.frame.returned = self.frame.returned.max(given),
-            ("sprintf", [format, ..]) if given != Share::None => {
-                self.built(&format.text.replace("%s", MARK));
+            ("getparam", [_, name]) => {
+                result = result.max(self.follower.attribute(name.string().unwrap_or_default()));
             }
             _ => {}
+        }
+        if given != Share::None && self.frame.has_url_pattern {
+            self.follower.may_conceal(Share::Part);
         }
         match Effect::of(function) {
             Some(Effect::ReadsFile(FileUse::Rendered(language))) => {
@@ -368,18 +276,15 @@ impl Walk<'_, '_> {
             }
             Some(Effect::RendersText(_)) => {
                 let is_written_out = arguments.iter().any(|it| it.kind == Kind::String);
-                if is_written_out { result.min(Share::Part) } else { Share::Part }
+                let of_text = if is_written_out { Share::None } else { self.unknown_template() };
+                result.max(of_text).min(Share::Part)
             }
             Some(Effect::ReadsVariable) => {
-                match arguments.first().and_then(|it| self.literal(it)) {
-                    Some(path) => result.max(self.read(path.split('.').next().unwrap_or(&path))),
-                    None => Share::Whole,
-                }
+                result.max(arguments.first().map_or(Share::None, |it| self.read_by_name(it)))
             }
             Some(Effect::DeclaresHash | Effect::DeclaresTitles) => {
-                let ty = arguments.first().and_then(Expr::string).map(str::to_lowercase);
-                let owner = ty.as_deref().map(|it| it.trim_start_matches("::"));
-                let owner = owner.filter(|it| *it != "class");
+                let ty = arguments.first().and_then(Expr::string).map(normal);
+                let owner = ty.as_deref().filter(|it| *it != "class");
                 let show_diff = ShowDiff::Passed;
                 self.set(&Attribute { owner, name: None, share: given, show_diff });
                 Share::None
@@ -408,16 +313,6 @@ impl Walk<'_, '_> {
         result
     }
 
-    /// A file is only walked if it may have the value. So a template with a computed name may have it too.
-    fn template(&mut self, name: &Expr<'_>, language: Language, arguments: Share) -> Share {
-        let Some(name) = self.literal(name) else { return Share::Part };
-        match self.follower.template(&name) {
-            Some(text) if language == Language::Erb => self.render(text, true),
-            Some(text) if arguments != Share::None => self.render(text, false),
-            _ => Share::None,
-        }
-    }
-
     fn resource(&mut self, statement: nodes::Resource<'_, '_>) {
         let bodies = || statement.bodies().iter().map(nodes::Body);
         // A `default` body shares its attributes with the others.
@@ -427,21 +322,27 @@ impl Walk<'_, '_> {
             let is_class = statement.ty().string() == Some("class");
             let owner = self.literal(if is_class { body.title() } else { statement.ty() });
             let show_diff = if is_shared { of_all } else { show_diff(body.attributes()) };
+            let owner = owner.as_deref().map(normal);
+            let share = self.visit(body.title());
+            self.set(&Attribute { owner: owner.as_deref(), name: Some("title"), share, show_diff });
             self.attributes(owner.as_deref(), body.attributes(), show_diff);
         }
     }
 
     /// Walks defaults, an override or a collector. The resources that they change may have any `show_diff`.
     fn amendment(&mut self, ty: &Expr<'_>, attributes: &[Expr<'_>]) {
-        self.attributes(ty.type_name(), attributes, show_diff(attributes).max(ShowDiff::Computed));
+        self.attributes(
+            ty.type_name().map(normal).as_deref(),
+            attributes,
+            show_diff(attributes).max(ShowDiff::Computed),
+        );
     }
 
     fn attributes(&mut self, owner: Option<&str>, attributes: &[Expr<'_>], show_diff: ShowDiff) {
-        let owner = owner.map(|it| it.trim_start_matches("::").to_lowercase());
         for attribute in attributes {
             let share = self.visit(nodes::Attribute(attribute).value());
             let name = Some(&*attribute.text).filter(|it| *it != "*");
-            self.set(&Attribute { owner: owner.as_deref(), name, share, show_diff });
+            self.set(&Attribute { owner, name, share, show_diff });
         }
     }
 
@@ -450,6 +351,10 @@ impl Walk<'_, '_> {
             self.follower.sets_attribute(attribute);
         }
     }
+}
+
+fn normal(name: &str) -> String {
+    name.trim_start_matches("::").to_lowercase()
 }
 
 fn show_diff(attributes: &[Expr<'_>]) -> ShowDiff {

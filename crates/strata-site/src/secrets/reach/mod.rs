@@ -1,0 +1,98 @@
+//! Searches the Puppet code for the places that make the value of a key secret, whichever host may get there.
+//!
+//! ```puppet
+//! class agent (String $licence) { keys::file { 'agent': text => $licence } }
+//! define keys::file (String $text) { file { $title: content => $text, show_diff => false } }
+//! ```
+//!
+//! The search marks the names that have the value: the key `agent::licence`, the variable of that name, and then the
+//! parameter `text` of `keys::file`. Each new mark queues the files that may read it. A [walk](strata_puppet::follow) of such a file
+//! marks more names, or finds a place that conceals the value.
+
+mod diff_settings;
+mod directory;
+mod search;
+
+use std::collections::BTreeSet;
+
+use hashbrown::HashSet;
+use strata_puppet::follow::Share;
+use strata_value::Value;
+
+use super::marks::has_leaf;
+use super::{is_distinctive, scalar_text};
+use crate::Site;
+use directory::Directory;
+use search::Search;
+
+/// How much of a value gets to the places that may conceal it.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Reach {
+    /// Such a place conceals all that it gets, as `Sensitive(…)` does.
+    pub concealed: Share,
+    /// Only a catalog can tell, for example because a resource default sets `show_diff`.
+    pub possibly: Share,
+    /// A syntax error may hide such a place.
+    pub lost: Share,
+}
+
+impl Reach {
+    /// `values` are those of the root key.
+    pub(super) fn of(site: &Site, key: &str, values: &[&Value]) -> Self {
+        let directory = Directory::of(site);
+        let copies = Copies::of(site, values);
+
+        let mut direct = Search::new(site, &directory);
+        direct.mark_key(key, Share::Whole);
+        for key in copies.aliases {
+            direct.mark_key(key, Share::Whole);
+        }
+        let mut reach = direct.run();
+
+        // These may have the value only by chance.
+        let mut indirect = Search::new(site, &directory);
+        for key in copies.parts.into_iter().filter(|it| *it != key) {
+            indirect.mark_key(key, Share::Part);
+        }
+        indirect.mark_blind_lookups(key);
+        let by_chance = indirect.run();
+        reach.possibly = reach.possibly.max(by_chance.concealed).max(by_chance.possibly);
+        reach
+    }
+}
+
+/// The root keys that have a piece of some values.
+#[derive(Default)]
+struct Copies {
+    /// They share a leaf, through an anchor or a token.
+    aliases: BTreeSet<&'static str>,
+    /// One of their strings is in the values.
+    parts: BTreeSet<&'static str>,
+}
+
+impl Copies {
+    fn of(site: &Site, values: &[&Value]) -> Self {
+        let mut origins = HashSet::new();
+        let mut all = String::new();
+        for (_, leaf) in values.iter().flat_map(|it| it.leaves()) {
+            if let Some(text) = scalar_text(leaf) {
+                origins.extend(leaf.origin().address());
+                all.extend([&*text, "\0"]);
+            }
+        }
+        let is_shared =
+            |leaf: &Value| leaf.origin().address().is_some_and(|it| origins.contains(&it));
+        let is_part = |leaf: &Value| {
+            leaf.as_str().map(str::trim).is_some_and(|it| all.contains(it) && is_distinctive(it))
+        };
+        let mut copies = Self::default();
+        for entry in site.hierarchy.files.iter().flat_map(|file| &file.map) {
+            if has_leaf(&entry.value, &is_shared) {
+                copies.aliases.extend(entry.key.as_str());
+            } else if has_leaf(&entry.value, &is_part) {
+                copies.parts.extend(entry.key.as_str());
+            }
+        }
+        copies
+    }
+}
