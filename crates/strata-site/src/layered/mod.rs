@@ -50,7 +50,7 @@ mod stacks;
 mod values;
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use strata_codec::yaml::Flavor;
@@ -64,6 +64,8 @@ use strata_value::{Entry, Key, Map, Origin, Value};
 
 use crate::HostId;
 use crate::hosts::Column;
+use crate::secrets::marks::has_leaf;
+use crate::secrets::scalar_text;
 pub(crate) use catalog::root_of;
 pub use catalog::{Compiled, CompiledResource, Derived};
 pub use open::{OpenProject, OutsideFiles, ProjectFiles};
@@ -287,6 +289,9 @@ impl LayeredFleet {
                 keys.entry(name_of(entry)).and_modify(|key| key.is_secret = true);
             }
         }
+        for name in copies_of_secrets(&table.layers, &keys) {
+            keys.entry(name).and_modify(|key| key.is_secret = true);
+        }
         let Reading { files, sources, .. } = reading.clone();
         Self { hosts: Arc::clone(hosts), files, sources, table, keys, readers, by_file }
     }
@@ -423,4 +428,25 @@ fn main_text(path: &str, reading: &Reading) -> Result<Arc<str>, Diagnostics> {
         }
     };
     Ok(strata_codec::decode(path, contents.into_vec())?)
+}
+
+/// Lists the keys that share a YAML anchor with a secret one. The leaves of an alias keep their origins.
+fn copies_of_secrets(layers: &[Layer], keys: &BTreeMap<&str, RootKey>) -> Vec<&'static str> {
+    let mut copies = Vec::new();
+    for layer in
+        layers.iter().filter(|it| it.source.as_ref().is_some_and(|it| it.text().contains('&')))
+    {
+        let mut origins = BTreeSet::new();
+        for entry in &layer.values {
+            if keys.get(name_of(entry)).is_some_and(|key| key.is_secret) {
+                let leaves = entry.value.leaves().filter(|(_, leaf)| scalar_text(leaf).is_some());
+                origins.extend(leaves.filter_map(|(_, leaf)| leaf.origin().address()));
+            }
+        }
+        let is_shared =
+            |leaf: &Value| leaf.origin().address().is_some_and(|it| origins.contains(&it));
+        copies
+            .extend(layer.values.iter().filter(|it| has_leaf(&it.value, &is_shared)).map(name_of));
+    }
+    copies
 }

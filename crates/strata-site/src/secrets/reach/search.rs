@@ -171,6 +171,9 @@ impl<'s, 'd> Search<'s, 'd> {
         if !self.strings.raise(&name, Share::Part) {
             return;
         }
+        // `epp` adds its extension to a name that lacks it.
+        let short_name = name.strip_suffix(".epp").unwrap_or(&name);
+        self.strings.raise(short_name, Share::Part);
         follow::template(code.text_at(file), self);
         let is_manifest_of_module = |it: &usize| {
             let place = &code.files[*it].place;
@@ -180,7 +183,7 @@ impl<'s, 'd> Search<'s, 'd> {
             let callers = code.files_naming(call, |_, after| after.starts_with('('));
             self.queue.extend(callers.into_iter().filter(is_manifest_of_module));
         }
-        self.queue.extend(code.files_naming(&name, |_, _| true));
+        self.queue.extend(code.files_naming(short_name, |_, _| true));
         self.mark_data_with(&name, Share::Part);
     }
 
