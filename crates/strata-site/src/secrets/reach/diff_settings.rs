@@ -82,8 +82,8 @@ fn may_share_titles(first: (&CodeFile, &str), second: (&CodeFile, &str)) -> bool
 
 /// Recognizes an attribute, a default of a parameter, and an entry of a hash or of the data.
 fn turns_off(text: &str) -> bool {
-    text.split(SHOW_DIFF).skip(1).any(|rest| {
-        let rest = rest.trim_start_matches(['\'', '"']).trim_start();
+    text.match_indices(SHOW_DIFF).any(|(at, _)| {
+        let rest = text[at + SHOW_DIFF.len()..].trim_start_matches(['\'', '"']).trim_start();
         let value = rest.trim_start_matches(['=', '>', ':']);
         let is_on =
             ["true", "undef", "$show_diff"].iter().any(|it| value.trim_start().starts_with(it));
@@ -116,4 +116,17 @@ fn after_brackets(code: &str) -> &str {
         depth == 0
     });
     end.map_or("", |at| &code[at + 1..])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::turns_off;
+
+    #[test]
+    fn passing_the_setting_on_turns_nothing_off() {
+        assert!(!turns_off("define a ($show_diff = true) { file { a: show_diff => $show_diff } }"));
+        assert!(turns_off("define a ($show_diff = false) { file { a: show_diff => $show_diff } }"));
+        assert!(turns_off("file { a: show_diff => $verbose }"));
+        assert!(turns_off("app::show_diff: no"));
+    }
 }
