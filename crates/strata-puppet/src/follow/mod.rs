@@ -82,7 +82,7 @@ pub trait Follower<'t> {
     fn converts(&mut self, ty: &str, share: Share);
     /// The value is the password of a URL.
     fn conceals(&mut self, share: Share);
-    /// Only an evaluation can tell whether the code conceals the value.
+    /// The code may conceal the value. The follower must evaluate it to know.
     fn may_conceal(&mut self, share: Share);
     /// Syntax errors have kept the walk from some names. `has_own` says that one is a variable of the file with the value.
     fn has_errors(&mut self, lost_names: &[&str], has_own: bool);
