@@ -11,13 +11,24 @@
 //!
 //! Puppet sets a variable before it reads it, so one walk in source order is enough. The walk knows only its own file.
 //! A [`Follower`] says which names of other files have the value, and hears where it leaves.
+//!
+//! The walk must never just lose the value. Where the text does not say where it goes, as with a computed type or
+//! function, the follower hears [`Follower::may_conceal`].
 
+mod calls;
 mod lost;
+mod resources;
 mod strings;
+mod survey;
 mod walk;
 
 use crate::{Language, parser};
+pub use strings::is_url_piece;
+pub use survey::{Amendment, Survey, is_active_string};
 use walk::Walk;
+
+/// Stands for a name that the code computes.
+pub const ANY: &str = "*";
 
 /// How much of the value an expression may have.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -26,7 +37,7 @@ pub enum Share {
     None,
     /// Its text, inside a longer string.
     Part,
-    /// The value itself or an element of it, perhaps in a list or a hash.
+    /// The value itself or an element of it, perhaps in a list, a hash or a resource.
     Whole,
 }
 
@@ -43,39 +54,60 @@ pub enum ShowDiff {
 
 /// An attribute that gets the value.
 pub struct Attribute<'a> {
-    /// The type or the class, in lower case. `None` if it is computed.
-    pub owner: Option<&'a str>,
-    /// `None` if the value is in a hash of attributes.
-    pub name: Option<&'a str>,
+    /// The type or the class in lower case, or [`ANY`].
+    pub owner: &'a str,
+    /// [`ANY`] if the value is in a hash of attributes.
+    pub name: &'a str,
     pub share: Share,
     pub show_diff: ShowDiff,
 }
 
+/// The arguments of a function that have the value.
+#[derive(Clone, Copy)]
+pub enum Position {
+    At(usize),
+    /// A list is spread over them, or one parameter takes them all.
+    Any,
+    /// A template or Ruby has the value and makes the call, perhaps with other arguments.
+    Perhaps,
+}
+
 /// The search that a walk is part of. Names have no leading `::`.
-pub trait Follower<'t> {
+pub trait Follower<'s> {
     /// Asks for a variable that the current definition does not set. `class` is that definition, if it is one.
     fn variable(&self, class: Option<&str>, name: &str) -> Share;
     /// Asks for the variables that a computed name may mean.
     fn variables_like(&self, start: &str, end: &str) -> Share;
-    /// Asks for a template that cannot be read, apart from the variables of the current definition.
-    fn may_be_in_template(&self, class: Option<&str>) -> bool;
-    fn parameter(&self, definition: &str, position: usize, name: &str) -> Share;
+    /// Asks for all that a template with a computed name may read, apart from the variables of the current definition.
+    fn visible(&self, class: Option<&str>) -> Share;
+    /// Asks for the result of a function whose name is computed.
+    fn any_result(&self) -> Share;
+    fn parameter(&self, definition: &str, name: &str) -> Share;
+    fn argument(&self, function: &str, position: Position) -> Share;
     /// Asks for a string that may name a key, a variable or a template.
     fn string(&self, text: &str) -> Share;
     /// Asks for the result of the call whose name starts at an offset, apart from its arguments.
     fn result(&self, function: &str, offset: usize) -> Share;
     /// Whether the value may be in a hash under this key.
     fn is_member(&self, key: &str) -> bool;
-    /// Asks for an attribute of any resource, as `Notify['a']['message']` reads one.
-    fn attribute(&self, name: &str) -> Share;
-    fn template(&self, name: &str) -> Option<&'t str>;
+    /// Asks for an attribute, as `Notify['a']['message']` reads one. Both names may be [`ANY`].
+    fn attribute(&self, owner: &str, name: &str) -> Share;
+    /// Whether any file or data has a [piece of a URL](is_url_piece).
+    fn has_url_piece(&self) -> bool;
+    /// Whether any file or data has a string that is an [active template](is_active_string).
+    fn has_active_string(&self) -> bool;
+    fn template(&self, name: &str) -> Option<&'s Survey>;
+    /// Lists the [active](Survey::is_active) templates that a computed name may mean.
+    fn active_templates(&self) -> Vec<&'s Survey>;
+    fn ruby_function(&self, name: &str) -> Option<&'s Survey>;
 
     /// Other files can read this variable: `web::port` of a class, or `port` of the top scope.
     fn sets_variable(&mut self, name: &str, share: Share);
+    /// The key may be [`ANY`].
     fn sets_member(&mut self, key: &str);
     fn sets_attribute(&mut self, attribute: &Attribute<'_>);
-    /// Only for functions that are not built in.
-    fn passes(&mut self, function: &str, position: usize, share: Share);
+    /// Only for functions in Puppet.
+    fn passes(&mut self, function: &str, position: Position, share: Share);
     /// A function returns the value, whatever its arguments are.
     fn returns(&mut self, function: &str, share: Share);
     /// The type is `Sensitive`, or may be an alias.
@@ -99,9 +131,15 @@ pub fn manifest(text: &str, module: Option<&str>, follower: &mut dyn Follower<'_
     }
 }
 
-/// Looks into a template that gets the value by itself, and not from its caller.
-pub fn template(text: &str, follower: &mut dyn Follower<'_>) {
+/// Whether a walk knows what a function does, and needs no survey of its Ruby.
+pub fn knows_function(name: &str) -> bool {
+    crate::functions::Effect::of(name).is_some()
+}
+
+/// Looks into a template or a function in Ruby that gets the value by itself, and not from its caller.
+///
+/// With `is_guess`, it only computes the name of something that it reads.
+pub fn script(survey: &Survey, is_guess: bool, follower: &mut dyn Follower<'_>) {
     let mut walk = Walk::new(follower, None);
-    walk.render(text, true);
-    walk.inspect_template(text);
+    walk.report(&walk.parts_of(survey), Share::Whole, !is_guess);
 }

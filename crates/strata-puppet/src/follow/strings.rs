@@ -1,13 +1,14 @@
-//! Strings and templates. They carry the value as a part, and may make it the password of a URL.
+//! Strings. They carry the value as a part, and may make it the password of a URL.
 //!
 //! Each becomes a text with [`MARK`] where the value goes, and `x` for anything else that is computed.
 //! So `"redis://${user}:${login}@db"` may become `redis://x:followed0value@db`.
+
+use std::borrow::Cow;
 
 use strata_value::secret_content::url_passwords;
 
 use super::Share;
 use super::walk::Walk;
-use crate::Language;
 use crate::tree::{Expr, Kind};
 
 /// It is valid in any part of a URL.
@@ -15,20 +16,28 @@ const MARK: &str = "followed0value";
 
 impl Walk<'_, '_> {
     pub(super) fn string(&mut self, expr: &Expr<'_>) -> Share {
-        if let Some(text) = self.literal(expr) {
-            self.frame.has_url_pattern |= is_url_pattern(&text);
-            return self.follower.string(&text).max(self.render(&text, true));
-        }
-        let mut text = String::new();
-        for (at, child) in expr.children.iter().enumerate() {
-            if at % 2 == 0 {
-                text += &child.text;
-            } else {
-                text += if self.visit(child) == Share::None { "x" } else { MARK };
+        let mut share = Share::None;
+        let text = match self.literal(expr) {
+            Some(text) => {
+                share = self.follower.string(&text);
+                text
             }
+            None => interpolate(expr, |it| if self.visit(it) == Share::None { "x" } else { MARK }),
+        };
+        if is_password(&text) {
+            self.follower.conceals(Share::Part);
+        } else if may_become_password(&text) {
+            self.follower.may_conceal(Share::Part);
         }
-        let share = self.built(&text).max(self.render(&text, true));
-        self.frame.has_url_pattern |= text.ends_with([':', '=']) && is_url_pattern(&text);
+        // Any string with a tag may become an inline template.
+        let is_in_word = |c: char| c.is_alphanumeric() || matches!(c, '_' | ':');
+        let has_value = |word: &str| self.read(word) != Share::None;
+        let is_read = tags(&text).flat_map(|it| it.split(|c| !is_in_word(c))).any(has_value);
+        if text.contains(MARK) || is_read {
+            self.may_complete_url();
+            share = share.max(Share::Part);
+        }
+        self.frame.has_url_piece |= text.starts_with('@') || url_passwords(&text).next().is_some();
         share
     }
 
@@ -37,102 +46,52 @@ impl Walk<'_, '_> {
         if expr.kind != Kind::Interpolated {
             return expr.string().map(str::to_owned);
         }
-        let mut text = String::new();
-        for (at, child) in expr.children.iter().enumerate() {
-            if at % 2 == 0 {
-                text += &child.text;
-            } else if child.is(Kind::Variable, "module_name") {
-                text += self.module?;
-            } else {
-                return None;
-            }
-        }
-        Some(text)
+        let mut parts = expr.children.iter().skip(1).step_by(2);
+        let module = self.module?;
+        parts.all(|it| it.is(Kind::Variable, "module_name")).then(|| interpolate(expr, |_| module))
     }
 
-    fn built(&mut self, text: &str) -> Share {
-        if !text.contains(MARK) {
-            return Share::None;
-        }
-        if is_password(text) {
-            self.follower.conceals(Share::Part);
-        } else if self.frame.has_url_pattern || may_become_password(text) {
+    /// Reports that code joins the value with other text, if that may be the rest of a URL.
+    pub(super) fn may_complete_url(&mut self) {
+        if self.frame.has_url_piece || self.follower.has_url_piece() {
             self.follower.may_conceal(Share::Part);
         }
-        Share::Part
-    }
-
-    /// Looks only at the words in the tags of a template. Any string with a tag may become an inline template.
-    pub(super) fn render(&mut self, template: &str, sees_variables: bool) -> Share {
-        if !template.contains("<%") {
-            return Share::None;
-        }
-        let has_value = |word: &str| {
-            if sees_variables {
-                // The template that it calls sees them too.
-                self.read(word) != Share::None
-                    || word.ends_with("template") && self.unknown_template() != Share::None
-            } else {
-                self.follower.is_member(word)
-            }
-        };
-        let is_in_word = |c: char| c.is_alphanumeric() || matches!(c, '_' | ':');
-        let text = with_marks(template, |code| code.split(|c| !is_in_word(c)).any(has_value));
-        let share = self.built(&text);
-        if share != Share::None {
-            self.inspect_template(template);
-        }
-        share
-    }
-
-    /// The code of a template that has the value may pass it to any of its tags.
-    pub(super) fn inspect_template(&mut self, template: &str) {
-        let mut may_get = Share::None;
-        let text = with_marks(template, |code| {
-            if code.contains("Sensitive(") || code.contains("Sensitive.") {
-                may_get = Share::Whole;
-            } else if code.contains("://") && !code.starts_with('#') {
-                may_get = may_get.max(Share::Part);
-            }
-            true
-        });
-        self.follower.may_conceal(may_get);
-        if is_password(&text) {
-            self.follower.may_conceal(Share::Part);
-        }
-    }
-
-    pub(super) fn template(
-        &mut self,
-        name: &Expr<'_>,
-        language: Language,
-        arguments: Share,
-    ) -> Share {
-        let Some(name) = self.literal(name) else { return self.unknown_template() };
-        match self.follower.template(&name) {
-            Some(text) if language == Language::Erb => self.render(text, true),
-            Some(text) if arguments != Share::None => self.render(text, false),
-            _ => Share::None,
-        }
-    }
-
-    /// Such a template may read any variable that it sees.
-    pub(super) fn unknown_template(&self) -> Share {
-        let is_elsewhere = self.follower.may_be_in_template(self.frame.class());
-        if is_elsewhere { Share::Part } else { self.frame.most().min(Share::Part) }
     }
 }
 
-/// Replaces each tag of a template with [`MARK`] if its code has the value.
-fn with_marks(template: &str, mut has_value: impl FnMut(&str) -> bool) -> String {
+fn interpolate<'t>(string: &Expr<'_>, mut text_of: impl FnMut(&Expr<'_>) -> &'t str) -> String {
+    let mut text = String::new();
+    for (at, child) in string.children.iter().enumerate() {
+        text += if at % 2 == 0 { &child.text } else { text_of(child) };
+    }
+    text
+}
+
+/// Returns the text of a string, with `x` for each part that is computed.
+pub(super) fn with_holes<'e>(string: &'e Expr<'_>) -> Cow<'e, str> {
+    match string.kind {
+        Kind::Interpolated => interpolate(string, |_| "x").into(),
+        _ => Cow::Borrowed(&string.text),
+    }
+}
+
+/// Lists the code in the tags of a template.
+pub(super) fn tags(template: &str) -> impl Iterator<Item = &str> {
+    template.split("<%").skip(1).map(|it| it.split("%>").next().unwrap_or(it))
+}
+
+/// The code of a template that has the value may pass it to any of its tags.
+pub(super) fn has_tag_as_password(template: &str) -> bool {
     let mut pieces = template.split("<%");
     let mut text = pieces.next().unwrap_or_default().to_owned();
     for piece in pieces {
-        let (code, after) = piece.split_once("%>").unwrap_or((piece, ""));
-        text += if has_value(code) { MARK } else { "x" };
-        text += after;
+        text.extend([MARK, piece.split_once("%>").map_or("", |(_, after)| after)]);
     }
-    text
+    // Another tag may have the start of the URL.
+    let ends_url = |word: &str| {
+        word.contains(&format!(":{MARK}@")) || is_password(&format!("https://x/{word}"))
+    };
+    is_password(&text) || text.split_whitespace().any(ends_url)
 }
 
 fn is_password(text: &str) -> bool {
@@ -144,14 +103,23 @@ fn may_become_password(text: &str) -> bool {
     text.split_whitespace().any(|word| {
         word.split_once(MARK).is_some_and(|(before, after)| {
             after.contains('@')
-                || before.ends_with(['?', '&'])
+                || before.contains(['?', '&'])
                 || is_password(&format!("https://x/?{word}"))
         })
     })
 }
 
-/// Recognizes `mysql://app:`, and `mysql://app:%s@db` with its placeholder.
-fn is_url_pattern(text: &str) -> bool {
-    let is_open = text.contains("://") && text.ends_with([':', '=']);
-    is_open || url_passwords(text).next().is_some()
+/// Whether a string is a URL that lacks its password, as `mysql://app:`, `?token=` and `mysql://app:%s@db` do.
+pub fn is_url_piece(text: &str) -> bool {
+    let is_placeholder = |password: &str| {
+        password.starts_with(['%', '{', '<', '$']) && !password.starts_with("%{")
+            || password.trim_matches(['_', '@']).eq_ignore_ascii_case("password")
+    };
+    if text.ends_with(':') {
+        text.contains("://") && is_password(&format!("{text}{MARK}@x"))
+    } else if text.ends_with('=') {
+        text.contains(['?', '&', ';']) && is_password(&format!("https://x/{text}{MARK}"))
+    } else {
+        text.contains("://") && url_passwords(text).any(is_placeholder)
+    }
 }

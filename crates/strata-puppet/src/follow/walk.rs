@@ -1,17 +1,12 @@
-//! Variables, calls and resources.
+//! Definitions, variables and operators.
 
 use std::mem;
 
 use hashbrown::{HashMap, HashSet};
 
-use super::{Attribute, Follower, Share, ShowDiff};
-use crate::functions::{Effect, FileUse, template_arguments};
-use crate::lower::is_data_type;
+use super::resources::{is_relationship, referenced};
+use super::{ANY, Follower, Position, Share};
 use crate::tree::{Expr, Kind, nodes};
-
-/// The functions that write their arguments into a string, without their namespaces.
-const WRITERS: [&str; 7] =
-    ["join", "sprintf", "to_json", "to_json_pretty", "to_yaml", "to_toml", "join_keys_to_values"];
 
 pub(super) struct Walk<'w, 't> {
     pub follower: &'w mut dyn Follower<'t>,
@@ -19,6 +14,8 @@ pub(super) struct Walk<'w, 't> {
     pub frame: Frame,
     /// The variables that have had the value, in any scope.
     pub carriers: HashSet<String>,
+    /// The results of the lambdas that get their last result as an argument, by their offsets.
+    pub fed_back: HashMap<usize, Share>,
 }
 
 /// The state of the walk in one definition.
@@ -28,9 +25,11 @@ pub(super) struct Frame {
     scopes: Vec<HashMap<String, Share>>,
     /// `$1` and its kin.
     groups: Share,
-    returned: Share,
-    /// Whether it has had the start of a URL, or one with a placeholder for the password.
-    pub has_url_pattern: bool,
+    pub returned: Share,
+    /// Whether an assignment may not happen.
+    is_in_branch: bool,
+    /// Whether it has had a URL with a password, or the part after one.
+    pub has_url_piece: bool,
 }
 
 enum Owner {
@@ -47,23 +46,33 @@ impl Frame {
             scopes: vec![HashMap::new()],
             groups: Share::None,
             returned: Share::None,
-            has_url_pattern: false,
+            is_in_branch: false,
+            has_url_piece: false,
         }
     }
 
-    pub(super) fn class(&self) -> Option<&str> {
+    fn class(&self) -> Option<&str> {
         if let Owner::Class(name) = &self.owner { Some(name) } else { None }
     }
 
+    pub(super) fn open_scope(&mut self) {
+        self.scopes.push(HashMap::new());
+    }
+
+    pub(super) fn close_scope(&mut self) {
+        self.scopes.pop();
+    }
+
     /// Returns the largest share of any of its variables.
-    pub(super) fn most(&self) -> Share {
+    fn most(&self) -> Share {
         self.scopes.iter().flat_map(HashMap::values).copied().max().unwrap_or_default()
     }
 }
 
 impl<'w, 't> Walk<'w, 't> {
     pub(super) fn new(follower: &'w mut dyn Follower<'t>, module: Option<&'w str>) -> Self {
-        Self { follower, module, frame: Frame::new(Owner::Top), carriers: HashSet::new() }
+        let frame = Frame::new(Owner::Top);
+        Self { follower, module, frame, carriers: HashSet::new(), fed_back: HashMap::new() }
     }
 
     pub(super) fn visit(&mut self, expr: &Expr<'_>) -> Share {
@@ -75,7 +84,7 @@ impl<'w, 't> Walk<'w, 't> {
             Kind::Pair => self.pair(nodes::Pair(expr)),
             Kind::Unary | Kind::Binary => self.operation(expr),
             Kind::If | Kind::Case | Kind::Selector => self.choice(expr),
-            Kind::Access => self.access(nodes::Access(expr)),
+            Kind::Access | Kind::Type => self.access(expr),
             Kind::Block | Kind::Arm => {
                 let mut last = Share::None;
                 for child in &expr.children {
@@ -87,7 +96,10 @@ impl<'w, 't> Walk<'w, 't> {
                 let share = self.visit(nodes::Assignment(expr).value());
                 let targets = nodes::Assignment(expr).target().descendants();
                 for variable in targets.filter(|it| it.kind == Kind::Variable) {
-                    self.bind(&variable.text, share);
+                    // Without the assignment, the name means a variable of an outer scope.
+                    let is_optional = self.frame.is_in_branch;
+                    let outer = if is_optional { self.read(&variable.text) } else { Share::None };
+                    self.bind(&variable.text, share.max(outer));
                 }
                 share
             }
@@ -98,33 +110,23 @@ impl<'w, 't> Walk<'w, 't> {
         }
     }
 
-    fn visit_all(&mut self, exprs: &[Expr<'_>]) -> Share {
+    pub(super) fn visit_all(&mut self, exprs: &[Expr<'_>]) -> Share {
         exprs.iter().map(|it| self.visit(it)).max().unwrap_or_default()
     }
 
     fn statement(&mut self, expr: &Expr<'_>) {
         match expr.kind {
-            Kind::Class => {
-                self.definition(expr, Owner::Class(expr.name().to_lowercase()), true);
-            }
-            Kind::Define => {
-                self.definition(expr, Owner::Other, true);
+            Kind::Class | Kind::Define => {
+                self.definition(expr, &expr.name().to_lowercase(), true);
             }
             Kind::Function => {
                 // With the arguments of one call, all other calls would seem to return the value too.
-                let result = self.definition(expr, Owner::Other, false);
+                let result = self.definition(expr, expr.name(), false);
                 self.follower.returns(expr.name(), result);
-                self.definition(expr, Owner::Other, true);
+                self.definition(expr, expr.name(), true);
             }
             Kind::Resource => self.resource(nodes::Resource(expr)),
-            Kind::Defaults | Kind::Override => {
-                let statement = nodes::Override(expr);
-                self.amendment(statement.target(), statement.attributes());
-            }
-            Kind::Collector => {
-                let statement = nodes::Collector(expr);
-                self.amendment(statement.ty(), statement.attributes());
-            }
+            Kind::Defaults | Kind::Override | Kind::Collector => self.amendment(expr),
             _ => {
                 self.visit_all(&expr.children);
             }
@@ -132,23 +134,40 @@ impl<'w, 't> Walk<'w, 't> {
     }
 
     /// Returns its result.
-    fn definition(&mut self, expr: &Expr<'_>, owner: Owner, takes_arguments: bool) -> Share {
+    fn definition(&mut self, expr: &Expr<'_>, name: &str, takes_arguments: bool) -> Share {
+        let owner =
+            if expr.kind == Kind::Class { Owner::Class(name.to_owned()) } else { Owner::Other };
         let outer = mem::replace(&mut self.frame, Frame::new(owner));
-        let name = expr.name().to_lowercase();
         if expr.kind == Kind::Define {
-            let title = self.follower.parameter(&name, usize::MAX, "title");
+            let title = self.follower.parameter(name, "title");
             self.bind("title", title);
-            self.bind("name", title.max(self.follower.parameter(&name, usize::MAX, "name")));
+            self.bind("name", title.max(self.follower.parameter(name, "name")));
         }
-        for (position, parameter) in nodes::Definition(expr).parameters().iter().enumerate() {
-            let mut share = self.visit(nodes::Parameter(parameter).default());
-            if takes_arguments {
-                share = share.max(self.follower.parameter(&name, position, &parameter.text));
-            }
-            self.bind(&parameter.text, share);
+        for (at, parameter) in nodes::Definition(expr).parameters().iter().enumerate() {
+            let given = match (expr.kind, parameter.kind) {
+                _ if !takes_arguments => Share::None,
+                (Kind::Function, Kind::Rest) => self.follower.argument(name, Position::Any),
+                (Kind::Function, _) => self.follower.argument(name, Position::At(at)),
+                _ => self.follower.parameter(name, &parameter.text),
+            };
+            self.parameter(parameter, given);
         }
         let result = self.visit(nodes::Definition(expr).body());
         result.max(mem::replace(&mut self.frame, outer).returned)
+    }
+
+    pub(super) fn parameter(&mut self, parameter: &Expr<'_>, given: Share) {
+        let share = given.max(self.visit(nodes::Parameter(parameter).default()));
+        // A plain value fails there, but is meant as a secret.
+        if nodes::Parameter(parameter).ty().type_name() == Some("Sensitive") {
+            self.follower.converts("Sensitive", share);
+        }
+        self.bind(&parameter.text, share);
+    }
+
+    /// Returns the largest share of all that a template here may read.
+    pub(super) fn visible(&self) -> Share {
+        self.frame.most().max(self.follower.visible(self.frame.class()))
     }
 
     pub(super) fn read(&self, written: &str) -> Share {
@@ -163,7 +182,7 @@ impl<'w, 't> Walk<'w, 't> {
     }
 
     /// Reads the variable that an argument of `getvar` names, with an optional dotted path.
-    fn read_by_name(&self, name: &Expr<'_>) -> Share {
+    pub(super) fn read_by_name(&self, name: &Expr<'_>) -> Share {
         if let Some(path) = self.literal(name) {
             return self.read(path.split('.').next().unwrap_or(&path));
         }
@@ -197,27 +216,41 @@ impl<'w, 't> Walk<'w, 't> {
         }
     }
 
-    fn access(&mut self, access: nodes::Access<'_, '_>) -> Share {
+    /// A reference has the value if an attribute of its resource may have it, because any code can read that later.
+    fn access(&mut self, expr: &Expr<'_>) -> Share {
+        let access = nodes::Access(expr);
         self.visit_all(access.keys());
-        let target = access.target();
-        let is_resource = target.kind == Kind::Access && target.type_name().is_some();
-        match access.keys().first().and_then(Expr::string) {
-            Some(name) if is_resource => self.follower.attribute(name),
-            _ => self.visit(target),
+        if let Some(owner) = referenced(expr) {
+            return self.follower.attribute(&owner, ANY);
+        }
+        match (referenced(access.target()), access.keys()) {
+            (Some(owner), [name]) => self.follower.attribute(&owner, name.string().unwrap_or(ANY)),
+            _ => self.visit(access.target()),
         }
     }
 
     fn pair(&mut self, pair: nodes::Pair<'_, '_>) -> Share {
         let share = self.visit(pair.value());
-        let Some(key) = pair.key().string() else { return share.max(self.visit(pair.key())) };
-        if share != Share::None {
-            self.follower.sets_member(key);
+        let key = pair.key().string();
+        if key.is_some_and(is_relationship)
+            && pair.value().descendants().any(|it| it.kind == Kind::Type)
+        {
+            return Share::None;
         }
-        share
+        // A computed key before a whole hash is a title.
+        if share != Share::None && (key.is_some() || pair.value().kind != Kind::Hash) {
+            self.follower.sets_member(key.unwrap_or(ANY));
+        }
+        if key.is_some() { share } else { share.max(self.visit(pair.key())) }
     }
 
     fn operation(&mut self, expr: &Expr<'_>) -> Share {
         let share = self.visit_all(&expr.children);
+        // `{} + ['password', $pin]` is a hash.
+        let is_pair = |it: &Expr<'_>| it.kind == Kind::List && it.children.len() > 1;
+        if share != Share::None && expr.text == "+" && expr.descendants().any(is_pair) {
+            self.follower.sets_member(ANY);
+        }
         match &*expr.text {
             "+" | "-" | "*" | "<<" => return share,
             "=~" | "!~" | "in" => self.matches(share),
@@ -227,6 +260,7 @@ impl<'w, 't> Walk<'w, 't> {
     }
 
     fn choice(&mut self, expr: &Expr<'_>) -> Share {
+        let was_in_branch = mem::replace(&mut self.frame.is_in_branch, true);
         let mut result = Share::None;
         for child in &expr.children {
             let share = self.visit(child);
@@ -236,137 +270,11 @@ impl<'w, 't> Walk<'w, 't> {
                 self.matches(share);
             }
         }
+        self.frame.is_in_branch = was_in_branch;
         result
     }
 
     fn matches(&mut self, subject: Share) {
         self.frame.groups = self.frame.groups.max(subject.min(Share::Part));
-    }
-
-    fn call(&mut self, call: nodes::Call<'_, '_>) -> Share {
-        let (function, arguments) = call.resolved();
-        let shares: Vec<_> = arguments.iter().map(|it| self.visit(it)).collect();
-        let given = shares.iter().copied().max().unwrap_or_default();
-        let mut result = given.max(self.follower.result(function, call.callee().range.start));
-        if let Some(lambda) = call.lambda() {
-            result = result.max(self.lambda(nodes::Definition(lambda), given));
-        }
-        match (function, arguments) {
-            ("new", [ty, ..]) | ("convert_to", [_, ty, ..]) => {
-                let name = ty.type_name().unwrap_or_default();
-                if name == "Sensitive" || !is_data_type(name) && name != "Deferred" {
-                    self.follower.converts(name, given);
-                }
-            }
-            ("return", _) => self.frame.returned = self.frame.returned.max(given),
-            ("getparam", [_, name]) => {
-                result = result.max(self.follower.attribute(name.string().unwrap_or_default()));
-            }
-            _ => {}
-        }
-        if given != Share::None && self.frame.has_url_pattern {
-            self.follower.may_conceal(Share::Part);
-        }
-        match Effect::of(function) {
-            Some(Effect::ReadsFile(FileUse::Rendered(language))) => {
-                for name in template_arguments(language, arguments) {
-                    result = result.max(self.template(name, language, given));
-                }
-                result.min(Share::Part)
-            }
-            Some(Effect::RendersText(_)) => {
-                let is_written_out = arguments.iter().any(|it| it.kind == Kind::String);
-                let of_text = if is_written_out { Share::None } else { self.unknown_template() };
-                result.max(of_text).min(Share::Part)
-            }
-            Some(Effect::ReadsVariable) => {
-                result.max(arguments.first().map_or(Share::None, |it| self.read_by_name(it)))
-            }
-            Some(Effect::DeclaresHash | Effect::DeclaresTitles) => {
-                let ty = arguments.first().and_then(Expr::string).map(normal);
-                let owner = ty.as_deref().filter(|it| *it != "class");
-                let show_diff = ShowDiff::Passed;
-                self.set(&Attribute { owner, name: None, share: given, show_diff });
-                Share::None
-            }
-            _ if WRITERS.contains(&function.trim_start_matches("stdlib::")) => {
-                result.min(Share::Part)
-            }
-            Some(_) => result,
-            None => {
-                for (position, share) in shares.into_iter().enumerate() {
-                    self.follower.passes(function, position, share);
-                }
-                result
-            }
-        }
-    }
-
-    /// Its parameters get the arguments of the call, or their elements.
-    fn lambda(&mut self, lambda: nodes::Definition<'_, '_>, arguments: Share) -> Share {
-        self.frame.scopes.push(HashMap::new());
-        for parameter in lambda.parameters() {
-            self.bind(&parameter.text, arguments);
-        }
-        let result = self.visit(lambda.body());
-        self.frame.scopes.pop();
-        result
-    }
-
-    fn resource(&mut self, statement: nodes::Resource<'_, '_>) {
-        let bodies = || statement.bodies().iter().map(nodes::Body);
-        // A `default` body shares its attributes with the others.
-        let is_shared = bodies().any(|it| it.title().symbol() == "default");
-        let of_all = bodies().map(|it| show_diff(it.attributes())).max().unwrap_or(ShowDiff::On);
-        for body in bodies() {
-            let is_class = statement.ty().string() == Some("class");
-            let owner = self.literal(if is_class { body.title() } else { statement.ty() });
-            let show_diff = if is_shared { of_all } else { show_diff(body.attributes()) };
-            let owner = owner.as_deref().map(normal);
-            let share = self.visit(body.title());
-            self.set(&Attribute { owner: owner.as_deref(), name: Some("title"), share, show_diff });
-            self.attributes(owner.as_deref(), body.attributes(), show_diff);
-        }
-    }
-
-    /// Walks defaults, an override or a collector. The resources that they change may have any `show_diff`.
-    fn amendment(&mut self, ty: &Expr<'_>, attributes: &[Expr<'_>]) {
-        self.attributes(
-            ty.type_name().map(normal).as_deref(),
-            attributes,
-            show_diff(attributes).max(ShowDiff::Computed),
-        );
-    }
-
-    fn attributes(&mut self, owner: Option<&str>, attributes: &[Expr<'_>], show_diff: ShowDiff) {
-        for attribute in attributes {
-            let share = self.visit(nodes::Attribute(attribute).value());
-            let name = Some(&*attribute.text).filter(|it| *it != "*");
-            self.set(&Attribute { owner, name, share, show_diff });
-        }
-    }
-
-    fn set(&mut self, attribute: &Attribute<'_>) {
-        if attribute.share != Share::None {
-            self.follower.sets_attribute(attribute);
-        }
-    }
-}
-
-fn normal(name: &str) -> String {
-    name.trim_start_matches("::").to_lowercase()
-}
-
-fn show_diff(attributes: &[Expr<'_>]) -> ShowDiff {
-    let find = |name: &str| attributes.iter().find(|it| it.text == name);
-    let Some(attribute) = find("show_diff") else {
-        return if find("*").is_some() { ShowDiff::Passed } else { ShowDiff::On };
-    };
-    let value = nodes::Attribute(attribute).value();
-    match (value.kind, &*value.text) {
-        (Kind::Boolean | Kind::Keyword, "true" | "undef") => ShowDiff::On,
-        (Kind::Boolean, _) => ShowDiff::Off,
-        (Kind::Variable, "show_diff") => ShowDiff::Passed,
-        _ => ShowDiff::Computed,
     }
 }

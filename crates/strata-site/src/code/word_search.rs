@@ -5,8 +5,11 @@ use std::sync::{Arc, LazyLock};
 
 use hashbrown::DefaultHashBuilder;
 use memchr::memmem::Finder;
+use strata_puppet::Language;
+use strata_puppet::follow::Survey;
 
-use super::LazyCode;
+use super::{CodeFile, LazyCode};
+use crate::parallel;
 
 /// A manifest with 200 distinct words sets one bit in twenty.
 const BITS: usize = 4096;
@@ -14,10 +17,7 @@ const BITS: usize = 4096;
 /// The text of a file, also if it has an error or no known language.
 pub(crate) struct Searchable {
     pub text: Arc<str>,
-    /// Whether it may read the attribute of a resource, as in `File['a']['mode']`.
-    pub reads_attributes: bool,
-    /// Whether it may compute the name of a variable.
-    pub computes_variables: bool,
+    pub survey: Survey,
     /// A Bloom filter, with one bit for each word.
     words: Box<[u64; BITS / 64]>,
 }
@@ -28,28 +28,30 @@ impl LazyCode {
         &self.searchable(position).text
     }
 
-    /// Lists the positions of the files that may have all words of a name, and whose texts `fit`.
-    fn files_with(&self, name: &str, fit: impl Fn(&str) -> bool) -> Vec<usize> {
+    /// Lists the files in which a name is between two texts that `fit`. It must not be the start of a longer word.
+    pub(crate) fn files_naming(&self, name: &str, fit: impl Fn(&str, &str) -> bool) -> Vec<usize> {
         let bits: Vec<_> = bits_of(name).collect();
+        let finder = Finder::new(name);
         let mut positions = Vec::new();
         for position in 0..self.files.len() {
             let Searchable { text, words, .. } = self.searchable(position);
-            if bits.iter().all(|bit| words[bit / 64] & (1 << (bit % 64)) != 0) && fit(text) {
+            let fits_at = |at: usize| {
+                let after = &text[at + name.len()..];
+                !after.bytes().next().is_some_and(is_in_word) && fit(&text[..at], after)
+            };
+            let may_have_words = bits.iter().all(|bit| words[bit / 64] & (1 << (bit % 64)) != 0);
+            if may_have_words && finder.find_iter(text.as_bytes()).any(fits_at) {
                 positions.push(position);
             }
         }
         positions
     }
 
-    /// Lists the files in which a name is between two texts that `fit`. It must not be the start of a longer word.
-    pub(crate) fn files_naming(&self, name: &str, fit: impl Fn(&str, &str) -> bool) -> Vec<usize> {
-        let finder = Finder::new(name);
-        self.files_with(name, |text| {
-            finder.find_iter(text.as_bytes()).any(|at| {
-                let after = &text[at + name.len()..];
-                !after.bytes().next().is_some_and(is_in_word) && fit(&text[..at], after)
-            })
-        })
+    /// Reads the files that no search has seen yet, on all cores.
+    pub(crate) fn prepare_searches(&self) {
+        let mut unseen: Vec<_> = (0..self.files.len()).collect();
+        unseen.retain(|it| self.files[*it].searchable.get().is_none());
+        parallel::map_deep(&unseen, |it| self.searchable(*it));
     }
 
     pub(crate) fn searchable(&self, position: usize) -> &Searchable {
@@ -58,27 +60,22 @@ impl LazyCode {
             // The index has reported a file that cannot be read.
             let read = || Some(Arc::clone(self.file(&file.place.path, u64::MAX).ok()??.source()));
             let source = file.source.clone().or_else(read);
-            Searchable::new(source.map(|it| Arc::clone(it.text())).unwrap_or_default())
+            let text = source.map(|it| Arc::clone(it.text())).unwrap_or_default();
+            let mut words = Box::new([0; BITS / 64]);
+            for bit in bits_of(&text) {
+                words[bit / 64] |= 1 << (bit % 64);
+            }
+            Searchable { survey: self.survey(file, &text), text, words }
         })
     }
-}
 
-impl Searchable {
-    fn new(text: Arc<str>) -> Self {
-        let mut words = Box::new([0; BITS / 64]);
-        for bit in bits_of(&text) {
-            words[bit / 64] |= 1 << (bit % 64);
-        }
-        let follows_reference = |(at, _): (usize, &str)| {
-            let before_title = text[..at].rsplit_once('[').map_or("", |(it, _)| it);
-            let ty = before_title.bytes().rev().take_while(|it| is_in_word(*it)).last();
-            ty.is_some_and(|first| first.is_ascii_uppercase())
-        };
-        let reads_attributes =
-            text.contains("getparam") || text.match_indices("][").any(follows_reference);
-        let computes_variables =
-            text.split("getvar(").skip(1).any(|it| !it.trim_start().starts_with('\''));
-        Self { text, reads_attributes, computes_variables, words }
+    fn survey(&self, file: &CodeFile, text: &str) -> Survey {
+        let place = &file.place;
+        let home = place.path.rsplit_once(&format!("{}/", place.directory)).map_or("", |it| it.0);
+        let is_in_module =
+            |below: &str| !matches!(self.file(&format!("{home}{below}"), u64::MAX), Ok(None));
+        // `template` renders a file of any name.
+        Survey::of(text, place.language.unwrap_or(Language::Erb), &is_in_module)
     }
 }
 

@@ -178,7 +178,7 @@ fn hides_all_files(code: &str) -> bool {
 }
 
 /// Takes the code after the name of a type.
-pub(super) fn starts_block_with_show_diff(code: &str) -> bool {
+fn starts_block_with_show_diff(code: &str) -> bool {
     let code = code.trim_start();
     if !code.starts_with(['{', '<']) {
         return false;

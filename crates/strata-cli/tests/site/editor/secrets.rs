@@ -180,6 +180,7 @@ host: other
 app::copy: *code
 app::token: "%{lookup('app::code')}"
 app::users: { ann: { password: *code } }
+template: app/url.erb
 END
     cd modules/app
     mkdir -p manifests templates functions lib/puppet/functions
@@ -195,6 +196,24 @@ END
     echo 'url = postgres://app:<%= $login %>@db' >templates/url.epp
     echo 'function app::account($hash) { user { ann: password => $hash } }' >functions/account.pp
     echo 'function app::fetch() { lookup("app::code") }' >functions/fetch.pp
+    echo 'function app::wrap(*$all) { Sensitive($all[-1]) }' >functions/wrap.pp
+    echo 'define app::reader ($from, $key) { user { ann: password => $from[$key] } }' >manifests/reader.pp
+    echo 'class app::outer { define inner ($hash) { user { ann: password => $hash } } }' >manifests/outer.pp
+    echo 'class app::shadow inherits app { if false { $code = 1 } $own = $code }' >manifests/shadow.pp
+    echo 'class app::params { $quiet = { show_diff => false } }' >manifests/params.pp
+    echo 'url = postgres://app:<%= @local %>@db' >templates/url.erb
+    echo 'url = <%= @api %>/join?token=<%= @local %>' >templates/query.erb
+    echo '<%= scope.function_template(["app/url.erb"]) %>' >templates/outer.erb
+    echo '<%= scope.call_function("app::wrap", [@local]).unwrap %>' >templates/calls.erb
+    echo '<%= app::wrap($text).unwrap %>' >templates/calls.epp
+    echo '<% user { ann: password => $text } %>' >templates/declares.epp
+    cat >lib/puppet/functions/relay.rb <<'END'
+Puppet::Functions.create_function(:relay) do
+  def relay(text)
+    call_function('app::wrap', text)
+  end
+end
+END
     cat >lib/puppet/functions/wrap.rb <<'END'
 Puppet::Functions.create_function(:wrap) do
   def wrap(text)
@@ -275,6 +294,52 @@ fn that_are_numbers() {
 }
 
 #[test]
+fn on_a_way_that_the_text_does_not_name() {
+    let cases = [
+        "$class = Class['app'] user { ann: password => $class['code'] }",
+        "app::reader { a: from => Class['app'], key => 'code' }",
+        "user { ann: password => Resource['class', 'app']['code'] }",
+        "notify { a: message => call('app::wrap', $app::code) }",
+        "$function = 'app::wrap' notify { a: message => call($function, $app::code) }",
+        "$function = 'app::fetch' user { ann: password => call($function) }",
+        "$type = Sensitive notify { a: message => $type.new($app::code) }",
+        "$key = 'password' user { ann: * => { $key => $app::code } }",
+        "user { ann: * => Hash([['password', $app::code]]) }",
+        "Resource['user'] { password => $app::code } user { ann: }",
+    ];
+    assert_shown(false, "hunter2-Live", &cases);
+    assert_shown(false, "48151623", &cases);
+}
+
+#[test]
+fn through_rare_forms_of_the_language() {
+    let cases = [
+        "notify { a: message => app::wrap(1, $app::code) }",
+        "app::account(*[$app::code])",
+        "user { ann: password => [1].map |$it| { if $it { next($app::code) } 2 }[0] }",
+        "[1, 2].reduce('*') |$last, $it| { user { String($it): password => $last } $app::code }",
+        "include app::outer app::outer::inner { a: hash => $app::code }",
+        "include app::shadow user { ann: password => $app::shadow::own }",
+        "user { ann: password => 'hunter2-Live' }",
+    ];
+    assert_shown(false, "hunter2-Live", &cases);
+}
+
+#[test]
+fn that_a_template_or_ruby_passes_on() {
+    let cases = [
+        "notify { a: message => relay($app::code) }",
+        "$local = $app::code notify { a: message => template('app/calls.erb') }",
+        "$local = $app::code file { '/a': content => template('app/outer.erb') }",
+        "$local = $app::code file { '/a': content => template(lookup('template')) }",
+        "notify { a: message => epp('app/calls.epp', { text => $app::code }) }",
+        "notify { a: message => epp('app/declares.epp', { text => $app::code }) }",
+        "$local = $app::code $text = 'ftp://a:<%= @local %>@b' notify { a: message => inline_template($text) }",
+    ];
+    assert_shown(false, "hunter2-Live", &cases);
+}
+
+#[test]
 fn inside_a_longer_string() {
     let cases = [
         "file { '/a': content => $app::line, show_diff => false }",
@@ -298,6 +363,8 @@ fn in_a_url_that_is_built_in_steps() {
         r#"$login = "app:${app::code}" notify { a: message => "mysql://${login}@db" }"#,
         r#"$login = ":${app::code}@" notify { a: message => "redis://${login}db" }"#,
         "notify { a: message => join(['mysql://app:', $app::code, '@db']) }",
+        "notify { a: message => join(['mysql', '://', 'app', ':', $app::code, '@', 'db']) }",
+        "$api = 'https://api' $local = $app::code file { '/a': content => template('app/query.erb') }",
         "$form = 'mysql://app:%s@db' notify { a: message => sprintf($form, $app::code) }",
     ];
     assert_shown(false, "hunter2-Live", &cases);
@@ -311,6 +378,8 @@ fn whose_diff_another_statement_turns_off() {
         "file { '/a': content => $app::code } File['/a'] { show_diff => false }",
         "App::Conf { show_diff => false } app::conf { '/a': text => $app::code }",
         "$quiet = { 'show_diff' => false } file { '/a': content => $app::code, * => $quiet }",
+        "include app::params file { '/a': content => $app::code, * => $app::params::quiet }",
+        "include app::params File { * => $app::params::quiet } file { '/a': content => $app::code }",
         "concat { '/a': show_diff => false } concat::fragment { a: target => '/a', content => $app::code }",
     ];
     assert_shown(false, "hunter2-Live", &cases);
@@ -323,6 +392,8 @@ fn a_value_beside_a_secret_stays_visible() {
         "app::conf { '/a': text => $app::line }",
         "file { '/a': content => 'a', owner => $app::code, show_diff => false }",
         "service { a: * => { start => $app::code, logonpassword => 'x' } }",
+        "$class = Class['app'] user { ann: password => 'x', require => $class }",
+        "$key = 'start' service { a: logonpassword => 'x', * => { $key => $app::code } }",
         "if $app::code { user { ann: password => 'x' } }",
         "$other = $app::code $local = 'a' file { '/a': content => template('app/local.erb'), show_diff => false }",
         "file { '/a': content => $app::code } File <| title == '/b' |> { show_diff => false }",

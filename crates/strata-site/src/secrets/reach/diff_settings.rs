@@ -1,83 +1,115 @@
 //! Tells from the text of a site whether something other than its own statement may turn off the diff of a resource.
 
-use strata_puppet::follow::ShowDiff;
+use strata_puppet::follow::{ANY, Amendment, ShowDiff};
 use strata_puppet::loading::module_of;
 
 use crate::Site;
 use crate::catalog::is_fragment;
-use crate::code::{CodeFile, LazyCode};
+use crate::code::LazyCode;
 use crate::data_file::words;
-use crate::secrets::unevaluated::starts_block_with_show_diff;
 
 const SHOW_DIFF: &str = "show_diff";
 
+/// Files go by their positions in the code.
 pub(super) struct DiffSettings<'s> {
     code: &'s LazyCode,
-    /// The manifests that may set `show_diff` to something other than `true`, with their texts.
-    setters: Vec<(&'s CodeFile, &'s str)>,
+    /// The files that may set `show_diff` to something other than `true`.
+    setters: Vec<usize>,
     is_set_in_data: bool,
+    /// The defaults, overrides and collectors that may turn it off, each with its file.
+    amendments: Vec<(&'s Amendment, usize)>,
 }
 
 impl<'s> DiffSettings<'s> {
     pub(super) fn of(site: &'s Site) -> Self {
+        let code = &site.code;
         let is_set_in_data = site.hierarchy.files.iter().any(|it| turns_off(it.text.text()));
-        let mut setters = Vec::new();
-        for position in site.code.files_naming(SHOW_DIFF, |_, _| true) {
-            let text = site.code.text_at(position);
-            if is_set_in_data || turns_off(text) {
-                setters.push((&*site.code.files[position], text));
+        let mut setters = code.files_naming(SHOW_DIFF, |_, _| true);
+        setters.retain(|it| is_set_in_data || turns_off(code.text_at(*it)));
+        let mut settings = Self { code, setters, is_set_in_data, amendments: Vec::new() };
+        for file in 0..code.files.len() {
+            for amendment in &code.searchable(file).survey.amendments {
+                if settings.may_turn_off(file, amendment.show_diff) {
+                    settings.amendments.push((amendment, file));
+                }
             }
         }
-        Self { code: &site.code, setters, is_set_in_data }
+        settings
     }
 
     /// Whether a class or a defined type has a `show_diff` that may be off although no declaration says so.
     pub(super) fn is_parameter_of(&self, name: &str) -> bool {
-        let files = self.setters.iter().map(|(file, _)| &file.found);
+        let files = self.setters.iter().map(|it| &self.code.files[*it].found);
         let mut definitions = files.flat_map(|it| it.classes.iter().chain(&it.defined_types));
         definitions.any(|it| it.name == name && it.parameters.iter().any(|it| it.name == SHOW_DIFF))
     }
 
-    /// Asks for a resource of a type in lower case, given what its statement in the file at a position says.
-    pub(super) fn may_be_off(&self, position: usize, ty: &str, own: ShowDiff) -> bool {
-        let is_passed = own == ShowDiff::Passed;
-        if own >= ShowDiff::Computed || is_passed && self.is_set_in_data {
-            return true;
+    /// Asks for a resource of a type in lower case, given what its own statement says.
+    pub(super) fn may_be_off(&self, file: usize, ty: &str, own: ShowDiff) -> bool {
+        self.may_turn_off(file, own)
+            || self.may_be_amended(file, |it| it == ty)
+            || is_fragment(ty) && self.may_hide_fragment(file)
+    }
+
+    /// Asks for one statement of a file.
+    fn may_turn_off(&self, file: usize, statement: ShowDiff) -> bool {
+        match statement {
+            ShowDiff::On => false,
+            ShowDiff::Passed => {
+                self.is_set_in_data || self.setters.iter().any(|it| self.may_pass(*it, file))
+            }
+            ShowDiff::Computed | ShowDiff::Off => true,
         }
-        let file = (&*self.code.files[position], self.code.text_at(position));
-        self.setters.iter().any(|&(setter, text)| {
-            let scope = scope_of_setting(text, ty);
-            let may_assemble = is_fragment(ty)
-                && ["concat", "Concat", "datacat"].iter().any(|it| text.contains(it));
-            let may_pass = is_passed
-                && (setter.place.path == file.0.place.path
-                    || file.0.place.name.as_ref().is_some_and(|name| text.contains(name)));
-            let may_be_by_title = scope == Some(Scope::Titles) || may_assemble;
-            may_pass
-                || scope == Some(Scope::All)
-                || may_be_by_title && may_share_titles((setter, text), file)
+    }
+
+    /// Whether a setting may get from one file to another: as an argument, or as a variable or a result that the other reads.
+    fn may_pass(&self, setter: usize, file: usize) -> bool {
+        let name = |file: usize| self.code.files[file].place.name.as_deref();
+        let has_word = |file: usize, name: &str| {
+            let is_it =
+                |word: &str| word == name || word.rsplit_once("::").is_some_and(|it| it.0 == name);
+            let text = self.code.text_at(file);
+            text.contains(name) && words(text).any(is_it)
+        };
+        setter == file
+            || name(file).is_some_and(|it| self.code.text_at(setter).contains(it))
+            // The main manifest has no name. Any file can read its variables.
+            || name(setter).is_none_or(|it| has_word(file, it))
+    }
+
+    fn may_be_amended(&self, file: usize, is_type: impl Fn(&str) -> bool) -> bool {
+        self.amendments.iter().any(|&(amendment, other)| {
+            (amendment.ty == ANY || is_type(&amendment.ty))
+                && (!amendment.is_override || self.may_share_titles(other, file))
         })
     }
-}
 
-/// The resources of a type that a statement changes.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Scope {
-    /// An override.
-    Titles,
-    /// A resource default or a collector.
-    All,
-}
+    /// A fragment has the setting of the resource that assembles it.
+    fn may_hide_fragment(&self, file: usize) -> bool {
+        self.is_set_in_data
+            || self.may_be_amended(file, |ty| ty.starts_with("concat") || ty == "datacat")
+            || self.setters.iter().any(|setter| {
+                let text = self.code.text_at(*setter);
+                let assembles = ["concat", "Concat", "datacat"].iter().any(|it| text.contains(it));
+                assembles && self.may_share_titles(*setter, file)
+            })
+    }
 
-/// Whether two files may mean the same resource: one names the module of the other, or both have the same path.
-fn may_share_titles(first: (&CodeFile, &str), second: (&CodeFile, &str)) -> bool {
-    let knows = |(own, text): (&CodeFile, &str), other: &CodeFile| {
-        other.place.module().is_none_or(|module| {
-            own.place.module() == Some(module) || words(text).any(|it| module_of(it) == module)
-        })
-    };
-    let mut paths = first.1.split(['\'', '"']).filter(|it| it.len() > 1 && it.starts_with('/'));
-    knows(first, second.0) || knows(second, first.0) || paths.any(|it| second.1.contains(it))
+    /// Whether two files may mean the same resource: one names the module of the other, or both have the same path.
+    fn may_share_titles(&self, first: usize, second: usize) -> bool {
+        let module = |file: usize| self.code.files[file].place.module();
+        let knows = |own: usize, other: usize| {
+            module(other).is_none_or(|name| {
+                module(own) == Some(name)
+                    || words(self.code.text_at(own)).any(|it| module_of(it) == name)
+            })
+        };
+        let strings = self.code.text_at(first).split(['\'', '"']);
+        let mut paths = strings.filter(|it| it.len() > 1 && it.starts_with('/'));
+        knows(first, second)
+            || knows(second, first)
+            || paths.any(|it| self.code.text_at(second).contains(it))
+    }
 }
 
 /// Recognizes an attribute, a default of a parameter, and an entry of a hash or of the data.
@@ -89,33 +121,6 @@ fn turns_off(text: &str) -> bool {
             ["true", "undef", "$show_diff"].iter().any(|it| value.trim_start().starts_with(it));
         value.len() < rest.len() && !is_on
     })
-}
-
-/// Finds the widest statement that sets `show_diff` for a type from outside.
-fn scope_of_setting(code: &str, ty: &str) -> Option<Scope> {
-    let mut widest = None;
-    for (at, _) in code.to_ascii_lowercase().match_indices(ty) {
-        let after = &code[at + ty.len()..];
-        let (scope, block) = if after.starts_with('[') {
-            (Scope::Titles, after_brackets(after))
-        } else {
-            (Scope::All, after)
-        };
-        if code[at..].starts_with(char::is_uppercase) && starts_block_with_show_diff(block) {
-            widest = widest.max(Some(scope));
-        }
-    }
-    widest
-}
-
-/// Skips `["${facts['home']}/a"]`.
-fn after_brackets(code: &str) -> &str {
-    let mut depth = 0_usize;
-    let end = code.find(|c| {
-        depth = depth.saturating_add_signed(isize::from(c == '[') - isize::from(c == ']'));
-        depth == 0
-    });
-    end.map_or("", |at| &code[at + 1..])
 }
 
 #[cfg(test)]

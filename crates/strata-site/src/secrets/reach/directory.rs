@@ -2,12 +2,15 @@
 
 use std::cell::OnceCell;
 
-use hashbrown::HashMap;
+use hashbrown::{HashMap, HashSet};
 use strata_puppet::Language;
+use strata_puppet::follow::{ANY, Survey, is_active_string, is_url_piece, knows_function};
+use strata_value::Value;
 
 use super::diff_settings::DiffSettings;
 use crate::Site;
 use crate::code::CodeFile;
+use crate::secrets::marks::has_leaf;
 
 pub(super) struct Directory<'s> {
     site: &'s Site,
@@ -17,31 +20,68 @@ pub(super) struct Directory<'s> {
     heirs: Vec<(&'s str, &'s str, usize)>,
     /// By module and path.
     templates: HashMap<(&'s str, &'s str), usize>,
-    /// The files that may read the attribute of a resource.
-    pub attribute_readers: Vec<usize>,
-    /// The files that may compute the name of a variable.
+    /// The templates that some file renders by their names.
+    rendered: OnceCell<HashSet<(&'s str, &'s str)>>,
+    /// By their paths below `functions`, without the extension.
+    ruby_functions: HashMap<&'s str, usize>,
+    /// Each type or class whose attributes a file may read, with that file.
+    references: Vec<(&'s str, usize)>,
+    /// The files that may read any value.
     pub computing_readers: Vec<usize>,
+    /// The manifests that compute the name of a template.
+    pub computing_renderers: Vec<usize>,
+    /// Whether any code or data has a URL that lacks its password.
+    pub has_url_piece: bool,
+    /// Whether any code or data has a string that may conceal a value as an inline template.
+    pub has_active_string: bool,
     diffs: OnceCell<DiffSettings<'s>>,
 }
 
 impl<'s> Directory<'s> {
     pub(super) fn of(site: &'s Site) -> Self {
+        let has_in_data = |fits: fn(&str) -> bool| {
+            let mut entries = site.hierarchy.files.iter().flat_map(|file| &file.map);
+            entries.any(|it| has_leaf(&it.value, &|leaf: &Value| leaf.as_str().is_some_and(fits)))
+        };
         let mut all = Self {
             site,
             definitions: HashMap::new(),
             heirs: Vec::new(),
             templates: HashMap::new(),
-            attribute_readers: Vec::new(),
+            rendered: OnceCell::new(),
+            ruby_functions: HashMap::new(),
+            references: Vec::new(),
             computing_readers: Vec::new(),
+            computing_renderers: Vec::new(),
+            has_url_piece: has_in_data(is_url_piece),
+            has_active_string: has_in_data(is_active_string),
             diffs: OnceCell::new(),
         };
+        site.code.prepare_searches();
         // In reverse, so that the first module in the path wins.
         for (position, file) in site.code.files.iter().enumerate().rev() {
+            let survey = &site.code.searchable(position).survey;
             if let Some(name) = template_name(file) {
                 all.templates.insert(name, position);
+            } else if let Some(path) = function_path(file) {
+                if knows_function(path.trim_start_matches("stdlib/")) {
+                    continue;
+                }
+                all.ruby_functions.insert(path, position);
             } else if file.place.language == Some(Language::Manifest) {
                 all.add_manifest(position, file);
+                if survey.computes_templates {
+                    all.computing_renderers.push(position);
+                }
+            } else {
+                continue;
             }
+            all.references.extend(survey.references.iter().map(|it| (it.as_str(), position)));
+            if survey.computes_names {
+                all.computing_readers.push(position);
+            }
+            all.has_url_piece |= survey.has_url_piece;
+            all.has_active_string |= survey.has_active_string;
         }
         all
     }
@@ -56,13 +96,6 @@ impl<'s> Directory<'s> {
         // A syntax error may have cost it its definition.
         if !file.errors.is_empty() {
             self.definitions.extend(file.place.name.as_deref().map(|name| (name, position)));
-        }
-        let searchable = self.site.code.searchable(position);
-        if searchable.reads_attributes {
-            self.attribute_readers.push(position);
-        }
-        if searchable.computes_variables {
-            self.computing_readers.push(position);
         }
     }
 
@@ -98,14 +131,40 @@ impl<'s> Directory<'s> {
         find(path).or_else(|| find(&with_extension))
     }
 
-    /// Finds a function in Puppet or in Ruby.
-    pub(super) fn function(&self, name: &str) -> Option<usize> {
-        let end = format!("/functions/{}.rb", name.replace("::", "/"));
-        self.site.code.files.iter().position(|file| match file.place.language {
-            Some(Language::Ruby) => file.place.path.ends_with(&end),
-            _ => file.place.home() == Some(("functions", name)),
-        })
+    /// Lists those that a computed name may mean in a module: its own, and any that no code names in a call.
+    pub(super) fn active_templates(&self, module: Option<&str>) -> Vec<&'s Survey> {
+        let code = &self.site.code;
+        let survey = |file: usize| &code.searchable(file).survey;
+        let rendered = self.rendered.get_or_init(|| {
+            let names = (0..code.files.len()).flat_map(|it| &survey(it).templates);
+            names.filter_map(|it| it.as_str()?.split_once('/')).collect()
+        });
+        let mut all = Vec::new();
+        for (name, file) in &self.templates {
+            if survey(*file).is_active() && (Some(name.0) == module || !rendered.contains(name)) {
+                all.push(survey(*file));
+            }
+        }
+        all
     }
+
+    pub(super) fn ruby_function(&self, name: &str) -> Option<usize> {
+        self.ruby_functions.get(name.replace("::", "/").as_str()).copied()
+    }
+
+    /// Lists the files that may read the attributes of a type or a class.
+    pub(super) fn readers_of(&self, owner: &str) -> impl Iterator<Item = usize> {
+        let matching = self.references.iter().filter(move |(it, _)| *it == owner || *it == ANY);
+        matching.map(|(_, file)| *file)
+    }
+}
+
+/// Returns `web/url` for the Ruby that defines `web::url`.
+pub(super) fn function_path(file: &CodeFile) -> Option<&str> {
+    if file.place.language != Some(Language::Ruby) {
+        return None;
+    }
+    Some(file.place.path.strip_suffix(".rb")?.rsplit_once("/functions/")?.1)
 }
 
 /// Returns the module of a template, and its path there.

@@ -8,6 +8,9 @@
 //! The search marks the names that have the value: the key `agent::licence`, the variable of that name, and then the
 //! parameter `text` of `keys::file`. Each new mark queues the files that may read it. A [walk](strata_puppet::follow) of such a file
 //! marks more names, or finds a place that conceals the value.
+//!
+//! When no file is left, the search starts *guessing*. It goes on with code that may have the value without naming it, such
+//! as a lookup of a computed key. A place that it finds from then on only calls for an evaluation.
 
 mod diff_settings;
 mod directory;
@@ -42,22 +45,23 @@ impl Reach {
         let directory = Directory::of(site);
         let copies = Copies::of(site, values);
 
-        let mut direct = Search::new(site, &directory);
-        direct.mark_key(key, Share::Whole);
+        let mut search = Search::new(site, &directory);
+        search.mark_key(key, Share::Whole);
         for key in copies.aliases {
-            direct.mark_key(key, Share::Whole);
+            search.mark_key(key, Share::Whole);
         }
-        let mut reach = direct.run();
+        search.run();
 
-        // These may have the value only by chance.
-        let mut indirect = Search::new(site, &directory);
-        for key in copies.parts.into_iter().filter(|it| *it != key) {
-            indirect.mark_key(key, Share::Part);
+        search.start_guessing(key);
+        for key in copies.parts {
+            search.mark_key(key, Share::Part);
         }
-        indirect.mark_blind_lookups(key);
-        let by_chance = indirect.run();
-        reach.possibly = reach.possibly.max(by_chance.concealed).max(by_chance.possibly);
-        reach
+        for (_, leaf) in values.iter().flat_map(|it| it.leaves()) {
+            if let Some(text) = leaf.as_str().filter(|it| is_distinctive(it)) {
+                search.mark_literal(text);
+            }
+        }
+        search.run()
     }
 }
 

@@ -29,7 +29,7 @@ use crate::ast::{Place, Variable};
 use crate::ruby::nodes::word;
 use crate::ruby::{Parsed, parse_text};
 use file::RubyFile;
-pub(super) use helpers::Helper;
+pub(crate) use helpers::Helper;
 use reader::Reader;
 
 /// Code without any of these words can declare nothing.
@@ -105,7 +105,7 @@ impl Mentions {
         names
     }
 
-    fn has_short_name(&self) -> bool {
+    pub(crate) fn has_short_name(&self) -> bool {
         self.variables.iter().any(|it| it.place == Place::Nearest)
     }
 }
