@@ -33,18 +33,20 @@ function morph(old, fresh) {
   olds.slice(freshes.length).forEach((child) => child.remove());
 }
 
-let loads = 0;
+let startedLoads = 0;
+let shownLoad = 0;
 
-/** Resolves to whether the content changed. A later load wins over an earlier one. */
+/** Resolves to whether the content changed. A later load wins only once it has ended, or slow ones could cancel each other for ever. */
 async function load() {
-  const own = ++loads;
+  const own = ++startedLoads;
   let page = await request(location.href);
   // The old content stays for a moment, so that a quick result does not flicker.
-  for (let tries = 0; tries < 4 && own === loads && page?.querySelector("[data-pending]"); tries++) {
+  for (let tries = 0; tries < 4 && own > shownLoad && page?.querySelector("[data-pending]"); tries++) {
     await sleep(75);
     page = await request(location.href);
   }
-  if (own !== loads || !page) return false;
+  if (own < shownLoad || !page) return false;
+  shownLoad = own;
   const before = $("main").textContent;
   for (const id of ["frame", "revision"]) morph(document.getElementById(id), page.getElementById(id));
   document.title = page.title;
