@@ -14,11 +14,11 @@ let browser;
 before(async () => (browser = await launch()));
 after(() => browser.close());
 
-/** `options` are those of a browser context, plus `serve` for the server and `errors` for expected messages. */
+/** `options` are those of a browser context, plus `sizes` for the site, `serve` for the server and `errors` for expected messages. */
 function inBrowser(name, options, steps) {
   const run = async () => {
-    const { serve = () => [], errors = /^$/, ...settings } = options;
-    const site = new Site();
+    const { sizes, serve = () => [], errors = /^$/, ...settings } = options;
+    const site = new Site(sizes);
     const context = await browser.newContext(settings);
     try {
       const url = await site.serve(...serve(site));
@@ -217,7 +217,8 @@ test("the file of `lookup --open` lets the browser in", async () => {
   }
 });
 
-inBrowser("a resource leads to its key, and shows in a comparison", {}, async (page, site, open) => {
+// A change of catalogs makes the server compile each host twice. For 400 hosts, a debug build on busy cores would need most of the timeout.
+inBrowser("a resource leads to its key, and shows in a comparison", { sizes: {} }, async (page, site, open) => {
   site.write("manifests/site.pp", "service { 'web': ensure => lookup('web_state') }");
   site.edit("data/common.yaml", "profile::web::port:", "web_state: running\nprofile::web::port:");
   site.commit("Manage the service");

@@ -22,10 +22,11 @@ export class Site {
   root = `${this.home}/site`;
   env = { PATH: process.env.PATH, HOME: this.home };
 
-  constructor() {
+  /** `sizes` has the number of hosts for each role. Without any, only the three of the example are left. */
+  constructor(sizes = { web: 240, db: 40, app: 120 }) {
     fs.cpSync(`${project}/examples/site`, this.root, { recursive: true });
     for (const [name, text] of Object.entries(CODE)) this.write(`modules/profile/manifests/${name}`, text);
-    for (const [role, count] of Object.entries({ web: 240, db: 40, app: 120 })) {
+    for (const [role, count] of Object.entries(sizes)) {
       for (let number = { web: 3, db: 2, app: 1 }[role]; number <= count; number++) {
         const [name, family, major] = number % 3 ? ["Debian", "Debian", "12"] : ["Rocky", "RedHat", "9"];
         const services = number % 4 ? ["monitoring"] : ["monitoring", "backup"];
