@@ -80,18 +80,29 @@ pub(super) fn tags(template: &str) -> impl Iterator<Item = &str> {
     template.split("<%").skip(1).map(|it| it.split("%>").next().unwrap_or(it))
 }
 
-/// The code of a template that has the value may pass it to any of its tags.
+/// Whether a tag of a template may write the password of a URL. Code that has the value may pass it to any of them.
 pub(super) fn has_tag_as_password(template: &str) -> bool {
     let mut pieces = template.split("<%");
     let mut text = pieces.next().unwrap_or_default().to_owned();
     for piece in pieces {
-        text.extend([MARK, piece.split_once("%>").map_or("", |(_, after)| after)]);
+        let (code, after) = piece.split_once("%>").unwrap_or((piece, ""));
+        text.extend([MARK, if code.ends_with('-') { after.trim_start() } else { after }]);
     }
-    // Another tag may have the start of the URL.
-    let ends_url = |word: &str| {
-        word.contains(&format!(":{MARK}@")) || is_password(&format!("https://x/{word}"))
+    let has_url = text.contains("://");
+    // Another tag may have the start of the URL, or more than the password.
+    let may_be_in = |word: &str| {
+        let has = |before: &str, after: &str| word.contains(&format!("{before}{MARK}{after}"));
+        has(":", "@")
+            || has_url && (has("", "@") || has("?", "") || has("&", ""))
+            || is_password(&format!("https://x/{word}"))
     };
-    is_password(&text) || text.split_whitespace().any(ends_url)
+    is_password(&text) || text.split_whitespace().filter(|it| it.contains(MARK)).any(may_be_in)
+}
+
+/// Whether the code of a script may build a URL, its credentials or its query.
+pub(super) fn may_build_url(code: &str) -> bool {
+    const SIGNS: [&str; 9] = ["://", "URI", "}@", "@'", "@\"", "'@", "\"@", "'&'", "\"&\""];
+    SIGNS.iter().any(|it| code.contains(it))
 }
 
 fn is_password(text: &str) -> bool {

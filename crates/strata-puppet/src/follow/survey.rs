@@ -3,10 +3,10 @@
 //! For a manifest, it says whether the file may read a value without naming it. Templates and Ruby are not walked at
 //! all. Whatever such a *script* gets or reads may go into its result, and into all that it calls or conceals.
 
-use strata_value::{Key, Value};
+use strata_value::{Key, Origin, Value};
 
 use super::resources::{self, is_relationship};
-use super::strings::{has_tag_as_password, is_url_piece, tags, with_holes};
+use super::strings::{has_tag_as_password, is_url_piece, may_build_url, tags, with_holes};
 use super::{ANY, Share, ShowDiff};
 use crate::ast::Place;
 use crate::functions::mentions::{Helper, Mentions};
@@ -56,7 +56,13 @@ pub struct Amendment {
 
 impl Survey {
     /// `is_in_module` says whether the module of the file has a path such as `lib/web.rb`.
-    pub fn of(text: &str, language: Language, is_in_module: &dyn Fn(&str) -> bool) -> Self {
+    pub fn of(
+        path: &str,
+        text: &str,
+        language: Language,
+        is_in_module: &dyn Fn(&str) -> bool,
+    ) -> Self {
+        let parse_ruby = || ruby::parse(path, text, language, Origin::NONE);
         let mut survey = Self::default();
         match language {
             Language::Manifest | Language::Plan => {
@@ -64,13 +70,12 @@ impl Survey {
             }
             Language::Epp => survey.add_epp(text),
             Language::Erb => {
-                let mentions = Mentions::of_erb(text, || ruby::parse_text(text, language));
+                let mentions = Mentions::of_erb(text, parse_ruby);
                 survey.add_ruby(&mentions, tags(text), is_in_module);
                 survey.reads_scope |= mentions.reads_everything;
             }
             Language::Ruby => {
-                let parsed = ruby::parse_text(text, language);
-                let mentions = Mentions::of_ruby(text, &parsed, Value::NULL);
+                let mentions = Mentions::of_ruby(text, &parse_ruby(), Value::NULL);
                 survey.add_ruby(&mentions, text.lines(), is_in_module);
                 // For a function, a short name sets that flag too.
                 survey.reads_scope |= mentions.reads_everything && !mentions.has_short_name();
@@ -84,7 +89,7 @@ impl Survey {
 
     /// Takes a template that is given as a string.
     pub(super) fn of_inline(text: &str, language: Language) -> Self {
-        Self { sees_caller: true, ..Self::of(text, language, &|_| false) }
+        Self { sees_caller: true, ..Self::of("", text, language, &|_| false) }
     }
 
     /// Whether a script may do more with a value than to return it.
@@ -145,7 +150,7 @@ impl Survey {
         let wraps = code.contains("Sensitive") && code.contains(".new");
         if wraps || mentions.functions.iter().any(converts) {
             self.may_conceal(Share::Whole);
-        } else if code.contains("://") || code.contains("URI") {
+        } else if may_build_url(&code) {
             self.may_conceal(Share::Part);
         }
     }
@@ -154,6 +159,9 @@ impl Survey {
         let parser::Recovered { root, errors, .. } = parser::parse_leniently(text, Language::Epp);
         self.add(&root, true);
         self.loses_values = !errors.is_empty();
+        if tags(text).any(|code| !code.starts_with('#') && may_build_url(code)) {
+            self.may_conceal(Share::Part);
+        }
         for expr in root.descendants() {
             match expr.kind {
                 Kind::Variable => self.variables.push(Key::new(&expr.text)),
@@ -161,7 +169,6 @@ impl Survey {
                 Kind::Resource | Kind::Defaults | Kind::Override | Kind::Collector => {
                     self.loses_values = true;
                 }
-                Kind::String if expr.text.contains("://") => self.may_conceal(Share::Part),
                 _ => {}
             }
         }

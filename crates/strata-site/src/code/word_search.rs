@@ -75,7 +75,7 @@ impl LazyCode {
         let is_in_module =
             |below: &str| !matches!(self.file(&format!("{home}{below}"), u64::MAX), Ok(None));
         // `template` renders a file of any name.
-        Survey::of(text, place.language.unwrap_or(Language::Erb), &is_in_module)
+        Survey::of(&place.path, text, place.language.unwrap_or(Language::Erb), &is_in_module)
     }
 }
 

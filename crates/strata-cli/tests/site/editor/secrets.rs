@@ -183,7 +183,7 @@ app::users: { ann: { password: *code } }
 template: app/url.erb
 END
     cd modules/app
-    mkdir -p manifests templates functions lib/puppet/functions
+    mkdir -p manifests templates functions lib/puppet/functions lib/puppet_x
     echo 'class app ($code, $copy, $token, $users) { $line = "code=${code}" }' >manifests/init.pp
     echo 'class app::heir inherits app { $own = $code }' >manifests/heir.pp
     echo 'define app::conf ($text, $show_diff = true) { file { $title: content => $text, show_diff => $show_diff } }' >manifests/conf.pp
@@ -203,10 +203,21 @@ END
     echo 'class app::params { $quiet = { show_diff => false } }' >manifests/params.pp
     echo 'url = postgres://app:<%= @local %>@db' >templates/url.erb
     echo 'url = <%= @api %>/join?token=<%= @local %>' >templates/query.erb
+    echo '<% login = "app:#{@local}@" -%> url = http://<%= login %>proxy' >templates/login.erb
+    echo 'url = amqp://<%= @local %>@mq' >templates/user.erb
     echo '<%= scope.function_template(["app/url.erb"]) %>' >templates/outer.erb
     echo '<%= scope.call_function("app::wrap", [@local]).unwrap %>' >templates/calls.erb
     echo '<%= app::wrap($text).unwrap %>' >templates/calls.epp
     echo '<% user { ann: password => $text } %>' >templates/declares.epp
+    echo 'module Safe; def self.put(it) Puppet::Pops::Types::PSensitiveType::Sensitive.new(it) end end' >lib/puppet_x/safe.rb
+    cat >lib/puppet/functions/keep.rb <<'END'
+require_relative '../../puppet_x/safe'
+Puppet::Functions.create_function(:keep) do
+  def keep(text)
+    Safe.put(text)
+  end
+end
+END
     cat >lib/puppet/functions/relay.rb <<'END'
 Puppet::Functions.create_function(:relay) do
   def relay(text)
@@ -329,6 +340,7 @@ fn through_rare_forms_of_the_language() {
 fn that_a_template_or_ruby_passes_on() {
     let cases = [
         "notify { a: message => relay($app::code) }",
+        "notify { a: message => keep($app::code) }",
         "$local = $app::code notify { a: message => template('app/calls.erb') }",
         "$local = $app::code file { '/a': content => template('app/outer.erb') }",
         "$local = $app::code file { '/a': content => template(lookup('template')) }",
@@ -365,6 +377,8 @@ fn in_a_url_that_is_built_in_steps() {
         "notify { a: message => join(['mysql://app:', $app::code, '@db']) }",
         "notify { a: message => join(['mysql', '://', 'app', ':', $app::code, '@', 'db']) }",
         "$api = 'https://api' $local = $app::code file { '/a': content => template('app/query.erb') }",
+        "$local = $app::code file { '/a': content => template('app/login.erb') }",
+        r#"$local = "app:${app::code}" file { '/a': content => template('app/user.erb') }"#,
         "$form = 'mysql://app:%s@db' notify { a: message => sprintf($form, $app::code) }",
     ];
     assert_shown(false, "hunter2-Live", &cases);
