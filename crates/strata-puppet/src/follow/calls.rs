@@ -22,13 +22,7 @@ const KEY_MAKERS: [&str; 7] =
 
 impl Walk<'_, '_> {
     pub(super) fn call(&mut self, call: nodes::Call<'_, '_>) -> Share {
-        let (mut function, mut arguments) = call.resolved();
-        while function == "call"
-            && let [first, rest @ ..] = arguments
-            && let Some(name) = first.string()
-        {
-            (function, arguments) = (name.trim_start_matches("::"), rest);
-        }
+        let (function, arguments) = called(call);
         let offset = call.callee().range.start;
         let effect = Effect::of(function);
         let mut shares = Vec::new();
@@ -43,16 +37,17 @@ impl Walk<'_, '_> {
             let name = arguments.get(1).and_then(Expr::string);
             result = result.max(self.follower.attribute(ANY, name.unwrap_or(ANY)));
         }
+        let mut of_lambda = Share::None;
         if let Some(lambda) = call.lambda() {
-            let feeds_back = function == "reduce";
-            result = result.max(self.lambda(nodes::Definition(lambda), result, feeds_back));
+            of_lambda = self.lambda(nodes::Definition(lambda), result, function == "reduce");
+            result = result.max(of_lambda);
         }
         if given != Share::None {
-            self.take_value(own_name, arguments, &shares, given);
+            self.take_value(own_name, arguments, given);
         }
 
         match effect {
-            None => result.max(self.own_function(function, arguments, &shares, result)),
+            None => result.max(self.own_function(function, arguments, &shares, of_lambda)),
             Some(Effect::ReadsFile(FileUse::Rendered(language))) => {
                 for name in template_arguments(language, arguments) {
                     result = result.max(self.template(name, given));
@@ -83,7 +78,7 @@ impl Walk<'_, '_> {
     }
 
     /// Reports what a call does with an argument that has the value, besides returning it.
-    fn take_value(&mut self, function: &str, arguments: &[Expr<'_>], shares: &[Share], all: Share) {
+    fn take_value(&mut self, function: &str, arguments: &[Expr<'_>], all: Share) {
         match (function, arguments) {
             ("new" | "assert_type", [ty, ..]) | ("convert_to", [_, ty, ..]) => match ty.type_name()
             {
@@ -94,10 +89,6 @@ impl Walk<'_, '_> {
                 None => self.follower.may_conceal(all),
             },
             ("return" | "next", _) => self.frame.returned = self.frame.returned.max(all),
-            // The value may take the place of a word such as `PASSWORD` in a URL.
-            ("regsubst", _) if shares.get(2).is_some_and(|it| *it != Share::None) => {
-                self.follower.may_conceal(Share::Part);
-            }
             _ => {}
         }
         if KEY_MAKERS.contains(&function) {
@@ -132,18 +123,16 @@ impl Walk<'_, '_> {
         result
     }
 
-    /// Enters a function that is not built in. `all` includes the result of its lambda.
+    /// Enters a function that is not built in.
     fn own_function(
         &mut self,
         name: &str,
         arguments: &[Expr<'_>],
         shares: &[Share],
-        all: Share,
+        of_lambda: Share,
     ) -> Share {
         if let Some(script) = self.follower.ruby_function(name) {
-            // A function that reads the value by itself has been looked into.
-            let of_caller = shares.iter().copied().max().unwrap_or_default();
-            let result = self.run(script, of_caller).max(all);
+            let result = self.run(script, shares.iter().copied().fold(of_lambda, Share::max));
             if result != Share::None {
                 self.follower.sets_member(ANY);
             }
@@ -151,11 +140,8 @@ impl Walk<'_, '_> {
         }
         let is_spread = arguments.iter().any(|it| it.is(Kind::Unary, "*"));
         for (at, share) in shares.iter().enumerate() {
-            self.follower.passes(
-                name,
-                if is_spread { Position::Any } else { Position::At(at) },
-                *share,
-            );
+            let position = if is_spread { Position::Any } else { Position::At(at) };
+            self.follower.passes(name, position, *share);
         }
         Share::None
     }
@@ -255,6 +241,18 @@ impl<'s> Walk<'_, 's> {
         }
         parts
     }
+}
+
+/// Returns the function that runs, and its arguments. `call('f', 1)` is `f(1)`.
+pub(super) fn called<'e, 'a>(call: nodes::Call<'e, 'a>) -> (&'e str, &'e [Expr<'a>]) {
+    let (mut function, mut arguments) = call.resolved();
+    while function == "call"
+        && let [first, rest @ ..] = arguments
+        && let Some(name) = first.string()
+    {
+        (function, arguments) = (name.trim_start_matches("::"), rest);
+    }
+    (function, arguments)
 }
 
 fn names(keys: &[Key]) -> impl Iterator<Item = &'static str> {

@@ -47,7 +47,7 @@ impl Walk<'_, '_> {
             return expr.string().map(str::to_owned);
         }
         let mut parts = expr.children.iter().skip(1).step_by(2);
-        let module = self.module?;
+        let module = self.module.unwrap_or_default();
         parts.all(|it| it.is(Kind::Variable, "module_name")).then(|| interpolate(expr, |_| module))
     }
 

@@ -5,6 +5,7 @@
 
 use strata_value::{Key, Origin, Value};
 
+use super::calls::called;
 use super::resources::{self, is_relationship};
 use super::strings::{has_tag_as_password, is_url_piece, may_build_url, tags, with_holes};
 use super::{ANY, Share, ShowDiff};
@@ -20,6 +21,8 @@ use crate::{Language, parser, ruby};
 pub struct Survey {
     /// Whether it computes the name of a variable or a function, and so may read any value.
     pub computes_names: bool,
+    /// The functions that it calls by their names, if they are not built in.
+    pub functions: Vec<Key>,
     /// The templates that it renders by their names.
     pub templates: Vec<Key>,
     /// Whether it computes the name of a template.
@@ -37,8 +40,6 @@ pub struct Survey {
     pub(super) sees_caller: bool,
     /// Whether it may read any variable of its caller.
     pub(super) reads_scope: bool,
-    /// Those that are not built in.
-    pub(super) functions: Vec<Key>,
     /// How much of a value it may wrap, or make the password of a URL.
     pub(super) conceals: Share,
     /// Whether it may put a value where no walk finds it, such as into a resource or another variable.
@@ -65,9 +66,7 @@ impl Survey {
         let parse_ruby = || ruby::parse(path, text, language, Origin::NONE);
         let mut survey = Self::default();
         match language {
-            Language::Manifest | Language::Plan => {
-                survey.add(&parser::parse_leniently(text, language).root, true);
-            }
+            Language::Manifest | Language::Plan => survey.add_manifest(text, language),
             Language::Epp => survey.add_epp(text),
             Language::Erb => {
                 let mentions = Mentions::of_erb(text, parse_ruby);
@@ -155,6 +154,25 @@ impl Survey {
         }
     }
 
+    fn add_manifest(&mut self, text: &str, language: Language) {
+        let parser::Recovered { root, errors, .. } = parser::parse_leniently(text, language);
+        self.add(&root, true);
+        // A statement that the parser has skipped may be an amendment.
+        let is_setting = |it: &&Expr<'_>| {
+            it.text == "show_diff"
+                && matches!(it.kind, Kind::Attribute | Kind::Parameter | Kind::Variable)
+        };
+        let kept = || root.descendants().filter(is_setting).count();
+        if !errors.is_empty() && text.matches("show_diff").count() > kept() {
+            let ty = ANY.to_owned();
+            self.amendments.push(Amendment {
+                ty,
+                is_override: false,
+                show_diff: ShowDiff::Computed,
+            });
+        }
+    }
+
     fn add_epp(&mut self, text: &str) {
         let parser::Recovered { root, errors, .. } = parser::parse_leniently(text, Language::Epp);
         self.add(&root, true);
@@ -182,9 +200,8 @@ impl Survey {
             self.may_conceal(Share::Whole);
         }
         match Effect::of(function) {
-            None => self.functions.push(Key::new(function)),
             Some(Effect::RendersText(_)) => self.loses_values = true,
-            Some(effect) => self.loses_values |= effect.may_declare_class(),
+            effect => self.loses_values |= effect.is_some_and(Effect::may_declare_class),
         }
     }
 
@@ -230,10 +247,13 @@ impl Survey {
     }
 
     fn add_call(&mut self, call: nodes::Call<'_, '_>) {
-        let (function, arguments) = call.resolved();
+        let (function, arguments) = called(call);
         let is_computed = |name: &Expr<'_>| name.string().is_none();
         let mut keeps_arguments = true;
         match Effect::of(function) {
+            None if !self.functions.contains(&Key::new(function)) => {
+                self.functions.push(Key::new(function));
+            }
             Some(Effect::ReadsVariable | Effect::CallsByName) => {
                 self.computes_names |= arguments.first().is_none_or(is_computed);
             }
@@ -267,7 +287,10 @@ pub(super) fn may_be_sensitive(name: &str) -> bool {
 
 /// Whether a string has tags, and [would be active](Survey::is_active) as an inline template.
 pub fn is_active_string(text: &str) -> bool {
+    if !text.contains("<%") {
+        return false;
+    }
     let language =
         if tags(text).any(|it| it.contains('$')) { Language::Epp } else { Language::Erb };
-    text.contains("<%") && Survey::of_inline(text, language).is_active()
+    Survey::of_inline(text, language).is_active()
 }

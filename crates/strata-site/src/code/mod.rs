@@ -41,6 +41,7 @@ pub(crate) use modules::{CLASSES, class_names, is_module_name};
 use modules::{Declared, Modules};
 pub(crate) use unseen::Unseen;
 pub(crate) use uses::Uses;
+pub(crate) use word_search::WordSearch;
 
 /// A file, and a position in one of its lists.
 type Position = (usize, usize);

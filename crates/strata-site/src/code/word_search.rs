@@ -18,9 +18,14 @@ const BITS: usize = 4096;
 pub(crate) struct Searchable {
     pub text: Arc<str>,
     pub survey: Survey,
-    /// A Bloom filter, with one bit for each word.
-    words: Box<[u64; BITS / 64]>,
+    words: Box<Filter>,
 }
+
+/// A Bloom filter, with one bit for each word.
+type Filter = [u64; BITS / 64];
+
+/// The filter and the text of each file. One list of them is several times as fast to search as the files.
+pub(crate) struct WordSearch<'c>(Vec<(&'c Filter, &'c str)>);
 
 impl LazyCode {
     /// Takes the position of a file.
@@ -28,30 +33,13 @@ impl LazyCode {
         &self.searchable(position).text
     }
 
-    /// Lists the files in which a name is between two texts that `fit`. It must not be the start of a longer word.
-    pub(crate) fn files_naming(&self, name: &str, fit: impl Fn(&str, &str) -> bool) -> Vec<usize> {
-        let bits: Vec<_> = bits_of(name).collect();
-        let finder = Finder::new(name);
-        let mut positions = Vec::new();
-        for position in 0..self.files.len() {
-            let Searchable { text, words, .. } = self.searchable(position);
-            let fits_at = |at: usize| {
-                let after = &text[at + name.len()..];
-                !after.bytes().next().is_some_and(is_in_word) && fit(&text[..at], after)
-            };
-            let may_have_words = bits.iter().all(|bit| words[bit / 64] & (1 << (bit % 64)) != 0);
-            if may_have_words && finder.find_iter(text.as_bytes()).any(fits_at) {
-                positions.push(position);
-            }
-        }
-        positions
-    }
-
     /// Reads the files that no search has seen yet, on all cores.
-    pub(crate) fn prepare_searches(&self) {
+    pub(crate) fn word_search(&self) -> WordSearch<'_> {
         let mut unseen: Vec<_> = (0..self.files.len()).collect();
         unseen.retain(|it| self.files[*it].searchable.get().is_none());
         parallel::map_deep(&unseen, |it| self.searchable(*it));
+        let files = (0..self.files.len()).map(|it| self.searchable(it));
+        WordSearch(files.map(|it| (&*it.words, &*it.text)).collect())
     }
 
     pub(crate) fn searchable(&self, position: usize) -> &Searchable {
@@ -76,6 +64,26 @@ impl LazyCode {
             |below: &str| !matches!(self.file(&format!("{home}{below}"), u64::MAX), Ok(None));
         // `template` renders a file of any name.
         Survey::of(&place.path, text, place.language.unwrap_or(Language::Erb), &is_in_module)
+    }
+}
+
+impl WordSearch<'_> {
+    /// Lists the files in which a name is between two texts that `fit`. It must not be the start of a longer word.
+    pub(crate) fn files_naming(&self, name: &str, fit: impl Fn(&str, &str) -> bool) -> Vec<usize> {
+        let bits: Vec<_> = bits_of(name).collect();
+        let finder = Finder::new(name);
+        let mut positions = Vec::new();
+        for (position, &(words, text)) in self.0.iter().enumerate() {
+            let fits_at = |at: usize| {
+                let after = &text[at + name.len()..];
+                !after.bytes().next().is_some_and(is_in_word) && fit(&text[..at], after)
+            };
+            let may_have_words = bits.iter().all(|bit| words[bit / 64] & (1 << (bit % 64)) != 0);
+            if may_have_words && finder.find_iter(text.as_bytes()).any(fits_at) {
+                positions.push(position);
+            }
+        }
+        positions
     }
 }
 

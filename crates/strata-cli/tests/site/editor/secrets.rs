@@ -429,6 +429,7 @@ fn that_no_catalog_can_tell() {
         for code in [
             "app::conf '/a': text => $app::code, show_diff => false }",
             "user { ann: password => $app::code + }",
+            "file { '/a': content => $app::code }\nFile <| { show_diff => false }",
             "file { '/a': content => $app::code } File <| |> { show_diff => false } fail('broken')",
         ] {
             let (hover, _) = hover_with(value, code);

@@ -5,7 +5,7 @@ use strata_puppet::loading::module_of;
 
 use crate::Site;
 use crate::catalog::is_fragment;
-use crate::code::LazyCode;
+use crate::code::{LazyCode, WordSearch};
 use crate::data_file::words;
 
 const SHOW_DIFF: &str = "show_diff";
@@ -21,10 +21,10 @@ pub(super) struct DiffSettings<'s> {
 }
 
 impl<'s> DiffSettings<'s> {
-    pub(super) fn of(site: &'s Site) -> Self {
+    pub(super) fn of(site: &'s Site, search: &WordSearch<'_>) -> Self {
         let code = &site.code;
         let is_set_in_data = site.hierarchy.files.iter().any(|it| turns_off(it.text.text()));
-        let mut setters = code.files_naming(SHOW_DIFF, |_, _| true);
+        let mut setters = search.files_naming(SHOW_DIFF, |_, _| true);
         setters.retain(|it| is_set_in_data || turns_off(code.text_at(*it)));
         let mut settings = Self { code, setters, is_set_in_data, amendments: Vec::new() };
         for file in 0..code.files.len() {

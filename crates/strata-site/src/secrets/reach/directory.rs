@@ -5,15 +5,16 @@ use std::cell::OnceCell;
 use hashbrown::{HashMap, HashSet};
 use strata_puppet::Language;
 use strata_puppet::follow::{ANY, Survey, is_active_string, is_url_piece, knows_function};
-use strata_value::Value;
+use strata_value::{Key, Value};
 
 use super::diff_settings::DiffSettings;
 use crate::Site;
-use crate::code::CodeFile;
+use crate::code::{CodeFile, WordSearch};
 use crate::secrets::marks::has_leaf;
 
 pub(super) struct Directory<'s> {
     site: &'s Site,
+    pub words: WordSearch<'s>,
     /// The manifests, by the names of their classes and defined types.
     definitions: HashMap<&'s str, usize>,
     /// Each class that inherits, with its parent and its file.
@@ -24,6 +25,8 @@ pub(super) struct Directory<'s> {
     rendered: OnceCell<HashSet<(&'s str, &'s str)>>,
     /// By their paths below `functions`, without the extension.
     ruby_functions: HashMap<&'s str, usize>,
+    /// The files that call a function.
+    callers: HashMap<Key, Vec<usize>>,
     /// Each type or class whose attributes a file may read, with that file.
     references: Vec<(&'s str, usize)>,
     /// The files that may read any value.
@@ -45,11 +48,13 @@ impl<'s> Directory<'s> {
         };
         let mut all = Self {
             site,
+            words: site.code.word_search(),
             definitions: HashMap::new(),
             heirs: Vec::new(),
             templates: HashMap::new(),
             rendered: OnceCell::new(),
             ruby_functions: HashMap::new(),
+            callers: HashMap::new(),
             references: Vec::new(),
             computing_readers: Vec::new(),
             computing_renderers: Vec::new(),
@@ -57,7 +62,6 @@ impl<'s> Directory<'s> {
             has_active_string: has_in_data(is_active_string),
             diffs: OnceCell::new(),
         };
-        site.code.prepare_searches();
         // In reverse, so that the first module in the path wins.
         for (position, file) in site.code.files.iter().enumerate().rev() {
             let survey = &site.code.searchable(position).survey;
@@ -75,6 +79,9 @@ impl<'s> Directory<'s> {
                 }
             } else {
                 continue;
+            }
+            for function in &survey.functions {
+                all.callers.entry(*function).or_default().push(position);
             }
             all.references.extend(survey.references.iter().map(|it| (it.as_str(), position)));
             if survey.computes_names {
@@ -100,7 +107,7 @@ impl<'s> Directory<'s> {
     }
 
     pub(super) fn diffs(&self) -> &DiffSettings<'s> {
-        self.diffs.get_or_init(|| DiffSettings::of(self.site))
+        self.diffs.get_or_init(|| DiffSettings::of(self.site, &self.words))
     }
 
     /// Finds a class or a defined type.
@@ -150,6 +157,10 @@ impl<'s> Directory<'s> {
 
     pub(super) fn ruby_function(&self, name: &str) -> Option<usize> {
         self.ruby_functions.get(name.replace("::", "/").as_str()).copied()
+    }
+
+    pub(super) fn callers_of(&self, function: &str) -> &[usize] {
+        self.callers.get(&Key::new(function)).map_or(&[], Vec::as_slice)
     }
 
     /// Lists the files that may read the attributes of a type or a class.

@@ -84,6 +84,10 @@ impl<'s> Follower<'s> for Search<'s, '_> {
     }
 
     fn active_templates(&self) -> Vec<&'s Survey> {
+        // Two guesses in a row would lead from most strings to some URL.
+        if self.is_guessing {
+            return Vec::new();
+        }
         self.directory.active_templates(self.code.files[self.current].place.module())
     }
 
@@ -99,7 +103,7 @@ impl<'s> Follower<'s> for Search<'s, '_> {
             self.queue_readers(class, own_name);
         } else {
             let is_read = |before: &str, _: &str| before.ends_with(['$', '{', ':', '@', '\'', '"']);
-            self.queue.extend(self.code.files_naming(name, is_read));
+            self.queue.extend(self.directory.words.files_naming(name, is_read));
         }
         self.guesses.extend(&self.directory.computing_readers);
         self.mark_data_with(name, share);
@@ -128,7 +132,7 @@ impl<'s> Follower<'s> for Search<'s, '_> {
             return;
         }
         let is_defined = |before: &str, _: &str| before.trim_end().ends_with("function");
-        let mut files = self.code.files_naming(function, is_defined);
+        let mut files = self.directory.words.files_naming(function, is_defined);
         files.retain(|it| self.code.files[*it].place.language == Some(Language::Manifest));
         match position {
             Position::Perhaps => self.guesses.extend(files),

@@ -147,7 +147,7 @@ impl<'s, 'd> Search<'s, 'd> {
     /// Marks the text of the value, which code may have as a literal too.
     pub(super) fn mark_literal(&mut self, text: &str) {
         if self.strings.raise(text, Share::Whole) {
-            self.queue.extend(self.code.files_naming(text, is_quoted));
+            self.queue.extend(self.directory.words.files_naming(text, is_quoted));
         }
     }
 
@@ -171,7 +171,7 @@ impl<'s, 'd> Search<'s, 'd> {
         }
         self.mark_lookups(key, share, |precision| precision != Precision::Nothing);
         // A function or a defined type may look up the key that it is given.
-        self.queue.extend(self.code.files_naming(key, is_quoted));
+        self.queue.extend(self.directory.words.files_naming(key, is_quoted));
         self.mark_data_with(key, share);
     }
 
@@ -223,7 +223,7 @@ impl<'s, 'd> Search<'s, 'd> {
         let short_name = name.strip_suffix(".epp").unwrap_or(&name);
         self.strings.raise(short_name, Share::Part);
 
-        let mut callers = code.files_naming(short_name, |_, _| true);
+        let mut callers = self.directory.words.files_naming(short_name, |_, _| true);
         let renderers = self.directory.computing_renderers.iter();
         callers.extend(renderers.filter(|it| code.files[**it].place.module() == Some(module)));
         let is_in_data = self.mark_data_with(&name, Share::Part);
@@ -256,10 +256,7 @@ impl<'s, 'd> Search<'s, 'd> {
 
     fn mark_result(&mut self, function: &str, share: Share) {
         if self.results.raise(function, share) {
-            // The second is its name in Ruby.
-            for name in [function, &format!("function_{function}")] {
-                self.queue.extend(self.code.files_naming(name, is_call));
-            }
+            self.queue.extend(self.directory.callers_of(function));
         }
     }
 
@@ -285,10 +282,10 @@ impl<'s, 'd> Search<'s, 'd> {
                 words(it).next() == Some(name) || it.starts_with(['#', '"', '\''])
             })
         };
-        self.queue.extend(self.code.files_naming(class, is_read));
+        self.queue.extend(self.directory.words.files_naming(class, is_read));
         for (heir, file) in self.directory.heirs_of(class) {
             self.queue.insert(file);
-            self.queue.extend(self.code.files_naming(heir, is_read));
+            self.queue.extend(self.directory.words.files_naming(heir, is_read));
         }
     }
 
@@ -338,12 +335,4 @@ impl<'s, 'd> Search<'s, 'd> {
 /// Whether a name is a whole string, or the root of a dotted one.
 fn is_quoted(before: &str, after: &str) -> bool {
     before.ends_with(QUOTES) && (after.starts_with(QUOTES) || after.starts_with('.'))
-}
-
-/// Recognizes `name(…)`, `$a.name` and `call('name')`.
-fn is_call(before: &str, after: &str) -> bool {
-    let is_whole = !before.ends_with(|c: char| c.is_alphanumeric() || c == '_');
-    before.ends_with('.')
-        || is_whole && after.trim_start().starts_with('(')
-        || is_quoted(before, after)
 }
