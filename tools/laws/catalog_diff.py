@@ -93,6 +93,9 @@ def named_by_strata(diff: dict[str, Any], host: str, only_certain: bool) -> set[
     for group in diff["resources"]:
         if host in group["hosts"] and (group["certain"] or not only_certain):
             for change in group["changes"]:
+                # The judge only compiles. agent.rb and gate.py check what an agent refuses.
+                if (change.get("new_error") or {}).get("code") == "puppet-agent":
+                    continue
                 name = change["key"].replace("%{trusted.certname}", host)
                 names.add(name.replace("%{trusted.hostname}", host.split(".")[0]))
     return names
