@@ -122,7 +122,7 @@ fn of_other(ty: &str, attribute: &str) -> Option<Rule> {
         }
         ("Group", "allowdupe" | "auth_membership" | "system") | ("Tidy", "rmdirs") => FLAG,
         ("Tidy", "recurse") => Rule::Text(
-            |it| is_digits(it) || matches!(it, "true" | "false" | "inf"),
+            |it| is_digits(it.trim_start_matches('-')) || matches!(it, "true" | "false" | "inf"),
             "`true`, `false` or a depth",
         ),
         ("Schedule", "weekday") => Rule::Text(is_weekday, "a day such as 'Mon', or from 0 to 6"),

@@ -212,7 +212,7 @@ module Puppet
       def newtype(name, options = {}, &body)
         Strata.unknown('a parent type').new if options[:parent]
         type = Strata::TYPES[name.to_sym] = Class.new(Type)
-        definition = { name: name.to_sym, attributes: {}, relations: {}, data_types: {} }
+        definition = { name: name.to_sym, attributes: {}, relations: {}, data_types: {}, features: [] }
         type.define_singleton_method(:definition) { definition }
         type.class_eval(&body) if body
         acts = Strata.attempt { %i[exists? create destroy].all? { |it| type.method_defined?(it) } }
@@ -224,6 +224,7 @@ module Puppet
       def provide(*, &body) = Strata.attempt { Class.new(Strata::Provider).class_eval(&body) }
       def provider(*) = Strata.unknown('the provider')
       alias defaultprovider provider
+      def feature(name, *) = definition[:features] << name.to_sym
       def attrclass(name) = definition[:attributes][name]
       def validate(&block) = define_method(:validate, &block)
       def isomorphic? = defined?(@isomorphic) ? @isomorphic : true
@@ -237,9 +238,10 @@ module Puppet
         attribute.initvars
         is_loaded = body.nil? || Strata.attempt { attribute.class_eval(&body) }
         attribute.defaultto { Strata.unknown("`#{name}`") } unless is_loaded
-        # A provider without one of the features ignores the attribute.
+        # A provider ignores the attribute unless it has each feature, and the type declares that.
         features = Array(options[:required_features])
-        attribute.definition[:unknown] = !is_loaded || !features.all? { |it| Strata.feature?(it) }
+        is_supported = features.all? { |it| definition[:features].include?(it.to_sym) && Strata.feature?(it) }
+        attribute.definition[:unknown] = !is_loaded || !is_supported
         define_method("#{name}?") { true if [true, :true].include?(self[name]) } if options[:boolean]
         attribute
       end
