@@ -213,6 +213,9 @@ impl Walk<'_, '_> {
         for script in scripts {
             let is_lost = script.loses_values && surely_have;
             self.follower.may_conceal(if is_lost { share } else { share.min(script.conceals) });
+            if script.may_build_url {
+                self.follower.suspects_url();
+            }
             for function in names(&script.functions) {
                 self.follower.passes(function, Position::Perhaps, share);
             }

@@ -116,6 +116,8 @@ pub trait Follower<'s> {
     fn conceals(&mut self, share: Share);
     /// The code may conceal the value. The follower must evaluate it to know.
     fn may_conceal(&mut self, share: Share);
+    /// The code joins the value with other text, and has some sign of a URL.
+    fn suspects_url(&mut self);
     /// Syntax errors have kept the walk from some names. `has_own` says that one is a variable of the file with the value.
     fn has_errors(&mut self, lost_names: &[&str], has_own: bool);
 }

@@ -54,7 +54,7 @@ impl Walk<'_, '_> {
     /// Reports that code joins the value with other text, if that may be the rest of a URL.
     pub(super) fn may_complete_url(&mut self) {
         if self.frame.has_url_piece || self.follower.has_url_piece() {
-            self.follower.may_conceal(Share::Part);
+            self.follower.suspects_url();
         }
     }
 }
@@ -80,23 +80,27 @@ pub(super) fn tags(template: &str) -> impl Iterator<Item = &str> {
     template.split("<%").skip(1).map(|it| it.split("%>").next().unwrap_or(it))
 }
 
-/// Whether a tag of a template may write the password of a URL. Code that has the value may pass it to any of them.
-pub(super) fn has_tag_as_password(template: &str) -> bool {
+/// Replaces each tag of a template with [`MARK`]. Code that has the value may pass it to any of them.
+pub(super) fn with_marks(template: &str) -> String {
     let mut pieces = template.split("<%");
     let mut text = pieces.next().unwrap_or_default().to_owned();
     for piece in pieces {
         let (code, after) = piece.split_once("%>").unwrap_or((piece, ""));
         text.extend([MARK, if code.ends_with('-') { after.trim_start() } else { after }]);
     }
+    text
+}
+
+/// Whether a marked text may have a password, if another mark has the start of the URL or more than the password.
+pub(super) fn may_have_credentials(text: &str) -> bool {
     let has_url = text.contains("://");
-    // Another tag may have the start of the URL, or more than the password.
     let may_be_in = |word: &str| {
         let has = |before: &str, after: &str| word.contains(&format!("{before}{MARK}{after}"));
         has(":", "@")
             || has_url && (has("", "@") || has("?", "") || has("&", ""))
             || is_password(&format!("https://x/{word}"))
     };
-    is_password(&text) || text.split_whitespace().filter(|it| it.contains(MARK)).any(may_be_in)
+    text.split_whitespace().filter(|it| it.contains(MARK)).any(may_be_in)
 }
 
 /// Whether the code of a script may build a URL, its credentials or its query.
@@ -105,7 +109,7 @@ pub(super) fn may_build_url(code: &str) -> bool {
     SIGNS.iter().any(|it| code.contains(it))
 }
 
-fn is_password(text: &str) -> bool {
+pub(super) fn is_password(text: &str) -> bool {
     url_passwords(text).any(|it| it.contains(MARK))
 }
 
@@ -113,8 +117,9 @@ fn is_password(text: &str) -> bool {
 fn may_become_password(text: &str) -> bool {
     text.split_whitespace().any(|word| {
         word.split_once(MARK).is_some_and(|(before, after)| {
+            // The name of the parameter may be computed.
             after.contains('@')
-                || before.contains(['?', '&'])
+                || ["?", "&", "?x=", "&x="].iter().any(|it| before.ends_with(it))
                 || is_password(&format!("https://x/?{word}"))
         })
     })

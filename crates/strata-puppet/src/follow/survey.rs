@@ -7,7 +7,9 @@ use strata_value::{Key, Origin, Value};
 
 use super::calls::called;
 use super::resources::{self, is_relationship};
-use super::strings::{has_tag_as_password, is_url_piece, may_build_url, tags, with_holes};
+use super::strings::{
+    is_password, is_url_piece, may_build_url, may_have_credentials, tags, with_holes, with_marks,
+};
 use super::{ANY, Share, ShowDiff};
 use crate::ast::Place;
 use crate::functions::mentions::{Helper, Mentions};
@@ -42,6 +44,7 @@ pub struct Survey {
     pub(super) reads_scope: bool,
     /// How much of a value it may wrap, or make the password of a URL.
     pub(super) conceals: Share,
+    pub(super) may_build_url: bool,
     /// Whether it may put a value where no walk finds it, such as into a resource or another variable.
     pub(super) loses_values: bool,
 }
@@ -80,8 +83,12 @@ impl Survey {
                 survey.reads_scope |= mentions.reads_everything && !mentions.has_short_name();
             }
         }
-        if matches!(language, Language::Epp | Language::Erb) && has_tag_as_password(text) {
-            survey.may_conceal(Share::Part);
+        if matches!(language, Language::Epp | Language::Erb) {
+            let marked = with_marks(text);
+            survey.may_build_url |= may_have_credentials(&marked);
+            if is_password(&marked) {
+                survey.may_conceal(Share::Part);
+            }
         }
         survey
     }
@@ -94,6 +101,7 @@ impl Survey {
     /// Whether a script may do more with a value than to return it.
     pub fn is_active(&self) -> bool {
         self.conceals != Share::None
+            || self.may_build_url
             || self.loses_values
             || !self.functions.is_empty()
             || !self.templates.is_empty()
@@ -149,9 +157,8 @@ impl Survey {
         let wraps = code.contains("Sensitive") && code.contains(".new");
         if wraps || mentions.functions.iter().any(converts) {
             self.may_conceal(Share::Whole);
-        } else if may_build_url(&code) {
-            self.may_conceal(Share::Part);
         }
+        self.may_build_url = may_build_url(&code);
     }
 
     fn add_manifest(&mut self, text: &str, language: Language) {
@@ -177,9 +184,7 @@ impl Survey {
         let parser::Recovered { root, errors, .. } = parser::parse_leniently(text, Language::Epp);
         self.add(&root, true);
         self.loses_values = !errors.is_empty();
-        if tags(text).any(|code| !code.starts_with('#') && may_build_url(code)) {
-            self.may_conceal(Share::Part);
-        }
+        self.may_build_url = tags(text).any(|code| !code.starts_with('#') && may_build_url(code));
         for expr in root.descendants() {
             match expr.kind {
                 Kind::Variable => self.variables.push(Key::new(&expr.text)),

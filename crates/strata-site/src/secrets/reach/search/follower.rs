@@ -158,6 +158,13 @@ impl<'s> Follower<'s> for Search<'s, '_> {
         Search::may_conceal(self, share);
     }
 
+    fn suspects_url(&mut self) {
+        // A domain is part of many values, and leads to some URL in any site.
+        if !self.is_guessing {
+            self.may_conceal(Share::Part);
+        }
+    }
+
     fn has_errors(&mut self, lost_names: &[&str], has_own: bool) {
         let last = |name: &str| name.rsplit("::").next().unwrap_or(name).to_owned();
         let marks = [&self.strings, &self.variables, &self.attributes];
