@@ -46,6 +46,11 @@ impl Walk<'_, '_> {
             self.take_value(own_name, arguments, given);
         }
 
+        // As a replacement, the value may take the place of any word in a URL.
+        if function == "regsubst" && shares.get(2).is_some_and(|it| *it != Share::None) {
+            self.follower.suspects_url();
+        }
+
         match effect {
             None => result.max(self.own_function(function, arguments, &shares, of_lambda)),
             Some(Effect::ReadsFile(FileUse::Rendered(language))) => {

@@ -12,8 +12,8 @@
 //! Puppet sets a variable before it reads it, so one walk in source order is enough. The walk knows only its own file.
 //! A [`Follower`] says which names of other files have the value, and hears where it leaves.
 //!
-//! The walk must never just lose the value. Where the text does not say where it goes, as with a computed type or
-//! function, the follower hears [`Follower::may_conceal`].
+//! Where the text does not say where the value goes, as with a computed type or function, the follower hears
+//! [`Follower::may_conceal`]. A URL that is built in steps is only recognized by its signs, which can miss one.
 
 mod calls;
 mod lost;

@@ -106,7 +106,7 @@ pub(super) fn may_have_credentials(text: &str) -> bool {
 /// Whether the code of a script may build a URL, its credentials or its query.
 pub(super) fn may_build_url(code: &str) -> bool {
     const SIGNS: [&str; 9] = ["://", "URI", "}@", "@'", "@\"", "'@", "\"@", "'&'", "\"&\""];
-    SIGNS.iter().any(|it| code.contains(it))
+    SIGNS.iter().any(|it| code.contains(it)) || code.split(['\'', '"', '#', '$']).any(is_url_piece)
 }
 
 pub(super) fn is_password(text: &str) -> bool {

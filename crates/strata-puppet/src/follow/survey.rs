@@ -44,6 +44,7 @@ pub struct Survey {
     pub(super) reads_scope: bool,
     /// How much of a value it may wrap, or make the password of a URL.
     pub(super) conceals: Share,
+    /// Whether it has some sign of building a URL, although no tag is plainly its password.
     pub(super) may_build_url: bool,
     /// Whether it may put a value where no walk finds it, such as into a resource or another variable.
     pub(super) loses_values: bool,

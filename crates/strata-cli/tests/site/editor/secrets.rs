@@ -205,6 +205,8 @@ END
     echo 'url = <%= @api %>/join?token=<%= @local %>' >templates/query.erb
     echo '<% login = "app:#{@local}@" -%> url = http://<%= login %>proxy' >templates/login.erb
     echo 'url = amqp://<%= @local %>@mq' >templates/user.erb
+    echo '<%= @api + "?token=" + @local %>' >templates/sum.erb
+    echo 'class app::forms { $url = "mysql://app:XX@db" }' >manifests/forms.pp
     echo '<%= scope.function_template(["app/url.erb"]) %>' >templates/outer.erb
     echo '<%= scope.call_function("app::wrap", [@local]).unwrap %>' >templates/calls.erb
     echo '<%= app::wrap($text).unwrap %>' >templates/calls.epp
@@ -379,6 +381,8 @@ fn in_a_url_that_is_built_in_steps() {
         "$api = 'https://api' $local = $app::code file { '/a': content => template('app/query.erb') }",
         "$local = $app::code file { '/a': content => template('app/login.erb') }",
         r#"$local = "app:${app::code}" file { '/a': content => template('app/user.erb') }"#,
+        "$api = 'https://api/join' $local = $app::code file { '/a': content => template('app/sum.erb') }",
+        "include app::forms notify { a: message => regsubst($app::forms::url, 'XX', $app::code) }",
         "$form = 'mysql://app:%s@db' notify { a: message => sprintf($form, $app::code) }",
     ];
     assert_shown(false, "hunter2-Live", &cases);
