@@ -44,11 +44,17 @@ impl Walk<'_, '_> {
         }
         if given != Share::None {
             self.take_value(own_name, arguments, given);
+            // A function with a lambda leaves that to the lambda, and one with one argument has no other text.
+            let may_join =
+                effect == Some(Effect::Pure) && call.lambda().is_none() && arguments.len() > 1;
+            if may_join || WRITERS.contains(&own_name) {
+                self.join();
+            }
         }
 
         // As a replacement, the value may take the place of any word in a URL.
         if function == "regsubst" && shares.get(2).is_some_and(|it| *it != Share::None) {
-            self.follower.suspects_url();
+            self.follower.suspects(Share::Part);
         }
 
         match effect {
@@ -99,7 +105,6 @@ impl Walk<'_, '_> {
         if KEY_MAKERS.contains(&function) {
             self.follower.sets_member(ANY);
         }
-        self.may_complete_url();
     }
 
     /// Its parameters get what the call has, or the elements of that.
@@ -176,8 +181,9 @@ impl Walk<'_, '_> {
         let mut candidates = self.follower.active_templates();
         candidates.retain(|script| names(&script.variables).any(|it| has_value(script, it)));
         for script in candidates {
-            self.report(&self.parts_of(script), share, true);
+            self.report(&self.parts_of(script), share, false);
         }
+        self.join();
         share
     }
 
@@ -213,19 +219,23 @@ impl Walk<'_, '_> {
         share
     }
 
-    /// Reports what scripts may do with the value. Unless they `surely_have` it, their wide effects do not count.
+    /// Reports what scripts may do with the value. Unless they `surely_have` it, their wide effects are only a sign.
     pub(super) fn report(&mut self, scripts: &[&Survey], share: Share, surely_have: bool) {
         for script in scripts {
-            let is_lost = script.loses_values && surely_have;
-            self.follower.may_conceal(if is_lost { share } else { share.min(script.conceals) });
+            self.follower.may_conceal(share.min(script.conceals));
+            if script.loses_values && surely_have {
+                self.follower.may_conceal(share);
+            } else if script.loses_values {
+                self.follower.suspects(share);
+            }
             if script.may_build_url {
-                self.follower.suspects_url();
+                self.follower.suspects(Share::Part);
             }
             for function in names(&script.functions) {
                 self.follower.passes(function, Position::Perhaps, share);
             }
         }
-        self.may_complete_url();
+        self.join();
     }
 }
 

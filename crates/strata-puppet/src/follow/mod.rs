@@ -13,7 +13,7 @@
 //! A [`Follower`] says which names of other files have the value, and hears where it leaves.
 //!
 //! Where the text does not say where the value goes, as with a computed type or function, the follower hears
-//! [`Follower::may_conceal`]. A URL that is built in steps is only recognized by its signs, which can miss one.
+//! [`Follower::may_conceal`]. No text shows all the ways to build a URL, so it also hears of each [join](Follower::joins).
 
 mod calls;
 mod lost;
@@ -92,8 +92,6 @@ pub trait Follower<'s> {
     fn is_member(&self, key: &str) -> bool;
     /// Asks for an attribute, as `Notify['a']['message']` reads one. Both names may be [`ANY`].
     fn attribute(&self, owner: &str, name: &str) -> Share;
-    /// Whether any file or data has a [piece of a URL](is_url_piece).
-    fn has_url_piece(&self) -> bool;
     /// Whether any file or data has a string that is an [active template](is_active_string).
     fn has_active_string(&self) -> bool;
     fn template(&self, name: &str) -> Option<&'s Survey>;
@@ -116,8 +114,10 @@ pub trait Follower<'s> {
     fn conceals(&mut self, share: Share);
     /// The code may conceal the value. The follower must evaluate it to know.
     fn may_conceal(&mut self, share: Share);
-    /// The code joins the value with other text, and has some sign of a URL.
-    fn suspects_url(&mut self);
+    /// The code only has a sign of concealing the value, such as `://` in a template.
+    fn suspects(&mut self, share: Share);
+    /// The code joins the value with other text. The result may be a URL, with the value as its password.
+    fn joins(&mut self);
     /// Syntax errors have kept the walk from some names. `has_own` says that one is a variable of the file with the value.
     fn has_errors(&mut self, lost_names: &[&str], has_own: bool);
 }
@@ -139,9 +139,7 @@ pub fn knows_function(name: &str) -> bool {
 }
 
 /// Looks into a template or a function in Ruby that gets the value by itself, and not from its caller.
-///
-/// With `is_guess`, it only computes the name of something that it reads.
-pub fn script(survey: &Survey, is_guess: bool, follower: &mut dyn Follower<'_>) {
+pub fn script(survey: &Survey, follower: &mut dyn Follower<'_>) {
     let mut walk = Walk::new(follower, None);
-    walk.report(&walk.parts_of(survey), Share::Whole, !is_guess);
+    walk.report(&walk.parts_of(survey), Share::Whole, false);
 }

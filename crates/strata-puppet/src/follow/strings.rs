@@ -34,10 +34,11 @@ impl Walk<'_, '_> {
         let has_value = |word: &str| self.read(word) != Share::None;
         let is_read = tags(&text).flat_map(|it| it.split(|c| !is_in_word(c))).any(has_value);
         if text.contains(MARK) || is_read {
-            self.may_complete_url();
+            self.join();
             share = share.max(Share::Part);
         }
-        self.frame.has_url_piece |= text.starts_with('@') || url_passwords(&text).next().is_some();
+        self.frame.has_url_piece |=
+            text.starts_with('@') || text.contains("%s@") || url_passwords(&text).next().is_some();
         share
     }
 
@@ -51,10 +52,11 @@ impl Walk<'_, '_> {
         parts.all(|it| it.is(Kind::Variable, "module_name")).then(|| interpolate(expr, |_| module))
     }
 
-    /// Reports that code joins the value with other text, if that may be the rest of a URL.
-    pub(super) fn may_complete_url(&mut self) {
-        if self.frame.has_url_piece || self.follower.has_url_piece() {
-            self.follower.suspects_url();
+    /// Reports that code joins the value with other text.
+    pub(super) fn join(&mut self) {
+        self.follower.joins();
+        if self.frame.has_url_piece {
+            self.follower.suspects(Share::Part);
         }
     }
 }
@@ -105,7 +107,7 @@ pub(super) fn may_have_credentials(text: &str) -> bool {
 
 /// Whether the code of a script may build a URL, its credentials or its query.
 pub(super) fn may_build_url(code: &str) -> bool {
-    const SIGNS: [&str; 9] = ["://", "URI", "}@", "@'", "@\"", "'@", "\"@", "'&'", "\"&\""];
+    const SIGNS: [&str; 10] = ["://", "URI", "%s@", "}@", "@'", "@\"", "'@", "\"@", "'&'", "\"&\""];
     SIGNS.iter().any(|it| code.contains(it)) || code.split(['\'', '"', '#', '$']).any(is_url_piece)
 }
 

@@ -1,8 +1,8 @@
 //! Finds out whether code makes a value secret, for outputs that otherwise evaluate no catalog.
 //!
 //! One host cannot speak for the others, which may take other branches. But evaluating all of them after each keystroke
-//! takes too long. So in Puppet, a search of the code finds the [`Reach`] of the value first. That settles most keys. Only
-//! for the others are the hosts evaluated, and then all that have the value.
+//! takes too long. So in Puppet, a search of the code finds the [`Reach`] of the value first. That settles a value that
+//! surely gets into a secret, or surely does not. For any other, the hosts that have it are evaluated.
 
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
@@ -100,19 +100,27 @@ impl Fleet {
         if may_be_secret(value, reach.concealed.max(reach.lost)) {
             return Secrecy::Unknown;
         }
-        let needs_catalogs = match reach.concealed.max(reach.possibly) {
+        let needs_catalogs = |share: Share| match share {
             Share::None => false,
             Share::Part => has_string(value, may_be_password),
             Share::Whole => true,
         };
-        if !needs_catalogs {
-            return Secrecy::Plain;
+        let evaluate = |hosts: &[HostId]| {
+            let all = parallel::map_deep(hosts, |host| self.secrecy_for(*host, key, value));
+            all.into_iter().max().unwrap_or_default()
+        };
+        if needs_catalogs(reach.concealed.max(reach.possibly)) {
+            return if hosts.len() > MAX_CATALOGS { Secrecy::Unknown } else { evaluate(hosts) };
         }
-        if hosts.len() > MAX_CATALOGS {
-            return Secrecy::Unknown;
+        // Most strings get here. If each host without a catalog hid them, few hovers would show anything.
+        if needs_catalogs(reach.remotely) {
+            let step = hosts.len().div_ceil(MAX_CATALOGS).max(1);
+            let sample: Vec<_> = hosts.iter().copied().step_by(step).collect();
+            if evaluate(&sample) == Secrecy::Secret {
+                return Secrecy::Secret;
+            }
         }
-        let of_hosts = parallel::map_deep(hosts, |host| self.secrecy_for(*host, key, value));
-        of_hosts.into_iter().max().unwrap_or_default()
+        Secrecy::Plain
     }
 
     /// Evaluates a host only once.

@@ -206,6 +206,8 @@ END
     echo '<% login = "app:#{@local}@" -%> url = http://<%= login %>proxy' >templates/login.erb
     echo 'url = amqp://<%= @local %>@mq' >templates/user.erb
     echo '<%= @api + "?token=" + @local %>' >templates/sum.erb
+    echo '<%= [@api, ":", @local, 64.chr, "db"].join %>' >templates/unsigned.erb
+    echo '<%= @api %><% @options.each do |name, it| %>;<%= name %>=<%= it %><% end %>' >templates/options.erb
     echo 'class app::forms { $url = "mysql://app:XX@db" }' >manifests/forms.pp
     echo '<%= scope.function_template(["app/url.erb"]) %>' >templates/outer.erb
     echo '<%= scope.call_function("app::wrap", [@local]).unwrap %>' >templates/calls.erb
@@ -386,6 +388,31 @@ fn in_a_url_that_is_built_in_steps() {
         "$form = 'mysql://app:%s@db' notify { a: message => sprintf($form, $app::code) }",
     ];
     assert_shown(false, "hunter2-Live", &cases);
+}
+
+#[test]
+fn in_a_url_that_no_text_shows() {
+    let cases = [
+        "$api = 'mysql://app' $local = $app::code file { '/a': content => template('app/unsigned.erb') }",
+        "$api = 'jdbc:sqlserver://db' $options = { password => $app::code } file { '/a': content => template('app/options.erb') }",
+        r#"$pairs = { token => $app::code }.map |$name, $it| { "${name}=${it}" } notify { a: message => (['https://api?a=1'] + $pairs).join('&') }"#,
+        "$key = ['app', 'code'].join('::') $local = lookup($key) file { '/a': content => template('app/login.erb') }",
+    ];
+    assert_shown(false, "hunter2-Live", &cases);
+}
+
+#[test]
+fn in_a_url_of_a_host_that_fails() {
+    for source in ["$app::code", "Class['app']['code']", r#"getvar("${module_name}${''}::code")"#] {
+        let code = format!(
+            "$local = {source} file {{ '/a': content => template('app/login.erb') }} fail('broken')"
+        );
+        let (hover, _) = hover_with("hunter2-Live", &code);
+        assert!(hover.contains("(may be a secret)") && !hover.contains(SECRET), "{code}: {hover}");
+    }
+    let (hover, _) =
+        hover_with("hunter2-Live", "file { '/a': content => $app::line } fail('broken')");
+    assert!(hover.contains("hunter2-Live"), "{hover}");
 }
 
 #[test]

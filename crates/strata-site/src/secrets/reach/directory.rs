@@ -29,8 +29,10 @@ pub(super) struct Directory<'s> {
     callers: HashMap<Key, Vec<usize>>,
     /// Each type or class whose attributes a file may read, with that file.
     references: Vec<(&'s str, usize)>,
-    /// The files that may read any value.
+    /// The manifests that compute the name of a variable or a function.
     pub computing_readers: Vec<usize>,
+    /// The templates and the Ruby that may read any value.
+    pub computing_scripts: Vec<usize>,
     /// The manifests that compute the name of a template.
     pub computing_renderers: Vec<usize>,
     /// Whether any code or data has a URL that lacks its password.
@@ -57,6 +59,7 @@ impl<'s> Directory<'s> {
             callers: HashMap::new(),
             references: Vec::new(),
             computing_readers: Vec::new(),
+            computing_scripts: Vec::new(),
             computing_renderers: Vec::new(),
             has_url_piece: has_in_data(is_url_piece),
             has_active_string: has_in_data(is_active_string),
@@ -84,8 +87,10 @@ impl<'s> Directory<'s> {
                 all.callers.entry(*function).or_default().push(position);
             }
             all.references.extend(survey.references.iter().map(|it| (it.as_str(), position)));
-            if survey.computes_names {
+            if survey.computes_names && file.place.language == Some(Language::Manifest) {
                 all.computing_readers.push(position);
+            } else if survey.computes_names {
+                all.computing_scripts.push(position);
             }
             all.has_url_piece |= survey.has_url_piece;
             all.has_active_string |= survey.has_active_string;

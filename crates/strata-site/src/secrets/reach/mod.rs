@@ -9,8 +9,13 @@
 //! parameter `text` of `keys::file`. Each new mark queues the files that may read it. A [walk](strata_puppet::follow) of such a file
 //! marks more names, or finds a place that conceals the value.
 //!
-//! When no file is left, the search starts *guessing*. It goes on with code that may have the value without naming it, such
-//! as a lookup of a computed key. A place that it finds from then on only calls for an evaluation.
+//! When no file is left, it goes on with code that may have the value without naming it. A place that it finds from
+//! then on only calls for an evaluation. There are two such stages:
+//!
+//! | stage | follows | a mere sign of concealing is |
+//! | --- | --- | --- |
+//! | indirect | `getvar("${module}::licence")`, `Class['agent']['licence']`, calls in templates | [possible](Reach::possibly) |
+//! | blind | `lookup($key)`, `getvar($name)`, and other keys and literals that have some of its text | [remote](Reach::remotely) |
 
 mod diff_settings;
 mod directory;
@@ -35,6 +40,8 @@ pub(super) struct Reach {
     pub concealed: Share,
     /// Only a catalog can tell, for example because a resource default sets `show_diff`.
     pub possibly: Share,
+    /// Nothing rules it out, as with any template that prints the value. It counts only if a catalog confirms it.
+    pub remotely: Share,
     /// A syntax error may hide such a place.
     pub lost: Share,
 }
@@ -52,7 +59,10 @@ impl Reach {
         }
         search.run();
 
-        search.start_guessing(key);
+        search.go_indirect();
+        search.run();
+
+        search.go_blind(key);
         for key in copies.parts {
             search.mark_key(key, Share::Part);
         }

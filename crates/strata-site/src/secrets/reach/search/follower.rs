@@ -4,7 +4,7 @@ use hashbrown::HashSet;
 use strata_puppet::Language;
 use strata_puppet::follow::{ANY, Attribute, Follower, Position, Share, Survey};
 
-use super::{Search, Spread};
+use super::{Search, Spread, Stage};
 use crate::secrets::unevaluated::conceals;
 
 impl<'s> Follower<'s> for Search<'s, '_> {
@@ -19,7 +19,8 @@ impl<'s> Follower<'s> for Search<'s, '_> {
     }
 
     fn variables_like(&self, start: &str, end: &str) -> Share {
-        self.guess(self.variables.most(|it| it.starts_with(start) && it.ends_with(end)))
+        let stage = if start.is_empty() && end.is_empty() { Stage::Blind } else { Stage::Indirect };
+        self.since(stage, self.variables.most(|it| it.starts_with(start) && it.ends_with(end)))
     }
 
     fn visible(&self, class: Option<&str>) -> Share {
@@ -32,7 +33,7 @@ impl<'s> Follower<'s> for Search<'s, '_> {
     }
 
     fn any_result(&self) -> Share {
-        self.guess(Share::Whole)
+        self.since(Stage::Blind, Share::Whole)
     }
 
     fn parameter(&self, definition: &str, name: &str) -> Share {
@@ -41,12 +42,12 @@ impl<'s> Follower<'s> for Search<'s, '_> {
 
     fn argument(&self, function: &str, position: Position) -> Share {
         let of_any = self.arguments.get(&argument_name(function, Position::Any));
-        let guessed = self.guess(self.arguments.get(&argument_name(function, Position::Perhaps)));
+        let perhaps = self.arguments.get(&argument_name(function, Position::Perhaps));
         let own = match position {
             Position::At(_) => self.arguments.get(&argument_name(function, position)),
             _ => self.arguments.most(|it| it.split_once(' ').is_some_and(|it| it.0 == function)),
         };
-        own.max(of_any).max(guessed)
+        own.max(of_any).max(self.since(Stage::Indirect, perhaps))
     }
 
     fn string(&self, text: &str) -> Share {
@@ -61,18 +62,14 @@ impl<'s> Follower<'s> for Search<'s, '_> {
     }
 
     fn is_member(&self, key: &str) -> bool {
-        self.members.contains(key) || self.members.contains(ANY)
+        self.members.contains(key) || self.members.contains(ANY) || self.has_blind_member
     }
 
     fn attribute(&self, owner: &str, name: &str) -> Share {
         let fits = |wanted: &str, found: &str| wanted == ANY || wanted == found;
         let is_wanted =
             |it: &str| it.rsplit_once("::").is_some_and(|it| fits(owner, it.0) && fits(name, it.1));
-        if self.is_guessing { self.attributes.most(is_wanted) } else { Share::None }
-    }
-
-    fn has_url_piece(&self) -> bool {
-        self.directory.has_url_piece
+        self.since(Stage::Indirect, self.attributes.most(is_wanted))
     }
 
     fn has_active_string(&self) -> bool {
@@ -84,10 +81,6 @@ impl<'s> Follower<'s> for Search<'s, '_> {
     }
 
     fn active_templates(&self) -> Vec<&'s Survey> {
-        // Two guesses in a row would lead from most strings to some URL.
-        if self.is_guessing {
-            return Vec::new();
-        }
         self.directory.active_templates(self.code.files[self.current].place.module())
     }
 
@@ -110,8 +103,9 @@ impl<'s> Follower<'s> for Search<'s, '_> {
     }
 
     fn sets_member(&mut self, key: &str) {
-        // A guess under an unknown key would lead into nearly any resource.
-        if key != ANY || !self.is_guessing {
+        if key == ANY && self.stage == Stage::Blind {
+            self.has_blind_member = true;
+        } else {
             self.members.insert(key.to_owned());
         }
     }
@@ -158,10 +152,14 @@ impl<'s> Follower<'s> for Search<'s, '_> {
         Search::may_conceal(self, share);
     }
 
-    fn suspects_url(&mut self) {
-        // A domain is part of many values, and leads to some URL in any site.
-        if !self.is_guessing {
-            self.may_conceal(Share::Part);
+    fn suspects(&mut self, share: Share) {
+        self.suspect(share);
+    }
+
+    fn joins(&mut self) {
+        self.reach.remotely = self.reach.remotely.max(Share::Part);
+        if self.directory.has_url_piece {
+            self.suspect(Share::Part);
         }
     }
 
@@ -178,18 +176,18 @@ impl<'s> Follower<'s> for Search<'s, '_> {
         } else {
             Share::None
         };
-        if self.is_guessing {
-            self.may_conceal(share);
-        } else {
+        if self.stage == Stage::Named {
             self.reach.lost = self.reach.lost.max(share);
+        } else {
+            self.may_conceal(share);
         }
     }
 }
 
 impl Search<'_, '_> {
-    /// Keeps a share back until the search is guessing.
-    const fn guess(&self, share: Share) -> Share {
-        if self.is_guessing { share } else { Share::None }
+    /// Keeps a share back until the search has got to a stage.
+    fn since(&self, stage: Stage, share: Share) -> Share {
+        if self.stage >= stage { share } else { Share::None }
     }
 }
 

@@ -58,6 +58,14 @@ struct Spread {
     show_diff: ShowDiff,
 }
 
+/// How sure the search is that the code which it walks has the value.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Stage {
+    Named,
+    Indirect,
+    Blind,
+}
+
 /// Files go by their positions in the code.
 pub(super) struct Search<'s, 'd> {
     site: &'s Site,
@@ -75,11 +83,13 @@ pub(super) struct Search<'s, 'd> {
     lookups: HashMap<(usize, usize), Share>,
     /// The keys of the hashes that have the value.
     members: BTreeSet<String>,
+    /// Whether the blind stage has put it under an unknown key. As a member, that would lead into nearly any resource.
+    has_blind_member: bool,
     spreads: BTreeSet<Spread>,
     queue: BTreeSet<usize>,
-    /// The files that wait until the search is guessing.
+    /// The files that wait for the indirect stage.
     guesses: BTreeSet<usize>,
-    is_guessing: bool,
+    stage: Stage,
     current: usize,
     reach: Reach,
 }
@@ -97,10 +107,11 @@ impl<'s, 'd> Search<'s, 'd> {
             results: Marks::default(),
             lookups: HashMap::new(),
             members: BTreeSet::new(),
+            has_blind_member: false,
             spreads: BTreeSet::new(),
             queue: BTreeSet::new(),
             guesses: BTreeSet::new(),
-            is_guessing: false,
+            stage: Stage::Named,
             current: 0,
             reach: Reach::default(),
         }
@@ -131,16 +142,22 @@ impl<'s, 'd> Search<'s, 'd> {
                 self.spread(&spread);
             }
         }
-        if self.queue.is_empty() && self.is_guessing {
+        if self.queue.is_empty() && self.stage > Stage::Named {
             self.queue.append(&mut self.guesses);
         }
         self.queue.pop_first()
     }
 
+    /// Goes on with the code that computes a part of a name, or reads the attributes of a resource.
+    pub(super) fn go_indirect(&mut self) {
+        self.stage = Stage::Indirect;
+    }
+
     /// Goes on with the code that computes all of a name, and so may read any key.
-    pub(super) fn start_guessing(&mut self, key: &str) {
-        self.is_guessing = true;
-        self.guesses.extend(&self.directory.computing_readers);
+    pub(super) fn go_blind(&mut self, key: &str) {
+        self.stage = Stage::Blind;
+        self.queue.extend(&self.directory.computing_readers);
+        self.queue.extend(&self.directory.computing_scripts);
         self.mark_lookups(key, Share::Whole, |precision| precision == Precision::Nothing);
     }
 
@@ -227,11 +244,11 @@ impl<'s, 'd> Search<'s, 'd> {
         let renderers = self.directory.computing_renderers.iter();
         callers.extend(renderers.filter(|it| code.files[**it].place.module() == Some(module)));
         let is_in_data = self.mark_data_with(&name, Share::Part);
-        follow::script(&code.searchable(file).survey, self.is_guessing, self);
+        follow::script(&code.searchable(file).survey, self);
         // Another module may compute its name.
         let may_be_rendered = !self.directory.computing_renderers.is_empty();
-        if callers.is_empty() && !is_in_data && may_be_rendered && !self.is_guessing {
-            self.may_conceal(Share::Part);
+        if callers.is_empty() && !is_in_data && may_be_rendered {
+            self.suspect(Share::Part);
         }
         self.queue.extend(callers);
     }
@@ -241,16 +258,13 @@ impl<'s, 'd> Search<'s, 'd> {
         let code = self.code;
         let Some(path) = function_path(&code.files[file]) else {
             // Any function may use this helper.
-            if !self.is_guessing {
-                self.may_conceal(Share::Whole);
-            }
-            return;
+            return self.suspect(Share::Whole);
         };
         let name = path.replace('/', "::");
         if follow::knows_function(&name) {
             return;
         }
-        follow::script(&code.searchable(file).survey, self.is_guessing, self);
+        follow::script(&code.searchable(file).survey, self);
         self.mark_result(&name, Share::Whole);
     }
 
@@ -291,6 +305,9 @@ impl<'s, 'd> Search<'s, 'd> {
 
     fn spread(&mut self, spread: &Spread) {
         self.current = spread.file;
+        if self.has_blind_member {
+            self.suspect(spread.share);
+        }
         for name in self.members.clone() {
             if name == ANY {
                 self.may_conceal(spread.share);
@@ -320,15 +337,24 @@ impl<'s, 'd> Search<'s, 'd> {
     }
 
     fn conceal(&mut self, share: Share) {
-        if self.is_guessing {
-            self.may_conceal(share);
-        } else {
+        if self.stage == Stage::Named {
             self.reach.concealed = self.reach.concealed.max(share);
+        } else {
+            self.may_conceal(share);
         }
     }
 
     fn may_conceal(&mut self, share: Share) {
         self.reach.possibly = self.reach.possibly.max(share);
+    }
+
+    /// A blind search gets to some sign from most values. A domain, for example, is part of many, and of some URL.
+    fn suspect(&mut self, share: Share) {
+        if self.stage == Stage::Blind {
+            self.reach.remotely = self.reach.remotely.max(share);
+        } else {
+            self.may_conceal(share);
+        }
     }
 }
 
