@@ -30,7 +30,6 @@ const NO_EXAMPLE: &[&str] = &[
     // These depend on the machine.
     "facts-platform", // Another system than Linux.
     "serve-watch",    // The kernel's limit on watches.
-    "vault-denied",   // A Vault server.
 ];
 
 /// Codes whose examples use a device, a tool or a fact that only Linux has.
@@ -38,7 +37,7 @@ const LINUX_ONLY: &[&str] =
     &["apply-locked", "console-history", "facts-gather", "facts-late", "output"];
 
 /// The programs that examples run and that a machine may lack.
-const TOOLS: &[&str] = &["curl", "flock", "git", "script", "ssh-keygen"];
+const TOOLS: &[&str] = &["curl", "flock", "git", "python3", "script", "ssh-keygen"];
 
 /// Runs before each example. It keeps the user's settings out, and puts `strata` on `PATH`, so that
 /// other programs can start it and `$!` is its process.
