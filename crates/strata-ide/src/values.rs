@@ -14,6 +14,8 @@ use crate::Hint;
 use crate::kind::FileKind;
 use crate::request::{Request, cut, line_after};
 
+pub(crate) const MAY_BE_SECRET: &str = "(may be a secret)";
+
 const MAX_LINES: usize = 5;
 const MAX_NAMES: usize = 2;
 const VALUE_COLUMNS: usize = 48;
@@ -27,7 +29,7 @@ pub(crate) struct Placeholders<'p> {
 
 impl<'p> Placeholders<'p> {
     pub(crate) const fn new(missing: &'p str, is_guess: bool) -> Self {
-        Self { missing, hidden: if is_guess { "(may be a secret)" } else { SENSITIVE } }
+        Self { missing, hidden: if is_guess { MAY_BE_SECRET } else { SENSITIVE } }
     }
 }
 

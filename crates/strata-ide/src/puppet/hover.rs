@@ -3,8 +3,9 @@
 use std::ops::Range;
 
 use strata_puppet::symbols::{BuiltIn, BuiltInKind, Name, ScopeKind, ScopeParameter};
-use strata_site::CodeIndex;
-use strata_site::secrets::shown_code;
+use strata_site::records::SENSITIVE;
+use strata_site::secrets::{Secrecy, shown_code};
+use strata_site::{AnyFleet, CodeIndex};
 
 use super::navigator::{CodeText, Navigator, Target};
 use crate::request::excerpt;
@@ -13,6 +14,8 @@ use crate::{Hover, values};
 impl Navigator<'_> {
     pub(super) fn describe(&self, target: &Target) -> Option<Hover> {
         match target {
+            // Hiera lets no lookup find it.
+            Target::Named(Name::Key(key)) if key == "lookup_options" => None,
             Target::Named(Name::Key(key)) => {
                 Some(Hover { values: self.values(key, "(not found)"), ..Hover::default() })
             }
@@ -77,12 +80,16 @@ impl Navigator<'_> {
         let (file, occurrence) = *bindings.first()?;
         let scope = &file.symbols.scopes[occurrence.scope];
         let key = target.key().unwrap_or_else(|| name.to_owned());
-        let shown = |ty: &str, code: Option<&Range<usize>>| {
-            let code = text_of(file, Some(code?));
-            Some(
-                self.index
-                    .map_or_else(|| shown_code(name, code), |it| it.shown_member(&key, ty, code)),
-            )
+        let shown = |ty: &str, range: Option<&Range<usize>>| {
+            let code = text_of(file, Some(range?));
+            let shown = self
+                .index
+                .map_or_else(|| shown_code(name, code), |it| it.shown_member(&key, ty, code));
+            Some(match self.secrecy(file, range.filter(|_| shown != SENSITIVE)) {
+                Secrecy::Plain => shown,
+                Secrecy::Secret => SENSITIVE,
+                _ => values::MAY_BE_SECRET,
+            })
         };
         let Some(parameter) = scope.parameters.iter().find(|it| it.name == name) else {
             let declaration = match shown("", occurrence.value.as_ref()) {
@@ -111,6 +118,15 @@ impl Navigator<'_> {
             },
             ..Hover::default()
         })
+    }
+
+    /// Says whether other code makes some code secret. That of the open file is on the screen anyway.
+    fn secrecy(&self, file: &CodeText, code: Option<&Range<usize>>) -> Secrecy {
+        let is_open = self.own.as_ref().is_some_and(|it| it.path == file.path);
+        let Some(code) = code.filter(|_| !is_open) else { return Secrecy::Plain };
+        let fleet = self.request.tree().and_then(|it| it.fleet_around(self.request.path).ok());
+        let fleet = fleet.as_deref().and_then(<dyn AnyFleet>::hiera);
+        fleet.map_or(Secrecy::Unknown, |it| it.secrecy_of_code(&file.path, &file.text, code))
     }
 
     fn values(&self, key: &str, missing: &str) -> Vec<String> {

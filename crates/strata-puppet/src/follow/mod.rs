@@ -22,6 +22,9 @@ mod strings;
 mod survey;
 mod walk;
 
+use strata_value::Value;
+
+use crate::tree::{Expr, Kind};
 use crate::{Language, parser};
 pub use strings::is_url_piece;
 pub use survey::{Amendment, Survey, is_active_string};
@@ -86,6 +89,8 @@ pub trait Follower<'s> {
     fn argument(&self, function: &str, position: Position) -> Share;
     /// Asks for a string that may name a key, a variable or a template.
     fn string(&self, text: &str) -> Share;
+    /// Asks for the literal that starts at an offset.
+    fn literal(&self, offset: usize) -> Share;
     /// Asks for the result of the call whose name starts at an offset, apart from its arguments.
     fn result(&self, function: &str, offset: usize) -> Share;
     /// Whether the value may be in a hash under this key.
@@ -131,6 +136,16 @@ pub fn manifest(text: &str, module: Option<&str>, follower: &mut dyn Follower<'_
         let lost = lost::names(text, &root);
         walk.follower.has_errors(&lost, lost.iter().any(|it| walk.carriers.contains(*it)));
     }
+}
+
+/// Lists the strings and the whole numbers in some code.
+pub fn literals(code: &str) -> Value {
+    let root = parser::parse_leniently(code, Language::Manifest).root;
+    let value = |leaf: &Expr<'_>| match leaf.kind {
+        Kind::Number => leaf.text.parse().ok().map(Value::int),
+        _ => leaf.string().map(Value::string),
+    };
+    Value::list(root.descendants().filter_map(value).collect::<Vec<_>>())
 }
 
 /// Whether a walk knows what a function does, and needs no survey of its Ruby.

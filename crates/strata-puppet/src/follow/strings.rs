@@ -77,6 +77,16 @@ pub(super) fn with_holes<'e>(string: &'e Expr<'_>) -> Cow<'e, str> {
     }
 }
 
+/// Lists the literal text before, between and after the computed parts of any expression.
+pub(super) fn pieces(expr: &Expr<'_>) -> Vec<String> {
+    match expr.kind {
+        Kind::Interpolated => {
+            expr.children.iter().step_by(2).map(|it| it.text.to_string()).collect()
+        }
+        _ => vec![String::new(); 2],
+    }
+}
+
 /// Lists the code in the tags of a template.
 pub(super) fn tags(template: &str) -> impl Iterator<Item = &str> {
     template.split("<%").skip(1).map(|it| it.split("%>").next().unwrap_or(it))

@@ -8,7 +8,8 @@ use strata_value::{Key, Origin, Value};
 use super::calls::called;
 use super::resources::{self, is_relationship};
 use super::strings::{
-    is_password, is_url_piece, may_build_url, may_have_credentials, tags, with_holes, with_marks,
+    is_password, is_url_piece, may_build_url, may_have_credentials, pieces, tags, with_holes,
+    with_marks,
 };
 use super::{ANY, Share, ShowDiff};
 use crate::ast::Place;
@@ -29,6 +30,8 @@ pub struct Survey {
     pub templates: Vec<Key>,
     /// Whether it computes the name of a template.
     pub computes_templates: bool,
+    /// Its lookups of computed keys: the offset of each, and the text around the computed parts.
+    pub computed_lookups: Vec<(usize, Vec<String>)>,
     /// The types and classes whose attributes it may read, in lower case. One may be [`ANY`].
     pub references: Vec<String>,
     pub amendments: Vec<Amendment>,
@@ -262,6 +265,10 @@ impl Survey {
             }
             Some(Effect::ReadsVariable | Effect::CallsByName) => {
                 self.computes_names |= arguments.first().is_none_or(is_computed);
+            }
+            Some(Effect::LooksUp(_)) => {
+                let key = arguments.first().filter(|it| is_computed(it));
+                self.computed_lookups.extend(key.map(|it| (call.callee().range.start, pieces(it))));
             }
             Some(Effect::ReadsFile(FileUse::Rendered(language))) => {
                 let names = template_arguments(language, arguments);

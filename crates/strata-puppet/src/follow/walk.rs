@@ -78,7 +78,10 @@ impl<'w, 't> Walk<'w, 't> {
     pub(super) fn visit(&mut self, expr: &Expr<'_>) -> Share {
         match expr.kind {
             Kind::Variable => self.read(&expr.text),
-            Kind::String | Kind::Interpolated => self.string(expr),
+            Kind::String | Kind::Interpolated => {
+                self.string(expr).max(self.follower.literal(expr.range.start))
+            }
+            Kind::Number | Kind::Name | Kind::Word => self.follower.literal(expr.range.start),
             Kind::Call => self.call(nodes::Call(expr)),
             Kind::Parentheses | Kind::List | Kind::Hash => self.visit_all(&expr.children),
             Kind::Pair => self.pair(nodes::Pair(expr)),

@@ -97,6 +97,11 @@ impl Wildcard {
         Self(pieces)
     }
 
+    /// Takes the pieces of a key, and keeps those of its root.
+    pub(crate) fn of_root(pieces: Vec<String>) -> Self {
+        Self(pieces).root()
+    }
+
     pub(crate) fn matches(&self, text: &str) -> bool {
         let [first, middle @ .., last] = &self.0[..] else { return self.0[0] == text };
         let Some(after_first) = text.strip_prefix(first) else { return false };
@@ -130,7 +135,7 @@ impl Wildcard {
         self
     }
 
-    pub(super) fn precision(&self) -> Precision {
+    pub(crate) fn precision(&self) -> Precision {
         match &self.0[..] {
             [_] => Precision::Exact,
             pieces if pieces.iter().any(|it| it.contains(char::is_alphanumeric)) => {

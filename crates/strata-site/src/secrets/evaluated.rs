@@ -4,10 +4,11 @@
 //! takes too long. So in Puppet, a search of the code finds the [`Reach`] of the value first. That settles a value that
 //! surely gets into a secret, or surely does not. For any other, the hosts that have it are evaluated.
 
+use std::ops::Range;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use hashbrown::HashMap;
-use strata_puppet::follow::Share;
+use strata_puppet::follow::{self, Share};
 use strata_value::{Marks, Value};
 
 use super::marks::has_leaf;
@@ -22,7 +23,9 @@ use crate::{AnyFleet, Fleet, HostId, Row, State, parallel};
 const MAX_CATALOGS: usize = 200;
 
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-enum Secrecy {
+#[doc(hidden)]
+#[non_exhaustive]
+pub enum Secrecy {
     #[default]
     Plain,
     Unknown,
@@ -85,15 +88,31 @@ impl Row {
 }
 
 impl Fleet {
+    /// Judges the literals in a part of a manifest, such as the default of a parameter. Any host may run it.
+    #[doc(hidden)]
+    pub fn secrecy_of_code(&self, path: &str, text: &str, range: &Range<usize>) -> Secrecy {
+        let literals = follow::literals(text.get(range.clone()).unwrap_or_default());
+        if !may_be_secret(&literals, Share::Whole) {
+            return Secrecy::Plain;
+        }
+        let of_parts = self.parts.iter().map(|part| {
+            let reach = Reach::of_code(&part.site, path, range.clone());
+            self.secrecy(None, &(&literals, &part.ids), reach)
+        });
+        of_parts.max().unwrap_or_default()
+    }
+
     fn secrecies(&self, key: &str, cases: &[Case<'_>]) -> Vec<Secrecy> {
         let values: Vec<_> = cases.iter().map(|(value, _)| *value).collect();
         let reaches: Vec<_> =
             self.parts.iter().map(|it| Reach::of(&it.site, key, &values)).collect();
-        let secrecy = |case: &Case<'_>| reaches.iter().map(|it| self.secrecy(key, case, *it)).max();
+        let secrecy =
+            |case: &Case<'_>| reaches.iter().map(|it| self.secrecy(Some(key), case, *it)).max();
         cases.iter().map(|case| secrecy(case).unwrap_or_default()).collect()
     }
 
-    fn secrecy(&self, key: &str, &(value, hosts): &Case<'_>, reach: Reach) -> Secrecy {
+    /// A value without a key is written in code.
+    fn secrecy(&self, key: Option<&str>, &(value, hosts): &Case<'_>, reach: Reach) -> Secrecy {
         if reach.concealed == Share::Whole {
             return Secrecy::Secret;
         }
@@ -124,7 +143,7 @@ impl Fleet {
     }
 
     /// Evaluates a host only once.
-    fn secrecy_for(&self, host: HostId, key: &str, value: &Value) -> Secrecy {
+    fn secrecy_for(&self, host: HostId, key: Option<&str>, value: &Value) -> Secrecy {
         let mut all = self.known_inputs.0.lock().unwrap_or_else(PoisonError::into_inner);
         let slot = Arc::clone(all.entry(host).or_default());
         drop(all);
@@ -134,10 +153,18 @@ impl Fleet {
         // A token may have put the value into another key, or another key into the value.
         let overlaps = |text: &str| {
             let has = |whole: &str, part: &str| whole.contains(part) && is_distinctive(part);
-            inputs.texts().any(|secret| has(secret, text) || has(text, secret))
+            inputs.likely_passwords().any(|secret| has(secret, text) || has(text, secret))
         };
-        let is_input = |leaf: &Value| inputs.has_leaf(leaf) || leaf.as_str().is_some_and(overlaps);
-        if inputs.has_key(key) || has_leaf(value, &is_input) {
+        let is_input = |leaf: &Value| {
+            // The literals of code come without their origins.
+            let is_same = if key.is_some() {
+                inputs.has_leaf(leaf)
+            } else {
+                inputs.origins_of(leaf).is_some()
+            };
+            is_same || leaf.as_str().is_some_and(overlaps)
+        };
+        if key.is_some_and(|it| inputs.has_key(it)) || has_leaf(value, &is_input) {
             Secrecy::Secret
         } else {
             Secrecy::Plain

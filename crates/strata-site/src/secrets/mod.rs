@@ -52,6 +52,7 @@ use crate::data_file::DataFile;
 use crate::keys::{IndexedKey, Keys, Link};
 pub(crate) use bundles::with_copies_marked;
 use copies::Copies;
+pub use evaluated::Secrecy;
 pub use guess::shown_code;
 pub(crate) use guess::{is_suspect_file, is_suspect_path, suggests_secret};
 pub(crate) use inputs::{Concealed, SecretInputs, place_of, scalar_text};

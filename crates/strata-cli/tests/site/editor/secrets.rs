@@ -449,6 +449,40 @@ fn a_value_beside_a_secret_stays_visible() {
 }
 
 #[test]
+fn that_another_manifest_has_as_a_literal() {
+    let hover = |value: &str, name: &str, code: &str| {
+        let scratch = Scratch::new();
+        scratch.run(&format!(
+            r"rm -r ./*; mkdir -p data manifests modules/app/manifests modules/db/manifests
+            echo 'version: 5' >hiera.yaml
+            echo 'include app, db' >manifests/site.pp
+            cat >modules/app/manifests/init.pp <<'END'
+class app ($first = {value}) {{ $second = pick(undef, {value}) }}
+END
+            cat >modules/db/manifests/init.pp <<'END'
+class db {{ $it = $app::{name} {code} }}
+END"
+        ));
+        Editor::start(&scratch).hover("modules/db/manifests/init.pp", "$app:‸:")
+    };
+    for name in ["first", "second"] {
+        for (value, code) in [
+            ("'hunter2-Live'", "user { ann: password => $it }"),
+            ("48151623", "file { '/a': content => $it, show_diff => false }"),
+            (
+                "'hunter2-Live'",
+                r#"$n = 'token' $to = 'https://a?b=c' notify { "${to};${n}=${it}": }"#,
+            ),
+        ] {
+            let hover = hover(value, name, code);
+            assert!(hover.contains(&format!("${name} = (sensitive)")), "{code}: {hover}");
+        }
+        let hover = hover("'www.Example.com'", name, r#"notify { "https://${it}/": }"#);
+        assert!(hover.contains("www.Example.com"), "{hover}");
+    }
+}
+
+#[test]
 fn that_a_token_passes_on() {
     let (hover, _) = hover_with("hunter2-Live", "user { ann: password => $app::token }");
     assert!(hover.contains("(sensitive)") && !hover.contains(SECRET), "{hover}");
@@ -460,6 +494,7 @@ fn that_no_catalog_can_tell() {
         for code in [
             "app::conf '/a': text => $app::code, show_diff => false }",
             "user { ann: password => $app::code + }",
+            "$name = 'code' user { ann: password => lookup(\"app::${name}\") }\n$half =",
             "file { '/a': content => $app::code }\nFile <| { show_diff => false }",
             "file { '/a': content => $app::code } File <| |> { show_diff => false } fail('broken')",
         ] {

@@ -22,8 +22,10 @@ mod directory;
 mod search;
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 use hashbrown::HashSet;
+use strata_files::path::clean;
 use strata_puppet::follow::Share;
 use strata_value::Value;
 
@@ -62,7 +64,8 @@ impl Reach {
         search.go_indirect();
         search.run();
 
-        search.go_blind(key);
+        search.go_blind();
+        search.mark_blind_lookups(key);
         for key in copies.parts {
             search.mark_key(key, Share::Part);
         }
@@ -71,6 +74,21 @@ impl Reach {
                 search.mark_literal(text);
             }
         }
+        search.run()
+    }
+
+    /// Follows the literals in a part of a file, such as the default of a parameter.
+    pub(super) fn of_code(site: &Site, path: &str, range: Range<usize>) -> Self {
+        let Some(file) = site.code.files.iter().position(|it| clean(&it.place.path) == path) else {
+            return Self::default();
+        };
+        let directory = Directory::of(site);
+        let mut search = Search::new(site, &directory);
+        search.mark_source(file, range);
+        search.run();
+        search.go_indirect();
+        search.run();
+        search.go_blind();
         search.run()
     }
 }

@@ -1,5 +1,7 @@
 //! Answers the questions of a walk from the marks, and turns what it reports into new ones.
 
+use std::ops::Range;
+
 use hashbrown::HashSet;
 use strata_puppet::Language;
 use strata_puppet::follow::{ANY, Attribute, Follower, Position, Share, Survey};
@@ -54,6 +56,13 @@ impl<'s> Follower<'s> for Search<'s, '_> {
         let root = text.split('.').next().unwrap_or(text).trim_start_matches("::");
         let of_variable = if root.contains("::") { self.variables.get(root) } else { Share::None };
         self.strings.get(text).max(self.strings.get(root)).max(of_variable)
+    }
+
+    fn literal(&self, offset: usize) -> Share {
+        let is_source = |(file, range): &(usize, Range<usize>)| {
+            *file == self.current && range.contains(&offset)
+        };
+        if self.source.as_ref().is_some_and(is_source) { Share::Whole } else { Share::None }
     }
 
     fn result(&self, function: &str, offset: usize) -> Share {

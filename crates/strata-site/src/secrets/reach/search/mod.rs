@@ -3,6 +3,7 @@
 mod follower;
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 use hashbrown::{HashMap, HashSet};
 use memchr::memmem::Finder;
@@ -14,7 +15,7 @@ use super::Reach;
 use super::directory::{Directory, function_path, template_name};
 use crate::Site;
 use crate::catalog::{is_content, is_password};
-use crate::code::{LazyCode, Precision};
+use crate::code::{LazyCode, Precision, Wildcard};
 use crate::data_file::words;
 use crate::secrets::marks::has_leaf;
 
@@ -71,6 +72,8 @@ pub(super) struct Search<'s, 'd> {
     site: &'s Site,
     code: &'s LazyCode,
     directory: &'d Directory<'s>,
+    /// The file and the code whose literals are the value, if it is not data.
+    source: Option<(usize, Range<usize>)>,
     /// Keys and templates, which strings name.
     strings: Marks,
     variables: Marks,
@@ -100,6 +103,7 @@ impl<'s, 'd> Search<'s, 'd> {
             site,
             code: &site.code,
             directory,
+            source: None,
             strings: Marks::default(),
             variables: Marks::default(),
             attributes: Marks::default(),
@@ -153,12 +157,20 @@ impl<'s, 'd> Search<'s, 'd> {
         self.stage = Stage::Indirect;
     }
 
-    /// Goes on with the code that computes all of a name, and so may read any key.
-    pub(super) fn go_blind(&mut self, key: &str) {
+    /// Goes on with the code that computes all of a name, and so may read anything.
+    pub(super) fn go_blind(&mut self) {
         self.stage = Stage::Blind;
         self.queue.extend(&self.directory.computing_readers);
         self.queue.extend(&self.directory.computing_scripts);
+    }
+
+    pub(super) fn mark_blind_lookups(&mut self, key: &str) {
         self.mark_lookups(key, Share::Whole, |precision| precision == Precision::Nothing);
+    }
+
+    pub(super) fn mark_source(&mut self, file: usize, range: Range<usize>) {
+        self.source = Some((file, range));
+        self.queue.insert(file);
     }
 
     /// Marks the text of the value, which code may have as a literal too.
@@ -195,13 +207,21 @@ impl<'s, 'd> Search<'s, 'd> {
     fn mark_lookups(&mut self, key: &str, share: Share, is_wanted: fn(Precision) -> bool) {
         let calls = self.code.calls.of(key).filter(|(_, precision)| is_wanted(*precision));
         let starts: HashSet<_> = calls.map(|(call, _)| call.span.start).collect();
-        if starts.is_empty() {
-            return;
-        }
         for (id, file) in self.code.files.iter().enumerate() {
-            let Some(source) = &file.source else { continue };
-            for call in file.found.lookups.iter().filter(|it| starts.contains(&it.span.start)) {
-                let offset = (call.span.start - source.base()) as usize;
+            let mut offsets = Vec::new();
+            if let Some(source) = &file.source {
+                let calls = file.found.lookups.iter().filter(|it| starts.contains(&it.span.start));
+                offsets.extend(calls.map(|it| (it.span.start - source.base()) as usize));
+            } else if !file.errors.is_empty() {
+                // The index has no calls of such a file.
+                for (offset, pieces) in &self.code.searchable(id).survey.computed_lookups {
+                    let root = Wildcard::of_root(pieces.clone());
+                    if root.matches(key) && is_wanted(root.precision()) {
+                        offsets.push(*offset);
+                    }
+                }
+            }
+            for offset in offsets {
                 self.lookups.insert((id, offset), share);
                 self.queue.insert(id);
             }
