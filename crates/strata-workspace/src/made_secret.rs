@@ -23,8 +23,27 @@ use strata_value::secret_content::url_passwords;
 
 use crate::{Workspace, input, real};
 
-/// A directory without links, and an address such as `var.code` in its module.
-type Name = (String, String);
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Name {
+    /// That of its module, without links.
+    directory: String,
+    /// For example `var.code` or `each.value`.
+    address: String,
+    /// For an iterator, the file and the bounds of its block.
+    block: Option<(String, usize, usize)>,
+}
+
+impl Name {
+    fn new(directory: &str, address: String) -> Self {
+        Self { directory: real(directory).slashed().into_owned(), address, block: None }
+    }
+
+    fn is_visible(&self, path: &str, offset: usize) -> bool {
+        self.block
+            .as_ref()
+            .is_none_or(|(file, start, end)| file == path && (*start..*end).contains(&offset))
+    }
+}
 
 /// What one attribute does with so much of a value.
 enum Use {
@@ -56,13 +75,12 @@ impl Workspace {
     pub fn secret_uses(&self, directory: &str, address: &str) -> SecretUses {
         let mut all = SecretUses::default();
         let mut seen = BTreeSet::new();
-        let start = (real(directory).slashed().into_owned(), address.to_owned());
-        let mut open = vec![(start, Share::Whole)];
+        let mut open = vec![(Name::new(directory, address.to_owned()), Share::Whole)];
         while let Some((name, held)) = open.pop() {
             if !seen.insert((name.clone(), held)) {
                 continue;
             }
-            all.carriers.insert(label_of(&name.1).to_owned());
+            all.carriers.insert(label_of(&name.address).to_owned());
             for found in self.uses_of(&name) {
                 match found {
                     Use::Conceals(share) if share.min(held) == Share::Whole => {
@@ -79,7 +97,7 @@ impl Workspace {
     }
 
     fn uses_of(&self, name: &Name) -> Vec<Use> {
-        let (directory, address) = name;
+        let Name { directory, address, .. } = name;
         let mut uses = Vec::new();
         for path in self.module_files(directory) {
             let Some(text) = self.text_of(&path).filter(|it| it.contains(label_of(address))) else {
@@ -87,19 +105,26 @@ impl Workspace {
             };
             let add_blocks = |body: Body<'_>, uses: &mut Vec<Use>| {
                 for block in body.partial_content(&schema()).0.blocks {
-                    self.add_uses(&block, &text, name, uses);
+                    if name.is_visible(&path, block.def_range.start) {
+                        self.add_uses(&block, &text, name, uses);
+                    }
                 }
             };
             if path.to_ascii_lowercase().ends_with(".json") {
                 let document = json::parse(&*text);
-                if wraps(Expression::Json(document.root()), address) {
+                if name.block.is_none() && wraps(Expression::Json(document.root()), address) {
                     uses.push(Use::Conceals(Share::Whole));
                 }
                 add_blocks(Body::of_json(&document), &mut uses);
             } else {
                 let tree = parse_body(&*text);
-                for attribute in tree.root().descendants().filter_map(ast::Attribute::cast) {
-                    uses.extend(self.use_in(attribute, &text, name));
+                let nodes = tree.root().descendants();
+                for node in nodes.filter(|it| name.is_visible(&path, it.range().start)) {
+                    if let Some(attribute) = ast::Attribute::cast(node) {
+                        uses.extend(self.use_in(attribute, &text, name));
+                    } else if let Some(block) = ast::Block::cast(node) {
+                        uses.extend(iteration(block, &path, &text, name));
+                    }
                 }
                 add_blocks(Body::of_tree(&tree), &mut uses);
             }
@@ -114,7 +139,7 @@ impl Workspace {
 
     /// Judges an attribute of any block.
     fn use_in(&self, attribute: ast::Attribute<'_>, text: &str, name: &Name) -> Option<Use> {
-        let (directory, address) = name;
+        let Name { directory, address, .. } = name;
         let expression = Expression::Native(attribute.expression()?);
         let share = share_in(expression, text, address)?;
         if wraps(expression, address) {
@@ -140,7 +165,7 @@ impl Workspace {
     }
 
     fn add_uses(&self, block: &Block<'_>, text: &str, name: &Name, uses: &mut Vec<Use>) {
-        let (directory, address) = name;
+        let Name { directory, address, .. } = name;
         let attributes = block.body.just_attributes().0;
         let code_of = |attribute: &Attribute<'_>| {
             attribute.expression.and_then(|it| text.get(it.range())).unwrap_or_default()
@@ -160,24 +185,34 @@ impl Workspace {
             match &*block.block_type {
                 "output" if is_marked => uses.push(Use::Conceals(share)),
                 "locals" => {
-                    let local = format!("local.{}", attribute.name);
-                    uses.push(Use::PassesTo((directory.clone(), local), share));
+                    let local = Name::new(directory, format!("local.{}", attribute.name));
+                    uses.push(Use::PassesTo(local, share));
                 }
                 "module" => {
                     let source = attributes.iter().find(|it| it.name == "source").map(code_of);
                     let source = source.unwrap_or_default().trim_matches('"');
                     if let Some(called) = self.called_directory(directory, label, source) {
-                        let called = real(called).slashed().into_owned();
-                        uses.push(Use::PassesTo(
-                            (called, format!("var.{}", attribute.name)),
-                            share,
-                        ));
+                        let variable = Name::new(&called, format!("var.{}", attribute.name));
+                        uses.push(Use::PassesTo(variable, share));
                     }
                 }
                 _ => {}
             }
         }
     }
+}
+
+/// Passes a name on to the iterator of a block whose `for_each` reads it.
+fn iteration(block: ast::Block<'_>, path: &str, text: &str, name: &Name) -> Option<Use> {
+    let value_of = |name| block.body()?.attribute(name)?.expression();
+    let share = share_in(Expression::Native(value_of("for_each")?), text, &name.address)?;
+    let address = match (block.block_type(), value_of("iterator")) {
+        ("dynamic", Some(iterator)) => format!("{}.value", text.get(iterator.range())?),
+        ("dynamic", None) => format!("{}.value", block.labels().next()?.value()),
+        _ => "each.value".to_owned(),
+    };
+    let block = Some((path.to_owned(), block.range().start, block.range().end));
+    Some(Use::PassesTo(Name { directory: name.directory.clone(), address, block }, share))
 }
 
 /// Whether code or a template wraps a name, or makes it the password of a URL. The start of that may be elsewhere.

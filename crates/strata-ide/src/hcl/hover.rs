@@ -73,6 +73,20 @@ fn describe_function(request: &Request<'_>, name: &str) -> Option<Hover> {
     Some(Hover { declaration: function.signature(name), documentation, ..Hover::default() })
 }
 
+/// What the hosts get.
+#[derive(Default)]
+struct Values {
+    lines: Vec<String>,
+    /// How much of that may be a secret. A default may be the same.
+    hidden: Share,
+}
+
+impl Values {
+    fn unknown(reason: &str) -> Self {
+        Self { lines: vec![reason.to_owned()], hidden: Share::Part }
+    }
+}
+
 impl Modules<'_> {
     fn describe(&self, target: &Target) -> Option<Hover> {
         let module = self.load(&target.directory);
@@ -80,7 +94,12 @@ impl Modules<'_> {
         let documentation = file.string_of(declaration, "description");
         let documentation =
             documentation.filter(|it| !secret_content::is_secret(it)).unwrap_or_default();
-        let uses = self.secret_uses(target);
+        let mut uses = self.secret_uses(target);
+        let values = self.values(target, &uses).unwrap_or_default();
+        // The hovered file is on the screen anyway.
+        if self.own().is_none_or(|(_, own)| own.path != file.path) {
+            uses.guess = uses.guess.max(values.hidden);
+        }
         let lines = match target.address.split_once('.')? {
             ("var", name) => variable(file, declaration, name, &uses),
             // Its expression may hold a secret that only evaluation can tell.
@@ -89,7 +108,7 @@ impl Modules<'_> {
         Some(Hover {
             declaration: excerpt(&lines),
             documentation: documentation.trim().to_owned(),
-            values: self.values(target, &uses).unwrap_or_default(),
+            values: values.lines,
             ..Hover::default()
         })
     }
@@ -108,7 +127,7 @@ impl Modules<'_> {
         uses
     }
 
-    fn values(&self, target: &Target, uses: &SecretUses) -> Option<Vec<String>> {
+    fn values(&self, target: &Target, uses: &SecretUses) -> Option<Values> {
         let request = self.request;
         let (kind, name) =
             target.address.split_once('.').filter(|(it, _)| ["var", "local"].contains(it))?;
@@ -123,16 +142,16 @@ impl Modules<'_> {
             return Some(self.table(&*fleet, name, rows, uses, is_guess));
         }
         if !request.repairs.is_empty() {
-            return Some(vec!["(unknown while an open file has a syntax error)".to_owned()]);
+            return Some(Values::unknown("(unknown while an open file has a syntax error)"));
         }
         let workspace = request.project()?;
         let fleet = workspace.fleet_around(target.directory.as_ref()).ok()?;
         let names = workspace.settings().secret_names();
         let Some(rows) = fleet.layered()?.rows_in_module(&target.directory, &target.address, names)
         else {
-            return Some(vec![
-                "(too many hosts differ; `strata catalog --explain` shows one)".to_owned(),
-            ]);
+            return Some(Values::unknown(
+                "(too many hosts differ; `strata catalog --explain` shows one)",
+            ));
         };
         Some(self.table(&*fleet, name, rows, uses, false))
     }
@@ -144,7 +163,7 @@ impl Modules<'_> {
         mut rows: Vec<Row>,
         uses: &SecretUses,
         mut is_guess: bool,
-    ) -> Vec<String> {
+    ) -> Values {
         for row in &mut rows {
             if uses.is_secret {
                 row.hide();
@@ -152,7 +171,12 @@ impl Modules<'_> {
                 is_guess |= row.hide_on_guess(uses.guess);
             }
         }
-        values::table(self.request, fleet, name, &rows, Placeholders::new("(not set)", is_guess))
+        let placeholders = Placeholders::new("(not set)", is_guess);
+        let is_hidden = |row: &Row| row.state.value().is_some_and(|it| !it.marks().is_empty());
+        Values {
+            lines: values::table(self.request, fleet, name, &rows, placeholders),
+            hidden: if rows.iter().any(is_hidden) { Share::Whole } else { Share::None },
+        }
     }
 }
 

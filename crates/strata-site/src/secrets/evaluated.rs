@@ -201,7 +201,12 @@ impl LayeredFleet {
             return Some(goes_into(value, &self.secrets_of_stack(host)?));
         }
         let compiled = self.compile(host).ok()?;
-        Some(has_leaf(value, &|leaf| compiled.secret_inputs().has_leaf(leaf)))
+        // A default is not among the inputs.
+        let concealed = Value::list(compiled.inspection.concealed());
+        Some(
+            has_leaf(value, &|leaf| compiled.secret_inputs().has_leaf(leaf))
+                || goes_into(value, &concealed),
+        )
     }
 }
 

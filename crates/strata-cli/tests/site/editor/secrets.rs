@@ -542,6 +542,8 @@ fn that_no_plan_can_tell() {
     for sink in [
         "output \"a\" {\n  value = \"${a_b.c.host}:${var.plain}\"\n  sensitive = true\n}",
         "resource \"a_b\" \"d\" {\n  password = trimspace(var.plain)\n}",
+        "resource \"a_b\" \"d\" {\n  for_each = { a = var.plain }\n  password = each.value\n}",
+        "resource \"a_b\" \"d\" {\n  dynamic \"login\" {\n    for_each = [var.plain]\n    content {\n      password = login.value\n    }\n  }\n}",
         "locals {\n  url = \"mysql://app:${var.plain}@db\"\n}",
         "output \"a\" {\n  value = trimspace(var.plain\n  sensitive = true\n}",
     ] {
@@ -570,5 +572,21 @@ fn on_any_way_that_a_stack_follows() {
         let code = format!("variable \"plain\" {{}}\nlocals {{\n  copy = var.plain\n}}\n{sink}\n");
         editor.set("shop/new.tf", &code);
         assert_hidden(&sweep(editor, &["shop/new.tf"]));
+    }
+}
+
+#[test]
+fn that_is_the_default_of_a_called_module() {
+    for (call, is_shown) in [("sensitive(module.m.o)", false), ("module.m.o", true)] {
+        let scratch = site("stacks");
+        scratch.run(&format!(
+            r#"mkdir shop/m; cd shop
+            echo 'variable "plain" {{ default = "{SECRET}-Live" }}' >m/variables.tf
+            echo 'output "o" {{ value = var.plain }}' >m/main.tf
+            echo 'module "m" {{ source = "./m" }}' >new.tf
+            echo 'locals {{ result = {call} }}' >>new.tf"#
+        ));
+        let hover = Editor::start(&scratch).hover("shop/m/main.tf", "var.pla‸in");
+        assert_eq!(hover.matches(SECRET).count(), if is_shown { 2 } else { 0 }, "{hover}");
     }
 }
