@@ -96,7 +96,7 @@ impl Fleet {
             return Secrecy::Plain;
         }
         let of_parts = self.parts.iter().map(|part| {
-            let reach = Reach::of_code(&part.site, path, range.clone());
+            let reach = Reach::of_code(&part.site, path, range.clone(), &literals);
             self.secrecy(None, &(&literals, &part.ids), reach)
         });
         of_parts.max().unwrap_or_default()

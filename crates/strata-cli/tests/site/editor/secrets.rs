@@ -457,6 +457,7 @@ fn that_another_manifest_has_as_a_literal() {
             echo 'version: 5' >hiera.yaml
             echo 'include app, db' >manifests/site.pp
             cat >modules/app/manifests/init.pp <<'END'
+# @param first The default is {value}.
 class app ($first = {value}) {{ $second = pick(undef, {value}) }}
 END
             cat >modules/db/manifests/init.pp <<'END'
@@ -468,6 +469,7 @@ END"
     for name in ["first", "second"] {
         for (value, code) in [
             ("'hunter2-Live'", "user { ann: password => $it }"),
+            ("'hunter2-Live'", "user { ann: password => 'hunter2-Live' }"),
             ("48151623", "file { '/a': content => $it, show_diff => false }"),
             (
                 "'hunter2-Live'",
@@ -476,6 +478,7 @@ END"
         ] {
             let hover = hover(value, name, code);
             assert!(hover.contains(&format!("${name} = (sensitive)")), "{code}: {hover}");
+            assert!(!hover.contains(value.trim_matches('\'')), "{code}: {hover}");
         }
         let hover = hover("'www.Example.com'", name, r#"notify { "https://${it}/": }"#);
         assert!(hover.contains("www.Example.com"), "{hover}");

@@ -69,16 +69,14 @@ impl Reach {
         for key in copies.parts {
             search.mark_key(key, Share::Part);
         }
-        for (_, leaf) in values.iter().flat_map(|it| it.leaves()) {
-            if let Some(text) = leaf.as_str().filter(|it| is_distinctive(it)) {
-                search.mark_literal(text);
-            }
+        for value in values {
+            search.mark_literals(value);
         }
         search.run()
     }
 
     /// Follows the literals in a part of a file, such as the default of a parameter.
-    pub(super) fn of_code(site: &Site, path: &str, range: Range<usize>) -> Self {
+    pub(super) fn of_code(site: &Site, path: &str, range: Range<usize>, literals: &Value) -> Self {
         let Some(file) = site.code.files.iter().position(|it| clean(&it.place.path) == path) else {
             return Self::default();
         };
@@ -89,6 +87,7 @@ impl Reach {
         search.go_indirect();
         search.run();
         search.go_blind();
+        search.mark_literals(literals);
         search.run()
     }
 }

@@ -17,6 +17,7 @@ use crate::Site;
 use crate::catalog::{is_content, is_password};
 use crate::code::{LazyCode, Precision, Wildcard};
 use crate::data_file::words;
+use crate::secrets::is_distinctive;
 use crate::secrets::marks::has_leaf;
 
 const QUOTES: [char; 2] = ['\'', '"'];
@@ -173,10 +174,12 @@ impl<'s, 'd> Search<'s, 'd> {
         self.queue.insert(file);
     }
 
-    /// Marks the text of the value, which code may have as a literal too.
-    pub(super) fn mark_literal(&mut self, text: &str) {
-        if self.strings.raise(text, Share::Whole) {
-            self.queue.extend(self.directory.words.files_naming(text, is_quoted));
+    /// Marks the distinctive strings of a value, which any code may have as literals too.
+    pub(super) fn mark_literals(&mut self, value: &Value) {
+        for text in value.leaves().filter_map(|(_, leaf)| leaf.as_str()) {
+            if is_distinctive(text) && self.strings.raise(text, Share::Whole) {
+                self.queue.extend(self.directory.words.files_naming(text, is_quoted));
+            }
         }
     }
 
