@@ -5,34 +5,41 @@
 //! * Any other command that writes temporary files calls [`finish_files`]. The signal then takes
 //!   effect once no thread holds [`temporary::writing`].
 //!
-//! A second signal ends the program at once.
+//! A second signal ends the program at once, unless it is an [echo](ECHO) of the first.
 
 use std::io;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
+use std::time::Duration;
 
 use signal_hook::consts::{SIGINT, SIGTERM};
 use signal_hook::{flag as on_signal, low_level};
 use strata_sources::temporary;
 
+/// A signal this soon after the first is the same request. `timeout` signals its command, and then its whole group.
+const ECHO: Duration = Duration::from_millis(500);
+
 static INTERRUPTED: AtomicBool = AtomicBool::new(false);
 
 /// Makes signals set the flag instead of ending the program.
 pub(crate) fn catch() -> io::Result<()> {
-    system::signals().try_for_each(set_flag)
+    static NEXT_ENDS: AtomicBool = AtomicBool::new(false);
+    system::signals().try_for_each(|signal| set_flag(signal, &NEXT_ENDS))?;
+    after_signal(|_| {
+        thread::sleep(ECHO);
+        NEXT_ENDS.store(true, Ordering::Relaxed);
+    })
 }
 
 /// Like [`catch`], and calls `wake` once the flag is set.
 pub(crate) fn catch_and_wake(wake: impl FnOnce() + Send + 'static) -> io::Result<()> {
     catch()?;
-    let wait = system::waiter()?;
-    thread::spawn(move || wait().map(|_| wake()));
-    Ok(())
+    after_signal(|_| wake())
 }
 
 /// Like [`catch`], for Ctrl-C only. At the prompt, the line editor handles the key.
 pub(crate) fn catch_key() -> io::Result<()> {
-    set_flag(SIGINT)
+    set_flag(SIGINT, &INTERRUPTED)
 }
 
 /// Delays termination by a signal until no temporary file is left. Later calls do nothing.
@@ -42,15 +49,11 @@ pub(crate) fn finish_files() -> io::Result<()> {
         return Ok(());
     }
     catch()?;
-    let wait = system::waiter()?;
-    thread::spawn(move || {
-        if let Some(signal) = wait() {
-            let _no_files = temporary::finish();
-            // This only fails for unknown signals.
-            let _ = low_level::emulate_default_handler(signal);
-        }
-    });
-    Ok(())
+    after_signal(|signal| {
+        let _no_files = temporary::finish();
+        // This only fails for unknown signals.
+        let _ = low_level::emulate_default_handler(signal);
+    })
 }
 
 pub(crate) fn flag() -> &'static AtomicBool {
@@ -63,9 +66,15 @@ pub(crate) fn new_flag() -> &'static AtomicBool {
     &INTERRUPTED
 }
 
-fn set_flag(signal: i32) -> io::Result<()> {
-    // The order matters: the first signal must find the flag unset.
-    on_signal::register_conditional_default(signal, &INTERRUPTED)?;
+fn after_signal(act: impl FnOnce(i32) + Send + 'static) -> io::Result<()> {
+    let wait = system::waiter()?;
+    thread::Builder::new().spawn(move || wait().map(act))?;
+    Ok(())
+}
+
+fn set_flag(signal: i32, ends: &'static AtomicBool) -> io::Result<()> {
+    // The order matters, because both may be the same flag.
+    on_signal::register_conditional_default(signal, ends)?;
     on_signal::register(signal, &INTERRUPTED)?;
     Ok(())
 }
@@ -102,9 +111,7 @@ mod system {
 
 #[cfg(windows)]
 mod system {
-    use std::time::Duration;
-
-    use super::{INTERRUPTED, Ordering, SIGINT, SIGTERM, io, thread};
+    use super::{Duration, INTERRUPTED, Ordering, SIGINT, SIGTERM, io, thread};
 
     /// `signal_hook` cannot wait for a signal on Windows.
     #[expect(clippy::unnecessary_wraps, reason = "the Unix version can fail")]

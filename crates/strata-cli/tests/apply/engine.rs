@@ -159,11 +159,33 @@ fn a_hung_program_of_a_killed_run_does_not_block_the_next() {
 fn a_signal_lets_the_current_resource_finish() {
     let Some(host) = Host::system() else { return };
     let run = start_blocked(&host);
-    let kill = Command::new("sh").args(["-c", &format!("kill {}", run.id())]).status();
-    assert!(kill.unwrap().success());
+    // As from `timeout`, the signal comes twice. Two that are pending together would count as one.
+    with_process(
+        &run,
+        "kill $0; while grep -q '^ShdPnd.*[1-9]' /proc/$0/status; do :; done; kill $0",
+    );
     host.write("/srv/t/go", "");
     Run::wait(run).exits(1).says("not reached: file.later");
     assert!(host.exists("/srv/t/finished") && !host.exists("/srv/t/later"));
+}
+
+#[test]
+fn a_later_signal_ends_the_run_at_once() {
+    let Some(host) = Host::system() else { return };
+    let mut run = start_blocked(&host);
+    wait_until(|| {
+        with_process(&run, "kill $0");
+        run.try_wait().unwrap().is_some()
+    });
+    assert!(!host.exists("/srv/t/finished"));
+    host.write("/srv/t/go", "");
+    Run::wait(run).exits(143);
+}
+
+/// Runs a script in which `$0` is the id of a process.
+fn with_process(process: &Child, script: &str) {
+    let status = Command::new("sh").args(["-c", script, &process.id().to_string()]).status();
+    assert!(status.unwrap().success());
 }
 
 #[test]
