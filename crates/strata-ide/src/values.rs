@@ -19,6 +19,8 @@ pub(crate) const MAY_BE_SECRET: &str = "(may be a secret)";
 const MAX_LINES: usize = 5;
 const MAX_NAMES: usize = 2;
 const VALUE_COLUMNS: usize = 48;
+/// A comment may have a shorter text by chance.
+const MIN_REPEATED_BYTES: usize = 6;
 
 /// What a line says instead of a value.
 #[derive(Clone, Copy)]
@@ -31,6 +33,15 @@ impl<'p> Placeholders<'p> {
     pub(crate) const fn new(missing: &'p str, is_guess: bool) -> Self {
         Self { missing, hidden: if is_guess { MAY_BE_SECRET } else { SENSITIVE } }
     }
+}
+
+/// Takes the code of a hidden default out of the documentation, which often repeats it.
+pub(crate) fn without_default(documentation: &str, code: &str) -> String {
+    let text = code.trim_matches(['\'', '"']);
+    if text.len() < MIN_REPEATED_BYTES {
+        return documentation.to_owned();
+    }
+    documentation.replace(text, SENSITIVE)
 }
 
 /// Looks up a root key for all hosts. `missing` words the result of those that have no value.

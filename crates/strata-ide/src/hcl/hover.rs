@@ -92,7 +92,7 @@ impl Modules<'_> {
         let module = self.load(&target.directory);
         let (file, declaration) = module.declaration(&target.address)?;
         let documentation = file.string_of(declaration, "description");
-        let documentation =
+        let mut documentation =
             documentation.filter(|it| !secret_content::is_secret(it)).unwrap_or_default();
         let mut uses = self.secret_uses(target);
         let values = self.values(target, &uses).unwrap_or_default();
@@ -101,7 +101,13 @@ impl Modules<'_> {
             uses.guess = uses.guess.max(values.hidden);
         }
         let lines = match target.address.split_once('.')? {
-            ("var", name) => variable(file, declaration, name, &uses),
+            ("var", name) => {
+                let default = declaration.value_of("default").map(|range| file.text_of(range));
+                if let Some(code) = default.filter(|code| hides(name, code, &uses)) {
+                    documentation = values::without_default(&documentation, code);
+                }
+                variable(file, declaration, name, &uses)
+            }
             // Its expression may hold a secret that only evaluation can tell.
             _ => target.address.clone(),
         };
@@ -180,21 +186,23 @@ impl Modules<'_> {
     }
 }
 
-fn variable(file: &HclFile, declaration: &Declaration, name: &str, uses: &SecretUses) -> String {
-    let hides = |code: &str| {
-        let is_guessed = match uses.guess {
-            Share::None => false,
-            Share::Part => code.contains('"'),
-            Share::Whole => !matches!(code, "true" | "false" | "null"),
-        };
-        uses.is_secret || is_guessed || shown_code(name, code) == SENSITIVE
+/// Whether to hide some code in the declaration of a variable.
+fn hides(name: &str, code: &str, uses: &SecretUses) -> bool {
+    let is_guessed = match uses.guess {
+        Share::None => false,
+        Share::Part => code.contains('"'),
+        Share::Whole => !matches!(code, "true" | "false" | "null"),
     };
+    uses.is_secret || is_guessed || shown_code(name, code) == SENSITIVE
+}
+
+fn variable(file: &HclFile, declaration: &Declaration, name: &str, uses: &SecretUses) -> String {
     let value = |name| declaration.value_of(name).map(|range| file.text_of(range));
     let mut text = format!("var.{name}");
     if let Some(ty) = value("type") {
         // `optional(string, "…")` has a default too.
         let has_default = ty.contains("optional(") && ty.contains('"');
-        let is_hidden = has_default && hides(ty);
+        let is_hidden = has_default && hides(name, ty, uses);
         match ty.split_once('{').filter(|_| is_hidden) {
             Some((start, _)) => {
                 text.extend([": ", start, "{…}", &")".repeat(start.matches('(').count())]);
@@ -203,7 +211,7 @@ fn variable(file: &HclFile, declaration: &Declaration, name: &str, uses: &Secret
         }
     }
     if let Some(default) = value("default") {
-        text.extend([" = ", if hides(default) { SENSITIVE } else { default }]);
+        text.extend([" = ", if hides(name, default, uses) { SENSITIVE } else { default }]);
     }
     text
 }

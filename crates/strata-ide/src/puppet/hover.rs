@@ -11,9 +11,6 @@ use super::navigator::{CodeText, Navigator, Target};
 use crate::request::excerpt;
 use crate::{Hover, values};
 
-/// A comment may have a shorter text by chance.
-const MIN_REPEATED_BYTES: usize = 6;
-
 impl Navigator<'_> {
     pub(super) fn describe(&self, target: &Target) -> Option<Hover> {
         match target {
@@ -110,11 +107,9 @@ impl Navigator<'_> {
             shown(text_of(file, parameter.ty.as_ref()), parameter.default.as_ref())
         {
             declaration = format!("{declaration} = {default}");
-            // A comment often repeats the default.
             let written = text_of(file, parameter.default.as_ref());
-            let text = written.trim_matches(['\'', '"']);
-            if default != written && text.len() >= MIN_REPEATED_BYTES {
-                documentation = documentation.map(|it| it.replace(text, default));
+            if default != written {
+                documentation = documentation.map(|it| values::without_default(&it, written));
             }
         }
         let missing = if parameter.default.is_some() { "(default)" } else { "(not found)" };

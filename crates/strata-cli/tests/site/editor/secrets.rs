@@ -584,12 +584,12 @@ fn that_is_the_default_of_a_called_module() {
         let scratch = site("stacks");
         scratch.run(&format!(
             r#"mkdir shop/m; cd shop
-            echo 'variable "plain" {{ default = "{SECRET}-Live" }}' >m/variables.tf
+            printf 'variable "plain" {{\n  default = "%s"\n  description = "Or %s."\n}}\n' {SECRET}-Live {SECRET}-Live >m/variables.tf
             echo 'output "o" {{ value = var.plain }}' >m/main.tf
             echo 'module "m" {{ source = "./m" }}' >new.tf
             echo 'locals {{ result = {call} }}' >>new.tf"#
         ));
         let hover = Editor::start(&scratch).hover("shop/m/main.tf", "var.pla‸in");
-        assert_eq!(hover.matches(SECRET).count(), if is_shown { 2 } else { 0 }, "{hover}");
+        assert_eq!(hover.matches(SECRET).count(), if is_shown { 3 } else { 0 }, "{hover}");
     }
 }
