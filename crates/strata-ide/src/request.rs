@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{SourceMap, Span};
 use strata_files::path::PathExt as _;
+use strata_site::secrets::DataState;
 use strata_workspace::{Workspace, real};
 
 use crate::Place;
@@ -34,6 +35,10 @@ impl<'r> Request<'r> {
     /// The text that the workspace has.
     pub(crate) fn valid_text(&self) -> &'r str {
         self.repair.map_or(self.text, |repair| &repair.text)
+    }
+
+    pub(crate) const fn data_state(&self) -> DataState {
+        if self.repairs.is_empty() { DataState::Whole } else { DataState::Partial }
     }
 
     /// The workspace, if it is that of a Hiera tree.

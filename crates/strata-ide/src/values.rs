@@ -1,5 +1,6 @@
 //! Words which hosts get which value, for hovers and hints.
 
+use std::cmp::Reverse;
 use std::ops::Range;
 use std::path::Path;
 
@@ -8,6 +9,7 @@ use strata_files::path::PathExt as _;
 use strata_hiera::LookupKey;
 use strata_site::records::{SENSITIVE, json};
 use strata_site::{AnyFleet, Fate, Location, Row, State};
+use strata_value::Value;
 use strata_workspace::Workspace;
 
 use crate::Hint;
@@ -22,6 +24,14 @@ const VALUE_COLUMNS: usize = 48;
 /// A comment may have a shorter text by chance.
 const MIN_REPEATED_BYTES: usize = 6;
 
+/// The lines of a hover that say what the hosts get.
+#[derive(Default)]
+pub(crate) struct ValueTable {
+    pub lines: Vec<String>,
+    /// Whether one of them hides its value, or a part of that.
+    pub has_secret: bool,
+}
+
 /// What a line says instead of a value.
 #[derive(Clone, Copy)]
 pub(crate) struct Placeholders<'p> {
@@ -35,13 +45,24 @@ impl<'p> Placeholders<'p> {
     }
 }
 
-/// Takes the code of a hidden default out of the documentation, which often repeats it.
-pub(crate) fn without_default(documentation: &str, code: &str) -> String {
-    let text = code.trim_matches(['\'', '"']);
-    if text.len() < MIN_REPEATED_BYTES {
-        return documentation.to_owned();
+/// Takes the literals of some code out of the documentation, which often repeats them.
+///
+/// `is_hidden` says whether a hover hides that code. It may evaluate hosts, so it is asked last.
+pub(crate) fn hide_repeated(
+    documentation: &mut String,
+    mut literals: Vec<String>,
+    is_hidden: impl FnOnce() -> bool,
+) {
+    literals
+        .retain(|it| it.trim().len() >= MIN_REPEATED_BYTES && documentation.contains(it.trim()));
+    if literals.is_empty() || !is_hidden() {
+        return;
     }
-    documentation.replace(text, SENSITIVE)
+    // One may be a part of another.
+    literals.sort_by_key(|it| Reverse(it.len()));
+    for literal in literals {
+        *documentation = documentation.replace(literal.trim(), SENSITIVE);
+    }
 }
 
 /// Looks up a root key for all hosts. `missing` words the result of those that have no value.
@@ -50,16 +71,20 @@ pub(crate) fn of_key(
     fleet: &dyn AnyFleet,
     key: &str,
     missing: &str,
-) -> Vec<String> {
-    let (rows, is_guess) = judged_rows(fleet, key);
+) -> ValueTable {
+    let (rows, is_guess) = judged_rows(request, fleet, key);
     table(request, fleet, key, &rows, Placeholders::new(missing, is_guess))
 }
 
 /// Hides what code makes secret in the rows that a table has room for. Also returns whether that is a guess.
-pub(crate) fn judged_rows(fleet: &dyn AnyFleet, key: &str) -> (Vec<Row>, bool) {
+pub(crate) fn judged_rows(
+    request: &Request<'_>,
+    fleet: &dyn AnyFleet,
+    key: &str,
+) -> (Vec<Row>, bool) {
     let mut rows = rows_of(fleet, key);
     let shown = rows.len().min(MAX_LINES);
-    let is_guess = fleet.hide_made_secrets(key, &mut rows[..shown]);
+    let is_guess = fleet.hide_made_secrets(key, &mut rows[..shown], request.data_state());
     (rows, is_guess)
 }
 
@@ -76,15 +101,18 @@ pub(crate) fn table(
     key: &str,
     rows: &[Row],
     Placeholders { missing, hidden }: Placeholders<'_>,
-) -> Vec<String> {
-    let Some(workspace) = request.workspace else { return Vec::new() };
+) -> ValueTable {
+    let Some(workspace) = request.workspace else { return ValueTable::default() };
     // A token in a part that was set aside may take this value into a secret.
     let may_be_source =
         request.repairs.iter().any(|it| it.set_aside.contains("%{") && it.has_word(key));
     let shown = if rows.len() > MAX_LINES { MAX_LINES - 1 } else { rows.len() };
     let mut cells = Vec::new();
+    let mut has_secret = may_be_source;
     for row in &rows[..shown] {
-        let value = match workspace.settings().secret_names().hidden_in(key, row) {
+        let state = workspace.settings().secret_names().hidden_in(key, row);
+        has_secret |= state.value().is_some_and(Value::contains_marks);
+        let value = match state {
             State::Value(_) if may_be_source => SENSITIVE.to_owned(),
             State::Value(value) if !value.marks().is_empty() => hidden.to_owned(),
             State::Value(value) => cut(&json(&value), VALUE_COLUMNS),
@@ -104,7 +132,7 @@ pub(crate) fn table(
         let hosts = count(rows[shown..].iter().map(|row| row.hosts.len()).sum(), fleet.noun());
         lines.push(format!("and {} more values for {hosts}", rows.len() - shown));
     }
-    lines
+    ValueTable { lines, has_secret }
 }
 
 fn hosts(fleet: &dyn AnyFleet, row: &Row) -> String {

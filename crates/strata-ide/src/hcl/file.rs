@@ -1,5 +1,6 @@
 //! The declarations and the references in one file of HCL. It may be half typed.
 
+use std::borrow::Cow;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -69,11 +70,7 @@ impl HclFile {
 
     /// Returns the value of an attribute if it is a string without interpolation.
     pub(super) fn string_of(&self, declaration: &Declaration, name: &str) -> Option<String> {
-        // A heredoc ends with a line break.
-        let tree = strata_syntax::parse_expression(format!(
-            "{}\n",
-            self.text_of(declaration.value_of(name)?)
-        ));
+        let tree = parse_value(self.text_of(declaration.value_of(name)?));
         Some(ast::Template::cast(tree.root().expressions().next()?)?.literal()?.into_owned())
     }
 
@@ -155,6 +152,24 @@ impl Declaration {
             _ => SymbolKind::Block,
         }
     }
+}
+
+/// Lists the numbers and the strings without interpolation in an expression.
+pub(super) fn literals(code: &str) -> Vec<String> {
+    let mut all = Vec::new();
+    for node in parse_value(code).root().descendants() {
+        if let Some(template) = ast::Template::cast(node) {
+            all.extend(template.literal().map(Cow::into_owned));
+        } else if ast::Literal::cast(node).is_some() && node.text().starts_with(char::is_numeric) {
+            all.push(node.text().to_owned());
+        }
+    }
+    all
+}
+
+fn parse_value(code: &str) -> Tree {
+    // A heredoc ends with a line break.
+    strata_syntax::parse_expression(format!("{code}\n"))
 }
 
 /// Locates the names at the top of a variable file.

@@ -12,7 +12,7 @@ use strata_value::secret_content;
 use strata_workspace::SecretUses;
 
 use super::Subject;
-use super::file::{Declaration, HclFile};
+use super::file::{Declaration, HclFile, literals};
 use super::modules::{Modules, Target};
 use crate::kind::FileKind;
 use crate::request::{Request, excerpt};
@@ -58,7 +58,7 @@ pub(crate) fn hover(request: &Request<'_>, offset: usize) -> Option<Hover> {
             request.project()?.fleet_around(request.path).ok().filter(|_| targets.is_empty())?;
         let values =
             values::of_key(request, &*fleet, request.text.get(range.clone())?, "(not found)");
-        Some(Hover { values, ..Hover::default() })
+        Some(Hover { values: values.lines, ..Hover::default() })
     };
     Some(Hover { language: "hcl", range: range.clone(), ..described.or_else(of_key)? })
 }
@@ -102,9 +102,10 @@ impl Modules<'_> {
         }
         let lines = match target.address.split_once('.')? {
             ("var", name) => {
-                let default = declaration.value_of("default").map(|range| file.text_of(range));
-                if let Some(code) = default.filter(|code| hides(name, code, &uses)) {
-                    documentation = values::without_default(&documentation, code);
+                for range in ["default", "type"].iter().filter_map(|it| declaration.value_of(it)) {
+                    let code = file.text_of(range);
+                    let is_hidden = || hides(name, code, &uses);
+                    values::hide_repeated(&mut documentation, literals(code), is_hidden);
                 }
                 variable(file, declaration, name, &uses)
             }
@@ -143,7 +144,7 @@ impl Modules<'_> {
             let (rows, is_guess) = if uses.is_secret {
                 (values::rows_of(&*fleet, name), false)
             } else {
-                values::judged_rows(&*fleet, name)
+                values::judged_rows(request, &*fleet, name)
             };
             return Some(self.table(&*fleet, name, rows, uses, is_guess));
         }
@@ -180,7 +181,7 @@ impl Modules<'_> {
         let placeholders = Placeholders::new("(not set)", is_guess);
         let is_hidden = |row: &Row| row.state.value().is_some_and(|it| !it.marks().is_empty());
         Values {
-            lines: values::table(self.request, fleet, name, &rows, placeholders),
+            lines: values::table(self.request, fleet, name, &rows, placeholders).lines,
             hidden: if rows.iter().any(is_hidden) { Share::Whole } else { Share::None },
         }
     }
@@ -190,7 +191,7 @@ impl Modules<'_> {
 fn hides(name: &str, code: &str, uses: &SecretUses) -> bool {
     let is_guessed = match uses.guess {
         Share::None => false,
-        Share::Part => code.contains('"'),
+        Share::Part => code.contains('"') || code.contains("<<"),
         Share::Whole => !matches!(code, "true" | "false" | "null"),
     };
     uses.is_secret || is_guessed || shown_code(name, code) == SENSITIVE
@@ -201,7 +202,7 @@ fn variable(file: &HclFile, declaration: &Declaration, name: &str, uses: &Secret
     let mut text = format!("var.{name}");
     if let Some(ty) = value("type") {
         // `optional(string, "…")` has a default too.
-        let has_default = ty.contains("optional(") && ty.contains('"');
+        let has_default = ty.contains("optional(") && !literals(ty).is_empty();
         let is_hidden = has_default && hides(name, ty, uses);
         match ty.split_once('{').filter(|_| is_hidden) {
             Some((start, _)) => {

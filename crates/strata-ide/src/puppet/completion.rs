@@ -11,7 +11,7 @@ use strata_puppet::Language;
 use strata_puppet::symbols::{BuiltIn, BuiltInKind, Name, stdlib_functions};
 use strata_site::CodeIndex;
 
-use super::hover::text_of;
+use super::hover::{text_of, without_values};
 use super::navigator::{CodeText, Navigator, ScopeRef};
 use crate::data::{self, Role};
 use crate::kind::FileKind;
@@ -128,7 +128,8 @@ fn add_keys(index: CodeIndex<'_>, all: &mut Completions, typed: &str, suffix: &'
     let own_class = typed.rsplit_once("::").map(|(class, _)| class);
     for class in own_class.into_iter().chain(index.classes(typed)) {
         for (name, ty) in index.parameters(class) {
-            all.add(&format!("{class}::{name}"), SymbolKind::Key, ty.unwrap_or_default(), suffix);
+            let ty = without_values(ty.unwrap_or_default());
+            all.add(&format!("{class}::{name}"), SymbolKind::Key, &ty, suffix);
         }
         if all.is_full() {
             break;
@@ -239,7 +240,8 @@ impl Navigator<'_> {
                 for (name, _) in file.symbols.bindings(*at) {
                     let ty =
                         parameters.iter().find(|it| it.name == name).and_then(|it| it.ty.as_ref());
-                    all.add(&format!("{class}{name}"), SymbolKind::Variable, text_of(file, ty), "");
+                    let ty = without_values(text_of(file, ty));
+                    all.add(&format!("{class}{name}"), SymbolKind::Variable, &ty, "");
                 }
             }
         };
@@ -283,7 +285,7 @@ impl Navigator<'_> {
                 all.add(
                     &parameter.name,
                     SymbolKind::Property,
-                    text_of(file, parameter.ty.as_ref()),
+                    &without_values(text_of(file, parameter.ty.as_ref())),
                     suffix,
                 );
             }

@@ -1,14 +1,18 @@
 //! Describes a target: its declaration, its comment and its values.
 
+use std::borrow::Cow;
 use std::ops::Range;
 
-use strata_puppet::symbols::{BuiltIn, BuiltInKind, Name, ScopeKind, ScopeParameter};
-use strata_site::records::SENSITIVE;
+use strata_puppet::follow;
+use strata_puppet::symbols::{BuiltIn, BuiltInKind, Name, ScopeKind};
+use strata_site::records::{SENSITIVE, json};
 use strata_site::secrets::{Secrecy, shown_code};
 use strata_site::{AnyFleet, CodeIndex};
+use strata_value::Value;
 
 use super::navigator::{CodeText, Navigator, Target};
 use crate::request::excerpt;
+use crate::values::ValueTable;
 use crate::{Hover, values};
 
 impl Navigator<'_> {
@@ -17,7 +21,7 @@ impl Navigator<'_> {
             // Hiera lets no lookup find it.
             Target::Named(Name::Key(key)) if key == "lookup_options" => None,
             Target::Named(Name::Key(key)) => {
-                Some(Hover { values: self.values(key, "(not found)"), ..Hover::default() })
+                Some(Hover { values: self.values(key, "(not found)").lines, ..Hover::default() })
             }
             Target::Named(name @ Name::Function(text)) => {
                 built_in(BuiltInKind::Function, text).or_else(|| self.describe_definition(name))
@@ -47,27 +51,31 @@ impl Navigator<'_> {
         };
         let occurrence = &file.symbols.occurrences[at];
         let written = &file.text[occurrence.range.clone()];
-        let start = file.text[..occurrence.range.start].trim_end().rfind(char::is_whitespace);
-        let start = start.map_or(0, |at| at + 1);
-        let declaration = if let Some(value) = &occurrence.value {
-            format!("type {written} = {}", text_of(&file, Some(value)))
-        } else {
-            let scope = &file.symbols.scopes[occurrence.scope];
-            let keyword = file.text[scope.range.start..occurrence.range.start].trim();
-            let mut lines = vec![format!("{keyword} {written}")];
-            for parameter in &scope.parameters {
-                let default = if parameter.default.is_some() { " = …" } else { "" };
-                lines.push(format!("  {}{default},", head_of(&file, parameter)));
-            }
-            if lines.len() > 1 {
-                lines[0].push_str(" (");
-                lines.push(")".to_owned());
-            }
-            lines.join("\n")
-        };
-        let documentation =
-            CodeIndex::documentation(file.text.get(..start)?, None).unwrap_or_default();
-        Some(Hover { declaration: excerpt(&declaration), documentation, ..Hover::default() })
+        if let Some(value) = &occurrence.value {
+            let before = file.text[..occurrence.range.start].trim_end().trim_end_matches("type");
+            return Some(Hover {
+                declaration: excerpt(&format!("type {written} = {}", text_of(&file, Some(value)))),
+                documentation: CodeIndex::documentation(before, None).unwrap_or_default(),
+                ..Hover::default()
+            });
+        }
+        let scope = &file.symbols.scopes[occurrence.scope];
+        let keyword = file.text[scope.range.start..occurrence.range.start].trim();
+        let mut lines = vec![format!("{keyword} {written}")];
+        for parameter in &scope.parameters {
+            let ty = without_values(text_of(&file, parameter.ty.as_ref()));
+            let default = if parameter.default.is_some() { " = …" } else { "" };
+            lines.push(format!("  {}{default},", head_of(&ty, &parameter.name)));
+        }
+        if lines.len() > 1 {
+            lines[0].push_str(" (");
+            lines.push(")".to_owned());
+        }
+        Some(Hover {
+            declaration: excerpt(&lines.join("\n")),
+            documentation: self.comment(&file, occurrence.scope, None),
+            ..Hover::default()
+        })
     }
 
     fn describe_variable(&self, target: &Target, name: &str) -> Option<Hover> {
@@ -80,61 +88,103 @@ impl Navigator<'_> {
         let (file, occurrence) = *bindings.first()?;
         let scope = &file.symbols.scopes[occurrence.scope];
         let key = target.key().unwrap_or_else(|| name.to_owned());
-        let shown = |ty: &str, range: Option<&Range<usize>>| {
-            let code = text_of(file, Some(range?));
-            let shown = self
-                .index
-                .map_or_else(|| shown_code(name, code), |it| it.shown_member(&key, ty, code));
-            Some(match self.secrecy(file, range.filter(|_| shown != SENSITIVE)) {
-                Secrecy::Plain => shown,
-                Secrecy::Secret => SENSITIVE,
-                _ => values::MAY_BE_SECRET,
-            })
-        };
         let Some(parameter) = scope.parameters.iter().find(|it| it.name == name) else {
-            let declaration = match shown("", occurrence.value.as_ref()) {
-                Some(value) if bindings.len() == 1 => excerpt(&format!("${name} = {value}")),
-                _ if bindings.len() == 1 => format!("${name}"),
-                _ => format!("${name}  # it is set in {} places", bindings.len()),
+            let declaration = match &occurrence.value {
+                _ if bindings.len() > 1 => {
+                    format!("${name}  # it is set in {} places", bindings.len())
+                }
+                Some(code) => {
+                    let placeholder = self.placeholder(file, &key, "", code);
+                    let value = placeholder.unwrap_or_else(|| text_of(file, Some(code)));
+                    excerpt(&format!("${name} = {value}"))
+                }
+                None => format!("${name}"),
             };
             return Some(Hover { declaration, ..Hover::default() });
         };
 
-        let mut declaration = head_of(file, parameter);
-        let mut documentation =
-            CodeIndex::documentation(&file.text[..scope.range.start], Some(name));
-        if let Some(default) =
-            shown(text_of(file, parameter.ty.as_ref()), parameter.default.as_ref())
-        {
-            declaration = format!("{declaration} = {default}");
-            let written = text_of(file, parameter.default.as_ref());
-            if default != written {
-                documentation = documentation.map(|it| values::without_default(&it, written));
-            }
+        let default = parameter.default.as_ref();
+        let values = match (scope.kind, default) {
+            (ScopeKind::Class, Some(_)) => self.values(&key, "(default)"),
+            (ScopeKind::Class, None) => self.values(&key, "(not found)"),
+            _ => ValueTable::default(),
+        };
+        let ty = text_of(file, parameter.ty.as_ref());
+        let placeholder = default.and_then(|code| self.placeholder(file, &key, ty, code));
+        let mut declaration = if placeholder.is_some() || values.has_secret {
+            head_of(&without_values(ty), name)
+        } else {
+            head_of(ty, name)
+        };
+        if default.is_some() {
+            declaration.extend([" = ", placeholder.unwrap_or_else(|| text_of(file, default))]);
         }
-        let missing = if parameter.default.is_some() { "(default)" } else { "(not found)" };
         Some(Hover {
             declaration: excerpt(&declaration),
-            documentation: documentation.unwrap_or_default(),
-            values: if scope.kind == ScopeKind::Class {
-                self.values(&key, missing)
-            } else {
-                Vec::new()
-            },
+            documentation: self.comment(file, occurrence.scope, Some(name)),
+            values: values.lines,
             ..Hover::default()
         })
     }
 
-    /// Says whether other code makes some code secret. That of the open file is on the screen anyway.
-    fn secrecy(&self, file: &CodeText, code: Option<&Range<usize>>) -> Secrecy {
-        let is_open = self.own.as_ref().is_some_and(|it| it.path == file.path);
-        let Some(code) = code.filter(|_| !is_open) else { return Secrecy::Plain };
-        let fleet = self.request.tree().and_then(|it| it.fleet_around(self.request.path).ok());
-        let fleet = fleet.as_deref().and_then(<dyn AnyFleet>::hiera);
-        fleet.map_or(Secrecy::Unknown, |it| it.secrecy_of_code(&file.path, &file.text, code))
+    /// Returns what the comment above a scope says about it or about a parameter, without the scope's hidden literals.
+    fn comment(&self, file: &CodeText, at: usize, parameter: Option<&str>) -> String {
+        let scope = &file.symbols.scopes[at];
+        let before = &file.text[..scope.range.start];
+        let Some(mut text) = CodeIndex::documentation(before, parameter) else {
+            return String::new();
+        };
+        for (name, binding) in file.symbols.bindings(at) {
+            let (ty, code) = match scope.parameters.iter().find(|it| it.name == name) {
+                Some(it) => (text_of(file, it.ty.as_ref()), &it.default),
+                None => ("", &binding.value),
+            };
+            let Some(code) = code else { continue };
+            let key = match scope.kind {
+                ScopeKind::Class => format!("{}::{name}", scope.name),
+                _ => name.to_owned(),
+            };
+            let is_hidden = || self.placeholder(file, &key, ty, code).is_some();
+            values::hide_repeated(&mut text, literals(text_of(file, Some(code))), is_hidden);
+        }
+        text
     }
 
-    fn values(&self, key: &str, missing: &str) -> Vec<String> {
+    /// Returns what to show instead of the code that sets a variable, if that may have a secret.
+    fn placeholder(
+        &self,
+        file: &CodeText,
+        key: &str,
+        ty: &str,
+        range: &Range<usize>,
+    ) -> Option<&'static str> {
+        let code = text_of(file, Some(range));
+        let shown = match self.index {
+            Some(index) => index.shown_member(key, ty, code),
+            None => shown_code(key, code),
+        };
+        if shown != code {
+            return Some(SENSITIVE);
+        }
+        match self.secrecy(file, range) {
+            Secrecy::Plain => None,
+            Secrecy::Secret => Some(SENSITIVE),
+            _ => Some(values::MAY_BE_SECRET),
+        }
+    }
+
+    /// Says whether other code makes some code secret. That of the open file is on the screen anyway.
+    fn secrecy(&self, file: &CodeText, code: &Range<usize>) -> Secrecy {
+        if self.own.as_ref().is_some_and(|it| it.path == file.path) {
+            return Secrecy::Plain;
+        }
+        let fleet = self.request.tree().and_then(|it| it.fleet_around(self.request.path).ok());
+        let fleet = fleet.as_deref().and_then(<dyn AnyFleet>::hiera);
+        let data = self.request.data_state();
+        fleet.map_or(Secrecy::Unknown, |it| it.secrecy_of_code(&file.path, &file.text, code, data))
+    }
+
+    fn values(&self, key: &str, missing: &str) -> ValueTable {
         let fleet = self.request.tree().and_then(|it| it.fleet_around(self.request.path).ok());
         fleet.map(|fleet| values::of_key(self.request, &*fleet, key, missing)).unwrap_or_default()
     }
@@ -148,11 +198,35 @@ fn built_in(kind: BuiltInKind, name: &str) -> Option<Hover> {
 }
 
 /// For example `Integer $port`.
-fn head_of(file: &CodeText, parameter: &ScopeParameter) -> String {
-    let mut words: Vec<_> = text_of(file, parameter.ty.as_ref()).split_whitespace().collect();
-    let name = format!("${}", parameter.name);
+fn head_of(ty: &str, name: &str) -> String {
+    let mut words: Vec<_> = ty.split_whitespace().collect();
+    let name = format!("${name}");
     words.push(&name);
     words.join(" ")
+}
+
+/// Cuts a type where it starts to spell out values, since one may be a secret. This leaves `Optional[Enum[…]]`.
+pub(super) fn without_values(ty: &str) -> Cow<'_, str> {
+    let starts = ["Enum[", "Pattern["].iter().filter_map(|it| Some(ty.find(it)? + it.len()));
+    let Some(start) = starts.min() else { return ty.into() };
+    let kept = &ty[..start];
+    let mut closers = Vec::new();
+    for character in kept.chars() {
+        match character {
+            '[' => closers.push(']'),
+            '{' => closers.push('}'),
+            ']' | '}' => _ = closers.pop(),
+            _ => {}
+        }
+    }
+    let closers: String = closers.iter().rev().collect();
+    format!("{kept}…{closers}").into()
+}
+
+/// Lists the strings and the whole numbers in some code.
+fn literals(code: &str) -> Vec<String> {
+    let text = |leaf: &Value| leaf.as_str().map_or_else(|| json(leaf), str::to_owned);
+    follow::literals(code).leaves().map(|(_, leaf)| text(leaf)).collect()
 }
 
 pub(super) fn text_of<'f>(file: &'f CodeText, range: Option<&Range<usize>>) -> &'f str {

@@ -70,20 +70,25 @@ impl LazyCode {
 impl WordSearch<'_> {
     /// Lists the files in which a name is between two texts that `fit`. It must not be the start of a longer word.
     pub(crate) fn files_naming(&self, name: &str, fit: impl Fn(&str, &str) -> bool) -> Vec<usize> {
+        self.find(name, fit).collect()
+    }
+
+    pub(crate) fn files_with_word(&self, word: &str) -> impl Iterator<Item = usize> {
+        self.find(word, |before, _| !before.bytes().next_back().is_some_and(is_in_word))
+    }
+
+    fn find(&self, name: &str, fit: impl Fn(&str, &str) -> bool) -> impl Iterator<Item = usize> {
         let bits: Vec<_> = bits_of(name).collect();
         let finder = Finder::new(name);
-        let mut positions = Vec::new();
-        for (position, &(words, text)) in self.0.iter().enumerate() {
+        (0..self.0.len()).filter(move |position| {
+            let (words, text) = self.0[*position];
             let fits_at = |at: usize| {
                 let after = &text[at + name.len()..];
                 !after.bytes().next().is_some_and(is_in_word) && fit(&text[..at], after)
             };
             let may_have_words = bits.iter().all(|bit| words[bit / 64] & (1 << (bit % 64)) != 0);
-            if may_have_words && finder.find_iter(text.as_bytes()).any(fits_at) {
-                positions.push(position);
-            }
-        }
-        positions
+            may_have_words && finder.find_iter(text.as_bytes()).any(fits_at)
+        })
     }
 }
 

@@ -2,7 +2,8 @@
 //!
 //! One host cannot speak for the others, which may take other branches. But evaluating all of them after each keystroke
 //! takes too long. So in Puppet, a search of the code finds the [`Reach`] of the value first. That settles a value that
-//! surely gets into a secret, or surely does not. For any other, the hosts that have it are evaluated.
+//! surely gets into a secret, or surely does not. For any other, the hosts that have it are evaluated. If that is not
+//! possible for all of them, the value is shown only if the code has no sign of concealing it, and it is [familiar](super::familiar).
 
 use std::ops::Range;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
@@ -11,13 +12,14 @@ use hashbrown::HashMap;
 use strata_puppet::follow::{self, Share};
 use strata_value::{Marks, Value};
 
+use super::familiar::is_familiar;
 use super::marks::has_leaf;
 use super::reach::Reach;
 use super::texts::may_be_password;
 use super::{Concealed, SecretInputs, is_distinctive};
 use crate::hosts::by_columns;
 use crate::layered::LayeredFleet;
-use crate::{AnyFleet, Fleet, HostId, Row, State, parallel};
+use crate::{AnyFleet, Fleet, HostId, Row, Site, State, parallel};
 
 /// The most catalogs of Puppet to evaluate for one value.
 const MAX_CATALOGS: usize = 200;
@@ -32,6 +34,16 @@ pub enum Secrecy {
     Secret,
 }
 
+/// Whether a fleet has all of the site's data.
+#[derive(Clone, Copy, PartialEq, Eq)]
+#[doc(hidden)]
+#[non_exhaustive]
+pub enum DataState {
+    Whole,
+    /// An editor has left out a half-typed entry. It may be the one that leads a value into a secret.
+    Partial,
+}
+
 /// The secret inputs of the hosts so far. A host that fails has none.
 #[derive(Default)]
 pub(crate) struct KnownInputs(Mutex<HashMap<HostId, Arc<OnceLock<Option<SecretInputs>>>>>);
@@ -41,7 +53,7 @@ impl dyn AnyFleet + '_ {
     ///
     /// Returns whether it has hidden one that may be no secret.
     #[doc(hidden)]
-    pub fn hide_made_secrets(&self, key: &str, rows: &mut [Row]) -> bool {
+    pub fn hide_made_secrets(&self, key: &str, rows: &mut [Row], data: DataState) -> bool {
         let can_be_secret =
             |row: &&mut Row| row.state.value().is_some_and(|it| may_be_secret(it, Share::Whole));
         let mut rows: Vec<_> = rows.iter_mut().filter(can_be_secret).collect();
@@ -49,7 +61,7 @@ impl dyn AnyFleet + '_ {
             rows.iter().filter_map(|row| Some((row.state.value()?, &row.hosts[..]))).collect();
         let secrecies = match (self.hiera(), self.layered()) {
             _ if cases.is_empty() => return false,
-            (Some(fleet), _) => fleet.secrecies(key, &cases),
+            (Some(fleet), _) => fleet.secrecies(key, &cases, data),
             (_, Some(fleet)) => fleet.secrecies(&cases),
             _ => return false,
         };
@@ -90,29 +102,45 @@ impl Row {
 impl Fleet {
     /// Judges the literals in a part of a manifest, such as the default of a parameter. Any host may run it.
     #[doc(hidden)]
-    pub fn secrecy_of_code(&self, path: &str, text: &str, range: &Range<usize>) -> Secrecy {
+    pub fn secrecy_of_code(
+        &self,
+        path: &str,
+        text: &str,
+        range: &Range<usize>,
+        data: DataState,
+    ) -> Secrecy {
         let literals = follow::literals(text.get(range.clone()).unwrap_or_default());
         if !may_be_secret(&literals, Share::Whole) {
             return Secrecy::Plain;
         }
         let of_parts = self.parts.iter().map(|part| {
             let reach = Reach::of_code(&part.site, path, range.clone(), &literals);
-            self.secrecy(None, &(&literals, &part.ids), reach)
+            self.secrecy(&part.site, None, &(&literals, &part.ids), reach, data)
         });
         of_parts.max().unwrap_or_default()
     }
 
-    fn secrecies(&self, key: &str, cases: &[Case<'_>]) -> Vec<Secrecy> {
+    fn secrecies(&self, key: &str, cases: &[Case<'_>], data: DataState) -> Vec<Secrecy> {
         let values: Vec<_> = cases.iter().map(|(value, _)| *value).collect();
-        let reaches: Vec<_> =
-            self.parts.iter().map(|it| Reach::of(&it.site, key, &values)).collect();
-        let secrecy =
-            |case: &Case<'_>| reaches.iter().map(|it| self.secrecy(Some(key), case, *it)).max();
-        cases.iter().map(|case| secrecy(case).unwrap_or_default()).collect()
+        let mut all = vec![Secrecy::Plain; cases.len()];
+        for part in &self.parts {
+            let reach = Reach::of(&part.site, key, &values);
+            for (worst, case) in all.iter_mut().zip(cases) {
+                *worst = self.secrecy(&part.site, Some(key), case, reach, data).max(*worst);
+            }
+        }
+        all
     }
 
     /// A value without a key is written in code.
-    fn secrecy(&self, key: Option<&str>, &(value, hosts): &Case<'_>, reach: Reach) -> Secrecy {
+    fn secrecy(
+        &self,
+        site: &Site,
+        key: Option<&str>,
+        &(value, hosts): &Case<'_>,
+        reach: Reach,
+        data: DataState,
+    ) -> Secrecy {
         if reach.concealed == Share::Whole {
             return Secrecy::Secret;
         }
@@ -124,22 +152,22 @@ impl Fleet {
             Share::Part => has_string(value, may_be_password),
             Share::Whole => true,
         };
-        let evaluate = |hosts: &[HostId]| {
-            let all = parallel::map_deep(hosts, |host| self.secrecy_for(*host, key, value));
-            all.into_iter().max().unwrap_or_default()
-        };
-        if needs_catalogs(reach.concealed.max(reach.possibly)) {
-            return if hosts.len() > MAX_CATALOGS { Secrecy::Unknown } else { evaluate(hosts) };
+        let has_sign = needs_catalogs(reach.concealed.max(reach.possibly));
+        if !has_sign && !needs_catalogs(reach.remotely) {
+            return Secrecy::Plain;
         }
-        // Most strings get here. If each host without a catalog hid them, few hovers would show anything.
-        if needs_catalogs(reach.remotely) {
-            let step = hosts.len().div_ceil(MAX_CATALOGS).max(1);
-            let sample: Vec<_> = hosts.iter().copied().step_by(step).collect();
-            if evaluate(&sample) == Secrecy::Secret {
-                return Secrecy::Secret;
-            }
+        let needs_proof = || has_sign || !is_familiar(site, value);
+        let can_prove = hosts.len() <= MAX_CATALOGS && data == DataState::Whole;
+        if !can_prove && needs_proof() {
+            return Secrecy::Unknown;
         }
-        Secrecy::Plain
+        let step = hosts.len().div_ceil(MAX_CATALOGS).max(1);
+        let sample: Vec<_> = hosts.iter().copied().step_by(step).collect();
+        let of_hosts = parallel::map_deep(&sample, |host| self.secrecy_for(*host, key, value));
+        match of_hosts.into_iter().max().unwrap_or_default() {
+            Secrecy::Unknown if !needs_proof() => Secrecy::Plain,
+            worst => worst,
+        }
     }
 
     /// Evaluates a host only once.

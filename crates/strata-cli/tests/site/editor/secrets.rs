@@ -410,9 +410,122 @@ fn in_a_url_of_a_host_that_fails() {
         let (hover, _) = hover_with("hunter2-Live", &code);
         assert!(hover.contains("(may be a secret)") && !hover.contains(SECRET), "{code}: {hover}");
     }
-    let (hover, _) =
-        hover_with("hunter2-Live", "file { '/a': content => $app::line } fail('broken')");
-    assert!(hover.contains("hunter2-Live"), "{hover}");
+}
+
+const APP: &str = "modules/app/manifests/init.pp";
+
+/// Only the data of `zdb` makes `app::code` the password of a URL. The code has no sign of that.
+fn site_without_a_sign(value: &str) -> Scratch {
+    let scratch = Scratch::new();
+    scratch.run(&format!(
+        r#"rm -r ./*; mkdir -p data/nodes manifests modules/app/manifests
+        echo 'version: 5' >hiera.yaml
+        echo 'hierarchy: [{{name: N, path: "nodes/%{{trusted.certname}}.yaml"}}, {{name: C, path: common.yaml}}]' >>hiera.yaml
+        echo 'app::code: {value}' >data/common.yaml
+        echo 'app::option: "token"' >data/nodes/zdb.yaml
+        echo 'include app' >manifests/site.pp
+        for name in a b c; do
+            echo "class app::$name {{ file {{ '/$name': owner => 'www-data' }} }}" >modules/app/manifests/$name.pp
+        done
+        cat >{APP} <<'END'
+class app ($code, $option = 'user', $base = 'https://a?b=c') {{
+  notify {{ a: message => "${{base}};${{option}}=${{code}}" }}
+}}
+END"#
+    ));
+    scratch
+}
+
+/// Hovers over `app::code` in each state in which Strata lacks the catalog of `zdb`.
+fn hovers_without_a_catalog(value: &str) -> Vec<String> {
+    let scratch = site_without_a_sign(value);
+    let mut hovers = Vec::new();
+    for (file, old, new) in [
+        (APP, "  notify", "  $half = \n  if {\n  }\n  notify"),
+        ("manifests/site.pp", "app", "app\nfile {"),
+        ("manifests/site.pp", "app", "app\nfail('broken')"),
+        ("manifests/site.pp", "app", "app, app::hal"),
+        ("data/nodes/zdb.yaml", "token\"", "token"),
+    ] {
+        let mut editor = Editor::start(&scratch);
+        editor.replace(file, old, new);
+        hovers.push(editor.hover(APP, "($co‸de"));
+    }
+    scratch.run("for host in $(seq -f web%g 400); do echo 'a: 1' >data/nodes/$host.yaml; done");
+    hovers.push(Editor::start(&scratch).hover(APP, "($co‸de"));
+    hovers
+}
+
+#[test]
+fn without_a_sign_and_without_a_catalog() {
+    for value in ["hunter2-Live", "orchid", "correct.horse.staple", "www-data-2fA9"] {
+        let scratch = site_without_a_sign(value);
+        assert!(!scratch.run("strata catalog --node zdb 'Class[App]'").contains(value));
+        for hover in hovers_without_a_catalog(value) {
+            assert!(hover.contains("(may be a secret)") && !hover.contains(value), "{hover}");
+        }
+        scratch.run("rm data/nodes/zdb.yaml");
+        let hover = Editor::start(&scratch).hover(APP, "($co‸de");
+        assert!(hover.contains(value), "{hover}");
+    }
+}
+
+#[test]
+fn a_familiar_string_needs_no_catalog() {
+    for value in ["www-data", "db1.example.com:5432", "/srv/orchid", "ops@example.com 1:9.2p1"] {
+        for hover in hovers_without_a_catalog(value) {
+            assert!(hover.contains(value), "{hover}");
+        }
+    }
+}
+
+#[test]
+fn that_a_type_or_a_comment_repeats() {
+    let scratch = site("puppet");
+    scratch.run(&format!(
+        r"echo 'profile::db::hash: {SECRET}-d' >>{COMMON}
+        cat >site/profile/manifests/db.pp <<'END'
+# Logs in with {SECRET}-a, {SECRET}-b or {SECRET}-c on Db.example.com.
+#
+# @param mode Unless the login is {SECRET}-a.
+# @param logins For example {SECRET}-b.
+class profile::db (
+  Pattern[/{SECRET}-d/] $hash,
+  Optional[Enum['{SECRET}-a', 'none']] $login = '{SECRET}-a',
+  Array $logins = ['{SECRET}-b'],
+  Enum['strict', 'lax'] $mode = 'strict',
+  $server = 'Db.example.com',
+) {{
+  $root_password = '{SECRET}-c'
+  user {{ a: password => $login; b: password => $logins[0]; c: password => $hash }}
+}}
+END"
+    ));
+    let mut editor = Editor::start(&scratch);
+    editor.set(WEB, "class profile::web {\n  class { 'profile::db':login=>1,logins=>2,mode=>3,hash=>4 }\n  notice($profile::db::mode)\n}\n");
+    let output = sweep(editor, &[WEB]);
+    assert_hidden(&output);
+    for shown in ["on Db.example.com", "Enum['strict', 'lax'] $mode", "Optional[Enum[…]] $login"]
+    {
+        assert!(output.contains(shown), "{shown}");
+    }
+
+    let scratch = site("stacks");
+    scratch.run(&format!(
+        r#"cat >>shop/variables.tf <<'END'
+variable "login" {{
+  description = "It is {SECRET}-a with 48151623."
+  type        = object({{ phrases = list(string), number = optional(number, 48151623) }})
+  default     = {{ phrases = ["{SECRET}-a"] }}
+  sensitive   = true
+}}
+END"#
+    ));
+    let mut editor = Editor::start(&scratch);
+    editor.set("shop/new.tf", "locals {\n  a = var.login\n}\n");
+    let output = sweep(editor, &["shop/new.tf"]);
+    assert_hidden(&output);
+    assert!(!output.contains("48151623"));
 }
 
 #[test]
@@ -505,6 +618,8 @@ fn that_no_catalog_can_tell() {
             let is_hidden = hover.contains("(may be a secret)") || hover.contains("(sensitive)");
             assert!(is_hidden && !hover.contains(value), "{code}: {hover}");
         }
+    }
+    for value in ["www.example.com", "48151623"] {
         let (hover, _) = hover_with(value, "notify { a: message => $app::code }\n$half =");
         assert!(hover.contains(value), "{hover}");
     }

@@ -42,7 +42,7 @@ pub(super) struct Reach {
     pub concealed: Share,
     /// Only a catalog can tell, for example because a resource default sets `show_diff`.
     pub possibly: Share,
-    /// Nothing rules it out, as with any template that prints the value. It counts only if a catalog confirms it.
+    /// Nothing rules it out, as with any template that prints the value.
     pub remotely: Share,
     /// A syntax error may hide such a place.
     pub lost: Share,

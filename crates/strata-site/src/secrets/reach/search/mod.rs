@@ -211,6 +211,9 @@ impl<'s, 'd> Search<'s, 'd> {
         let calls = self.code.calls.of(key).filter(|(_, precision)| is_wanted(*precision));
         let starts: HashSet<_> = calls.map(|(call, _)| call.span.start).collect();
         for (id, file) in self.code.files.iter().enumerate() {
+            if starts.is_empty() && file.errors.is_empty() {
+                continue;
+            }
             let mut offsets = Vec::new();
             if let Some(source) = &file.source {
                 let calls = file.found.lookups.iter().filter(|it| starts.contains(&it.span.start));
