@@ -121,6 +121,11 @@ fn culprit(text: &str, offset: usize, syntax: Syntax) -> Option<Range<usize>> {
 
     let mut candidates = Vec::new();
     if matches!(syntax, Syntax::Hcl) {
+        // An inner block that is still open takes the brace of the outer one, and so the error shows there.
+        let after = (0..lines.len()).filter(|at| lines[*at].start > offset);
+        let unclosed = after.filter(|at| is_unclosed(text, &lines[*at], &lines[at + 1..]));
+        candidates.extend(unclosed.take(MAX_LINES).map(|at| lines[at].clone()));
+
         let before = lines.into_iter().filter(|line| line.start <= offset);
         candidates.extend(before.rev().take(MAX_LINES));
     }
@@ -135,6 +140,17 @@ fn culprit(text: &str, offset: usize, syntax: Syntax) -> Option<Range<usize>> {
     // Without the entry that only shows the error, the next one shows it.
     let best = (0..candidates.len()).rev().max_by_key(|at| results[*at].unwrap_or(usize::MAX))?;
     results[best].is_none_or(|next| next >= end_of_entry).then(|| candidates[best].clone())
+}
+
+/// Whether a line opens a brace that none of the following lines closes at the same indentation.
+fn is_unclosed(text: &str, line: &Range<usize>, following: &[Range<usize>]) -> bool {
+    let line = &text[line.clone()];
+    if line.matches('{').count() <= line.matches('}').count() {
+        return false;
+    }
+    let indent = |line: &str| line.len() - line.trim_start().len();
+    let end = following.iter().map(|it| &text[it.clone()]).find(|it| indent(it) <= indent(line));
+    end.is_none_or(|end| indent(end) < indent(line) || !end.trim_start().starts_with('}'))
 }
 
 fn lines_of(text: &str) -> impl Iterator<Item = Range<usize>> {

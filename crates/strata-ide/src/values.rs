@@ -1,13 +1,12 @@
 //! Words which hosts get which value, for hovers and hints.
 
-use std::cmp::Reverse;
 use std::ops::Range;
 use std::path::Path;
 
 use strata_diagnostics::{count, one_line};
 use strata_files::path::PathExt as _;
 use strata_hiera::LookupKey;
-use strata_site::records::{SENSITIVE, json};
+use strata_site::records::{MAY_BE_SECRET, SENSITIVE, json};
 use strata_site::{AnyFleet, Fate, Location, Row, State};
 use strata_value::Value;
 use strata_workspace::Workspace;
@@ -16,13 +15,9 @@ use crate::Hint;
 use crate::kind::FileKind;
 use crate::request::{Request, cut, line_after};
 
-pub(crate) const MAY_BE_SECRET: &str = "(may be a secret)";
-
 const MAX_LINES: usize = 5;
 const MAX_NAMES: usize = 2;
 const VALUE_COLUMNS: usize = 48;
-/// A comment may have a shorter text by chance.
-const MIN_REPEATED_BYTES: usize = 6;
 
 /// The lines of a hover that say what the hosts get.
 #[derive(Default)]
@@ -42,26 +37,6 @@ pub(crate) struct Placeholders<'p> {
 impl<'p> Placeholders<'p> {
     pub(crate) const fn new(missing: &'p str, is_guess: bool) -> Self {
         Self { missing, hidden: if is_guess { MAY_BE_SECRET } else { SENSITIVE } }
-    }
-}
-
-/// Takes the literals of some code out of the documentation, which often repeats them.
-///
-/// `is_hidden` says whether a hover hides that code. It may evaluate hosts, so it is asked last.
-pub(crate) fn hide_repeated(
-    documentation: &mut String,
-    mut literals: Vec<String>,
-    is_hidden: impl FnOnce() -> bool,
-) {
-    literals
-        .retain(|it| it.trim().len() >= MIN_REPEATED_BYTES && documentation.contains(it.trim()));
-    if literals.is_empty() || !is_hidden() {
-        return;
-    }
-    // One may be a part of another.
-    literals.sort_by_key(|it| Reverse(it.len()));
-    for literal in literals {
-        *documentation = documentation.replace(literal.trim(), SENSITIVE);
     }
 }
 

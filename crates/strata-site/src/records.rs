@@ -10,6 +10,10 @@ use crate::{Error, HostId, Location, State};
 /// The placeholder for a secret.
 pub const SENSITIVE: &str = "(sensitive)";
 
+/// Stands for a value that an editor hides on a guess.
+#[doc(hidden)]
+pub const MAY_BE_SECRET: &str = "(may be a secret)";
+
 /// A named member of a [`record`].
 pub type Field = (&'static str, Value);
 

@@ -6,8 +6,8 @@ use strata_eval::Functions;
 use strata_files::{Files, Memory};
 use strata_puppet::follow::Share;
 use strata_site::records::SENSITIVE;
-use strata_site::secrets::shown_code;
-use strata_site::{AnyFleet, Row};
+use strata_site::secrets::{Prose, shown_code};
+use strata_site::{AnyFleet, Row, State};
 use strata_value::secret_content;
 use strata_workspace::SecretUses;
 
@@ -91,9 +91,9 @@ impl Modules<'_> {
     fn describe(&self, target: &Target) -> Option<Hover> {
         let module = self.load(&target.directory);
         let (file, declaration) = module.declaration(&target.address)?;
-        let documentation = file.string_of(declaration, "description");
-        let mut documentation =
-            documentation.filter(|it| !secret_content::is_secret(it)).unwrap_or_default();
+        let description = file.string_of(declaration, "description");
+        let description = description.filter(|it| !secret_content::is_secret(it));
+        let mut documentation = Prose::new(description.unwrap_or_default(), None);
         let mut uses = self.secret_uses(target);
         let values = self.values(target, &uses).unwrap_or_default();
         // The hovered file is on the screen anyway.
@@ -105,7 +105,8 @@ impl Modules<'_> {
                 for range in ["default", "type"].iter().filter_map(|it| declaration.value_of(it)) {
                     let code = file.text_of(range);
                     let is_hidden = || hides(name, code, &uses);
-                    values::hide_repeated(&mut documentation, literals(code), is_hidden);
+                    documentation.hide_literals(literals(code), is_hidden);
+                    documentation.hide_cryptic_words(|word| code.contains(word) && is_hidden());
                 }
                 variable(file, declaration, name, &uses)
             }
@@ -114,7 +115,7 @@ impl Modules<'_> {
         };
         Some(Hover {
             declaration: excerpt(&lines),
-            documentation: documentation.trim().to_owned(),
+            documentation: documentation.text.trim().to_owned(),
             values: values.lines,
             ..Hover::default()
         })
@@ -179,10 +180,14 @@ impl Modules<'_> {
             }
         }
         let placeholders = Placeholders::new("(not set)", is_guess);
-        let is_hidden = |row: &Row| row.state.value().is_some_and(|it| !it.marks().is_empty());
+        let hidden = |row: &Row| match &row.state {
+            State::Value(value) if !value.marks().is_empty() => Share::Whole,
+            State::Failed(_) => Share::Part,
+            _ => Share::None,
+        };
         Values {
             lines: values::table(self.request, fleet, name, &rows, placeholders).lines,
-            hidden: if rows.iter().any(is_hidden) { Share::Whole } else { Share::None },
+            hidden: rows.iter().map(hidden).max().unwrap_or_default(),
         }
     }
 }

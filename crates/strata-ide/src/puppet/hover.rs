@@ -5,8 +5,8 @@ use std::ops::Range;
 
 use strata_puppet::follow;
 use strata_puppet::symbols::{BuiltIn, BuiltInKind, Name, ScopeKind};
-use strata_site::records::{SENSITIVE, json};
-use strata_site::secrets::{Secrecy, shown_code};
+use strata_site::records::{MAY_BE_SECRET, SENSITIVE, json};
+use strata_site::secrets::{Prose, Secrecy, shown_code};
 use strata_site::{AnyFleet, CodeIndex};
 use strata_value::Value;
 
@@ -71,9 +71,10 @@ impl Navigator<'_> {
             lines[0].push_str(" (");
             lines.push(")".to_owned());
         }
+        let declaration = lines.join("\n");
         Some(Hover {
-            declaration: excerpt(&lines.join("\n")),
-            documentation: self.comment(&file, occurrence.scope, None),
+            declaration: excerpt(&declaration),
+            documentation: self.comment(&file, occurrence.scope, None, &declaration).text,
             ..Hover::default()
         })
     }
@@ -111,29 +112,55 @@ impl Navigator<'_> {
         };
         let ty = text_of(file, parameter.ty.as_ref());
         let placeholder = default.and_then(|code| self.placeholder(file, &key, ty, code));
-        let mut declaration = if placeholder.is_some() || values.has_secret {
+        let has_secret = placeholder.is_some() || values.has_secret;
+        let mut declaration = if has_secret {
             head_of(&without_values(ty), name)
         } else {
-            head_of(ty, name)
+            head_of(&self.without_hidden_literals(ty.to_owned(), file, occurrence.scope).text, name)
         };
         if default.is_some() {
             declaration.extend([" = ", placeholder.unwrap_or_else(|| text_of(file, default))]);
         }
+        let mut comment = self.comment(file, occurrence.scope, Some(name), &declaration);
+        if placeholder.is_some() {
+            comment.hide(text_of(file, default).trim_matches(['\'', '"']));
+        }
+        if has_secret {
+            // The comment may repeat a default from `params.pp`, or from the module's data.
+            comment.hide_cryptic_words(|word| !key.contains(&word.to_lowercase()));
+        }
         Some(Hover {
             declaration: excerpt(&declaration),
-            documentation: self.comment(file, occurrence.scope, Some(name)),
+            documentation: comment.text,
             values: values.lines,
             ..Hover::default()
         })
     }
 
-    /// Returns what the comment above a scope says about it or about a parameter, without the scope's hidden literals.
-    fn comment(&self, file: &CodeText, at: usize, parameter: Option<&str>) -> String {
+    /// Returns what the comment above a scope says about it or about a parameter.
+    ///
+    /// `declaration` is the code that the hover shows anyway.
+    fn comment(
+        &self,
+        file: &CodeText,
+        at: usize,
+        parameter: Option<&str>,
+        declaration: &str,
+    ) -> Prose<'_> {
         let scope = &file.symbols.scopes[at];
-        let before = &file.text[..scope.range.start];
-        let Some(mut text) = CodeIndex::documentation(before, parameter) else {
-            return String::new();
-        };
+        let (before, rest) = file.text.split_at(scope.range.start);
+        let text = CodeIndex::documentation(before, parameter).unwrap_or_default();
+        let mut comment = self.without_hidden_literals(text, file, at);
+        // A secret may also be in a heredoc, in an attribute or in a half-typed statement.
+        let shown = format!("{} {declaration}", scope.name).to_lowercase();
+        comment.hide_cryptic_words(|it| rest.contains(it) && !shown.contains(&it.to_lowercase()));
+        comment
+    }
+
+    /// Takes the literals of a scope's hidden variables out of a text.
+    fn without_hidden_literals(&self, text: String, file: &CodeText, at: usize) -> Prose<'_> {
+        let scope = &file.symbols.scopes[at];
+        let mut prose = Prose::new(text, self.request.tree().and_then(|it| it.site().ok()));
         for (name, binding) in file.symbols.bindings(at) {
             let (ty, code) = match scope.parameters.iter().find(|it| it.name == name) {
                 Some(it) => (text_of(file, it.ty.as_ref()), &it.default),
@@ -145,9 +172,9 @@ impl Navigator<'_> {
                 _ => name.to_owned(),
             };
             let is_hidden = || self.placeholder(file, &key, ty, code).is_some();
-            values::hide_repeated(&mut text, literals(text_of(file, Some(code))), is_hidden);
+            prose.hide_literals(literals(text_of(file, Some(code))), is_hidden);
         }
-        text
+        prose
     }
 
     /// Returns what to show instead of the code that sets a variable, if that may have a secret.
@@ -169,7 +196,7 @@ impl Navigator<'_> {
         match self.secrecy(file, range) {
             Secrecy::Plain => None,
             Secrecy::Secret => Some(SENSITIVE),
-            _ => Some(values::MAY_BE_SECRET),
+            _ => Some(MAY_BE_SECRET),
         }
     }
 

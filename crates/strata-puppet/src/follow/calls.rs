@@ -228,6 +228,9 @@ impl Walk<'_, '_> {
             } else if script.loses_values {
                 self.follower.suspects(share);
             }
+            if script.has_open_comment {
+                self.follower.has_errors(&[], true);
+            }
             if script.may_build_url {
                 self.follower.suspects(Share::Part);
             }

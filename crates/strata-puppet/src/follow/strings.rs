@@ -151,3 +151,20 @@ pub fn is_url_piece(text: &str) -> bool {
         text.contains("://") && url_passwords(text).any(is_placeholder)
     }
 }
+
+/// Ends each comment of a template that runs into a tag on a later line. Returns `None` if none does.
+///
+/// On the same line, as in `<%# <%= @old %>`, the tag is commented out on purpose.
+pub(super) fn with_comments_closed(text: &str) -> Option<String> {
+    let is_open = |it: &str| it.starts_with('#') && it.contains('\n') && !it.contains("%>");
+    let mut pieces = text.split("<%");
+    let mut closed = pieces.next()?.to_owned();
+    for piece in pieces {
+        if is_open(piece) {
+            closed.extend(["<%", &piece.replacen('\n', " %>\n", 1)]);
+        } else {
+            closed.extend(["<%", piece]);
+        }
+    }
+    (closed.len() > text.len()).then_some(closed)
+}

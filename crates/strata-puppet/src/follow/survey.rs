@@ -8,8 +8,8 @@ use strata_value::{Key, Origin, Value};
 use super::calls::called;
 use super::resources::{self, is_relationship};
 use super::strings::{
-    is_password, is_url_piece, may_build_url, may_have_credentials, pieces, tags, with_holes,
-    with_marks,
+    is_password, is_url_piece, may_build_url, may_have_credentials, pieces, tags,
+    with_comments_closed, with_holes, with_marks,
 };
 use super::{ANY, Share, ShowDiff};
 use crate::ast::Place;
@@ -51,6 +51,8 @@ pub struct Survey {
     pub(super) may_build_url: bool,
     /// Whether it may put a value where no walk finds it, such as into a resource or another variable.
     pub(super) loses_values: bool,
+    /// Whether a half-typed comment has swallowed a tag. The survey has that tag, but no catalog does.
+    pub(super) has_open_comment: bool,
 }
 
 /// Defaults, an override or a collector that may set `show_diff`.
@@ -65,6 +67,21 @@ pub struct Amendment {
 impl Survey {
     /// `is_in_module` says whether the module of the file has a path such as `lib/web.rb`.
     pub fn of(
+        path: &str,
+        text: &str,
+        language: Language,
+        is_in_module: &dyn Fn(&str) -> bool,
+    ) -> Self {
+        if matches!(language, Language::Epp | Language::Erb)
+            && let Some(closed) = with_comments_closed(text)
+        {
+            let survey = Self::of_text(path, &closed, language, is_in_module);
+            return Self { has_open_comment: true, ..survey };
+        }
+        Self::of_text(path, text, language, is_in_module)
+    }
+
+    fn of_text(
         path: &str,
         text: &str,
         language: Language,
@@ -107,6 +124,7 @@ impl Survey {
         self.conceals != Share::None
             || self.may_build_url
             || self.loses_values
+            || self.has_open_comment
             || !self.functions.is_empty()
             || !self.templates.is_empty()
     }

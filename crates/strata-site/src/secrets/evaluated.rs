@@ -12,7 +12,7 @@ use hashbrown::HashMap;
 use strata_puppet::follow::{self, Share};
 use strata_value::{Marks, Value};
 
-use super::familiar::is_familiar;
+use super::familiar::{is_familiar, looks_familiar};
 use super::marks::has_leaf;
 use super::reach::Reach;
 use super::texts::may_be_password;
@@ -40,7 +40,7 @@ pub enum Secrecy {
 #[non_exhaustive]
 pub enum DataState {
     Whole,
-    /// An editor has left out a half-typed entry. It may be the one that leads a value into a secret.
+    /// An editor has left out a half-typed entry, or a line of HCL. It may be the one that leads a value into a secret.
     Partial,
 }
 
@@ -62,7 +62,7 @@ impl dyn AnyFleet + '_ {
         let secrecies = match (self.hiera(), self.layered()) {
             _ if cases.is_empty() => return false,
             (Some(fleet), _) => fleet.secrecies(key, &cases, data),
-            (_, Some(fleet)) => fleet.secrecies(&cases),
+            (_, Some(fleet)) => fleet.secrecies(&cases, data),
             _ => return false,
         };
         let worst = secrecies.iter().copied().max().unwrap_or_default();
@@ -202,7 +202,7 @@ impl Fleet {
 
 impl LayeredFleet {
     /// A catalog of HCL takes less than a millisecond, so this evaluates all that differ.
-    fn secrecies(&self, cases: &[Case<'_>]) -> Vec<Secrecy> {
+    fn secrecies(&self, cases: &[Case<'_>], data: DataState) -> Vec<Secrecy> {
         let column = self.stacks().is_none().then(|| self.catalog_column());
         let mut all = Vec::new();
         for &(value, hosts) in cases {
@@ -216,6 +216,7 @@ impl LayeredFleet {
                 parallel::map_deep(&different, |host| match self.makes_secret(*host, value) {
                     Some(true) => Secrecy::Secret,
                     None if has_string(value, is_distinctive) => Secrecy::Unknown,
+                    _ if data == DataState::Partial && !looks_familiar(value) => Secrecy::Unknown,
                     _ => Secrecy::Plain,
                 });
             all.push(of_hosts.into_iter().max().unwrap_or_default());

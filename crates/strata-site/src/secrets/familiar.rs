@@ -16,8 +16,9 @@
 use strata_value::Value;
 
 use super::marks::has_leaf;
-use super::texts::may_be_password;
+use super::texts::{MIN_CONTAINED_BYTES, is_plain_word, may_be_password};
 use crate::Site;
+use crate::code::WordSearch;
 
 /// In how many files a common word is. Two may well share a password: that of a server and that of its client.
 const MIN_FILES: usize = 3;
@@ -25,10 +26,23 @@ const MIN_FILES: usize = 3;
 /// Whether each string in a value is familiar.
 pub(super) fn is_familiar(site: &Site, value: &Value) -> bool {
     let code = site.code.word_search();
-    let is_common = |word: &str| {
-        word.bytes().all(|byte| byte.is_ascii_digit())
-            || code.files_with_word(word).nth(MIN_FILES - 1).is_some()
+    is_familiar_with(value, |word| is_common(&code, word))
+}
+
+/// Like [`is_familiar`], without an index of the code. Each plain word counts as common, and so does one such as `t3`.
+pub(super) fn looks_familiar(value: &Value) -> bool {
+    let is_short = |word: &str| {
+        word.len() < MIN_CONTAINED_BYTES && is_plain_word(word.trim_end_matches(char::is_numeric))
     };
+    is_familiar_with(value, |word| is_plain_word(word) || is_short(word))
+}
+
+pub(super) fn is_common(code: &WordSearch<'_>, word: &str) -> bool {
+    code.files_with_word(word).nth(MIN_FILES - 1).is_some()
+}
+
+fn is_familiar_with(value: &Value, is_common: impl Fn(&str) -> bool) -> bool {
+    let is_common = |word: &str| word.bytes().all(|it| it.is_ascii_digit()) || is_common(word);
     let is_familiar_piece = |piece: &str| {
         let mut words = piece.split(|c: char| !c.is_alphanumeric());
         !may_be_password(piece)

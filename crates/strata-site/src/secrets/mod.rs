@@ -36,6 +36,7 @@ mod mask;
 mod messages;
 mod names;
 mod ordinary;
+mod prose;
 mod published;
 mod reach;
 mod texts;
@@ -60,6 +61,7 @@ pub(crate) use inputs::{Concealed, SecretInputs, place_of, scalar_text};
 use marks::{hidden_if, replace_leaves};
 pub use mask::masked;
 pub use names::Names;
+pub use prose::Prose;
 pub use published::PublishingFilter;
 pub(crate) use texts::is_distinctive;
 

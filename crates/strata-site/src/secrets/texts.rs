@@ -84,6 +84,6 @@ pub(crate) fn is_distinctive(text: &str) -> bool {
     may_be_password(text) && !is_plain_word(text)
 }
 
-fn is_plain_word(text: &str) -> bool {
+pub(super) fn is_plain_word(text: &str) -> bool {
     text.len() <= MAX_WORD_BYTES && text.bytes().all(|byte| byte.is_ascii_lowercase())
 }

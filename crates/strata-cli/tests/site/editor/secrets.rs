@@ -493,7 +493,7 @@ class profile::db (
   Pattern[/{SECRET}-d/] $hash,
   Optional[Enum['{SECRET}-a', 'none']] $login = '{SECRET}-a',
   Array $logins = ['{SECRET}-b'],
-  Enum['strict', 'lax'] $mode = 'strict',
+  Enum['strict', '{SECRET}-c'] $mode = 'strict',
   $server = 'Db.example.com',
 ) {{
   $root_password = '{SECRET}-c'
@@ -505,7 +505,8 @@ END"
     editor.set(WEB, "class profile::web {\n  class { 'profile::db':login=>1,logins=>2,mode=>3,hash=>4 }\n  notice($profile::db::mode)\n}\n");
     let output = sweep(editor, &[WEB]);
     assert_hidden(&output);
-    for shown in ["on Db.example.com", "Enum['strict', 'lax'] $mode", "Optional[Enum[…]] $login"]
+    for shown in
+        ["on Db.example.com", "Enum['strict', '(sensitive)'] $mode", "Optional[Enum[…]] $login"]
     {
         assert!(output.contains(shown), "{shown}");
     }
@@ -706,5 +707,83 @@ fn that_is_the_default_of_a_called_module() {
         ));
         let hover = Editor::start(&scratch).hover("shop/m/main.tf", "var.pla‸in");
         assert_eq!(hover.matches(SECRET).count(), if is_shown { 3 } else { 0 }, "{hover}");
+    }
+}
+
+/// Types a new line above `anchor`, and returns a hover in another file after each keystroke.
+fn hovers_while_typing(
+    scratch: &Scratch,
+    [file, anchor]: [&str; 2],
+    line: &str,
+    [other, place]: [&str; 2],
+) -> Vec<String> {
+    let mut editor = Editor::start(scratch);
+    let saved = editor.text(file);
+    assert!(saved.contains(anchor));
+    let mut hovers = Vec::new();
+    for end in 0..=line.len() {
+        editor.set(file, &saved.replacen(anchor, &format!("{}\n{anchor}", &line[..end]), 1));
+        hovers.push(editor.hover(other, place));
+    }
+    hovers
+}
+
+#[test]
+fn while_a_block_of_hcl_is_open() {
+    let scratch = site("stacks");
+    scratch.run(
+        r#"cd shop
+        printf 'words = { a = "orchid" }\nkind = "t3.micro"\n' >>env/live.tfvars
+        printf 'variable "words" {}\nvariable "kind" {}\n' >>variables.tf
+        cat >new.tf <<'END'
+resource "a_b" "c" {
+  for_each = var.words
+  kind     = var.kind
+  input    = sensitive(each.value)
+}
+END"#,
+    );
+    for line in ["  tags = { a = 1 }", "  lifecycle {}"] {
+        let hovers = |place| {
+            hovers_while_typing(
+                &scratch,
+                ["shop/new.tf", "  input"],
+                line,
+                ["shop/variables.tf", place],
+            )
+        };
+        for hover in hovers("\"wor‸ds") {
+            assert!(!hover.contains("orchid"), "{hover}");
+        }
+        for hover in hovers("\"ki‸nd\" {}") {
+            assert!(hover.contains("t3.micro"), "{hover}");
+        }
+    }
+}
+
+#[test]
+fn while_a_comment_or_a_parameter_is_typed() {
+    let scratch = site_without_a_sign("hunter2-Live");
+    scratch.run(&format!(
+        r"mkdir modules/app/templates
+        echo 'url = pg://app:<%= @code %>@db' >modules/app/templates/a.erb
+        echo 'notice($app::code)' >>manifests/site.pp
+        cat >{APP} <<'END'
+# The default is {SECRET}x.
+# @param code The data has {SECRET}-Live.
+class app (
+  String $code,
+  String $password = '{SECRET}x',
+) {{
+  file {{ '/a': content => template('app/a.erb') }}
+}}
+END"
+    ));
+    for (edited, line, place) in [
+        (["modules/app/templates/a.erb", "url"], "<%# a %>", "$app::co‸de"),
+        ([APP, "  String $password"], "  $a = [1],", "include a‸pp"),
+    ] {
+        let hovers = hovers_while_typing(&scratch, edited, line, ["manifests/site.pp", place]);
+        assert_hidden(&hovers.join("\n"));
     }
 }
