@@ -4,10 +4,10 @@
 
 use std::env;
 use std::path::{Path, PathBuf};
-use std::process::{Command, ExitCode};
+use std::process::ExitCode;
 
 use libtest_mimic::{Arguments, Failed, Trial};
-use strata_testing::require;
+use strata_testing::{needs, require};
 use xtask::conformance::catalog::{puppet, site};
 use xtask::conformance::{self, ON_REQUEST, Options, THIRD_PARTY};
 
@@ -81,9 +81,14 @@ fn random_programs() -> Result<(), Failed> {
 }
 
 fn reaches_its_figure(dir: PathBuf, name: &str) -> Result<(), Failed> {
-    let has_python = || Command::new("python3").arg("--version").output().is_ok();
-    if name.starts_with("sites") && !require(has_python(), "`python3` is not installed") {
-        return Ok(());
+    let programs: &[&str] = match name {
+        "cases" => &["curl", "git", "jq", "openssl", "ps", "python3"],
+        "catalog:changes" => &["git"],
+        _ if name.starts_with("sites") => &["git", "python3"],
+        _ => &[],
+    };
+    for program in programs {
+        needs!(program, Ok(()));
     }
     let options = Options { dir: Some(dir), suites: vec![name.to_owned()], corpus: None };
     let report = conformance::run(&options)?;

@@ -39,6 +39,25 @@ pub fn require(condition: bool, reason: &str) -> bool {
     condition
 }
 
+/// Returns whether a program is on `PATH`, and calls [`skip`] if not.
+#[track_caller]
+#[must_use]
+pub fn has_program(name: &str) -> bool {
+    let path = env::var_os("PATH").unwrap_or_default();
+    let is_found = env::split_paths(&path).any(|directory| directory.join(name).is_file());
+    require(is_found, &format!("`{name}` is not installed"))
+}
+
+/// Skips the rest of a test unless a program is on `PATH`. A second argument is the value to return then.
+#[macro_export]
+macro_rules! needs {
+    ($program:expr $(, $result:expr)?) => {
+        if !$crate::has_program($program) {
+            return $($result)?;
+        }
+    };
+}
+
 /// Reads a file from the corpus of real HCL files in `$STRATA_CORPUS`. They belong to other people,
 /// so the repository does not have them, and the tests that call this are `#[ignore]`d.
 pub fn corpus_file(name: &str) -> String {

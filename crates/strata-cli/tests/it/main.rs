@@ -50,6 +50,7 @@ use std::process::ExitCode;
 
 use libtest_mimic::{Arguments, Failed, Trial};
 use similar::TextDiff;
+use strata_testing::needs;
 
 use document::{Case, Document};
 
@@ -125,6 +126,11 @@ fn trials_of(cases: &Path, path: &Path) -> Vec<Trial> {
 }
 
 fn check(case: &Case) -> Result<(), Failed> {
+    // A case may also run it in a script among its files.
+    let commands = case.consoles.iter().map(|it| &it.text);
+    if commands.chain(case.files.iter().map(|it| &it.text)).any(|it| it.contains("git init")) {
+        needs!("git", Ok(()));
+    }
     let site = console::Site::new(&case.files)?;
     for console in &case.consoles {
         let got = site.run_block(&console.text, console.is_shell)?;

@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use libtest_mimic::{Failed, Trial};
+use strata_testing::needs;
 
 use crate::{console, difference};
 
@@ -21,6 +22,9 @@ pub(crate) fn trials() -> Vec<Trial> {
         Trial::test(format!("manual: {name}"), move || {
             let text = fs::read_to_string(&page)?;
             check_links(&page, &text)?;
+            if text.contains("\n$ strata diff") || text.contains("\n$ git ") {
+                needs!("git", Ok(()));
+            }
             let current = with_current_output(&text)?;
             if current == text { Ok(()) } else { Err(difference(&text, &current).into()) }
         })

@@ -1,11 +1,11 @@
 //! Checks that every message code has a page, and runs the commands in the pages' examples.
 
 use std::collections::BTreeSet;
+use std::fs;
 use std::path::Path;
-use std::{env, fs};
 
 use libtest_mimic::{Failed, Trial};
-use strata_testing::require;
+use strata_testing::{has_program, require};
 
 use crate::console::Site;
 use crate::document::File;
@@ -185,11 +185,7 @@ fn can_run(code: &str, examples: &str) -> bool {
     if LINUX_ONLY.contains(&code) && !require(cfg!(target_os = "linux"), "it needs Linux") {
         return false;
     }
-    let path = env::var_os("PATH").unwrap_or_default();
-    TOOLS.iter().filter(|tool| examples.contains(&format!(" {tool} "))).all(|tool| {
-        let is_installed = env::split_paths(&path).any(|directory| directory.join(tool).is_file());
-        require(is_installed, &format!("it needs `{tool}`"))
-    })
+    TOOLS.iter().filter(|tool| examples.contains(&format!(" {tool} "))).all(|it| has_program(it))
 }
 
 /// Whether the output has a message with this code, as text or as JSON.

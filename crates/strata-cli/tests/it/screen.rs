@@ -6,6 +6,7 @@ use std::process::Command;
 use libtest_mimic::{Failed, Trial};
 use rexpect::reader::Options;
 use rexpect::session::{PtySession, spawn_with_options};
+use strata_testing::needs;
 use tempfile::TempDir;
 use unicode_width::UnicodeWidthStr as _;
 
@@ -188,6 +189,7 @@ fn choice_of_pager(terminal: &Terminal) -> Result<(), Failed> {
 }
 
 fn less(terminal: &Terminal) -> Result<(), Failed> {
+    needs!("less", Ok(()));
     let many: Vec<_> = (0..3 * ROWS).map(|number| format!("db{number}: 1")).collect();
     let file = terminal.site.path().join("data/roles/of/our/production/fleet/db.yaml");
     fs::write(file, many.join("\n"))?;

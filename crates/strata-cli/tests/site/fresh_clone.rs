@@ -1,5 +1,7 @@
 //! A repository without a site file, facts or modules.
 
+use strata_testing::needs;
+
 use crate::Scratch;
 
 /// Leaves only what a control repository has in git, in the directory `puppet`.
@@ -24,6 +26,7 @@ const DEPLOYED: &str = r#"
 
 #[test]
 fn the_site_is_found_from_anywhere_and_named() {
+    needs!("git");
     let scratch = Scratch::new();
     scratch.run(IN_SUBFOLDER);
     let using = "using `puppet/hiera.yaml` (not `vagrant/hiera.yaml`, `spec/fixtures/hiera.yaml`)";
@@ -35,6 +38,7 @@ fn the_site_is_found_from_anywhere_and_named() {
 
 #[test]
 fn several_sites_are_listed_with_those_for_tests_last() {
+    needs!("git");
     let scratch = Scratch::new();
     scratch.run(IN_SUBFOLDER);
     let text = scratch.expect(2, "cp -R puppet windows; strata lint");
@@ -50,6 +54,7 @@ fn several_sites_are_listed_with_those_for_tests_last() {
 
 #[test]
 fn a_first_lookup_says_in_five_lines_what_is_missing() {
+    needs!("git");
     let scratch = Scratch::new();
     scratch.run(DEPLOYED);
     let text = scratch
@@ -63,6 +68,7 @@ fn a_first_lookup_says_in_five_lines_what_is_missing() {
 
 #[test]
 fn init_saves_what_the_search_finds() {
+    needs!("git");
     let scratch = Scratch::new();
     scratch.run(DEPLOYED);
     let catalog = "strata catalog --node role=web Notify --quiet";
@@ -85,6 +91,7 @@ fn init_saves_what_the_search_finds() {
 
 #[test]
 fn a_diff_has_the_samples_of_both_sides() {
+    needs!("git");
     let scratch = Scratch::new();
     scratch.run(DEPLOYED);
     let text = scratch
@@ -102,6 +109,7 @@ fn a_diff_has_the_samples_of_both_sides() {
 
 #[test]
 fn a_changed_hierarchy_over_absent_data_is_not_compared() {
+    needs!("git");
     let scratch = Scratch::new();
     scratch
         .run("rm -rf ./*; echo '{version: 5, defaults: {datadir: private, data_hash: yaml_data}}' >hiera.yaml; commit");
@@ -111,6 +119,7 @@ fn a_changed_hierarchy_over_absent_data_is_not_compared() {
 
 #[test]
 fn samples_prove_nothing_for_fixes() {
+    needs!("git");
     let scratch = Scratch::new();
     scratch.run(DEPLOYED);
     // No sample reads the value of `common.yaml` for sure, but a host with another role does.
@@ -119,6 +128,7 @@ fn samples_prove_nothing_for_fixes() {
 
 #[test]
 fn a_variable_that_is_computed_in_another_way_may_change_hosts() {
+    needs!("git");
     let scratch = Scratch::new();
     scratch.run(DEPLOYED);
     let manifest = |text: &str| format!("printf '{text}' >manifests/site.pp");
@@ -132,6 +142,7 @@ fn a_variable_that_is_computed_in_another_way_may_change_hosts() {
 
 #[test]
 fn a_first_type_may_refuse_data_that_a_sample_may_read() {
+    needs!("git");
     let scratch = Scratch::new();
     scratch.run(DEPLOYED);
     scratch.run("sed -i 's/($port)/(Integer[1, 99] $port)/' site/profile/manifests/init.pp");
@@ -140,6 +151,7 @@ fn a_first_type_may_refuse_data_that_a_sample_may_read() {
 
 #[test]
 fn a_file_in_a_subdirectory_has_a_sample() {
+    needs!("git");
     let scratch = Scratch::new();
     scratch.run(DEPLOYED);
     scratch
@@ -150,6 +162,7 @@ fn a_file_in_a_subdirectory_has_a_sample() {
 
 #[test]
 fn a_secret_of_a_file_that_a_sample_may_read_stays_hidden() {
+    needs!("git");
     let scratch = Scratch::new();
     scratch.run(DEPLOYED);
     scratch.run(
@@ -162,6 +175,7 @@ fn a_secret_of_a_file_that_a_sample_may_read_stays_hidden() {
 
 #[test]
 fn a_revision_keeps_a_directory_of_modules_that_has_moved() {
+    needs!("git");
     let scratch = Scratch::new();
     scratch.run(DEPLOYED);
     scratch.run("git mv site/profile/files/hiera.yaml .; commit; git mv site site-modules");
@@ -172,6 +186,7 @@ fn a_revision_keeps_a_directory_of_modules_that_has_moved() {
 
 #[test]
 fn a_guess_hides_no_change_of_the_layout() {
+    needs!("git");
     let scratch = Scratch::new();
     scratch.run(DEPLOYED);
     scratch.run("echo 'modulepath = site' >environment.conf; commit");
@@ -195,6 +210,7 @@ fn with_body(scratch: &Scratch, body: &str) {
 
 #[test]
 fn another_check_of_an_unknown_fact_may_fail() {
+    needs!("git");
     let scratch = Scratch::new();
     scratch.run(DEPLOYED);
     scratch.run("echo \"mod 'puppetlabs/stdlib'\" >Puppetfile");
@@ -212,6 +228,7 @@ fn another_check_of_an_unknown_fact_may_fail() {
 
 #[test]
 fn a_number_in_the_name_of_a_file_may_be_an_integer() {
+    needs!("git");
     let scratch = Scratch::new();
     scratch.run(DEPLOYED);
     scratch.run("git mv hieradata/roles/web.yaml hieradata/roles/4.yaml");
@@ -222,6 +239,7 @@ fn a_number_in_the_name_of_a_file_may_be_an_integer() {
 
 #[test]
 fn an_unknown_fact_uncovers_no_secret() {
+    needs!("git");
     let scratch = Scratch::new();
     scratch.run(DEPLOYED);
     for body in [
@@ -239,6 +257,7 @@ fn an_unknown_fact_uncovers_no_secret() {
 
 #[test]
 fn a_test_says_what_the_samples_leave_open() {
+    needs!("git");
     let scratch = Scratch::new();
     scratch.run(DEPLOYED);
     let test = |text: &str| format!("mkdir -p tests; echo '- {text}' >tests/a.yaml; strata test");
@@ -257,6 +276,7 @@ fn a_test_says_what_the_samples_leave_open() {
 
 #[test]
 fn a_sample_has_one_catalog_however_it_is_selected() {
+    needs!("git");
     let scratch = Scratch::new();
     scratch.run(DEPLOYED);
     scratch.run(
@@ -270,6 +290,7 @@ fn a_sample_has_one_catalog_however_it_is_selected() {
 
 #[test]
 fn a_change_of_a_module_is_never_all_clear() {
+    needs!("git");
     let scratch = Scratch::new();
     scratch.run(
         r#"rm -rf ./*; mkdir manifests; echo 'version: 5' >hiera.yaml
@@ -287,6 +308,7 @@ fn a_change_of_a_module_is_never_all_clear() {
 
 #[test]
 fn the_hierarchy_for_production_is_taken_and_named() {
+    needs!("git");
     let scratch = Scratch::new();
     scratch.run(IN_SUBFOLDER);
     scratch.run("cp -R puppet pre-prod; cp -R puppet prod");

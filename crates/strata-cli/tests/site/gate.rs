@@ -1,5 +1,7 @@
 //! What an agent would refuse, names that lead nowhere, `--fail-on`, and the preview of Puppet 8.
 
+use strata_testing::needs;
+
 use crate::Scratch;
 use crate::typical::site;
 
@@ -34,6 +36,7 @@ fn host(code: &str, more: &[(&str, &str)]) -> Scratch {
 
 #[test]
 fn lint_test_and_diff_show_the_line_of_each_step_of_a_cycle() {
+    needs!("git");
     let site = host(
         "class a { file { '/a': } }\nclass b {\n contain c }\nclass c { file { '/a/b': } }\ninclude a, b",
         &[("checks.yaml", "- {name: all, compiles: true}")],
@@ -52,6 +55,7 @@ fn lint_test_and_diff_show_the_line_of_each_step_of_a_cycle() {
 
 #[test]
 fn an_arrow_from_the_main_stage_is_a_change() {
+    needs!("git");
     let site = host("stage { 'last': }", &[]);
     site.says(
         4,
@@ -62,6 +66,7 @@ fn an_arrow_from_the_main_stage_is_a_change() {
 
 #[test]
 fn paths_follow_the_system_of_the_host() {
+    needs!("git");
     let site = host(r"file { 'C:\a': }", &[("facts/win1.yaml", "kernel: windows")]);
     site.says(4, LINT, "this affects web1\n");
     site.says(
@@ -73,6 +78,7 @@ fn paths_follow_the_system_of_the_host() {
 
 #[test]
 fn a_type_in_ruby_checks_its_resources() {
+    needs!("git");
     for (code, wanted) in [
         ("setting { 'a': * => { 'secton' => 'b' } }", "did you mean `section`?"),
         ("setting { 'a': ensure => file }", "one of `present`, `absent`"),
@@ -89,6 +95,7 @@ fn a_type_in_ruby_checks_its_resources() {
 
 #[test]
 fn a_refusal_shows_no_secret() {
+    needs!("git");
     for code in [
         "setting { 'a': value => Sensitive('Zq81 x') }",
         "file { '/a': content => 'Zq81-secret', show_diff => false, mode => 600 }",
@@ -102,6 +109,7 @@ fn a_refusal_shows_no_secret() {
 
 #[test]
 fn an_opaque_value_proves_no_refusal() {
+    needs!("git");
     let code = "$x = generate('/bin/x')\nif $x == 'a' { file { 'a': } }\nfile { '/b': mode => $x }\n\
         exec { 'true': * => puppetdb_query('a')[0] }";
     host(code, &[]).run(LINT);
@@ -109,6 +117,7 @@ fn an_opaque_value_proves_no_refusal() {
 
 #[test]
 fn only_a_new_error_fails_the_gate() {
+    needs!("git");
     let site = host(
         "file { '/a': mode => 644 }\nfile { '/b': owner => 'old', source => 'puppet:///modules/shop/b' }",
         &[("modules/shop/files/b", "b")],
@@ -124,6 +133,7 @@ fn only_a_new_error_fails_the_gate() {
 
 #[test]
 fn samples_say_what_they_assume() {
+    needs!("git");
     let site = site(&[("manifests/site.pp", "if $facts['kernel'] == 'Linux' { file { 'a': } }")]);
     site.says(4, LINT, "the samples assume Debian");
     site.says(0, &format!("{LINT} --fail-on errors"), "warning[lint-failing-host]");
@@ -136,6 +146,7 @@ fn samples_say_what_they_assume() {
 
 #[test]
 fn plain_lint_checks_the_code_that_no_host_runs() {
+    needs!("git");
     let code = "class shop (Hash[String] $a, Shop::Prot $port) {
       include shop::web
       shop::site { 'a': }
@@ -171,6 +182,7 @@ fn plain_lint_checks_the_code_that_no_host_runs() {
 
 #[test]
 fn a_preview_lists_every_cause_with_its_effect() {
+    needs!("git");
     let site = host(
         "package { lookup('package'): }\nfile { '/a': content => template('shop/a.erb') }\n\
         notice($::hostname, '1' + 1, $unset, has_key({}, 'a'))",
@@ -203,12 +215,14 @@ fn a_preview_lists_every_cause_with_its_effect() {
 
 #[test]
 fn a_variable_with_the_name_of_a_legacy_fact_is_none() {
+    needs!("git");
     let code = "$fqdn = $facts['networking']['fqdn']\nclass a ($hostname = 'b') { notify { [$::fqdn, $hostname]: } } include a";
     host(code, &[]).says(0, UPGRADE, "no change found (1): web1");
 }
 
 #[test]
 fn an_old_error_in_the_hierarchy_is_shown_but_passes_the_gate() {
+    needs!("git");
     let site = host("", &[("hiera.yaml", "{version: 5, defaults: {datadir: /srv/private}}")]);
     site.says(0, "strata lint --since HEAD --fail-on errors", "is not new");
     site.says(4, "strata lint --since HEAD", "error[");
@@ -216,6 +230,7 @@ fn an_old_error_in_the_hierarchy_is_shown_but_passes_the_gate() {
 
 #[test]
 fn a_class_in_the_wrong_file_needs_no_host() {
+    needs!("git");
     host("", &[("modules/shop/manifests/web.pp", "class shop::www {}")]).says(
         4,
         "strata lint",
@@ -225,6 +240,7 @@ fn a_class_in_the_wrong_file_needs_no_host() {
 
 #[test]
 fn a_finding_hides_a_password_of_the_data() {
+    needs!("git");
     for code in ["exec { \"db -p${lookup('db.password')}\": }", "fail(lookup('db.password'))"] {
         let text = host(code, &[("data/common.yaml", "db: {password: Zq81-one}")]).expect(4, LINT);
         assert!(text.contains("(sensitive)") && !text.contains("Zq81"), "{text}");
@@ -233,6 +249,7 @@ fn a_finding_hides_a_password_of_the_data() {
 
 #[test]
 fn a_data_type_may_come_from_ruby_or_the_type_set_of_a_module() {
+    needs!("git");
     for file in ["lib/puppet/datatypes/shop/item.rb", "types/init_typeset.pp"] {
         let path = format!("modules/shop/{file}");
         let site = host("class a (Optional[Shop::Item] $b = undef) { } include a", &[(&path, "")]);
@@ -242,6 +259,7 @@ fn a_data_type_may_come_from_ruby_or_the_type_set_of_a_module() {
 
 #[test]
 fn stdlib_keeps_its_built_in_functions_in_a_relative_module_path() {
+    needs!("git");
     let original = "Puppet::Functions.create_function(:pick) { def pick(*) = Time.now }";
     let files = [
         ("environment.conf", "modulepath = site:modules"),
@@ -252,6 +270,7 @@ fn stdlib_keeps_its_built_in_functions_in_a_relative_module_path() {
 
 #[test]
 fn a_preview_skips_the_code_for_older_versions() {
+    needs!("git");
     let code = "$is_old = versioncmp($facts['puppetversion'], '8.0.0') < 0\n\
         notify { if $is_old { $::osfamily } else { $facts['os']['family'] }: }";
     let site = host(code, &[("facts/web1.yaml", "{puppetversion: 7.23.0, os: {family: Debian}}")]);
@@ -262,23 +281,27 @@ fn a_preview_skips_the_code_for_older_versions() {
 
 #[test]
 fn a_preview_names_the_error_that_prevents_it() {
+    needs!("git");
     host("fail('broken')", &[]).says(4, UPGRADE, "a host that fails today: broken");
 }
 
 #[test]
 fn a_download_through_open_uri_is_no_error() {
+    needs!("git");
     let code = r#"notify { 'a': message => inline_template("<% require 'open-uri' %><%= URI.parse('https://example.com').read %>") }"#;
     host(code, &[]).run(LINT);
 }
 
 #[test]
 fn a_template_that_the_code_looks_for_may_be_missing() {
+    needs!("git");
     let code = "class shop { if find_template('shop/a.erb') { notice(template(\"${module_name}/a.erb\")) } }";
     host("", &[("modules/shop/manifests/init.pp", code)]).run("strata lint modules");
 }
 
 #[test]
 fn an_absent_file_needs_its_source_too() {
+    needs!("git");
     let code = "file { '/a': ensure => absent, source => 'puppet:///modules/shop/a' }";
     let site = host(code, &[("modules/shop/files/b", "b")]);
     site.says(4, LINT, "has a missing source");
@@ -287,6 +310,7 @@ fn an_absent_file_needs_its_source_too() {
 
 #[test]
 fn a_list_of_all_variables_is_one_cause() {
+    needs!("git");
     let code =
         "notify { 'a': message => inline_template('<%= scope.to_hash.size %><%= @osfamily %>') }";
     let facts = "{osfamily: Debian, fqdn: web1.example.com, hostname: web1}";
@@ -298,17 +322,20 @@ fn a_list_of_all_variables_is_one_cause() {
 
 #[test]
 fn a_host_without_resources_can_still_fail_after_the_upgrade() {
+    needs!("git");
     host("notice('1' + 1)", &[]).says(4, UPGRADE, "would fail (1): web1");
 }
 
 #[test]
 fn the_name_of_a_key_is_no_password() {
+    needs!("git");
     let data = [("data/common.yaml", "tls_key_name: Shop-2024a")];
     host("fail(lookup('tls_key_name'))", &data).says(4, LINT, "Shop-2024a");
 }
 
 #[test]
 fn another_data_provider_is_no_all_clear() {
+    needs!("git");
     let files = [
         ("modules/shop/metadata.json", r#"{"name": "a-shop", "data_provider": "none"}"#),
         ("modules/shop/data/common.yaml", "shop::port: 1"),
@@ -320,6 +347,7 @@ fn another_data_provider_is_no_all_clear() {
 
 #[test]
 fn a_type_gets_its_defaults_and_the_constants_of_its_provider() {
+    needs!("git");
     let provider = "Puppet::Type.type(:queue).provide(:a) do
         ACTIONS = { start: method(:start) }
         LONGEST = 3

@@ -1,5 +1,7 @@
 //! What a reviewer reads in a diff: the order, the changed lines, the refreshes, the doubts and the notes.
 
+use strata_testing::needs;
+
 use crate::Scratch;
 
 /// Commits a site with the hosts `a`, `b` and `c`, whose key `app::slots` then changes from 4 to 8.
@@ -17,6 +19,7 @@ fn site(manifest: &str, setup: &str) -> Scratch {
 
 #[test]
 fn failures_come_before_changes_and_those_before_doubts() {
+    needs!("git");
     let site = site(
         "class app ($slots) {
            if $who == 'a' { file { '/a': content => generate('/bin/make', $slots) } }
@@ -50,6 +53,7 @@ fn failures_come_before_changes_and_those_before_doubts() {
 
 #[test]
 fn a_refresh_follows_containers_and_chains() {
+    needs!("git");
     let site = site(
         "define part () { file { 'conf': path => '/conf', content => String(lookup('app::slots')) } }
          class inner { part { 'x': } }
@@ -72,6 +76,7 @@ fn a_refresh_follows_containers_and_chains() {
 
 #[test]
 fn a_refreshed_command_shows_no_secret() {
+    needs!("git");
     let site = site(
         "class app ($slots, $word, $db_password, $password = 'rose-three') {
            file { '/a': owner => $slots }
@@ -87,6 +92,7 @@ fn a_refreshed_command_shows_no_secret() {
 
 #[test]
 fn a_parameter_alone_changes_no_host() {
+    needs!("git");
     let site = site(
         "class app ($slots) { if $who == 'a' { user { 'x': uid => $slots } } } include app",
         "",
@@ -100,6 +106,7 @@ fn a_parameter_alone_changes_no_host() {
 
 #[test]
 fn a_parameter_counts_if_its_effect_is_unseen() {
+    needs!("git");
     for (verb, manifest) in [
         ("change", "class { 'ntp': slots => lookup('app::slots') }"),
         ("may change", "class app ($slots) {} include app, inhouse"),
@@ -112,6 +119,7 @@ fn a_parameter_counts_if_its_effect_is_unseen() {
 
 #[test]
 fn doubts_with_one_cause_are_one_line() {
+    needs!("git");
     let site = site(
         "$slots = lookup('app::slots')
          file { '/a': content => one::text($slots); '/b': content => two::text($slots) }",
@@ -129,6 +137,7 @@ fn doubts_with_one_cause_are_one_line() {
 
 #[test]
 fn a_long_change_of_a_key_is_shown_once() {
+    needs!("git");
     let site = site(
         "file { \"/${who.upcase}\": owner => lookup('ids').values.join }",
         r"printf 'ids:\n  x: 4\n  y: 4\n  z: 4\n' >data/common.yaml",
@@ -139,6 +148,7 @@ fn a_long_change_of_a_key_is_shown_once() {
 
 #[test]
 fn notes_come_last_and_take_five_lines() {
+    needs!("git");
     let site = site(
         "",
         r#"mkdir -p modules/ntp modules/app/files; echo '{"version": "1.0.0"}' >modules/ntp/metadata.json"#,
@@ -161,6 +171,7 @@ fn notes_come_last_and_take_five_lines() {
 
 #[test]
 fn long_names_keep_what_tells_them_apart() {
+    needs!("git");
     let site = site(
         &format!(
             "file {{ ['/{0}/one', '/{0}/two']: owner => lookup('app::slots') }}",

@@ -1,5 +1,7 @@
 //! The typical hosts of samples, and what a diff does about the lines that they do not reach.
 
+use strata_testing::needs;
+
 use crate::Scratch;
 
 const LEVELS: &str = "{version: 5, hierarchy: [{name: A, paths: ['nodes/%{facts.networking.hostname}.yaml', \
@@ -37,6 +39,7 @@ const EDIT: &str = "git grep -l old | xargs sed -i s/old/new/; strata diff";
 
 #[test]
 fn a_change_is_definite_and_states_its_assumptions() {
+    needs!("git");
     let site = queue(
         r#"notify { 'a': message => "${slots} ${facts['os']['name']} ${trusted['certname']}" }"#,
         &[
@@ -54,6 +57,7 @@ fn a_change_is_definite_and_states_its_assumptions() {
 
 #[test]
 fn the_repository_the_site_file_or_onceover_chooses_the_system() {
+    needs!("git");
     let class = "class role::db { notify { 'a': message => \"on ${operatingsystem} ${facts['os']['release']['major']}\" } }";
     let set = r#"{"name": "a", "values": {"operatingsystem": "SLES", "os": {"name": "SLES", "release": {"major": "12"}}}}"#;
     let matrix = "{classes: ['/^role::/'], node_groups: {all: [CentOS-7.0-64]}, test_matrix: [all: {classes: all_classes}]}";
@@ -75,6 +79,7 @@ fn the_repository_the_site_file_or_onceover_chooses_the_system() {
 
 #[test]
 fn roles_are_paired_by_variables_names_and_data() {
+    needs!("git");
     let site = site(&[
         ("modules/role/manifests/db.pp", "class role::db { package { 'old': } }"),
         ("modules/role/manifests/mail.pp", "class role::mail { }"),
@@ -89,6 +94,7 @@ fn roles_are_paired_by_variables_names_and_data() {
 
 #[test]
 fn a_wider_pattern_shows_the_host_that_it_gains() {
+    needs!("git");
     let site = site(&[(
         "manifests/site.pp",
         "node /^db[12]/ { notify { $hostname: } }\nnode default { }",
@@ -98,6 +104,7 @@ fn a_wider_pattern_shows_the_host_that_it_gains() {
 
 #[test]
 fn another_system_is_tried_for_a_line() {
+    needs!("git");
     let body = "$name_of_package = $facts['os']['family'] ? { 'Suse' => 'old', default => 'a' }\npackage { $name_of_package: }";
     let site = queue(body, &[("strata.toml", "site.systems = ['Debian']")]);
     site.says(4, EDIT, "on SLES 15  node /^batch");
@@ -106,6 +113,7 @@ fn another_system_is_tried_for_a_line() {
 
 #[test]
 fn a_class_is_tried_on_its_own() {
+    needs!("git");
     let gpu = ("modules/queue/manifests/gpu.pp", "class queue::gpu { package { 'old': } }");
     let site = queue("if $slots > 8 { include queue::gpu }", &[gpu]);
     let heading = "`queue::gpu` on its own  not reached by any sample, declared by `queue` if `$slots > 8`\n  + Package[new]";
@@ -114,6 +122,7 @@ fn a_class_is_tried_on_its_own() {
 
 #[test]
 fn an_unreached_line_is_shown_with_the_way_to_it() {
+    needs!("git");
     let site = queue("if $slots > 8 {\n  package { 'old': }\n}", &[]);
     site.says(
         1,
@@ -132,6 +141,7 @@ fn an_unreached_line_is_shown_with_the_way_to_it() {
 
 #[test]
 fn an_unreached_line_shows_no_secret() {
+    needs!("git");
     let file = ("modules/queue/files/a", "old-orchid");
     for (body, more) in [
         ("$password = 'old-orchid'", &[][..]),
@@ -167,6 +177,7 @@ fn an_unreached_line_shows_no_secret() {
 
 #[test]
 fn a_secret_does_not_hide_the_other_resources_of_its_manifest() {
+    needs!("git");
     let site = queue("if $slots > 8 {\n$a = Sensitive('orchid')\npackage { 'old': }\n}", &[]);
     let text = site.expect(1, EDIT);
     assert!(text.contains("+package { 'new': }") && !text.contains("orchid"), "{text}");
@@ -174,6 +185,7 @@ fn a_secret_does_not_hide_the_other_resources_of_its_manifest() {
 
 #[test]
 fn a_typical_host_may_have_further_devices() {
+    needs!("git");
     let body =
         "host { 'a': comment => 'old', ip => $facts['networking']['interfaces']['ens19']['ip'] }";
     queue(body, &[]).says(4, EDIT, r#"~ Host[a]  comment: "old" → "new""#);
@@ -181,6 +193,7 @@ fn a_typical_host_may_have_further_devices() {
 
 #[test]
 fn a_trial_follows_the_rule_for_publications() {
+    needs!("git");
     let class = "class queue::gpu ($password = 'orchid-one') { file { '/a': content => \"old ${password}\\nb\" } }";
     let text = queue("", &[("modules/queue/manifests/gpu.pp", class)])
         .expect(4, &format!("{EDIT} --format markdown"));
@@ -189,6 +202,7 @@ fn a_trial_follows_the_rule_for_publications() {
 
 #[test]
 fn a_key_that_other_hosts_may_use_has_an_effect() {
+    needs!("git");
     let body = r#"notify { 'a': message => String(lookup("of_${virtual}", undef, undef, 1)) }"#;
     let site = queue(body, &[("data/common.yaml", "of_xen: {a: old, b: 1}")]);
     site.says(4, EDIT, "code may use it on others");
@@ -201,6 +215,7 @@ fn a_key_that_other_hosts_may_use_has_an_effect() {
 
 #[test]
 fn one_change_hides_no_other() {
+    needs!("git");
     let main = ("manifests/site.pp", "node a { package { 'old': } }\nnode b { include queue }");
     let site = queue("if $virtual == 'old' { package { 'a': } }", &[main]);
     site.says(4, EDIT, "+if $virtual == 'new'");
@@ -208,6 +223,7 @@ fn one_change_hides_no_other() {
 
 #[test]
 fn an_error_does_not_read_as_a_removal() {
+    needs!("git");
     let gpu = ("modules/queue/manifests/gpu.pp", "class queue::gpu { package { 'a': } }");
     queue("if $facts['gpu'] { include queue::gpu }", &[gpu]).says(
         4,
@@ -227,6 +243,7 @@ fn an_error_does_not_read_as_a_removal() {
 
 #[test]
 fn only_all_hosts_that_fit_earn_an_all_clear() {
+    needs!("git");
     let site = queue(
         "$old = 8\nnotify { 'a': message => $facts['processors']['count'] > $old }",
         &[("manifests/site.pp", "include queue")],
@@ -241,6 +258,7 @@ fn only_all_hosts_that_fit_earn_an_all_clear() {
 
 #[test]
 fn an_error_that_rests_on_an_assumption_is_no_failure() {
+    needs!("git");
     let site = queue("package { 'old': }\n# here", &[]);
     let edit = |code| {
         format!(
@@ -255,6 +273,7 @@ fn an_error_that_rests_on_an_assumption_is_no_failure() {
 
 #[test]
 fn a_module_that_nothing_lists_fails_no_sample() {
+    needs!("git");
     let site = queue("include ntp\nfirewall { 'a': }\nensure_packages('old')", &[]);
     site.says(0, "strata catalog --node 'node /*' Package", "Package[old]");
     site.says(4, EDIT, "+ Package[new]");
@@ -262,6 +281,7 @@ fn a_module_that_nothing_lists_fails_no_sample() {
 
 #[test]
 fn a_doubt_of_a_real_host_needs_a_path_from_the_change() {
+    needs!("git");
     let site = site(&[
         ("facts/a.yaml", "role: a"),
         ("manifests/site.pp", "$name_of = generate('/bin/a') ? { 'x' => 'one', default => 'two' }
@@ -287,6 +307,7 @@ fn a_doubt_of_a_real_host_needs_a_path_from_the_change() {
 
 #[test]
 fn the_class_lists_in_the_data_bound_an_opaque_one() {
+    needs!("git");
     let site = site(&[
         ("hiera.yaml", "{version: 5, hierarchy: [{name: A, path: 'zones/%{::zone}.yaml'}]}"),
         ("facts/a.yaml", "role: a"),
@@ -308,6 +329,7 @@ fn the_class_lists_in_the_data_bound_an_opaque_one() {
 
 #[test]
 fn a_large_site_evaluates_the_nearest_samples_and_says_so() {
+    needs!("git");
     let site = queue(
         "1000.each |$it| { notify { \"${it}\": } }",
         &[("modules/db/manifests/init.pp", "class db { package { 'old': } }")],
@@ -322,12 +344,14 @@ fn a_large_site_evaluates_the_nearest_samples_and_says_so() {
 
 #[test]
 fn the_known_part_of_a_class_list_is_included() {
+    needs!("git");
     let main = ("manifests/site.pp", "include ['queue'] + $facts['more']");
     queue("package { 'old': }", &[main]).says(4, EDIT, "1 of 1 sample host changes");
 }
 
 #[test]
 fn a_computed_class_is_the_plain_one_by_default() {
+    needs!("git");
     let files = [
         ("manifests/site.pp", "include \"queue::as_${facts['kind']}\""),
         ("modules/queue/manifests/as_base.pp", "class queue::as_base { include queue }"),
@@ -341,6 +365,7 @@ fn a_computed_class_is_the_plain_one_by_default() {
 
 #[test]
 fn a_value_that_repeats_a_lower_level_names_its_reader() {
+    needs!("git");
     let files = [
         ("data/common.yaml", "queue::slots: 2"),
         ("data/racks/a.yaml", "queue::slots: 3"),
@@ -352,6 +377,7 @@ fn a_value_that_repeats_a_lower_level_names_its_reader() {
 
 #[test]
 fn an_alias_of_private_data_fails_no_sample() {
+    needs!("git");
     let site = site(&[
         ("hiera.yaml", "{version: 5, hierarchy: [{name: A, paths: [private.yaml, common.yaml]}]}"),
         (
@@ -382,6 +408,7 @@ fn with_private_level(data: &str, code: &str) -> Scratch {
 
 #[test]
 fn a_token_of_private_data_shows_its_key() {
+    needs!("git");
     for data in [r#"a: "%{alias('old')}""#, r#"a: "user:%{lookup('old')}@db""#] {
         let site = with_private_level(data, "notify { 'a': message => lookup('a') }");
         site.says(4, EDIT, "«new»");
@@ -392,6 +419,7 @@ fn a_token_of_private_data_shows_its_key() {
 
 #[test]
 fn another_token_is_no_all_clear_if_a_generated_file_is_missing() {
+    needs!("git");
     let site =
         with_private_level(r#"a: "%{alias('old')}""#, "notify { 'a': message => lookup('a') }");
     site.run("sed -i s/private/generated/ hiera.yaml; commit");
@@ -400,6 +428,7 @@ fn another_token_is_no_all_clear_if_a_generated_file_is_missing() {
 
 #[test]
 fn another_key_in_code_is_no_all_clear_if_a_generated_file_is_missing() {
+    needs!("git");
     let site =
         with_private_level("a: 1", "notify { 'a': message => lookup('old', Any, 'first', 1) }");
     site.run("sed -i s/private/generated/ hiera.yaml; commit; sed -i s/old/new/ manifests/site.pp");
@@ -408,6 +437,7 @@ fn another_key_in_code_is_no_all_clear_if_a_generated_file_is_missing() {
 
 #[test]
 fn a_change_that_needs_private_data_is_no_all_clear() {
+    needs!("git");
     let data = "a: {k: 1}\nc: \"%{alias('d')}\"\nd: dummy\ne: dummy\nport: 80";
     let code = "notify { 'a': message => [lookup('a'), lookup('c')] }\n\
         if lookup('token', Any, 'first', undef) { notify { 'old': message => lookup('port') } }";
@@ -430,6 +460,7 @@ fn a_change_that_needs_private_data_is_no_all_clear() {
 
 #[test]
 fn a_secret_beside_a_token_of_private_data_stays_hidden() {
+    needs!("git");
     for (data, code) in [
         (
             r#"a: "%{lookup('user')}:Zq81-old""#,
@@ -448,6 +479,7 @@ fn a_secret_beside_a_token_of_private_data_stays_hidden() {
 
 #[test]
 fn an_argument_of_concealing_code_is_hidden_in_any_layout() {
+    needs!("git");
     let login = "class queue::login ($word) { notice(Sensitive($word)) }";
     let user = "define queue::user ($word) { notice(Sensitive($word), Sensitive($queue::code)) }";
     for code in [
@@ -472,6 +504,7 @@ fn an_argument_of_concealing_code_is_hidden_in_any_layout() {
 
 #[test]
 fn a_plain_string_for_a_sensitive_parameter_is_hidden() {
+    needs!("git");
     let login = ("modules/queue/manifests/login.pp", "class queue::login (Sensitive $word) { }");
     let site = queue("class { 'queue::login': word => 'Zq81-old' }", &[login]);
     let text = site.run(&format!("{EDIT} || true"));
@@ -480,6 +513,7 @@ fn a_plain_string_for_a_sensitive_parameter_is_hidden() {
 
 #[test]
 fn another_path_of_private_data_is_no_all_clear() {
+    needs!("git");
     for edit in ["s/private.yaml, //", "s/private/privat/", "s/private.yaml/secret.yaml, &/"] {
         let site = with_private_level("a: 1", "notify { 'a': message => lookup('a') }");
         let command = format!("sed -i '{edit}' hiera.yaml; strata diff --facts ../a.json");
@@ -489,6 +523,7 @@ fn another_path_of_private_data_is_no_all_clear() {
 
 #[test]
 fn the_missing_directory_of_a_glob_may_be_on_the_server() {
+    needs!("git");
     let site =
         with_private_level("a: 1", "notify { 'a': message => lookup('old', Any, 'first', 1) }");
     site.run(r#"sed -i 's/paths/globs/; s|private.yaml|"made/*.yaml"|' hiera.yaml; commit"#);
@@ -497,6 +532,7 @@ fn the_missing_directory_of_a_glob_may_be_on_the_server() {
 
 #[test]
 fn another_key_for_eyaml_is_no_all_clear() {
+    needs!("git");
     let levels = "{version: 5, hierarchy: [{name: Secrets, path: common.yaml, \
         lookup_key: eyaml_lookup_key, options: {pkcs7_private_key: /old.pem}}]}";
     let site = site(&[("hiera.yaml", levels), ("manifests/site.pp", "notify { 'a': }")]);
@@ -505,6 +541,7 @@ fn another_key_for_eyaml_is_no_all_clear() {
 
 #[test]
 fn an_arrow_from_a_missing_module_is_no_all_clear() {
+    needs!("git");
     let code = "include db\nnotify { ['a', 'b']: }\nService['db'] -> Notify['a']";
     let site = queue(code, &[("Puppetfile", "mod 'acme-db', '1.0.0'")]);
     let edit = r#"sed -i "s/> Notify\['a'/> Notify['b'/" modules/queue/manifests/init.pp"#;
@@ -513,6 +550,7 @@ fn an_arrow_from_a_missing_module_is_no_all_clear() {
 
 #[test]
 fn the_tags_around_an_export_reach_those_who_collect_it() {
+    needs!("git");
     let code = "class app { tag 'old'\n@@notify { 'a': } }\n\
         node 'app1' { include app }\nnode 'mon1' { Notify <<| tag == 'new' |>> }";
     let files = [("manifests/site.pp", code), ("facts/app1.json", "{}"), ("facts/mon1.json", "{}")];
@@ -521,6 +559,7 @@ fn the_tags_around_an_export_reach_those_who_collect_it() {
 
 #[test]
 fn a_glob_leads_through_a_link_in_each_revision() {
+    needs!("git");
     for datadir in ["data", "../outside"] {
         let levels = format!(
             "{{version: 5, hierarchy: [{{name: A, datadir: {datadir}, glob: '*/*.yaml'}}]}}"
@@ -538,6 +577,7 @@ fn a_glob_leads_through_a_link_in_each_revision() {
 
 #[test]
 fn an_error_in_the_data_breaks_the_samples_and_shows_no_other_value() {
+    needs!("git");
     let body = "file { '/a': content => $slots, show_diff => false }";
     for (edit, error) in [
         ("echo 'b: [c' >>data/common.yaml", "never closed"),
@@ -553,6 +593,7 @@ fn an_error_in_the_data_breaks_the_samples_and_shows_no_other_value() {
 
 #[test]
 fn a_library_may_write_into_its_last_argument() {
+    needs!("git");
     let code =
         "file { '/a': content => inline_template('<% s = +\"\"; PP.pp(:old, s) %><%= s %>') }";
     let files = [("manifests/site.pp", code), ("facts/a.json", "{}")];

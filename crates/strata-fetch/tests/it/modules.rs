@@ -7,6 +7,7 @@ use serde_json::json;
 use strata_fetch::modules::{self, Fetched, Servers};
 use strata_fetch::{Cache, Result};
 use strata_puppet::dependencies::Dependencies;
+use strata_testing::needs;
 use tempfile::TempDir;
 
 use crate::fails;
@@ -172,6 +173,7 @@ fn a_refusal_of_the_forge_says_what_to_do() {
 
 #[test]
 fn tags_and_commits_are_pinned_and_branches_move() {
+    needs!("git");
     let site = Site::new();
     let first = site.commit("1");
     let abbreviated = format!(", commit: '{}'", &first[..8]);
@@ -190,6 +192,7 @@ fn tags_and_commits_are_pinned_and_branches_move() {
 
 #[test]
 fn a_git_module_keeps_only_links_to_its_own_files() {
+    needs!("git");
     let site = Site::new();
     site.sh("ln -s version clock/inward; ln -s \"$PWD/private\" clock/outward");
     site.commit("1");

@@ -8,6 +8,7 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use strata_ide::Analysis;
+use strata_testing::needs;
 use strata_workspace::{Options, real};
 
 /// An example, and what people might type into it. A snippet with a line break is inserted before a line.
@@ -188,6 +189,7 @@ fn answers(analysis: &mut Analysis, path: &Path, text: &str, seed: Index) -> Vec
 }
 
 fn check(example: &Example, steps: &[Step]) -> Result<(), TestCaseError> {
+    needs!("git", Ok(()));
     let directory = tempfile::tempdir().unwrap();
     let root = real(directory.path());
     let mut files = Vec::new();

@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use strata_files::{Cause, FileError};
 use strata_secrets::sops::{Sops, SopsError};
+use strata_testing::needs;
 use tempfile::TempDir;
 
 const MIB: u64 = 1024 * 1024;
@@ -225,6 +226,7 @@ fn distinguishes_missing_from_unstartable_programs() {
 
 #[test]
 fn runs_in_its_own_process_group() {
+    needs!("ps");
     let stub = Stub::new("cat > /dev/null; ps -o pgid= -p $$");
     let group = String::from_utf8(stub.run(b"").unwrap()).unwrap();
     let ours = Command::new("ps")

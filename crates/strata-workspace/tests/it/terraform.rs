@@ -8,6 +8,7 @@ use std::sync::Arc;
 use strata_files::{Disk, Files};
 use strata_site::diff::{Diff, Gap, Verdict};
 use strata_terraform::Host;
+use strata_testing::needs;
 use strata_workspace::terraform::Stack;
 use strata_workspace::{Options, Settings};
 
@@ -52,6 +53,7 @@ fn diff(main: &str, path: &str, [old, new]: [&str; 2]) -> Diff {
 
 #[test]
 fn a_file_that_may_be_an_input_is_named() {
+    needs!("git");
     let archive = r#"data archive_file a { source_dir = "../src" }"#;
     for (main, path, gap) in [
         (archive, "src/README.md", Gap::File),
@@ -70,6 +72,7 @@ fn a_file_that_may_be_an_input_is_named() {
 
 #[test]
 fn a_change_that_nothing_can_notice_is_clear() {
+    needs!("git");
     let main = r#"locals {
         size = { live = 2 }[terraform.workspace]
         conf = file("../conf/${var.stage}.yaml")
@@ -90,6 +93,7 @@ fn a_change_that_nothing_can_notice_is_clear() {
 
 #[test]
 fn a_working_directory_does_not_ship_its_documents() {
+    needs!("git");
     let main = "data external a { working_dir = path.module }";
     assert_eq!(diff(main, "app/README.md", ["1", "2"]).verdict(), Verdict::Clear);
     assert_eq!(diff(main, "app/build.sh", ["1", "2"]).verdict(), Verdict::Incomplete);
@@ -97,6 +101,7 @@ fn a_working_directory_does_not_ship_its_documents() {
 
 #[test]
 fn the_input_of_a_secret_is_hidden() {
+    needs!("git");
     let strings = [r#"stage = "orchid-one""#, r#"stage = "orchid-two""#];
     let numbers = ["stage = 731", "stage = 842"];
     for (main, texts) in [

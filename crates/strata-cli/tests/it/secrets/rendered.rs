@@ -7,6 +7,7 @@ use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
 use proptest::test_runner::{Config, TestCaseError, TestRunner};
 use strata_server::{Access, Explorer};
+use strata_testing::needs;
 use strata_workspace::{Options, Workspace};
 
 use super::run::Run;
@@ -146,6 +147,7 @@ struct Site {
 pub(super) fn trials() -> impl Iterator<Item = Trial> {
     RULES.into_iter().map(|rule| {
         Trial::test(format!("secrets: rendered, {}", rule.0), move || {
+            needs!("git", Ok(()));
             let config = Config {
                 cases: 4,
                 failure_persistence: None,

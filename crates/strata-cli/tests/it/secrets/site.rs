@@ -9,6 +9,7 @@ use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::{Config, TestCaseError, TestRunner};
 use strata_server::{Access, Explorer};
+use strata_testing::needs;
 use strata_workspace::{Options, Workspace};
 
 use super::run::Run;
@@ -73,6 +74,7 @@ struct Site {
 
 pub(super) fn trials() -> Vec<Trial> {
     let test = || {
+        needs!("git", Ok(()));
         let config = Config { cases: 24, failure_persistence: None, ..Config::default() };
         TestRunner::new(config).run(&site(), |site| check(&site)).map_err(|e| e.to_string().into())
     };

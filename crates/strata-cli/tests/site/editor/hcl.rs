@@ -1,5 +1,7 @@
 //! Layered projects and Terraform.
 
+use strata_testing::needs;
+
 use super::client::{Editor, strings};
 use super::site;
 
@@ -9,6 +11,7 @@ const VARIABLES: &str = "shop/variables.tf";
 
 #[test]
 fn findings_in_layers_variable_files_and_modules() {
+    needs!("git");
     let scratch = site("cluster");
     let mut editor = Editor::start(&scratch);
     editor.replace(LAYER, "Hello", "[1]");
@@ -39,6 +42,7 @@ fn findings_in_layers_variable_files_and_modules() {
 
 #[test]
 fn names_in_a_layered_project_lead_to_each_other() {
+    needs!("git");
     let scratch = site("cluster");
     let mut editor = Editor::start(&scratch);
     editor.replace("main.hcl", "max_age = \"1d\"", "max_age = var.");
@@ -61,6 +65,7 @@ fn names_in_a_layered_project_lead_to_each_other() {
 
 #[test]
 fn names_in_terraform_lead_to_each_other() {
+    needs!("git");
     let scratch = site("stacks");
     let mut editor = Editor::start(&scratch);
     assert_eq!(editor.places("definition", LIVE, "‸servers"), ["shop/variables.tf:6"]);
@@ -82,6 +87,7 @@ fn names_in_terraform_lead_to_each_other() {
 
 #[test]
 fn a_hover_has_the_value_for_each_host_or_stack() {
+    needs!("git");
     let scratch = site("stacks");
     let mut editor = Editor::start(&scratch);
     let hover = editor.hover("shop/main.tf", "var.‸size");
@@ -107,6 +113,7 @@ fn a_hover_has_the_value_for_each_host_or_stack() {
 
 #[test]
 fn completion_knows_what_may_stand_at_the_cursor() {
+    needs!("git");
     let scratch = site("cluster");
     let mut editor = Editor::start(&scratch);
     for (typed, expected) in [

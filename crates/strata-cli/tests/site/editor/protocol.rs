@@ -1,12 +1,14 @@
 //! Positions, cancellation, the life cycle, and changes outside the editor.
 
 use serde_json::json;
+use strata_testing::needs;
 
 use super::client::Editor;
 use super::{COMMON, TEMPLATE, WEB, site};
 
 #[test]
 fn positions_count_utf16_in_files_with_crlf_or_a_byte_order_mark() {
+    needs!("git");
     let scratch = site("puppet");
     scratch.run(r"printf '\357\273\277/* 😀 */ class profile::tiny {\r\n}\r\n' >site/profile/manifests/tiny.pp");
     let mut editor = Editor::start(&scratch);
@@ -40,6 +42,7 @@ fn positions_count_utf16_in_files_with_crlf_or_a_byte_order_mark() {
 
 #[test]
 fn a_busy_site_delays_neither_formatting_nor_cancelling() {
+    needs!("git");
     let scratch = site("puppet");
     // The code actions of a template read this file, and so wait for as long as the test wants.
     let pipe = scratch.0.path().join(".cache/strata/editor/hosts.json");
@@ -72,6 +75,7 @@ fn a_busy_site_delays_neither_formatting_nor_cancelling() {
 
 #[test]
 fn the_life_cycle_and_bad_messages_follow_the_specification() {
+    needs!("git");
     let scratch = site("puppet");
     let mut editor = Editor::uninitialized(&scratch);
     let mut code = |method, params| {
@@ -94,6 +98,7 @@ fn the_life_cycle_and_bad_messages_follow_the_specification() {
 
 #[test]
 fn open_files_follow_a_change_of_branch() {
+    needs!("git");
     let scratch = site("puppet");
     scratch.run(&format!(
         "git switch -qc other; sed -i 's/Integer $port/String $port/' {WEB}
@@ -120,6 +125,7 @@ fn open_files_follow_a_change_of_branch() {
 
 #[test]
 fn unsaved_text_counts_for_other_files_until_it_is_closed() {
+    needs!("git");
     let scratch = site("puppet");
     let mut editor = Editor::start(&scratch);
     editor.open(COMMON);
@@ -131,6 +137,7 @@ fn unsaved_text_counts_for_other_files_until_it_is_closed() {
 
 #[test]
 fn places_keep_the_name_by_which_the_editor_knows_the_site() {
+    needs!("git");
     let scratch = site("puppet");
     scratch.run("ln -s control '../my sité'");
     let mut editor = Editor::start(&scratch);
@@ -140,6 +147,7 @@ fn places_keep_the_name_by_which_the_editor_knows_the_site() {
 
 #[test]
 fn a_broken_site_file_is_reported_and_its_repair_is_noticed() {
+    needs!("git");
     let scratch = site("puppet");
     scratch.run("echo '[site' >strata.toml");
     let mut editor = Editor::start(&scratch);

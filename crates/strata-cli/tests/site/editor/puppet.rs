@@ -3,6 +3,7 @@
 use std::os::unix::fs::PermissionsExt as _;
 
 use serde_json::json;
+use strata_testing::needs;
 
 use super::client::{Editor, strings};
 use super::{COMMON, TEMPLATE, WEB, site};
@@ -44,6 +45,7 @@ const USES: &str = "class role::web (Profile::Port $port = 1) {
 
 #[test]
 fn definition_finds_each_kind_of_name_in_a_half_typed_file() {
+    needs!("git");
     let scratch = full_site();
     let mut editor = Editor::start(&scratch);
     editor.set(ROLE, USES);
@@ -78,6 +80,7 @@ fn definition_finds_each_kind_of_name_in_a_half_typed_file() {
 
 #[test]
 fn a_key_its_parameter_and_its_levels_lead_to_each_other() {
+    needs!("git");
     let scratch = site("puppet");
     let mut editor = Editor::start(&scratch);
     editor.replace(COMMON, "classes", "profile::web::port: 8080\nprofile::web::wo\nclasses");
@@ -100,6 +103,7 @@ fn a_key_its_parameter_and_its_levels_lead_to_each_other() {
 
 #[test]
 fn definition_leads_into_a_module_once_it_is_fetched() {
+    needs!("git");
     let scratch = site("puppet");
     scratch.run(
         r#"echo 'modulepath = site:modules' >environment.conf
@@ -122,6 +126,7 @@ fn definition_leads_into_a_module_once_it_is_fetched() {
 
 #[test]
 fn findings_are_those_of_lint_and_survive_a_half_typed_line() {
+    needs!("git");
     let scratch = site("puppet");
     let mut editor = Editor::start(&scratch);
     editor.replace(
@@ -150,6 +155,7 @@ fn findings_are_those_of_lint_and_survive_a_half_typed_line() {
 
 #[test]
 fn a_fix_is_that_of_lint() {
+    needs!("git");
     let scratch = site("puppet");
     scratch.run(&format!("printf 'profile::web::ensure: running\r\n# é\r\n' >>{ROLE_DATA}"));
     let mut editor = Editor::start(&scratch);
@@ -162,6 +168,7 @@ fn a_fix_is_that_of_lint() {
 
 #[test]
 fn a_hover_says_which_hosts_get_which_value_in_five_lines() {
+    needs!("git");
     let scratch = full_site();
     let mut editor = Editor::start(&scratch);
     let expected = "```puppet\nInteger $port = 80\n```\n\n```text\n(default)  db1\n443        web1  data/roles/web.yaml:2\n```";
@@ -185,6 +192,7 @@ fn a_hover_says_which_hosts_get_which_value_in_five_lines() {
 
 #[test]
 fn completion_knows_what_may_stand_at_the_cursor() {
+    needs!("git");
     let scratch = full_site();
     let mut editor = Editor::start(&scratch);
     for (file, typed, expected) in [
@@ -218,6 +226,7 @@ fn completion_knows_what_may_stand_at_the_cursor() {
 
 #[test]
 fn symbols_and_hints() {
+    needs!("git");
     let scratch = site("puppet");
     let mut editor = Editor::start(&scratch);
     editor.replace(COMMON, "classes", "profile::web::port: 8080\nclasses");
@@ -231,6 +240,7 @@ fn symbols_and_hints() {
 
 #[test]
 fn a_template_is_rendered_for_the_chosen_host_and_the_choice_is_kept() {
+    needs!("git");
     let scratch = site("puppet");
     scratch.run("cp facts/web1.yaml facts/web2.yaml");
     let mut editor = Editor::start(&scratch);
@@ -257,6 +267,7 @@ fn a_template_is_rendered_for_the_chosen_host_and_the_choice_is_kept() {
 
 #[test]
 fn a_template_whose_hosts_fail_gets_their_error() {
+    needs!("git");
     let scratch = site("puppet");
     let mut editor = Editor::start(&scratch);
     editor.replace("data/roles/web.yaml", "443", "eighty");

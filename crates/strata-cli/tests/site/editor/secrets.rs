@@ -1,5 +1,7 @@
 //! Asks everything at each word of each file. No answer may have a secret of another file.
 
+use strata_testing::needs;
+
 use super::client::Editor;
 use super::{COMMON, TEMPLATE, WEB, site};
 use crate::Scratch;
@@ -80,6 +82,7 @@ const READER: &str = "class profile::web (Integer $port = 80, $ensure = 1) {
 
 #[test]
 fn in_a_hiera_tree() {
+    needs!("git");
     let scratch = site_with_secrets();
     let mut editor = Editor::start(&scratch);
     editor.set(WEB, READER);
@@ -96,6 +99,7 @@ fn in_a_hiera_tree() {
 
 #[test]
 fn while_the_line_that_marks_a_secret_is_half_typed() {
+    needs!("git");
     let scratch = site_with_secrets();
     let mut editor = Editor::start(&scratch);
     editor.set(WEB, READER);
@@ -106,6 +110,7 @@ fn while_the_line_that_marks_a_secret_is_half_typed() {
 
 #[test]
 fn in_a_layered_project_and_in_terraform() {
+    needs!("git");
     let scratch = site("cluster");
     scratch.run(&format!("sed -i s/only-an-example/{SECRET}/ layers/common.yaml"));
     assert_hidden(&sweep(Editor::start(&scratch), &["main.hcl", "database/main.hcl"]));
@@ -123,6 +128,7 @@ fn in_a_layered_project_and_in_terraform() {
 
 #[test]
 fn that_only_their_use_makes_secret() {
+    needs!("git");
     let scratch = site("puppet");
     scratch.run(&format!("echo 'profile::web::licence: {SECRET}' >>{COMMON}"));
     let mut editor = Editor::start(&scratch);
@@ -146,6 +152,7 @@ fn that_only_their_use_makes_secret() {
 
 #[test]
 fn that_only_other_code_makes_secret() {
+    needs!("git");
     let scratch = site("puppet");
     scratch.run(&format!(
         r"cd site/profile/manifests
@@ -481,6 +488,7 @@ fn a_familiar_string_needs_no_catalog() {
 
 #[test]
 fn that_a_type_or_a_comment_repeats() {
+    needs!("git");
     let scratch = site("puppet");
     scratch.run(&format!(
         r"echo 'profile::db::hash: {SECRET}-d' >>{COMMON}
@@ -658,6 +666,7 @@ END"#
 
 #[test]
 fn that_no_plan_can_tell() {
+    needs!("git");
     for sink in [
         "output \"a\" {\n  value = \"${a_b.c.host}:${var.plain}\"\n  sensitive = true\n}",
         "resource \"a_b\" \"d\" {\n  password = trimspace(var.plain)\n}",
@@ -680,6 +689,7 @@ fn that_no_plan_can_tell() {
 
 #[test]
 fn on_any_way_that_a_stack_follows() {
+    needs!("git");
     for sink in [
         "output \"a\" {\n  value = { pin = var.plain.pin }\n  sensitive = true\n}",
         "locals {\n  line = \"pin=${var.plain.pin}\"\n  marked = sensitive(local.line)\n}",
@@ -696,6 +706,7 @@ fn on_any_way_that_a_stack_follows() {
 
 #[test]
 fn that_is_the_default_of_a_called_module() {
+    needs!("git");
     for (call, is_shown) in [("sensitive(module.m.o)", false), ("module.m.o", true)] {
         let scratch = site("stacks");
         scratch.run(&format!(
@@ -730,6 +741,7 @@ fn hovers_while_typing(
 
 #[test]
 fn while_a_block_of_hcl_is_open() {
+    needs!("git");
     let scratch = site("stacks");
     scratch.run(
         r#"cd shop

@@ -4,6 +4,8 @@ use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::net::TcpListener;
 use std::thread::{self, JoinHandle};
 
+use strata_testing::needs;
+
 use crate::Scratch;
 
 const HOSTS: &str = r#"[
@@ -92,6 +94,7 @@ fn it_asks_for_the_facts_that_the_site_reads() {
 
 #[test]
 fn a_fact_that_was_not_fetched_is_unknown() {
+    needs!("git");
     let site = fetched_site();
     site.run(r#"echo 'notify { "x": message => $facts["rack"] }' >manifests/site.pp"#);
     site.says(
@@ -115,6 +118,7 @@ fn a_fact_that_was_not_fetched_is_unknown() {
 
 #[test]
 fn a_level_with_an_unfetched_fact_is_never_all_clear() {
+    needs!("git");
     let site = fetched_site();
     site.run(r#"sed -i 's/paths: ./&"%{facts.rack}.yaml", /' hiera.yaml; echo 'port: 4' >data/r1.yaml; commit"#);
     for edit in ["s/4/5/", "s/1/6/"] {
@@ -179,6 +183,7 @@ fn the_next_server_is_tried_unless_the_query_is_wrong() {
 
 #[test]
 fn a_classifier_gives_variables_and_classes() {
+    needs!("git");
     let site = fetched_site();
     site.run(
         r#"echo 'class web ($port) { notify { "web-$port": } }' >>manifests/site.pp

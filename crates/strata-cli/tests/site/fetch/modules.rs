@@ -3,6 +3,8 @@
 use std::io::{BufRead as _, BufReader};
 use std::process::{Child, Command, Stdio};
 
+use strata_testing::needs;
+
 use crate::{PROJECT, Scratch};
 
 /// `files VERSION` writes the module `clock` to the working directory. `release VERSION` puts it on the Forge,
@@ -317,6 +319,7 @@ fn each_control_branch_has_its_own_module() {
 
 #[test]
 fn an_installed_module_of_another_version_gets_a_warning_without_any_fetch() {
+    needs!("git");
     let site = Scratch::new();
     site.run(&format!(
         r#"mkdir -p modules/ntp modules/own/.git; echo '{{"version": "1.0.0"}}' >modules/ntp/metadata.json
