@@ -10,8 +10,9 @@ use strata_files::path::join;
 use strata_puppet::Language;
 use strata_puppet::symbols::{BuiltIn, BuiltInKind, Name, stdlib_functions};
 use strata_site::CodeIndex;
+use strata_site::secrets::without_values;
 
-use super::hover::{text_of, without_values};
+use super::hover::text_of;
 use super::navigator::{CodeText, Navigator, ScopeRef};
 use crate::data::{self, Role};
 use crate::kind::FileKind;

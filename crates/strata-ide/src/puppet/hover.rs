@@ -1,12 +1,11 @@
 //! Describes a target: its declaration, its comment and its values.
 
-use std::borrow::Cow;
 use std::ops::Range;
 
 use strata_puppet::follow;
 use strata_puppet::symbols::{BuiltIn, BuiltInKind, Name, ScopeKind};
 use strata_site::records::{MAY_BE_SECRET, SENSITIVE, json};
-use strata_site::secrets::{Prose, Secrecy, shown_code};
+use strata_site::secrets::{Prose, Secrecy, shown_code, without_values};
 use strata_site::{AnyFleet, CodeIndex};
 use strata_value::Value;
 
@@ -161,6 +160,9 @@ impl Navigator<'_> {
     fn without_hidden_literals(&self, text: String, file: &CodeText, at: usize) -> Prose<'_> {
         let scope = &file.symbols.scopes[at];
         let mut prose = Prose::new(text, self.request.tree().and_then(|it| it.site().ok()));
+        if prose.text.is_empty() {
+            return prose;
+        }
         for (name, binding) in file.symbols.bindings(at) {
             let (ty, code) = match scope.parameters.iter().find(|it| it.name == name) {
                 Some(it) => (text_of(file, it.ty.as_ref()), &it.default),
@@ -230,24 +232,6 @@ fn head_of(ty: &str, name: &str) -> String {
     let name = format!("${name}");
     words.push(&name);
     words.join(" ")
-}
-
-/// Cuts a type where it starts to spell out values, since one may be a secret. This leaves `Optional[Enum[…]]`.
-pub(super) fn without_values(ty: &str) -> Cow<'_, str> {
-    let starts = ["Enum[", "Pattern["].iter().filter_map(|it| Some(ty.find(it)? + it.len()));
-    let Some(start) = starts.min() else { return ty.into() };
-    let kept = &ty[..start];
-    let mut closers = Vec::new();
-    for character in kept.chars() {
-        match character {
-            '[' => closers.push(']'),
-            '{' => closers.push('}'),
-            ']' | '}' => _ = closers.pop(),
-            _ => {}
-        }
-    }
-    let closers: String = closers.iter().rev().collect();
-    format!("{kept}…{closers}").into()
 }
 
 /// Lists the strings and the whole numbers in some code.

@@ -41,6 +41,7 @@ mod published;
 mod reach;
 mod texts;
 mod tokens;
+mod types;
 pub(crate) mod unevaluated;
 
 use std::borrow::Cow;
@@ -64,6 +65,7 @@ pub use names::Names;
 pub use prose::Prose;
 pub use published::PublishingFilter;
 pub(crate) use texts::is_distinctive;
+pub use types::without_values;
 
 #[doc(hidden)]
 #[deprecated(note = "use `PublishingFilter`")]

@@ -6,7 +6,7 @@
 //! ```
 //!
 //! `orchid` is a literal of a hidden default. So is `database`, but that word is common in the code, and stays.
-//! `Zq7vR2mX` is no literal, but is *cryptic*: a rare word of both letters and digits.
+//! `Zq7vR2mX` is not a whole literal, but it is *cryptic*: a rare word of both letters and digits.
 
 use std::cmp::Reverse;
 

@@ -498,7 +498,7 @@ fn that_a_type_or_a_comment_repeats() {
 # @param mode Unless the login is {SECRET}-a.
 # @param logins For example {SECRET}-b.
 class profile::db (
-  Pattern[/{SECRET}-d/] $hash,
+  Variant[Pattern[/[\/a]|{SECRET}-d/], Enum[']', '{SECRET}-d'], Boolean] $hash,
   Optional[Enum['{SECRET}-a', 'none']] $login = '{SECRET}-a',
   Array $logins = ['{SECRET}-b'],
   Enum['strict', '{SECRET}-c'] $mode = 'strict',
@@ -513,9 +513,12 @@ END"
     editor.set(WEB, "class profile::web {\n  class { 'profile::db':login=>1,logins=>2,mode=>3,hash=>4 }\n  notice($profile::db::mode)\n}\n");
     let output = sweep(editor, &[WEB]);
     assert_hidden(&output);
-    for shown in
-        ["on Db.example.com", "Enum['strict', '(sensitive)'] $mode", "Optional[Enum[…]] $login"]
-    {
+    for shown in [
+        "on Db.example.com",
+        "Enum['strict', '(sensitive)'] $mode",
+        "Optional[Enum[…]] $login",
+        "Variant[Pattern[…], Enum[…], Boolean] $hash",
+    ] {
         assert!(output.contains(shown), "{shown}");
     }
 
