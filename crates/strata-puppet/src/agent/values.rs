@@ -17,6 +17,8 @@ pub(super) enum Rule {
     String(fn(&str) -> bool, &'static str),
     /// A field of a crontab, whose numbers lie in this range.
     Time(u8, u8),
+    /// Puppet checks it with methods that a hash has too.
+    GroupName,
     AbsolutePath,
     Source,
 }
@@ -88,10 +90,7 @@ fn of_user(attribute: &str) -> Option<Rule> {
             |it| ["true", "false", "yes", "no"].iter().any(|word| word.eq_ignore_ascii_case(it)),
             "`true` or `false`",
         ),
-        "groups" => Rule::String(
-            |it| !it.is_empty() && !it.contains(',') && !is_digits(it),
-            "a name, or an array of names",
-        ),
+        "groups" => Rule::GroupName,
         _ if attribute.ends_with("membership") => Rule::OneOf("inclusive minimum"),
         _ => return None,
     })
@@ -187,6 +186,9 @@ impl Rule {
             Self::Time(least, most) => {
                 text.parse().is_ok_and(|it: u32| it < least.into() || it > most.into())
             }
+            Self::GroupName => {
+                !is_string || text.is_empty() || text.contains(',') || is_digits(&text)
+            }
             Self::AbsolutePath => !platform.is_absolute(&text),
             Self::Source => !platform.is_absolute(&text) && !is_served(&text),
         }
@@ -198,6 +200,7 @@ impl Rule {
             Self::OneOf(words) => format!("one of `{}`", words.replace(' ', "`, `")),
             Self::Text(_, phrase) | Self::String(_, phrase) => phrase.to_owned(),
             Self::Time(least, most) => format!("from {least} to {most}"),
+            Self::GroupName => "a name, or an array of names".to_owned(),
             Self::AbsolutePath => "an absolute path of the host's system".to_owned(),
             Self::Source => {
                 "an absolute path, or a URL such as 'puppet:///modules/web/a'".to_owned()
