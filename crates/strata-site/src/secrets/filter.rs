@@ -7,6 +7,7 @@ use hashbrown::HashSet;
 use strata_value::{Entry, Key, Map, Value};
 
 use super::marks::{hidden_if, redacted};
+use super::names::naming_entries;
 use super::texts::{TextSearch, text_of};
 use super::{Names, SecretInputs, content, is_suspect_path, lines};
 use crate::diff::{self, Diff, Edit, Excerpt, MissingInput};
@@ -215,11 +216,9 @@ impl Filter<'_> {
     /// In `{name: DB_PASSWORD, value: orchid}`, the value goes by the name beside it.
     fn of_entry(&self, above: &Place, map: &Map, entry: &Entry) -> Place {
         let mut place = self.below(above, &entry.key.to_string());
-        if entry.key.as_str() == Some("value") {
-            for beside in ["name", "key", "setting"] {
-                let name = map.get(Key::new(beside)).and_then(Value::as_str);
-                place.is_secret |= name.is_some_and(|name| self.below(above, name).is_secret);
-            }
+        for beside in naming_entries(entry.key.as_str().unwrap_or_default()) {
+            let name = map.get(Key::new(beside)).and_then(Value::as_str);
+            place.is_secret |= name.is_some_and(|name| self.below(above, name).is_secret);
         }
         place
     }

@@ -53,6 +53,17 @@ impl Names {
         self.verdict(name, name) == Some(true)
     }
 
+    /// Whether an entry is secret by another one, as `value` is in `{name: DB_PASSWORD, value: orchid}`.
+    #[doc(hidden)]
+    pub fn is_named_beside<T: AsRef<str>>(
+        &self,
+        entry: &str,
+        string_of: impl Fn(&str) -> Option<T>,
+    ) -> bool {
+        let mut names = naming_entries(entry).iter().filter_map(|it| string_of(it));
+        names.any(|name| self.is_secret(name.as_ref()))
+    }
+
     /// Says whether the values under a name are secrets. `None` leaves that to the names above it.
     pub(super) fn verdict(&self, name: &str, path: &str) -> Option<bool> {
         let (namespace, own_name) = name.rsplit_once("::").unwrap_or(("", name));
@@ -74,9 +85,22 @@ impl Names {
         if is_secret { Some(true) } else { None }
     }
 
+    /// Whether a text ends where the value of a secret name would start, as `DB_PASSWORD="`, `token: ` and `--secret ` do.
+    #[doc(hidden)]
+    pub fn awaits_secret(&self, text: &str) -> bool {
+        const PADDING: [char; 5] = [' ', '\t', '"', '\'', '\\'];
+        let bare = text.trim_end_matches(PADDING);
+        let is_padded = bare.len() < text.len();
+        // In an address such as `arn:aws:secret:name`, a colon assigns nothing.
+        let signs: &[char] = if is_padded { &['=', '>', ':'] } else { &['=', '>'] };
+        let before_sign = bare.strip_suffix(signs).map(|it| it.trim_end_matches(PADDING));
+        let name =
+            before_sign.unwrap_or(bare).rsplit(|c| !is_in_name(c)).next().unwrap_or_default();
+        (before_sign.is_some() || is_padded && name.starts_with("--")) && self.is_secret(name)
+    }
+
     /// Whether a text assigns to a secret name, as in `DB_PASSWORD=orchid`, `"token": "tulip"` or `--secret rose`.
     pub(super) fn is_assigned_in(&self, text: &str) -> bool {
-        let is_in_name = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '-');
         let is_secret = |name: &str| self.is_secret(name);
         let ends_with_secret = |(at, _): (usize, &str)| {
             let before = text[..at].trim_end().trim_end_matches(['"', '\'']);
@@ -92,6 +116,15 @@ impl Names {
                 .split_whitespace()
                 .any(|word| word.starts_with("--") && !word.contains('=') && is_secret(word))
     }
+}
+
+/// Lists the entries of a map that may have the real name of another one.
+pub(super) fn naming_entries(entry: &str) -> &'static [&'static str] {
+    if entry == "value" { &["name", "key", "setting"] } else { &[] }
+}
+
+const fn is_in_name(c: char) -> bool {
+    c.is_ascii_alphanumeric() || matches!(c, '_' | '-')
 }
 
 fn names_secret(name: &str) -> bool {

@@ -196,20 +196,30 @@ impl<'n> PublishingFilter<'n> {
         }
     }
 
-    /// Finds `orchid-one` in `PGPASSWORD=orchid-one`, because the key that it comes from may have any name.
+    /// Finds `orchid-one` in `PGPASSWORD=orchid-one` and in `--password orchid-one`, because the key that it comes from may have any name.
     fn assigned_passwords(&self, edit: &Edit) -> Vec<String> {
+        let Some(names) = self.filter.names else { return Vec::new() };
         let mut passwords = Vec::new();
-        for word in strings_of(edit).flat_map(str::split_whitespace) {
-            let Some((_, value)) = word.split_once('=') else { continue };
-            let value = value.trim_matches(['"', '\'']);
-            if is_distinctive(value)
-                && !value.contains(SENSITIVE)
-                && self.filter.names.is_some_and(|it| it.is_assigned_in(word))
-            {
-                passwords.push(value.to_owned());
+        for line in strings_of(edit).flat_map(str::lines) {
+            let mut start = 0;
+            for piece in line.split_inclusive(char::is_whitespace) {
+                let word = piece.trim_end();
+                if !word.is_empty() && names.awaits_secret(&line[..start]) {
+                    passwords.push(word);
+                }
+                if let Some((_, value)) = word.split_once('=')
+                    && names.is_assigned_in(word)
+                {
+                    passwords.push(value);
+                }
+                start += piece.len();
             }
         }
-        passwords
+        let unquoted = passwords.into_iter().map(|it| it.trim_matches(['"', '\'']));
+        unquoted
+            .filter(|it| is_distinctive(it) && !it.contains(SENSITIVE))
+            .map(str::to_owned)
+            .collect()
     }
 
     /// Lists the changed variables and locals that are part of a hidden string, and that nothing else shows.

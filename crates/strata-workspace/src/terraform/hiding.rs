@@ -31,7 +31,8 @@ pub(super) fn hide(diff: &mut Diff, sides: &[Side; 2], settings: &Settings) {
                 if item.address.starts_with("var.") {
                     add(&item.address, in_base64(value));
                 }
-                for secret in secrets_of_providers(&item.address, value) {
+                let steps: Vec<_> = item.address.split('.').collect();
+                for secret in secrets_of_providers(&steps, value) {
                     add("sensitive", secret.clone().marked(Marks::SENSITIVE));
                 }
             }
@@ -65,19 +66,38 @@ fn in_base64(value: &Value) -> Value {
     encoded
 }
 
-/// Lists the arguments that common providers take as secrets, although they have names such as `value`.
-fn secrets_of_providers<'v>(address: &str, arguments: &'v Value) -> Vec<&'v Value> {
-    let get = |block: &'v Value, name: &str| block.as_map()?.get(Key::new(name));
+/// Whether common providers take an argument as a secret, although it has a name such as `value`.
+///
+/// `above` has the type of the resource and of the blocks around the argument. `string_of` returns another argument beside it.
+pub(crate) fn is_secret_of_provider<T: AsRef<str>>(
+    above: &[&str],
+    name: &str,
+    string_of: impl Fn(&str) -> Option<T>,
+) -> bool {
+    let has = |other: &str, value: &str| string_of(other).is_some_and(|it| it.as_ref() == value);
+    match name {
+        "value" => above.contains(&"set_sensitive") || has("type", "SecureString"),
+        "data" | "binary_data" | "stringData" => {
+            above.iter().any(|it| matches!(*it, "kubernetes_secret" | "kubernetes_secret_v1"))
+                || has("kind", "Secret")
+        }
+        _ => false,
+    }
+}
+
+/// Lists those arguments of a block, and of the blocks and maps in it.
+fn secrets_of_providers<'v>(above: &[&str], block: &'v Value) -> Vec<&'v Value> {
+    let Some(arguments) = block.as_map() else { return Vec::new() };
+    let string_of = |name: &str| arguments.get(Key::new(name))?.as_str();
     let mut secrets = Vec::new();
-    if get(arguments, "type").and_then(Value::as_str) == Some("SecureString") {
-        secrets.extend(get(arguments, "value"));
-    }
-    if address.split('.').any(|part| matches!(part, "kubernetes_secret" | "kubernetes_secret_v1")) {
-        secrets.extend(get(arguments, "data"));
-        secrets.extend(get(arguments, "binary_data"));
-    }
-    if let Some(blocks) = get(arguments, "set_sensitive").and_then(Value::as_seq) {
-        secrets.extend(blocks.iter().filter_map(|block| get(block, "value")));
+    for argument in arguments {
+        let name = argument.key.as_str().unwrap_or_default();
+        if is_secret_of_provider(above, name, string_of) {
+            secrets.push(&argument.value);
+        }
+        for inner in argument.value.as_seq().into_iter().flatten().chain([&argument.value]) {
+            secrets.extend(secrets_of_providers(&[name], inner));
+        }
     }
     secrets
 }

@@ -114,6 +114,9 @@ fn the_input_of_a_secret_is_hidden() {
         ("resource helm_release a {\nset_sensitive { value = var.stage }\n}", strings),
         ("resource a_b c { secret_string = jsonencode({ a = var.stage }) }", strings),
         ("resource a_b c { header = sensitive(\"Bearer ${var.stage}\") }", strings),
+        ("resource a_b c { a = { kind = \"Secret\", stringData = { b = var.stage } } }", strings),
+        ("resource a_b c { command = \"mysql --password ${var.stage} -v\" }", strings),
+        ("resource a_b c { values = [\"auth:\\n  password: ${var.stage}\"] }", strings),
         ("resource a_b c { password = var.stage }", numbers),
         ("resource a_b c {\nconnection { password = var.stage }\n}", strings),
     ] {
