@@ -45,6 +45,21 @@ pub(crate) fn name_at(request: &Request<'_>, offset: usize) -> Option<(Role, Ran
     Some((role, offset - typed.len()..offset - typed.len() + name.trim_end_matches(':').len()))
 }
 
+/// Finds the key at an offset at any depth, with the names from its root key down to it. Positions in lists are left out.
+pub(crate) fn nested_key_at(
+    request: &Request<'_>,
+    offset: usize,
+) -> Option<(Range<usize>, Vec<String>)> {
+    let entries = Outline::new(request.valid_text()).entries;
+    let entry = entries.iter().find(|it| it.key.start <= offset && offset <= it.key.end)?;
+    let mut names = Vec::new();
+    for above in std::iter::successors(Some(entry), |it| Some(&entries[it.parent?])) {
+        names.push(above.name?.to_string());
+    }
+    names.reverse();
+    Some((entry.key.clone(), names))
+}
+
 /// Returns the part of a name that ends at an offset. It looks only at that line, which may be half typed.
 pub(crate) fn typed_at(text: &str, offset: usize) -> Option<(Role, &str)> {
     let line = line_before(text, offset);

@@ -116,7 +116,7 @@ fn may_follow_from_repair(
     // In `local.zone.name`, the second step is what is declared.
     let name = marked.split('.').nth(1).unwrap_or(marked).trim_matches(['"', '\'']);
     let mut names = diagnostic.path.as_deref().into_iter().chain([name]);
-    names.any(|name| request.repairs.iter().any(|repair| repair.has_word(name)))
+    names.any(|name| request.repairs.iter().any(|repair| repair.set_aside.has_word(name)))
 }
 
 fn syntax_errors(request: &Request<'_>, sources: &SourceMap) -> Vec<Diagnostic> {

@@ -20,6 +20,7 @@ use strata_codec::Limits;
 use strata_codec::yaml::{self, Flavor};
 use strata_diagnostics::{Diagnostic, SourceFile, SourceMap};
 use strata_syntax::Parsed;
+use strata_workspace::disclosure::SetAside;
 
 use crate::kind::{FileKind, is_json, is_yaml};
 
@@ -28,14 +29,11 @@ const MAX_PARTS: usize = 10;
 const MAX_LINES: usize = 20;
 const MAX_ENTRIES: usize = 3;
 
-/// Without a part that has one of these, a secret could look like a plain value.
-const SECRET_WORDS: [&str; 2] = ["sensitive", "ephemeral"];
-
 /// A text without its syntax errors.
 pub(crate) struct Repair {
     pub text: String,
-    /// The parts that have become spaces, one after the other.
-    pub set_aside: String,
+    /// The parts that have become spaces.
+    pub set_aside: SetAside,
     /// One for each part. Their locations refer to `sources`.
     pub errors: Vec<Diagnostic>,
     pub sources: SourceMap,
@@ -73,7 +71,7 @@ impl Repair {
     pub(crate) fn new(name: &str, text: &str, syntax: Syntax) -> Option<Self> {
         let mut repair = Self {
             text: text.to_owned(),
-            set_aside: String::new(),
+            set_aside: SetAside::default(),
             errors: Vec::new(),
             sources: SourceMap::default(),
         };
@@ -83,29 +81,17 @@ impl Repair {
                 return (!repair.errors.is_empty()).then_some(repair);
             };
             let part = culprit(&repair.text, offset, syntax)?;
-            let written = repair.text[part.clone()].to_ascii_lowercase();
-            if SECRET_WORDS.iter().any(|word| written.contains(word)) {
+            let written = &repair.text[part.clone()];
+            let lacks_its_anchor = repair.set_aside.may_have_anchor() && written.contains('*');
+            if !repair.set_aside.try_add(written) {
                 return None;
             }
-            // The anchor may be in a part that was set aside.
-            if !(repair.set_aside.contains('&') && written.contains('*')) {
+            if !lacks_its_anchor {
                 repair.errors.push(error);
             }
-            repair.set_aside.push_str(&repair.text[part.clone()]);
             repair.text = blanked(&repair.text, part);
         }
         None
-    }
-
-    /// Whether a part that was set aside has a name.
-    pub(crate) fn has_word(&self, name: &str) -> bool {
-        let is_in_name = |c: char| c.is_alphanumeric() || matches!(c, '_' | '-' | ':');
-        self.set_aside.split(|c| !is_in_name(c)).any(|word| word.trim_end_matches(':') == name)
-    }
-
-    /// Whether a part that was set aside reads a name of HCL, such as `var.port`.
-    pub(crate) fn has_reference(&self, root: &str, name: &str) -> bool {
-        self.set_aside.contains(&format!("{root}.{name}")) && self.has_word(name)
     }
 }
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{SourceMap, Span};
 use strata_files::path::PathExt as _;
-use strata_site::secrets::DataState;
+use strata_workspace::disclosure::Disclosure;
 use strata_workspace::{Workspace, real};
 
 use crate::Place;
@@ -37,8 +37,10 @@ impl<'r> Request<'r> {
         self.repair.map_or(self.text, |repair| &repair.text)
     }
 
-    pub(crate) const fn data_state(&self) -> DataState {
-        if self.repairs.is_empty() { DataState::Whole } else { DataState::Partial }
+    /// The judge of all that an answer quotes.
+    pub(crate) fn disclosure(&self) -> Disclosure<'r> {
+        let set_aside = self.repairs.iter().map(|it| &it.set_aside).collect();
+        Disclosure::new(self.workspace, self.identity(), set_aside)
     }
 
     /// The workspace, if it is that of a Hiera tree.

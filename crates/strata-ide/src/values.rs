@@ -5,92 +5,39 @@ use std::path::Path;
 
 use strata_diagnostics::{count, one_line};
 use strata_files::path::PathExt as _;
-use strata_hiera::LookupKey;
-use strata_site::records::{MAY_BE_SECRET, SENSITIVE, json};
+use strata_site::records::json;
 use strata_site::{AnyFleet, Fate, Location, Row, State};
-use strata_value::Value;
 use strata_workspace::Workspace;
+use strata_workspace::disclosure::{ShownRows, ShownValues};
 
 use crate::Hint;
 use crate::kind::FileKind;
 use crate::request::{Request, cut, line_after};
 
-const MAX_LINES: usize = 5;
 const MAX_NAMES: usize = 2;
 const VALUE_COLUMNS: usize = 48;
 
-/// The lines of a hover that say what the hosts get.
-#[derive(Default)]
-pub(crate) struct ValueTable {
-    pub lines: Vec<String>,
-    /// Whether one of them hides its value, or a part of that.
-    pub has_secret: bool,
-}
-
-/// What a line says instead of a value.
-#[derive(Clone, Copy)]
-pub(crate) struct Placeholders<'p> {
-    missing: &'p str,
-    hidden: &'p str,
-}
-
-impl<'p> Placeholders<'p> {
-    pub(crate) const fn new(missing: &'p str, is_guess: bool) -> Self {
-        Self { missing, hidden: if is_guess { MAY_BE_SECRET } else { SENSITIVE } }
-    }
-}
-
-/// Looks up a root key for all hosts. `missing` words the result of those that have no value.
-pub(crate) fn of_key(
-    request: &Request<'_>,
-    fleet: &dyn AnyFleet,
-    key: &str,
-    missing: &str,
-) -> ValueTable {
-    let (rows, is_guess) = judged_rows(request, fleet, key);
-    table(request, fleet, key, &rows, Placeholders::new(missing, is_guess))
-}
-
-/// Hides what code makes secret in the rows that a table has room for. Also returns whether that is a guess.
-pub(crate) fn judged_rows(
-    request: &Request<'_>,
-    fleet: &dyn AnyFleet,
-    key: &str,
-) -> (Vec<Row>, bool) {
-    let mut rows = rows_of(fleet, key);
-    let shown = rows.len().min(MAX_LINES);
-    let is_guess = fleet.hide_made_secrets(key, &mut rows[..shown], request.data_state());
-    (rows, is_guess)
-}
-
-pub(crate) fn rows_of(fleet: &dyn AnyFleet, key: &str) -> Vec<Row> {
-    let root = LookupKey::root_only(key);
-    let merge = fleet.hiera().and_then(|it| it.merging_call(&root)?.merge);
-    fleet.rows(&root, merge.as_ref(), None).unwrap_or_default()
+/// Returns the lines of a hover that say what the hosts get. `missing` words the result of those that have no value.
+pub(crate) fn lines(request: &Request<'_>, values: &ShownValues, missing: &str) -> Vec<String> {
+    let reason = match (values, request.workspace) {
+        (ShownValues::Rows(shown), Some(workspace)) => return table(workspace, shown, missing),
+        (ShownValues::InvalidCode, _) => "(unknown while the configuration has an error)",
+        (ShownValues::TooManyHosts, _) => {
+            "(too many hosts differ; `strata catalog --explain` shows one)"
+        }
+        _ => return Vec::new(),
+    };
+    vec![reason.to_owned()]
 }
 
 /// Gives each row a line with its value, its hosts and its locations.
-pub(crate) fn table(
-    request: &Request<'_>,
-    fleet: &dyn AnyFleet,
-    key: &str,
-    rows: &[Row],
-    Placeholders { missing, hidden }: Placeholders<'_>,
-) -> ValueTable {
-    let Some(workspace) = request.workspace else { return ValueTable::default() };
-    // A token in a part that was set aside may take this value into a secret.
-    let may_be_source =
-        request.repairs.iter().any(|it| it.set_aside.contains("%{") && it.has_word(key));
-    let shown = if rows.len() > MAX_LINES { MAX_LINES - 1 } else { rows.len() };
+fn table(workspace: &Workspace, shown: &ShownRows, missing: &str) -> Vec<String> {
+    let fleet = &*shown.fleet;
     let mut cells = Vec::new();
-    let mut has_secret = may_be_source;
-    for row in &rows[..shown] {
-        let state = workspace.settings().secret_names().hidden_in(key, row);
-        has_secret |= state.value().is_some_and(Value::contains_marks);
-        let value = match state {
-            State::Value(_) if may_be_source => SENSITIVE.to_owned(),
-            State::Value(value) if !value.marks().is_empty() => hidden.to_owned(),
-            State::Value(value) => cut(&json(&value), VALUE_COLUMNS),
+    for row in &shown.rows {
+        let value = match &row.state {
+            State::Value(value) if !value.marks().is_empty() => shown.placeholder.to_owned(),
+            State::Value(value) => cut(&json(value), VALUE_COLUMNS),
             State::Missing => missing.to_owned(),
             State::Unknown => "(unknown)".to_owned(),
             State::Failed(error) => format!("(fails with {})", error.code),
@@ -103,11 +50,12 @@ pub(crate) fn table(
     for [value, hosts, origins] in cells {
         lines.push(format!("{value:first$}  {hosts:second$}  {origins}").trim_end().to_owned());
     }
-    if shown < rows.len() {
-        let hosts = count(rows[shown..].iter().map(|row| row.hosts.len()).sum(), fleet.noun());
-        lines.push(format!("and {} more values for {hosts}", rows.len() - shown));
+    let more = shown.left_out().len();
+    if more > 0 {
+        let hosts = count(shown.left_out().sum(), fleet.noun());
+        lines.push(format!("and {more} more values for {hosts}"));
     }
-    ValueTable { lines, has_secret }
+    lines
 }
 
 fn hosts(fleet: &dyn AnyFleet, row: &Row) -> String {

@@ -16,6 +16,9 @@ use strata_terraform::stacks::{Listing, Repository};
 use crate::project::{VariablesOnly, reading};
 use crate::{Workspace, real};
 
+/// With more hosts, their catalogs would delay the findings in a file of HCL.
+const MAX_EVALUATED_HOSTS: usize = 200;
+
 impl Workspace {
     /// The files as the site sees them: with unsaved texts, and with fetched modules in their places.
     pub fn files(&self) -> &dyn Files {
@@ -67,7 +70,8 @@ impl Workspace {
                 if is_layer {
                     fleet = self.with_variables_only(project, fleet);
                 }
-                let mut findings = fleet.lint(settings, false).findings;
+                let evaluates = !is_layer && fleet.hosts().len() <= MAX_EVALUATED_HOSTS;
+                let mut findings = fleet.lint(settings, evaluates).findings;
                 // Without the rest of the configuration, every variable looks unused.
                 findings.retain(|it| !is_layer || it.code != Rule::UnusedKey.code());
                 findings
@@ -97,6 +101,20 @@ impl Workspace {
         let Some(project) = self.project() else { return Ok(self.fleet()?) };
         let fleet = self.whole_project(project, &self.files().identity(&path.slashed()))?;
         Ok(self.with_variables_only(project, fleet))
+    }
+
+    /// Whether the last [fleet](Self::fleet_around) of a layered project has only its variables.
+    pub(crate) fn has_invalid_configuration(&self) -> bool {
+        matches!(self.project(), Some(Project::Manifest { .. }))
+            && self.layered.get().is_some_and(|it| it.errors().is_some())
+    }
+
+    /// Returns the hosts or the stacks whose root module is a [real] directory, if it is one.
+    #[doc(hidden)]
+    pub fn fleet_of_root(&self, directory: &str) -> Option<Arc<dyn AnyFleet>> {
+        let roots = self.root_modules_of(directory.as_ref());
+        roots.iter().find(|it| real(it).slashed() == directory)?;
+        self.fleet_around(directory.as_ref()).ok()
     }
 
     /// Lists the directories of the root modules whose variables a layer or a variable file sets.

@@ -20,13 +20,14 @@
 mod changes;
 mod checkout;
 mod compat;
+#[doc(hidden)]
+pub mod disclosure;
 mod editing;
 mod host_files;
 pub mod hosts;
 pub mod input;
 mod layout;
 pub mod lint;
-mod made_secret;
 mod modules;
 mod moved;
 mod options;
@@ -48,7 +49,6 @@ mod workspace;
 pub use changes::Change;
 pub use checkout::Checkout;
 pub use hosts::new_host::NewHost;
-pub use made_secret::SecretUses;
 pub use options::{Options, Select, TreeOptions};
 pub use project::{LockUpdate, ModuleLocker, compile, only_for_hiera};
 pub use repository::{Repository, real};

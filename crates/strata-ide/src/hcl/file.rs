@@ -1,12 +1,11 @@
 //! The declarations and the references in one file of HCL. It may be half typed.
 
-use std::borrow::Cow;
 use std::ops::Range;
 use std::sync::Arc;
 
 use strata_syntax::ast::{self, Step};
 use strata_syntax::schema::{Attribute, Block, Body, Schema};
-use strata_syntax::{Parsed, SourceFile, Tree, parse_body};
+use strata_syntax::{Parsed, SourceFile, Tree, parse_body, parse_expression};
 
 use crate::SymbolKind;
 
@@ -68,9 +67,22 @@ impl HclFile {
         self.text.get(range.clone()).unwrap_or_default()
     }
 
+    /// Locates a reference to a variable or a local, up to the member at an offset. It must have no index before that.
+    pub(super) fn member_at(&self, offset: usize) -> Option<Range<usize>> {
+        let up_to_offset = |names: &Vec<Range<usize>>| {
+            let member = names.iter().find(|it| it.start <= offset && offset <= it.end)?;
+            Some(names[0].start..member.end)
+        };
+        let range = self.references.iter().find_map(up_to_offset)?;
+        let text = self.text_of(&range);
+        let is_wanted = text.starts_with("var.") || text.starts_with("local.");
+        (is_wanted && !text.contains(['[', '*'])).then_some(range)
+    }
+
     /// Returns the value of an attribute if it is a string without interpolation.
     pub(super) fn string_of(&self, declaration: &Declaration, name: &str) -> Option<String> {
-        let tree = parse_value(self.text_of(declaration.value_of(name)?));
+        // A heredoc ends with a line break.
+        let tree = parse_expression(format!("{}\n", self.text_of(declaration.value_of(name)?)));
         Some(ast::Template::cast(tree.root().expressions().next()?)?.literal()?.into_owned())
     }
 
@@ -152,24 +164,6 @@ impl Declaration {
             _ => SymbolKind::Block,
         }
     }
-}
-
-/// Lists the numbers and the strings without interpolation in an expression.
-pub(super) fn literals(code: &str) -> Vec<String> {
-    let mut all = Vec::new();
-    for node in parse_value(code).root().descendants() {
-        if let Some(template) = ast::Template::cast(node) {
-            all.extend(template.literal().map(Cow::into_owned));
-        } else if ast::Literal::cast(node).is_some() && node.text().starts_with(char::is_numeric) {
-            all.push(node.text().to_owned());
-        }
-    }
-    all
-}
-
-fn parse_value(code: &str) -> Tree {
-    // A heredoc ends with a line break.
-    strata_syntax::parse_expression(format!("{code}\n"))
 }
 
 /// Locates the names at the top of a variable file.

@@ -27,6 +27,8 @@ struct Subject {
     range: Range<usize>,
     /// Several root modules can share a variable file.
     targets: Vec<Target>,
+    /// The steps from a variable to the member at the offset, such as `port` for `var.web.port`.
+    members: Vec<String>,
     is_declaration: bool,
 }
 
@@ -93,32 +95,54 @@ pub(crate) fn search(request: &Request<'_>, text: &str) -> Vec<(String, SymbolKi
 
 impl Modules<'_> {
     fn subject(&self, offset: usize) -> Option<Subject> {
-        let request = self.request;
         let touches = |range: &Range<usize>| range.start <= offset && offset <= range.end;
         let Some((module, file)) = self.own() else {
-            let range = if request.kind == FileKind::Data || crate::kind::is_json(request.path) {
-                let (role, range) = data::name_at(request, offset)?;
-                (role == Role::Key && crate::values::is_data(request)).then_some(range)?
-            } else {
-                file::attribute_names(request.text).into_iter().find(touches)?
-            };
-            let address = format!("var.{}", request.text.get(range.clone())?);
+            let (range, mut members) = self.key_at(offset)?;
+            let address = format!("var.{}", members.remove(0));
             let target = |module: Rc<modules::Module>| module.target(&address);
             let targets = self.root_modules().into_iter().map(target).collect();
-            return Some(Subject { range, targets, is_declaration: false });
+            return Some(Subject { range, targets, members, is_declaration: false });
+        };
+        let subject = |range, target| Subject {
+            range,
+            targets: vec![target],
+            members: Vec::new(),
+            is_declaration: false,
         };
         if let Some(declaration) = file.declarations.iter().find(|it| touches(&it.name)) {
-            let targets = vec![module.target(&declaration.address)];
+            let target = module.target(&declaration.address);
             return Some(Subject {
-                range: declaration.name.clone(),
-                targets,
                 is_declaration: true,
+                ..subject(declaration.name.clone(), target)
             });
         }
         let mut mentions =
             self.arguments(&module, &file).into_iter().chain(self.uses(&module, &file));
-        let (range, target) = mentions.find(|(range, _)| touches(range))?;
-        Some(Subject { range, targets: vec![target], is_declaration: false })
+        if let Some((range, target)) = mentions.find(|(range, _)| touches(range)) {
+            return Some(subject(range, target));
+        }
+        let range = file.member_at(offset)?;
+        let steps: Vec<_> = file.text_of(&range).split('.').map(str::to_owned).collect();
+        let target = module.target(&steps.get(..2)?.join("."));
+        Some(Subject { members: steps[2..].to_vec(), ..subject(range, target) })
+    }
+
+    /// Finds the key at an offset of a layer or a variable file, with the names from its root key down to it.
+    fn key_at(&self, offset: usize) -> Option<(Range<usize>, Vec<String>)> {
+        let request = self.request;
+        let root =
+            |range: Range<usize>| Some((range.clone(), vec![request.text.get(range)?.to_owned()]));
+        if request.kind != FileKind::Data && !crate::kind::is_json(request.path) {
+            let mut names = file::attribute_names(request.text).into_iter();
+            return root(names.find(|it| it.start <= offset && offset <= it.end)?);
+        }
+        if !crate::values::is_data(request) {
+            return None;
+        }
+        match data::name_at(request, offset) {
+            Some((Role::Key, range)) => root(range),
+            _ => data::nested_key_at(request, offset),
+        }
     }
 
     /// Returns the module whose `source` is at an offset.
@@ -140,7 +164,9 @@ impl Modules<'_> {
     fn setters(&self, target: &Target, is_cancelled: &dyn Fn() -> bool) -> Vec<Place> {
         let Some(name) = target.address.strip_prefix("var.") else { return Vec::new() };
         let mut places = Vec::new();
-        if let Some(fleet) = self.fleet_of_root(&target.directory) {
+        if let Some(fleet) =
+            self.request.project().and_then(|it| it.fleet_of_root(&target.directory))
+        {
             // Among the stacks, the defaults count as a layer.
             let is_data = |it: &Location| FileKind::of(it.file.as_ref()) != FileKind::Terraform;
             for location in fleet.definitions(name).into_iter().filter(is_data) {

@@ -7,7 +7,6 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use strata_files::path::{PathExt as _, parent};
-use strata_site::AnyFleet;
 use strata_workspace::real;
 
 use super::file::{Declaration, HclFile};
@@ -122,14 +121,6 @@ impl<'r> Modules<'r> {
     pub(super) fn root_modules(&self) -> Vec<Rc<Module>> {
         let directories = self.request.project().map(|it| it.root_modules_of(self.request.path));
         directories.iter().flatten().map(|directory| self.load(directory)).collect()
-    }
-
-    /// Returns the hosts or the stacks whose root module this is, if it is one.
-    pub(super) fn fleet_of_root(&self, directory: &str) -> Option<Arc<dyn AnyFleet>> {
-        let workspace = self.request.project()?;
-        let roots = workspace.root_modules_of(directory.as_ref());
-        roots.iter().find(|it| real(it).slashed() == directory)?;
-        workspace.fleet_around(directory.as_ref()).ok()
     }
 
     pub(super) fn called(&self, module: &Module, call: &str) -> Option<Rc<Module>> {

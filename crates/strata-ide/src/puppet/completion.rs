@@ -10,7 +10,7 @@ use strata_files::path::join;
 use strata_puppet::Language;
 use strata_puppet::symbols::{BuiltIn, BuiltInKind, Name, stdlib_functions};
 use strata_site::CodeIndex;
-use strata_site::secrets::without_values;
+use strata_workspace::disclosure::shown_puppet_type;
 
 use super::hover::text_of;
 use super::navigator::{CodeText, Navigator, ScopeRef};
@@ -129,7 +129,7 @@ fn add_keys(index: CodeIndex<'_>, all: &mut Completions, typed: &str, suffix: &'
     let own_class = typed.rsplit_once("::").map(|(class, _)| class);
     for class in own_class.into_iter().chain(index.classes(typed)) {
         for (name, ty) in index.parameters(class) {
-            let ty = without_values(ty.unwrap_or_default());
+            let ty = shown_puppet_type(ty.unwrap_or_default());
             all.add(&format!("{class}::{name}"), SymbolKind::Key, &ty, suffix);
         }
         if all.is_full() {
@@ -241,7 +241,7 @@ impl Navigator<'_> {
                 for (name, _) in file.symbols.bindings(*at) {
                     let ty =
                         parameters.iter().find(|it| it.name == name).and_then(|it| it.ty.as_ref());
-                    let ty = without_values(text_of(file, ty));
+                    let ty = shown_puppet_type(text_of(file, ty));
                     all.add(&format!("{class}{name}"), SymbolKind::Variable, &ty, "");
                 }
             }
@@ -286,7 +286,7 @@ impl Navigator<'_> {
                 all.add(
                     &parameter.name,
                     SymbolKind::Property,
-                    &without_values(text_of(file, parameter.ty.as_ref())),
+                    &shown_puppet_type(text_of(file, parameter.ty.as_ref())),
                     suffix,
                 );
             }

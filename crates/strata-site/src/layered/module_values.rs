@@ -2,9 +2,11 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use hashbrown::HashSet;
 use strata_eval::Scope;
+use strata_manifest::Failure;
 use strata_terraform::{Module, placeholder, replace_unknown};
 use strata_value::{Key, Map, Value};
 
@@ -13,14 +15,14 @@ use crate::hosts::by_columns;
 use crate::secrets::evaluated::goes_into;
 use crate::secrets::marks::hidden_if;
 use crate::secrets::{Names, content};
-use crate::{HostId, Row, State, parallel};
+use crate::{Error, HostId, Location, Row, State, parallel};
 
 /// The most catalogs to evaluate for one question.
 const MAX_EVALUATIONS: usize = 200;
 
 struct Evaluation {
-    /// One for each instance of the module. `None` stands for an error, whose message may quote any input.
-    results: Vec<Option<Value>>,
+    /// One for each instance of the module. Its secrets are not marked yet.
+    results: Vec<State>,
     /// All that the host conceals.
     secrets: Value,
 }
@@ -92,10 +94,16 @@ impl LayeredFleet {
             });
             let known =
                 |value| replace_unknown(&value, &mut |_, _| Value::string(placeholder(&[])));
-            all.unwrap_or_default().into_iter().map(|it| it.ok().map(known)).collect()
+            all.unwrap_or_default()
+                .into_iter()
+                .map(|it| it.map(known).map_or(State::Unknown, State::Value))
+                .collect()
         } else {
-            let Ok(compiled) = self.compile(host) else {
-                return Evaluation { results: vec![None], secrets };
+            let compiled = match self.compile(host) {
+                Ok(compiled) => compiled,
+                Err(failure) => {
+                    return Evaluation { results: vec![self.state_of(&failure)], secrets };
+                }
             };
             secrets = Value::list(compiled.inspection.concealed());
             compiled
@@ -103,16 +111,27 @@ impl LayeredFleet {
                 .values_in(is_wanted, address)
                 .into_iter()
                 .cloned()
-                .map(Some)
+                .map(State::Value)
                 .collect()
         };
         Evaluation { results, secrets }
     }
 
+    /// Keeps only the code and the location of the error, because its message may quote any input.
+    fn state_of(&self, failure: &Failure) -> State {
+        let Some(error) = failure.diagnostics.first().filter(|_| !failure.is_opaque()) else {
+            return State::Unknown;
+        };
+        let message = "the host fails".to_owned();
+        let location =
+            error.primary.as_ref().and_then(|it| Location::at(it.span.start, &self.sources));
+        State::Failed(Arc::new(Error { code: error.code, message, hint: None, location }))
+    }
+
     fn states_of(
         &self,
         host: HostId,
-        results: &[Option<Value>],
+        results: &[State],
         secrets: &Value,
         names: &Names,
     ) -> Vec<State> {
@@ -120,13 +139,12 @@ impl LayeredFleet {
         let mut inputs: Vec<_> = variables.map(|it| (it.key, it.value.clone())).collect();
         inputs.push((Key::new(""), hidden_if(true, secrets)));
         let inputs = Map::from_iter(inputs);
-        let state = |result: &Option<Value>| {
-            let Some(value) = result else { return State::Unknown };
+        let marked = |value: &Value| {
             let value = names.without_texts_of(&inputs, &content::mark(&of_hcl(value)));
             let is_secret = self.has_unmarked_secrets(host) || goes_into(&value, secrets);
-            State::Value(hidden_if(is_secret, &value))
+            hidden_if(is_secret, &value)
         };
-        results.iter().map(state).collect()
+        results.iter().map(|state| state.map(marked)).collect()
     }
 }
 

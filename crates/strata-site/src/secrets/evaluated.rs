@@ -40,7 +40,7 @@ pub enum Secrecy {
 #[non_exhaustive]
 pub enum DataState {
     Whole,
-    /// An editor has left out a half-typed entry, or a line of HCL. It may be the one that leads a value into a secret.
+    /// An editor has left out a half-typed entry, or some HCL. That may be the part that leads a value into a secret.
     Partial,
 }
 
@@ -96,6 +96,12 @@ impl Row {
             self.hide();
         }
         hides
+    }
+
+    /// Hides its value unless that [looks familiar](super::familiar). Returns whether it has.
+    #[doc(hidden)]
+    pub fn hide_unless_familiar(&mut self) -> bool {
+        self.state.value().is_some_and(|it| !looks_familiar(it)) && self.hide_on_guess(Share::Whole)
     }
 }
 

@@ -35,16 +35,17 @@ impl<'s> Prose<'s> {
     }
 
     /// Hides the literals of some code if that `is_hidden`. The answer may need catalogs, so this asks last.
-    pub fn hide_literals(&mut self, mut literals: Vec<String>, is_hidden: impl FnOnce() -> bool) {
+    pub fn hide_literals(&mut self, literals: &[String], is_hidden: impl FnOnce() -> bool) {
         let is_common_word = |it: &str| it.chars().all(char::is_alphabetic) && self.is_common(it);
-        literals.retain(|it| self.repeats(it) && !is_common_word(it));
+        let mut literals: Vec<_> =
+            literals.iter().filter(|it| self.repeats(it) && !is_common_word(it)).collect();
         if literals.is_empty() || !is_hidden() {
             return;
         }
         // One may be a part of another.
         literals.sort_by_key(|it| Reverse(it.len()));
         for literal in literals {
-            self.hide(&literal);
+            self.hide(literal);
         }
     }
 

@@ -691,6 +691,95 @@ fn that_no_plan_can_tell() {
 }
 
 #[test]
+fn that_a_diff_of_terraform_hides_by_its_place() {
+    needs!("git");
+    for (resource, body, is_shown) in [
+        ("a_b", "env = { DB_PASSWORD = var.plain, HOST = var.other }", false),
+        ("a_b", r#"env = jsonencode([{ "name" : "API_TOKEN", "value" : var.plain }])"#, false),
+        ("a_b", "env {\n name = \"API_TOKEN\"\n value = var.plain\n}", false),
+        ("a_b", r#"password = var.other == "" ? a_b.c.id : var.plain"#, false),
+        ("a_b", "password = coalesce(var.plain, a_b.c.id)", false),
+        ("a_b", "password = var.plain[var.other]", false),
+        ("a_b", "password = lookup(var.plain, var.other)", false),
+        ("aws_ssm_parameter", "type = \"SecureString\"\n value = var.plain", false),
+        ("kubernetes_secret", "data = { a = var.plain, b = a_b.c.id }", false),
+        ("helm_release", "set_sensitive {\n name = var.other\n value = var.plain\n}", false),
+        ("helm_release", "set_sensitive = [{ name = var.other, value = var.plain }]", false),
+        (
+            "kubernetes_manifest",
+            r#"manifest = { kind = "Secret", stringData = { a = var.plain } }"#,
+            false,
+        ),
+        (
+            "a_b",
+            "user_data = <<E\nHOST=${var.other}\nexport DB_PASSWORD=\"${var.plain}\"\nE",
+            false,
+        ),
+        ("a_b", r#"dsn = "Server=${var.other};Password=${var.plain};""#, false),
+        ("a_b", r#"command = "mysql -h ${var.other} --password ${var.plain}""#, false),
+        ("a_b", r#"values = ["auth:\n  password: ${var.plain}"]"#, false),
+        ("a_b", r#"url = "pg://a:${urlencode(var.plain)}@${var.other}/x""#, false),
+        ("a_b", r#"arn = "arn:aws:secret:${var.plain}""#, true),
+        ("helm_release", "set {\n name = \"host\"\n value = var.plain\n}", true),
+        ("aws_ssm_parameter", "type = \"String\"\n value = var.plain", true),
+        ("a_b", r#"secret_id = "${var.plain}/${var.other}""#, true),
+    ] {
+        let scratch = site("stacks");
+        scratch.run(&format!(
+            r#"printf 'plain = "{SECRET}-Live"\nother = "Some-Host"\n' >>shop/env/live.tfvars
+            printf 'variable "plain" {{}}\nvariable "other" {{}}\n' >>shop/variables.tf"#
+        ));
+        let mut editor = Editor::start(&scratch);
+        let code =
+            format!("resource \"{resource}\" \"d\" {{\n{body}\n}}\nresource \"a_b\" \"c\" {{}}\n");
+        editor.set("shop/new.tf", &code);
+        let hover = editor.hover("shop/variables.tf", "\"pla‸in\"");
+        assert_eq!(hover.contains(SECRET), is_shown, "{body}: {hover}");
+        let other = editor.hover("shop/variables.tf", "\"oth‸er\"");
+        assert!(other.contains("Some-Host"), "{body}: {other}");
+    }
+}
+
+#[test]
+fn that_is_a_member_of_a_variable() {
+    needs!("git");
+    let scratch = site("stacks");
+    scratch.run(&format!(
+        r#"cd shop
+        cat >>env/live.tfvars <<'END'
+named = {{ host = "Some-Host", token = {{ a = "{SECRET}-a" }}, env = {{ name = "TOKEN", value = "{SECRET}-b" }} }}
+marked = {{ a = "{SECRET}-c" }}
+used = {{ a = "{SECRET}-d" }}
+END
+        printf 'variable "named" {{}}\nvariable "used" {{}}\nvariable "marked" {{ sensitive = true }}\n' >>variables.tf
+        echo 'locals {{ a = [var.named.host, var.named.token.a, var.named.env.value, var.marked.a, sensitive(var.used.a)] }}' >new.tf"#
+    ));
+    let output = sweep(Editor::start(&scratch), &["shop/new.tf"]);
+    assert_hidden(&output);
+    assert!(output.contains("var.named.host") && output.contains("Some-Host"));
+}
+
+#[test]
+fn that_a_comment_repeats_from_another_class() {
+    needs!("git");
+    let scratch = site("puppet");
+    scratch.run(&format!(
+        r"cd site/profile/manifests
+        echo 'class profile::params {{ $login = {SECRET}x }}' >params.pp
+        cat >db.pp <<'END'
+# @param login The default is {SECRET}x.
+class profile::db ($login = $profile::params::login) inherits profile::params {{
+  user {{ a: password => $login }}
+}}
+END"
+    ));
+    let mut editor = Editor::start(&scratch);
+    editor.set(WEB, "class profile::web { notice($profile::db::login) }\n");
+    let hover = editor.hover(WEB, "db::lo‸gin");
+    assert!(hover.contains("The default is (may be a secret)."), "{hover}");
+}
+
+#[test]
 fn on_any_way_that_a_stack_follows() {
     needs!("git");
     for sink in [
@@ -722,6 +811,80 @@ fn that_is_the_default_of_a_called_module() {
         let hover = Editor::start(&scratch).hover("shop/m/main.tf", "var.pla‸in");
         assert_eq!(hover.matches(SECRET).count(), if is_shown { 3 } else { 0 }, "{hover}");
     }
+}
+
+/// `shop/m` returns `var.plain`, whose default is the secret, as its output `o`. `shop/outer` returns that as its own `o`.
+fn site_with_outputs(root: &str) -> Scratch {
+    let scratch = site("stacks");
+    scratch.run(&format!(
+        r#"mkdir shop/m shop/outer; cd shop
+        echo 'variable "plain" {{ default = "{SECRET}-Live" }}' >m/variables.tf
+        printf 'output "o" {{ value = var.plain }}\noutput "other" {{ value = 1 }}\n' >m/main.tf
+        printf 'module "m" {{ source = "../m" }}\noutput "o" {{ value = module.m.o }}\n' >outer/main.tf
+        cat >new.tf <<'END'
+{root}
+END"#
+    ));
+    scratch
+}
+
+#[test]
+fn that_a_caller_takes_from_an_output() {
+    needs!("git");
+    for (source, count, read, is_shown) in [
+        ("m", "", "module.m.o", false),
+        ("m", "", "module.m[\"o\"]", false),
+        ("m", "", "values(module.m)[0]", false),
+        ("m", "count = 1", "module.m[0].o", false),
+        ("m", "count = 1", "module.m[count.index].o", false),
+        ("m", "count = 1", "one(module.m[*].o)", false),
+        ("outer", "", "module.m.o", false),
+        ("m", "", "module.m.other", true),
+        ("m", "count = 1", "module.m[count.index].other", true),
+    ] {
+        let scratch = site_with_outputs(&format!(
+            "module \"m\" {{\n  source = \"./{source}\"\n  {count}\n}}\n\
+             resource \"a_b\" \"c\" {{\n  count = 1\n  password = {read}\n}}"
+        ));
+        let hover = Editor::start(&scratch).hover("shop/m/main.tf", "var.pla‸in");
+        assert_eq!(hover.contains(SECRET), is_shown, "{source}, {read}: {hover}");
+    }
+}
+
+#[test]
+fn that_leaves_a_module_only_through_its_own_call() {
+    needs!("git");
+    let scratch = site_with_outputs(
+        r#"variable "first" { default = "First-Value" }
+variable "second" { default = "Second-Value" }
+module "a" {
+  source = "./m"
+  plain  = var.first
+}
+module "b" {
+  source = "./m"
+  plain  = var.second
+}
+resource "a_b" "c" { password = module.a.o }"#,
+    );
+    let mut editor = Editor::start(&scratch);
+    editor.set("shop/reader.tf", "locals { both = [var.first, var.second] }\n");
+    let first = editor.hover("shop/reader.tf", "var.fir‸st");
+    assert!(first.contains("(may be a secret)") && !first.contains("First-Value"), "{first}");
+    let second = editor.hover("shop/reader.tf", "var.sec‸ond");
+    assert_eq!(second.matches("Second-Value").count(), 2, "{second}");
+}
+
+#[test]
+fn that_a_module_passes_to_itself() {
+    needs!("git");
+    let scratch = site_with_outputs("module \"m\" { source = \"./m\" }");
+    let mut editor = Editor::start(&scratch);
+    let code = "module \"again\" {\n  source = \"./\"\n  plain = var.plain\n}\n\
+                resource \"a_b\" \"c\" { password = module.again.o }\n";
+    editor.set("shop/m/again.tf", code);
+    let hover = editor.hover("shop/m/again.tf", "var.pla‸in");
+    assert!(hover.contains("var.plain = (sensitive)") && !hover.contains(SECRET), "{hover}");
 }
 
 /// Types a new line above `anchor`, and returns a hover in another file after each keystroke.

@@ -1,0 +1,153 @@
+//! Finds the expressions of a file whose places suggest a secret. These are the places that a diff of Terraform hides.
+//!
+//! ```hcl
+//! resource "a_task" "web" {
+//!   password = var.given != "" ? var.given : a_random.it.result   # both branches
+//!   env      = [{ name = "API_TOKEN", value = var.token }]        # by the name beside it
+//!   labels   = { team = var.team }                                # no suspect
+//! }
+//! ```
+
+use std::borrow::Cow;
+
+use strata_eval::static_analysis::{list, map};
+use strata_site::secrets::Names;
+use strata_syntax::ast;
+use strata_syntax::schema::Expression;
+use strata_value::secret_content::url_passwords;
+
+use crate::terraform::is_secret_of_provider;
+
+/// Functions whose results have whole arguments. Others, such as `format`, may also join the name of a secret.
+const PASSING: [&str; 7] =
+    ["base64encode", "coalesce", "concat", "jsonencode", "merge", "try", "yamlencode"];
+
+/// An attribute of a block, or an entry of an object.
+type Entry<'t> = (Cow<'t, str>, Expression<'t>);
+
+/// The suspects of one file. The parsers limit its nesting, and so the recursion here.
+pub(super) struct Suspects<'n, 't> {
+    names: &'n Names,
+    /// The types of the blocks, and the names of the entries, around the current place.
+    above: Vec<Cow<'t, str>>,
+    pub found: Vec<Expression<'t>>,
+}
+
+impl<'n, 't> Suspects<'n, 't> {
+    pub(super) const fn new(names: &'n Names) -> Self {
+        Self { names, above: Vec::new(), found: Vec::new() }
+    }
+
+    pub(super) fn search_body(&mut self, body: ast::Body<'t>) {
+        let entry = |it: ast::Attribute<'t>| {
+            Some((Cow::Borrowed(it.name()), Expression::Native(it.expression()?)))
+        };
+        self.search_entries(&body.attributes().filter_map(entry).collect::<Vec<_>>());
+        for block in body.blocks() {
+            let Some(inner) = block.body() else { continue };
+            self.above.push(match (block.block_type(), block.labels().next()) {
+                ("resource" | "dynamic", Some(label)) => label.value(),
+                (block_type, _) => block_type.into(),
+            });
+            self.search_body(inner);
+            self.above.pop();
+        }
+    }
+
+    /// Searches the objects anywhere in an expression.
+    pub(super) fn search(&mut self, expression: Expression<'t>) {
+        if let Ok(pairs) = map(expression) {
+            let entries = pairs.iter().map(|it| (it.key.text().unwrap_or_default(), it.value));
+            return self.search_entries(&entries.collect::<Vec<_>>());
+        }
+        match expression {
+            Expression::Native(native) => self.search_below(native.node()),
+            Expression::Json(value) => {
+                for element in value.elements() {
+                    self.search(Expression::Json(element));
+                }
+            }
+        }
+    }
+
+    fn search_below(&mut self, node: strata_syntax::NodeRef<'t>) {
+        for child in node.children() {
+            match ast::Expression::cast(child) {
+                Some(inner) => self.search(Expression::Native(inner)),
+                None => self.search_below(child),
+            }
+        }
+    }
+
+    fn search_entries(&mut self, entries: &[Entry<'t>]) {
+        let string_of = |name: &str| string(entries.iter().find(|(own, _)| own == name)?.1);
+        for (name, value) in entries {
+            let above: Vec<_> = self.above.iter().map(|it| &**it).collect();
+            let is_secret = self.names.is_secret(name)
+                || self.names.is_named_beside(name, string_of)
+                || is_secret_of_provider(&above, name, string_of);
+            if is_secret {
+                self.add(*value);
+            }
+            self.above.push(name.clone());
+            self.search(*value);
+            self.above.pop();
+        }
+    }
+
+    /// Adds the pieces of an expression that may be in its result unchanged.
+    fn add(&mut self, expression: Expression<'t>) {
+        let pieces = match expression {
+            Expression::Native(ast::Expression::Conditional(it)) => [it.if_true(), it.if_false()]
+                .into_iter()
+                .flatten()
+                .map(Expression::Native)
+                .collect(),
+            Expression::Native(ast::Expression::Parenthesised(it)) => {
+                it.expression().into_iter().map(Expression::Native).collect()
+            }
+            Expression::Native(ast::Expression::Call(it)) if PASSING.contains(&&*it.name()) => {
+                it.arguments().map(Expression::Native).collect()
+            }
+            _ => match (list(expression), map(expression)) {
+                (Ok(elements), _) => elements,
+                (_, Ok(pairs)) => pairs.iter().map(|it| it.value).collect(),
+                _ => return self.found.push(expression),
+            },
+        };
+        for piece in pieces {
+            self.add(piece);
+        }
+    }
+}
+
+/// Whether code or a template wraps a name, assigns it to a secret name in a string, or makes it the password of a URL.
+pub(super) fn conceals_in_text(text: &str, name: &str, names: &Names) -> bool {
+    let is_password = |it: &str| it == "%s" || interpolations_of(it, name).next().is_some();
+    text.contains(&format!("sensitive({name})"))
+        || interpolations_of(text, name).any(|at| names.awaits_secret(&text[..at]))
+        || url_passwords(text).any(is_password)
+        // The start of the URL may be elsewhere.
+        || url_passwords(&text.replace("}?", "}https://x/?")).any(is_password)
+}
+
+/// Locates each `${…}` that reads a name or a member of it.
+fn interpolations_of(text: &str, name: &str) -> impl Iterator<Item = usize> {
+    let is_in_reference = |c: char| c.is_alphanumeric() || matches!(c, '_' | '-' | '.');
+    let is_name = move |word: &str| {
+        word.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+    };
+    text.match_indices("${").map(|(at, _)| at).filter(move |at| {
+        let inside = text[at + 2..].split(['}', '$']).next().unwrap_or_default();
+        inside.split(|c| !is_in_reference(c)).any(is_name)
+    })
+}
+
+/// Returns a string that is written without interpolation.
+fn string(expression: Expression<'_>) -> Option<Cow<'_, str>> {
+    match expression {
+        Expression::Native(ast::Expression::Template(template)) => template.literal(),
+        Expression::Native(_) => None,
+        Expression::Json(value) => value.as_str(),
+    }
+}
