@@ -8,6 +8,10 @@ use crate::functions::{Assets, FileCache, hosts, per_host, shared};
 use crate::module::{ModuleFiles, Source, is_configuration};
 use crate::{GitSource, Inventory, Memory};
 
+/// The arguments of a `control` block.
+#[doc(hidden)]
+pub const CONTROL_ARGUMENTS: [&str; 2] = ["if", "unless"];
+
 /// Whether a file with this name is part of the module in its directory.
 pub fn is_module_file(name: &str) -> bool {
     !name.starts_with('.') && is_configuration(name)

@@ -176,7 +176,7 @@ impl HealthCheck {
         properties.blocks(name, Self::read)
     }
 
-    fn read(p: &mut Properties<'_>) -> Self {
+    pub(crate) fn read(p: &mut Properties<'_>) -> Self {
         p.choice("format", &[(if p.has("goss_rules") { "goss" } else { "nagios" }, ())]);
         if p.has("command") == p.has("goss_rules") {
             let message = "a health check needs either `command` or `goss_rules`";

@@ -1,8 +1,9 @@
 //! Lists the names that are valid at an offset. Only the tokens of its own top-level block decide where that is.
 
 use strata_syntax::SyntaxKind as Kind;
-use strata_syntax::ast::{Expression, Object};
+use strata_syntax::ast::{Expression, Object, ObjectItem};
 use strata_syntax::{lex, parse_expression};
+use strata_workspace::disclosure::shown_hcl_type;
 
 use super::hover::functions;
 use super::modules::{Module, Modules, address_of};
@@ -11,9 +12,12 @@ use crate::kind::FileKind;
 use crate::request::{Request, line_after};
 use crate::{Completions, SymbolKind};
 
+/// Stands for any index among the steps of a reference.
+const INDEX: &str = "[]";
+
 /// Where an offset is.
 enum Context {
-    /// At the start of a line, in the top-level block with this header or outside all blocks.
+    /// At the start of a line. It has the types and the labels of the blocks around that.
     Name(Vec<String>),
     /// In the first label of a `resource`.
     ResourceType,
@@ -31,9 +35,7 @@ pub(crate) fn completions(request: &Request<'_>, offset: usize) -> Option<Comple
         return Some(all);
     }
     let before = request.text.get(..offset)?;
-    let is_in_reference = |c: char| c.is_alphanumeric() || "_-.".contains(c);
-    let lead = before.trim_end_matches(is_in_reference);
-    let mut names: Vec<_> = before[lead.len()..].split('.').collect();
+    let (lead, mut names) = split_reference(before);
     let mut all = Completions::new(names.pop()?, offset);
     let suffix = if line_after(request.text, offset).contains('=') { "" } else { " = " };
     let is_layered = request.kind == FileKind::Hcl && request.project().is_some();
@@ -56,18 +58,18 @@ pub(crate) fn completions(request: &Request<'_>, offset: usize) -> Option<Comple
                     add_variables(&mut all, &*modules.called(&module, call)?, suffix);
                 }
                 ["resource", ty, _] if is_layered => {
-                    for name in strata_apply::property_names(ty).into_iter().chain([
-                        "count",
-                        "depends_on",
-                        "for_each",
-                    ]) {
-                        all.add(
-                            name,
-                            SymbolKind::Property,
-                            "",
-                            if name == "health_check" { " " } else { suffix },
-                        );
-                    }
+                    let (blocks, arguments): (Vec<_>, _) = strata_apply::property_names(ty)
+                        .into_iter()
+                        .chain(["control", "count", "depends_on", "for_each"])
+                        .partition(|it| matches!(*it, "control" | "health_check"));
+                    add_arguments(&mut all, arguments, suffix);
+                    add_arguments(&mut all, blocks, " ");
+                }
+                ["resource", _, _, "health_check"] if is_layered => {
+                    add_arguments(&mut all, strata_apply::health_check_names(), suffix);
+                }
+                ["resource", _, _, "control"] | ["module", _, "control"] if is_layered => {
+                    add_arguments(&mut all, strata_manifest::outline::CONTROL_ARGUMENTS, suffix);
                 }
                 _ => return None,
             }
@@ -77,6 +79,21 @@ pub(crate) fn completions(request: &Request<'_>, offset: usize) -> Option<Comple
         }
     }
     Some(all)
+}
+
+/// Splits the reference that ends a text into its steps. Also returns the text before it.
+fn split_reference(text: &str) -> (&str, Vec<&str>) {
+    let is_in_reference = |c: char| c.is_alphanumeric() || "_-.".contains(c);
+    let mut lead = text.trim_end_matches(is_in_reference);
+    let mut steps: Vec<_> = text[lead.len()..].split('.').collect();
+    // After an index, the steps start with a dot.
+    while let ["", _, ..] = steps[..]
+        && let Some((indexed, _)) = lead.strip_suffix(']').and_then(|it| it.rsplit_once('['))
+    {
+        lead = indexed.trim_end_matches(is_in_reference);
+        steps.splice(..1, indexed[lead.len()..].split('.').chain([INDEX]));
+    }
+    (lead, steps)
 }
 
 /// `before` is the file up to the name that is being typed. Returns `None` in a comment or a string.
@@ -91,37 +108,39 @@ fn context(before: &str) -> Option<Context> {
     }
     // The last token is then the one that the name would be.
     let text = format!("{}x", &before[start..]);
-    let mut header = Vec::new();
-    let mut depth = 0_usize;
-    let mut is_block = false;
+    // For each open bracket, the header of its block if it opens one.
+    let mut open: Vec<Option<Vec<String>>> = Vec::new();
     let mut line = Vec::new();
     let mut end = 0;
     for token in lex(&text).into_iter().filter(|it| it.kind != Kind::EndOfFile) {
         let written = &text[end..token.end as usize];
         end = token.end as usize;
+        let opens_block = token.kind == Kind::LBrace
+            && open.last().is_none_or(Option::is_some)
+            && line.iter().all(|(kind, _)| *kind != Kind::Equal);
         match token.kind {
-            Kind::LBrace | Kind::LBracket | Kind::LParen if depth == 0 => {
-                is_block =
-                    token.kind == Kind::LBrace && line.iter().all(|(kind, _)| *kind != Kind::Equal);
+            Kind::LBrace if opens_block => {
                 let words =
                     line.iter().filter(|(kind, _)| matches!(kind, Kind::Ident | Kind::QuotedText));
-                header = words.map(|(_, word): &(Kind, &str)| (*word).to_owned()).collect();
-                depth = 1;
+                open.push(Some(words.map(|(_, word): &(Kind, &str)| (*word).to_owned()).collect()));
             }
-            Kind::LBrace | Kind::LBracket | Kind::LParen => depth += 1,
-            Kind::RBrace | Kind::RBracket | Kind::RParen => depth = depth.saturating_sub(1),
+            Kind::LBrace | Kind::LBracket | Kind::LParen => open.push(None),
+            Kind::RBrace | Kind::RBracket | Kind::RParen => drop(open.pop()),
             _ => {}
         }
-        if token.kind == Kind::Newline || token.kind == Kind::LBrace && depth == 1 && is_block {
+        if token.kind == Kind::Newline || opens_block {
             line.clear();
         } else if token.kind != Kind::Whitespace {
             line.push((token.kind, written));
         }
     }
     match line[..] {
-        [(Kind::Ident, _)] if depth == 0 => Some(Context::Name(Vec::new())),
-        [(Kind::Ident, _)] if depth == 1 && is_block => Some(Context::Name(header)),
-        [(_, "resource"), (Kind::QuoteOpen, _), _] if depth == 0 => Some(Context::ResourceType),
+        [(Kind::Ident, _)] if open.iter().all(Option::is_some) => {
+            Some(Context::Name(open.into_iter().flatten().flatten().collect()))
+        }
+        [(_, "resource"), (Kind::QuoteOpen, _), _] if open.is_empty() => {
+            Some(Context::ResourceType)
+        }
         [.., (Kind::Ident, _)] => Some(Context::Expression),
         _ => None,
     }
@@ -140,14 +159,8 @@ fn add_declared(all: &mut Completions, module: &Module, prefix: &str, suffix: &'
             Some((step, _)) => all.add(step, SymbolKind::Module, "", ""),
             None => {
                 let ty = declaration.value_of("type").filter(|_| prefix == "var.");
-                // The rest of a type may have defaults.
-                let ty = ty.and_then(|it| file.text_of(it).split(['{', '"']).next());
-                all.add(
-                    rest,
-                    declaration.kind(),
-                    ty.unwrap_or_default().trim_end_matches('('),
-                    suffix,
-                );
+                let ty = ty.map_or("", |it| shown_hcl_type(file.text_of(it)));
+                all.add(rest, declaration.kind(), ty, suffix);
             }
         }
     }
@@ -194,7 +207,7 @@ impl Modules<'_> {
             ["count"] => add_properties(all, ["index"]),
             ["path"] => add_properties(all, ["module", "root"]),
             ["terraform"] => add_properties(all, ["workspace"]),
-            ["module", call] => {
+            ["module", call] | ["module", call, INDEX] => {
                 if let Some(called) = self.called(module, call) {
                     add_declared(all, &called, "output.", "");
                 }
@@ -206,7 +219,7 @@ impl Modules<'_> {
                 add_properties(all, types.filter(|it| !["data", "ephemeral"].contains(it)));
             }
             ["resource", ty] => add_declared(all, module, &format!("{ty}."), ""),
-            ["resource", ty, _] if is_layered => {
+            ["resource", ty, _] | ["resource", ty, _, INDEX] if is_layered => {
                 add_properties(all, strata_apply::property_names(ty));
             }
             _ => {
@@ -218,8 +231,16 @@ impl Modules<'_> {
 }
 
 fn add_properties<'n>(all: &mut Completions, names: impl IntoIterator<Item = &'n str>) {
+    add_arguments(all, names, "");
+}
+
+fn add_arguments<'n>(
+    all: &mut Completions,
+    names: impl IntoIterator<Item = &'n str>,
+    suffix: &'static str,
+) {
     for name in names {
-        all.add(name, SymbolKind::Property, "", "");
+        all.add(name, SymbolKind::Property, "", suffix);
     }
 }
 
@@ -233,17 +254,26 @@ fn members(module: &Module, names: &[&str]) -> Option<Vec<String>> {
         _ => return None,
     };
     let tree = parse_expression(file.text_of(declaration.value_of(attribute)?));
-    let mut object = object_in(Expression::cast(tree.root().expressions().next()?)?)?;
+    let mut written = Expression::cast(tree.root().expressions().next()?)?;
     for name in &names[count..] {
-        object = object_in(object.items().find(|it| it.key_name() == Some(name))?.value()?)?;
+        written = match *name {
+            INDEX => element_in(written)?,
+            name => object_in(written)?.items().find(|it| it.key_name() == Some(name))?.value()?,
+        };
     }
-    Some(
-        object
-            .items()
-            .filter_map(strata_syntax::ast::ObjectItem::key_name)
-            .map(str::to_owned)
-            .collect(),
-    )
+    let items = object_in(written)?.items();
+    Some(items.filter_map(ObjectItem::key_name).map(str::to_owned).collect())
+}
+
+/// Returns the type of the elements of a map or a list.
+fn element_in(ty: Expression<'_>) -> Option<Expression<'_>> {
+    let Expression::Call(call) = ty else { return None };
+    let argument = call.arguments().next()?;
+    match &*call.name() {
+        "list" | "map" => Some(argument),
+        "optional" => element_in(argument),
+        _ => None,
+    }
 }
 
 fn object_in(expression: Expression<'_>) -> Option<Object<'_>> {

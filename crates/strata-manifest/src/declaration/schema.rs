@@ -8,6 +8,8 @@ use strata_eval::body::Attribute;
 use strata_syntax::schema::Schema;
 use strata_value::Value;
 
+use crate::outline::CONTROL_ARGUMENTS;
+
 pub(super) static FILE: LazyLock<Schema> = LazyLock::new(|| {
     Schema::new()
         .block("variable", ["name"])
@@ -43,7 +45,7 @@ pub(super) static RESOURCE: LazyLock<Schema> = LazyLock::new(|| {
 });
 
 pub(super) static CONTROL: LazyLock<Schema> =
-    LazyLock::new(|| Schema::new().optional("if").optional("unless"));
+    LazyLock::new(|| CONTROL_ARGUMENTS.into_iter().fold(Schema::new(), Schema::optional));
 
 pub(super) static CALL: LazyLock<Schema> = LazyLock::new(|| {
     Schema::new()

@@ -28,12 +28,25 @@ pub use warnings::Warnings;
 /// Lists the properties that a type has in a layered project.
 pub fn property_names(ty: &str) -> Vec<&'static str> {
     let Some(read) = schema::reader(ty) else { return Vec::new() };
+    known_names(ty, |p| {
+        p.value("notify");
+        p.value("subscribe");
+        read(p);
+        HealthCheck::read_all(p);
+    })
+}
+
+/// Lists the properties of a `health_check` block.
+#[doc(hidden)]
+pub fn health_check_names() -> Vec<&'static str> {
+    known_names("", |p| drop(HealthCheck::read(p)))
+}
+
+/// Lists the properties that some code asks for when it reads none.
+fn known_names(ty: &str, read: impl FnOnce(&mut Properties<'_>)) -> Vec<&'static str> {
     let (catalog, none) = (Catalog::default(), Map::default());
     let mut p = Properties::new(ty, "", &none, Span::NONE, Dialect::Bundle { catalog: &catalog });
-    p.value("notify");
-    p.value("subscribe");
     read(&mut p);
-    HealthCheck::read_all(&mut p);
     p.into_known()
 }
 

@@ -112,6 +112,43 @@ fn a_hover_has_the_value_for_each_host_or_stack() {
 }
 
 #[test]
+fn a_member_has_its_own_values() {
+    needs!("git");
+    let scratch = site("webstack");
+    let expected = scratch.run("strata lookup gateway.listen.port --hosts");
+    let mut editor = Editor::start(&scratch);
+    for (file, place) in [("main.hcl", "listen.po‸rt"), ("layers/stages/live.yaml", "po‸rt")] {
+        let hover = editor.hover(file, place);
+        assert!(hover.starts_with("```hcl\nvar.gateway.listen.port\n"), "{hover}");
+        for location in expected.split_whitespace().filter(|it| it.contains(".yaml:")) {
+            assert!(hover.contains(location), "{location}: {hover}");
+        }
+        assert!(hover.contains("\n443 "), "{hover}");
+        let variable = editor.places("definition", "main.hcl", "var.‸gateway");
+        assert_eq!(editor.places("definition", file, place), variable);
+    }
+}
+
+#[test]
+fn a_half_typed_local_leaves_the_others_a_value_or_a_reason() {
+    needs!("git");
+    let scratch = site("webstack");
+    let mut editor = Editor::start(&scratch);
+    let saved = editor.text("main.hcl");
+    for (typed, finding, expected) in [
+        ("var.", "2: syntax", "\"live\" "),
+        ("var.gate", "2: syntax", "(unknown while the configuration has an error)"),
+        ("var.gateway.lis", "2: failing-host", "all 4 hosts  main.hcl:2"),
+        ("jsonencod(1)", "2: failing-host", "all 4 hosts  main.hcl:2"),
+    ] {
+        editor.set("main.hcl", &saved.replacen('\n', &format!("\n  z = {typed}\n"), 1));
+        assert_eq!(editor.findings("main.hcl"), [finding], "{typed}");
+        let hover = editor.hover("main.hcl", "local.‸stage");
+        assert!(hover.contains(expected), "{typed}: {hover}");
+    }
+}
+
+#[test]
 fn completion_knows_what_may_stand_at_the_cursor() {
     needs!("git");
     let scratch = site("cluster");
@@ -123,6 +160,9 @@ fn completion_knows_what_may_stand_at_the_cursor() {
         ("locals {\n  a = jsonen‸\n}", "jsonencode"),
         ("resource \"serv‸\"", "service"),
         ("resource \"file\" \"a\" {\n  ow‸\n}", "owner"),
+        ("resource \"file\" \"a\" {\n  control {\n    ‸\n  }\n}", "if unless"),
+        ("resource \"file\" \"a\" {\n  health_check { tr‸", "tries try_sleep"),
+        ("resource \"file\" \"a\" {\n  control {}\n  ow‸\n}", "owner"),
         ("module \"a\" {\n  source = \"./web\"\n  gr‸\n}", "greeting"),
     ] {
         editor.set("new.hcl", &typed.replace('‸', ""));
@@ -130,6 +170,16 @@ fn completion_knows_what_may_stand_at_the_cursor() {
     }
     editor.set(LAYER, "gre");
     assert_eq!(editor.completions(LAYER, "gre‸"), ["greeting"]);
+
+    let scratch = site("webstack");
+    let mut editor = Editor::start(&scratch);
+    for (typed, expected) in [
+        ("locals {\n  a = var.shops[\"books\"].op‸\n}", "open"),
+        ("locals {\n  a = module.exporter[0].conf‸\n}", "config_path"),
+    ] {
+        editor.set("new.hcl", &typed.replace('‸', ""));
+        assert_eq!(editor.completions("new.hcl", typed), [expected], "{typed}");
+    }
 
     let scratch = site("stacks");
     let mut editor = Editor::start(&scratch);
