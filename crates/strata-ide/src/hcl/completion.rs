@@ -256,9 +256,9 @@ fn members(module: &Module, names: &[&str]) -> Option<Vec<String>> {
     let tree = parse_expression(file.text_of(declaration.value_of(attribute)?));
     let mut written = Expression::cast(tree.root().expressions().next()?)?;
     for name in &names[count..] {
-        written = match *name {
-            INDEX => element_in(written)?,
-            name => object_in(written)?.items().find(|it| it.key_name() == Some(name))?.value()?,
+        written = match object_in(written) {
+            Some(object) => object.items().find(|it| it.key_name() == Some(name))?.value()?,
+            None => element_in(written)?,
         };
     }
     let items = object_in(written)?.items();

@@ -175,6 +175,7 @@ fn completion_knows_what_may_stand_at_the_cursor() {
     let mut editor = Editor::start(&scratch);
     for (typed, expected) in [
         ("locals {\n  a = var.shops[\"books\"].op‸\n}", "open"),
+        ("locals {\n  a = var.shops.books.op‸\n}", "open"),
         ("locals {\n  a = module.exporter[0].conf‸\n}", "config_path"),
     ] {
         editor.set("new.hcl", &typed.replace('‸', ""));
