@@ -70,8 +70,11 @@ impl Workspace {
                 if is_layer {
                     fleet = self.with_variables_only(project, fleet);
                 }
-                let evaluates = !is_layer && fleet.hosts().len() <= MAX_EVALUATED_HOSTS;
-                let mut findings = fleet.lint(settings, evaluates).findings;
+                let mut findings = if is_layer || fleet.hosts().len() > MAX_EVALUATED_HOSTS {
+                    fleet.lint(settings, false).findings
+                } else {
+                    fleet.lint_without_values(settings).findings
+                };
                 // Without the rest of the configuration, every variable looks unused.
                 findings.retain(|it| !is_layer || it.code != Rule::UnusedKey.code());
                 findings

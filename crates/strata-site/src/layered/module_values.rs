@@ -14,7 +14,7 @@ use super::{LayeredFleet, of_hcl};
 use crate::hosts::by_columns;
 use crate::secrets::evaluated::goes_into;
 use crate::secrets::marks::hidden_if;
-use crate::secrets::{Names, content};
+use crate::secrets::{Names, content, secrets_of_providers};
 use crate::{Error, HostId, Location, Row, State, parallel};
 
 /// The most catalogs to evaluate for one question.
@@ -25,6 +25,8 @@ struct Evaluation {
     results: Vec<State>,
     /// All that the host conceals.
     secrets: Value,
+    /// The arguments of its resources. A result may be a copy of one with a name such as `password`.
+    arguments: Vec<Value>,
 }
 
 impl LayeredFleet {
@@ -49,7 +51,7 @@ impl LayeredFleet {
         let secrets = Value::list(secrets);
         let evaluated: Vec<_> = groups.iter().zip(&evaluations).collect();
         let states = parallel::map_deep(&evaluated, |(hosts, evaluation)| {
-            self.states_of(hosts[0], &evaluation.results, &secrets, names)
+            self.states_of(hosts[0], evaluation, &secrets, names)
         });
         let mut rows: Vec<Row> = Vec::new();
         for (hosts, states) in groups.iter().zip(states) {
@@ -82,12 +84,14 @@ impl LayeredFleet {
         address: &str,
     ) -> Evaluation {
         let mut secrets = Value::NULL;
+        let mut arguments = Vec::new();
         let results = if let Some(stacks) = self.stacks() {
             let facts = &self.hosts[host as usize];
             // A stack that does not load is not known to call the module.
             let all = stacks.evaluate(facts, |module, scope| {
                 let values = module.values_in(is_wanted, address, scope);
                 if !values.is_empty() {
+                    arguments = arguments_of(module, scope);
                     secrets = secrets_of(module, scope);
                 }
                 values
@@ -102,10 +106,15 @@ impl LayeredFleet {
             let compiled = match self.compile(host) {
                 Ok(compiled) => compiled,
                 Err(failure) => {
-                    return Evaluation { results: vec![self.state_of(&failure)], secrets };
+                    return Evaluation {
+                        results: vec![self.state_of(&failure)],
+                        secrets,
+                        arguments,
+                    };
                 }
             };
             secrets = Value::list(compiled.inspection.concealed());
+            arguments.extend(compiled.resources.iter().map(|it| Value::map(it.attributes.clone())));
             compiled
                 .inspection
                 .values_in(is_wanted, address)
@@ -114,7 +123,7 @@ impl LayeredFleet {
                 .map(State::Value)
                 .collect()
         };
-        Evaluation { results, secrets }
+        Evaluation { results, secrets, arguments }
     }
 
     /// Keeps only the code and the location of the error, because its message may quote any input.
@@ -131,21 +140,35 @@ impl LayeredFleet {
     fn states_of(
         &self,
         host: HostId,
-        results: &[State],
+        evaluation: &Evaluation,
         secrets: &Value,
         names: &Names,
     ) -> Vec<State> {
         let variables = self.result(host).iter().flatten();
         let mut inputs: Vec<_> = variables.map(|it| (it.key, it.value.clone())).collect();
-        inputs.push((Key::new(""), hidden_if(true, secrets)));
+        let mut hidden = vec![secrets.clone()];
+        hidden.extend(names.passwords_in(&evaluation.arguments).iter().map(|it| Value::text(it)));
+        inputs.push((Key::new(""), hidden_if(true, &Value::list(hidden))));
         let inputs = Map::from_iter(inputs);
         let marked = |value: &Value| {
             let value = names.without_texts_of(&inputs, &content::mark(&of_hcl(value)));
             let is_secret = self.has_unmarked_secrets(host) || goes_into(&value, secrets);
             hidden_if(is_secret, &value)
         };
-        results.iter().map(|state| state.map(marked)).collect()
+        evaluation.results.iter().map(|state| state.map(marked)).collect()
     }
+}
+
+/// Also lists those that only a provider knows to be secrets, with a mark.
+fn arguments_of(module: &mut Module, scope: &Scope<'_>) -> Vec<Value> {
+    let mut all = Vec::new();
+    for item in module.items(scope) {
+        let Ok(value) = item.value else { continue };
+        let of_providers = secrets_of_providers(&item.address, &value);
+        all.extend(of_providers.into_iter().map(|it| hidden_if(true, it)));
+        all.push(value);
+    }
+    all
 }
 
 fn secrets_of(module: &mut Module, scope: &Scope<'_>) -> Value {

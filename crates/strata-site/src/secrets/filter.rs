@@ -1,5 +1,6 @@
 //! Hides more values in a finished diff, by their place or by their text.
 
+use std::borrow::Cow;
 use std::cell::LazyCell;
 use std::sync::Arc;
 
@@ -8,7 +9,7 @@ use strata_value::{Entry, Key, Map, Value};
 
 use super::marks::{hidden_if, redacted};
 use super::names::naming_entries;
-use super::texts::{TextSearch, text_of};
+use super::texts::{TextSearch, is_distinctive, text_of};
 use super::{Names, SecretInputs, content, is_suspect_path, lines};
 use crate::diff::{self, Diff, Edit, Excerpt, MissingInput};
 use crate::records::SENSITIVE;
@@ -41,7 +42,24 @@ impl Names {
         let filter = Filter { names: Some(self), ..Filter::default() };
         let mut place = filter.root(key);
         place.is_secret |= row.locations.iter().any(|it| is_suspect_path(&it.file));
-        filter.hidden_state(&place, &row.state, &TextSearch::new(&HashSet::new()))
+        // Another part of the value may repeat its password.
+        let mut texts = Vec::new();
+        if let Some(value) = row.state.value() {
+            filter.collect(&place, value, &mut texts);
+        }
+        let texts = texts.into_iter().filter(|text| is_distinctive(text)).collect();
+        filter.hidden_state(&place, &row.state, &TextSearch::new(&texts))
+    }
+
+    /// Lists the distinctive strings that some values have under a secret name.
+    pub(crate) fn passwords_in(&self, values: &[Value]) -> Vec<String> {
+        let filter = Filter { names: Some(self), ..Filter::default() };
+        let mut texts = Vec::new();
+        for value in values {
+            filter.collect(&filter.root(""), value, &mut texts);
+        }
+        texts.retain(|text| is_distinctive(text));
+        texts
     }
 
     /// Hides the parts of a computed value that have a secret text of some inputs.
@@ -102,8 +120,8 @@ impl Filter<'_> {
                 self.collect(&self.of_entry(place, map, entry), &entry.value, texts);
             }
         } else if let Some(list) = value.as_seq() {
-            for member in list {
-                self.collect(place, member, texts);
+            for (place, member) in self.of_members(place, list) {
+                self.collect(&place, member, texts);
             }
         } else if place.is_secret {
             texts.extend(text_of(value));
@@ -173,7 +191,9 @@ impl Filter<'_> {
             }));
         }
         if let Some(list) = value.as_seq() {
-            let members = list.iter().map(|member| self.hidden_value(place, member, search));
+            let members = self
+                .of_members(place, list)
+                .map(|(place, it)| self.hidden_value(&place, it, search));
             return Value::list(members.collect::<Vec<_>>());
         }
         // A switch such as `manage_password: true` is not a secret.
@@ -221,6 +241,22 @@ impl Filter<'_> {
             place.is_secret |= name.is_some_and(|name| self.below(above, name).is_secret);
         }
         place
+    }
+
+    /// In `[--password, orchid]`, a member goes by the option before it.
+    fn of_members<'a>(
+        &'a self,
+        place: &'a Place,
+        list: &'a [Value],
+    ) -> impl Iterator<Item = (Cow<'a, Place>, &'a Value)> {
+        list.iter().enumerate().map(move |(at, member)| {
+            let before = list[..at].last().and_then(Value::as_str).unwrap_or_default();
+            if self.names.is_some_and(|it| it.is_secret_option(before)) {
+                (Cow::Owned(Place { is_secret: true, ..place.clone() }), member)
+            } else {
+                (Cow::Borrowed(place), member)
+            }
+        })
     }
 
     pub(super) fn place_of(&self, edit: &Edit) -> Place {

@@ -85,6 +85,12 @@ impl Names {
         if is_secret { Some(true) } else { None }
     }
 
+    /// Whether a word is an option such as `--password`, so that the next one is a secret.
+    #[doc(hidden)]
+    pub fn is_secret_option(&self, word: &str) -> bool {
+        word.starts_with("--") && word.chars().all(is_in_name) && self.is_secret(word)
+    }
+
     /// Whether a text ends where the value of a secret name would start, as `DB_PASSWORD="`, `token: ` and `--secret ` do.
     #[doc(hidden)]
     pub fn awaits_secret(&self, text: &str) -> bool {
@@ -96,7 +102,11 @@ impl Names {
         let before_sign = bare.strip_suffix(signs).map(|it| it.trim_end_matches(PADDING));
         let name =
             before_sign.unwrap_or(bare).rsplit(|c| !is_in_name(c)).next().unwrap_or_default();
-        (before_sign.is_some() || is_padded && name.starts_with("--")) && self.is_secret(name)
+        if before_sign.is_some() {
+            self.is_secret(name)
+        } else {
+            is_padded && self.is_secret_option(name)
+        }
     }
 
     /// Whether a text assigns to a secret name, as in `DB_PASSWORD=orchid`, `"token": "tulip"` or `--secret rose`.

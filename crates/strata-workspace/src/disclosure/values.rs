@@ -7,7 +7,7 @@ use strata_puppet::follow::Share;
 use strata_site::records::{MAY_BE_SECRET, SENSITIVE};
 use strata_site::secrets::Names;
 use strata_site::{AnyFleet, Row, State};
-use strata_value::Value;
+use strata_value::{Key, Value};
 
 use super::Disclosure;
 
@@ -75,6 +75,24 @@ impl ShownValues {
     pub(super) fn has_secret(&self) -> bool {
         let Self::Rows(shown) = self else { return false };
         shown.rows.iter().filter_map(|row| row.state.value()).any(Value::contains_marks)
+    }
+
+    /// Whether it hides all of the member at a path, for any host.
+    pub(super) fn hides_member(&self, steps: &[&str]) -> bool {
+        let Self::Rows(shown) = self else { return false };
+        let hides = |mut value: &Value| {
+            for step in steps {
+                if !value.marks().is_empty() {
+                    break;
+                }
+                let Some(member) = value.as_map().and_then(|it| it.get(Key::new(step))) else {
+                    return false;
+                };
+                value = member;
+            }
+            !value.marks().is_empty()
+        };
+        shown.rows.iter().filter_map(|row| row.state.value()).any(hides)
     }
 }
 

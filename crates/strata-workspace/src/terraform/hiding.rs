@@ -8,7 +8,7 @@ use std::convert::Infallible;
 use base64ct::{Base64, Encoding as _};
 use strata_site::State;
 use strata_site::diff::{Diff, Edit};
-use strata_site::secrets::PublishingFilter;
+use strata_site::secrets::{PublishingFilter, secrets_of_providers};
 use strata_value::{Key, Map, Marks, Path, Value};
 
 use super::plan::Side;
@@ -31,8 +31,7 @@ pub(super) fn hide(diff: &mut Diff, sides: &[Side; 2], settings: &Settings) {
                 if item.address.starts_with("var.") {
                     add(&item.address, in_base64(value));
                 }
-                let steps: Vec<_> = item.address.split('.').collect();
-                for secret in secrets_of_providers(&steps, value) {
+                for secret in secrets_of_providers(&item.address, value) {
                     add("sensitive", secret.clone().marked(Marks::SENSITIVE));
                 }
             }
@@ -64,42 +63,6 @@ fn in_base64(value: &Value) -> Value {
         Ok(leaf.as_str().map(|text| Value::text(&Base64::encode_string(text.as_bytes()))))
     });
     encoded
-}
-
-/// Whether common providers take an argument as a secret, although it has a name such as `value`.
-///
-/// `above` has the type of the resource and of the blocks around the argument. `string_of` returns another argument beside it.
-pub(crate) fn is_secret_of_provider<T: AsRef<str>>(
-    above: &[&str],
-    name: &str,
-    string_of: impl Fn(&str) -> Option<T>,
-) -> bool {
-    let has = |other: &str, value: &str| string_of(other).is_some_and(|it| it.as_ref() == value);
-    match name {
-        "value" => above.contains(&"set_sensitive") || has("type", "SecureString"),
-        "data" | "binary_data" | "stringData" => {
-            above.iter().any(|it| matches!(*it, "kubernetes_secret" | "kubernetes_secret_v1"))
-                || has("kind", "Secret")
-        }
-        _ => false,
-    }
-}
-
-/// Lists those arguments of a block, and of the blocks and maps in it.
-fn secrets_of_providers<'v>(above: &[&str], block: &'v Value) -> Vec<&'v Value> {
-    let Some(arguments) = block.as_map() else { return Vec::new() };
-    let string_of = |name: &str| arguments.get(Key::new(name))?.as_str();
-    let mut secrets = Vec::new();
-    for argument in arguments {
-        let name = argument.key.as_str().unwrap_or_default();
-        if is_secret_of_provider(above, name, string_of) {
-            secrets.push(&argument.value);
-        }
-        for inner in argument.value.as_seq().into_iter().flatten().chain([&argument.value]) {
-            secrets.extend(secrets_of_providers(&[name], inner));
-        }
-    }
-    secrets
 }
 
 fn edits(diff: &mut Diff) -> impl Iterator<Item = &mut Edit> {

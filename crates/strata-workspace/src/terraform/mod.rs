@@ -30,7 +30,6 @@ use strata_value::Map;
 use crate::{Options, Settings, Sides, Workspace, input};
 use account::Account;
 use compare::{Comparer, Found};
-pub(crate) use hiding::is_secret_of_provider;
 use plan::{Recipe, Side};
 pub(crate) use revisions::Chosen;
 pub use revisions::StacksComparison;

@@ -741,6 +741,54 @@ fn that_a_diff_of_terraform_hides_by_its_place() {
 }
 
 #[test]
+fn that_a_local_copies_from_a_password() {
+    needs!("git");
+    for sink in [
+        "password = var.plain",
+        "set_sensitive { value = var.plain }",
+        r#"args = ["--token", var.plain]"#,
+    ] {
+        let scratch = site("stacks");
+        scratch.run(&format!(
+            r#"cd shop
+            echo 'plain = "{SECRET}-Live"' >>env/live.tfvars
+            cat >new.tf <<'END'
+variable "plain" {{}}
+resource "a_b" "c" {{
+  {sink}
+}}
+locals {{ login = "app/${{var.plain}}" }}
+END"#
+        ));
+        let mut editor = Editor::start(&scratch);
+        assert_hidden(
+            &(editor.hover("shop/new.tf", "log‸in") + &editor.hover("shop/new.tf", "var.pla‸in")),
+        );
+    }
+}
+
+#[test]
+fn that_an_error_of_evaluation_would_quote() {
+    needs!("git");
+    for slip in ["1 + var.db_password", "file(var.db_password)", "var.db_password.hash"] {
+        let scratch = site("cluster");
+        scratch.run(&format!(
+            r#"echo 'db_password: {SECRET}-Live' >>layers/common.yaml
+            cat >new.hcl <<'END'
+variable "db_password" {{ type = string }}
+locals {{ a = {slip} }}
+END"#
+        ));
+        let of_lint = scratch.run("strata lint --catalogs 2>&1 || true");
+        assert!(of_lint.contains("failing-host") && !of_lint.contains(SECRET), "{of_lint}");
+        let mut editor = Editor::start(&scratch);
+        assert_eq!(editor.findings("new.hcl"), ["2: failing-host"]);
+        let output = sweep(editor, &["new.hcl"]);
+        assert!(output.contains("(may be a secret)") && !output.contains(SECRET), "{slip}");
+    }
+}
+
+#[test]
 fn that_is_a_member_of_a_variable() {
     needs!("git");
     let scratch = site("stacks");
@@ -750,12 +798,17 @@ fn that_is_a_member_of_a_variable() {
 named = {{ host = "Some-Host", token = {{ a = "{SECRET}-a" }}, env = {{ name = "TOKEN", value = "{SECRET}-b" }} }}
 marked = {{ a = "{SECRET}-c" }}
 used = {{ a = "{SECRET}-d" }}
+passed = {{ number = 48151623 }}
+copied = {{ password = "{SECRET}-e", line = "dump -p {SECRET}-e", args = ["--token", "{SECRET}-f"] }}
 END
+        printf 'variable "passed" {{}}\nvariable "copied" {{}}\n' >>variables.tf
+        printf 'locals {{\n  b = var.passed.number\n  c = [sensitive(local.b), var.copied.line, var.copied.args]\n}}\n' >more.tf
         printf 'variable "named" {{}}\nvariable "used" {{}}\nvariable "marked" {{ sensitive = true }}\n' >>variables.tf
         echo 'locals {{ a = [var.named.host, var.named.token.a, var.named.env.value, var.marked.a, sensitive(var.used.a)] }}' >new.tf"#
     ));
-    let output = sweep(Editor::start(&scratch), &["shop/new.tf"]);
+    let output = sweep(Editor::start(&scratch), &["shop/new.tf", "shop/more.tf"]);
     assert_hidden(&output);
+    assert!(!output.contains("48151623"));
     assert!(output.contains("var.named.host") && output.contains("Some-Host"));
 }
 

@@ -11,7 +11,7 @@ use super::adopt;
 use crate::hosts::{affected, by_columns};
 use crate::layered::{Form, LayeredFleet};
 use crate::lint::{Report, Rule, location};
-use crate::secrets::content;
+use crate::secrets::{Names, content};
 use crate::{HostId, parallel};
 
 /// The checks of the engines that publish and apply resources. Those do I/O, so the caller provides them.
@@ -33,6 +33,8 @@ pub trait RunCheck: Sync {
 pub(super) enum Depth<'c> {
     Values,
     Catalogs,
+    /// The same, but its errors quote no value. A host that fails cannot tell which values its code makes secret.
+    CatalogsWithoutValues,
     Run(&'c dyn RunCheck),
 }
 
@@ -51,7 +53,7 @@ impl LayeredFleet {
         }
         let evaluates = match depth {
             Depth::Values => false,
-            Depth::Catalogs => self.has_catalogs(),
+            Depth::Catalogs | Depth::CatalogsWithoutValues => self.has_catalogs(),
             Depth::Run(_) => self.has_catalogs() || self.has_ccm_resources(),
         };
         report.catalogs = evaluates.then_some(self.hosts.len());
@@ -89,7 +91,8 @@ impl LayeredFleet {
             (Err(errors), ..) => {
                 messages.findings.extend(errors.iter().map(|error| (adopt(error.clone()), hosts)));
             }
-            (_, Form::Manifest { configuration, .. }, Depth::Catalogs | Depth::Run(_)) => {
+            (_, _, Depth::Values) => {}
+            (_, Form::Manifest { configuration, .. }, _) => {
                 self.check_catalog(hosts, configuration, depth, &mut messages);
             }
             // No two hosts of a document share their values.
@@ -100,6 +103,12 @@ impl LayeredFleet {
             _ => {}
         }
         messages
+    }
+
+    /// Lists the strings that a host has under a name such as `password`.
+    fn passwords_of(&self, host: HostId) -> Vec<String> {
+        let values: Vec<_> = self.result(host).iter().cloned().map(Value::map).collect();
+        Names::default().passwords_in(&values)
     }
 
     fn check_catalog<'h>(
@@ -117,8 +126,16 @@ impl LayeredFleet {
                 return;
             }
             Err(failure) => {
-                let finding = |error| (Rule::FailingHost.adopt(error), hosts);
-                messages.findings.extend(failure.diagnostics.into_iter().map(finding));
+                let passwords = self.passwords_of(hosts[0]);
+                for mut error in failure.diagnostics {
+                    let has_password = |text: &str| passwords.iter().any(|it| text.contains(it));
+                    if matches!(depth, Depth::CatalogsWithoutValues)
+                        || texts_of(&error).any(has_password)
+                    {
+                        error = without_values(error);
+                    }
+                    messages.findings.push((Rule::FailingHost.adopt(error), hosts));
+                }
                 return;
             }
         };
@@ -165,9 +182,27 @@ impl<'h> HostMessages<'h> {
 
 /// The engines hide marked values, but not a string that is a secret by its content.
 fn quotes_secret(found: &Diagnostic) -> bool {
+    texts_of(found).any(|text| content::mark(&Value::text(text)).contains_marks())
+}
+
+fn texts_of(found: &Diagnostic) -> impl Iterator<Item = &str> {
     let texts =
         [&found.message].into_iter().chain(&found.path).chain(&found.notes).chain(&found.hint);
     let labels = found.primary.iter().chain(&found.labels).map(|label| &*label.message);
-    let mut all = texts.map(String::as_str).chain(labels);
-    all.any(|text| content::mark(&Value::text(text)).contains_marks())
+    texts.map(String::as_str).chain(labels)
+}
+
+/// Keeps the code and the location of an error of evaluation. The message stays too if it only quotes a name.
+fn without_values(error: Diagnostic) -> Diagnostic {
+    let at = location(&error);
+    if matches!(error.code, "hcl-unsupported-attribute" | "hcl-unknown-function") {
+        return Diagnostic {
+            hint: error.hint,
+            ..Diagnostic::error(error.code, error.message).at(at, "")
+        };
+    }
+    Diagnostic::error(error.code, format!("the evaluation fails with `{}`", error.code))
+        .at(at, "")
+        .note("the reason is not shown, because it may quote a secret")
+        .hint("run `strata validate` to see it")
 }

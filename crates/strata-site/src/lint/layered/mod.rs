@@ -28,6 +28,12 @@ impl LayeredFleet {
         self.lint_to(settings, Depth::Run(check))
     }
 
+    /// Like [`Self::lint`] with catalogs, but their errors quote no value.
+    #[doc(hidden)]
+    pub fn lint_without_values(&self, settings: &Settings) -> Report {
+        self.lint_to(settings, Depth::CatalogsWithoutValues)
+    }
+
     fn lint_to(&self, settings: &Settings, depth: Depth<'_>) -> Report {
         let mut report = Report::default();
         let mut findings = self.errors_of_hosts(depth, &mut report);

@@ -52,7 +52,8 @@ impl Disclosure<'_> {
             ShownValues::Rows(shown) => shown.hidden_share(),
             ShownValues::InvalidCode | ShownValues::TooManyHosts => Share::Part,
         };
-        let values = self.values_of_member(directory, name, members, concealment).unwrap_or(whole);
+        let values =
+            self.values_of_member(&whole, directory, name, members, concealment).unwrap_or(whole);
         if !self.is_open(file) {
             concealment.possibly = concealment.possibly.max(hidden);
         }
@@ -120,18 +121,22 @@ impl Disclosure<'_> {
         self.judge(name, shown, concealment)
     }
 
-    /// Only the variables of a root module can be looked up in parts.
+    /// Only the variables of a root module can be looked up in parts. A member is hidden wherever it is in the `whole`.
     fn values_of_member(
         &self,
+        whole: &ShownValues,
         directory: &str,
         name: &str,
         members: &[&str],
-        concealment: Concealment,
+        mut concealment: Concealment,
     ) -> Option<ShownValues> {
         let workspace = self.project().filter(|_| !members.is_empty())?;
         let fleet = workspace.fleet_of_root(directory)?;
         let shown =
             ShownRows::of_member(&fleet, name, members, workspace.settings().secret_names())?;
+        if whole.hides_member(members) {
+            concealment.possibly = Share::Whole;
+        }
         Some(self.judge_input(name, shown, concealment))
     }
 

@@ -11,12 +11,10 @@
 use std::borrow::Cow;
 
 use strata_eval::static_analysis::{list, map};
-use strata_site::secrets::Names;
+use strata_site::secrets::{Names, is_secret_of_provider};
 use strata_syntax::ast;
 use strata_syntax::schema::Expression;
 use strata_value::secret_content::url_passwords;
-
-use crate::terraform::is_secret_of_provider;
 
 /// Functions whose results have whole arguments. Others, such as `format`, may also join the name of a secret.
 const PASSING: [&str; 7] =
@@ -59,6 +57,11 @@ impl<'n, 't> Suspects<'n, 't> {
         if let Ok(pairs) = map(expression) {
             let entries = pairs.iter().map(|it| (it.key.text().unwrap_or_default(), it.value));
             return self.search_entries(&entries.collect::<Vec<_>>());
+        }
+        for pair in list(expression).unwrap_or_default().windows(2) {
+            if string(pair[0]).is_some_and(|it| self.names.is_secret_option(&it)) {
+                self.add(pair[1]);
+            }
         }
         match expression {
             Expression::Native(native) => self.search_below(native.node()),

@@ -257,10 +257,13 @@ impl Reader<'_> {
         if !code.contains(&self.name.address) {
             return None;
         }
-        if code == self.name.spelling() {
-            return Some(Share::Whole);
-        }
-        variables(expression).iter().any(|it| self.is_read_by(it)).then_some(Share::Part)
+        let position = variables(expression).iter().position(|it| self.is_read_by(it))?;
+        // A member or an element counts as the whole.
+        Some(if position == 0 && selects_from_first(expression) {
+            Share::Whole
+        } else {
+            Share::Part
+        })
     }
 
     /// Whether an expression has a call of `sensitive` whose argument reads the name.
