@@ -704,6 +704,7 @@ fn that_a_diff_of_terraform_hides_by_its_place() {
         ("aws_ssm_parameter", "type = \"SecureString\"\n value = var.plain", false),
         ("kubernetes_secret", "data = { a = var.plain, b = a_b.c.id }", false),
         ("helm_release", "set_sensitive {\n name = var.other\n value = var.plain\n}", false),
+        ("helm_release", "set set_sensitive {\n value = var.plain\n}", false),
         ("helm_release", "set_sensitive = [{ name = var.other, value = var.plain }]", false),
         (
             "kubernetes_manifest",

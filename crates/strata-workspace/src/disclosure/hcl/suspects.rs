@@ -26,7 +26,7 @@ type Entry<'t> = (Cow<'t, str>, Expression<'t>);
 /// The suspects of one file. The parsers limit its nesting, and so the recursion here.
 pub(super) struct Suspects<'n, 't> {
     names: &'n Names,
-    /// The types of the blocks, and the names of the entries, around the current place.
+    /// The types and the labels of the blocks, and the names of the entries, around the current place.
     above: Vec<Cow<'t, str>>,
     pub found: Vec<Expression<'t>>,
 }
@@ -43,12 +43,12 @@ impl<'n, 't> Suspects<'n, 't> {
         self.search_entries(&body.attributes().filter_map(entry).collect::<Vec<_>>());
         for block in body.blocks() {
             let Some(inner) = block.body() else { continue };
-            self.above.push(match (block.block_type(), block.labels().next()) {
-                ("resource" | "dynamic", Some(label)) => label.value(),
-                (block_type, _) => block_type.into(),
-            });
+            let depth = self.above.len();
+            // A word that is typed in front of a block turns its type into a label.
+            self.above.push(block.block_type().into());
+            self.above.extend(block.labels().map(ast::Label::value));
             self.search_body(inner);
-            self.above.pop();
+            self.above.truncate(depth);
         }
     }
 
