@@ -70,10 +70,10 @@ impl Workspace {
                 if is_layer {
                     fleet = self.with_variables_only(project, fleet);
                 }
-                let mut findings = if is_layer || fleet.hosts().len() > MAX_EVALUATED_HOSTS {
+                let mut findings = if is_layer || !matches!(project, Project::Manifest { .. }) {
                     fleet.lint(settings, false).findings
                 } else {
-                    fleet.lint_without_values(settings).findings
+                    self.findings_with_catalogs(&fleet, &identity)
                 };
                 // Without the rest of the configuration, every variable looks unused.
                 findings.retain(|it| !is_layer || it.code != Rule::UnusedKey.code());
@@ -187,6 +187,27 @@ impl Workspace {
         let mut findings = site.lint(settings).findings;
         findings.retain(|finding| self.is_in(finding, identity));
         Ok(findings)
+    }
+
+    /// Adds a note at the top of the file if it leaves out any evaluation.
+    fn findings_with_catalogs(&self, fleet: &LayeredFleet, identity: &str) -> Vec<Diagnostic> {
+        let is_too_large = fleet.hosts().len() > MAX_EVALUATED_HOSTS;
+        let mut report = if is_too_large {
+            fleet.lint(&self.settings.lint, false)
+        } else {
+            fleet.lint_without_values(&self.settings.lint)
+        };
+        let reason = if is_too_large {
+            format!("an editor evaluates at most {MAX_EVALUATED_HOSTS} hosts")
+        } else if !report.notices.is_empty() {
+            "the evaluation depends on an encrypted value".to_owned()
+        } else {
+            return report.findings;
+        };
+        let top = self.sources().add_private(identity, "".into()).span(0..0);
+        let note = Diagnostic::info(Rule::FailingHost.code(), "this file is not fully checked");
+        report.findings.push(note.at(top, "").note(reason).hint("run `strata validate`"));
+        report.findings
     }
 
     fn findings_in_module(&self, repository: &Repository, identity: &str) -> Vec<Diagnostic> {

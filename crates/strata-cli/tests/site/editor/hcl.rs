@@ -149,6 +149,17 @@ fn a_half_typed_local_leaves_the_others_a_value_or_a_reason() {
 }
 
 #[test]
+fn a_fleet_that_is_too_large_to_evaluate_gets_a_note() {
+    needs!("git");
+    let scratch = site("cluster");
+    assert!(Editor::start(&scratch).findings("main.hcl").is_empty());
+    scratch.run(
+        "cd facts; first=$(ls | tail -n 1); for n in $(seq 200); do cp $first more$n-$first; done",
+    );
+    assert_eq!(Editor::start(&scratch).findings("main.hcl"), ["1: failing-host"]);
+}
+
+#[test]
 fn completion_knows_what_may_stand_at_the_cursor() {
     needs!("git");
     let scratch = site("cluster");
