@@ -106,10 +106,10 @@ impl Workspace {
         Ok(self.with_variables_only(project, fleet))
     }
 
-    /// Whether the last [fleet](Self::fleet_around) of a layered project has only its variables.
+    /// Whether the [fleet](Self::fleet_around) of a layered project has only its variables.
     pub(crate) fn has_invalid_configuration(&self) -> bool {
-        matches!(self.project(), Some(Project::Manifest { .. }))
-            && self.layered.get().is_some_and(|it| it.errors().is_some())
+        let Some(project @ Project::Manifest { .. }) = self.project() else { return false };
+        self.all_hosts_of(project).is_ok_and(|it| it.errors().is_some())
     }
 
     /// Returns the hosts or the stacks whose root module is a [real] directory, if it is one.
@@ -238,6 +238,10 @@ impl Workspace {
             }
             return Ok(Arc::new(LayeredFleet::new(project, &self.reading(), &hosts)));
         }
+        self.all_hosts_of(project)
+    }
+
+    fn all_hosts_of(&self, project: &Project) -> Result<Arc<LayeredFleet>, Diagnostics> {
         let hosts = &self.hosts()?.all;
         let read = || Arc::new(LayeredFleet::new(project, &self.reading(), hosts));
         Ok(Arc::clone(self.layered.get_or_init(read)))

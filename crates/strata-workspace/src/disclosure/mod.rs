@@ -56,7 +56,6 @@ impl<'w> Disclosure<'w> {
             || self.workspace.is_some_and(|it| it.files().identity(path) == self.open_file)
     }
 
-    /// Ask for the fleet first.
     fn data_state(&self) -> DataState {
         let is_invalid = self.workspace.is_some_and(Workspace::has_invalid_configuration);
         if self.set_aside.is_empty() && !is_invalid { DataState::Whole } else { DataState::Partial }

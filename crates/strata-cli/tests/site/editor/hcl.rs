@@ -4,6 +4,7 @@ use strata_testing::needs;
 
 use super::client::{Editor, strings};
 use super::site;
+use crate::Scratch;
 
 const LAYER: &str = "layers/common.yaml";
 const LIVE: &str = "shop/env/live.tfvars";
@@ -155,6 +156,34 @@ fn a_fleet_that_is_too_large_to_evaluate_gets_a_note() {
     assert!(Editor::start(&scratch).findings("main.hcl").is_empty());
     scratch.run(
         "cd facts; first=$(ls | tail -n 1); for n in $(seq 200); do cp $first more$n-$first; done",
+    );
+    assert_eq!(Editor::start(&scratch).findings("main.hcl"), ["1: failing-host"]);
+}
+
+#[test]
+fn a_host_that_needs_a_key_gets_a_note() {
+    needs!("git");
+    let scratch = Scratch::new();
+    scratch.run(
+        r#"rm -r ./*; mkdir facts; echo '{}' >facts/web1.json
+        printf '[site]\ndata-hierarchy = "hierarchy.yaml"\nfacts = "facts"\n' >strata.toml
+        echo 'layers: [{path: secret.yaml, decrypt: sops}]' >hierarchy.yaml
+        cat >secret.yaml <<'END'
+token: ENC[AES256_GCM,data:dGVzdA==,type:str]
+sops: {lastmodified: '2026-01-01T00:00:00Z', version: 3.10.2}
+END
+        cat >main.hcl <<'END'
+variable "token" { type = string }
+resource "file" "token" {
+  path    = "/etc/token"
+  content = var.token
+}
+END
+        commit"#,
+    );
+    assert_eq!(Editor::start(&scratch).findings("main.hcl"), [""; 0]);
+    scratch.run(
+        r#"sed -i 's/content = var.token/count = nonsensitive(var.token != "") ? 1 : 0/' main.hcl"#,
     );
     assert_eq!(Editor::start(&scratch).findings("main.hcl"), ["1: failing-host"]);
 }
