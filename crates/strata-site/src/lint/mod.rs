@@ -60,6 +60,8 @@ pub struct Settings {
     pub has_all_environments: bool,
     /// Whether a sparse checkout leaves out files of the site. If so, only duplicate keys get fixes.
     pub is_sparse: bool,
+    /// No finding quotes a value that has one of these names.
+    pub secret_names: crate::secrets::Names,
 }
 
 /// The result of [`Site::lint`]. Locations refer to [`Site::sources`].

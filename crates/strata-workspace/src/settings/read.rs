@@ -56,6 +56,7 @@ pub(super) fn read(file: &SourceFile, directory: &Path) -> Result<Settings, Diag
         return Err(reader.errors);
     }
     reader.lint.directory = directory.slashed().into_owned();
+    reader.lint.secret_names = site.secret_names.clone();
     Ok(Settings { lint: reader.lint, lint_errors: reader.lint_errors, ..site })
 }
 

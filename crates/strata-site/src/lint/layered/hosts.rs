@@ -47,7 +47,12 @@ struct HostMessages<'h> {
 
 impl LayeredFleet {
     /// Reports each error once, with the hosts that it affects.
-    pub(super) fn errors_of_hosts(&self, depth: Depth<'_>, report: &mut Report) -> Vec<Diagnostic> {
+    pub(super) fn errors_of_hosts(
+        &self,
+        depth: Depth<'_>,
+        names: &Names,
+        report: &mut Report,
+    ) -> Vec<Diagnostic> {
         if let Some(errors) = self.errors() {
             return errors.iter().cloned().map(adopt).collect();
         }
@@ -61,7 +66,7 @@ impl LayeredFleet {
         let groups = by_columns(&self.all_hosts(), [column]);
 
         let mut all: BTreeMap<_, (Diagnostic, Vec<HostId>)> = BTreeMap::new();
-        for messages in parallel::map_deep(&groups, |hosts| self.messages_of(hosts, depth)) {
+        for messages in parallel::map_deep(&groups, |hosts| self.messages_of(hosts, depth, names)) {
             for notice in messages.notices {
                 report.notices.push_once(notice);
             }
@@ -85,7 +90,12 @@ impl LayeredFleet {
     }
 
     /// The hosts have the same values and, if `depth` asks for it, the same catalog.
-    fn messages_of<'h>(&self, hosts: &'h [HostId], depth: Depth<'_>) -> HostMessages<'h> {
+    fn messages_of<'h>(
+        &self,
+        hosts: &'h [HostId],
+        depth: Depth<'_>,
+        names: &Names,
+    ) -> HostMessages<'h> {
         let mut messages = HostMessages::default();
         match (self.result(hosts[0]), &self.table.form, depth) {
             (Err(errors), ..) => {
@@ -93,7 +103,7 @@ impl LayeredFleet {
             }
             (_, _, Depth::Values) => {}
             (_, Form::Manifest { configuration, .. }, _) => {
-                self.check_catalog(hosts, configuration, depth, &mut messages);
+                self.check_catalog(hosts, configuration, depth, names, &mut messages);
             }
             // No two hosts of a document share their values.
             (_, Form::Document { file, resources: Some(_), .. }, Depth::Run(check)) => {
@@ -105,17 +115,12 @@ impl LayeredFleet {
         messages
     }
 
-    /// Lists the strings that a host has under a name such as `password`.
-    fn passwords_of(&self, host: HostId) -> Vec<String> {
-        let values: Vec<_> = self.result(host).iter().cloned().map(Value::map).collect();
-        Names::default().passwords_in(&values)
-    }
-
     fn check_catalog<'h>(
         &self,
         hosts: &'h [HostId],
         configuration: &Configuration,
         depth: Depth<'_>,
+        names: &Names,
         messages: &mut HostMessages<'h>,
     ) {
         let compiled = match self.compile(hosts[0]) {
@@ -126,7 +131,9 @@ impl LayeredFleet {
                 return;
             }
             Err(failure) => {
-                let passwords = self.passwords_of(hosts[0]);
+                let values: Vec<_> =
+                    self.result(hosts[0]).iter().cloned().map(Value::map).collect();
+                let passwords = names.passwords_in(&values);
                 for mut error in failure.diagnostics {
                     let has_password = |text: &str| passwords.iter().any(|it| text.contains(it));
                     if matches!(depth, Depth::CatalogsWithoutValues)

@@ -36,7 +36,7 @@ impl LayeredFleet {
 
     fn lint_to(&self, settings: &Settings, depth: Depth<'_>) -> Report {
         let mut report = Report::default();
-        let mut findings = self.errors_of_hosts(depth, &mut report);
+        let mut findings = self.errors_of_hosts(depth, &settings.secret_names, &mut report);
         findings.extend(self.warnings().into_iter().map(|it| Rule::IgnoredData.adopt(it)));
         findings.extend(self.unused_variables());
         findings.extend(self.strays());
