@@ -111,31 +111,25 @@ impl<'c> Inspection<'c> {
         &self.values
     }
 
-    /// Lists the values of `var.NAME` or `local.NAME` in all instances of the modules whose directories fit.
+    /// Visits the variables and the locals of all instances of all modules.
     ///
-    /// `is_wanted` gets a directory as messages name it.
-    pub fn values_in(&self, is_wanted: impl Fn(&str) -> bool, address: &str) -> Vec<&Value> {
-        let mut values = Vec::new();
+    /// `visit` gets the directory of the module as messages name it, an address such as `var.zone`, and the value.
+    #[doc(hidden)]
+    pub fn visit_values(&self, mut visit: impl FnMut(&str, String, &Value)) {
         for (at, instance) in self.instances.iter().enumerate() {
             let module = self.module(at);
-            let slot = match address.split_once('.') {
-                Some(("var", name)) => {
-                    let mut all = module.variables.iter().zip(&instance.variables);
-                    all.find(|(it, _)| it.declared.name.as_str() == Some(name)).map(|it| it.1)
+            let directory = self.configuration.cache.files.display(&module.directory);
+            for (variable, slot) in module.variables.iter().zip(&instance.variables) {
+                if let Slot::Known(value, _) = slot {
+                    visit(&directory, format!("var.{}", variable.declared.name), value);
                 }
-                Some(("local", name)) => {
-                    let mut all = module.locals.iter().zip(&instance.locals);
-                    all.find(|(it, _)| it.name.as_str() == Some(name)).map(|it| it.1)
+            }
+            for (local, slot) in module.locals.iter().zip(&instance.locals) {
+                if let Slot::Known(value, _) = slot {
+                    visit(&directory, format!("local.{}", local.name), value);
                 }
-                _ => None,
-            };
-            if let Some(Slot::Known(value, _)) = slot
-                && is_wanted(&self.configuration.cache.files.display(&module.directory))
-            {
-                values.push(value);
             }
         }
-        values
     }
 
     /// Whether a validation depends on an encrypted value, so that the host may fail after all.

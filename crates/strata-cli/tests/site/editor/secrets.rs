@@ -769,6 +769,91 @@ END"#
 }
 
 #[test]
+fn that_a_local_quotes_a_piece_of() {
+    needs!("git");
+    for (source, sink, is_shown) in [
+        ("var.plain", r#"password = "a ${SOURCE}""#, false),
+        ("var.plain", r#"password = base64encode("app:${SOURCE}")"#, false),
+        ("var.plain", r#"password = "${a_b.other.id}${SOURCE}""#, false),
+        ("var.plain", r#"input = sensitive("a${SOURCE}")"#, false),
+        ("local.plain", "password = sha256(SOURCE)", false),
+        ("local.db_password", "size = 1", false),
+        ("var.plain", "size = 1", true),
+        ("var.plain", r#"secret_id = "${a_b.other.id}-${SOURCE}""#, true),
+        ("var.plain", "password = \"a ${SOURCE}\"\n  name = SOURCE", true),
+    ] {
+        let scratch = site("stacks");
+        let declaration = match source.strip_prefix("local.") {
+            Some(name) => format!(r#"locals {{ {name} = "{SECRET}-Live" }}"#),
+            None => format!(r#"variable "plain" {{ default = "{SECRET}-Live" }}"#),
+        };
+        let sink = sink.replace("SOURCE", source);
+        scratch.run(&format!(
+            r#"cd shop; mkdir m
+            printf 'variable "line" {{}}\nlocals {{ words = {{ (var.line) = 1 }} }}\n' >m/main.tf
+            cat >new.tf <<'END'
+{declaration}
+resource "a_b" "other" {{}}
+resource "a_b" "c" {{
+  {sink}
+}}
+locals {{ cmd = "run-${{{source}}}" }}
+module "m" {{
+  source = "./m"
+  line   = local.cmd
+}}
+END"#
+        ));
+        let mut editor = Editor::start(&scratch);
+        for (file, place) in [
+            ("shop/new.tf", "c‸md ="),
+            ("shop/m/main.tf", "var.li‸ne"),
+            ("shop/m/main.tf", "wor‸ds"),
+        ] {
+            let hover = editor.hover(file, place);
+            assert_eq!(hover.contains(SECRET), is_shown, "{sink}, {place}: {hover}");
+        }
+    }
+}
+
+#[test]
+fn that_a_local_of_a_layered_project_quotes_a_piece_of() {
+    needs!("git");
+    for (content, is_shown) in [(r#"sensitive("a ${var.plain}")"#, false), ("var.plain", true)] {
+        let scratch = site("cluster");
+        scratch.run(&format!(
+            r#"echo 'plain: {SECRET}-Live' >>layers/common.yaml
+            cat >new.hcl <<'END'
+variable "plain" {{ type = string }}
+locals {{ cmd = "run ${{var.plain}}" }}
+resource "file" "new" {{
+  path    = "/etc/new"
+  content = {content}
+}}
+END"#
+        ));
+        let hover = Editor::start(&scratch).hover("new.hcl", "c‸md =");
+        assert!(hover.contains(if is_shown { SECRET } else { "(may be a secret)" }), "{hover}");
+        assert_eq!(hover.contains(SECRET), is_shown, "{hover}");
+    }
+}
+
+#[test]
+fn that_only_the_site_file_names() {
+    needs!("git");
+    let scratch = site("cluster");
+    scratch.run(&format!(
+        r#"echo 'pin: {SECRET}-Live' >>layers/common.yaml
+        printf 'variable "pin" {{ type = string }}\nlocals {{ a = 1 + var.pin }}\n' >new.hcl"#
+    ));
+    let lint = || scratch.run("strata lint --catalogs 2>&1 || true");
+    assert!(lint().contains(SECRET));
+    scratch.run(r#"printf '[secrets]\nnames = ["pin"]\n' >>strata.toml"#);
+    let output = lint();
+    assert!(output.contains("failing-host") && !output.contains(SECRET), "{output}");
+}
+
+#[test]
 fn that_an_error_of_evaluation_would_quote() {
     needs!("git");
     for slip in ["1 + var.db_password", "file(var.db_password)", "var.db_password.hash"] {

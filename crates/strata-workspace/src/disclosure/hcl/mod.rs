@@ -10,7 +10,8 @@ mod uses;
 use std::borrow::Cow;
 
 use strata_puppet::follow::Share;
-use strata_site::records::SENSITIVE;
+use strata_site::layered::ModuleAddress;
+use strata_site::records::{MAY_BE_SECRET, SENSITIVE};
 use strata_site::secrets::{Prose, shown_code};
 use strata_syntax::{ast, parse_expression};
 use strata_value::secret_content;
@@ -111,10 +112,18 @@ impl Disclosure<'_> {
             return ShownValues::InvalidCode;
         }
         let names = workspace.settings().secret_names();
-        let Some(rows) = layered.rows_in_module(directory, address, names) else {
+        let Some(evaluated) = layered.rows_in_module(directory, address, names) else {
             return ShownValues::TooManyHosts;
         };
-        let mut shown = ShownRows::new(fleet, rows);
+        let mut shown = ShownRows::new(fleet, evaluated.rows);
+        // What the hover over a variable hides must not show in a local that quotes it.
+        let is_concealed = |it: &ModuleAddress| {
+            self.concealment(&it.directory, &it.address).at_most() > Share::None
+        };
+        if evaluated.quoted.iter().any(is_concealed) {
+            shown.hide_all();
+            shown.placeholder = MAY_BE_SECRET;
+        }
         if !self.set_aside.is_empty() {
             shown.hide_unfamiliar();
         }

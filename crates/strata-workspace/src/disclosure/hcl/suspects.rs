@@ -20,6 +20,17 @@ use strata_value::secret_content::url_passwords;
 const PASSING: [&str; 7] =
     ["base64encode", "coalesce", "concat", "jsonencode", "merge", "try", "yamlencode"];
 
+/// Names with these endings often say where a secret is kept, as `secret_id` does.
+const ENDINGS_OF_ADDRESSES: [&str; 7] =
+    ["alias", "arn", "id", "prefix", "ref", "secret", "secrets"];
+
+/// An expression whose result may be a secret.
+pub(super) struct Suspect<'t> {
+    pub expression: Expression<'t>,
+    /// Whether its place may as well hold the address of one.
+    pub may_be_address: bool,
+}
+
 /// An attribute of a block, or an entry of an object.
 type Entry<'t> = (Cow<'t, str>, Expression<'t>);
 
@@ -28,7 +39,7 @@ pub(super) struct Suspects<'n, 't> {
     names: &'n Names,
     /// The types and the labels of the blocks, and the names of the entries, around the current place.
     above: Vec<Cow<'t, str>>,
-    pub found: Vec<Expression<'t>>,
+    pub found: Vec<Suspect<'t>>,
 }
 
 impl<'n, 't> Suspects<'n, 't> {
@@ -60,7 +71,7 @@ impl<'n, 't> Suspects<'n, 't> {
         }
         for pair in list(expression).unwrap_or_default().windows(2) {
             if string(pair[0]).is_some_and(|it| self.names.is_secret_option(&it)) {
-                self.add(pair[1]);
+                self.add(pair[1], false);
             }
         }
         match expression {
@@ -90,7 +101,8 @@ impl<'n, 't> Suspects<'n, 't> {
                 || self.names.is_named_beside(name, string_of)
                 || is_secret_of_provider(&above, name, string_of);
             if is_secret {
-                self.add(*value);
+                let name = name.to_ascii_lowercase();
+                self.add(*value, ENDINGS_OF_ADDRESSES.iter().any(|it| name.ends_with(it)));
             }
             self.above.push(name.clone());
             self.search(*value);
@@ -99,7 +111,7 @@ impl<'n, 't> Suspects<'n, 't> {
     }
 
     /// Adds the pieces of an expression that may be in its result unchanged.
-    fn add(&mut self, expression: Expression<'t>) {
+    fn add(&mut self, expression: Expression<'t>, may_be_address: bool) {
         let pieces = match expression {
             Expression::Native(ast::Expression::Conditional(it)) => [it.if_true(), it.if_false()]
                 .into_iter()
@@ -115,11 +127,11 @@ impl<'n, 't> Suspects<'n, 't> {
             _ => match (list(expression), map(expression)) {
                 (Ok(elements), _) => elements,
                 (_, Ok(pairs)) => pairs.iter().map(|it| it.value).collect(),
-                _ => return self.found.push(expression),
+                _ => return self.found.push(Suspect { expression, may_be_address }),
             },
         };
         for piece in pieces {
-            self.add(piece);
+            self.add(piece, may_be_address);
         }
     }
 }

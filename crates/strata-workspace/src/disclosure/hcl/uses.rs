@@ -9,7 +9,7 @@ use strata_site::secrets::Names;
 use strata_syntax::schema::{Attribute, Block, Body, Expression, Schema};
 use strata_syntax::{ast, json, parse_body};
 
-use super::suspects::{Suspects, conceals_in_text};
+use super::suspects::{Suspect, Suspects, conceals_in_text};
 use crate::{Workspace, input, real};
 
 /// Something in a module that may have the value.
@@ -140,7 +140,7 @@ impl Reader<'_> {
             }
             Body::of_tree(&tree)
         };
-        uses.extend(suspects.found.iter().filter_map(|it| self.use_in_suspect(*it)));
+        uses.extend(suspects.found.iter().filter_map(|it| self.use_in_suspect(it)));
         self.add_uses_in_blocks(&body, uses);
     }
 
@@ -167,19 +167,26 @@ impl Reader<'_> {
         may_conceal.then_some((Use::MayConceal, Share::Whole))
     }
 
-    fn use_in_suspect(&self, suspect: Expression<'_>) -> Option<(Use, Share)> {
-        let share = self.share_in(suspect).filter(|_| self.sees_name(suspect.range().start))?;
-        let mut references = variables(suspect);
-        if selects_from_first(suspect) {
+    fn use_in_suspect(&self, suspect: &Suspect<'_>) -> Option<(Use, Share)> {
+        let Suspect { expression, may_be_address } = *suspect;
+        let share =
+            self.share_in(expression).filter(|_| self.sees_name(expression.range().start))?;
+        let code = self.text.get(expression.range())?;
+        let mut references = variables(expression);
+        if selects_from_first(expression) {
             references.truncate(1);
         }
-        // Several names together mostly make the address of a secret, as in `"${var.env}/${var.app}"`.
-        if !matches!(&references[..], [only] if self.is_read_by(only)) {
+        // An index only chooses among secrets.
+        if !references.iter().any(|it| self.is_read_by(it)) {
             return None;
         }
+        if references.len() > 1 {
+            // Several names together often make the address of a secret, as in `"${var.env}/${var.app}"`.
+            let is_address = may_be_address || code.contains('/');
+            return (!is_address).then_some((Use::MayConceal, Share::Part));
+        }
         // `trimspace(var.pin)` is as good as the value.
-        let has_string = self.text.get(suspect.range())?.contains('"');
-        Some((Use::MayConceal, if has_string { share } else { Share::Whole }))
+        Some((Use::MayConceal, if code.contains('"') { share } else { Share::Whole }))
     }
 
     /// Whether some code gives the name to `templatefile`, and that template conceals it.
