@@ -13,7 +13,11 @@ pub fn is_secret_of_provider<T: AsRef<str>>(
 ) -> bool {
     let has = |other: &str, value: &str| string_of(other).is_some_and(|it| it.as_ref() == value);
     match name {
-        "value" => above.contains(&"set_sensitive") || has("type", "SecureString"),
+        "value" => {
+            above.iter().any(|it| matches!(*it, "set_sensitive" | "azurerm_key_vault_secret"))
+                || has("type", "SecureString")
+        }
+        "plaintext_value" => true,
         "data" | "binary_data" | "stringData" => {
             above.iter().any(|it| matches!(*it, "kubernetes_secret" | "kubernetes_secret_v1"))
                 || has("kind", "Secret")

@@ -74,12 +74,27 @@ impl<'n, 't> Suspects<'n, 't> {
                 self.add(pair[1], false);
             }
         }
+        if let Expression::Native(ast::Expression::Call(call)) = expression
+            && call.name() == "format"
+        {
+            self.search_format(call.arguments().map(Expression::Native));
+        }
         match expression {
             Expression::Native(native) => self.search_below(native.node()),
             Expression::Json(value) => {
                 for element in value.elements() {
                     self.search(Expression::Json(element));
                 }
+            }
+        }
+    }
+
+    /// Finds `var.b` in `format("user=%s password=%s", var.a, var.b)`.
+    fn search_format(&mut self, mut arguments: impl Iterator<Item = Expression<'t>>) {
+        let format = arguments.next().and_then(string).unwrap_or_default().replace("%%", "");
+        for ((at, _), argument) in format.match_indices('%').zip(arguments) {
+            if self.names.awaits_secret(&format[..at]) {
+                self.add(argument, false);
             }
         }
     }
