@@ -108,36 +108,67 @@ impl Module {
         items
     }
 
-    /// Evaluates the variables and the locals of all instances of all modules.
+    /// Evaluates `var.NAME` or `local.NAME` in all instances of the modules whose directories fit.
     ///
-    /// `visit` gets the [directory](Self::directories) of the module, an address such as `var.zone`, and the result.
+    /// `alter` changes each named value before anything reads it, and turns validations off. It needs a module that has
+    /// evaluated nothing yet.
     #[doc(hidden)]
-    pub fn visit_values(
+    pub fn values_in(
         &mut self,
+        is_wanted: impl Fn(&str) -> bool,
+        address: &str,
         scope: &Scope<'_>,
-        mut visit: impl FnMut(&str, String, Result<Value, Diagnostics>),
-    ) {
-        let directories = self.directories();
+        alter: Option<&dyn Fn(&Value) -> Value>,
+    ) -> Vec<Result<Value, Diagnostics>> {
+        let (kind, name) = match address.split_once('.') {
+            Some(("var", name)) => (Kind::Variable, name),
+            Some(("local", name)) => (Kind::Local, name),
+            _ => return Vec::new(),
+        };
+        let mut wanted: Vec<_> = self.directories().iter().map(|it| is_wanted(it)).collect();
+        for (is_wanted, module) in wanted.iter_mut().zip(&self.configuration.modules) {
+            let declared = &module.declarations;
+            *is_wanted &= match kind {
+                Kind::Variable => declared.variables.contains_key(name),
+                _ => declared.locals.contains_key(name),
+            };
+        }
+        let needs_calls = wanted[1..].contains(&true);
         let mut run = Run::new(&self.configuration, &mut self.state, scope);
+        run.alter = alter;
+        let mut values = Vec::new();
         // Each call adds its instances to the frames.
         let mut frame = 0;
         while let Some(position) = run.state.frames.get(frame).map(|it| it.module) {
-            let module = &self.configuration.modules[position];
-            let directory = &directories[position];
-            for name in module.declarations.variables.keys() {
-                let node = Node { frame, kind: Kind::Variable, name: Key::new(name) };
-                visit(directory, format!("var.{name}"), run.node(node));
+            if wanted[position] {
+                values.push(run.node(Node { frame, kind, name: Key::new(name) }));
             }
-            for name in module.declarations.locals.keys() {
-                let node = Node { frame, kind: Kind::Local, name: Key::new(name) };
-                visit(directory, format!("local.{name}"), run.node(node));
-            }
-            for call in module.children.keys() {
+            for call in self.configuration.modules[position].children.keys().filter(|_| needs_calls)
+            {
                 let name = Key::new(&format!("module.{call}"));
                 // A call that fails has no instances, and so no values.
                 drop(run.node(Node { frame, kind: Kind::Instances, name }));
             }
             frame += 1;
+        }
+        values
+    }
+
+    /// Visits the variables and the locals that have been evaluated so far, in any order.
+    ///
+    /// `visit` gets the [directory](Self::directories) of the module, an address such as `var.zone`, and the value.
+    #[doc(hidden)]
+    pub fn visit_known_values(&self, mut visit: impl FnMut(&str, String, &Value)) {
+        let directories = self.directories();
+        #[expect(clippy::iter_over_hash_type, reason = "the order is not promised")]
+        for (node, value) in &self.state.values {
+            let kind = match node.kind {
+                Kind::Variable => "var",
+                Kind::Local => "local",
+                Kind::Output | Kind::Instances | Kind::Call => continue,
+            };
+            let module = self.state.frames[node.frame].module;
+            visit(&directories[module], format!("{kind}.{}", node.name), value);
         }
     }
 }

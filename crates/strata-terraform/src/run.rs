@@ -29,6 +29,8 @@ pub(crate) struct Run<'c, 's> {
     pub(crate) state: &'s mut State,
     /// Only its functions are used.
     pub(crate) scope: &'s Scope<'s>,
+    /// Changes the value of each node. Then no validation runs.
+    pub(crate) alter: Option<&'s dyn Fn(&Value) -> Value>,
     /// The nodes that were computed since the last validation.
     fresh: Vec<Node>,
 }
@@ -39,7 +41,7 @@ impl<'c, 's> Run<'c, 's> {
         state: &'s mut State,
         scope: &'s Scope<'s>,
     ) -> Self {
-        Self { configuration, state, scope, fresh: Vec::new() }
+        Self { configuration, state, scope, alter: None, fresh: Vec::new() }
     }
 
     pub(crate) fn view(&self) -> View<'_> {
@@ -67,7 +69,8 @@ impl<'c, 's> Run<'c, 's> {
         work: impl FnOnce(&mut Self) -> Result<(), Diagnostics>,
     ) -> Result<(), Diagnostics> {
         let result = work(self);
-        let validation = if self.is_sketch() { Ok(()) } else { self.validate() };
+        let validation =
+            if self.is_sketch() || self.alter.is_some() { Ok(()) } else { self.validate() };
         for node in std::mem::take(&mut self.fresh) {
             if validation.is_err() {
                 self.state.values.remove(&node);
@@ -124,7 +127,10 @@ impl<'c, 's> Run<'c, 's> {
             is_open.remove(&node);
             open.pop();
             match result {
-                Ok(value) => {
+                Ok(mut value) => {
+                    if let Some(alter) = self.alter {
+                        value = alter(&value);
+                    }
                     self.state.values.insert(node, value);
                     self.fresh.push(node);
                 }

@@ -51,13 +51,8 @@ impl Configuration {
         for functions in &mut run.functions {
             functions.insert("sensitive", sensitive.clone());
         }
-        run.has_opaque_values = values.iter().any(|entry| entry.value.contains_capsule());
-        let run = if run.has_opaque_values {
-            run.all_tasks(&values.map_values(|_, entry| opaque::as_unknown(&entry.value)))
-        } else {
-            run.all_tasks(values)
-        };
-        let run = run.map_err(failure)?;
+        let values_of_run = run.with_unknown_ciphertext(values);
+        let run = run.all_tasks(&values_of_run).map_err(failure)?;
 
         let mut resources = Vec::with_capacity(run.resources.len());
         for evaluated in &run.resources {
@@ -82,6 +77,54 @@ impl Configuration {
             concealed: run.concealed.take(),
             has_undecided_validation: run.has_undecided_validation,
         })
+    }
+
+    /// Like [`Inspection::visit_values`], but `alter` changes each variable and each local before anything reads it.
+    ///
+    /// No validation runs, and the values that fail are left out.
+    #[doc(hidden)]
+    pub fn visit_altered_values(
+        &self,
+        facts: &Value,
+        values: &Map,
+        alter: &dyn Fn(&Value) -> Value,
+        visit: impl FnMut(&str, String, &Value),
+    ) {
+        let interrupt = AtomicBool::new(false);
+        let mut run = Run::new(self, facts, &interrupt, None);
+        run.alter = Some(alter);
+        let values = run.with_unknown_ciphertext(values);
+        run.possible_tasks(&values.map_values(|_, entry| alter(&entry.value)));
+        self.visit_values(&run.instances, visit);
+    }
+
+    fn visit_values(&self, instances: &[Instance], mut visit: impl FnMut(&str, String, &Value)) {
+        for instance in instances {
+            let module = &self.modules[self.tree.paths[instance.path].module];
+            let directory = self.cache.files.display(&module.directory);
+            for (variable, slot) in module.variables.iter().zip(&instance.variables) {
+                if let Slot::Known(value, _) = slot {
+                    visit(&directory, format!("var.{}", variable.declared.name), value);
+                }
+            }
+            for (local, slot) in module.locals.iter().zip(&instance.locals) {
+                if let Slot::Known(value, _) = slot {
+                    visit(&directory, format!("local.{}", local.name), value);
+                }
+            }
+        }
+    }
+}
+
+impl Run<'_> {
+    /// Prepares the variables for a run without a key.
+    fn with_unknown_ciphertext(&mut self, values: &Map) -> Map {
+        self.has_opaque_values = values.iter().any(|entry| entry.value.contains_capsule());
+        if self.has_opaque_values {
+            values.map_values(|_, entry| opaque::as_unknown(&entry.value))
+        } else {
+            values.clone()
+        }
     }
 }
 
@@ -115,21 +158,8 @@ impl<'c> Inspection<'c> {
     ///
     /// `visit` gets the directory of the module as messages name it, an address such as `var.zone`, and the value.
     #[doc(hidden)]
-    pub fn visit_values(&self, mut visit: impl FnMut(&str, String, &Value)) {
-        for (at, instance) in self.instances.iter().enumerate() {
-            let module = self.module(at);
-            let directory = self.configuration.cache.files.display(&module.directory);
-            for (variable, slot) in module.variables.iter().zip(&instance.variables) {
-                if let Slot::Known(value, _) = slot {
-                    visit(&directory, format!("var.{}", variable.declared.name), value);
-                }
-            }
-            for (local, slot) in module.locals.iter().zip(&instance.locals) {
-                if let Slot::Known(value, _) = slot {
-                    visit(&directory, format!("local.{}", local.name), value);
-                }
-            }
-        }
+    pub fn visit_values(&self, visit: impl FnMut(&str, String, &Value)) {
+        self.configuration.visit_values(&self.instances, visit);
     }
 
     /// Whether a validation depends on an encrypted value, so that the host may fail after all.

@@ -24,6 +24,8 @@ pub(super) struct Run<'r> {
     pub(super) configuration: &'r Configuration,
     pub(super) interrupt: &'r AtomicBool,
     pub(super) facts: &'r Value,
+    /// Changes each local and each variable of a called module. Then no validation runs.
+    pub(super) alter: Option<&'r dyn Fn(&Value) -> Value>,
     pub(super) errors: Errors,
     /// Whether some variables have unknown parts, which stand for encrypted values.
     pub(super) has_opaque_values: bool,
@@ -86,6 +88,7 @@ impl<'r> Run<'r> {
             configuration,
             interrupt,
             facts,
+            alter: None,
             errors: Errors::default(),
             has_opaque_values: false,
             has_undecided_validation: false,
@@ -105,12 +108,22 @@ impl<'r> Run<'r> {
     }
 
     pub(super) fn all_tasks(mut self, values: &Map) -> Result<Self, Vec<Diagnostic>> {
+        self.possible_tasks(values);
+        if self.errors.is_empty() && self.connect_notified().is_ok() {
+            Ok(self)
+        } else {
+            Err(self.errors.into_list())
+        }
+    }
+
+    /// Runs the tasks that no error blocks.
+    pub(super) fn possible_tasks(&mut self, values: &Map) {
         self.root(values);
         for (path, task) in &self.configuration.order {
             for at in 0..self.by_path[*path].len() {
                 let instance = self.by_path[*path][at];
                 if self.should_stop() {
-                    return Err(self.errors.into_list());
+                    return;
                 }
                 if self.instances[instance].is_invalid {
                     self.validate_only(instance, *task);
@@ -118,11 +131,6 @@ impl<'r> Run<'r> {
                     self.task(instance, *task);
                 }
             }
-        }
-        if self.errors.is_empty() && self.connect_notified().is_ok() {
-            Ok(self)
-        } else {
-            Err(self.errors.into_list())
         }
     }
 
@@ -149,6 +157,7 @@ impl<'r> Run<'r> {
             Task::Instances(at) => self.calls(instance, at),
             Task::Whole(at) => self.whole(instance, at),
             Task::Everything(_) => {}
+            Task::Validation(..) if self.alter.is_some() => {}
             Task::Resource(at) => self.resource(instance, at),
             Task::Output(at) => self.output(instance, at),
             Task::Validation(at, nth) => self.validation(instance, at, nth),
@@ -169,6 +178,13 @@ impl<'r> Run<'r> {
                 self.errors = reported;
             }
             _ => {}
+        }
+    }
+
+    pub(super) fn altered(&self, value: Value) -> Value {
+        match self.alter {
+            Some(alter) => alter(&value),
+            None => value,
         }
     }
 

@@ -40,7 +40,7 @@ impl<'r> Run<'r> {
         let variable = &self.module(instance).variables[at].declared;
         let Some((parent, argument)) = self.given(instance, variable) else {
             let default = variable.default.as_ref().ok_or(Blocked)?.complete.clone();
-            return Ok(Slot::Known(marked(default, variable), Dependencies::NONE));
+            return Ok(Slot::Known(marked(self.altered(default), variable), Dependencies::NONE));
         };
         let each = self.instances[instance].each.clone();
         let (each, from) = each.map_or((None, Dependencies::NONE), |(e, c)| (Some(e), c));
@@ -55,7 +55,7 @@ impl<'r> Run<'r> {
             let (name, code) = (variable.name.to_string(), "config-module-argument");
             self.report_mismatches(&found, code, &name, span, variable.sensitive)
         })?;
-        Ok(Slot::Known(value, dependencies))
+        Ok(Slot::Known(self.altered(value), dependencies))
     }
 
     /// Finds the calling instance and its argument for `variable`.
@@ -130,7 +130,7 @@ impl<'r> Run<'r> {
         if let Ok(value) = self.value(instance, &local.uses, None, &local.value)
             && let Ok(dependencies) = self.dependencies(instance, &local.uses, &Dependencies::NONE)
         {
-            self.instances[instance].locals[at] = Slot::Known(value, dependencies);
+            self.instances[instance].locals[at] = Slot::Known(self.altered(value), dependencies);
         }
     }
 

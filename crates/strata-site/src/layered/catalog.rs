@@ -78,12 +78,7 @@ impl LayeredFleet {
             let error = Diagnostic::error("usage", format!("{kind} has no catalog"));
             return Err(Failure::of_configuration(error.hint(hint)));
         };
-        let facts = &self.hosts[host as usize];
-        let name = host_name(facts);
-        let facts =
-            facts_along(facts, configuration.fact_paths()).map_err(Failure::of_operation)?;
-        let facts = check_facts(name, &only_along(&facts, configuration.fact_paths()))?;
-        let inspection = configuration.inspect(&facts, values)?;
+        let inspection = configuration.inspect(&self.facts_for(configuration, host)?, values)?;
 
         let catalog = inspection.catalog();
         let mut resources = Vec::with_capacity(catalog.resources.len() + catalog.outputs.len());
@@ -106,6 +101,19 @@ impl LayeredFleet {
             });
         }
         Ok(Compiled { fleet: self, host, inspection, secret_inputs: OnceLock::new(), resources })
+    }
+
+    /// Returns the facts of a host that a configuration reads.
+    pub(super) fn facts_for(
+        &self,
+        configuration: &Configuration,
+        host: HostId,
+    ) -> Result<Value, Failure> {
+        let facts = &self.hosts[host as usize];
+        let name = host_name(facts);
+        let facts =
+            facts_along(facts, configuration.fact_paths()).map_err(Failure::of_operation)?;
+        check_facts(name, &only_along(&facts, configuration.fact_paths()))
     }
 
     pub(crate) fn configuration(&self) -> Option<&Configuration> {

@@ -68,7 +68,7 @@ use crate::secrets::marks::has_leaf;
 use crate::secrets::scalar_text;
 pub(crate) use catalog::root_of;
 pub use catalog::{Compiled, CompiledResource, Derived};
-pub use module_values::{ModuleAddress, ModuleRows};
+pub use module_values::ModuleRows;
 pub use open::{OpenProject, OutsideFiles, ProjectFiles};
 pub(crate) use stacks::Stacks;
 pub use stacks::{host_of_stack, stack_of_host};

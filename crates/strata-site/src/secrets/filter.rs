@@ -51,25 +51,20 @@ impl Names {
         filter.hidden_state(&place, &row.state, &TextSearch::new(&texts))
     }
 
-    /// Lists the distinctive strings that some values have under a secret name.
-    pub(crate) fn passwords_in(&self, values: &[Value]) -> Vec<String> {
+    /// Lists the texts that some values have with a mark, or under a secret name.
+    pub(crate) fn secret_texts_in(&self, values: &[Value]) -> HashSet<String> {
         let filter = Filter { names: Some(self), ..Filter::default() };
         let mut texts = Vec::new();
         for value in values {
             filter.collect(&filter.root(""), value, &mut texts);
         }
-        texts.retain(|text| is_distinctive(text));
-        texts
+        texts.into_iter().collect()
     }
 
-    /// Hides the parts of a computed value that have a secret text of some inputs.
-    pub(crate) fn without_texts_of(&self, inputs: &Map, value: &Value) -> Value {
+    /// Hides the parts of a computed value that have one of some texts, or a secret name.
+    pub(crate) fn without_texts(&self, texts: &HashSet<String>, value: &Value) -> Value {
         let filter = Filter { names: Some(self), ..Filter::default() };
-        let mut texts = Vec::new();
-        for entry in inputs {
-            filter.collect(&filter.root(&entry.key.to_string()), &entry.value, &mut texts);
-        }
-        filter.hidden_value(&filter.root(""), value, &TextSearch::new(&texts.into_iter().collect()))
+        filter.hidden_value(&filter.root(""), value, &TextSearch::new(texts))
     }
 }
 

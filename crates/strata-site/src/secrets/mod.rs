@@ -24,6 +24,7 @@ mod bundles;
 pub(crate) mod comments;
 pub mod content;
 mod copies;
+pub(crate) mod decoys;
 pub(crate) mod evaluated;
 mod excerpts;
 mod familiar;

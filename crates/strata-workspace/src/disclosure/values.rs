@@ -77,6 +77,17 @@ impl ShownValues {
         shown.rows.iter().filter_map(|row| row.state.value()).any(Value::contains_marks)
     }
 
+    /// Hides each distinctive string that some hidden code has too.
+    pub(super) fn hide_copies_of(&mut self, code: &str) {
+        let Self::Rows(shown) = self else { return };
+        let is_copy = |value: &Value| value.as_str().is_some_and(|it| code.contains(it));
+        for row in &mut shown.rows {
+            if row.state.value().is_some_and(is_copy) && row.hide_on_guess(Share::Part) {
+                shown.placeholder = MAY_BE_SECRET;
+            }
+        }
+    }
+
     /// Whether it hides all of the member at a path, for any host.
     pub(super) fn hides_member(&self, steps: &[&str]) -> bool {
         let Self::Rows(shown) = self else { return false };

@@ -720,6 +720,9 @@ fn that_a_diff_of_terraform_hides_by_its_place() {
         ("a_b", r#"command = "mysql -h ${var.other} --password ${var.plain}""#, false),
         ("a_b", r#"values = ["auth:\n  password: ${var.plain}"]"#, false),
         ("a_b", r#"url = "pg://a:${urlencode(var.plain)}@${var.other}/x""#, false),
+        ("a_b", r#"dsn = format("Server=%s;Password=%s", var.other, var.plain)"#, false),
+        ("github_actions_secret", "plaintext_value = var.plain", false),
+        ("azurerm_key_vault_secret", "value = var.plain", false),
         ("a_b", r#"arn = "arn:aws:secret:${var.plain}""#, true),
         ("helm_release", "set {\n name = \"host\"\n value = var.plain\n}", true),
         ("aws_ssm_parameter", "type = \"String\"\n value = var.plain", true),
@@ -839,18 +842,106 @@ END"#
 }
 
 #[test]
+fn that_a_local_encodes() {
+    needs!("git");
+    let locals = r#"locals {
+  login = ["Some-Host", base64encode("app:${var.plain}"), urlencode("-p ${var.plain}")]
+}"#;
+    for value in ["Zq7&vR2mX", "sunflower", "83749201"] {
+        let stacks = site("stacks");
+        stacks.run(&format!(
+            r#"echo 'plain = "{value}"' >>shop/env/live.tfvars
+            cat >shop/new.tf <<'END'
+variable "plain" {{}}
+resource "a_b" "c" {{ password = var.plain }}
+resource "a_b" "d" {{ user_data = local.login[1] }}
+{locals}
+END"#
+        ));
+        let layered = site("cluster");
+        layered.run(&format!(
+            r#"echo 'plain: "{value}"' >>layers/common.yaml
+            cat >new.hcl <<'END'
+variable "plain" {{ type = string }}
+resource "user" "app" {{ password = var.plain }}
+{locals}
+END"#
+        ));
+        for (scratch, file) in [(stacks, "shop/new.tf"), (layered, "new.hcl")] {
+            let hover = Editor::start(&scratch).hover(file, "log‸in =");
+            let hidden = r#"["Some-Host","(sensitive)","(sensitive)"]"#;
+            // Base64 of `app` is `YXBw`.
+            assert!(hover.contains(hidden) && !hover.contains("YXBw"), "{value}: {hover}");
+        }
+    }
+}
+
+#[test]
+fn that_only_evaluation_takes_to_a_provider() {
+    needs!("git");
+    for (kind, is_shown) in [("SecureString", false), ("String", true)] {
+        let scratch = site("stacks");
+        scratch.run(&format!(
+            r#"echo 'all = {{ smtp = {{ kind = "{kind}", value = "{SECRET}-Live" }} }}' >>shop/env/live.tfvars
+            cat >shop/new.tf <<'END'
+variable "all" {{ default = {{}} }}
+resource "aws_ssm_parameter" "a" {{
+  for_each = var.all
+  type     = each.value.kind
+  value    = each.value.value
+}}
+END"#
+        ));
+        let hover = Editor::start(&scratch).hover("shop/new.tf", "var.a‸ll");
+        assert_eq!(hover.contains(SECRET), is_shown, "{hover}");
+    }
+}
+
+#[test]
+fn that_is_unknown_hides_no_other_unknown_value() {
+    needs!("git");
+    let scratch = site("stacks");
+    let code = r#"resource "a_b" "c" {}
+locals {
+  db_password = a_b.c.result
+  both        = [a_b.c.arn, local.db_password == ""]
+}"#;
+    scratch.run(&format!("cat >shop/new.tf <<'END'\n{code}\nEND"));
+    let hover = Editor::start(&scratch).hover("shop/new.tf", "bo‸th");
+    assert!(hover.contains(r#"["(known after apply)","#), "{hover}");
+}
+
+#[test]
+fn that_a_hidden_default_gives_to_the_stacks() {
+    needs!("git");
+    let scratch = site("stacks");
+    scratch.run(&format!(
+        r#"echo 'variable "key" {{ default = "{SECRET}-Live" }}' >>shop/variables.tf
+        echo 'locals {{ a = var.key }}' >shop/new.tf"#
+    ));
+    assert_hidden(&Editor::start(&scratch).hover("shop/new.tf", "var.k‸ey"));
+}
+
+#[test]
 fn that_only_the_site_file_names() {
     needs!("git");
     let scratch = site("cluster");
-    scratch.run(&format!(
-        r#"echo 'pin: {SECRET}-Live' >>layers/common.yaml
-        printf 'variable "pin" {{ type = string }}\nlocals {{ a = 1 + var.pin }}\n' >new.hcl"#
-    ));
-    let lint = || scratch.run("strata lint --catalogs 2>&1 || true");
-    assert!(lint().contains(SECRET));
+    scratch.run(&format!("echo 'pin: {SECRET}-Live' >>layers/common.yaml"));
+    let lint = |code: &str| {
+        scratch.run(&format!(
+            "cat >new.hcl <<'END'\nvariable \"pin\" {{ type = string }}\n{code}\nEND
+            strata lint --catalogs --format json 2>&1 || true"
+        ))
+    };
+    let slips = [
+        "locals { a = 1 + var.pin }",
+        "resource \"file\" \"a\" {\n for_each = toset([var.pin])\n path = \"relative\"\n}",
+    ];
+    assert!(slips.iter().all(|slip| lint(slip).contains(SECRET)));
     scratch.run(r#"printf '[secrets]\nnames = ["pin"]\n' >>strata.toml"#);
-    let output = lint();
-    assert!(output.contains("failing-host") && !output.contains(SECRET), "{output}");
+    for output in slips.map(lint) {
+        assert!(output.contains("failing-host") && !output.contains(SECRET), "{output}");
+    }
 }
 
 #[test]

@@ -11,7 +11,7 @@ use super::adopt;
 use crate::hosts::{affected, by_columns};
 use crate::layered::{Form, LayeredFleet};
 use crate::lint::{Report, Rule, location};
-use crate::secrets::{Names, content};
+use crate::secrets::{Names, content, is_distinctive};
 use crate::{HostId, parallel};
 
 /// The checks of the engines that publish and apply resources. Those do I/O, so the caller provides them.
@@ -108,7 +108,7 @@ impl LayeredFleet {
             // No two hosts of a document share their values.
             (_, Form::Document { file, resources: Some(_), .. }, Depth::Run(check)) => {
                 let found = check.ccm_manifest(&self.hosts[hosts[0] as usize], file);
-                messages.add(found, hosts, self.files.is_secret(file.name()));
+                messages.add(found, hosts, |_| self.files.is_secret(file.name()));
             }
             _ => {}
         }
@@ -123,6 +123,12 @@ impl LayeredFleet {
         names: &Names,
         messages: &mut HostMessages<'h>,
     ) {
+        let quotes_password = |message: &Diagnostic| {
+            let values: Vec<_> = self.result(hosts[0]).iter().cloned().map(Value::map).collect();
+            let secrets = names.secret_texts_in(&values);
+            let mut passwords = secrets.iter().filter(|it| is_distinctive(it));
+            passwords.any(|password| texts_of(message).any(|text| text.contains(password)))
+        };
         let compiled = match self.compile(hosts[0]) {
             Ok(compiled) => compiled,
             Err(failure) if failure.is_opaque() => {
@@ -131,14 +137,8 @@ impl LayeredFleet {
                 return;
             }
             Err(failure) => {
-                let values: Vec<_> =
-                    self.result(hosts[0]).iter().cloned().map(Value::map).collect();
-                let passwords = names.passwords_in(&values);
                 for mut error in failure.diagnostics {
-                    let has_password = |text: &str| passwords.iter().any(|it| text.contains(it));
-                    if matches!(depth, Depth::CatalogsWithoutValues)
-                        || texts_of(&error).any(has_password)
-                    {
+                    if matches!(depth, Depth::CatalogsWithoutValues) || quotes_password(&error) {
                         error = without_values(error);
                     }
                     messages.findings.push((Rule::FailingHost.adopt(error), hosts));
@@ -152,19 +152,24 @@ impl LayeredFleet {
             messages.notices.push(Diagnostic::info("config-opaque", message).hint(hint));
         }
         let Depth::Run(check) = depth else { return };
-        messages.add(check.catalog(&compiled.inspection, configuration), hosts, false);
+        messages.add(check.catalog(&compiled.inspection, configuration), hosts, quotes_password);
         let catalog = compiled.inspection.catalog();
         let of_hosts =
             parallel::map(hosts, |host| check.host(&self.hosts[*host as usize], catalog));
         for (found, host) in of_hosts.into_iter().zip(hosts.chunks(1)) {
-            messages.add(found, host, false);
+            messages.add(found, host, quotes_password);
         }
     }
 }
 
 impl<'h> HostMessages<'h> {
-    /// Adds the result of a [`RunCheck`]. With `is_secret`, any value that it quotes is a secret.
-    fn add(&mut self, found: Diagnostics, hosts: &'h [HostId], is_secret: bool) {
+    /// Adds the result of a [`RunCheck`]. `is_secret` says whether a message may quote a secret.
+    fn add(
+        &mut self,
+        found: Diagnostics,
+        hosts: &'h [HostId],
+        is_secret: impl Fn(&Diagnostic) -> bool,
+    ) {
         for message in found {
             let rule = match message.severity {
                 Severity::Error => Rule::FailingHost,
@@ -174,7 +179,7 @@ impl<'h> HostMessages<'h> {
                     continue;
                 }
             };
-            let finding = if is_secret || quotes_secret(&message) {
+            let finding = if is_secret(&message) || quotes_secret(&message) {
                 rule.finding("this resource is not valid")
                     .at(location(&message), "")
                     .note("the reason is not shown, because it may quote a secret")

@@ -10,7 +10,6 @@ mod uses;
 use std::borrow::Cow;
 
 use strata_puppet::follow::Share;
-use strata_site::layered::ModuleAddress;
 use strata_site::records::{MAY_BE_SECRET, SENSITIVE};
 use strata_site::secrets::{Prose, shown_code};
 use strata_syntax::{ast, parse_expression};
@@ -53,7 +52,7 @@ impl Disclosure<'_> {
             ShownValues::Rows(shown) => shown.hidden_share(),
             ShownValues::InvalidCode | ShownValues::TooManyHosts => Share::Part,
         };
-        let values =
+        let mut values =
             self.values_of_member(&whole, directory, name, members, concealment).unwrap_or(whole);
         if !self.is_open(file) {
             concealment.possibly = concealment.possibly.max(hidden);
@@ -64,6 +63,7 @@ impl Disclosure<'_> {
         for code in [default, ty].into_iter().flatten().filter(|it| must_hide(it)) {
             documentation.hide_literals(&literals(code), || true);
             documentation.hide_cryptic_words(|word| code.contains(word));
+            values.hide_copies_of(code);
         }
         let shown_type = |ty: &str| {
             // `optional(string, "…")` has a default too.
@@ -112,16 +112,12 @@ impl Disclosure<'_> {
             return ShownValues::InvalidCode;
         }
         let names = workspace.settings().secret_names();
-        let Some(evaluated) = layered.rows_in_module(directory, address, names) else {
+        let share = |directory: &str, address: &str| self.concealment(directory, address).at_most();
+        let Some(evaluated) = layered.rows_in_module(directory, address, names, share) else {
             return ShownValues::TooManyHosts;
         };
         let mut shown = ShownRows::new(fleet, evaluated.rows);
-        // What the hover over a variable hides must not show in a local that quotes it.
-        let is_concealed = |it: &ModuleAddress| {
-            self.concealment(&it.directory, &it.address).at_most() > Share::None
-        };
-        if evaluated.quoted.iter().any(is_concealed) {
-            shown.hide_all();
+        if evaluated.has_guess {
             shown.placeholder = MAY_BE_SECRET;
         }
         if !self.set_aside.is_empty() {

@@ -1,0 +1,112 @@
+//! Finds the parts of a result that are computed from a secret without a mark.
+//!
+//! No search for its text finds a password in `base64encode("app:${var.pin}")`. So the caller evaluates the result again,
+//! with a *decoy* in the place of each secret. The parts that differ depend on a secret, and the others do not:
+//!
+//! ```text
+//! with the secret    {host: "db1", auth: "YXBwOm9yY2hpZA=="}
+//! with a decoy       {host: "db1", auth: "YXBwOnBzZGlqZQ=="}
+//! shown              {host: "db1", auth: (sensitive)}
+//! ```
+
+use std::cell::LazyCell;
+
+use hashbrown::HashSet;
+use strata_puppet::follow::Share;
+use strata_value::{Kind, Value};
+
+use super::is_distinctive;
+use super::marks::{hidden_if, replace_leaves};
+use super::texts::{MIN_CONTAINED_BYTES, text_of};
+use crate::layered::of_hcl;
+
+/// The texts of the secrets to replace.
+#[derive(Default)]
+pub(crate) struct Decoys(HashSet<String>);
+
+impl Decoys {
+    /// Chooses among the leaves of some inputs. `share_of` says how much of a leaf may go into a secret.
+    ///
+    /// A string such as `postgres` or `eu-west-1` may be in a secret and in much else. So unless a distinctive string
+    /// is a whole secret, it counts only if it is not in the `shown` value.
+    pub(crate) fn among<'v>(
+        leaves: impl Iterator<Item = (&'v Value, Share)>,
+        shown: impl FnOnce() -> Value,
+    ) -> Self {
+        let shown = LazyCell::new(|| shown_text(&shown()));
+        let mut texts = HashSet::new();
+        for (leaf, share) in leaves {
+            let Some(text) = long_text_of(leaf) else { continue };
+            let is_secret = match (share, is_distinctive(&text)) {
+                (Share::Whole, true) => true,
+                (Share::Whole, false) | (Share::Part, true) => !shown.contains(&text),
+                (Share::Part, false) | (Share::None, _) => false,
+            };
+            if is_secret {
+                texts.insert(text);
+            }
+        }
+        Self(texts)
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Replaces the secrets in a value of HCL.
+    pub(crate) fn put_into(&self, value: &Value) -> Value {
+        replace_leaves(value, |leaf| {
+            let leaf = of_hcl(leaf);
+            if !self.0.contains(&text_of(&leaf)?) {
+                return None;
+            }
+            match leaf.kind() {
+                Kind::Int(number) => Some(Value::int(number / 2)),
+                Kind::String(text) => {
+                    Some(Value::string(text.chars().map(next).collect::<String>()))
+                }
+                _ => None,
+            }
+        })
+    }
+}
+
+/// Returns the text of a leaf that is long enough to get a decoy.
+pub(crate) fn long_text_of(leaf: &Value) -> Option<String> {
+    text_of(leaf).filter(|it| it.len() >= MIN_CONTAINED_BYTES)
+}
+
+/// Marks the parts of a result that are different with decoys.
+pub(crate) fn without_differences(result: &Value, with_decoys: &Value) -> Value {
+    if let (Some(own), Some(other)) = (result.as_seq(), with_decoys.as_seq())
+        && own.len() == other.len()
+    {
+        let pairs = own.iter().zip(other);
+        return Value::list(pairs.map(|(a, b)| without_differences(a, b)).collect::<Vec<_>>());
+    }
+    if let (Some(own), Some(other)) = (result.as_map(), with_decoys.as_map())
+        && own.iter().map(|it| it.key).eq(other.iter().map(|it| it.key))
+    {
+        return Value::map(own.map_values(|_, entry| {
+            without_differences(&entry.value, other.get(entry.key).unwrap_or(&Value::NULL))
+        }));
+    }
+    hidden_if(result != with_decoys, result)
+}
+
+/// Keeps the kind of a character, so that most code that takes a string apart still works.
+fn next(c: char) -> char {
+    match c {
+        'z' => 'a',
+        'Z' => 'A',
+        '9' => '0',
+        'a'..='y' | 'A'..='Y' | '0'..='8' => char::from(c as u8 + 1),
+        _ if c.is_alphanumeric() => 'x',
+        _ => c,
+    }
+}
+
+/// Joins the texts of the leaves that are not hidden.
+fn shown_text(value: &Value) -> String {
+    value.leaves().filter_map(|(_, leaf)| text_of(leaf)).collect::<Vec<_>>().join("\0")
+}
