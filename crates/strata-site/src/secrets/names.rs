@@ -110,7 +110,7 @@ impl Names {
     }
 
     /// Whether a text assigns to a secret name, as in `DB_PASSWORD=orchid`, `"token": "tulip"` or `--secret rose`.
-    pub(super) fn is_assigned_in(&self, text: &str) -> bool {
+    pub(crate) fn is_assigned_in(&self, text: &str) -> bool {
         let is_secret = |name: &str| self.is_secret(name);
         let ends_with_secret = |(at, _): (usize, &str)| {
             let before = text[..at].trim_end().trim_end_matches(['"', '\'']);

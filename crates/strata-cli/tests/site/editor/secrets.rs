@@ -877,6 +877,30 @@ END"#
 }
 
 #[test]
+fn that_a_local_takes_from_a_larger_value() {
+    needs!("git");
+    let object = r#"{ host = "Some-Host", password = "SECRET" }"#;
+    for (value, argument, local, expected) in [
+        (r#""pg://app:SECRET@db/app""#, "1", r#"split("@", var.plain)[0]"#, "(may be a secret)"),
+        (r#""DB_PASSWORD=SECRET""#, "1", "base64encode(var.plain)", "(may be a secret)"),
+        (object, "var.plain.password", "upper(var.plain.password)", "(may be a secret)"),
+        (object, "var.plain.password", r#""${var.plain.host}:80""#, r#""Some-Host:80""#),
+    ] {
+        let scratch = site("stacks");
+        let value = value.replace("SECRET", "Zq7vR2mX");
+        scratch.run(&format!(
+            r#"cat >shop/new.tf <<'END'
+variable "plain" {{ default = {value} }}
+resource "a_b" "c" {{ password = {argument} }}
+locals {{ made = {local} }}
+END"#
+        ));
+        let hover = Editor::start(&scratch).hover("shop/new.tf", "ma‸de");
+        assert!(hover.contains(&format!("{expected}  all 3 stacks")), "{local}: {hover}");
+    }
+}
+
+#[test]
 fn that_only_evaluation_takes_to_a_provider() {
     needs!("git");
     for (kind, is_shown) in [("SecureString", false), ("String", true)] {

@@ -93,24 +93,31 @@ impl<'j> Judge<'j> {
     ) -> Vec<(&'e Value, Share)> {
         let mut all = Vec::new();
         for (name, value) in &evaluation.inputs {
-            let mut of_input = self.shares.get(name).copied().unwrap_or_default();
-            // The search does not tell the members apart.
+            let judge = |(_, leaf)| (leaf, self.share_by_text(leaf, secret_texts));
+            let leaves: Vec<_> = value.leaves().map(judge).collect();
+            let mut by_search = self.shares.get(name).copied().unwrap_or_default();
+            // The search does not tell members apart. If one of them is a known secret, that is what it has found.
             if value.as_map().is_some() || value.as_seq().is_some() {
-                of_input = of_input.min(Share::Part);
+                let is_explained = leaves.iter().any(|(_, share)| *share == Share::Whole);
+                by_search = by_search.min(if is_explained { Share::None } else { Share::Part });
             }
-            for (_, leaf) in value.leaves() {
-                let Some(text) = long_text_of(leaf) else { continue };
-                let by_text = if secret_texts.contains(&text) {
-                    Share::Whole
-                } else if secret_texts.iter().any(|it| it.contains(&text)) {
-                    Share::Part
-                } else {
-                    Share::None
-                };
-                all.push((leaf, of_input.max(by_text)));
-            }
+            all.extend(leaves.into_iter().map(|(leaf, share)| (leaf, share.max(by_search))));
         }
         all
+    }
+
+    fn share_by_text(&self, leaf: &Value, secret_texts: &HashSet<String>) -> Share {
+        let Some(text) = long_text_of(leaf) else { return Share::None };
+        let is_secret = secret_texts.contains(&text)
+            || content::mark(leaf).contains_marks()
+            || self.names.is_assigned_in(&text);
+        if is_secret {
+            Share::Whole
+        } else if secret_texts.iter().any(|it| it.contains(&text)) {
+            Share::Part
+        } else {
+            Share::None
+        }
     }
 }
 
