@@ -880,9 +880,11 @@ END"#
 fn that_a_local_takes_from_a_larger_value() {
     needs!("git");
     let object = r#"{ host = "Some-Host", password = "SECRET" }"#;
+    let by_stage = r#"{ test = "Hh8abcdE3", live = "SECRET" }"#;
     for (value, argument, local, expected) in [
         (r#""pg://app:SECRET@db/app""#, "1", r#"split("@", var.plain)[0]"#, "(may be a secret)"),
         (r#""DB_PASSWORD=SECRET""#, "1", "base64encode(var.plain)", "(may be a secret)"),
+        (by_stage, "var.plain.test", "upper(var.plain.live)", "(may be a secret)"),
         (object, "var.plain.password", "upper(var.plain.password)", "(may be a secret)"),
         (object, "var.plain.password", r#""${var.plain.host}:80""#, r#""Some-Host:80""#),
     ] {
