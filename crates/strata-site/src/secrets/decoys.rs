@@ -21,11 +21,10 @@ use super::texts::{MIN_CONTAINED_BYTES, text_of};
 use crate::layered::of_hcl;
 
 /// The texts of the secrets to replace.
-#[derive(Default)]
 pub(crate) struct Decoys(HashSet<String>);
 
 impl Decoys {
-    /// Chooses among the leaves of some inputs. `share_of` says how much of a leaf may go into a secret.
+    /// Chooses among the leaves of some inputs. Each comes with how much of it may go into a secret.
     ///
     /// A string such as `postgres` or `eu-west-1` may be in a secret and in much else. So unless a distinctive string
     /// is a whole secret, it counts only if it is not in the `shown` value.
@@ -62,9 +61,7 @@ impl Decoys {
             }
             match leaf.kind() {
                 Kind::Int(number) => Some(Value::int(number / 2)),
-                Kind::String(text) => {
-                    Some(Value::string(text.chars().map(next).collect::<String>()))
-                }
+                Kind::String(text) => Some(Value::string(decoy_of(text))),
                 _ => None,
             }
         })
@@ -94,7 +91,13 @@ pub(crate) fn without_differences(result: &Value, with_decoys: &Value) -> Value 
     hidden_if(result != with_decoys, result)
 }
 
-/// Keeps the kind of a character, so that most code that takes a string apart still works.
+/// Keeps the separators and the kind of each character, so that most code that takes a string apart still works.
+fn decoy_of(text: &str) -> String {
+    let decoy: String = text.chars().map(next).collect();
+    // A password may have only punctuation.
+    if decoy == text { "x".repeat(text.len()) } else { decoy }
+}
+
 fn next(c: char) -> char {
     match c {
         'z' => 'a',

@@ -847,7 +847,7 @@ fn that_a_local_encodes() {
     let locals = r#"locals {
   login = ["Some-Host", base64encode("app:${var.plain}"), urlencode("-p ${var.plain}")]
 }"#;
-    for value in ["Zq7&vR2mX", "sunflower", "83749201"] {
+    for value in ["Zq7&vR2mX", "sunflower", "83749201", "!@%^&*()"] {
         let stacks = site("stacks");
         stacks.run(&format!(
             r#"echo 'plain = "{value}"' >>shop/env/live.tfvars
