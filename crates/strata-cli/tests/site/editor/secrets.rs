@@ -885,6 +885,13 @@ fn that_a_local_takes_from_a_larger_value() {
         (r#""pg://app:SECRET@db/app""#, "1", r#"split("@", var.plain)[0]"#, "(may be a secret)"),
         (r#""DB_PASSWORD=SECRET""#, "1", "base64encode(var.plain)", "(may be a secret)"),
         (by_stage, "var.plain.test", "upper(var.plain.live)", "(may be a secret)"),
+        (
+            object,
+            "[var.plain.password, sha256(var.plain.host)]",
+            "upper(var.plain.host)",
+            "(may be a secret)",
+        ),
+        (object, "sensitive(sha256(var.plain.host))", "upper(var.plain.host)", "(may be a secret)"),
         (object, "var.plain.password", "upper(var.plain.password)", "(may be a secret)"),
         (object, "var.plain.password", r#""${var.plain.host}:80""#, r#""Some-Host:80""#),
     ] {

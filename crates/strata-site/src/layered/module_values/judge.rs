@@ -4,7 +4,6 @@
 //! texts, and then what [decoys](crate::secrets::decoys) show to depend on them.
 
 use std::collections::BTreeMap;
-use std::slice;
 
 use hashbrown::HashSet;
 use strata_puppet::follow::Share;
@@ -95,10 +94,9 @@ impl<'j> Judge<'j> {
         let mut all = Vec::new();
         for (name, value) in &evaluation.inputs {
             let mut by_search = self.shares.get(name).copied().unwrap_or_default();
-            // The search does not tell members apart. If one has a name such as `password`, that is what it has found.
+            // The search does not say which member it has found.
             if value.as_map().is_some() || value.as_seq().is_some() {
-                let is_explained = !self.names.secret_texts_in(slice::from_ref(value)).is_empty();
-                by_search = by_search.min(if is_explained { Share::None } else { Share::Part });
+                by_search = by_search.min(Share::Part);
             }
             for (_, leaf) in value.leaves() {
                 all.push((leaf, by_search.max(self.share_by_text(leaf, secret_texts))));

@@ -31,10 +31,17 @@ pub(super) struct Concealment {
     pub surely: Share,
     /// Into a place whose name or text suggests a secret.
     pub possibly: Share,
+    /// Into such a place, but only a member with a secret name of its own, as in `password = var.db.password`.
+    named_member: Share,
 }
 
 impl Concealment {
     pub(super) fn at_most(self) -> Share {
+        self.without_named_members().max(self.named_member)
+    }
+
+    /// An evaluation finds those members by their names, and so can show the others.
+    pub(super) fn without_named_members(self) -> Share {
         self.surely.max(self.possibly)
     }
 
@@ -42,6 +49,7 @@ impl Concealment {
     fn add(&mut self, other: Self, held: Share) {
         self.surely = self.surely.max(other.surely.min(held));
         self.possibly = self.possibly.max(other.possibly.min(held));
+        self.named_member = self.named_member.max(other.named_member.min(held));
     }
 }
 
@@ -108,10 +116,11 @@ impl Search<'_> {
             self.carriers.insert(name.address.clone());
             for (found, share) in uses::of(self.workspace, &name) {
                 let share = share.min(held);
-                let Concealment { surely, possibly } = &mut summary.concealment;
+                let Concealment { surely, possibly, named_member } = &mut summary.concealment;
                 match found {
                     Use::Conceals => *surely = share.max(*surely),
                     Use::MayConceal => *possibly = share.max(*possibly),
+                    Use::MayConcealNamedMember => *named_member = share.max(*named_member),
                     Use::PassesTo(next) => open.push((next, share)),
                     Use::Output(output) => {
                         summary.outputs.insert((output, share));

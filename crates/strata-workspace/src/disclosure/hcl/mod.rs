@@ -112,7 +112,9 @@ impl Disclosure<'_> {
             return ShownValues::InvalidCode;
         }
         let names = workspace.settings().secret_names();
-        let share = |directory: &str, address: &str| self.concealment(directory, address).at_most();
+        let share = |directory: &str, address: &str| {
+            self.concealment(directory, address).without_named_members()
+        };
         let Some(evaluated) = layered.rows_in_module(directory, address, names, share) else {
             return ShownValues::TooManyHosts;
         };

@@ -37,6 +37,8 @@ pub(super) enum Use {
     Conceals,
     /// Its name or its text suggests a secret.
     MayConceal,
+    /// The same, for only a member with a name such as `password`.
+    MayConcealNamedMember,
     /// It goes to another name of the same module.
     PassesTo(Name),
     /// It goes to a variable of a called module.
@@ -184,6 +186,10 @@ impl Reader<'_> {
             // Several names together often make the address of a secret, as in `"${var.env}/${var.app}"`.
             let is_address = may_be_address || code.contains('/');
             return (!is_address).then_some((Use::MayConceal, Share::Part));
+        }
+        let last_step = references[0].steps.iter().skip(2).last().map(|it| &it.kind);
+        if matches!(last_step, Some(StepKind::Attribute(name)) if self.names().is_secret(name)) {
+            return Some((Use::MayConcealNamedMember, Share::Whole));
         }
         // `trimspace(var.pin)` is as good as the value.
         Some((Use::MayConceal, if code.contains('"') { share } else { Share::Whole }))
