@@ -284,8 +284,17 @@ impl Reader<'_> {
         let all = variables_and_calls(expression, "sensitive");
         let mut calls = all.iter().filter(|it| it.root() == Some("sensitive()"));
         calls.any(|call| {
-            all.iter().any(|it| call.range.contains(&it.range.start) && self.is_read_by(it))
+            let mut inside = all.iter().filter(|it| call.range.contains(&it.range.start));
+            inside.any(|it| self.is_read_by(it) && !self.is_index(it))
         })
+    }
+
+    /// Whether a reference only chooses among the members of a name, as the second does in `var.logins[var.stage]`.
+    fn is_index(&self, reference: &Traversal) -> bool {
+        let before = self.text.get(..reference.range.start).and_then(|it| it.strip_suffix('['));
+        let name = before.and_then(|it| it.rsplit(|c| !is_in_name(c) && c != '.').next());
+        let after = self.text.get(reference.range.end..).unwrap_or_default();
+        name.is_some_and(|it| it.contains('.')) && after.starts_with(']')
     }
 
     fn is_read_by(&self, reference: &Traversal) -> bool {
@@ -322,9 +331,12 @@ fn may_select(after: &str, output: &str) -> bool {
         }
         rest = further;
     }
-    let is_in_name = |c: char| c.is_alphanumeric() || matches!(c, '_' | '-');
     let selected = rest.strip_prefix('.').and_then(|it| it.split(|c| !is_in_name(c)).next());
     selected.is_none_or(|name| name == output || !name.starts_with(char::is_alphabetic))
+}
+
+fn is_in_name(c: char) -> bool {
+    c.is_alphanumeric() || matches!(c, '_' | '-')
 }
 
 /// Lists the files of a module that have a word, each with its text.
