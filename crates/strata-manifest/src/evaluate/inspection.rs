@@ -3,8 +3,9 @@
 use std::sync::atomic::AtomicBool;
 
 use strata_diagnostics::Span;
+use strata_eval::Function;
 use strata_files::Files as _;
-use strata_value::{Map, Value};
+use strata_value::{Key, Map, Value};
 
 use super::instance::{Instance, Slot};
 use super::listed::Listed;
@@ -81,6 +82,7 @@ impl Configuration {
 
     /// Like [`Inspection::visit_values`], but `alter` changes each variable and each local before anything reads it.
     ///
+    /// `replace` may return another function for each that belongs to a module, such as `file`.
     /// No validation runs, and the values that fail are left out.
     #[doc(hidden)]
     pub fn visit_altered_values(
@@ -88,11 +90,20 @@ impl Configuration {
         facts: &Value,
         values: &Map,
         alter: &dyn Fn(&Value) -> Value,
+        replace: impl Fn(&str, &Function) -> Option<Function>,
         visit: impl FnMut(&str, String, &Value),
     ) {
         let interrupt = AtomicBool::new(false);
         let mut run = Run::new(self, facts, &interrupt, None);
         run.alter = Some(alter);
+        for (per_host, shared) in run.functions.iter_mut().zip(&self.functions) {
+            for name in [per_host.names(), shared.names()].concat() {
+                let function = per_host.get(Key::new(name)).or_else(|| shared.get(Key::new(name)));
+                if let Some(other) = function.and_then(|it| replace(name, it)) {
+                    per_host.insert(name, other);
+                }
+            }
+        }
         let values = run.with_unknown_ciphertext(values);
         run.possible_tasks(&values.map_values(|_, entry| alter(&entry.value)));
         self.visit_values(&run.instances, visit);

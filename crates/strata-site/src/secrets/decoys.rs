@@ -12,7 +12,6 @@
 use std::cell::LazyCell;
 
 use hashbrown::HashSet;
-use strata_puppet::follow::Share;
 use strata_value::{Kind, Value};
 
 use super::is_distinctive;
@@ -23,23 +22,38 @@ use crate::layered::of_hcl;
 /// The texts of the secrets to replace.
 pub(crate) struct Decoys(HashSet<String>);
 
+/// What is known about a leaf of an input.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Suspicion {
+    None,
+    /// It may be a part of a secret.
+    Part,
+    /// It is in a map or a list of which some member is a secret.
+    Member,
+    Whole,
+}
+
 impl Decoys {
-    /// Chooses among the leaves of some inputs. Each comes with how much of it may go into a secret.
+    pub(super) const fn of(texts: HashSet<String>) -> Self {
+        Self(texts)
+    }
+
+    /// Chooses among the leaves of some inputs.
     ///
     /// A string such as `postgres` or `eu-west-1` may be in a secret and in much else. So unless a distinctive string
     /// is a whole secret, it counts only if it is not in the `shown` value.
     pub(crate) fn among<'v>(
-        leaves: impl Iterator<Item = (&'v Value, Share)>,
+        leaves: impl Iterator<Item = (&'v Value, Suspicion)>,
         shown: impl FnOnce() -> Value,
     ) -> Self {
         let shown = LazyCell::new(|| shown_text(&shown()));
         let mut texts = HashSet::new();
-        for (leaf, share) in leaves {
+        for (leaf, suspicion) in leaves {
             let Some(text) = long_text_of(leaf) else { continue };
-            let is_secret = match (share, is_distinctive(&text)) {
-                (Share::Whole, true) => true,
-                (Share::Whole, false) | (Share::Part, true) => !shown.contains(&text),
-                (Share::Part, false) | (Share::None, _) => false,
+            let is_secret = match (suspicion, is_distinctive(&text)) {
+                (Suspicion::Whole, true) => true,
+                (Suspicion::Part, false) | (Suspicion::None, _) => false,
+                _ => !shown.contains(&text),
             };
             if is_secret {
                 texts.insert(text);
@@ -48,21 +62,21 @@ impl Decoys {
         Self(texts)
     }
 
-    pub(crate) fn is_empty(&self) -> bool {
-        self.0.is_empty()
+    pub(crate) fn texts(&self) -> impl Iterator<Item = &String> {
+        self.0.iter()
     }
 
     /// Replaces the secrets in a value of HCL.
     pub(crate) fn put_into(&self, value: &Value) -> Value {
         replace_leaves(value, |leaf| {
             let leaf = of_hcl(leaf);
-            if !self.0.contains(&text_of(&leaf)?) {
+            if !self.0.contains(&long_text_of(&leaf)?) {
                 return None;
             }
             match leaf.kind() {
                 Kind::Int(number) => Some(Value::int(number / 2)),
                 Kind::String(text) => Some(Value::string(decoy_of(text))),
-                _ => None,
+                _ => Some(Value::int(1)),
             }
         })
     }
@@ -70,7 +84,7 @@ impl Decoys {
 
 /// Returns the text of a leaf that is long enough to get a decoy.
 pub(crate) fn long_text_of(leaf: &Value) -> Option<String> {
-    text_of(leaf).filter(|it| it.len() >= MIN_CONTAINED_BYTES)
+    text_of(leaf).or_else(|| leaf.number_text()).filter(|it| it.len() >= MIN_CONTAINED_BYTES)
 }
 
 /// Marks the parts of a result that are different with decoys.
@@ -92,7 +106,7 @@ pub(crate) fn without_differences(result: &Value, with_decoys: &Value) -> Value 
 }
 
 /// Keeps the separators and the kind of each character, so that most code that takes a string apart still works.
-fn decoy_of(text: &str) -> String {
+pub(super) fn decoy_of(text: &str) -> String {
     let decoy: String = text.chars().map(next).collect();
     // A password may have only punctuation.
     if decoy == text { "x".repeat(text.len()) } else { decoy }
@@ -111,5 +125,5 @@ fn next(c: char) -> char {
 
 /// Joins the texts of the leaves that are not hidden.
 fn shown_text(value: &Value) -> String {
-    value.leaves().filter_map(|(_, leaf)| text_of(leaf)).collect::<Vec<_>>().join("\0")
+    value.leaves().filter_map(|(_, leaf)| long_text_of(leaf)).collect::<Vec<_>>().join("\0")
 }

@@ -28,6 +28,7 @@ pub(crate) mod decoys;
 pub(crate) mod evaluated;
 mod excerpts;
 mod familiar;
+pub(crate) mod file_decoys;
 mod filter;
 mod guess;
 mod inputs;

@@ -881,6 +881,7 @@ fn that_a_local_takes_from_a_larger_value() {
     needs!("git");
     let object = r#"{ host = "Some-Host", password = "SECRET" }"#;
     let by_stage = r#"{ test = "Hh8abcdE3", live = "SECRET" }"#;
+    let digits = r#"{ a = "83749201", b = "SECRET" }"#;
     for (value, argument, local, expected) in [
         (r#""pg://app:SECRET@db/app""#, "1", r#"split("@", var.plain)[0]"#, "(may be a secret)"),
         (r#""DB_PASSWORD=SECRET""#, "1", "base64encode(var.plain)", "(may be a secret)"),
@@ -892,6 +893,10 @@ fn that_a_local_takes_from_a_larger_value() {
             "(may be a secret)",
         ),
         (object, "sensitive(sha256(var.plain.host))", "upper(var.plain.host)", "(may be a secret)"),
+        (digits, "sensitive(sha256(var.plain.a))", r#""-p ${var.plain.a}""#, "(may be a secret)"),
+        (digits, r#"var.plain[lower("B")]"#, "upper(var.plain.a)", "(may be a secret)"),
+        ("837492018374920183749201", "var.plain", r#""-p ${var.plain}""#, "(may be a secret)"),
+        ("83749.201", "var.plain", "base64encode(var.plain)", "(may be a secret)"),
         (object, "var.plain.password", "upper(var.plain.password)", "(may be a secret)"),
         (object, "var.plain.password", r#""${var.plain.host}:80""#, r#""Some-Host:80""#),
     ] {
@@ -907,6 +912,81 @@ END"#
         let hover = Editor::start(&scratch).hover("shop/new.tf", "ma‸de");
         assert!(hover.contains(&format!("{expected}  all 3 stacks")), "{local}: {hover}");
     }
+}
+
+#[test]
+fn that_a_local_reads_from_a_file() {
+    needs!("git");
+    let key = "-----BEGIN RSA PRIVATE KEY-----\nMIIEowZq7vR2mX\n-----END RSA PRIVATE KEY-----";
+    let yaml = "host: Some-Host\npassword: Zq7vR2mX";
+    let block = "host: Some-Host\npassword: |\n  Zq7vR2mX";
+    let switches = "imagePullSecrets: []\ncreate_secret: true";
+    let json = r#"{"host":"Some-Host","password":83749201}"#;
+    let hidden = "(may be a secret)";
+    for (text, local, expected) in [
+        ("pg://app:Zq7vR2mX@db/app", "urlencode(file(PATH))", hidden),
+        ("DB_PASSWORD=Zq7vR2mX", "filebase64(PATH)", hidden),
+        ("export TOKEN=Zq7vR2mX", "base64encode(templatefile(PATH, {}))", hidden),
+        (key, r#"split("\n", file(PATH))[1]"#, hidden),
+        (yaml, "upper(yamldecode(file(PATH)).password)", hidden),
+        (yaml, "upper(yamldecode(file(PATH)).host)", r#""SOME-HOST""#),
+        (block, "filebase64(PATH)", hidden),
+        (block, "yamldecode(file(PATH)).host", r#""Some-Host""#),
+        (switches, "yamldecode(file(PATH)).create_secret ? 1 : 0", "1"),
+        (json, "filebase64(PATH)", hidden),
+        (json, "jsondecode(file(PATH)).host", r#""Some-Host""#),
+        ("# token: Zq7vR2mX\nport: 80", "filebase64(PATH)", hidden),
+        ("Zq7vR2mX", "[sensitive(file(PATH)), filebase64(PATH)][1]", hidden),
+        ("PORT=80", "filebase64(PATH)", r#""UE9SVD04MAo=""#),
+    ] {
+        let local = local.replace("PATH", r#""app.txt""#);
+        for (name, directory, file) in [("stacks", "shop/", "new.tf"), ("cluster", "", "new.hcl")] {
+            let scratch = site(name);
+            let path = format!("{directory}{file}");
+            scratch.run(&format!(
+                "cat >{directory}app.txt <<'END'\n{text}\nEND\ncat >{path} <<'END'\nlocals {{ made = {local} }}\nEND"
+            ));
+            let hover = Editor::start(&scratch).hover(&path, "ma‸de");
+            assert!(hover.contains(&format!("{expected}  all")), "{name}: {local}: {hover}");
+        }
+    }
+}
+
+#[test]
+fn that_is_another_line_of_a_secret_file() {
+    needs!("git");
+    let scratch = site("stacks");
+    scratch.run(
+        r#"printf 'PASSWORD=Hh8abcdE3\nSALT=Zq7vR2mX\n' >shop/app.env
+        cat >shop/new.tf <<'END'
+resource "a_b" "c" { password = sha256(local.text) }
+locals {
+  text = file("app.env")
+  made = split("\n", local.text)[1]
+}
+END"#,
+    );
+    let hover = Editor::start(&scratch).hover("shop/new.tf", "ma‸de");
+    assert!(hover.contains("(may be a secret)  all 3 stacks"), "{hover}");
+}
+
+#[test]
+fn but_not_the_index_that_chooses_one() {
+    needs!("git");
+    let scratch = site("stacks");
+    scratch.run(
+        r#"cat >shop/new.tf <<'END'
+variable "phase" { default = "production" }
+variable "pin" { default = "sunflower" }
+variable "logins" { default = { production = "Zq7vR2mX" } }
+locals {
+  login = sensitive([var.logins[var.phase], [for it in[var.pin] : sha256(it)]])
+  made  = ["app-${var.phase}", upper(var.pin)]
+}
+END"#,
+    );
+    let hover = Editor::start(&scratch).hover("shop/new.tf", "ma‸de");
+    assert!(hover.contains(r#"["app-production","(sensitive)"]"#), "{hover}");
 }
 
 #[test]

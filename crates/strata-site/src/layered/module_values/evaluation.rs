@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use hashbrown::HashMap;
-use strata_eval::Scope;
+use strata_eval::{Function, Functions, Scope};
 use strata_manifest::Failure;
 use strata_terraform::{ItemKind, Module, placeholder, replace_unknown};
 use strata_value::{Key, Map, Value};
@@ -11,6 +11,7 @@ use strata_value::{Key, Map, Value};
 use super::Name;
 use crate::layered::{LayeredFleet, of_hcl};
 use crate::secrets::decoys::Decoys;
+use crate::secrets::file_decoys::{FileDecoys, READERS};
 use crate::secrets::marks::hidden_if;
 use crate::secrets::secrets_of_providers;
 use crate::{Error, HostId, Location, State};
@@ -106,11 +107,21 @@ impl LayeredFleet {
         host: HostId,
         wanted: &Name,
         decoys: &Decoys,
+        in_files: &Arc<FileDecoys>,
     ) -> Vec<State> {
         let alter = |value: &Value| decoys.put_into(value);
+        let replace = |name: &str, function: &Function| in_files.reader(name, function);
         if let Some(stacks) = self.stacks() {
             let results = stacks.evaluate(&self.hosts[host as usize], |module, scope| {
-                self.results_in_stack(module, scope, wanted, Some(&alter))
+                let mut readers = Functions::new();
+                for name in READERS {
+                    let function = scope.function(Key::new(name));
+                    if let Some(reader) = function.and_then(|it| replace(name, it)) {
+                        readers.insert(name, reader);
+                    }
+                }
+                let scope = scope.child().with_functions(&readers);
+                self.results_in_stack(module, &scope, wanted, Some(&alter))
             });
             return results.unwrap_or_default();
         }
@@ -123,7 +134,7 @@ impl LayeredFleet {
                     results.push(State::Value(of_hcl(value)));
                 }
             });
-            configuration.visit_altered_values(&facts, values, &alter, visit);
+            configuration.visit_altered_values(&facts, values, &alter, replace, visit);
         }
         results
     }

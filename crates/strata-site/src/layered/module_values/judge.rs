@@ -4,6 +4,7 @@
 //! texts, and then what [decoys](crate::secrets::decoys) show to depend on them.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use hashbrown::HashSet;
 use strata_puppet::follow::Share;
@@ -12,8 +13,9 @@ use strata_value::Value;
 use super::Name;
 use super::evaluation::Evaluation;
 use crate::layered::{LayeredFleet, of_hcl};
-use crate::secrets::decoys::{Decoys, long_text_of, without_differences};
+use crate::secrets::decoys::{Decoys, Suspicion, long_text_of, without_differences};
 use crate::secrets::evaluated::goes_into;
+use crate::secrets::file_decoys::FileDecoys;
 use crate::secrets::marks::{has_leaf, hidden_if};
 use crate::secrets::{Names, content, is_distinctive};
 use crate::{HostId, State};
@@ -69,10 +71,10 @@ impl<'j> Judge<'j> {
 
         let shown = || without_copies(&of_hcl(&Value::list(evaluation.resources.clone())));
         let decoys = Decoys::among(self.leaves_of(evaluation, &secret_texts).into_iter(), shown);
-        if decoys.is_empty() {
-            return (states, false);
-        }
-        let mut others = self.fleet.results_with_decoys(host, self.wanted, &decoys);
+        // A file is changed first, and then a local with its text would not be recognized.
+        secret_texts.extend(decoys.texts().cloned());
+        let in_files = Arc::new(FileDecoys { names: self.names.clone(), secret_texts });
+        let mut others = self.fleet.results_with_decoys(host, self.wanted, &decoys, &in_files);
         if others.len() != states.len() {
             others = vec![State::Unknown; states.len()];
         }
@@ -85,37 +87,39 @@ impl<'j> Judge<'j> {
         (compared, has_guess)
     }
 
-    /// Lists the leaves of the inputs, each with how much of it may be in a secret.
     fn leaves_of<'e>(
         &self,
         evaluation: &'e Evaluation,
         secret_texts: &HashSet<String>,
-    ) -> Vec<(&'e Value, Share)> {
+    ) -> Vec<(&'e Value, Suspicion)> {
         let mut all = Vec::new();
         for (name, value) in &evaluation.inputs {
-            let mut by_search = self.shares.get(name).copied().unwrap_or_default();
-            // The search does not say which member it has found.
-            if value.as_map().is_some() || value.as_seq().is_some() {
-                by_search = by_search.min(Share::Part);
-            }
+            let has_members = value.as_map().is_some() || value.as_seq().is_some();
+            let by_search = match self.shares.get(name).copied().unwrap_or_default() {
+                Share::None => Suspicion::None,
+                Share::Part => Suspicion::Part,
+                // The search does not say which member it has found.
+                Share::Whole if has_members => Suspicion::Member,
+                Share::Whole => Suspicion::Whole,
+            };
             for (_, leaf) in value.leaves() {
-                all.push((leaf, by_search.max(self.share_by_text(leaf, secret_texts))));
+                all.push((leaf, by_search.max(self.by_text(leaf, secret_texts))));
             }
         }
         all
     }
 
-    fn share_by_text(&self, leaf: &Value, secret_texts: &HashSet<String>) -> Share {
-        let Some(text) = long_text_of(leaf) else { return Share::None };
+    fn by_text(&self, leaf: &Value, secret_texts: &HashSet<String>) -> Suspicion {
+        let Some(text) = long_text_of(leaf) else { return Suspicion::None };
         let is_secret = secret_texts.contains(&text)
             || content::mark(leaf).contains_marks()
             || self.names.is_assigned_in(&text);
         if is_secret {
-            Share::Whole
+            Suspicion::Whole
         } else if secret_texts.iter().any(|it| it.contains(&text)) {
-            Share::Part
+            Suspicion::Part
         } else {
-            Share::None
+            Suspicion::None
         }
     }
 }

@@ -1,0 +1,123 @@
+//! Puts [decoys](super::decoys) into the files that HCL reads.
+//!
+//! In `base64encode(file("app.env"))`, no variable and no local has the file's text. So the functions that read files
+//! are replaced. They change only the secrets, so that the other values of a file stay visible. In most files that
+//! means the lines that have one. YAML and JSON must still parse, so they are written anew:
+//!
+//! ```text
+//! the file            with decoys
+//!
+//! HOST=db1            HOST=db1
+//! PASSWORD=orchid     PASSWORD=psdije
+//!
+//! host: db1           {"host":"db1","password":"psdije"}
+//! password: orchid
+//! ```
+
+use std::sync::Arc;
+
+use base64ct::{Base64, Encoding as _};
+use hashbrown::HashSet;
+use strata_codec::Limits;
+use strata_codec::yaml::{self, Flavor};
+use strata_diagnostics::SourceFile;
+use strata_eval::{Custom, Function};
+use strata_value::{Value, json};
+
+use super::decoys::{Decoys, decoy_of, long_text_of};
+use super::{Names, content, is_distinctive};
+
+/// The functions that return the text of a file.
+pub(crate) const READERS: [&str; 3] = ["file", "filebase64", "templatefile"];
+
+/// What tells a secret in a file.
+pub(crate) struct FileDecoys {
+    pub names: Names,
+    /// Those that the evaluation has found elsewhere.
+    pub secret_texts: HashSet<String>,
+}
+
+impl FileDecoys {
+    /// Returns the replacement for one of the [`READERS`].
+    pub(crate) fn reader(self: &Arc<Self>, name: &str, function: &Function) -> Option<Function> {
+        let Function::Custom(original) = function else { return None };
+        let change = match name {
+            "filebase64" => Self::put_into_base64,
+            _ if READERS.contains(&name) => Self::put_into,
+            _ => return None,
+        };
+        let (decoys, typed, called) =
+            (Arc::clone(self), Arc::clone(original), Arc::clone(original));
+        Some(Function::Custom(Arc::new(Custom {
+            description: original.description.clone(),
+            parameters: original.parameters.clone(),
+            variadic: original.variadic.clone(),
+            result: Box::new(move |arguments| (typed.result)(arguments)),
+            body: Box::new(move |arguments| {
+                let read = (called.body)(arguments)?;
+                let changed = read.as_str().map(|text| Value::string(change(&decoys, text)));
+                Ok(changed.unwrap_or(read))
+            }),
+        })))
+    }
+
+    fn put_into(&self, text: &str) -> String {
+        if self.secret_texts.contains(text.trim()) {
+            return decoy_of(text);
+        }
+        let Some(data) = data_in(text) else { return self.put_into_lines(text) };
+        let changed = self.put_into_data(&data);
+        // A comment may have a secret too.
+        if changed == data && !text.lines().any(|line| self.has_secret(line)) {
+            return text.to_owned();
+        }
+        json::write(&changed, &json::Options::default()).unwrap_or_else(|_| decoy_of(text))
+    }
+
+    fn put_into_data(&self, data: &Value) -> Value {
+        let mut texts = self.names.secret_texts_in(&[content::mark(data)]);
+        let leaves = data.leaves().filter_map(|(_, leaf)| long_text_of(leaf));
+        texts.extend(leaves.filter(|it| self.has_secret(it)));
+        Decoys::of(texts).put_into(data)
+    }
+
+    fn put_into_lines(&self, text: &str) -> String {
+        // No line of a private key is a secret by itself.
+        if text.contains("-BEGIN ") && content::is_secret(text) {
+            return decoy_of(text);
+        }
+        let change =
+            |line: &str| if self.has_secret(line) { decoy_of_line(line) } else { line.to_owned() };
+        text.split('\n').map(change).collect::<Vec<_>>().join("\n")
+    }
+
+    fn put_into_base64(&self, encoded: &str) -> String {
+        let bytes = Base64::decode_vec(encoded).unwrap_or_default();
+        let text = String::from_utf8_lossy(&bytes);
+        let changed = self.put_into(&text);
+        if changed == text { encoded.to_owned() } else { Base64::encode_string(changed.as_bytes()) }
+    }
+
+    fn has_secret(&self, text: &str) -> bool {
+        content::is_secret(text)
+            || self.names.is_assigned_in(text)
+            || self.secret_texts.iter().any(|it| text.contains(it) && is_distinctive(it))
+    }
+}
+
+/// Returns the map or the list that a file of JSON or YAML has.
+fn data_in(text: &str) -> Option<Value> {
+    let data = json::parse(text).ok().or_else(|| {
+        let file = SourceFile::without_place("", text.into());
+        let document = yaml::read(&file, Flavor::Cty, &Limits::default()).ok()?;
+        (document.documents == 1).then_some(document.value)
+    })?;
+    (data.as_map().is_some() || data.as_seq().is_some()).then_some(data)
+}
+
+/// Keeps a name at the start of the line, because code may select its value.
+fn decoy_of_line(line: &str) -> String {
+    let is_one_word = |end: &usize| line[..*end].split_whitespace().count() == 1;
+    let (name, rest) = line.split_at(line.find([':', '=']).filter(is_one_word).unwrap_or_default());
+    format!("{name}{}", decoy_of(rest))
+}
