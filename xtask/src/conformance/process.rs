@@ -1,6 +1,7 @@
 //! Builds `strata` and runs commands with a timeout.
 
 use std::ffi::{OsStr, OsString};
+use std::fs;
 use std::io::Read;
 use std::os::unix::process::{CommandExt as _, ExitStatusExt as _};
 use std::path::{Path, PathBuf};
@@ -23,6 +24,7 @@ pub(super) struct Call<'a> {
     pub(super) environment: &'a [(OsString, OsString)],
     /// An octal umask, or `None` to inherit it.
     pub(super) umask: Option<&'a str>,
+    /// The time in which the command waits for a processor does not count.
     pub(super) limit: Duration,
 }
 
@@ -95,13 +97,26 @@ impl Call<'_> {
             if let Some(status) = child.try_wait().map_err(|e| e.to_string())? {
                 return Ok(Some(status));
             }
-            if started.elapsed() > self.limit {
+            let elapsed = started.elapsed();
+            if elapsed > self.limit && elapsed > self.limit + time_in_queue(child) {
                 return Ok(None);
             }
             thread::sleep(pause);
             pause = (pause * 2).min(Duration::from_millis(20));
         }
     }
+}
+
+/// Returns the longest time that one of a process's threads has waited for a processor. Only Linux tells it.
+///
+/// Beside the other suites and a build, a case of seven seconds can take over a minute.
+fn time_in_queue(child: &Child) -> Duration {
+    let threads = fs::read_dir(format!("/proc/{}/task", child.id())).into_iter().flatten();
+    let nanoseconds = threads.filter_map(|thread| {
+        let figures = fs::read_to_string(thread.ok()?.path().join("schedstat")).ok()?;
+        figures.split(' ').nth(1)?.parse().ok()
+    });
+    Duration::from_nanos(nanoseconds.max().unwrap_or_default())
 }
 
 /// Runs cases on more threads than there are cores, because many of them wait for a server or a timeout.
@@ -183,4 +198,24 @@ fn build() -> Result<PathBuf, String> {
         .filter(|message| message["target"]["name"] == "strata")
         .find_map(|message| message["executable"].as_str().map(PathBuf::from))
         .ok_or_else(|| "cargo did not report the path of strata".to_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_command_that_waits_or_spins_times_out() {
+        for script in ["/bin/sleep 600", "while :; do :; done"] {
+            let call = Call {
+                program: Path::new("/bin/sh"),
+                arguments: &["-c".to_owned(), script.to_owned()],
+                directory: Path::new("/"),
+                environment: &[],
+                umask: None,
+                limit: Duration::from_secs(1),
+            };
+            assert_eq!(call.run().err().as_deref(), Some("timed out after 1 s"), "{script}");
+        }
+    }
 }
