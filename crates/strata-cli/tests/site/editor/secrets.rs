@@ -957,7 +957,7 @@ fn that_is_another_line_of_a_secret_file() {
     needs!("git");
     let scratch = site("stacks");
     scratch.run(
-        r#"printf 'PASSWORD=Hh8abcdE3\nSALT=Zq7vR2mX\n' >shop/app.env
+        r#"printf 'PASSWORD=Hh8abcdE3\nX=Zq7vR2mX\n' >shop/app.env
         cat >shop/new.tf <<'END'
 resource "a_b" "c" { password = sha256(local.text) }
 locals {
