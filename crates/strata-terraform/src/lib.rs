@@ -79,7 +79,7 @@ pub use digest::{is_same_code, without_comments};
 pub use doubts::{Doubt, doubts};
 pub use explain::{Assignment, Dependency};
 pub use expression::Expression;
-pub use functions::functions;
+pub use functions::{altered_functions, functions};
 pub use host::Host;
 pub use inputs::{Input, Inputs, Purpose, assigned_names};
 pub use installed::{InstalledModule, called_directory, locked_versions};

@@ -1,9 +1,10 @@
 //! A catalog together with the state of its evaluation.
 
+use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use strata_diagnostics::Span;
-use strata_eval::Function;
+use strata_eval::Functions;
 use strata_files::Files as _;
 use strata_value::{Key, Map, Value};
 
@@ -13,7 +14,7 @@ use super::resource::{Place, in_order};
 use super::run::Run;
 use crate::declaration::Module;
 use crate::failure::failure;
-use crate::functions::Collected;
+use crate::functions::{self, Collected};
 use crate::layers::opaque;
 use crate::{Catalog, Configuration, Failure, Resource};
 
@@ -82,7 +83,7 @@ impl Configuration {
 
     /// Like [`Inspection::visit_values`], but `alter` changes each variable and each local before anything reads it.
     ///
-    /// `replace` may return another function for each that belongs to a module, such as `file`.
+    /// `alter_functions` may replace the functions that belong to a module, such as `file`.
     /// No validation runs, and the values that fail are left out.
     #[doc(hidden)]
     pub fn visit_altered_values(
@@ -90,20 +91,13 @@ impl Configuration {
         facts: &Value,
         values: &Map,
         alter: &dyn Fn(&Value) -> Value,
-        replace: impl Fn(&str, &Function) -> Option<Function>,
+        alter_functions: impl Fn(&mut Functions),
         visit: impl FnMut(&str, String, &Value),
     ) {
         let interrupt = AtomicBool::new(false);
         let mut run = Run::new(self, facts, &interrupt, None);
         run.alter = Some(alter);
-        for (per_host, shared) in run.functions.iter_mut().zip(&self.functions) {
-            for name in [per_host.names(), shared.names()].concat() {
-                let function = per_host.get(Key::new(name)).or_else(|| shared.get(Key::new(name)));
-                if let Some(other) = function.and_then(|it| replace(name, it)) {
-                    per_host.insert(name, other);
-                }
-            }
-        }
+        run.alter_functions(alter_functions);
         let values = run.with_unknown_ciphertext(values);
         run.possible_tasks(&values.map_values(|_, entry| alter(&entry.value)));
         self.visit_values(&run.instances, visit);
@@ -128,6 +122,27 @@ impl Configuration {
 }
 
 impl Run<'_> {
+    /// Overrides the functions of each module. `templatefile` is built again, so that templates call the replacements too.
+    fn alter_functions(&mut self, alter: impl Fn(&mut Functions)) {
+        let configuration = self.configuration;
+        for (at, module) in configuration.modules.iter().enumerate() {
+            let mut shared = Functions::clone(&configuration.functions[at]);
+            alter(&mut shared);
+            let shared = Arc::new(shared);
+            let cache = &configuration.cache;
+            let mut per_host =
+                functions::per_host(cache, &module.directory, &shared, &self.collected);
+            alter(&mut per_host);
+            for table in [&*shared, &per_host] {
+                for name in table.names() {
+                    if let Some(function) = table.get(Key::new(name)) {
+                        self.functions[at].insert(name, function.clone());
+                    }
+                }
+            }
+        }
+    }
+
     /// Prepares the variables for a run without a key.
     fn with_unknown_ciphertext(&mut self, values: &Map) -> Map {
         self.has_opaque_values = values.iter().any(|entry| entry.value.contains_capsule());

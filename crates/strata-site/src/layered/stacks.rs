@@ -7,10 +7,10 @@ use std::sync::Arc;
 
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_eval::Scope;
+use strata_eval::{Functions, Scope};
 use strata_hiera::Facts;
 use strata_terraform::stacks::{Repository, RepositoryHost, StackDefinition};
-use strata_terraform::{Data, DroppedMember, Item, Module, VariableFile, functions};
+use strata_terraform::{Data, DroppedMember, Item, Module, VariableFile, altered_functions};
 use strata_value::{Key, Map, Origin, Value};
 
 use super::{Choice, Form, Layer, LayeredFleet, Level, Reading, RootKey, Table};
@@ -175,6 +175,16 @@ impl Stacks {
         host: &Facts,
         ask: impl FnOnce(&mut Module, &Scope<'_>) -> T,
     ) -> Result<T, Diagnostics> {
+        self.evaluate_altered(host, |_| {}, ask)
+    }
+
+    /// Like [`Self::evaluate`], but `alter` may replace functions.
+    pub(super) fn evaluate_altered<T>(
+        &self,
+        host: &Facts,
+        alter: impl FnOnce(&mut Functions),
+        ask: impl FnOnce(&mut Module, &Scope<'_>) -> T,
+    ) -> Result<T, Diagnostics> {
         let Reading { files, sources, modules, .. } = &self.reading;
         let stack = stack_of_host(host, &self.repository);
         let inputs = stack.inputs(&**files, &self.repository, modules, sources)?;
@@ -186,7 +196,7 @@ impl Stacks {
             return Err(error.hint("correct the `directory` of the stack in `strata.toml`").into());
         }
         let mut module = Module::load(&*machine, &directory, &inputs, sources)?;
-        let functions = functions(machine, &directory, Arc::clone(sources));
+        let functions = altered_functions(machine, &directory, Arc::clone(sources), alter);
         Ok(ask(&mut module, &Scope::new().with_functions(&functions).keeping_marks()))
     }
 }

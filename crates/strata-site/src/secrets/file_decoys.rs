@@ -2,7 +2,7 @@
 //!
 //! In `base64encode(file("app.env"))`, no variable and no local has the file's text. So the functions that read files
 //! are replaced. They change only the secrets, so that the other values of a file stay visible. In most files that
-//! means the lines that have one. YAML and JSON must still parse, so they are written anew:
+//! means the lines that have one. YAML and JSON must still parse, so they become new JSON:
 //!
 //! ```text
 //! the file            with decoys
@@ -21,14 +21,11 @@ use hashbrown::HashSet;
 use strata_codec::Limits;
 use strata_codec::yaml::{self, Flavor};
 use strata_diagnostics::SourceFile;
-use strata_eval::{Custom, Function};
-use strata_value::{Value, json};
+use strata_eval::{Custom, Function, Functions};
+use strata_value::{Key, Value, json};
 
 use super::decoys::{Decoys, decoy_of, long_text_of};
 use super::{Names, content, is_distinctive};
-
-/// The functions that return the text of a file.
-pub(crate) const READERS: [&str; 3] = ["file", "filebase64", "templatefile"];
 
 /// What tells a secret in a file.
 pub(crate) struct FileDecoys {
@@ -38,27 +35,36 @@ pub(crate) struct FileDecoys {
 }
 
 impl FileDecoys {
-    /// Returns the replacement for one of the [`READERS`].
-    pub(crate) fn reader(self: &Arc<Self>, name: &str, function: &Function) -> Option<Function> {
-        let Function::Custom(original) = function else { return None };
-        let change = match name {
-            "filebase64" => Self::put_into_base64,
-            _ if READERS.contains(&name) => Self::put_into,
-            _ => return None,
-        };
-        let (decoys, typed, called) =
-            (Arc::clone(self), Arc::clone(original), Arc::clone(original));
-        Some(Function::Custom(Arc::new(Custom {
+    /// Replaces the functions that return the text of a file.
+    pub(crate) fn replace_readers(self: &Arc<Self>, functions: &mut Functions) {
+        self.replace(functions, "file", Self::put_into);
+        self.replace(functions, "templatefile", Self::put_into);
+        self.replace(functions, "filebase64", Self::put_into_base64);
+    }
+
+    /// Makes a function pass its result through `change`.
+    fn replace(
+        self: &Arc<Self>,
+        functions: &mut Functions,
+        name: &str,
+        change: fn(&Self, &str) -> String,
+    ) {
+        let Some(Function::Custom(original)) = functions.get(Key::new(name)) else { return };
+        let decoys = Arc::clone(self);
+        let for_result = Arc::clone(original);
+        let for_body = Arc::clone(original);
+        let replacement = Custom {
             description: original.description.clone(),
             parameters: original.parameters.clone(),
             variadic: original.variadic.clone(),
-            result: Box::new(move |arguments| (typed.result)(arguments)),
+            result: Box::new(move |arguments| (for_result.result)(arguments)),
             body: Box::new(move |arguments| {
-                let read = (called.body)(arguments)?;
+                let read = (for_body.body)(arguments)?;
                 let changed = read.as_str().map(|text| Value::string(change(&decoys, text)));
                 Ok(changed.unwrap_or(read))
             }),
-        })))
+        };
+        functions.insert(name, Function::Custom(Arc::new(replacement)));
     }
 
     fn put_into(&self, text: &str) -> String {
@@ -66,6 +72,10 @@ impl FileDecoys {
             return decoy_of(text);
         }
         let Some(data) = data_in(text) else { return self.put_into_lines(text) };
+        // Decoys replace only values.
+        if content::has_secret_key(&data) {
+            return decoy_of(text);
+        }
         let changed = self.put_into_data(&data);
         // A comment may have a secret too.
         if changed == data && !text.lines().any(|line| self.has_secret(line)) {

@@ -937,6 +937,9 @@ fn that_a_local_reads_from_a_file() {
         (json, "jsondecode(file(PATH)).host", r#""Some-Host""#),
         ("# token: Zq7vR2mX\nport: 80", "filebase64(PATH)", hidden),
         ("Zq7vR2mX", "[sensitive(file(PATH)), filebase64(PATH)][1]", hidden),
+        ("DB_PASSWORD=Zq7vR2mX", r#"templatefile("reader.tpl", {})"#, hidden),
+        ("PORT=80", r#"templatefile("reader.tpl", {})"#, r#""UE9SVD04MAo=""#),
+        (r#"{"pg://a:Zq7vR2mX@db": 1}"#, "urlencode(keys(jsondecode(file(PATH)))[0])", hidden),
         ("PORT=80", "filebase64(PATH)", r#""UE9SVD04MAo=""#),
     ] {
         let local = local.replace("PATH", r#""app.txt""#);
@@ -946,6 +949,7 @@ fn that_a_local_reads_from_a_file() {
             scratch.run(&format!(
                 "cat >{directory}app.txt <<'END'\n{text}\nEND\ncat >{path} <<'END'\nlocals {{ made = {local} }}\nEND"
             ));
+            scratch.run(&format!(r#"printf '${{filebase64("app.txt")}}' >{directory}reader.tpl"#));
             let hover = Editor::start(&scratch).hover(&path, "ma‸de");
             assert!(hover.contains(&format!("{expected}  all")), "{name}: {local}: {hover}");
         }

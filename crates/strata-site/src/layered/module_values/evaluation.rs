@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use hashbrown::HashMap;
-use strata_eval::{Function, Functions, Scope};
+use strata_eval::{Functions, Scope};
 use strata_manifest::Failure;
 use strata_terraform::{ItemKind, Module, placeholder, replace_unknown};
 use strata_value::{Key, Map, Value};
@@ -11,7 +11,7 @@ use strata_value::{Key, Map, Value};
 use super::Name;
 use crate::layered::{LayeredFleet, of_hcl};
 use crate::secrets::decoys::Decoys;
-use crate::secrets::file_decoys::{FileDecoys, READERS};
+use crate::secrets::file_decoys::FileDecoys;
 use crate::secrets::marks::hidden_if;
 use crate::secrets::secrets_of_providers;
 use crate::{Error, HostId, Location, State};
@@ -110,18 +110,11 @@ impl LayeredFleet {
         in_files: &Arc<FileDecoys>,
     ) -> Vec<State> {
         let alter = |value: &Value| decoys.put_into(value);
-        let replace = |name: &str, function: &Function| in_files.reader(name, function);
+        let alter_functions = |functions: &mut Functions| in_files.replace_readers(functions);
         if let Some(stacks) = self.stacks() {
-            let results = stacks.evaluate(&self.hosts[host as usize], |module, scope| {
-                let mut readers = Functions::new();
-                for name in READERS {
-                    let function = scope.function(Key::new(name));
-                    if let Some(reader) = function.and_then(|it| replace(name, it)) {
-                        readers.insert(name, reader);
-                    }
-                }
-                let scope = scope.child().with_functions(&readers);
-                self.results_in_stack(module, &scope, wanted, Some(&alter))
+            let facts = &self.hosts[host as usize];
+            let results = stacks.evaluate_altered(facts, alter_functions, |module, scope| {
+                self.results_in_stack(module, scope, wanted, Some(&alter))
             });
             return results.unwrap_or_default();
         }
@@ -134,7 +127,7 @@ impl LayeredFleet {
                     results.push(State::Value(of_hcl(value)));
                 }
             });
-            configuration.visit_altered_values(&facts, values, &alter, replace, visit);
+            configuration.visit_altered_values(&facts, values, &alter, alter_functions, visit);
         }
         results
     }
