@@ -2,7 +2,7 @@
 //!
 //! In `base64encode(file("app.env"))`, no variable and no local has the file's text. So the functions that read files
 //! are replaced. They change only the secrets, so that the other values of a file stay visible. In most files that
-//! means the lines that have one. YAML and JSON must still parse, so they become new JSON:
+//! means the lines that have one, and in CSV the cells. YAML and JSON must still parse, so they become new JSON:
 //!
 //! ```text
 //! the file            with decoys
@@ -25,7 +25,7 @@ use strata_eval::{Custom, Function, Functions};
 use strata_value::{Key, Value, json};
 
 use super::decoys::{Decoys, decoy_of, long_text_of};
-use super::{Names, content, is_distinctive};
+use super::{Names, content, is_distinctive, secrets_of_providers};
 
 /// What tells a secret in a file.
 pub(crate) struct FileDecoys {
@@ -88,17 +88,50 @@ impl FileDecoys {
         let mut texts = self.names.secret_texts_in(&[content::mark(data)]);
         let leaves = data.leaves().filter_map(|(_, leaf)| long_text_of(leaf));
         texts.extend(leaves.filter(|it| self.has_secret(it)));
+        let documents = data.as_seq().into_iter().flatten().chain([data]);
+        let of_providers =
+            documents.flat_map(|it| secrets_of_providers("", it)).flat_map(Value::leaves);
+        texts.extend(of_providers.filter_map(|(_, leaf)| long_text_of(leaf)));
         Decoys::of(texts).put_into(data)
     }
 
     fn put_into_lines(&self, text: &str) -> String {
-        // No line of a private key is a secret by itself.
-        if text.contains("-BEGIN ") && content::is_secret(text) {
+        // In a private key or a secret of Kubernetes, no line is a secret by itself.
+        let has_private_key = text.contains("-BEGIN ") && content::is_secret(text);
+        if has_private_key || has_kubernetes_secret(text) {
             return decoy_of(text);
+        }
+        if let Some(table) = self.put_into_table(text) {
+            return table;
         }
         let change =
             |line: &str| if self.has_secret(line) { decoy_of_line(line) } else { line.to_owned() };
         text.split('\n').map(change).collect::<Vec<_>>().join("\n")
+    }
+
+    /// Returns `None` unless the text is CSV, and a column has a secret name.
+    fn put_into_table(&self, text: &str) -> Option<String> {
+        let mut lines = split_outside_quotes(text, '\n');
+        let header = lines.next().filter(|it| it.contains(',') && !self.has_secret(it))?;
+        let is_secret = |name: &str| self.names.is_secret(name.trim_matches(['"', '\r']));
+        let are_secret: Vec<_> = split_outside_quotes(header, ',').map(is_secret).collect();
+        if !are_secret.contains(&true) {
+            return None;
+        }
+        let mut changed = vec![header.to_owned()];
+        for line in lines {
+            let cells: Vec<_> = split_outside_quotes(line, ',').collect();
+            if cells.len() != are_secret.len() && !line.trim().is_empty() {
+                return None;
+            }
+            let change = |(cell, is_secret): (&str, &bool)| {
+                let has_secret = *is_secret && !cell.trim().is_empty() || self.has_secret(cell);
+                if has_secret { decoy_of(cell) } else { cell.to_owned() }
+            };
+            changed
+                .push(cells.into_iter().zip(&are_secret).map(change).collect::<Vec<_>>().join(","));
+        }
+        Some(changed.join("\n"))
     }
 
     fn put_into_base64(&self, encoded: &str) -> String {
@@ -111,6 +144,7 @@ impl FileDecoys {
     fn has_secret(&self, text: &str) -> bool {
         content::is_secret(text)
             || self.names.is_assigned_in(text)
+            || has_kubernetes_secret(text)
             || self.secret_texts.iter().any(|it| text.contains(it) && is_distinctive(it))
     }
 }
@@ -123,6 +157,23 @@ fn data_in(text: &str) -> Option<Value> {
         (document.documents == 1).then_some(document.value)
     })?;
     (data.as_map().is_some() || data.as_seq().is_some()).then_some(data)
+}
+
+fn split_outside_quotes(text: &str, separator: char) -> impl Iterator<Item = &str> {
+    let mut is_quoted = false;
+    text.split(move |c: char| {
+        is_quoted ^= c == '"';
+        !is_quoted && c == separator
+    })
+}
+
+/// An indented `kind` only refers to a secret.
+fn has_kubernetes_secret(yaml: &str) -> bool {
+    let mut kinds = yaml.lines().filter_map(|line| line.split_once("kind:"));
+    kinds.any(|(before, kind)| {
+        let word = kind.split_whitespace().next().unwrap_or_default();
+        matches!(before, "" | "\u{feff}") && word.trim_matches(['"', '\'']) == "Secret"
+    })
 }
 
 /// Keeps a name at the start of the line, because code may select its value.

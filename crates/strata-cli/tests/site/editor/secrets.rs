@@ -922,6 +922,9 @@ fn that_a_local_reads_from_a_file() {
     let block = "host: Some-Host\npassword: |\n  Zq7vR2mX";
     let switches = "imagePullSecrets: []\ncreate_secret: true";
     let json = r#"{"host":"Some-Host","password":83749201}"#;
+    let table = "name,password,team\r\n\"Lee, Al\",Zq7vR2mX,web\r\nBo,,db";
+    let manifest = "kind: Secret\nmetadata: {name: shop}\nstringData:\n  db: Zq7vR2mX";
+    let manifests = &format!("kind: Service\n---\n{manifest}");
     let hidden = "(may be a secret)";
     for (text, local, expected) in [
         ("pg://app:Zq7vR2mX@db/app", "urlencode(file(PATH))", hidden),
@@ -941,13 +944,21 @@ fn that_a_local_reads_from_a_file() {
         ("PORT=80", r#"templatefile("reader.tpl", {})"#, r#""UE9SVD04MAo=""#),
         (r#"{"pg://a:Zq7vR2mX@db": 1}"#, "urlencode(keys(jsondecode(file(PATH)))[0])", hidden),
         ("PORT=80", "filebase64(PATH)", r#""UE9SVD04MAo=""#),
+        ("Zq7vR2mX", "filebase64(PATH)\ndb_password = file(PATH)", hidden),
+        (table, "local.rows[*].team\nrows = csvdecode(file(PATH))", r#"["web","db"]"#),
+        (table, "upper(csvdecode(file(PATH))[0].password)", hidden),
+        (table, "filebase64(PATH)", hidden),
+        (manifest, "file(PATH)", hidden),
+        ("- {kind: Secret, data: {db: Zq7vR2mX}}", "filebase64(PATH)", hidden),
+        (manifest, "yamldecode(file(PATH)).metadata.name", r#""shop""#),
+        (manifests, r#"yamldecode(split("---", file(PATH))[1]).stringData.db"#, hidden),
     ] {
         let local = local.replace("PATH", r#""app.txt""#);
         for (name, directory, file) in [("stacks", "shop/", "new.tf"), ("cluster", "", "new.hcl")] {
             let scratch = site(name);
             let path = format!("{directory}{file}");
             scratch.run(&format!(
-                "cat >{directory}app.txt <<'END'\n{text}\nEND\ncat >{path} <<'END'\nlocals {{ made = {local} }}\nEND"
+                "cat >{directory}app.txt <<'END'\n{text}\nEND\ncat >{path} <<'END'\nlocals {{\nmade = {local}\n}}\nEND"
             ));
             scratch.run(&format!(r#"printf '${{filebase64("app.txt")}}' >{directory}reader.tpl"#));
             let hover = Editor::start(&scratch).hover(&path, "ma‸de");

@@ -164,6 +164,9 @@ impl Evaluation {
             }
             if item.kind == ItemKind::Block {
                 self.resources.push(value);
+            } else if value.as_str().is_some() {
+                // The name of a map says too little about its members, which may be regions or addresses.
+                self.root_values.push(under_its_name(&item.address, value));
             } else {
                 self.root_values.push(value);
             }
@@ -175,9 +178,14 @@ impl Evaluation {
     pub(super) fn suspects(&self) -> Vec<Value> {
         let mut all = [&self.resources[..], &self.root_values, &self.of_providers].concat();
         for (name, value) in &self.inputs {
-            let name = name.address.split_once('.').unwrap_or_default().1;
-            all.push(Value::map(Map::from_iter([(Key::new(name), value.clone())])));
+            all.push(under_its_name(&name.address, value.clone()));
         }
         all
     }
+}
+
+/// Returns `{pin = value}` for the address `var.pin`.
+fn under_its_name(address: &str, value: Value) -> Value {
+    let name = address.split_once('.').unwrap_or_default().1;
+    Value::map(Map::from_iter([(Key::new(name), value)]))
 }
