@@ -88,10 +88,12 @@ impl FileDecoys {
         let mut texts = self.names.secret_texts_in(&[content::mark(data)]);
         let leaves = data.leaves().filter_map(|(_, leaf)| long_text_of(leaf));
         texts.extend(leaves.filter(|it| self.has_secret(it)));
-        let documents = data.as_seq().into_iter().flatten().chain([data]);
-        let of_providers =
-            documents.flat_map(|it| secrets_of_providers("", it)).flat_map(Value::leaves);
-        texts.extend(of_providers.filter_map(|(_, leaf)| long_text_of(leaf)));
+        // A file may have one manifest, or a list of them.
+        for manifest in data.as_seq().into_iter().flatten().chain([data]) {
+            for secret in secrets_of_providers("", manifest) {
+                texts.extend(secret.leaves().filter_map(|(_, leaf)| long_text_of(leaf)));
+            }
+        }
         Decoys::of(texts).put_into(data)
     }
 
@@ -120,18 +122,24 @@ impl FileDecoys {
         }
         let mut changed = vec![header.to_owned()];
         for line in lines {
-            let cells: Vec<_> = split_outside_quotes(line, ',').collect();
-            if cells.len() != are_secret.len() && !line.trim().is_empty() {
-                return None;
-            }
-            let change = |(cell, is_secret): (&str, &bool)| {
-                let has_secret = *is_secret && !cell.trim().is_empty() || self.has_secret(cell);
-                if has_secret { decoy_of(cell) } else { cell.to_owned() }
-            };
-            changed
-                .push(cells.into_iter().zip(&are_secret).map(change).collect::<Vec<_>>().join(","));
+            changed.push(self.put_into_row(line, &are_secret)?);
         }
         Some(changed.join("\n"))
+    }
+
+    /// `are_secret` has one entry for each column. Returns `None` if the row has another number of cells.
+    fn put_into_row(&self, line: &str, are_secret: &[bool]) -> Option<String> {
+        let cells: Vec<_> = split_outside_quotes(line, ',').collect();
+        if cells.len() != are_secret.len() && !line.trim().is_empty() {
+            return None;
+        }
+        let mut changed = Vec::new();
+        for (cell, is_in_secret_column) in cells.into_iter().zip(are_secret) {
+            let is_named = *is_in_secret_column && !cell.trim().is_empty();
+            let is_secret = is_named || self.has_secret(cell);
+            changed.push(if is_secret { decoy_of(cell) } else { cell.to_owned() });
+        }
+        Some(changed.join(","))
     }
 
     fn put_into_base64(&self, encoded: &str) -> String {
