@@ -138,6 +138,11 @@ const fn is_in_name(c: char) -> bool {
 }
 
 fn names_secret(name: &str) -> bool {
+    // The title of a column may end with a note, as `Password [Required]` does.
+    let note = [" [", " ("].iter().filter_map(|start| name.find(start)).min();
+    if note.is_some_and(|at| names_secret(&name[..at])) {
+        return true;
+    }
     let words = words(name);
     let Some(last) = words.last() else { return false };
     let joined = words.concat();
