@@ -14,9 +14,9 @@ use std::cell::LazyCell;
 use hashbrown::HashSet;
 use strata_value::{Kind, Value};
 
-use super::is_distinctive;
 use super::marks::{hidden_if, replace_leaves};
 use super::texts::{MIN_CONTAINED_BYTES, text_of};
+use super::{is_distinctive, lines_of_kubernetes_secrets};
 use crate::layered::of_hcl;
 
 /// The texts of the secrets to replace.
@@ -123,7 +123,9 @@ fn next(c: char) -> char {
     }
 }
 
-/// Joins the texts of the leaves that are not hidden.
+/// Joins the texts of the leaves that are not hidden, and have no secret of Kubernetes.
 fn shown_text(value: &Value) -> String {
-    value.leaves().filter_map(|(_, leaf)| long_text_of(leaf)).collect::<Vec<_>>().join("\0")
+    let mut texts: Vec<_> = value.leaves().filter_map(|(_, leaf)| long_text_of(leaf)).collect();
+    texts.retain(|text| lines_of_kubernetes_secrets(text).is_empty());
+    texts.join("\0")
 }

@@ -25,6 +25,7 @@ use strata_eval::{Custom, Function, Functions};
 use strata_value::{Key, Value, json};
 
 use super::decoys::{Decoys, decoy_of, long_text_of};
+use super::kubernetes::has_kubernetes_secret;
 use super::{Names, content, is_distinctive, secrets_of_providers};
 
 /// What tells a secret in a file.
@@ -172,15 +173,6 @@ fn split_outside_quotes(text: &str, separator: char) -> impl Iterator<Item = &st
     text.split(move |c: char| {
         is_quoted ^= c == '"';
         !is_quoted && c == separator
-    })
-}
-
-/// An indented `kind` only refers to a secret.
-fn has_kubernetes_secret(yaml: &str) -> bool {
-    let mut kinds = yaml.lines().filter_map(|line| line.split_once("kind:"));
-    kinds.any(|(before, kind)| {
-        let word = kind.split_whitespace().next().unwrap_or_default();
-        matches!(before, "" | "\u{feff}") && word.trim_matches(['"', '\'']) == "Secret"
     })
 }
 

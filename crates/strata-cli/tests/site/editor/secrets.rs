@@ -745,6 +745,68 @@ fn that_a_diff_of_terraform_hides_by_its_place() {
 }
 
 #[test]
+fn that_a_template_puts_into_a_secret_of_kubernetes() {
+    needs!("git");
+    let call = r#"templatefile("app.tpl", { pin = var.plain, app = var.other })"#;
+    let encoding = &call.replace("var.plain", "base64encode(var.plain)");
+    let heredoc = "<<-E\n  kind: Secret\n  data:\n    db: ${var.plain}\n  type: ${var.other}\nE";
+    for (template, local, is_shown) in [
+        ("kind: Secret\nstringData:\n  db: ${pin}\nmetadata:\n  name: ${app}", call, false),
+        ("data:\r\n  db: ${base64encode(pin)}\r\nkind: Secret\r\ntype: ${app}\r", call, false),
+        ("kind: Secret\ndata: {db: ${pin}}\n---\nkind: Map\ndata: {a: ${app}}", encoding, false),
+        ("items:\n- data:\n    db: ${pin}\n  kind: Secret\n  type: ${app}", call, false),
+        ("kind: Secret\ndata:\n%{ for it in [pin] ~}\n  db: ${it}\n%{ endfor ~}", call, false),
+        ("", heredoc, false),
+        ("kind: ConfigMap\ndata:\n  db: ${pin}", call, true),
+        ("from:\n- kind: Secret\ndata:\n  db: ${pin}", call, true),
+    ] {
+        for (name, directory, file, data, sign) in [
+            ("stacks", "shop/", "new.tf", "env/live.tfvars", " ="),
+            ("cluster", "", "new.hcl", "layers/common.yaml", ":"),
+        ] {
+            let scratch = site(name);
+            scratch.run(&format!(
+                r#"printf 'plain{sign} "{SECRET}-Live"\nother{sign} "Some-Host"\n' >>{directory}{data}"#
+            ));
+            scratch.run(&format!("cat >{directory}app.tpl <<'END'\n{template}\nEND"));
+            let variables =
+                "variable \"plain\" { type = string }\nvariable \"other\" { type = string }";
+            let path = format!("{directory}{file}");
+            scratch.run(&format!(
+                "cat >{path} <<'END'\n{variables}\nlocals {{\nmade = {local}\n}}\nEND"
+            ));
+            let mut editor = Editor::start(&scratch);
+            let hover = editor.hover(&path, "\"pla‸in\"");
+            assert_eq!(hover.contains(SECRET), is_shown, "{name}: {template}: {hover}");
+            let other = editor.hover(&path, "\"oth‸er\"");
+            assert!(other.contains("Some-Host"), "{name}: {template}: {other}");
+        }
+    }
+}
+
+#[test]
+fn that_is_a_map_in_a_secret_of_kubernetes() {
+    needs!("git");
+    let scratch = site("stacks");
+    scratch.run(&format!(r#"echo 'plain = {{ db = "{SECRET}-Live" }}' >>shop/env/live.tfvars"#));
+    let mut editor = Editor::start(&scratch);
+    let code = r#"variable "plain" {}
+        resource "a_b" "c" { yaml_body = local.body }
+        locals {
+          copy = yamldecode(local.body).stringData
+          body = <<-END
+            kind: Secret
+            stringData:
+              ${indent(2, yamlencode(var.plain))}
+          END
+        }
+    "#;
+    editor.set("shop/new.tf", code);
+    let hover = editor.hover("shop/new.tf", "co‸py");
+    assert!(hover.contains(r#"{"db":"(sensitive)"}"#), "{hover}");
+}
+
+#[test]
 fn that_a_local_copies_from_a_password() {
     needs!("git");
     for sink in [
@@ -948,6 +1010,7 @@ fn that_a_local_reads_from_a_file() {
         (table, "local.rows[*].team\nrows = csvdecode(file(PATH))", r#"["web","db"]"#),
         (table, "upper(csvdecode(file(PATH))[0].password)", hidden),
         (table, "filebase64(PATH)", hidden),
+        ("User,Password [Required]\nAl,Zq7vR2mX", "filebase64(PATH)", hidden),
         (manifest, "file(PATH)", hidden),
         ("- {kind: Secret, data: {db: Zq7vR2mX}}", "filebase64(PATH)", hidden),
         (manifest, "yamldecode(file(PATH)).metadata.name", r#""shop""#),

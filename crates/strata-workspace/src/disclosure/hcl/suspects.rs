@@ -11,7 +11,7 @@
 use std::borrow::Cow;
 
 use strata_eval::static_analysis::{list, map};
-use strata_site::secrets::{Names, is_secret_of_provider};
+use strata_site::secrets::{Names, is_secret_of_provider, lines_of_kubernetes_secrets};
 use strata_syntax::ast;
 use strata_syntax::schema::Expression;
 use strata_value::secret_content::url_passwords;
@@ -151,10 +151,14 @@ impl<'n, 't> Suspects<'n, 't> {
     }
 }
 
-/// Whether code or a template wraps a name, assigns it to a secret name in a string, or makes it the password of a URL.
+/// Whether code or a template wraps a name, assigns it to a secret name in a string, or makes it the password of a URL
+/// or the data of a secret of Kubernetes.
 pub(super) fn conceals_in_text(text: &str, name: &str, names: &Names) -> bool {
     let is_password = |it: &str| it == "%s" || interpolations_of(it, name).next().is_some();
+    // A directive such as `%{ for … in name }` reads it too.
+    let secret_data = lines_of_kubernetes_secrets(text).join("\n").replace("%{", "${");
     text.contains(&format!("sensitive({name})"))
+        || interpolations_of(&secret_data, name).next().is_some()
         || interpolations_of(text, name).any(|at| names.awaits_secret(&text[..at]))
         || url_passwords(text).any(is_password)
         // The start of the URL may be elsewhere.

@@ -197,7 +197,8 @@ impl Reader<'_> {
 
     /// Whether some code gives the name to `templatefile`, and that template conceals it.
     fn conceals_in_template(&self, code: &str) -> bool {
-        let packed = code.replace(' ', "");
+        // The Base64 of a secret is as good as the secret.
+        let packed = code.replace(' ', "").replace("=base64encode(", "=");
         for call in code.split("templatefile(\"").skip(1) {
             let path = call.split('"').next().unwrap_or(call).trim_start_matches("${path.module}/");
             let path = format!("{}/{path}", self.name.directory);
