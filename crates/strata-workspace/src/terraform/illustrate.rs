@@ -45,8 +45,7 @@ fn is_vague(change: &Change) -> bool {
 
 /// Compares the sketches of the values that are unknown on both sides, and that `known` has no values for.
 fn of_sketches(sides: &[Side; 2], known: &[Change], comparer: &Comparer<'_>) -> Vec<Change> {
-    let sketches = sides.each_ref().map(Side::sketch);
-    let sketches = sketches.each_ref().map(|it| by_address(it));
+    let sketches = sides.each_ref().map(|side| by_address(side.sketch()));
     let old_items = by_address(&sides[0].plan.items);
     let mut changes = Vec::new();
     for item in sides[1].plan.items.iter().filter(|it| (comparer.is_wanted)(&it.address)) {

@@ -24,6 +24,8 @@ pub(super) struct Side {
     /// With an unknown workspace, if the code uses it and the user has not chosen one.
     pub in_any_workspace: Option<Plan>,
     recipe: Option<Recipe>,
+    /// The [sketch](Self::sketch), once a comparison has needed it.
+    pub sketched: OnceLock<Vec<Item>>,
 }
 
 /// All that it takes to load one state of a stack.
@@ -148,7 +150,7 @@ impl Side {
             in_any_workspace = Some(recipe.load()?.into_plan());
             recipe.inputs.is_any_workspace = false;
         }
-        Ok(Self { plan, in_any_workspace, recipe: Some(recipe) })
+        Ok(Self { plan, in_any_workspace, recipe: Some(recipe), sketched: OnceLock::new() })
     }
 
     pub(super) fn plans(&self) -> impl Iterator<Item = &Plan> {
@@ -156,10 +158,12 @@ impl Side {
     }
 
     /// Evaluates the items again, with stand-ins for the unknown values.
-    pub(super) fn sketch(&self) -> Vec<Item> {
-        let Some(mut recipe) = self.recipe.clone() else { return Vec::new() };
-        recipe.inputs.purpose = Purpose::Sketch;
-        recipe.load().map(|mut it| it.items()).unwrap_or_default()
+    pub(super) fn sketch(&self) -> &[Item] {
+        self.sketched.get_or_init(|| {
+            let Some(mut recipe) = self.recipe.clone() else { return Vec::new() };
+            recipe.inputs.purpose = Purpose::Sketch;
+            recipe.load().map(|mut it| it.items()).unwrap_or_default()
+        })
     }
 }
 

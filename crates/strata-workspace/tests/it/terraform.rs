@@ -104,6 +104,13 @@ fn the_input_of_a_secret_is_hidden() {
     needs!("git");
     let strings = [r#"stage = "orchid-one""#, r#"stage = "orchid-two""#];
     let numbers = ["stage = 731", "stage = 842"];
+    let encoded = r#"resource a_b c {
+        a = yamlencode({ kind = "Secret", data = { b = base64encode(var.stage) } })
+    }"#;
+    let with_address = r#"resource a_b d {}
+        resource kubernetes_secret a { data = { b = "${var.stage}@${a_b.d.id}" } }"#;
+    let partly_unknown = r#"resource a_b d {}
+        resource a_b c { a = "kind: Secret\ntype: ${a_b.d.id}\nstringData:\n  b: ${var.stage}" }"#;
     for (main, texts) in [
         ("module m {\nsource = \"../child\"\na = var.stage\n}", numbers),
         ("module m {\nsource = \"../child\"\na = 1\npassword = var.stage\n}", strings),
@@ -115,6 +122,16 @@ fn the_input_of_a_secret_is_hidden() {
         ("resource a_b c { secret_string = jsonencode({ a = var.stage }) }", strings),
         ("resource a_b c { header = sensitive(\"Bearer ${var.stage}\") }", strings),
         ("resource a_b c { a = { kind = \"Secret\", stringData = { b = var.stage } } }", strings),
+        (r#"resource a_b c { a = "kind: Secret\nstringData:\n  b: ${var.stage}" }"#, strings),
+        (
+            r#"resource a_b c { a = "kind: Secret\ndata: {b: ${base64encode(var.stage)}}" }"#,
+            strings,
+        ),
+        ("resource kubernetes_secret a { binary_data = { b = base64encode(var.stage) } }", strings),
+        (encoded, strings),
+        (partly_unknown, strings),
+        (with_address, strings),
+        ("resource a_b c { a = { \"Password [Required]\" = var.stage } }", strings),
         ("resource a_b c { command = \"mysql --password ${var.stage} -v\" }", strings),
         ("resource a_b c { values = [\"auth:\\n  password: ${var.stage}\"] }", strings),
         ("resource a_b c { password = var.stage }", numbers),
@@ -124,6 +141,7 @@ fn the_input_of_a_secret_is_hidden() {
         let edit = &diff.groups[0].changes[0].edit;
         assert_eq!(edit.key, "var.stage");
         assert!(edit.old.has_secret() && edit.new.has_secret(), "{main}");
+        assert!(!format!("{diff:?}").contains("orchid"), "{main}");
     }
 }
 
