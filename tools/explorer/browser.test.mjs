@@ -5,7 +5,7 @@ import { spawnSync } from "node:child_process";
 import fs from "node:fs";
 import { after, before, describe, test } from "node:test";
 import axe from "axe-core";
-import { Site, launch, strata } from "./harness.mjs";
+import { HANG_MS, Site, launch, strata } from "./harness.mjs";
 
 const USERS = "/hosts/web01.example.com/keys/profile::users";
 
@@ -23,8 +23,7 @@ function inBrowser(name, options, steps) {
     try {
       const url = await site.serve(...serve(site));
       const [page, problems] = [await context.newPage(), []];
-      // Beside the other tests on two cores, one step can take half a minute.
-      page.setDefaultTimeout(60_000);
+      page.setDefaultTimeout(HANG_MS);
       page.on("console", (message) => errors.test(message.text()) || problems.push(message.text()));
       page.on("pageerror", (error) => problems.push(error.message));
       page.on("dialog", (dialog) => problems.push(`dialog: ${dialog.message()}`));
@@ -217,7 +216,7 @@ test("the file of `lookup --open` lets the browser in", async () => {
   }
 });
 
-// A change of catalogs makes the server compile each host twice. For 400 hosts, a debug build on busy cores would need most of the timeout.
+// A change of catalogs makes the server compile each host twice. For 400 hosts, a debug build on busy cores would need most of a minute.
 inBrowser("a resource leads to its key, and shows in a comparison", { sizes: {} }, async (page, site, open) => {
   site.write("manifests/site.pp", "service { 'web': ensure => lookup('web_state') }");
   site.edit("data/common.yaml", "profile::web::port:", "web_state: running\nprofile::web::port:");

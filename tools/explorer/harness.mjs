@@ -11,6 +11,9 @@ import { chromium } from "playwright-core";
 export const project = path.resolve(import.meta.dirname, "../..");
 export const strata = path.resolve(process.env.STRATA_PROGRAM ?? `${project}/target/debug/strata`);
 
+/** Any wait that is longer is a hang. Tests share one event loop, so on busy cores a test can take over ten times its own time. */
+export const HANG_MS = 300_000;
+
 const CODE = {
   "init.pp": "class profile (\n  String $motd,\n  Array[String] $packages,\n  Hash[String, Hash] $users,\n) {}\n",
   "web.pp": "# @param port The port that `nginx` listens on.\nclass profile::web (\n  Integer $port = 8080,\n  Integer $workers,\n  String $listen = '',\n  Hash $vhosts = {},\n) {}\n",

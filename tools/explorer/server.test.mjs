@@ -10,12 +10,12 @@ import { describe, test } from "node:test";
 import { promisify } from "node:util";
 import SwaggerParser from "@apidevtools/swagger-parser";
 import Ajv from "ajv";
-import { Site, strata } from "./harness.mjs";
+import { HANG_MS, Site, strata } from "./harness.mjs";
 
 const WORKERS = "/hosts/web02.example.com/keys/profile::web::workers";
 
 function onSite(name, steps) {
-  test(name, { timeout: 120_000 }, async () => {
+  test(name, { timeout: 2 * HANG_MS }, async () => {
     const site = new Site();
     try {
       await steps(site);
@@ -29,7 +29,7 @@ const api = async (site, path) => (await fetch(`${site.url}/api${path}`)).json()
 
 /** Follows the site as a page does, until an answer has the wanted field. */
 async function until(site, path, field, wanted) {
-  const deadline = Date.now() + 20_000;
+  const deadline = Date.now() + HANG_MS;
   for (let version = 0; ; ) {
     ({ version } = await api(site, `/site?after=${version}`));
     const answer = await api(site, path);
@@ -103,13 +103,15 @@ describe("strata serve", { concurrency: 3 }, () => {
       { host: "web01.example.com", key: "profile::web::listen", path: "data/secrets.eyaml", environment: "production" },
       { host: "db02.example.com", key: "vault::db_password", path: "data/nodes/db02.example.com.yaml", environment: "none" },
     ];
+    // Each new one would compile the schema of schemas again.
+    const ajv = new Ajv();
     for (const [template, { get }] of Object.entries(document.paths)) {
       for (const sample of samples) {
         const query = { "/api/compare/hosts": `?a=db01.example.com&b=${sample.host}`, "/api/search": "?q=web", "/api/new-host": `?model=${sample.host}&facts=role=db` }[template] ?? "";
         const response = await fetch(site.url + template.replace(/{(\w+)}/g, (_, name) => sample[name]) + query);
         assert.ok(response.ok || sample === samples[2], response.url);
         const { schema } = (get.responses[response.status] ?? get.responses.default).content["application/json"];
-        const validate = new Ajv().compile(closed(schema));
+        const validate = ajv.compile(closed(schema));
         assert.ok(validate(await response.json()), `${response.url}: ${JSON.stringify(validate.errors)}`);
       }
     }
@@ -225,7 +227,7 @@ describe("strata serve", { concurrency: 3 }, () => {
     site.edit("data/common.yaml", "port: 443", "port: 8443");
     await until(site, "/hosts/db01.example.com/keys/profile::web::port", "value", 8443);
     site.git("checkout", "-qb", "next-release");
-    const deadline = Date.now() + 20_000;
+    const deadline = Date.now() + HANG_MS;
     let [version, page] = [0, ""];
     while (!page.includes("next-release") && Date.now() < deadline) {
       ({ version } = await api(site, `/site?after=${version}`));
@@ -254,7 +256,7 @@ describe("strata serve --open", () => {
     site.env.BROWSER = `${site.home}/browser`;
     fs.writeFileSync(site.env.BROWSER, `#!/bin/sh\nprintf %s "$1" >"$0.url"`, { mode: 0o755 });
     await site.serve("--open", "--base-path", "strata");
-    spawnSync("sh", ["-c", 'until [ -s "$0" ]; do sleep 0.1; done', `${site.env.BROWSER}.url`], { timeout: 20_000 });
+    spawnSync("sh", ["-c", 'until [ -s "$0" ]; do sleep 0.1; done', `${site.env.BROWSER}.url`], { timeout: HANG_MS });
     assert.equal(fs.readFileSync(`${site.env.BROWSER}.url`, "utf8"), `${site.url}/`);
     // A proxy may pass the prefix on, or remove it.
     for (const start of [site.url, new URL(site.url).origin]) assert.match(await (await fetch(`${start}/hosts`)).text(), /href="\/strata\/keys"/);
@@ -270,7 +272,7 @@ describe("strata lookup --open", () => {
     const options = { cwd: `${site.root}/${directory}`, env: { ...site.env, BROWSER: browser }, encoding: "utf8" };
     const result = spawnSync(strata, ["lookup", "--open", ...words], options);
     // On a busy machine, Strata may stop waiting for the browser.
-    if (result.stdout) spawnSync("sh", ["-c", 'until [ -s "$0" ]; do sleep 0.1; done', `${browser}.url`], { timeout: 20_000 });
+    if (result.stdout) spawnSync("sh", ["-c", 'until [ -s "$0" ]; do sleep 0.1; done', `${browser}.url`], { timeout: HANG_MS });
     return { ...result, url: fs.readFileSync(`${browser}.url`, "utf8") };
   }
 
