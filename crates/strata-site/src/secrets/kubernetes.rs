@@ -61,6 +61,7 @@ pub fn lines_of_kubernetes_secrets(yaml: &str) -> Vec<&str> {
     found
 }
 
+/// In JSON and in YAML with braces, a comma follows a value.
 fn unquoted(word: &str) -> &str {
-    word.trim_matches(['"', '\''])
+    word.trim_matches(['"', '\'', ','])
 }

@@ -128,6 +128,7 @@ fn the_input_of_a_secret_is_hidden() {
             strings,
         ),
         ("resource kubernetes_secret a { binary_data = { b = base64encode(var.stage) } }", strings),
+        (r#"resource a_b c { a = "{\n kind: Secret,\n data: {b: ${var.stage}}\n}" }"#, strings),
         (encoded, strings),
         (partly_unknown, strings),
         (with_address, strings),

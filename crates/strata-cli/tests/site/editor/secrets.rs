@@ -756,6 +756,7 @@ fn that_a_template_puts_into_a_secret_of_kubernetes() {
         ("kind: Secret\ndata: {db: ${pin}}\n---\nkind: Map\ndata: {a: ${app}}", encoding, false),
         ("items:\n- data:\n    db: ${pin}\n  kind: Secret\n  type: ${app}", call, false),
         ("kind: Secret\ndata:\n%{ for it in [pin] ~}\n  db: ${it}\n%{ endfor ~}", call, false),
+        ("{\n \"kind\": \"Secret\",\n \"data\": {\"db\": \"${pin}\"}\n}", call, false),
         ("", heredoc, false),
         ("kind: ConfigMap\ndata:\n  db: ${pin}", call, true),
         ("from:\n- kind: Secret\ndata:\n  db: ${pin}", call, true),
