@@ -1,5 +1,7 @@
 //! Finds the secrets of Kubernetes in YAML that may not parse as one document, such as a template.
 
+const DATA_KEYS: [&str; 2] = ["data", "stringData"];
+
 /// A line of YAML, as far as its own text tells.
 struct Line<'t> {
     text: &'t str,
@@ -26,9 +28,11 @@ impl<'t> Line<'t> {
 /// An indented `kind` only refers to a secret.
 pub(super) fn has_kubernetes_secret(yaml: &str) -> bool {
     yaml.lines().map(Line::new).any(|line| line.declares_secret && line.column == 0)
+        || !data_in_braces(yaml).is_empty()
 }
 
-/// Lists the lines under `data` and `stringData`, where those are beside a `kind: Secret`.
+/// Lists the lines under `data` and `stringData`, where those are beside a `kind: Secret`. If a manifest is in
+/// braces, it lists the pieces of lines that are their values.
 ///
 /// ```yaml
 /// kind: Secret
@@ -42,7 +46,7 @@ pub(super) fn has_kubernetes_secret(yaml: &str) -> bool {
 #[doc(hidden)]
 pub fn lines_of_kubernetes_secrets(yaml: &str) -> Vec<&str> {
     let lines: Vec<_> = yaml.lines().map(Line::new).collect();
-    let mut found = Vec::new();
+    let mut found = data_in_braces(yaml);
     for document in lines.split(|line| line.text.trim() == "---") {
         // A `kind` further inside only refers to a secret.
         let kinds = document.iter().filter(|line| line.declares_secret);
@@ -51,7 +55,7 @@ pub fn lines_of_kubernetes_secrets(yaml: &str) -> Vec<&str> {
         for line in document {
             if line.key.is_some() && line.column <= column {
                 is_in_data =
-                    line.column == column && matches!(line.key, Some("data" | "stringData"));
+                    line.column == column && line.key.is_some_and(|it| DATA_KEYS.contains(&it));
             }
             if is_in_data {
                 found.push(line.text);
@@ -59,6 +63,52 @@ pub fn lines_of_kubernetes_secrets(yaml: &str) -> Vec<&str> {
         }
     }
     found
+}
+
+/// Lists the values of `data` and `stringData` in text such as `{kind: Secret, data: {db: ${pin}}}`.
+///
+/// A password may have braces too, so they cannot tell which manifest an entry belongs to. One `kind: Secret` therefore
+/// counts for all the data in braces that the text has.
+fn data_in_braces(yaml: &str) -> Vec<&str> {
+    let mut found = Vec::new();
+    let kind = |entry| value_of(entry, "kind")?.split(|c: char| !c.is_alphanumeric()).next();
+    if !entries_in_braces(yaml).any(|entry| kind(entry) == Some("Secret")) {
+        return found;
+    }
+    let data = |entry| DATA_KEYS.iter().find_map(|key| value_of(entry, key));
+    let mut rest = yaml;
+    while let Some(start) = entries_in_braces(rest).find_map(data) {
+        let (value, after) = start.split_at(end_of_braces(start));
+        found.push(value);
+        rest = after;
+    }
+    found
+}
+
+/// Returns the rest of the text from each place where an entry can start.
+fn entries_in_braces(yaml: &str) -> impl Iterator<Item = &str> {
+    yaml.match_indices(['{', ',']).map(|(at, _)| &yaml[at + 1..])
+}
+
+/// Returns the rest of the text from an entry's value, if the entry has that key.
+fn value_of<'t>(entry: &'t str, key: &str) -> Option<&'t str> {
+    // In a string of HCL, quotes are escaped.
+    let is_padding = |c: char| c.is_whitespace() || matches!(c, '"' | '\'' | '\\');
+    let after_key = entry.trim_start_matches(is_padding).strip_prefix(key)?;
+    let value = after_key.trim_start_matches(is_padding).strip_prefix(':')?;
+    Some(value.trim_start_matches(is_padding))
+}
+
+/// Locates the brace that closes the first one that opens, or else the end of the text.
+fn end_of_braces(text: &str) -> usize {
+    let mut depth = 0;
+    for (at, brace) in text.match_indices(['{', '}']) {
+        depth += if brace == "{" { 1 } else { -1 };
+        if depth <= 0 {
+            return at;
+        }
+    }
+    text.len()
 }
 
 /// In JSON and in YAML with braces, a comma follows a value.

@@ -129,6 +129,8 @@ fn the_input_of_a_secret_is_hidden() {
         ),
         ("resource kubernetes_secret a { binary_data = { b = base64encode(var.stage) } }", strings),
         (r#"resource a_b c { a = "{\n kind: Secret,\n data: {b: ${var.stage}}\n}" }"#, strings),
+        (r#"resource a_b c { a = "{kind: Secret, data: {b: ${var.stage}}}" }"#, strings),
+        (&encoded.replace("yamlencode", "jsonencode"), strings),
         (encoded, strings),
         (partly_unknown, strings),
         (with_address, strings),

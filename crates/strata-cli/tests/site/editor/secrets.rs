@@ -757,7 +757,12 @@ fn that_a_template_puts_into_a_secret_of_kubernetes() {
         ("items:\n- data:\n    db: ${pin}\n  kind: Secret\n  type: ${app}", call, false),
         ("kind: Secret\ndata:\n%{ for it in [pin] ~}\n  db: ${it}\n%{ endfor ~}", call, false),
         ("{\n \"kind\": \"Secret\",\n \"data\": {\"db\": \"${pin}\"}\n}", call, false),
+        ("{kind: Secret, data: {a: ${1}, db: ${pin}}, type: ${app}}", call, false),
+        (r#"{"data":${jsonencode({ db = pin })},"kind":"Secret","type":"${app}"}"#, call, false),
         ("", heredoc, false),
+        ("", r#""kind: Secret\ndata:\n  db: ${var.plain}\ntype: ${var.other}""#, false),
+        ("", r#""{\"kind\":\"Secret\",\"stringData\":{\"db\":\"${var.plain}\"}}""#, false),
+        ("{kind: SecretStore, data: {db: ${pin}}}", call, true),
         ("kind: ConfigMap\ndata:\n  db: ${pin}", call, true),
         ("from:\n- kind: Secret\ndata:\n  db: ${pin}", call, true),
     ] {
@@ -778,9 +783,9 @@ fn that_a_template_puts_into_a_secret_of_kubernetes() {
             ));
             let mut editor = Editor::start(&scratch);
             let hover = editor.hover(&path, "\"pla‸in\"");
-            assert_eq!(hover.contains(SECRET), is_shown, "{name}: {template}: {hover}");
+            assert_eq!(hover.contains(SECRET), is_shown, "{name}: {template}, {local}: {hover}");
             let other = editor.hover(&path, "\"oth‸er\"");
-            assert!(other.contains("Some-Host"), "{name}: {template}: {other}");
+            assert!(other.contains("Some-Host"), "{name}: {template}, {local}: {other}");
         }
     }
 }
@@ -1014,6 +1019,7 @@ fn that_a_local_reads_from_a_file() {
         ("User,Password [Required]\nAl,Zq7vR2mX", "filebase64(PATH)", hidden),
         (manifest, "file(PATH)", hidden),
         ("- {kind: Secret, data: {db: Zq7vR2mX}}", "filebase64(PATH)", hidden),
+        ("a: 1\n---\n{kind: Secret, data: {db: Zq7vR2mX}}", "filebase64(PATH)", hidden),
         (manifest, "yamldecode(file(PATH)).metadata.name", r#""shop""#),
         (manifests, r#"yamldecode(split("---", file(PATH))[1]).stringData.db"#, hidden),
     ] {

@@ -155,10 +155,15 @@ impl<'n, 't> Suspects<'n, 't> {
 /// or the data of a secret of Kubernetes.
 pub(super) fn conceals_in_text(text: &str, name: &str, names: &Names) -> bool {
     let is_password = |it: &str| it == "%s" || interpolations_of(it, name).next().is_some();
-    // A directive such as `%{ for … in name }` reads it too.
-    let secret_data = lines_of_kubernetes_secrets(text).join("\n").replace("%{", "${");
+    let is_secret_data = |yaml: &str| {
+        // A directive such as `%{ for … in name }` reads it too.
+        let data = lines_of_kubernetes_secrets(yaml).join("\n").replace("%{", "${");
+        interpolations_of(&data, name).next().is_some()
+    };
     text.contains(&format!("sensitive({name})"))
-        || interpolations_of(&secret_data, name).next().is_some()
+        || is_secret_data(text)
+        // In a quoted string, line breaks are escaped.
+        || is_secret_data(&text.replace("\\n", "\n"))
         || interpolations_of(text, name).any(|at| names.awaits_secret(&text[..at]))
         || url_passwords(text).any(is_password)
         // The start of the URL may be elsewhere.
