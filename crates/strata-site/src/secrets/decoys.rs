@@ -16,7 +16,7 @@ use strata_value::{Kind, Value};
 
 use super::marks::{hidden_if, replace_leaves};
 use super::texts::{MIN_CONTAINED_BYTES, text_of};
-use super::{is_distinctive, lines_of_kubernetes_secrets};
+use super::{has_kubernetes_data, is_distinctive};
 use crate::layered::of_hcl;
 
 /// The texts of the secrets to replace.
@@ -126,6 +126,6 @@ fn next(c: char) -> char {
 /// Joins the texts of the leaves that are not hidden, and have no secret of Kubernetes.
 fn shown_text(value: &Value) -> String {
     let mut texts: Vec<_> = value.leaves().filter_map(|(_, leaf)| long_text_of(leaf)).collect();
-    texts.retain(|text| lines_of_kubernetes_secrets(text).is_empty());
+    texts.retain(|text| !has_kubernetes_data(text));
     texts.join("\0")
 }

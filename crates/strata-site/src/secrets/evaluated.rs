@@ -16,7 +16,7 @@ use super::familiar::{is_familiar, looks_familiar};
 use super::marks::has_leaf;
 use super::reach::Reach;
 use super::texts::may_be_password;
-use super::{Concealed, SecretInputs, is_distinctive};
+use super::{Concealed, SecretInputs, has_kubernetes_data, is_distinctive};
 use crate::hosts::by_columns;
 use crate::layered::LayeredFleet;
 use crate::{AnyFleet, Fleet, HostId, Row, Site, State, parallel};
@@ -232,12 +232,16 @@ impl LayeredFleet {
 
     /// Returns `None` if the host or the stack fails.
     fn makes_secret(&self, host: HostId, value: &Value) -> Option<bool> {
+        if has_string(value, has_kubernetes_data) {
+            return Some(true);
+        }
         if self.stacks().is_some() {
             return Some(goes_into(value, &self.secrets_of_stack(host)?));
         }
         let compiled = self.compile(host).ok()?;
         // A default is not among the inputs.
-        let concealed = Value::list(compiled.inspection.concealed());
+        let concealed = [compiled.inspection.concealed(), compiled.secrets_of_providers()].concat();
+        let concealed = Value::list(concealed).unmark_deep().0;
         Some(
             has_leaf(value, &|leaf| compiled.secret_inputs().has_leaf(leaf))
                 || goes_into(value, &concealed),

@@ -18,15 +18,14 @@ use std::sync::Arc;
 
 use base64ct::{Base64, Encoding as _};
 use hashbrown::HashSet;
-use strata_codec::Limits;
-use strata_codec::yaml::{self, Flavor};
-use strata_diagnostics::SourceFile;
 use strata_eval::{Custom, Function, Functions};
 use strata_value::{Key, Value, json};
 
 use super::decoys::{Decoys, decoy_of, long_text_of};
+use super::documents::data_in;
 use super::kubernetes::has_kubernetes_secret;
-use super::{Names, content, is_distinctive, secrets_of_providers};
+use super::providers::secrets_of_manifests;
+use super::{Names, content, is_distinctive};
 
 /// What tells a secret in a file.
 pub(crate) struct FileDecoys {
@@ -89,11 +88,8 @@ impl FileDecoys {
         let mut texts = self.names.secret_texts_in(&[content::mark(data)]);
         let leaves = data.leaves().filter_map(|(_, leaf)| long_text_of(leaf));
         texts.extend(leaves.filter(|it| self.has_secret(it)));
-        // A file may have one manifest, or a list of them.
-        for manifest in data.as_seq().into_iter().flatten().chain([data]) {
-            for secret in secrets_of_providers("", manifest) {
-                texts.extend(secret.leaves().filter_map(|(_, leaf)| long_text_of(leaf)));
-            }
+        for secret in secrets_of_manifests(data) {
+            texts.extend(secret.leaves().filter_map(|(_, leaf)| long_text_of(leaf)));
         }
         Decoys::of(texts).put_into(data)
     }
@@ -156,16 +152,6 @@ impl FileDecoys {
             || has_kubernetes_secret(text)
             || self.secret_texts.iter().any(|it| text.contains(it) && is_distinctive(it))
     }
-}
-
-/// Returns the map or the list that a file of JSON or YAML has.
-fn data_in(text: &str) -> Option<Value> {
-    let data = json::parse(text).ok().or_else(|| {
-        let file = SourceFile::without_place("", text.into());
-        let document = yaml::read(&file, Flavor::Cty, &Limits::default()).ok()?;
-        (document.documents == 1).then_some(document.value)
-    })?;
-    (data.as_map().is_some() || data.as_seq().is_some()).then_some(data)
 }
 
 fn split_outside_quotes(text: &str, separator: char) -> impl Iterator<Item = &str> {

@@ -31,6 +31,12 @@ pub(super) fn has_kubernetes_secret(yaml: &str) -> bool {
         || !data_in_braces(yaml).is_empty()
 }
 
+/// Whether a text has any [lines of a secret's data](lines_of_kubernetes_secrets).
+#[doc(hidden)]
+pub fn has_kubernetes_data(yaml: &str) -> bool {
+    yaml.contains("Secret") && !lines_of_kubernetes_secrets(yaml).is_empty()
+}
+
 /// Lists the lines under `data` and `stringData`, where those are beside a `kind: Secret`. If a manifest is in
 /// braces, it lists the pieces of lines that are their values.
 ///

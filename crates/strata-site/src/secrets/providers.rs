@@ -1,6 +1,10 @@
 //! The secrets that only a provider of Terraform would mark.
 
+use base64ct::{Base64, Encoding as _};
 use strata_value::{Key, Value};
+
+use super::documents::data_in;
+use super::kubernetes::{has_kubernetes_data, lines_of_kubernetes_secrets};
 
 /// Whether common providers take an argument as a secret, although it has a name such as `value`.
 ///
@@ -26,10 +30,38 @@ pub fn is_secret_of_provider<T: AsRef<str>>(
     }
 }
 
-/// Lists those arguments of the block with an address, and of the blocks and maps in it.
+/// Lists those arguments of the block with an address, and of the blocks, the maps and the rendered manifests in it.
+///
+/// The list also has the texts that they have in Base64.
 #[doc(hidden)]
-pub fn secrets_of_providers<'v>(address: &str, block: &'v Value) -> Vec<&'v Value> {
-    secrets_below(&address.split('.').collect::<Vec<_>>(), block)
+pub fn secrets_with_sources(address: &str, block: &Value) -> Vec<Value> {
+    let mut secrets = Vec::new();
+    for secret in secrets_below(&address.split('.').collect::<Vec<_>>(), block) {
+        secrets.push(secret.clone());
+        secrets.extend(secret.leaves().filter_map(|(_, leaf)| from_base64(leaf.as_str()?)));
+    }
+    for (_, leaf) in block.leaves() {
+        let Some(yaml) = leaf.as_str().filter(|it| has_kubernetes_data(it)) else { continue };
+        for document in yaml.split("\n---").filter_map(data_in) {
+            secrets.extend(secrets_of_manifests(&document).cloned());
+        }
+        // A manifest with an unknown part may not parse.
+        let lines = lines_of_kubernetes_secrets(yaml);
+        let words = lines.iter().flat_map(|line| line.split([' ', '"', '\'', ',', '}']));
+        secrets.extend(words.filter_map(from_base64));
+    }
+    secrets
+}
+
+/// A document may be one manifest, or a list of them.
+pub(super) fn secrets_of_manifests(document: &Value) -> impl Iterator<Item = &Value> {
+    let manifests = document.as_seq().into_iter().flatten().chain([document]);
+    manifests.flat_map(|manifest| secrets_below(&[], manifest))
+}
+
+fn from_base64(word: &str) -> Option<Value> {
+    let bytes = Base64::decode_vec(word).ok().filter(|it| !it.is_empty())?;
+    Some(Value::text(str::from_utf8(&bytes).ok()?))
 }
 
 fn secrets_below<'v>(above: &[&str], block: &'v Value) -> Vec<&'v Value> {

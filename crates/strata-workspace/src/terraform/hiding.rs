@@ -8,7 +8,7 @@ use std::convert::Infallible;
 use base64ct::{Base64, Encoding as _};
 use strata_site::State;
 use strata_site::diff::{Diff, Edit};
-use strata_site::secrets::{PublishingFilter, lines_of_kubernetes_secrets, secrets_of_providers};
+use strata_site::secrets::{PublishingFilter, has_kubernetes_data, secrets_with_sources};
 use strata_value::{Key, Map, Marks, Path, Value};
 
 use super::plan::Side;
@@ -31,7 +31,7 @@ pub(super) fn hide(diff: &mut Diff, sides: &[Side; 2], settings: &Settings) {
                 if item.address.starts_with("var.") {
                     add(&item.address, in_base64(value));
                 }
-                add("sensitive", secrets_with_sources(&item.address, value));
+                add("sensitive", secrets_in(&item.address, value));
             }
         }
         for (name, value) in &plan.review.arguments {
@@ -42,7 +42,7 @@ pub(super) fn hide(diff: &mut Diff, sides: &[Side; 2], settings: &Settings) {
     // A sketch shows the known parts of a string that is unknown as a whole.
     for item in sides.iter().filter_map(|side| side.sketched.get()).flatten() {
         if let Ok(value) = &item.value {
-            add("sensitive", secrets_with_sources(&item.address, value));
+            add("sensitive", secrets_in(&item.address, value));
         }
     }
     let before: Vec<_> = edits(diff).map(|edit| numbers_in(edit)).collect();
@@ -61,27 +61,12 @@ pub(super) fn hide(diff: &mut Diff, sides: &[Side; 2], settings: &Settings) {
     }
 }
 
-/// Lists the secrets of providers and the strings of YAML with a secret of Kubernetes, and what they have in Base64.
-fn secrets_with_sources(address: &str, value: &Value) -> Value {
-    let mut secrets = Vec::new();
-    for secret in secrets_of_providers(address, value) {
-        secrets.push(secret.clone());
-        secrets.extend(secret.leaves().filter_map(|(_, leaf)| from_base64(leaf.as_str()?)));
-    }
-    for (_, leaf) in value.leaves() {
-        let lines = lines_of_kubernetes_secrets(leaf.as_str().unwrap_or_default());
-        if !lines.is_empty() {
-            secrets.push(leaf.clone());
-        }
-        let words = lines.iter().flat_map(|line| line.split([' ', '"', '\'', ',', '}']));
-        secrets.extend(words.filter_map(from_base64));
-    }
+/// Lists the secrets of providers, and each whole string that has a secret of Kubernetes.
+fn secrets_in(address: &str, value: &Value) -> Value {
+    let mut secrets = secrets_with_sources(address, value);
+    let leaves = value.leaves().map(|(_, leaf)| leaf);
+    secrets.extend(leaves.filter(|it| it.as_str().is_some_and(has_kubernetes_data)).cloned());
     Value::tuple(secrets).marked(Marks::SENSITIVE)
-}
-
-fn from_base64(word: &str) -> Option<Value> {
-    let bytes = Base64::decode_vec(word).ok().filter(|it| !it.is_empty())?;
-    Some(Value::text(str::from_utf8(&bytes).ok()?))
 }
 
 /// Kubernetes and cloud-init take secrets in this form.

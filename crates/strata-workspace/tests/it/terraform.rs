@@ -149,6 +149,21 @@ fn the_input_of_a_secret_is_hidden() {
 }
 
 #[test]
+fn data_that_is_taken_out_of_a_manifest_is_hidden() {
+    needs!("git");
+    let main = r#"locals {
+        body = file("db.yaml")
+        entries = yamldecode(local.body).stringData
+    }"#;
+    let texts = [
+        "kind: Secret\nstringData: {db: Orchid-71a}",
+        "kind: Secret\nstringData: {db: Orchid-82b}",
+    ];
+    let shown = format!("{:?}", diff(main, "app/db.yaml", texts));
+    assert!(shown.contains("local.entries") && !shown.contains("Orchid"), "{shown}");
+}
+
+#[test]
 fn the_options_of_a_site_are_refused() {
     let mut options = Options::default();
     assert!(Stack::check_options(&options).is_ok());

@@ -750,6 +750,8 @@ fn that_a_template_puts_into_a_secret_of_kubernetes() {
     let call = r#"templatefile("app.tpl", { pin = var.plain, app = var.other })"#;
     let encoding = &call.replace("var.plain", "base64encode(var.plain)");
     let heredoc = "<<-E\n  kind: Secret\n  data:\n    db: ${var.plain}\n  type: ${var.other}\nE";
+    let merged =
+        r#"jsonencode(merge({ kind = "Secret" }, { data = { db = base64encode(var.plain) } }))"#;
     for (template, local, is_shown) in [
         ("kind: Secret\nstringData:\n  db: ${pin}\nmetadata:\n  name: ${app}", call, false),
         ("data:\r\n  db: ${base64encode(pin)}\r\nkind: Secret\r\ntype: ${app}\r", call, false),
@@ -759,7 +761,10 @@ fn that_a_template_puts_into_a_secret_of_kubernetes() {
         ("{\n \"kind\": \"Secret\",\n \"data\": {\"db\": \"${pin}\"}\n}", call, false),
         ("{kind: Secret, data: {a: ${1}, db: ${pin}}, type: ${app}}", call, false),
         (r#"{"data":${jsonencode({ db = pin })},"kind":"Secret","type":"${app}"}"#, call, false),
+        (r#"${yamlencode({ kind = "Secret", stringData = { db = pin }, a = app })}"#, call, false),
         ("", heredoc, false),
+        ("", merged, false),
+        ("", r#"format("kind: Secret\ndata: {db: %s}\ntype: %s", var.plain, var.other)"#, false),
         ("", r#""kind: Secret\ndata:\n  db: ${var.plain}\ntype: ${var.other}""#, false),
         ("", r#""{\"kind\":\"Secret\",\"stringData\":{\"db\":\"${var.plain}\"}}""#, false),
         ("{kind: SecretStore, data: {db: ${pin}}}", call, true),
@@ -787,6 +792,26 @@ fn that_a_template_puts_into_a_secret_of_kubernetes() {
             let other = editor.hover(&path, "\"oth‸er\"");
             assert!(other.contains("Some-Host"), "{name}: {template}, {local}: {other}");
         }
+    }
+}
+
+#[test]
+fn that_is_written_in_a_manifest_of_kubernetes() {
+    needs!("git");
+    let scratch = site("stacks");
+    let manifest = r#""{kind: Secret, data: {db: orchid}}""#;
+    scratch.run(&format!("echo 'plain = {manifest}' >>shop/env/live.tfvars"));
+    let mut editor = Editor::start(&scratch);
+    let code = format!(
+        r#"variable "plain" {{}}
+        locals {{
+          body = {manifest}
+        }}"#
+    );
+    editor.set("shop/new.tf", &code);
+    for place in ["\"pla‸in\"", "bo‸dy"] {
+        let hover = editor.hover("shop/new.tf", place);
+        assert!(hover.contains("(sensitive)") && !hover.contains("orchid"), "{hover}");
     }
 }
 
@@ -1017,7 +1042,7 @@ fn that_a_local_reads_from_a_file() {
         (table, "upper(csvdecode(file(PATH))[0].password)", hidden),
         (table, "filebase64(PATH)", hidden),
         ("User,Password [Required]\nAl,Zq7vR2mX", "filebase64(PATH)", hidden),
-        (manifest, "file(PATH)", hidden),
+        (manifest, "file(PATH)", "(sensitive)"),
         ("- {kind: Secret, data: {db: Zq7vR2mX}}", "filebase64(PATH)", hidden),
         ("a: 1\n---\n{kind: Secret, data: {db: Zq7vR2mX}}", "filebase64(PATH)", hidden),
         (manifest, "yamldecode(file(PATH)).metadata.name", r#""shop""#),

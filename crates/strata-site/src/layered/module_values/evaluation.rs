@@ -9,11 +9,11 @@ use strata_terraform::{ItemKind, Module, placeholder, replace_unknown};
 use strata_value::{Key, Map, Value};
 
 use super::Name;
-use crate::layered::{LayeredFleet, of_hcl};
+use crate::layered::{Compiled, LayeredFleet, of_hcl};
 use crate::secrets::decoys::Decoys;
 use crate::secrets::file_decoys::FileDecoys;
 use crate::secrets::marks::hidden_if;
-use crate::secrets::secrets_of_providers;
+use crate::secrets::secrets_with_sources;
 use crate::{Error, HostId, Location, State};
 
 /// What one host or stack evaluates to. Only declared secrets are marked.
@@ -97,6 +97,7 @@ impl LayeredFleet {
         for resource in &compiled.resources {
             evaluation.resources.push(Value::map(resource.attributes.clone()));
         }
+        evaluation.of_providers = compiled.secrets_of_providers();
         evaluation.secrets = compiled.inspection.concealed();
         evaluation
     }
@@ -159,9 +160,7 @@ impl Evaluation {
     fn add_items(&mut self, module: &mut Module, scope: &Scope<'_>) {
         for item in module.items(scope) {
             let Ok(value) = item.value else { continue };
-            for secret in secrets_of_providers(&item.address, &value) {
-                self.of_providers.push(hidden_if(true, &of_hcl(secret)));
-            }
+            self.of_providers.extend(marked_secrets(&item.address, &value));
             if item.kind == ItemKind::Block {
                 self.resources.push(value);
             } else if value.as_str().is_some() {
@@ -182,6 +181,23 @@ impl Evaluation {
         }
         all
     }
+}
+
+impl Compiled<'_> {
+    /// A layered project has no providers, but it may write a manifest of Kubernetes into a file.
+    pub(crate) fn secrets_of_providers(&self) -> Vec<Value> {
+        let mut secrets = Vec::new();
+        self.inspection.visit_values(|_, _, value| secrets.extend(marked_secrets("", value)));
+        for resource in &self.resources {
+            secrets.extend(marked_secrets("", &Value::map(resource.attributes.clone())));
+        }
+        secrets
+    }
+}
+
+/// Lists the secrets of providers in a value.
+fn marked_secrets(address: &str, value: &Value) -> impl Iterator<Item = Value> {
+    secrets_with_sources(address, value).into_iter().map(|it| hidden_if(true, &of_hcl(&it)))
 }
 
 /// Returns `{pin = value}` for the address `var.pin`.

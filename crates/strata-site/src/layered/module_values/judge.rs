@@ -16,8 +16,8 @@ use crate::layered::{LayeredFleet, of_hcl};
 use crate::secrets::decoys::{Decoys, Suspicion, long_text_of, without_differences};
 use crate::secrets::evaluated::goes_into;
 use crate::secrets::file_decoys::FileDecoys;
-use crate::secrets::marks::{has_leaf, hidden_if};
-use crate::secrets::{Names, content, is_distinctive};
+use crate::secrets::marks::{has_leaf, hidden_if, replace_leaves};
+use crate::secrets::{Names, content, has_kubernetes_data, is_distinctive};
 use crate::{HostId, State};
 
 /// What all hosts together say about the secrets in a result.
@@ -62,7 +62,7 @@ impl<'j> Judge<'j> {
         let without_copies =
             |value: &Value| self.names.without_texts(&copied, &content::mark(value));
         let marked = |value: &Value| {
-            let value = without_copies(value);
+            let value = without_manifests(&without_copies(value));
             let is_secret =
                 self.fleet.has_unmarked_secrets(host) || goes_into(&value, &self.secrets);
             hidden_if(is_secret, &value)
@@ -122,6 +122,11 @@ impl<'j> Judge<'j> {
             Suspicion::None
         }
     }
+}
+
+/// Marks each string that has the data of a secret of Kubernetes.
+fn without_manifests(value: &Value) -> Value {
+    replace_leaves(value, |leaf| has_kubernetes_data(leaf.as_str()?).then(|| hidden_if(true, leaf)))
 }
 
 /// Lists each secret once.
