@@ -796,6 +796,28 @@ fn that_a_template_puts_into_a_secret_of_kubernetes() {
 }
 
 #[test]
+fn that_a_template_encodes_beside_an_unknown_value() {
+    needs!("git");
+    let scratch = site("stacks");
+    scratch.run(&format!(r#"echo 'plain = "{SECRET}-Live"' >>shop/env/live.tfvars"#));
+    let code = r#"variable "plain" {}
+        resource "a_b" "db" {}
+        resource "a_b" "c" { body = templatefile("app.tpl", { pin = var.plain, at = a_b.db.id }) }
+    "#;
+    for (object, is_shown) in [
+        (r#"{ kind = "Secret", stringData = { db = pin, host = at } }"#, false),
+        ("{ password = pin, host = at }", false),
+        ("{ name = pin, password = at }", true),
+    ] {
+        scratch.run(&format!("echo '${{yamlencode({object})}}' >shop/app.tpl"));
+        let mut editor = Editor::start(&scratch);
+        editor.set("shop/new.tf", code);
+        let hover = editor.hover("shop/new.tf", "\"pla‸in\"");
+        assert_eq!(hover.contains(SECRET), is_shown, "{object}: {hover}");
+    }
+}
+
+#[test]
 fn that_is_written_in_a_manifest_of_kubernetes() {
     needs!("git");
     let scratch = site("stacks");

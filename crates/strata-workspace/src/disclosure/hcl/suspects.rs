@@ -10,10 +10,10 @@
 
 use std::borrow::Cow;
 
-use strata_eval::static_analysis::{list, map};
+use strata_eval::static_analysis::{list, map, variables};
 use strata_site::secrets::{Names, is_secret_of_provider, lines_of_kubernetes_secrets};
-use strata_syntax::ast;
 use strata_syntax::schema::Expression;
+use strata_syntax::{ast, parse_template};
 use strata_value::secret_content::url_passwords;
 
 /// Functions whose results have whole arguments. Others, such as `format`, may also join the name of a secret.
@@ -168,6 +168,16 @@ pub(super) fn conceals_in_text(text: &str, name: &str, names: &Names) -> bool {
         || url_passwords(text).any(is_password)
         // The start of the URL may be elsewhere.
         || url_passwords(&text.replace("}?", "}https://x/?")).any(is_password)
+}
+
+/// Whether an expression in a template has only that name at a suspect place, as `${jsonencode({ password = pin })}` does.
+pub(super) fn is_suspect_in_template(template: &str, name: &str, names: &Names) -> bool {
+    let tree = parse_template(template);
+    let mut suspects = Suspects::new(names);
+    suspects.search_below(tree.root());
+    suspects.found.iter().any(
+        |suspect| matches!(&variables(suspect.expression)[..], [only] if only.root() == Some(name)),
+    )
 }
 
 /// Locates each `${…}` that reads a name or a member of it.

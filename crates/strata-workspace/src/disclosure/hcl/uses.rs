@@ -9,7 +9,7 @@ use strata_site::secrets::Names;
 use strata_syntax::schema::{Attribute, Block, Body, Expression, Schema};
 use strata_syntax::{ast, json, parse_body};
 
-use super::suspects::{Suspect, Suspects, conceals_in_text};
+use super::suspects::{Suspect, Suspects, conceals_in_text, is_suspect_in_template};
 use crate::{Workspace, input, real};
 
 /// Something in a module that may have the value.
@@ -205,7 +205,9 @@ impl Reader<'_> {
             let Some(template) = text_of(self.workspace, &path) else { continue };
             for (at, _) in packed.match_indices(&format!("={}", self.name.spelling())) {
                 let argument = packed[..at].rsplit(['{', ',', '\n']).next().unwrap_or_default();
-                if conceals_in_text(&template, argument, self.names()) {
+                if conceals_in_text(&template, argument, self.names())
+                    || is_suspect_in_template(&template, argument, self.names())
+                {
                     return true;
                 }
             }
