@@ -105,13 +105,18 @@ fn value_of<'t>(entry: &'t str, key: &str) -> Option<&'t str> {
     Some(value.trim_start_matches(is_padding))
 }
 
-/// Locates the brace that closes the first one that opens, or else the end of the text.
+/// Locates the brace that closes the first one that opens, or else the end of the text. Those in quotes do not count.
 fn end_of_braces(text: &str) -> usize {
     let mut depth = 0;
-    for (at, brace) in text.match_indices(['{', '}']) {
-        depth += if brace == "{" { 1 } else { -1 };
-        if depth <= 0 {
-            return at;
+    let mut open_quote = None;
+    for (at, c) in text.char_indices() {
+        match (open_quote, c) {
+            (Some(quote), _) if c == quote => open_quote = None,
+            (None, '"' | '\'') => open_quote = Some(c),
+            (None, '{') => depth += 1,
+            (None, '}') if depth > 1 => depth -= 1,
+            (None, '}') => return at,
+            _ => {}
         }
     }
     text.len()

@@ -818,6 +818,36 @@ fn that_a_template_encodes_beside_an_unknown_value() {
 }
 
 #[test]
+fn that_is_in_a_manifest_with_an_unknown_part() {
+    needs!("git");
+    let scratch = site("stacks");
+    scratch.run(&format!(
+        r#"printf 'plain = "{SECRET}-Live"\nother = "Some-Host"\n' >>shop/env/live.tfvars"#
+    ));
+    let manifests = [
+        r#""{kind: Secret, data: {a: 'x}y', b: ${var.plain}}, type: ${var.other}, id: ${a_b.db.id}}""#,
+        r#""{\"kind\":\"Secret\",\"data\":{\"a\":\"x}y\",\"b\":\"${var.plain}${a_b.db.id}\"}}""#,
+    ];
+    for manifest in manifests {
+        let mut editor = Editor::start(&scratch);
+        let code = format!(
+            r#"variable "plain" {{}}
+            variable "other" {{}}
+            resource "a_b" "db" {{}}
+            resource "a_b" "c" {{ body = {manifest} }}"#
+        );
+        editor.set("shop/new.tf", &code);
+        let hover = editor.hover("shop/new.tf", "\"pla‸in\"");
+        assert!(
+            hover.contains("(may be a secret)") && !hover.contains(SECRET),
+            "{manifest}: {hover}"
+        );
+        let other = editor.hover("shop/new.tf", "\"oth‸er\"");
+        assert!(other.contains("Some-Host"), "{manifest}: {other}");
+    }
+}
+
+#[test]
 fn that_is_written_in_a_manifest_of_kubernetes() {
     needs!("git");
     let scratch = site("stacks");
