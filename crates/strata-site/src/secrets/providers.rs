@@ -21,8 +21,8 @@ pub fn is_secret_of_provider<T: AsRef<str>>(
             above.iter().any(|it| matches!(*it, "set_sensitive" | "azurerm_key_vault_secret"))
                 || has("type", "SecureString")
         }
-        "plaintext_value" => true,
-        "data" | "binary_data" | "stringData" => {
+        "plaintext_value" | "stringData" => true,
+        "data" | "binary_data" => {
             above.iter().any(|it| matches!(*it, "kubernetes_secret" | "kubernetes_secret_v1"))
                 || has("kind", "Secret")
         }

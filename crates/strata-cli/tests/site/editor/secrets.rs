@@ -827,6 +827,8 @@ fn that_is_in_a_manifest_with_an_unknown_part() {
     let manifests = [
         r#""{kind: Secret, data: {a: 'x}y', b: ${var.plain}}, type: ${var.other}, id: ${a_b.db.id}}""#,
         r#""{\"kind\":\"Secret\",\"data\":{\"a\":\"x}y\",\"b\":\"${var.plain}${a_b.db.id}\"}}""#,
+        r#"format("kind: Secret\ntype: %s\ndata:\n  a: %s%s", var.other, var.plain, a_b.db.id)"#,
+        r#"yamlencode(merge({ kind = "Secret" }, { stringData = { a = var.plain, b = a_b.db.id } }))"#,
     ];
     for manifest in manifests {
         let mut editor = Editor::start(&scratch);

@@ -93,7 +93,9 @@ impl<'n, 't> Suspects<'n, 't> {
     fn search_format(&mut self, mut arguments: impl Iterator<Item = Expression<'t>>) {
         let format = arguments.next().and_then(string).unwrap_or_default().replace("%%", "");
         for ((at, _), argument) in format.match_indices('%').zip(arguments) {
-            if self.names.awaits_secret(&format[..at]) {
+            let (before, after) = format.split_at(at);
+            let as_template = format!("{before}${{argument}}{after}");
+            if self.names.awaits_secret(before) || is_in_kubernetes_data(&as_template, "argument") {
                 self.add(argument, false);
             }
         }
@@ -155,19 +157,21 @@ impl<'n, 't> Suspects<'n, 't> {
 /// or the data of a secret of Kubernetes.
 pub(super) fn conceals_in_text(text: &str, name: &str, names: &Names) -> bool {
     let is_password = |it: &str| it == "%s" || interpolations_of(it, name).next().is_some();
-    let is_secret_data = |yaml: &str| {
-        // A directive such as `%{ for … in name }` reads it too.
-        let data = lines_of_kubernetes_secrets(yaml).join("\n").replace("%{", "${");
-        interpolations_of(&data, name).next().is_some()
-    };
     text.contains(&format!("sensitive({name})"))
-        || is_secret_data(text)
+        || is_in_kubernetes_data(text, name)
         // In a quoted string, line breaks are escaped.
-        || is_secret_data(&text.replace("\\n", "\n"))
+        || is_in_kubernetes_data(&text.replace("\\n", "\n"), name)
         || interpolations_of(text, name).any(|at| names.awaits_secret(&text[..at]))
         || url_passwords(text).any(is_password)
         // The start of the URL may be elsewhere.
         || url_passwords(&text.replace("}?", "}https://x/?")).any(is_password)
+}
+
+/// Whether a template of YAML puts a name into the data of a secret of Kubernetes.
+fn is_in_kubernetes_data(yaml: &str, name: &str) -> bool {
+    // A directive such as `%{ for … in name }` reads it too.
+    let data = lines_of_kubernetes_secrets(yaml).join("\n").replace("%{", "${");
+    interpolations_of(&data, name).next().is_some()
 }
 
 /// Whether an expression in a template has only that name at a suspect place, as `${jsonencode({ password = pin })}` does.
