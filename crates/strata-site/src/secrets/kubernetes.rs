@@ -1,5 +1,7 @@
 //! Finds the secrets of Kubernetes in YAML that may not parse as one document, such as a template.
 
+use std::collections::BTreeSet;
+
 const DATA_KEYS: [&str; 2] = ["data", "stringData"];
 
 /// A line of YAML, as far as its own text tells.
@@ -22,6 +24,13 @@ impl<'t> Line<'t> {
         let first_word = value.split_whitespace().next().map(unquoted);
         let declares_secret = key == Some("kind") && first_word == Some("Secret");
         Self { text, column: text.len() - entry.len(), key, declares_secret }
+    }
+
+    /// Whether it ends a map whose keys are in that column. An outer key, the next element and the next document do.
+    fn ends_map_in(&self, column: usize) -> bool {
+        let indentation = self.text.len() - self.text.trim_start().len();
+        let starts_document = self.text.trim() == "---" && indentation <= column;
+        starts_document || (self.key.is_some() && indentation < column)
     }
 }
 
@@ -53,19 +62,27 @@ pub fn has_kubernetes_data(yaml: &str) -> bool {
 pub fn lines_of_kubernetes_secrets(yaml: &str) -> Vec<&str> {
     let lines: Vec<_> = yaml.lines().map(Line::new).collect();
     let mut found = data_in_braces(yaml);
-    for document in lines.split(|line| line.text.trim() == "---") {
-        // A `kind` further inside only refers to a secret.
-        let kinds = document.iter().filter(|line| line.declares_secret);
-        let Some(column) = kinds.map(|line| line.column).min() else { continue };
-        let mut is_in_data = false;
-        for line in document {
-            if line.key.is_some() && line.column <= column {
-                is_in_data =
-                    line.column == column && line.key.is_some_and(|it| DATA_KEYS.contains(&it));
+    let kinds = lines.iter().filter(|line| line.declares_secret);
+    for column in kinds.map(|line| line.column).collect::<BTreeSet<_>>() {
+        for map in lines.chunk_by(|_, next| !next.ends_map_in(column)) {
+            if map.iter().any(|line| line.declares_secret && line.column == column) {
+                found.extend(data_in_lines(map, column));
             }
-            if is_in_data {
-                found.push(line.text);
-            }
+        }
+    }
+    found
+}
+
+/// Lists the lines under `data` and `stringData` of a map whose keys are in that column.
+fn data_in_lines<'t>(map: &[Line<'t>], column: usize) -> Vec<&'t str> {
+    let mut found = Vec::new();
+    let mut is_in_data = false;
+    for line in map {
+        if let Some(key) = line.key.filter(|_| line.column <= column) {
+            is_in_data = line.column == column && DATA_KEYS.contains(&key);
+        }
+        if is_in_data {
+            found.push(line.text);
         }
     }
     found

@@ -829,6 +829,10 @@ fn that_is_in_a_manifest_with_an_unknown_part() {
         r#""{\"kind\":\"Secret\",\"data\":{\"a\":\"x}y\",\"b\":\"${var.plain}${a_b.db.id}\"}}""#,
         r#"format("kind: Secret\ntype: %s\ndata:\n  a: %s%s", var.other, var.plain, a_b.db.id)"#,
         r#"yamlencode(merge({ kind = "Secret" }, { stringData = { a = var.plain, b = a_b.db.id } }))"#,
+        r#"format("kind: Secret\ntype: %[3]s\ndata:\n  a: %[1]s%s", var.plain, a_b.db.id, var.other)"#,
+        r#""${a_b.db.id}\nkind: Secret\ndata:\n  a: |\n    ---\n    b: ${var.plain}""#,
+        r#""${a_b.db.id}\n- data:\n    a: ${var.plain}\n  kind: Secret\n- data:\n    a: ${var.other}""#,
+        r#""${a_b.db.id}\n- data:\n    a: ${var.other}\n- kind: Secret\n  data:\n    a: ${var.plain}""#,
     ];
     for manifest in manifests {
         let mut editor = Editor::start(&scratch);
@@ -846,6 +850,52 @@ fn that_is_in_a_manifest_with_an_unknown_part() {
         );
         let other = editor.hover("shop/new.tf", "\"oth‸er\"");
         assert!(other.contains("Some-Host"), "{manifest}: {other}");
+    }
+}
+
+#[test]
+fn that_any_spelling_of_a_call_gives_to_a_template() {
+    needs!("git");
+    let scratch = site("stacks");
+    scratch.run(
+        r#"cd shop; mkdir m
+        printf 'plain = "orchid"\nother = "Some-Host"\n' >>env/live.tfvars
+        printf 'kind: Secret\nid: ${id}\ntype: ${app}\ndata:\n  a: ${pin}\n' >flat.tpl
+        printf 'kind: Secret\nid: ${id}\ntype: ${db.app}\ndata:\n  a: ${db.pin}\n' >nested.tpl
+        printf 'kind: Secret\nid: ${id}\ntype: ${app}\ndata: ${jsonencode(db)}\n' >whole.tpl"#,
+    );
+    let variables = "variable \"plain\" {}\nvariable \"other\" {}\n";
+    let call_of_module =
+        "module \"m\" {\n  source = \"./m\"\n  plain = var.plain\n  other = var.other\n}";
+    for (path, entries, is_in_module) in [
+        ("flat.tpl", r#""pin" = var.plain, "app" = var.other"#, false),
+        ("${path.module}/flat.tpl", "pin : var.plain, app : var.other", false),
+        ("${path.root}/flat.tpl", r#"pin = "${var.plain}", app = var.other"#, false),
+        ("${path.cwd}/flat.tpl", "pin = trimspace(var.plain), app = var.other", false),
+        ("nested.tpl", "db = { pin = var.plain, app = var.other }", false),
+        ("whole.tpl", "db = { pin = var.plain }, app = var.other", false),
+        ("${path.root}/flat.tpl", "pin = var.plain, app = var.other", true),
+    ] {
+        let code = format!(
+            r#"{variables}resource "a_b" "db" {{}}
+            resource "a_b" "c" {{
+              body = templatefile("{path}", merge({{ id = a_b.db.id }}, {{ {entries} }}))
+            }}"#
+        );
+        let mut editor = Editor::start(&scratch);
+        if is_in_module {
+            scratch.run(&format!("cat >shop/m/main.tf <<'END'\n{code}\nEND"));
+            editor.set("shop/new.tf", &format!("{variables}{call_of_module}"));
+        } else {
+            editor.set("shop/new.tf", &code);
+        }
+        let hover = editor.hover("shop/new.tf", "\"pla‸in\"");
+        assert!(
+            hover.contains("(may be a secret)") && !hover.contains("orchid"),
+            "{code}: {hover}"
+        );
+        let other = editor.hover("shop/new.tf", "\"oth‸er\"");
+        assert!(other.contains("Some-Host"), "{code}: {other}");
     }
 }
 

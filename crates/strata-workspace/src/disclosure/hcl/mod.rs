@@ -5,6 +5,7 @@
 
 mod flow;
 mod suspects;
+mod templates;
 mod uses;
 
 use std::borrow::Cow;

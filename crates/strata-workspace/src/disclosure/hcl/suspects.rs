@@ -77,7 +77,7 @@ impl<'n, 't> Suspects<'n, 't> {
         if let Expression::Native(ast::Expression::Call(call)) = expression
             && call.name() == "format"
         {
-            self.search_format(call.arguments().map(Expression::Native));
+            self.search_format(&call.arguments().map(Expression::Native).collect::<Vec<_>>());
         }
         match expression {
             Expression::Native(native) => self.search_below(native.node()),
@@ -90,10 +90,14 @@ impl<'n, 't> Suspects<'n, 't> {
     }
 
     /// Finds `var.b` in `format("user=%s password=%s", var.a, var.b)`.
-    fn search_format(&mut self, mut arguments: impl Iterator<Item = Expression<'t>>) {
-        let format = arguments.next().and_then(string).unwrap_or_default().replace("%%", "");
-        for ((at, _), argument) in format.match_indices('%').zip(arguments) {
+    fn search_format(&mut self, arguments: &[Expression<'t>]) {
+        let format = arguments.first().and_then(|it| string(*it));
+        let format = format.unwrap_or_default().replace("%%", "");
+        let mut position = 0;
+        for (at, _) in format.match_indices('%') {
             let (before, after) = format.split_at(at);
+            position = chosen_position(after).unwrap_or(position + 1);
+            let Some(&argument) = arguments.get(position) else { break };
             let as_template = format!("{before}${{argument}}{after}");
             if self.names.awaits_secret(before) || is_in_kubernetes_data(&as_template, "argument") {
                 self.add(argument, false);
@@ -128,7 +132,7 @@ impl<'n, 't> Suspects<'n, 't> {
     }
 
     /// Adds the pieces of an expression that may be in its result unchanged.
-    fn add(&mut self, expression: Expression<'t>, may_be_address: bool) {
+    pub(super) fn add(&mut self, expression: Expression<'t>, may_be_address: bool) {
         let pieces = match expression {
             Expression::Native(ast::Expression::Conditional(it)) => [it.if_true(), it.if_false()]
                 .into_iter()
@@ -137,6 +141,9 @@ impl<'n, 't> Suspects<'n, 't> {
                 .collect(),
             Expression::Native(ast::Expression::Parenthesised(it)) => {
                 it.expression().into_iter().map(Expression::Native).collect()
+            }
+            Expression::Native(ast::Expression::Template(it)) if it.wrapped().is_some() => {
+                it.wrapped().into_iter().map(Expression::Native).collect()
             }
             Expression::Native(ast::Expression::Call(it)) if PASSING.contains(&&*it.name()) => {
                 it.arguments().map(Expression::Native).collect()
@@ -151,6 +158,12 @@ impl<'n, 't> Suspects<'n, 't> {
             self.add(piece, may_be_address);
         }
     }
+}
+
+/// Returns 2 for a text that starts with a verb of `format` such as `%[2]s`.
+fn chosen_position(verb: &str) -> Option<usize> {
+    let options = verb.split(char::is_alphabetic).next()?;
+    options.split(['[', ']']).nth(1)?.parse().ok()
 }
 
 /// Whether code or a template wraps a name, assigns it to a secret name in a string, or makes it the password of a URL
@@ -179,21 +192,25 @@ pub(super) fn is_suspect_in_template(template: &str, name: &str, names: &Names) 
     let tree = parse_template(template);
     let mut suspects = Suspects::new(names);
     suspects.search_below(tree.root());
-    suspects.found.iter().any(
-        |suspect| matches!(&variables(suspect.expression)[..], [only] if only.root() == Some(name)),
-    )
+    suspects.found.iter().any(|suspect| match &variables(suspect.expression)[..] {
+        [only] => template.get(only.range.clone()).is_some_and(|code| reads(code, name)),
+        _ => false,
+    })
 }
 
-/// Locates each `${…}` that reads a name or a member of it.
+/// Locates each `${…}` that reads a name.
 fn interpolations_of(text: &str, name: &str) -> impl Iterator<Item = usize> {
-    let is_in_reference = |c: char| c.is_alphanumeric() || matches!(c, '_' | '-' | '.');
-    let is_name = move |word: &str| {
-        word.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
-    };
     text.match_indices("${").map(|(at, _)| at).filter(move |at| {
         let inside = text[at + 2..].split(['}', '$']).next().unwrap_or_default();
-        inside.split(|c| !is_in_reference(c)).any(is_name)
+        reads(inside, name)
     })
+}
+
+/// Whether code has a name such as `db.pin`, a member of it, or the whole `db`.
+fn reads(code: &str, name: &str) -> bool {
+    let is_in_reference = |c: char| c.is_alphanumeric() || matches!(c, '_' | '-' | '.');
+    let mut references = code.split(|c| !is_in_reference(c));
+    references.any(|it| it.split('.').zip(name.split('.')).all(|(read, named)| read == named))
 }
 
 /// Returns a string that is written without interpolation.

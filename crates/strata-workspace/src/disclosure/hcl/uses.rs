@@ -9,7 +9,8 @@ use strata_site::secrets::Names;
 use strata_syntax::schema::{Attribute, Block, Body, Expression, Schema};
 use strata_syntax::{ast, json, parse_body};
 
-use super::suspects::{Suspect, Suspects, conceals_in_text, is_suspect_in_template};
+use super::suspects::{Suspect, Suspects, conceals_in_text};
+use super::templates::TemplateCall;
 use crate::{Workspace, input, real};
 
 /// Something in a module that may have the value.
@@ -135,6 +136,10 @@ impl Reader<'_> {
                     uses.extend(self.use_in(attribute));
                 } else if let Some(block) = ast::Block::cast(node) {
                     uses.extend(self.iteration(block));
+                } else if let Some(call) = ast::Call::cast(node) {
+                    for value in self.concealed_by_template(call) {
+                        suspects.add(value, false);
+                    }
                 }
             }
             if let Some(root) = ast::Body::cast(tree.root()) {
@@ -164,8 +169,7 @@ impl Reader<'_> {
             return Some((Use::Conceals, Share::Whole));
         }
         let code = self.text.get(expression.range())?;
-        let may_conceal = conceals_in_text(code, &self.name.spelling(), self.names())
-            || self.conceals_in_template(code);
+        let may_conceal = conceals_in_text(code, &self.name.spelling(), self.names());
         may_conceal.then_some((Use::MayConceal, Share::Whole))
     }
 
@@ -195,24 +199,11 @@ impl Reader<'_> {
         Some((Use::MayConceal, if code.contains('"') { share } else { Share::Whole }))
     }
 
-    /// Whether some code gives the name to `templatefile`, and that template conceals it.
-    fn conceals_in_template(&self, code: &str) -> bool {
-        // The Base64 of a secret is as good as the secret.
-        let packed = code.replace(' ', "").replace("=base64encode(", "=");
-        for call in code.split("templatefile(\"").skip(1) {
-            let path = call.split('"').next().unwrap_or(call).trim_start_matches("${path.module}/");
-            let path = format!("{}/{path}", self.name.directory);
-            let Some(template) = text_of(self.workspace, &path) else { continue };
-            for (at, _) in packed.match_indices(&format!("={}", self.name.spelling())) {
-                let argument = packed[..at].rsplit(['{', ',', '\n']).next().unwrap_or_default();
-                if conceals_in_text(&template, argument, self.names())
-                    || is_suspect_in_template(&template, argument, self.names())
-                {
-                    return true;
-                }
-            }
-        }
-        false
+    /// Lists the values that have the name in a call of `templatefile`, and that its template conceals.
+    fn concealed_by_template<'t>(&self, call: ast::Call<'t>) -> Vec<Expression<'t>> {
+        let Some(mut call) = TemplateCall::of(call, self.text) else { return Vec::new() };
+        call.variables.retain(|(_, value)| self.share_in(*value).is_some());
+        call.concealed_values(self.workspace, &self.name.directory)
     }
 
     /// Passes the name on to the iterator of a block whose `for_each` reads it.
@@ -353,7 +344,7 @@ fn files_with(workspace: &Workspace, directory: &str, word: &str) -> Vec<(String
     all
 }
 
-fn text_of(workspace: &Workspace, path: &str) -> Option<Arc<str>> {
+pub(super) fn text_of(workspace: &Workspace, path: &str) -> Option<Arc<str>> {
     let bytes = workspace.files().read(path, input::MAX_BYTES).ok()??;
     strata_codec::decode(path, bytes.into_vec()).ok()
 }
