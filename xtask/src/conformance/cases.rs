@@ -20,8 +20,9 @@ use super::process::{self, Call, Finished, variable};
 use super::{Failure, Suite};
 use crate::guard;
 
-/// The timeout for one case. Some cases process large files, and debug builds are slow.
-const TIMEOUT: Duration = Duration::from_secs(120);
+/// The timeout for one case, which only catches a hang. Beside the other suites and a few builds,
+/// a script whose programs need seven seconds of a processor can take over two minutes.
+const TIMEOUT: Duration = Duration::from_secs(600);
 
 /// These files are not copied, so that a script cannot read its own expectations.
 const EXPECTATIONS: [&str; 4] = ["stdout", "stderr", "status", "why.md"];

@@ -24,7 +24,8 @@ pub(super) struct Call<'a> {
     pub(super) environment: &'a [(OsString, OsString)],
     /// An octal umask, or `None` to inherit it.
     pub(super) umask: Option<&'a str>,
-    /// The time in which the command waits for a processor does not count.
+    /// The time in which `program` itself waits for a processor does not count. That of its
+    /// children does, so a script needs a generous limit.
     pub(super) limit: Duration,
 }
 
