@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
+use std::process::Command;
 
 use libtest_mimic::{Failed, Trial};
 use strata_testing::{has_program, require};
@@ -12,29 +13,19 @@ use crate::document::File;
 
 /// Codes that no example can trigger.
 const NO_EXAMPLE: &[&str] = &[
-    // Only the library reports these.
-    "hcl-decode",   // The program deserializes no HCL. `from_str` has a doc test.
-    "hcl-encoding", // The program reports `encoding` first.
-    "hcl-function-disabled", // The program has every function.
-    "hcl-limit-size", // The program reports `limit-bytes` first.
-    "merge-nothing-to-remove", // The program reports `manifest-remove` instead.
+    // Only the library reports these, and a page cannot hold their input.
+    "hcl-encoding",   // It is not UTF-8.
+    "hcl-limit-size", // It has 4 GiB.
     // These are fallbacks that no known input reaches.
     "config-unknown",
     "eval-unknown",
     "hcl-template",
     "internal",
-    // These depend on timing.
-    "fmt-changed",     // A write between Strata's read and its rename.
-    "hcl-interrupted", // A signal in the middle of an expression.
-    "serve-busy",      // A slow answer, or hundreds of connections.
-    // These depend on the machine.
-    "facts-platform", // Another system than Linux.
-    "serve-watch",    // The kernel's limit on watches.
 ];
 
-/// Codes whose examples use a device, a tool or a fact that only Linux has.
+/// Codes whose examples use a device, a tool or a fact that only Linux has, or more open files than macOS allows.
 const LINUX_ONLY: &[&str] =
-    &["apply-locked", "console-history", "facts-gather", "facts-late", "output"];
+    &["apply-locked", "console-history", "facts-gather", "facts-late", "output", "serve-busy"];
 
 /// The programs that examples run and that a machine may lack.
 const TOOLS: &[&str] = &["curl", "flock", "git", "python3", "script", "ssh-keygen"];
@@ -165,7 +156,9 @@ fn examples_behave_as_documented() -> Result<(), Failed> {
             continue;
         }
         shown += 1;
-        for (example, expected) in [(wrong, true), (right, false)] {
+        // Linux has all facts. `.ci/windows` runs this example where it gives the note.
+        let applies = !(code == "facts-platform" && cfg!(target_os = "linux"));
+        for (example, expected) in [(wrong, applies), (right, false)] {
             if example.is_empty() {
                 continue;
             }
@@ -185,7 +178,15 @@ fn can_run(code: &str, examples: &str) -> bool {
     if LINUX_ONLY.contains(&code) && !require(cfg!(target_os = "linux"), "it needs Linux") {
         return false;
     }
+    if examples.contains(" unshare ") && !has_user_namespaces() {
+        return false;
+    }
     TOOLS.iter().filter(|tool| examples.contains(&format!(" {tool} "))).all(|it| has_program(it))
+}
+
+fn has_user_namespaces() -> bool {
+    let probe = Command::new("unshare").args(["--map-root-user", "true"]).output();
+    require(probe.is_ok_and(|output| output.status.success()), "it needs user namespaces")
 }
 
 /// Whether the output has a message with this code, as text or as JSON.

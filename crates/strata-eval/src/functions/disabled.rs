@@ -44,6 +44,7 @@ fn error(feature: &str) -> FunctionError {
 #[cfg(test)]
 mod tests {
     use strata_diagnostics::SourceFile;
+    use strata_diagnostics::messages::page;
     use strata_syntax::Parsed;
 
     use super::*;
@@ -69,6 +70,7 @@ mod tests {
         let outer = Scope::new().with_functions(&functions);
         let scope = outer.child().with_functions(&defined);
         for text in [
+            page(FUNCTION_DISABLED).expect("it has a page").wrong,
             "md5(1)",
             "can(md5(1))",
             "try(md5(1), 2)",

@@ -1,15 +1,18 @@
 //! The examples in `docs/messages` produce the errors that they describe.
 
+use std::sync::atomic::AtomicBool;
+
+use strata_diagnostics::messages::page;
 use strata_diagnostics::{Diagnostic, Page};
 use strata_eval::body::{self, Body};
 use strata_eval::decode::{self, BlockSpec, Spec, SpecFile, Transform};
 use strata_eval::user_functions::{self, Surroundings, user_functions};
-use strata_eval::{Functions, Scope};
+use strata_eval::{Functions, Scope, functions};
 use strata_syntax::Parsed;
 use strata_syntax::schema::Schema;
 use strata_value::Type;
 
-use crate::support::file;
+use crate::support::{file, program};
 
 #[test]
 fn dynamic_blocks() {
@@ -34,6 +37,27 @@ fn function_definitions() {
     check(user_functions::PAGES, |_, body| {
         user_functions(&body, "function", Surroundings::default()).2
     });
+}
+
+#[test]
+fn reading_into_a_struct() {
+    #[derive(Debug, serde::Deserialize)]
+    struct Server {
+        port: u16,
+    }
+    let page = page("hcl-decode").unwrap();
+    let read = |text| strata_eval::serde::from_file::<Server>(&file(text), &Scope::new());
+    assert_eq!(read(page.right).unwrap().port, 7000);
+    let errors = read(page.wrong).unwrap_err();
+    assert_eq!(errors.iter().map(|error| error.code).collect::<Vec<_>>(), [page.code]);
+}
+
+#[test]
+fn an_interruption() {
+    static PRESSED: AtomicBool = AtomicBool::new(true);
+    let page = page("hcl-interrupted").unwrap();
+    let scope = Scope::new().with_functions(functions::standard()).with_interrupt(&PRESSED);
+    assert_eq!(program(page.wrong).evaluate(&scope).unwrap_err()[0].code, page.code);
 }
 
 fn check(pages: &[Page], errors: fn(&str, Body<'_>) -> Vec<Diagnostic>) {

@@ -1,5 +1,6 @@
 //! Tests for overlays with removals between layers.
 
+use strata_diagnostics::messages::page;
 use strata_merge::{Decision, DecisionLog, Fold, Lists, NoLog, Strategy, merge, remove};
 use strata_value::{Key, Origin};
 
@@ -58,6 +59,15 @@ fn a_layer_may_rebuild_what_it_removed() {
         .map(|(path, _)| path.to_string())
         .collect();
     assert_eq!(removed, ["nodeSelector.zone", "nodeSelector.disk"]);
+}
+
+#[test]
+fn the_page_of_a_failed_removal_has_true_examples() {
+    let page = page("merge-nothing-to-remove").expect("it has a page");
+    let path = [Key::new("web"), Key::new("port")];
+    let removed = |text| remove(&layer(1, text), &path, Origin::at(5), &mut NoLog);
+    assert_eq!(removed(page.wrong).expect_err("nothing is there").code(), page.code);
+    assert_eq!(text(&removed(page.right).expect("it is there")), r#"{"web":{}}"#);
 }
 
 #[test]
