@@ -48,6 +48,8 @@ pub struct Watcher {
     links: BTreeSet<PathBuf>,
     /// Whether some tree is watched in pieces, and so does not take in new directories.
     is_partial: bool,
+    /// Whether a warning has named the system's limit, which every later watch would hit too.
+    has_warned_of_limit: bool,
     /// The time of the last report. The caller has read the files since then.
     since: SystemTime,
     /// The paths that changed after that, but before they were watched.
@@ -74,12 +76,14 @@ impl Watcher {
             roots: BTreeSet::new(),
             links: BTreeSet::new(),
             is_partial: false,
+            has_warned_of_limit: false,
             since: SystemTime::now(),
             missed: BTreeSet::new(),
         })
     }
 
     /// Watches more paths. It goes on after a failure, and returns a warning about the first.
+    /// It warns of the system's limit only once.
     pub fn add(&mut self, paths: impl IntoIterator<Item = PathBuf>) -> Diagnostics {
         let mut roots = BTreeSet::new();
         let mut links = BTreeSet::new();
@@ -109,7 +113,12 @@ impl Watcher {
             }
             self.note_if_missed(link);
         }
-        failures.first().map(warning).unwrap_or_default()
+        if self.has_warned_of_limit {
+            failures.retain(|failure| !is_limit(failure));
+        }
+        let Some(failure) = failures.first() else { return Diagnostics::default() };
+        self.has_warned_of_limit |= is_limit(failure);
+        warning(failure)
     }
 
     /// Waits for changes, and returns their absolute paths. Returns none after `timeout`.
@@ -288,10 +297,22 @@ fn is_reading(event: &Event) -> bool {
     matches!(event.kind, EventKind::Access(kind) if kind != AccessKind::Close(AccessMode::Write))
 }
 
+fn is_limit(error: &notify::Error) -> bool {
+    matches!(error.kind, notify::ErrorKind::MaxFilesWatch)
+}
+
 fn warning(error: &notify::Error) -> Diagnostics {
-    let hint = match error.kind {
-        notify::ErrorKind::MaxFilesWatch => "raise `fs.inotify.max_user_watches` with `sysctl`",
-        _ => "restart the server to see changes",
+    let message = match (&error.kind, error.paths.first()) {
+        _ if is_limit(error) => "cannot watch the files: the limit on watches is reached".into(),
+        (notify::ErrorKind::Io(cause), Some(path)) => {
+            format!("cannot watch `{}`: {cause}", path.display())
+        }
+        _ => format!("cannot watch the files: {error}"),
     };
-    Diagnostic::warning("serve-watch", format!("cannot watch the files: {error}")).hint(hint).into()
+    let hint = if is_limit(error) {
+        "raise `fs.inotify.max_user_watches` with `sysctl`, and restart the server"
+    } else {
+        "restart the server to see changes"
+    };
+    Diagnostic::warning("serve-watch", message).hint(hint).into()
 }

@@ -195,6 +195,10 @@ fn reports(output: &str, code: &str) -> bool {
     if code == "agent-input" {
         return output.ends_with("[exit 1]\n");
     }
+    // The server adds watches in several steps, and each of them hits the limit.
+    if code == "serve-watch" {
+        return output.matches("[serve-watch]").count() == 1;
+    }
     output.contains(&format!("[{code}]")) || output.contains(&format!(r#""code":"{code}""#))
 }
 
