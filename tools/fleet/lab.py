@@ -108,6 +108,7 @@ class Lab:
         for name in ["bin", "home", "site/facts", "store"]:
             (self.work / name).mkdir(parents=True)
         self.env = {"PATH": f"{self.work}/bin:{os.environ['PATH']}", "HOME": f"{self.work}/home", **AWS}
+        self.env["GIT_CONFIG_NOSYSTEM"] = "1"
         self.hosts: list[Host] = []
         self.jobs: list[Job] = []
         self.outputs: list[str] = []
@@ -115,6 +116,7 @@ class Lab:
         self.sh(f"ip address add {ADDRESS}/16 dev br0")
         (self.site / "strata.toml").write_text('[site]\nfacts = "facts"\n')
         (self.work / "bin/strata").symlink_to(self.program)
+        (self.work / "bin/commit").symlink_to(REPOSITORY / "tools/testing/bin/commit")
         # `ssh` ignores HOME.
         self.sh(f"printf '#!/bin/sh\\nexec {shutil.which('ssh')} -F {self.work}/ssh.conf \"$@\"\\n' >../bin/ssh")
         (self.work / "bin/ssh").chmod(0o755)

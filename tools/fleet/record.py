@@ -13,9 +13,11 @@ from collections.abc import Callable
 from xml.etree import ElementTree
 
 import upgrade
-from lab import NAMESPACES, Lab, Result, Word
+from lab import NAMESPACES, Lab, Result, Word, soon
 from servers import S3, Nats, web
+from systemd import booted
 from test_agent import manifest
+from test_lockout import SETTINGS, resource, shell
 
 KEYS = [
     "release",
@@ -63,12 +65,18 @@ def s3(lab: Lab) -> list[str]:
     return [*paths, "bucket", "headers.json"]
 
 
-def nats(lab: Lab) -> list[str]:
-    server = Nats(lab).start()
+def nats(lab: Lab, settings: str = "") -> list[str]:
+    server = Nats(lab, settings=settings).start()
     paths = fill_store(lab, server.store)
     server.jobs[4222].process.terminate()
     server.jobs[4222].process.wait()
     return [*paths, "nats-data-4222"]
+
+
+def chunks(lab: Lab) -> list[str]:
+    paths = nats(lab, upgrade.SMALL_MESSAGES)
+    lab.sh("grep -r strata-chunks/ ../nats-data-4222")
+    return paths
 
 
 def agent(lab: Lab) -> list[str]:
@@ -89,9 +97,11 @@ def agent(lab: Lab) -> list[str]:
 
     # The other facts describe the machine that runs the lab.
     cache = "web1/root/etc/choria/ccm/source"
-    path = lab.work / cache / "strata" / hashlib.sha256(b"facts").hexdigest()
-    facts = json.loads(path.read_text())
-    path.write_text(json.dumps({"role": facts["role"]}))
+    facts = (lab.work / cache / "strata" / hashlib.sha256(b"facts").hexdigest()).read_bytes()
+    # Each manifest has a copy.
+    for path in (lab.work / cache / "strata").iterdir():
+        if path.is_file() and path.read_bytes() == facts:
+            path.write_text(json.dumps({"role": json.loads(facts)["role"]}))
     return [*KEYS, STATE, cache, PRINTED]
 
 
@@ -114,9 +124,77 @@ def fetch(lab: Lab) -> list[str]:
     return ["home/.cache"]
 
 
+def lock(lab: Lab) -> list[str]:
+    upgrade.enter_project(lab)
+    upgrade.release_shared_module(lab, 1)
+    (lab.store / "asset").write_bytes(upgrade.ASSET)
+    web(lab, lab.store)
+    lab.strata("fetch", "modules").exits(0)
+    lab.strata("compile", ".", "--facts", "facts.json", "--out", "bundle").exits(0)
+    lab.sh(f"cp -r strata.lock ../shared {lab.work}")
+    return ["home/.cache", "shared", "strata.lock"]
+
+
+def deploy(lab: Lab) -> list[str]:
+    """`web1` is drained, and `web2` has locked the user out."""
+    first, _ = upgrade.deployed_pair(lab)
+    upgrade.configure_version(lab, 1, resource("file", "retired", path="/srv/retired", content=""))
+    first.write("/srv/unfit", "")
+    lab.strata("deploy", "--yes", "--node", "web1").exits(1).says("stays drained")
+    keep_output(lab, first.strata("status", "--format", "json"))
+
+    (lab.site / "strata.toml").write_text('site.facts = "facts"')
+    upgrade.configure_version(lab, 1, resource("file", "keys", path="/etc/ssh/keys", content=""))
+    lab.strata("deploy", "--yes", "--node", "web2").exits(1).says("locked out")
+    return [STATE, "home/.local/state", PRINTED]
+
+
+def reboot(lab: Lab) -> list[str]:
+    """A refresh waits for a reboot, and a health check has failed since the run."""
+    host = lab.host("web1")
+    host.write("/boot_id", "an-earlier-boot\n")
+    lab.sh(f"mount --bind {host.root}/boot_id {host.root}/proc/sys/kernel/random/boot_id; echo {{}} >facts.json")
+    more = resource("directory", "srv", 'health_check { command = "/bin/ls /well" }', path="/srv")
+    more += resource("reboot", "own", "subscribe = [resource.file.version]")
+    after_reboot = "refreshonly = true\nsubscribe = [resource.file.version]\ndepends_on = [resource.reboot.own]"
+    upgrade.configure_version(lab, 1, more + shell("touch /srv/refreshed", after_reboot))
+    lab.strata("compile", ".", "--facts", "facts.json", "--out", host.path("/srv/bundle")).exits(0)
+    host.write("/well", "")
+    host.strata("apply", "/srv/bundle").says("asks for a reboot")
+    host.sh("rm /well; ! strata apply --monitor-only /srv/bundle")
+    return [STATE, "web1/root/srv/version", "web1/root/srv/bundle"]
+
+
+def run_unit(lab: Lab, last_step: str) -> list[str]:
+    """One release renames the host, and the next ends the agent with its last step."""
+    host = upgrade.managed_agent(lab)
+    host.write("/etc/strata/agent.env", "RECORDED=1\n")
+    upgrade.configure_version(lab, 1, resource("file", "name", path="/etc/hostname", content="app1\n"))
+    lab.publish(lab.store).exits(0)
+    host.once("/var/store").exits(0)
+
+    upgrade.configure_version(lab, 2, shell(last_step, "depends_on = [resource.file.version]"))
+    lab.publish(lab.store).exits(0)
+    with booted(host) as systemd:
+        systemd.sh("systemctl start strata-agent")
+        soon("the end of the agent", lambda: lab.run("pgrep", "-x", "strata").status == 1)
+    host.sh("rm -r /var/lib/strata/spare")
+    return [*KEYS, STATE, "store"]
+
+
+def handover(lab: Lab) -> list[str]:
+    return run_unit(lab, "systemctl stop strata-agent")
+
+
+def killed(lab: Lab) -> list[str]:
+    paths = run_unit(lab, f"echo 'store: [' >{SETTINGS}; echo 'export A' >/etc/strata/agent.env; kill -9 $PPID")
+    return [*paths, f"web1/root{SETTINGS}", "web1/root/etc/strata/agent.env"]
+
+
 # Each returns the paths in its lab to keep.
 RECORDERS: dict[str, Callable[[Lab], list[str]]] = {
-    recorder.__name__: recorder for recorder in [directory, s3, nats, agent, runs, fetch]
+    recorder.__name__: recorder
+    for recorder in [directory, s3, nats, chunks, agent, runs, fetch, lock, deploy, reboot, handover, killed]
 }
 
 

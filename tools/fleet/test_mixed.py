@@ -1,4 +1,4 @@
-"""A released program and today's share each kind of store. `.ci/run mixed` builds the released one."""
+"""A released program and today's share each kind of store. `.ci/run mixed` builds each released one."""
 
 import os
 from collections.abc import Callable
@@ -6,6 +6,7 @@ from collections.abc import Callable
 from lab import Host, Lab, Word
 from servers import S3, Nats
 from test_release import pair, run_all
+from upgrade import SMALL_MESSAGES
 
 RELEASED = os.environ.get("STRATA_RELEASED_PROGRAM", "")
 MORE = """
@@ -51,7 +52,11 @@ def share(lab: Lab, store: Word, first: Word, second: Word) -> None:
 
 
 def small_messages(lab: Lab) -> None:
-    store = Nats(lab, 1, "max_payload: 256KB").start().store
+    store = Nats(lab, settings=SMALL_MESSAGES).start().store
+    # Only this release predates `strata-chunks/1`. The program's path has its commit.
+    if "93c6e8b6" not in RELEASED:
+        share(lab, store, RELEASED, lab.program)
+        return
     one, two = mixed_pair(lab)
     lab.publish(store).exits(0)
     assert run_all(lab, store) == [1, 1]

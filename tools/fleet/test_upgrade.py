@@ -2,13 +2,15 @@
 
 import json
 from collections.abc import Callable
+from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
 from typing import Any
 
 import upgrade
-from lab import SECRET, Lab, Word
+from lab import SECRET, Lab, Word, soon
 from servers import S3, Nats, web
+from systemd import booted
 
 
 def restore(lab: Lab, archive: Path, hosts: list[str]) -> None:
@@ -81,6 +83,11 @@ def nats(archive: Path, lab: Lab) -> None:
     continue_store(lab, Nats(lab).start().store)
 
 
+def chunks(archive: Path, lab: Lab) -> None:
+    restore(lab, archive, ["web1", "web2"])
+    continue_store(lab, Nats(lab, settings=upgrade.SMALL_MESSAGES).start().store)
+
+
 def agent(archive: Path, lab: Lab) -> None:
     restore(lab, archive, ["web1"])
     [host] = lab.hosts
@@ -142,9 +149,92 @@ def fetch(archive: Path, lab: Lab) -> None:
     catalog.says(*unchanged, "latest 2.0.0", "tracking 2.0.0", "Suse gold shop")
 
 
-RELEASES = sorted(path for path in upgrade.FIXTURES.iterdir() if path.is_dir())
+def lock(archive: Path, lab: Lab) -> None:
+    restore(lab, archive, ["web1"])
+    [host] = lab.hosts
+    upgrade.enter_project(lab)
+    lab.sh(f"cp {lab.work}/strata.lock .")
+
+    def applied() -> list[str | None]:
+        host.path("/bundle").unlink(missing_ok=True)
+        lab.strata("compile", ".", "--facts", "facts.json", "--out", host.path("/bundle")).exits(0)
+        host.strata("apply", "/bundle").exits(0)
+        return [host.read(f"/srv/{name}") for name in ["tagged", "tracking", "asset"]]
+
+    # There is no repository and no web server, so all must come from the cache.
+    assert applied() == ["1", "1", "an asset"]
+
+    lab.sh(f"cp -r {lab.work}/shared ..")
+    upgrade.release_shared_module(lab, 2)
+    lab.strata("fetch", "modules", "--locked").exits(0)
+    assert applied() == ["1", "1", "an asset"]
+    lab.strata("fetch", "modules", "--update").exits(0)
+    assert applied() == ["1", "2", "an asset"]
+
+
+def deploy(archive: Path, lab: Lab) -> None:
+    first, second = upgrade.deployed_pair(lab)
+    restore(lab, archive, [])
+    assert_keeps(printed(lab), first.strata("status", "--format", "json").json())
+    first.strata("status").exits(4).says("drained")
+
+    # Only the user's own marks know these two, because there is no connection to the host that they are about.
+    upgrade.configure_version(lab, 2)
+    second.sh("mv /etc/ssh/keys /keys")
+    lab.strata("deploy", "--yes", "--node", "web2").exits(1).says("unreachable since")
+    second.sh("mv /keys /etc/ssh/keys")
+    lab.strata("deploy", "--yes", "--node", "web2").exits(1).says("are drained: `web1`")
+
+    lab.strata("deploy", "--yes").exits(0).says("file.retired", "no longer managed")
+    first.strata("status").exits(0)
+
+
+def reboot(archive: Path, lab: Lab) -> None:
+    restore(lab, archive, ["web1"])
+    [host] = lab.hosts
+    host.strata("status").exits(4).says("health check failed")
+    host.write("/well", "")
+    host.strata("apply", "/srv/bundle").exits(0)
+    assert host.path("/srv/refreshed").exists()
+    host.strata("status").exits(0)
+
+
+def handover(archive: Path, lab: Lab) -> None:
+    host = upgrade.managed_agent(lab)
+    restore(lab, archive, [])
+    # A handover expires within minutes.
+    file = host.path("/var/lib/strata/handover.json")
+    now = datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+    file.write_text(json.dumps({**json.loads(file.read_text()), "time": now}))
+
+    with booted(host) as systemd:
+        systemd.sh("systemctl start strata-agent")
+        soon("the handover", lambda: "which counts as the first" in systemd.sh("journalctl -u strata-agent"))
+        assert host.read("/srv/version") is None, "the run is not repeated"
+
+
+def killed(archive: Path, lab: Lab) -> None:
+    """The host has a new name, and broken settings. Only the state has the old ones."""
+    host = upgrade.managed_agent(lab)
+    restore(lab, archive, [])
+    host.write("/etc/hostname", "app1\n")
+    upgrade.configure_version(lab, 3)
+    lab.publish(lab.store).exits(0)
+    with booted(host) as systemd:
+        # A new environment stays if the agent can fetch with it.
+        host.sh("mv /var/store /var/away")
+        systemd.sh("hostname app1; systemctl start --no-block strata-agent")
+        soon("the old environment", lambda: host.read("/etc/strata/agent.env") == "RECORDED=1\n")
+        systemd.sh("mv /var/away /var/store; systemctl restart strata-agent")
+        soon("the next release", lambda: host.read("/srv/version") == "3")
+
+
+# An archive has the name of its test. An older release has fewer kinds of data.
+KINDS = {
+    f"{test.__name__}.tar.gz": test
+    for test in [directory, s3, nats, chunks, agent, runs, fetch, lock, deploy, reboot, handover, killed]
+}
 TESTS: dict[str, Callable[[Lab], None]] = {
-    f"{__name__}.{test.__name__}_of_{release.name}": partial(test, release / f"{test.__name__}.tar.gz")
-    for release in RELEASES
-    for test in [directory, s3, nats, agent, runs, fetch]
+    f"{__name__}.{KINDS[archive.name].__name__}_of_{archive.parent.name}": partial(KINDS[archive.name], archive)
+    for archive in sorted(upgrade.FIXTURES.glob("*/*"))
 }

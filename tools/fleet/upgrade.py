@@ -8,13 +8,18 @@ from pathlib import Path
 
 from lab import SECRET, Host, Lab, Result
 from servers import WEB
+from test_lockout import SETTINGS, UNIT, resource
 
 FIXTURES = Path(__file__).resolve().parent / "fixtures"
 
 # This needs two messages in NATS.
 LARGE = "x" * 600_000
 
-# The cache finds hosts by the path of their checkout, so this must not depend on TMPDIR.
+SMALL_MESSAGES = "max_payload: 256KB"
+
+ASSET = b"an asset"
+
+# The cache and the marks of `deploy` find hosts by the path of their checkout, so this must not depend on TMPDIR.
 CHECKOUTS = Path("/tmp/strata-lab-checkouts")
 
 
@@ -70,11 +75,74 @@ def compile_application(lab: Lab, host: Host, version: int) -> None:
     lab.strata("compile", ".", "--node", "web1", "--out", host.path("/srv/bundle")).exits(0)
 
 
+def enter_fixed_site(lab: Lab, name: str) -> None:
+    """Makes an empty directory the lab's site. Its path is the same on every machine."""
+    lab.sh(f"mkdir -p {CHECKOUTS}; mount -t tmpfs checkouts {CHECKOUTS}; mkdir {CHECKOUTS}/{name}")
+    lab.site = CHECKOUTS / name
+
+
+def enter_project(lab: Lab) -> None:
+    """Makes a layered project the lab's site. It has an asset, and a module from a tag and from a branch."""
+    enter_fixed_site(lab, "project")
+    (lab.site / "facts.json").write_text("{}")
+    (lab.site / "main.hcl").write_text(f"""
+        module "tagged" {{
+          source = "git::file://{CHECKOUTS}/shared?ref=v1"
+          path   = "/srv/tagged"
+        }}
+        module "tracking" {{
+          source = "git::file://{CHECKOUTS}/shared?ref=main"
+          path   = "/srv/tracking"
+        }}
+        resource "file" "asset" {{
+          path   = "/srv/asset"
+          source = asset("{WEB}/asset", "{hashlib.sha256(ASSET).hexdigest()}")
+        }}
+    """)
+
+
+def release_shared_module(lab: Lab, version: int) -> None:
+    module = CHECKOUTS / "shared"
+    module.mkdir(exist_ok=True)
+    file = resource("file", "own", "path = var.path", content=str(version))
+    (module / "main.hcl").write_text('variable "path" { type = string }\n' + file)
+    lab.sh(f"cd {module}; commit; git tag v{version}")
+
+
+def deployed_pair(lab: Lab) -> list[Host]:
+    """Returns two hosts of one group, whose last step fails while `/srv/unfit` exists."""
+    enter_fixed_site(lab, "deployed")
+    lab.sh('mkdir facts; echo \'{"role": "web"}\' | tee facts/web1.json facts/web2.json')
+    (lab.site / "strata.toml").write_text("""
+        site.facts = "facts"
+
+        [[group]]
+        name = "web"
+        batch = 1
+        before = [{ run = "true" }]
+        after = [{ run = "test ! -e /srv/unfit" }]
+    """)
+    return [lab.host("web1").with_sshd(), lab.host("web2").with_sshd()]
+
+
+def managed_agent(lab: Lab) -> Host:
+    """Returns a host with the packaged unit. Its store is at the same path on every machine."""
+    host = lab.host("web1", layers=["systemd"])
+    (lab.site / "facts/web1.json").write_text('{"role": "web"}')
+    host.write(f"/usr/lib/systemd/system/{UNIT.name}", UNIT.read_text())
+    host.write(SETTINGS, "store: /var/store\ninterval: 8000h\n")
+    host.path("/var/store").symlink_to(lab.store)
+    return host
+
+
+def configure_version(lab: Lab, version: int, more: str = "") -> None:
+    (lab.site / "main.hcl").write_text(resource("file", "version", path="/srv/version", content=str(version)) + more)
+
+
 def enter_checkout(lab: Lab) -> None:
     """Makes a control repository the lab's site. It has a module from each kind of source."""
-    lab.sh(f"mkdir -p {CHECKOUTS}; mount -t tmpfs checkouts {CHECKOUTS}; mkdir -p {CHECKOUTS}/control/manifests")
-    lab.site = CHECKOUTS / "control"
-    lab.sh("git init -qb main; echo 'version: 5' >hiera.yaml")
+    enter_fixed_site(lab, "control")
+    lab.sh("git init -qb main; mkdir manifests; echo 'version: 5' >hiera.yaml")
     (lab.site / "Puppetfile").write_text(f"""
         forge '{WEB}'
         mod 'example/exact', '1.0.0'
@@ -99,8 +167,7 @@ def release_module(lab: Lab, name: str, version: str) -> None:
     (module / "manifests/init.pp").write_text(f"class {name} {{ notify {{ '{name} {version}': }} }}\n")
     lab.sh(f"""
         tar -C {CHECKOUTS} -czf {api}/files/{slug}.tar.gz {name}
-        cd {module}; git init -qb main; git add .
-        git -c user.name=Test -c user.email=test@example.com commit -qm Release; git tag v{version}
+        cd {module}; commit; git tag v{version}
     """)
     digest = hashlib.sha256((api / f"files/{slug}.tar.gz").read_bytes()).hexdigest()
     (api / f"releases/{slug}").write_text(json.dumps({"file_uri": f"/v3/files/{slug}.tar.gz", "file_sha256": digest}))
