@@ -4,7 +4,7 @@
 //! * [`Download`] streams a file of any size from a web server, and `Post` the answer to a query.
 //! * `S3` and `Nats` read and write buckets.
 //! * [`ManifestFiles`] and [`ConfigurationFiles`] read layers and modules without following symbolic links.
-//! * [`Revision`] reads files as they were at a git commit.
+//! * [`Revision`] reads files as they were at a git commit, and [`git`] runs that program.
 //! * [`publish`] writes files atomically, and [`temporary`] keeps signals from leaving partial files.
 //! * [`limits`] lists every limit.
 //!
@@ -75,7 +75,7 @@ pub use http::{HttpFailure, HttpResponse, Post};
 #[cfg(feature = "nats")]
 pub use nats::{Nats, NatsBucket, NatsEntry, NatsFailure, NatsOptions};
 pub use project::{ConfigurationFiles, DecryptSops, ManifestFiles};
-pub use revision::{Blame, Commit, History, Revision, RevisionError, Version};
+pub use revision::{Blame, Commit, History, Revision, RevisionError, Version, git};
 #[cfg(feature = "s3")]
 pub use s3::{S3, S3Failure, S3Object};
 pub use strata_files::SourceError;

@@ -2,13 +2,14 @@
 
 use std::collections::HashMap;
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Command;
 use std::{env, fs, io};
 
 use base64ct::{Base64, Encoding as _};
 use percent_encoding::percent_decode_str;
 use strata_diagnostics::one_line;
 use strata_puppet::dependencies::{Dependencies, Reference};
+use strata_sources::git;
 
 use super::{Job, Resolved, Servers};
 use crate::{Cache, Result, cannot_write, failure};
@@ -146,7 +147,7 @@ impl<'r> Remote<'r> {
     }
 
     fn run(&self, repository: Option<&Path>, arguments: &[&str]) -> Result<String> {
-        let mut git = git_in(self.home);
+        let mut git = git::command(self.home, arguments);
         git.env("GIT_ALLOW_PROTOCOL", PROTOCOLS).env("GIT_TERMINAL_PROMPT", "0");
         git.envs(repository.map(|path| ("GIT_DIR", path)));
         let seconds = self.servers.http.whole_limit.as_secs().to_string();
@@ -161,7 +162,6 @@ impl<'r> Remote<'r> {
         }
         add_settings(&mut git, &settings);
         let output = git
-            .args(arguments)
             .output()
             .map_err(|error| failure(format!("cannot run `git`: {error}"), "install git"))?;
         if output.status.success() {
@@ -220,18 +220,10 @@ fn remove_outward_links(directory: &Path, root: &Path) -> io::Result<()> {
     Ok(())
 }
 
-fn git_in(directory: &Path) -> Command {
-    let mut git = Command::new("git");
-    // A hook inherits these (githooks(5), "Description").
-    git.env_remove("GIT_DIR").env_remove("GIT_WORK_TREE").env_remove("GIT_INDEX_FILE");
-    git.current_dir(Path::new(".").join(directory)).stdin(Stdio::null());
-    git
-}
-
 /// Asks the checkout. Returns `None` if git fails.
 fn ask(home: &Path, arguments: &[&str]) -> Option<String> {
-    let output = git_in(home).args(arguments).output().ok()?;
-    output.status.success().then(|| String::from_utf8_lossy(&output.stdout).into_owned())
+    let output = git::run(home, arguments).ok()?;
+    Some(String::from_utf8_lossy(&output).into_owned())
 }
 
 /// GitHub and GitLab check out a commit, and name its branch in the environment.
@@ -260,12 +252,11 @@ pub fn file_at(home: &Path, revision: &str, name: &str) -> Result<Option<String>
 }
 
 fn commit_of(home: &Path, revision: &str) -> Result<String> {
-    let name = format!("{revision}^{{commit}}");
-    let Some(commit) = ask(home, &["rev-parse", "--verify", "--end-of-options", &name]) else {
+    let Ok(Some(commit)) = git::commit(home, revision) else {
         let message = format!("cannot find the revision `{}`", one_line(revision));
         return Err(failure(message, "check its name; a shallow clone may lack it"));
     };
-    Ok(commit.trim().to_owned())
+    Ok(commit)
 }
 
 fn file_in(home: &Path, commit: &str, name: &str) -> Option<String> {

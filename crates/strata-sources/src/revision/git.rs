@@ -1,4 +1,4 @@
-//! Runs `git`. None of these commands changes the index or the work tree.
+//! Runs the user's `git`. No question that this crate asks changes the index or the work tree.
 
 use std::collections::{BTreeSet, HashSet};
 use std::io::Write as _;
@@ -11,9 +11,9 @@ use super::{Blame, Commit, RevisionError, canonical};
 
 /// Returns the id of a commit, or `None` for `HEAD` before the first commit.
 /// See `--verify` and `--quiet` in git-rev-parse(1).
-pub(super) fn commit(root: &Path, name: &str) -> Result<Option<String>, RevisionError> {
+pub fn commit(root: &Path, name: &str) -> Result<Option<String>, RevisionError> {
     let is_shallow = is_shallow(root)?;
-    let verify = |name: &str| git(root, &["rev-parse", "--verify", "--quiet", name]).output();
+    let verify = |name: &str| command(root, &["rev-parse", "--verify", "--quiet", name]).output();
     // The first would be an option, the second a range.
     if !name.starts_with(['-', '^']) {
         // It takes two steps, because in `:/TEXT` a suffix would be part of the text.
@@ -31,14 +31,14 @@ pub(super) fn commit(root: &Path, name: &str) -> Result<Option<String>, Revision
 }
 
 pub(super) fn has_commit(root: &Path, id: &str) -> Result<bool, RevisionError> {
-    Ok(git(root, &["cat-file", "-e", id]).output()?.status.success())
+    Ok(command(root, &["cat-file", "-e", id]).output()?.status.success())
 }
 
 /// Returns the best common ancestor of two commits. Git-merge-base(1) fails silently if there is none.
 pub(super) fn merge_base(root: &Path, names: [&str; 2]) -> Result<String, RevisionError> {
     let id =
         |name: &str| commit(root, name)?.ok_or_else(|| RevisionError::Unknown(name.to_owned()));
-    let found = git(root, &["merge-base", &id(names[0])?, &id(names[1])?]).output()?;
+    let found = command(root, &["merge-base", &id(names[0])?, &id(names[1])?]).output()?;
     if found.status.success() {
         return Ok(line(&found.stdout));
     }
@@ -74,10 +74,10 @@ pub(super) fn blame(
     file: &Path,
     lines: &[RangeInclusive<usize>],
 ) -> Result<Blame, RevisionError> {
-    if output(git(root, &["--literal-pathspecs", "ls-files", "--"]).arg(file))?.is_empty() {
+    if output(command(root, &["--literal-pathspecs", "ls-files", "--"]).arg(file))?.is_empty() {
         return Ok(Blame::default());
     }
-    let mut blame = git(root, &["blame", "--porcelain", "--no-textconv"]);
+    let mut blame = command(root, &["blame", "--porcelain", "--no-textconv"]);
     blame.args(lines.iter().map(|range| format!("-L{},{}", range.start(), range.end())));
     let output = output(blame.arg("--").arg(file))?;
     let output = String::from_utf8_lossy(&output);
@@ -125,7 +125,7 @@ pub(super) fn own_index(root: &Path) -> Result<Option<PathBuf>, RevisionError> {
 /// in git's "Partial clone design notes".
 pub(super) fn promisor(root: &Path) -> Result<Option<String>, RevisionError> {
     let pattern = r"^(remote\..*\.promisor|extensions\.partialclone)$";
-    let settings = git(root, &["config", "--get-regexp", pattern]).output()?.stdout;
+    let settings = command(root, &["config", "--get-regexp", pattern]).output()?.stdout;
     let remote = |setting: &str| match setting.split_once(' ')? {
         ("extensions.partialclone", remote) => Some(remote.to_owned()),
         (name, "true") => Some(name.strip_prefix("remote.")?.strip_suffix(".promisor")?.to_owned()),
@@ -156,7 +156,7 @@ pub(super) fn prefetch(
         return Ok(());
     }
     // These are the options with which git fetches missing objects itself.
-    let mut fetch = git(root, &["-c", "fetch.negotiationAlgorithm=noop", "fetch", "--no-tags"]);
+    let mut fetch = command(root, &["-c", "fetch.negotiationAlgorithm=noop", "fetch", "--no-tags"]);
     fetch.args([
         "--no-write-fetch-head",
         "--recurse-submodules=no",
@@ -178,16 +178,19 @@ pub(super) fn path(bytes: &[u8]) -> PathBuf {
     name.into()
 }
 
-pub(super) fn git(root: &Path, arguments: &[&str]) -> Command {
+/// Prepares `git` for the repository that contains `root`, whichever one the environment names.
+pub fn command(root: &Path, arguments: &[&str]) -> Command {
     let mut git = Command::new("git");
     // A hook inherits these, possibly from another repository (githooks(5), "Description").
     git.env_remove("GIT_DIR").env_remove("GIT_WORK_TREE").env_remove("GIT_INDEX_FILE");
-    git.current_dir(root).args(arguments);
+    // The parent of a bare file name is the empty path.
+    git.current_dir(Path::new(".").join(root)).args(arguments);
     git
 }
 
-pub(super) fn run(root: &Path, arguments: &[&str]) -> Result<Vec<u8>, RevisionError> {
-    output(&mut git(root, arguments))
+/// Returns the standard output of a [`command`]. If git fails, the error has its message.
+pub fn run(root: &Path, arguments: &[&str]) -> Result<Vec<u8>, RevisionError> {
+    output(&mut command(root, arguments))
 }
 
 pub(super) fn output(command: &mut Command) -> Result<Vec<u8>, RevisionError> {

@@ -2,7 +2,7 @@
 
 mod builder;
 mod error;
-mod git;
+pub mod git;
 mod history;
 mod objects;
 mod work_tree;

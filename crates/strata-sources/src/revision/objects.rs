@@ -7,7 +7,7 @@ use std::process::{Child, ChildStdin, ChildStdout, Stdio};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use super::RevisionError;
-use super::git::{self, git};
+use super::git;
 
 /// The most bytes of blobs to keep.
 const MAX_KEPT_BYTES: usize = 16 << 20;
@@ -75,7 +75,7 @@ impl Objects {
     pub(super) fn read_converted(&self, id: &str, path: &Path) -> Result<Vec<u8>, RevisionError> {
         let mut option = std::ffi::OsString::from("--path=");
         option.push(path.strip_prefix(&self.root).unwrap_or(path));
-        git::output(git(&self.root, &["cat-file", "--filters"]).arg(option).arg(id))
+        git::output(git::command(&self.root, &["cat-file", "--filters"]).arg(option).arg(id))
     }
 
     /// Asks again for one object, to get git's reason.
@@ -94,7 +94,7 @@ impl Objects {
 
 impl Batch {
     fn start(root: &Path) -> io::Result<Self> {
-        let mut process = git(root, &["cat-file", "--batch"])
+        let mut process = git::command(root, &["cat-file", "--batch"])
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .stderr(Stdio::null())

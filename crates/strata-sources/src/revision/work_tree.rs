@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 
-use super::git::{self, git, records};
+use super::git::{self, records};
 use super::{RevisionError, canonical};
 
 /// A path from the top of its repository, as git stores it.
@@ -67,7 +67,9 @@ impl WorkTree {
         };
         let index = git::own_index(root)?;
         let run = |arguments: &[&str]| {
-            git::output(git(root, arguments).envs(index.iter().map(|it| ("GIT_INDEX_FILE", it))))
+            git::output(
+                git::command(root, arguments).envs(index.iter().map(|it| ("GIT_INDEX_FILE", it))),
+            )
         };
         tree.add_index(&run(&["ls-files", "-z", "--stage", "-v"])?)?;
         let status = run(&[
@@ -206,7 +208,7 @@ impl WorkTree {
     ) -> Result<HashMap<Name, Conversion>, RevisionError> {
         let input: Vec<u8> =
             names.iter().flat_map(|name| name.iter().chain(&[0])).copied().collect();
-        let mut command = git(&self.root, &["check-attr", "-z", "--stdin", "--all"]);
+        let mut command = git::command(&self.root, &["check-attr", "-z", "--stdin", "--all"]);
         let output = git::output_for(&mut command, &input)?;
         let fields: Vec<&[u8]> = output.split(|byte| *byte == 0).collect();
         let mut conversions = HashMap::new();
