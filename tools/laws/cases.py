@@ -10,6 +10,8 @@ from collections import Counter
 from collections.abc import Callable
 from pathlib import Path
 
+COMMIT = Path(__file__).resolve().parents[1] / "testing/bin/commit"
+
 
 class Broken(Exception):
     """The law does not hold for a case."""
@@ -28,6 +30,11 @@ def run(directory: Path, *command: str) -> str:
     result = attempt(directory, *command)
     require(result.returncode == 0, f"{command} failed:\n{result.stdout}{result.stderr}")
     return result.stdout
+
+
+def commit(directory: Path) -> None:
+    """Commits all files in a directory, which becomes a repository if it is none."""
+    run(directory, str(COMMIT))
 
 
 def write(path: Path, text: str) -> None:

@@ -17,10 +17,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from cases import attempt, check, require, run
+from cases import attempt, check, commit, require, run
+from recorder import write_catalogs
 
 SITE = Path(__file__).resolve().parent / "real-modules"
-RECORDER = SITE.parents[2] / "conformance/catalog/record.rb"
 MODULES = Path("/usr/share/puppet/modules")
 HOSTS_PER_CASE = 3
 WHOLE_HOST = "*"
@@ -51,16 +51,15 @@ class Original:
     """The site before any edit."""
 
     repository: Path
+    # Those of the hosts that a case has used.
     catalogs: dict[str, Catalog]
-    # The paths of the files that each host reads.
-    files: dict[str, list[str]]
 
 
-def record(site: Path, facts: Path, *options: str) -> dict[str, Catalog]:
+def record(site: Path, facts: Path) -> dict[str, Catalog]:
     """Compiles hosts with Puppet. A file that a `source` names is part of its resource."""
     catalogs: dict[str, Catalog] = {}
     with tempfile.TemporaryDirectory() as out:
-        run(site, "ruby", str(RECORDER), "--site", str(site), "--facts", str(facts), "--out", out, *options)
+        require(write_catalogs(site, facts, Path(out)), f"Puppet refuses {site}")
         for file in Path(out).glob("*.json"):
             resources = json.loads(file.read_text()).get("resources")
             catalogs[file.stem] = resources and {
@@ -115,16 +114,15 @@ def original() -> Original:
     shutil.copytree(SITE, site)
     shutil.copytree(MODULES, site / "modules", ignore_dangling_symlinks=True)
     (site / "environment.conf").write_text("modulepath = site:modules\n")
-    run(site, "git", "init", "--quiet")
-    run(site, "git", "add", "--all")
-    run(site, "git", "-c", "user.name=Test", "-c", "user.email=test@example.com", "commit", "--quiet", "-m", "First")
-    data = [f"/{it.relative_to(site)}" for it in sorted(site.glob("data/**/*.yaml"))]
-    files = {}
-    for line in run(site, "strata", "catalog", "--node", "*", "--format", "json").splitlines():
-        catalog = json.loads(line)
-        read = [f"/{path.removeprefix('./')}" for path in catalog["read"]["files"] if (site / path).is_file()]
-        files[catalog["node"]] = read + data
-    return Original(site, record(site, site / "facts"), files)
+    commit(site)
+    return Original(site, {})
+
+
+def files_of(site: Path, host: str) -> list[str]:
+    """Lists the paths of the data, and of the other files that a host reads."""
+    catalog = json.loads(run(site, "strata", "catalog", "--node", host, "--format", "json"))
+    read = [f"/{path.removeprefix('./')}" for path in catalog["read"]["files"] if (site / path).is_file()]
+    return read + [f"/{it.relative_to(site)}" for it in sorted(site.glob("data/**/*.yaml"))]
 
 
 def edit(rng: random.Random, site: Path, kind: str, paths: list[str]) -> str:
@@ -143,11 +141,13 @@ def edit(rng: random.Random, site: Path, kind: str, paths: list[str]) -> str:
 def law(rng: random.Random, scratch: Path) -> list[str]:
     before = original()
     site = before.repository
-    hosts = rng.sample(sorted(before.catalogs), HOSTS_PER_CASE)
+    hosts = rng.sample(sorted(facts.stem for facts in site.glob("facts/*.json")), HOSTS_PER_CASE)
     for host in hosts:
         shutil.copy(site / f"facts/{host}.json", scratch)
+    if not before.catalogs.keys() >= set(hosts):
+        before.catalogs |= record(site, scratch)
     kind = rng.choices(list(EDITS), weights=[6, 4, 6, 3, 1])[0]
-    change = edit(rng, site, kind, before.files[hosts[0]])
+    change = edit(rng, site, kind, files_of(site, hosts[0]))
     result = attempt(site, "strata", "diff", "--facts", str(scratch), "--format", "json")
     after = record(site, scratch)
     run(site, "git", "checkout", "--quiet", ".")

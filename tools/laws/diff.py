@@ -12,7 +12,7 @@ import shutil
 from collections.abc import Callable
 from pathlib import Path
 
-from cases import attempt, check, require, run, write
+from cases import attempt, check, commit, require, run, write
 
 HOSTS = {"web1": "web", "web2": "web", "db1": "db"}
 CONFIG = """version: 5
@@ -26,8 +26,6 @@ hierarchy:
 KEYS = ["one", "two", "three", "shop::four"]
 PLAIN = ["data/nodes/web1.yaml", "data/nodes/db1.yaml", "data/roles/web.yaml", "data/common.yaml", "notes/db.yaml"]
 SETTINGS = {
-    "user.name": "Test",
-    "user.email": "test@example.com",
     "protocol.file.allow": "always",
     "filter.lock.clean": "base64",
     "filter.lock.smudge": "base64 -d",
@@ -38,15 +36,9 @@ def data(rng: random.Random, prefix: str = "") -> str:
     return "".join(f"{key}: {prefix}{rng.randrange(3)}\n" for key in rng.sample(KEYS, 2))
 
 
-def commit(repository: Path) -> None:
-    run(repository, "git", "add", "--all")
-    run(repository, "git", "commit", "--quiet", "--allow-empty", "--message", "Change")
-
-
 def create(rng: random.Random, scratch: Path) -> Path:
     shared, site = scratch / "shared", scratch / "site"
     write(shared / "all.yaml", data(rng))
-    run(shared, "git", "init", "--quiet")
     commit(shared)
     write(site / "hiera.yaml", CONFIG)
     for path in PLAIN:

@@ -20,7 +20,7 @@ import tempfile
 from collections import Counter
 from pathlib import Path
 
-from cases import Broken, attempt, require, run, write
+from cases import Broken, attempt, commit, require, run, write
 from catalog_diff import SITE
 from mistakes import BEYOND_RSPEC, HARMLESS, MISTAKES, Edit
 
@@ -131,9 +131,7 @@ def main(scratch: Path) -> None:
 
     site = scratch / "site"
     shutil.copytree(SITE, site)
-    run(site, "git", "init", "--quiet")
-    run(site, "git", "add", "--all")
-    run(site, "git", "-c", "user.name=Test", "-c", "user.email=test@example.com", "commit", "--quiet", "-m", "First")
+    commit(site)
     if error := lint(site, "facts"):
         sys.exit(f"false error in the untouched site: {error}")
 

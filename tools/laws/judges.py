@@ -4,7 +4,6 @@ Unlike `strata diff`, the judges know what is outside the repository: a fact of 
 workspace of the stack.
 """
 
-import functools
 import json
 import os
 import subprocess
@@ -12,6 +11,7 @@ from pathlib import Path
 
 from cases import attempt, write
 from catalog_diff import with_files
+from recorder import write_catalogs
 
 # What each host gets, as a string. A host that fails has no entry.
 Results = dict[str, str]
@@ -32,20 +32,9 @@ def complete_facts(site: Path) -> list[Path]:
     return files
 
 
-@functools.cache
-def recorder() -> subprocess.Popen[str]:
-    script = Path(__file__).with_name("recorder.rb")
-    return subprocess.Popen(["ruby", script], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-
-
 def puppet_catalogs(site: Path) -> Results:
     complete_facts(site)
-    puppet = recorder()
-    assert puppet.stdin and puppet.stdout
-    arguments = ["--site", str(site), "--facts", str(site / "facts"), "--out", str(site / "out")]
-    print(json.dumps(arguments), file=puppet.stdin, flush=True)
-    # Puppet may refuse the whole environment.
-    if not json.loads(puppet.stdout.readline()):
+    if not write_catalogs(site, site / "facts", site / "out"):
         return {}
     results = {}
     for file in site.glob("out/*.json"):

@@ -14,7 +14,7 @@ import random
 from pathlib import Path
 from typing import Any
 
-from cases import attempt, check, require, run, write
+from cases import attempt, check, commit, require, write
 from catalog_diff import WHOLE_HOST, Catalog, changed_in_puppet, record
 
 HIERA = """version: 5
@@ -119,9 +119,7 @@ def law(rng: random.Random, scratch: Path) -> list[str]:
     write(site / "hiera.yaml", HIERA)
     write(site / "strata.toml", f'[site]\nsystems = ["{rng.choice(["Debian 12", "Ubuntu 24.04", "Rocky 9"])}"]\n')
     write_site(site, old)
-    run(site, "git", "init", "--quiet")
-    run(site, "git", "add", "--all")
-    run(site, "git", "-c", "user.name=Test", "-c", "user.email=test@example.com", "commit", "--quiet", "-m", "First")
+    commit(site)
     old_facts = assumed_facts(site)
     write_site(site, new)
     samples = {name: facts for name, facts in assumed_facts(site).items() if old_facts.get(name) == facts}

@@ -16,7 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
-from cases import check, require, run
+from cases import check, commit, require, run
 from repositories import Stack, edit, generate
 
 COMMITS_PER_CASE = 4
@@ -48,12 +48,6 @@ class Tofu:
     def has_changes(self) -> bool:
         """A plan that fails counts too."""
         return self.run("plan", "-detailed-exitcode", *self.options()).returncode != 0
-
-
-def commit(top: Path) -> None:
-    run(top, "git", "init", "--quiet")
-    run(top, "git", "add", "--all")
-    run(top, "git", "-c", "user.name=Test", "-c", "user.email=test@example.com", "commit", "--quiet", "-m", "Start")
 
 
 def named_by_strata(top: Path) -> set[Stack]:

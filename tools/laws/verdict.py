@@ -20,7 +20,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import judges
-from cases import attempt, check, require, run
+from cases import attempt, check, commit, require, run
 from mutations import add_comment, mutate
 
 SITES = Path(__file__).resolve().parent / "verdict-sites"
@@ -71,12 +71,6 @@ def original(kind: Kind, has_failing_host: bool) -> tuple[Path, judges.Results]:
     return site, results
 
 
-def commit(site: Path) -> None:
-    run(site, "git", "add", "--all")
-    author = ["-c", "user.name=Test", "-c", "user.email=test@example.com"]
-    run(site, "git", *author, "commit", "--quiet", "--allow-empty", "--message", "Change")
-
-
 def judge(kind: Kind, site: Path, copy: Path) -> judges.Results:
     shutil.copytree(site, copy, symlinks=True, ignore=shutil.ignore_patterns(".git"))
     return kind.judge(copy)
@@ -112,7 +106,6 @@ def check_kind(rng: random.Random, kind: Kind, scratch: Path) -> str:
     site = scratch / "site"
     create(kind, has_failing_host, site)
     files = sorted(path for path in site.rglob("*") if path.is_file())
-    run(site, "git", "init", "--quiet")
     commit(site)
 
     for path in files:
