@@ -5,7 +5,7 @@ import { spawnSync } from "node:child_process";
 import fs from "node:fs";
 import { after, before, describe, test } from "node:test";
 import axe from "axe-core";
-import { HANG_MS, Site, launch, strata } from "./harness.mjs";
+import { FLEET, HANG_MS, Site, launch, strata } from "./harness.mjs";
 
 const USERS = "/hosts/web01.example.com/keys/profile::users";
 
@@ -75,7 +75,7 @@ inBrowser("the keyboard finds a value's origin", {}, async (page, site, open) =>
   assert.equal(await focused(page), "merged");
 });
 
-inBrowser("the mouse finds a value's origin", {}, async (page, site, open) => {
+inBrowser("the mouse finds a value's origin", { sizes: FLEET }, async (page, site, open) => {
   await open("/");
   await page.getByLabel("Filter the hosts").click();
   await page.keyboard.type("web01");
@@ -113,7 +113,7 @@ inBrowser("two hosts are compared", {}, async (page, site, open) => {
   await shows(page, ".sub", "on web02.example.com");
 });
 
-inBrowser("an open page follows the files", {}, async (page, site, open) => {
+inBrowser("an open page follows the files", { sizes: FLEET }, async (page, site, open) => {
   await open("/hosts/web02.example.com/keys/profile::web::workers");
   await press(page, "/");
   await page.keyboard.type("half typed");
@@ -259,7 +259,7 @@ inBrowser("a search finds where an address is used", {}, async (page, site, open
   await shows(page, ":target", "upstreams: [198.51.100.7]");
 });
 
-inBrowser("a value leads to who changed it, and to the reach of that commit", {}, async (page, site, open) => {
+inBrowser("a value leads to who changed it, and to the reach of that commit", { sizes: FLEET }, async (page, site, open) => {
   site.edit("data/roles/web.yaml", "workers: 4", "workers: 6");
   site.commit("Use more workers");
   await open("/hosts/web02.example.com/keys/profile::web::workers");
@@ -336,7 +336,7 @@ function withEnvironments(site) {
   return [];
 }
 
-inBrowser("the environment can be chosen", { serve: withEnvironments }, async (page, site, open) => {
+inBrowser("the environment can be chosen", { sizes: FLEET, serve: withEnvironments }, async (page, site, open) => {
   await open("/hosts/web01@staging/keys/stage");
   await shows(page, ".value", "in staging");
   await open("/hosts/web01.example.com/keys/stage");
@@ -384,13 +384,13 @@ const PAGES = [
   "/hosts/role=web",
 ];
 
-for (const [colorScheme, width] of [["light", 1280], ["dark", 360]]) {
-  const options = { colorScheme, viewport: { width, height: 800 }, errors: /status of 40[04]/ };
+for (const [colorScheme, width, sample] of [["light", 1280, ["/compare/revisions"]], ["dark", 360, [USERS, "/findings"]]]) {
+  const options = { sizes: FLEET, colorScheme, viewport: { width, height: 800 }, errors: /status of 40[04]/ };
   inBrowser(`pages are accessible and fit: ${colorScheme}, ${width} px`, options, async (page, site, open) => {
     site.edit("data/roles/web.yaml", "workers: 4", "workers: many");
     await open("/compare/revisions");
     await shows(page, ".verdict", "hosts change");
-    for (const path of PAGES) {
+    for (const path of process.env.STRATA_LONG === "1" ? PAGES : sample) {
       await open(path);
       await page.locator("[data-pending]").waitFor({ state: "detached" });
       assert.deepEqual(await violations(page), [], path);

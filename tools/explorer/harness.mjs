@@ -14,19 +14,23 @@ export const strata = path.resolve(process.env.STRATA_PROGRAM ?? `${project}/tar
 /** Any wait that is longer is a hang. Tests share one event loop, so on busy cores a test can take over ten times its own time. */
 export const HANG_MS = 300_000;
 
+/** The number of hosts for each role. Most tests need only a few. */
+export const FLEET = { web: 240, db: 40, app: 120 };
+const FEW = { web: 4, db: 3, app: 1 };
+
 const CODE = {
   "init.pp": "class profile (\n  String $motd,\n  Array[String] $packages,\n  Hash[String, Hash] $users,\n) {}\n",
   "web.pp": "# @param port The port that `nginx` listens on.\nclass profile::web (\n  Integer $port = 8080,\n  Integer $workers,\n  String $listen = '',\n  Hash $vhosts = {},\n) {}\n",
 };
 
-/** The example site with 400 hosts and some Puppet code, in a git repository of its own. */
+/** The example site with more hosts and some Puppet code, in a git repository of its own. */
 export class Site {
   home = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), "strata-")));
   root = `${this.home}/site`;
-  env = { PATH: process.env.PATH, HOME: this.home };
+  env = { PATH: process.env.PATH, HOME: this.home, GIT_CONFIG_NOSYSTEM: "1", STRATA_TEST: process.env.STRATA_TEST };
 
   /** `sizes` has the number of hosts for each role. Without any, only the three of the example are left. */
-  constructor(sizes = { web: 240, db: 40, app: 120 }) {
+  constructor(sizes = FEW) {
     fs.cpSync(`${project}/examples/site`, this.root, { recursive: true });
     for (const [name, text] of Object.entries(CODE)) this.write(`modules/profile/manifests/${name}`, text);
     for (const [role, count] of Object.entries(sizes)) {
@@ -38,7 +42,6 @@ export class Site {
         this.write(`facts/${host}.json`, JSON.stringify({ role, services, os: { name, family, release: { major } }, networking }));
       }
     }
-    this.git("init", "-qb", "main");
     this.commit("Add the site");
   }
 
@@ -53,16 +56,15 @@ export class Site {
     this.write(name, text.replace(old, replacement));
   }
 
-  /** Fixed dates give the same commit ids in every screenshot. */
   git(...words) {
-    const [name, email, date] = ["Ops", "ops@example.com", "2025-01-01T00:00:00Z"];
-    const env = { ...this.env, GIT_AUTHOR_DATE: date, GIT_COMMITTER_DATE: date };
-    execFileSync("git", ["-c", `user.name=${name}`, "-c", `user.email=${email}`, ...words], { cwd: this.root, env });
+    execFileSync("git", words, { cwd: this.root, env: this.env });
   }
 
+  /** Fixed dates give the same commit ids in every screenshot. */
   commit(subject) {
-    this.git("add", "-A");
-    this.git("commit", "-qm", subject);
+    const date = "2025-01-01T00:00:00Z";
+    const env = { ...this.env, GIT_AUTHOR_NAME: "Ops", GIT_AUTHOR_DATE: date, GIT_COMMITTER_DATE: date };
+    execFileSync(`${project}/tools/testing/bin/commit`, [subject], { cwd: this.root, env });
   }
 
   /** Starts the server, and returns its address without the last slash. */

@@ -1,6 +1,6 @@
 // Writes the screenshots in docs/images.
 
-import { Site, launch, project } from "./harness.mjs";
+import { FLEET, Site, launch, project } from "./harness.mjs";
 
 const WIDE = { width: 1200, height: 640 };
 const USERS = "/hosts/web01.example.com/keys/profile::users";
@@ -16,7 +16,7 @@ const SHOTS = {
   phone: [USERS, { viewport: { width: 360, height: 740 }, colorScheme: "dark" }],
 };
 
-const [site, browser] = [new Site(), await launch()];
+const [site, browser] = [new Site(FLEET), await launch()];
 try {
   site.edit("data/common.yaml", "port: 443", "port: 8443");
   site.commit("Move the web port");

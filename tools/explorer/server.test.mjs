@@ -10,13 +10,13 @@ import { describe, test } from "node:test";
 import { promisify } from "node:util";
 import SwaggerParser from "@apidevtools/swagger-parser";
 import Ajv from "ajv";
-import { HANG_MS, Site, strata } from "./harness.mjs";
+import { FLEET, HANG_MS, Site, strata } from "./harness.mjs";
 
 const WORKERS = "/hosts/web02.example.com/keys/profile::web::workers";
 
-function onSite(name, steps) {
+function onSite(name, steps, sizes) {
   test(name, { timeout: 2 * HANG_MS }, async () => {
-    const site = new Site();
+    const site = new Site(sizes);
     try {
       await steps(site);
     } finally {
@@ -63,7 +63,7 @@ describe("strata serve", { concurrency: 3 }, () => {
     const drip = setInterval(() => slow.write(request), 200);
     await new Promise((resolve) => slow.on("close", resolve));
     clearInterval(drip);
-  });
+  }, FLEET);
 
   onSite("connections past the limit are refused until others close", async (site) => {
     await site.serve();
@@ -89,7 +89,7 @@ describe("strata serve", { concurrency: 3 }, () => {
     const request = `GET /api/hosts?where=facts.role=="db"%26%262>1 HTTP/1.1\r\nHost: localhost\r\nX: "<>"\r\n\r\n`;
     const text = await reply(connect(site, request + request).end());
     assert.equal(text.split('"total":40').length - 1, 2, text);
-  });
+  }, FLEET);
 
   onSite("every route answers as the OpenAPI document says", async (site) => {
     site.edit("data/roles/web.yaml", "workers: 4", "workers: many\nnew: [1]");
@@ -287,7 +287,7 @@ describe("strata lookup --open", () => {
     const wrong = open(site, "", "profile::usres");
     assert.deepEqual([wrong.status, wrong.url], [3, ""]);
     assert.match(wrong.stderr, /did you mean `profile::users`/);
-  });
+  }, FLEET);
 
   onSite("it starts a server once, and leaves it running", async (site) => {
     fs.rmSync(`${site.root}/facts`, { recursive: true });
