@@ -7,11 +7,14 @@ The slow tests run only if a part has `slow_test`.
 It needs root, `STRATA_PROGRAM`, and `STRATA_TREE` from `.ci/tree`. `.ci/run fleet` installs the rest.
 """
 
+import os
 import subprocess
 import sys
+import tempfile
 import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 
 import test_agent
 import test_assets
@@ -31,7 +34,9 @@ import test_upgrade
 from lab import NAMESPACES, Lab
 
 # The tests mostly wait.
-AT_ONCE = 5
+AT_ONCE = 6
+# The namespaces take all processes of a test with them.
+DEADLINE = ["timeout", "--foreground", "--verbose", "--signal=KILL", os.environ.get("STRATA_TEST_DEADLINE") or "900"]
 TESTS: dict[str, Callable[[Lab], None]] = {
     f"{module.__name__}.{name}": function
     for module in [
@@ -56,6 +61,8 @@ TESTS = test_sequences.TESTS | TESTS | test_upgrade.TESTS | test_mixed.TESTS
 
 def inside(name: str) -> None:
     lab = Lab()
+    # The default key exchange would take half of the processor time of a deployment.
+    lab.sh("echo KexAlgorithms curve25519-sha256 >>../ssh.conf")
     try:
         TESTS[name](lab)
         lab.check_secrets()
@@ -65,9 +72,9 @@ def inside(name: str) -> None:
         raise
 
 
-def passes(name: str) -> bool:
+def passes(bytecode: str, name: str) -> bool:
     start = time.monotonic()
-    command = [*NAMESPACES, sys.executable, "-B", __file__, "--inside", name]
+    command = [*DEADLINE, *NAMESPACES, sys.executable, f"-Xpycache_prefix={bytecode}", __file__, "--inside", name]
     done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     verdict = "ok" if done.returncode == 0 else f"FAILED\n{done.stdout}"
     print(f"{name} ({time.monotonic() - start:.0f} s): {verdict}", flush=True)
@@ -81,8 +88,8 @@ def main(words: list[str]) -> int:
     names = [name for name in TESTS if any(word in name for word in words or [""])]
     if not any("slow_test" in word for word in words):
         names = [name for name in names if "slow_test" not in name]
-    with ThreadPoolExecutor(AT_ONCE) as pool:
-        passed = sum(pool.map(passes, names))
+    with tempfile.TemporaryDirectory() as bytecode, ThreadPoolExecutor(AT_ONCE) as pool:
+        passed = sum(pool.map(partial(passes, bytecode), names))
     print(f"{passed} of {len(names)} passed")
     return 0 if names and passed == len(names) else 1
 

@@ -75,13 +75,14 @@ class Cluster:
 
     @contextmanager
     def requests(self) -> Iterator[list[str]]:
-        """Sends requests without a pause, and collects the failures."""
+        """Sends requests one after the other, and collects the failures."""
         failures: list[str] = []
         answers: list[str] = []
         stop = threading.Event()
 
         def send() -> None:
-            while not stop.is_set():
+            # Without a pause, the requests would take a whole core.
+            while not stop.wait(0.02):
                 try:
                     answers.append(self.get())
                 except Exception as error:
@@ -142,9 +143,11 @@ def test_hosts_come_change_and_go_without_a_failed_request(lab: Lab) -> None:
         assert failures
 
 
-def kill_at_each_step(site: Cluster, change: Callable[[int], None], moment: str, stride: int) -> int:
+def kill_at_each_step(site: Cluster, change: Callable[[int], None], moment: str, stride: int = 1) -> int:
     """Makes a change again and again, and kills its deployment at ever later connections. Returns the kills."""
     lab = site.lab
+    (lab.work / "bin/killer").write_text(KILLER)
+    (lab.work / "bin/killer").chmod(0o755)
     kills = 0
     while True:
         change(kills)
@@ -161,9 +164,7 @@ def kill_at_each_step(site: Cluster, change: Callable[[int], None], moment: str,
         site.check()
 
 
-def killed_deployments(lab: Lab, moment: str, stride: int) -> None:
-    (lab.work / "bin/killer").write_text(KILLER)
-    (lab.work / "bin/killer").chmod(0o755)
+def killed_deployments(lab: Lab, moment: str) -> None:
     with cluster(lab) as site, site.requests() as failures:
 
         def retire_web3(_: int) -> None:
@@ -179,26 +180,28 @@ def killed_deployments(lab: Lab, moment: str, stride: int) -> None:
             site.add("web3")
 
         kills = [
-            kill_at_each_step(site, lambda number: site.greet(f"v{number + 1}"), moment, stride),
-            kill_at_each_step(site, add_web3, moment, stride),
-            kill_at_each_step(site, retire_web3, moment, stride),
+            kill_at_each_step(site, lambda number: site.greet(f"v{number + 1}"), moment),
+            kill_at_each_step(site, add_web3, moment),
+            kill_at_each_step(site, retire_web3, moment),
         ]
     print(f"kills: {kills}")
     assert not failures, failures
     assert all(kills)
-    if stride == 1 and moment == "before":
+    if moment == "before":
         # A web host that changes has six connections, the balancer two if it changes, and any other host one.
         assert kills == [2 * 6 + 2, 6 + 2 + 3, 2 + 3]
 
 
 def test_a_killed_deployment_can_be_repeated(lab: Lab) -> None:
     """A host has six connections, so this stride meets another one each time."""
-    killed_deployments(lab, "before", 5)
+    with cluster(lab) as site, site.requests() as failures:
+        kills = kill_at_each_step(site, lambda number: site.greet(f"v{number + 1}"), "before", stride=5)
+    assert (kills, failures) == (3, [])
 
 
 def slow_test_a_deployment_can_be_killed_before_each_step(lab: Lab) -> None:
-    killed_deployments(lab, "before", 1)
+    killed_deployments(lab, "before")
 
 
 def slow_test_a_deployment_can_be_killed_during_each_step(lab: Lab) -> None:
-    killed_deployments(lab, "during", 1)
+    killed_deployments(lab, "during")

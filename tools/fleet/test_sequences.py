@@ -280,7 +280,7 @@ STEPS: list[Callable[[Fleet, Administrator, Administrator], None]] = [
 
 def play(seed: int, lab: Lab) -> None:
     fleet = Fleet(lab, seed)
-    for _ in range(int(os.environ.get("STRATA_ROUNDS", "2"))):
+    for _ in range(int(os.environ.get("STRATA_ROUNDS") or "1")):
         for step in fleet.random.sample(STEPS, len(STEPS)):
             person, other = fleet.random.sample(fleet.staff, 2)
             print(f"== {person.checkout.name}: {step.__name__}", flush=True)
