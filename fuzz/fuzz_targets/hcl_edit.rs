@@ -2,7 +2,7 @@
 //! operation and its target.
 #![no_main]
 
-#[path = "../../crates/strata-edit/tests/edit/editing/mod.rs"]
+#[path = "../../crates/strata-edit/tests/it/edit/editing/mod.rs"]
 mod editing;
 
 libfuzzer_sys::fuzz_target!(|input: &str| {

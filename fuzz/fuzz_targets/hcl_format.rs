@@ -1,7 +1,7 @@
 //! Fuzzes the HCL formatter.
 #![no_main]
 
-#[path = "../../crates/strata-edit/tests/format/layout_law.rs"]
+#[path = "../../crates/strata-edit/tests/it/format/layout_law.rs"]
 mod layout_law;
 
 libfuzzer_sys::fuzz_target!(|text: &str| {

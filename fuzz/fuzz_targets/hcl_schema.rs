@@ -1,7 +1,7 @@
 //! Fuzzes reading a body with a schema. Four bytes select the schema's names.
 #![no_main]
 
-#[path = "../../crates/strata-syntax/tests/schema/content_law.rs"]
+#[path = "../../crates/strata-syntax/tests/it/schema/content_law.rs"]
 mod content_law;
 
 libfuzzer_sys::fuzz_target!(|input: (u32, &str)| {

@@ -1,7 +1,7 @@
 //! Fuzzes changes by path in HCL and YAML. The length of the input selects the place.
 #![no_main]
 
-#[path = "../../crates/strata-edit/tests/select/select_law.rs"]
+#[path = "../../crates/strata-edit/tests/it/select/select_law.rs"]
 mod select_law;
 
 libfuzzer_sys::fuzz_target!(|input: &str| {

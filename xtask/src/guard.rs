@@ -2,7 +2,6 @@
 
 use std::ffi::OsStr;
 use std::path::Path;
-use std::process::Command;
 
 /// The guard as a program, which shell scripts call as `strata`.
 pub const SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/src/guard.sh");
@@ -13,11 +12,10 @@ pub fn check(
     directory: &Path,
     scratch: &Path,
 ) -> Result<(), String> {
-    let output = Command::new(SCRIPT)
+    let output = strata_testing::command(SCRIPT)
         .args(arguments)
         .current_dir(directory)
         .env("GUARD_SCRATCH", scratch)
-        .env("GUARD_PROGRAM", "true")
         .output()
         .map_err(|e| format!("{SCRIPT}: {e}"))?;
     if output.status.success() {

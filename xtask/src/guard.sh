@@ -31,4 +31,4 @@ case $words in
         [ -n "$root" ] && scratch=$(realpath -e -- "$GUARD_SCRATCH") || refuse
         case $(cd -- "$directory" && realpath -m -- "$root")/ in "$scratch"/*) ;; *) refuse ;; esac
 esac
-exec "$GUARD_PROGRAM" "$@"
+[ -z "$GUARD_PROGRAM" ] || exec "$GUARD_PROGRAM" "$@"

@@ -90,7 +90,7 @@ fn main() -> ExitCode {
     let done = match Cli::parse().task {
         #[cfg(unix)]
         Task::Conformance { dir, suites, corpus, failures } => {
-            run_conformance(&conformance::Options { dir, suites, corpus }, failures)
+            run_conformance(&conformance::Options { dir, suites, corpus, left_out: &[] }, failures)
         }
         #[cfg(unix)]
         Task::Compare { count, seed, show } => run_compare(compare::Options { count, seed }, show),

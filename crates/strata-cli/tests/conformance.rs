@@ -2,14 +2,19 @@
 //!
 //! They run from this crate because Cargo has already built the program for its tests.
 
-use std::env;
+#[path = "it/trials.rs"]
+mod trials;
+
+use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use libtest_mimic::{Arguments, Failed, Trial};
-use strata_testing::{needs, require};
+use libtest_mimic::{Failed, Trial};
+use strata_testing::{is_long, needs, sample_or};
 use xtask::conformance::catalog::{puppet, site};
 use xtask::conformance::{self, ON_REQUEST, Options, THIRD_PARTY};
+
+use crate::trials::trial;
 
 /// Suites that start thousands of processes. `.ci/run compare` runs them with the optimized program.
 const SLOW: &[&str] = &["sites:diff"];
@@ -17,41 +22,38 @@ const SLOW: &[&str] = &["sites:diff"];
 fn main() -> ExitCode {
     conformance::use_program(env!("CARGO_BIN_EXE_strata").into());
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let trial = |name: &'static str| {
+    let trial_of = |name: &'static str| {
         let dir = root.join("conformance");
         let is_apart = [ON_REQUEST, THIRD_PARTY, SLOW].concat().contains(&name);
-        Trial::test(name, move || reaches_its_figure(dir, name)).with_ignored_flag(is_apart)
+        trial(name, move || reaches_its_figure(dir, name)).with_ignored_flag(is_apart)
     };
-    let mut trials: Vec<Trial> = conformance::names().map(trial).collect();
+    let mut trials: Vec<Trial> = conformance::names().map(trial_of).collect();
     let real_site = root.join("tools/laws/real-modules");
-    trials.push(Trial::test("examples/webstack", move || {
+    trials.push(trial("examples/webstack", move || {
         let suite = conformance::run_example(&root.join("examples/webstack"))?;
         assert!(suite.total > 0 && suite.failures.is_empty(), "{:#?}", suite.failures);
         Ok(())
     }));
-    trials.push(Trial::test("real modules against Puppet", move || real_modules(&real_site)));
-    trials.push(Trial::test("random programs against Puppet", random_programs));
-    let mut arguments = Arguments::from_args();
-    // Unlike the built-in harness, this one does not read the variable.
-    let threads = env::var("RUST_TEST_THREADS").ok().and_then(|count| count.parse().ok());
-    arguments.test_threads = arguments.test_threads.or(threads);
-    libtest_mimic::run(&arguments, trials).exit_code()
-}
-
-fn has_puppet() -> bool {
-    let has_module = |name: &&str| Path::new("/usr/share/puppet/modules").join(name).is_dir();
-    let is_complete = ["apache", "haproxy", "ssh", "stdlib", "systemd"].iter().all(has_module);
-    require(is_complete, "the packages in tools/laws/real-modules/README.md are not installed")
+    trials.push(trial("real modules against Puppet", move || real_modules(&real_site)));
+    trials.push(trial("random programs against Puppet", random_programs));
+    trials::run(trials)
 }
 
 fn real_modules(directory: &Path) -> Result<(), Failed> {
-    if !has_puppet() {
-        return Ok(());
+    needs!("puppet", "puppet-modules"; Ok(()));
+    // A sample has a web server and a database.
+    let facts = tempfile::tempdir()?;
+    for file in fs::read_dir(directory.join("facts"))? {
+        let file = file?;
+        let name = file.file_name().to_string_lossy().into_owned();
+        if is_long() || name.starts_with("web1.") || name.starts_with("pg2.") {
+            fs::copy(file.path(), facts.path().join(name))?;
+        }
     }
     let out = tempfile::tempdir()?;
     let options = site::Options {
         site: directory.display().to_string(),
-        facts: directory.join("facts"),
+        facts: facts.path().to_owned(),
         out: out.path().to_owned(),
         modulepath: None,
         hiera_config: None,
@@ -64,7 +66,11 @@ fn real_modules(directory: &Path) -> Result<(), Failed> {
     // A known content is compared byte for byte.
     let knows_contents = counts.contents > 0 && counts.opaque_contents == 0;
     assert!(
-        suite.failures.is_empty() && counts.hosts >= 10 && has_all && is_certain && knows_contents,
+        suite.failures.is_empty()
+            && counts.hosts >= sample_or(2, 10)
+            && has_all
+            && is_certain
+            && knows_contents,
         "{}",
         suite.text()
     );
@@ -72,12 +78,24 @@ fn real_modules(directory: &Path) -> Result<(), Failed> {
 }
 
 fn random_programs() -> Result<(), Failed> {
-    if !has_puppet() {
-        return Ok(());
-    }
-    let suite = puppet::compare_programs(0..60, tempfile::tempdir()?.path())?;
-    assert!(suite.total == 60 && suite.failures.is_empty(), "{}", suite.text());
+    needs!("puppet", "puppet-modules"; Ok(()));
+    let count = sample_or(6, 60);
+    let suite = puppet::compare_programs(0..count, tempfile::tempdir()?.path())?;
+    assert!(suite.total as u64 == count && suite.failures.is_empty(), "{}", suite.text());
     Ok(())
+}
+
+/// Lists the cases of a suite that have a huge input, or wait for half a minute. `.ci/run long` runs them.
+fn extreme_cases(suite: &str) -> &'static [&'static str] {
+    match suite {
+        "cases" => &[
+            "files/16-limit-of-yaml-not-as-stated",
+            "files/28-edit-saved-during-fmt",
+            "ruby/03-erb-beside-a-large-value",
+        ],
+        "manifest" => &["47-limits-expanded-nodes", "63-sops-hang", "64-sops-huge-output"],
+        _ => &[],
+    }
 }
 
 fn reaches_its_figure(dir: PathBuf, name: &str) -> Result<(), Failed> {
@@ -88,9 +106,14 @@ fn reaches_its_figure(dir: PathBuf, name: &str) -> Result<(), Failed> {
         _ => &[],
     };
     for program in programs {
-        needs!(program, Ok(()));
+        needs!(program; Ok(()));
     }
-    let options = Options { dir: Some(dir), suites: vec![name.to_owned()], corpus: None };
+    let options = Options {
+        dir: Some(dir),
+        suites: vec![name.to_owned()],
+        corpus: None,
+        left_out: sample_or(extreme_cases(name), &[]),
+    };
     let report = conformance::run(&options)?;
     assert!(report.suites().iter().all(|suite| suite.total > 0), "the suite is empty");
     if report.is_good() { Ok(()) } else { Err(report.text(true).into()) }

@@ -28,7 +28,7 @@ fn entries_of(map: &Map) -> Vec<(Key, Origin, Value)> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(512))]
+    #![proptest_config(ProptestConfig::with_cases(strata_testing::cases(512)))]
 
     #[test]
     fn order_is_consistent_with_equality(a in arb_value(), b in arb_value()) {

@@ -1,61 +1,39 @@
-//! Helpers for all tests, and the one way for a test to say that it cannot run on this machine.
+//! Helpers for all tests. They keep a test from depending on its machine, and from hanging.
 
-use std::collections::BTreeMap;
-use std::io::{self, Write as _};
+mod needs;
+mod process;
+mod skip;
+
+use std::env;
 use std::net::{SocketAddr, TcpListener, TcpStream};
-use std::path::PathBuf;
-use std::sync::{Mutex, PoisonError};
-use std::{env, thread};
+use std::path::{Path, PathBuf};
 
-/// The number of names to show for one reason.
-const SHOWN: usize = 3;
+pub use needs::has;
+pub use process::{as_test, command, has_passed_as_child, output_of, rerun, search_path};
+pub use skip::{require, skip};
 
-/// The names of the skipped tests, by reason.
-static SKIPPED: Mutex<BTreeMap<String, Vec<String>>> = Mutex::new(BTreeMap::new());
-
-/// Records that the current test is skipped, and why. The caller then returns.
-///
-/// The harness counts such a test as passed, so the reasons follow its summary line. If the variable
-/// `CI` is `true`, this fails the test instead.
+/// Commits all files in a directory, which becomes a repository if it is none. Scripts run `commit` for that.
 #[track_caller]
-pub fn skip(reason: &str) {
-    assert!(!env::var("CI").is_ok_and(|ci| ci == "true"), "cannot skip in CI: {reason}");
-    // The standard harness names a thread after its test. `libtest-mimic` does not.
-    let name = match thread::current().name() {
-        None | Some("main") => std::panic::Location::caller().to_string(),
-        Some(name) => name.to_owned(),
-    };
-    let mut skipped = SKIPPED.lock().unwrap_or_else(PoisonError::into_inner);
-    skipped.entry(reason.to_owned()).or_default().push(name);
+pub fn commit(directory: impl AsRef<Path>) {
+    output_of(command("commit").current_dir(directory), "");
 }
 
-/// Returns `condition`, and calls [`skip`] if it is false.
-#[track_caller]
-#[must_use]
-pub fn require(condition: bool, reason: &str) -> bool {
-    if !condition {
-        skip(reason);
+/// Whether `STRATA_LONG=1` asks for all cases and the full sizes, as `.ci/run long` does.
+pub fn is_long() -> bool {
+    env::var_os("STRATA_LONG").is_some_and(|value| value == "1")
+}
+
+/// Chooses a size or a number of cases: a sample, or the whole for a [long](is_long) run.
+pub fn sample_or<T>(sample: T, whole: T) -> T {
+    if is_long() { whole } else { sample }
+}
+
+/// Returns the number of cases for a property test: a tenth, or the whole for a [long](is_long) run.
+pub fn cases(whole: u32) -> u32 {
+    match env::var("PROPTEST_CASES") {
+        Ok(count) => count.parse().expect("a number of cases"),
+        Err(_) => sample_or(whole.div_ceil(10), whole),
     }
-    condition
-}
-
-/// Returns whether a program is on `PATH`, and calls [`skip`] if not.
-#[track_caller]
-#[must_use]
-pub fn has_program(name: &str) -> bool {
-    let path = env::var_os("PATH").unwrap_or_default();
-    let is_found = env::split_paths(&path).any(|directory| directory.join(name).is_file());
-    require(is_found, &format!("`{name}` is not installed"))
-}
-
-/// Skips the rest of a test unless a program is on `PATH`. A second argument is the value to return then.
-#[macro_export]
-macro_rules! needs {
-    ($program:expr $(, $result:expr)?) => {
-        if !$crate::has_program($program) {
-            return $($result)?;
-        }
-    };
 }
 
 /// Reads a file from the corpus of real HCL files in `$STRATA_CORPUS`. They belong to other people,
@@ -76,21 +54,4 @@ pub fn closed_address() -> SocketAddr {
     std::mem::forget(TcpStream::connect(address).expect("a connection"));
     std::mem::forget(listener.accept().expect("its other end"));
     address
-}
-
-#[dtor::dtor(unsafe)]
-fn summarize() {
-    let skipped = SKIPPED.lock().unwrap_or_else(PoisonError::into_inner);
-    for (reason, names) in skipped.iter() {
-        let mut shown = names[..names.len().min(SHOWN)].to_vec();
-        shown.dedup();
-        let more = if names.len() > SHOWN { ", …" } else { "" };
-        // Nothing can be done if standard error is gone.
-        let _ = writeln!(
-            io::stderr(),
-            "skipped: {} of these, because {reason} ({}{more})",
-            names.len(),
-            shown.join(", ")
-        );
-    }
 }

@@ -53,7 +53,12 @@ impl Baseline {
             return Some("conformance.toml has no baseline for this suite".to_owned());
         };
         let passed = suite.total - suite.failures.len();
-        let enough = passed * figure.total >= figure.passed * suite.total;
+        let enough = if suite.left_out.is_empty() {
+            passed * figure.total >= figure.passed * suite.total
+        } else {
+            // In a part of the suite, the same known differences give a lower rate.
+            suite.failures.len() <= figure.total - figure.passed
+        };
         (!enough).then(|| format!("below the baseline of {}/{}", figure.passed, figure.total))
     }
 }

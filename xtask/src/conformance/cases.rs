@@ -10,7 +10,6 @@
 //! | `status` | the exit status; defaults to 0 |
 //! | `why.md` | the rule under test and its rationale |
 
-use std::ffi::OsString;
 use std::fs;
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
@@ -20,10 +19,6 @@ use super::process::{self, Call, Finished, variable};
 use super::{Failure, Suite};
 use crate::guard;
 
-/// The timeout for one case, which only catches a hang. Beside the other suites and a few builds,
-/// a script whose programs need seven seconds of a processor can take over two minutes.
-const TIMEOUT: Duration = Duration::from_secs(600);
-
 /// These files are not copied, so that a script cannot read its own expectations.
 const EXPECTATIONS: [&str; 4] = ["stdout", "stderr", "status", "why.md"];
 
@@ -32,6 +27,7 @@ pub(super) fn run(dir: &Path, suite: &mut Suite) -> Result<(), String> {
     let program = process::program()?;
     let mut cases = Vec::new();
     find(dir, &mut cases)?;
+    cases.retain(|case| !suite.left_out.iter().any(|name| case.ends_with(name)));
     cases.sort();
     let results = process::in_parallel(&cases, |folder| check(folder, &program))?;
     for (folder, result) in cases.iter().zip(results) {
@@ -69,29 +65,23 @@ fn check(folder: &Path, program: &Path) -> Result<(), String> {
             copy(&entry, &case)?;
         }
     }
-    let mut environment = environment(&home, &bin)?;
-    environment.push(variable("GUARD_PROGRAM", program));
-    environment.push(variable("GUARD_SCRATCH", scratch.path()));
+    let environment = [
+        variable("GUARD_PROGRAM", program),
+        variable("GUARD_SCRATCH", scratch.path()),
+        variable("HOME", &home),
+        variable("NO_COLOR", "1"),
+        variable("PATH", strata_testing::search_path(&[&bin])),
+    ];
     let call = Call {
         program: Path::new("/bin/sh"),
         arguments: &["-e".to_owned(), "./run".to_owned()],
         directory: &case,
         environment: &environment,
         umask: None,
-        limit: TIMEOUT,
+        // The deadline of every test catches a hang.
+        limit: Duration::MAX,
     };
     compare(&call.run()?, folder)
-}
-
-/// Returns this process's environment with an empty home directory and no user configuration.
-fn environment(home: &Path, bin: &Path) -> Result<Vec<(OsString, OsString)>, String> {
-    let inherited = std::env::var_os("PATH").unwrap_or_default();
-    let paths = std::iter::once(bin.to_owned()).chain(std::env::split_paths(&inherited));
-    let path = std::env::join_paths(paths).map_err(|e| e.to_string())?;
-    let set = [variable("HOME", home), variable("PATH", path), variable("NO_COLOR", "1")];
-    let cleared = ["XDG_CONFIG_HOME", "XDG_CACHE_HOME", "XDG_STATE_HOME"];
-    // If a variable appears twice, the last value wins.
-    Ok(std::env::vars_os().chain(cleared.map(|name| variable(name, ""))).chain(set).collect())
 }
 
 fn compare(finished: &Finished, folder: &Path) -> Result<(), String> {

@@ -27,6 +27,11 @@ pub(super) fn run_cases(dir: &Path, suite: &mut Suite) -> Result<(), String> {
         .map_err(|e| format!("{}: {e}", dir.display()))?;
     cases.retain(|case| case.join("command").exists());
     cases.sort();
+    // Python is slow to start, so only a failure needs a run for each case.
+    if output(tool("run_cases.py").args(&cases).arg("--strata").arg(&program), 0).is_ok() {
+        suite.total += cases.len();
+        return Ok(());
+    }
     for case in &cases {
         let name = case.file_name().unwrap_or_default().to_string_lossy();
         let mut script = tool("run_cases.py");
@@ -65,7 +70,7 @@ fn check_generated(program: &Path, arguments: &str, status: i32) -> Result<(), S
     let scratch = tempfile::tempdir().map_err(|e| e.to_string())?;
     let dir = scratch.path();
     output(tool("gen_site.py").arg(dir).args(arguments.split(' ')), 0)?;
-    let mut lint = Command::new(program);
+    let mut lint = strata_testing::command(program);
     lint.args(["lint", "--format", "json"]).current_dir(dir.join("site"));
     fs::write(dir.join("found.json"), output(&mut lint, status)?).map_err(|e| e.to_string())?;
     output(tool("judge.py").args(["expected.jsonl", "found.json"]).current_dir(dir), 0).map(drop)
@@ -76,7 +81,7 @@ fn tool(name: &str) -> Command {
 }
 
 fn python(script: &str) -> Command {
-    let mut command = Command::new("python3");
+    let mut command = strata_testing::command("python3");
     command.arg("-B").arg(Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(script));
     command
 }

@@ -33,6 +33,8 @@ pub struct Options {
     pub suites: Vec<String>,
     /// A directory of real HCL files with the reference's results.
     pub corpus: Option<PathBuf>,
+    /// Directories of `cases` and scenarios of `manifest` not to run.
+    pub left_out: &'static [&'static str],
 }
 
 /// The result of [`run`].
@@ -53,6 +55,8 @@ pub struct Suite {
     pub failures: Vec<Failure>,
     /// Extra information, such as skipped cases.
     pub note: Option<String>,
+    /// See [`Options::left_out`].
+    left_out: &'static [&'static str],
 }
 
 impl Suite {
@@ -159,8 +163,9 @@ pub fn run(options: &Options) -> Result<Report, String> {
         let mut paths =
             dirs.iter().flat_map(|dir| [dir.join(format!("{stem}.jsonl")), dir.join(stem)]);
         if wanted && let Some(path) = paths.find(|path| path.exists()) {
-            let mut suite = Suite { name: name.to_owned(), ..Suite::default() };
-            runner(&path, &mut suite)?;
+            let mut suite =
+                Suite { name: name.to_owned(), left_out: options.left_out, ..Suite::default() };
+            strata_testing::as_test(name, || runner(&path, &mut suite))?;
             suites.push(suite);
         }
     }

@@ -20,7 +20,7 @@ pub(super) struct Call<'a> {
     pub(super) program: &'a Path,
     pub(super) arguments: &'a [String],
     pub(super) directory: &'a Path,
-    /// The complete environment. Nothing is inherited.
+    /// More variables than every test has.
     pub(super) environment: &'a [(OsString, OsString)],
     /// An octal umask, or `None` to inherit it.
     pub(super) umask: Option<&'a str>,
@@ -70,10 +70,10 @@ impl Call<'_> {
 
     fn command(&self) -> Command {
         let mut command = match self.umask {
-            None => Command::new(self.program),
+            None => strata_testing::command(self.program),
             // `Command` cannot set a umask.
             Some(umask) => {
-                let mut shell = Command::new("/bin/sh");
+                let mut shell = strata_testing::command("/bin/sh");
                 shell.args(["-c", r#"umask "$0"; exec "$@""#, umask]).arg(self.program);
                 shell
             }
@@ -81,7 +81,6 @@ impl Call<'_> {
         command
             .args(self.arguments)
             .current_dir(self.directory)
-            .env_clear()
             .envs(
                 self.environment.iter().map(|(name, value)| (name.as_os_str(), value.as_os_str())),
             )
@@ -128,6 +127,8 @@ pub(super) fn in_parallel<C: Sync, R: Send>(
     let threads = 2 * thread::available_parallelism().map_or(1, usize::from);
     let pool = rayon::ThreadPoolBuilder::new().num_threads(threads).build();
     let pool = pool.map_err(|error| error.to_string())?;
+    let name = thread::current().name().unwrap_or_default().to_owned();
+    let run = |case| strata_testing::as_test(&name, || run(case));
     Ok(pool.install(|| cases.par_iter().with_max_len(1).map(run).collect()))
 }
 

@@ -75,7 +75,7 @@ fn section(value: impl Strategy<Value = String>) -> impl Strategy<Value = String
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(512) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(strata_testing::cases(512)) })]
 
     #[test]
     fn layered_documents(

@@ -2,7 +2,6 @@
 
 use std::fs::{self, File};
 use std::os::unix::fs::MetadataExt as _;
-use std::process::Command;
 
 use serde_json::Value as Json;
 use strata_manifest::bundle::Bundle;
@@ -274,7 +273,7 @@ fn the_example_project_applies_to_an_image() {
     host.sh(CADDY);
     host.write("/etc/hostname", "web1\n");
     let example = concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples/webstack/.");
-    Run::of(Command::new("cp").args(["-r", example]).arg(host.path("/m"))).exits(0);
+    Run::of(strata_testing::command("cp").args(["-r", example]).arg(host.path("/m"))).exits(0);
     let compile = "compile . --hosts facts --data-hierarchy layers/hierarchy.yaml --out-dir out";
     assert!(!strata(&host, compile).exits(0).stderr.contains("warning"));
 

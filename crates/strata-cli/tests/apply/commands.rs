@@ -1,7 +1,9 @@
 //! How commands start, and where their output goes.
 
+use strata_testing::has;
+
 use crate::accounts::{converge, declare, fails};
-use crate::harness::{Host, has_program, wait_until};
+use crate::harness::{Host, wait_until};
 
 const JOB: &str = "resource \"exec\" \"job\" {\ncommand = \"./job\"\ncwd = sensitive(\"/srv/t\")\ntimeout = \"20s\"\n}";
 
@@ -42,7 +44,7 @@ fn a_prompt_fails_instead_of_hanging() {
 
 #[test]
 fn a_sensitive_directory_is_no_argument() {
-    let Some(host) = has_program("strace").then(Host::system).flatten() else { return };
+    let Some(host) = has(&["strace"]).then(Host::system).flatten() else { return };
     host.hcl(JOB);
     host.script("/srv/t/job", "true");
     let (run, trace) =

@@ -1,6 +1,6 @@
 //! Order, owed refreshes, the lock, signals and the limits of a plan.
 
-use std::process::{Child, Command};
+use std::process::Child;
 
 use crate::harness::{Host, Run, wait_until};
 
@@ -184,7 +184,8 @@ fn a_later_signal_ends_the_run_at_once() {
 
 /// Runs a script in which `$0` is the id of a process.
 fn with_process(process: &Child, script: &str) {
-    let status = Command::new("sh").args(["-c", script, &process.id().to_string()]).status();
+    let status =
+        strata_testing::command("sh").args(["-c", script, &process.id().to_string()]).status();
     assert!(status.unwrap().success());
 }
 

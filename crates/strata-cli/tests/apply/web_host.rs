@@ -1,8 +1,8 @@
 //! `examples/webhost`, with Debian's own nginx, OpenSSH, sudo and systemd.
 
-use std::process::Command;
+use strata_testing::has;
 
-use crate::harness::{Host, Run, has_program};
+use crate::harness::{Host, Run};
 
 const EXAMPLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples/webhost/.");
 
@@ -23,13 +23,14 @@ const PUBLISH: &str = r#"
 #[test]
 fn the_first_run_succeeds_and_the_second_changes_nothing() {
     let Some(system) = Host::system_with_all(&["web", "systemd"]) else { return };
-    if !has_program("gpg") {
+    if !has(&["gpg"]) {
         return;
     }
     let host = system.image();
     host.write("/etc/hostname", "web1\n");
-    Run::of(Command::new("cp").args(["-r", EXAMPLE]).arg(host.path("/m"))).exits(0);
-    Run::of(Command::new("sh").args(["-ec", PUBLISH]).current_dir(host.path("/"))).exits(0);
+    Run::of(strata_testing::command("cp").args(["-r", EXAMPLE]).arg(host.path("/m"))).exits(0);
+    Run::of(strata_testing::command("sh").args(["-ec", PUBLISH]).current_dir(host.path("/")))
+        .exits(0);
     host.sh("usermod --append --groups sudo app");
     let compile = "compile . --facts facts.json --vars-file vars.yaml --strict --out source";
     host.strata(&compile.split(' ').collect::<Vec<_>>()).exits(0);

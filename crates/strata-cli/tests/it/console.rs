@@ -62,7 +62,7 @@ impl Site {
         let program = words.iter().position(|word| word == "strata");
         let program = program.ok_or_else(|| format!("`{command}` does not run `strata`"))?;
         xtask::guard::check(&words[program + 1..], self.directory(), self.directory())?;
-        let mut process = Command::new(self::program());
+        let mut process = strata_testing::command(self::program());
         process.args(&words[program + 1..]);
         for word in &words[..program] {
             let (name, value) = word.split_once('=').ok_or("expected `NAME=value`")?;
@@ -72,7 +72,7 @@ impl Site {
     }
 
     fn run_script(&self, script: &str) -> Result<String, String> {
-        let mut process = Command::new("sh");
+        let mut process = strata_testing::command("sh");
         process.args(["-c", &format!("strata() {{ \"$GUARD\" \"$@\"; }}\n{script}")]);
         process.env("GUARD", xtask::guard::SCRIPT).env("GUARD_PROGRAM", program());
         process.env("GUARD_SCRATCH", self.directory());
@@ -81,11 +81,6 @@ impl Site {
 
     fn output(&self, mut process: Command) -> Result<String, String> {
         process.current_dir(&self.directory).stdin(Stdio::null());
-        for name in ["NO_COLOR", "CLICOLOR_FORCE", "COLUMNS", "TF_WORKSPACE", "TF_DATA_DIR"] {
-            if process.get_envs().all(|(set, _)| set != name) {
-                process.env_remove(name);
-            }
-        }
         let output = process.output().map_err(|e| e.to_string())?;
         let mut out = self.filtered(&output.stdout);
         let errors = self.filtered(&output.stderr);

@@ -6,11 +6,12 @@ use libtest_mimic::{Failed, Trial};
 
 use crate::console::Site;
 use crate::manual::with_current_output;
+use crate::trials::trial;
 
 pub(crate) fn trials() -> Vec<Trial> {
     vec![
-        Trial::test("guard: a case needs a scratch root", a_case_needs_a_scratch_root),
-        Trial::test("guard: the manual runs in a copy", the_manual_runs_in_a_copy),
+        trial("guard: a case needs a scratch root", a_case_needs_a_scratch_root),
+        trial("guard: the manual runs in a copy", the_manual_runs_in_a_copy),
     ]
 }
 

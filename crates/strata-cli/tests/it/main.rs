@@ -23,6 +23,7 @@
 //! `--root` inside the directory.
 //!
 //! A ` ```shell ` block is the same, but `sh` runs each command, so it can use pipes and other programs.
+//! `commit` there commits all files to a scratch repository.
 //!
 //! `STRATA_UPDATE=1 cargo test -p strata-cli --test it` rewrites the expected output; a filter selects
 //! files by name, or the `manual`. Review the diff before you commit it. `STRATA_PROGRAM` names another build to run the cases with.
@@ -43,6 +44,7 @@ mod servers;
 mod shells;
 #[cfg(unix)]
 mod terminal;
+mod trials;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -53,6 +55,8 @@ use similar::TextDiff;
 use strata_testing::needs;
 
 use document::{Case, Document};
+
+use crate::trials::trial;
 
 fn main() -> ExitCode {
     let cases = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases");
@@ -89,13 +93,7 @@ fn main() -> ExitCode {
     #[cfg(unix)]
     trials.extend(shells::trials());
     trials.extend(servers::trials());
-    let mut arguments = Arguments::from_args();
-    // Unlike the standard harness, `libtest-mimic` ignores the variable.
-    if arguments.test_threads.is_none() {
-        arguments.test_threads =
-            std::env::var("RUST_TEST_THREADS").ok().and_then(|it| it.parse().ok());
-    }
-    libtest_mimic::run(&arguments, trials).exit_code()
+    trials::run(trials)
 }
 
 fn collect(directory: &Path, paths: &mut Vec<PathBuf>) {
@@ -119,17 +117,15 @@ fn trials_of(cases: &Path, path: &Path) -> Vec<Trial> {
         Ok(document) => document
             .cases
             .into_iter()
-            .map(|case| Trial::test(format!("{name}: {}", case.name), move || check(&case)))
+            .map(|case| trial(format!("{name}: {}", case.name), move || check(&case)))
             .collect(),
-        Err(message) => vec![Trial::test(format!("{name}"), move || Err(Failed::from(message)))],
+        Err(message) => vec![trial(format!("{name}"), move || Err(Failed::from(message)))],
     }
 }
 
 fn check(case: &Case) -> Result<(), Failed> {
-    // A case may also run it in a script among its files.
-    let commands = case.consoles.iter().map(|it| &it.text);
-    if commands.chain(case.files.iter().map(|it| &it.text)).any(|it| it.contains("git init")) {
-        needs!("git", Ok(()));
+    if case.consoles.iter().any(|it| it.text.contains("$ commit") || it.text.contains("; commit")) {
+        needs!("git"; Ok(()));
     }
     let site = console::Site::new(&case.files)?;
     for console in &case.consoles {

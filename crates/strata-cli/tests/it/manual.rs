@@ -14,22 +14,23 @@ use std::process::{Command, Stdio};
 use libtest_mimic::{Failed, Trial};
 use strata_testing::needs;
 
+use crate::trials::trial;
 use crate::{console, difference};
 
 pub(crate) fn trials() -> Vec<Trial> {
-    let trial = |page: PathBuf| {
+    let trial_of = |page: PathBuf| {
         let name = page.file_name().unwrap_or_default().display();
-        Trial::test(format!("manual: {name}"), move || {
+        trial(format!("manual: {name}"), move || {
             let text = fs::read_to_string(&page)?;
             check_links(&page, &text)?;
             if text.contains("\n$ strata diff") || text.contains("\n$ git ") {
-                needs!("git", Ok(()));
+                needs!("git"; Ok(()));
             }
             let current = with_current_output(&text)?;
             if current == text { Ok(()) } else { Err(difference(&text, &current).into()) }
         })
     };
-    pages().into_iter().map(trial).collect()
+    pages().into_iter().map(trial_of).collect()
 }
 
 pub(crate) fn update() -> Result<(), Failed> {
@@ -57,13 +58,14 @@ fn check_links(page: &Path, text: &str) -> Result<(), Failed> {
 
 pub(crate) fn with_current_output(text: &str) -> Result<String, Failed> {
     const FENCE: &str = "\n```console";
+    if !text.contains(FENCE) {
+        return Ok(text.to_owned());
+    }
     let copy = tempfile::tempdir()?;
     let scratch = copy.path().canonicalize()?;
-    succeed(Command::new("cp").arg("-R").args([&root().join("examples"), &scratch]))?;
+    succeed(strata_testing::command("cp").arg("-R").args([&root().join("examples"), &scratch]))?;
     if text.contains("\n$ strata diff") {
-        for line in ["init -q", "add -A", "commit -qnm Examples"] {
-            git(&line.split(' ').collect::<Vec<_>>(), &scratch)?;
-        }
+        strata_testing::commit(&scratch);
     }
     let mut directory = scratch.clone();
     let mut parts = text.split(FENCE);
@@ -117,10 +119,13 @@ fn run(command: &str, directory: &mut PathBuf, scratch: &Path) -> Result<String,
             Ok(String::new())
         }
         ["cat", path] => Ok(fs::read_to_string(directory.join(path))?),
-        ["git", arguments @ ..] => git(arguments, directory),
+        ["git", arguments @ ..] => Ok(strata_testing::output_of(
+            strata_testing::command("git").args(arguments).current_dir(directory),
+            "",
+        )),
         ["sed", "-i", script, path] => {
             succeed(
-                Command::new("sed")
+                strata_testing::command("sed")
                     .args(["-i", script])
                     .arg(inside(&directory.join(path), scratch)?),
             )?;
@@ -128,28 +133,15 @@ fn run(command: &str, directory: &mut PathBuf, scratch: &Path) -> Result<String,
         }
         ["strata", arguments @ ..] => {
             xtask::guard::check(arguments, directory, scratch)?;
-            let output = Command::new(env!("CARGO_BIN_EXE_strata"))
+            let output = strata_testing::command(env!("CARGO_BIN_EXE_strata"))
                 .args(arguments)
                 .current_dir(directory)
                 .stdin(Stdio::null())
-                .env_remove("CLICOLOR_FORCE")
                 .output()?;
             Ok(String::from_utf8([output.stdout, output.stderr].concat())?)
         }
         _ => Err(format!("cannot run `{command}`").into()),
     }
-}
-
-fn git(arguments: &[&str], directory: &Path) -> Result<String, Failed> {
-    let mut git = Command::new("git");
-    // A hook that runs the tests would point git to this project.
-    git.env_clear().envs(std::env::vars_os().filter(|(name, _)| name == "PATH"));
-    git.args("-c user.name=T -c user.email=t@example.com -c commit.gpgsign=false".split(' '));
-    let output = git.args(arguments).current_dir(directory).output()?;
-    if !output.status.success() {
-        return Err(String::from_utf8_lossy(&output.stderr).into());
-    }
-    Ok(String::from_utf8(output.stdout)?)
 }
 
 fn succeed(command: &mut Command) -> Result<(), Failed> {

@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
-use std::process::Command;
 
 use libtest_mimic::{Failed, Trial};
-use strata_testing::{has_program, require};
+use strata_testing::{has, require};
 
 use crate::console::Site;
 use crate::document::File;
+use crate::trials::trial;
 
 /// Codes that no example can trigger.
 const NO_EXAMPLE: &[&str] = &[
@@ -30,20 +30,17 @@ const LINUX_ONLY: &[&str] =
 /// The programs that examples run and that a machine may lack.
 const TOOLS: &[&str] = &["curl", "flock", "git", "python3", "script", "ssh-keygen"];
 
-/// Runs before each example. It keeps the user's settings out, and puts `strata` on `PATH`, so that
+/// Runs before each example. It puts `strata` on `PATH`, so that
 /// other programs can start it and `$!` is its process.
 const PRELUDE: &str = r#"unset -f strata
 mkdir ~/bin && ln -s "$GUARD" ~/bin/strata && PATH=~/bin:$PATH
-unset XDG_CACHE_HOME XDG_CONFIG_HOME XDG_RUNTIME_DIR XDG_STATE_HOME
-unset GIT_CONFIG_GLOBAL GIT_DIR GIT_INDEX_FILE GIT_WORK_TREE
-export GIT_CONFIG_NOSYSTEM=1 SHELL=/bin/sh no_proxy=127.0.0.1
-printf '[user]\nname = Test\nemail = test@example.com\n' > ~/.gitconfig
+export SHELL=/bin/sh
 "#;
 
 pub(crate) fn trials() -> Vec<Trial> {
     vec![
-        Trial::test("pages: every code in the sources has a page", every_code_has_a_page),
-        Trial::test("pages: examples behave as documented", examples_behave_as_documented),
+        trial("pages: every code in the sources has a page", every_code_has_a_page),
+        trial("pages: examples behave as documented", examples_behave_as_documented),
     ]
 }
 
@@ -128,20 +125,14 @@ fn code(literal: &str) -> Option<String> {
 }
 
 fn codes() -> Result<Vec<String>, Failed> {
-    let list = explain("")?;
-    Ok(list.lines().filter_map(|line| line.split(' ').next().map(str::to_owned)).collect())
-}
-
-fn explain(code: &str) -> Result<String, Failed> {
-    let command = format!("$ strata explain {code}\n");
-    let shown = Site::new(&[])?.run(&command)?;
-    Ok(shown.strip_prefix(&command).unwrap_or_default().to_owned())
+    let list = Site::new(&[])?.run("$ strata explain")?;
+    Ok(list.lines().skip(1).filter_map(|line| line.split(' ').next().map(str::to_owned)).collect())
 }
 
 fn examples_behave_as_documented() -> Result<(), Failed> {
     let (mut shown, mut failures) = (0, Vec::new());
     for code in codes()? {
-        let page = explain(&code)?;
+        let page = strata_diagnostics::messages::page(&code).ok_or("no page")?.markdown();
         // A page has at most one of these two headings.
         let wrong = example(&page, "Wrong") + &example(&page, "Example");
         let right = example(&page, "Right");
@@ -178,15 +169,10 @@ fn can_run(code: &str, examples: &str) -> bool {
     if LINUX_ONLY.contains(&code) && !require(cfg!(target_os = "linux"), "it needs Linux") {
         return false;
     }
-    if examples.contains(" unshare ") && !has_user_namespaces() {
+    if examples.contains(" unshare ") && !has(&["user namespaces"]) {
         return false;
     }
-    TOOLS.iter().filter(|tool| examples.contains(&format!(" {tool} "))).all(|it| has_program(it))
-}
-
-fn has_user_namespaces() -> bool {
-    let probe = Command::new("unshare").args(["--map-root-user", "true"]).output();
-    require(probe.is_ok_and(|output| output.status.success()), "it needs user namespaces")
+    TOOLS.iter().filter(|tool| examples.contains(&format!(" {tool} "))).all(|it| has(&[it]))
 }
 
 /// Whether the output has a message with this code, as text or as JSON.

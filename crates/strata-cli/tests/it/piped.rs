@@ -1,27 +1,28 @@
 //! `strata console` and `strata eval` with piped standard input.
 
 use std::io::Write as _;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 use libtest_mimic::{Failed, Trial};
 
+use crate::trials::trial;
+
 pub(crate) fn trials() -> Vec<Trial> {
     vec![
-        Trial::test("piped: the console prints no prompts", console),
-        Trial::test(
+        trial("piped: the console prints no prompts", console),
+        trial(
             "piped: the console continues after an error and exits with status 2",
             continues_after_errors,
         ),
-        Trial::test("piped: the console reports incomplete input", incomplete_input),
-        Trial::test("piped: eval takes an expression, a template or a body", eval),
+        trial("piped: the console reports incomplete input", incomplete_input),
+        trial("piped: eval takes an expression, a template or a body", eval),
     ]
 }
 
 /// Runs the program, checks standard output and the exit status, and returns standard error.
 fn check(arguments: &[&str], input: &str, expected: &str, status: i32) -> Result<String, Failed> {
-    let mut child = Command::new(env!("CARGO_BIN_EXE_strata"))
+    let mut child = strata_testing::command(env!("CARGO_BIN_EXE_strata"))
         .args(arguments)
-        .env_remove("CLICOLOR_FORCE")
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())

@@ -1,7 +1,6 @@
 //! Results on a terminal of 80 and of 200 columns: their width, their colors, and the pager.
 
 use std::fs;
-use std::process::Command;
 
 use libtest_mimic::{Failed, Trial};
 use rexpect::reader::Options;
@@ -11,6 +10,7 @@ use tempfile::TempDir;
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::terminal::TIMEOUT_MS;
+use crate::trials::trial;
 
 const ROWS: usize = 24;
 
@@ -46,7 +46,7 @@ pub(crate) fn trials() -> Vec<Trial> {
     for columns in [80, 200] {
         for (name, test) in tests {
             let run = move || test(&Terminal::new(columns)?);
-            trials.push(Trial::test(format!("on {columns} columns: {name}"), run));
+            trials.push(trial(format!("on {columns} columns: {name}"), run));
         }
     }
     trials
@@ -93,9 +93,8 @@ impl Terminal {
             "stty rows {ROWS} columns {}; strata() {{ \"$0\" \"$@\"; }}; {line}",
             self.columns
         );
-        let mut shell = Command::new("sh");
+        let mut shell = strata_testing::command("sh");
         shell.args(["-c", &script, env!("CARGO_BIN_EXE_strata")]).current_dir(&self.site);
-        shell.env_clear().envs(std::env::vars_os().filter(|(name, _)| name == "PATH"));
         shell.env("TERM", "xterm").env("HOME", self.site.path());
         Ok(spawn_with_options(shell, Options::new().timeout_ms(Some(TIMEOUT_MS)))?)
     }
@@ -189,7 +188,7 @@ fn choice_of_pager(terminal: &Terminal) -> Result<(), Failed> {
 }
 
 fn less(terminal: &Terminal) -> Result<(), Failed> {
-    needs!("less", Ok(()));
+    needs!("less"; Ok(()));
     let many: Vec<_> = (0..3 * ROWS).map(|number| format!("db{number}: 1")).collect();
     let file = terminal.site.path().join("data/roles/of/our/production/fleet/db.yaml");
     fs::write(file, many.join("\n"))?;

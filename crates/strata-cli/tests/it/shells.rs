@@ -1,6 +1,5 @@
 //! Presses Tab in real shells, and runs the completed command.
 
-use std::env;
 use std::path::Path;
 use std::process::Command;
 
@@ -10,6 +9,7 @@ use rexpect::session::spawn_with_options;
 
 use crate::console::Site;
 use crate::document::File;
+use crate::trials::trial;
 
 /// Generous, to allow for a busy machine.
 const TIMEOUT_MS: u64 = 30_000;
@@ -44,20 +44,15 @@ const SHELLS: [(&[&str], &str); 3] = [
 ];
 
 pub(crate) fn trials() -> Vec<Trial> {
-    let trial = |(shell, setup): (&'static [&str], &'static str)| {
-        Trial::test(format!("completion in {}", shell[0]), move || {
-            if is_installed(shell[0]) { in_terminal(shell, setup) } else { Ok(()) }
+    let trial_of = |(shell, setup): (&'static [&str], &'static str)| {
+        trial(format!("completion in {}", shell[0]), move || {
+            if strata_testing::has(&[shell[0]]) { in_terminal(shell, setup) } else { Ok(()) }
         })
     };
-    let powershell = Trial::test("completion in PowerShell", || {
-        if is_installed("pwsh") { powershell() } else { Ok(()) }
+    let powershell = trial("completion in PowerShell", || {
+        if strata_testing::has(&["pwsh"]) { powershell() } else { Ok(()) }
     });
-    SHELLS.into_iter().map(trial).chain([powershell]).collect()
-}
-
-fn is_installed(shell: &str) -> bool {
-    let runs = Command::new(shell).arg("--version").output().is_ok();
-    strata_testing::require(runs, &format!("`{shell}` is not installed"))
+    SHELLS.into_iter().map(trial_of).chain([powershell]).collect()
 }
 
 fn in_terminal(shell: &[&str], setup: &str) -> Result<(), Failed> {
@@ -98,9 +93,9 @@ fn powershell() -> Result<(), Failed> {
 fn start(words: &[&str]) -> Result<(Site, Command), Failed> {
     let site = Site::new(&FILES.map(|(name, text)| File { name: name.into(), text: text.into() }))?;
     let programs = Path::new(env!("CARGO_BIN_EXE_strata")).with_file_name("");
-    let mut command = Command::new(words[0]);
+    let mut command = strata_testing::command(words[0]);
     command.args(&words[1..]).current_dir(site.directory());
-    command.env("PATH", format!("{}:{}", programs.display(), env::var("PATH")?));
-    command.env("HOME", site.directory()).env("TERM", "vt100").env("LANG", "C.UTF-8");
+    command.env("PATH", strata_testing::search_path(&[&programs]));
+    command.env("HOME", site.directory()).env("TERM", "vt100");
     Ok((site, command))
 }

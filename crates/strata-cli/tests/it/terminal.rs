@@ -2,12 +2,13 @@
 
 use std::fs;
 use std::path::PathBuf;
-use std::process::Command;
 
 use libtest_mimic::{Failed, Trial};
 use rexpect::reader::Options;
 use rexpect::session::{PtySession, spawn_with_options};
 use tempfile::TempDir;
+
+use crate::trials::trial;
 
 /// Generous, to allow for a busy machine.
 pub(crate) const TIMEOUT_MS: u64 = 30_000;
@@ -34,11 +35,11 @@ pub(crate) fn trials() -> Vec<Trial> {
         ("an error is underlined and the session continues", error),
         ("colon commands", commands),
     ];
-    let trial = |(name, test): (&str, Test)| {
-        Trial::test(format!("console on a terminal: {name}"), move || test(&Home::new()?))
+    let trial_of = |(name, test): (&str, Test)| {
+        trial(format!("console on a terminal: {name}"), move || test(&Home::new()?))
     };
-    let progress = Trial::test("slow work shows progress on a terminal", progress);
-    tests.into_iter().map(trial).chain([progress]).collect()
+    let progress = trial("slow work shows progress on a terminal", progress);
+    tests.into_iter().map(trial_of).chain([progress]).collect()
 }
 
 /// The facts come from a pipe, which stays empty until the progress shows.
@@ -46,8 +47,8 @@ fn progress() -> Result<(), Failed> {
     let site = tempfile::tempdir()?;
     fs::write(site.path().join("hiera.yaml"), "version: 5")?;
     let pipe = site.path().join("hosts.json");
-    assert!(Command::new("mkfifo").arg(&pipe).status()?.success());
-    let mut command = Command::new(env!("CARGO_BIN_EXE_strata"));
+    assert!(strata_testing::command("mkfifo").arg(&pipe).status()?.success());
+    let mut command = strata_testing::command(env!("CARGO_BIN_EXE_strata"));
     command.args(["lookup", "a", "--hosts", "--default", "done", "--facts", "hosts.json"]);
     command.current_dir(&site).env("TERM", "xterm").env("NO_COLOR", "1");
     let mut session = spawn_with_options(command, Options::new().timeout_ms(Some(TIMEOUT_MS)))?;
@@ -72,7 +73,7 @@ impl Home {
     }
 
     fn console(&self, arguments: &[&str]) -> Result<Console, Failed> {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_strata"));
+        let mut command = strata_testing::command(env!("CARGO_BIN_EXE_strata"));
         command.arg("console").args(arguments).current_dir(&self.0);
         command.env("XDG_STATE_HOME", self.0.path()).env("TERM", "xterm").env("NO_COLOR", "1");
         let options = Options::new().timeout_ms(Some(TIMEOUT_MS)).strip_ansi_escape_codes(true);

@@ -34,7 +34,7 @@ commit"#;
 
 /// Runs each script in the unchanged site, and expects its status and a part of its output.
 fn check(cases: &[(i32, &str, &str)]) {
-    let Some(site) = Scratch::with("git --version") else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.run(SITE);
     for (status, script, wanted) in cases {
         let text = site.expect(*status, &format!("git checkout -q .; {script}"));

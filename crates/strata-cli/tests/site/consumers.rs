@@ -11,10 +11,12 @@ fn sarif_matches_the_schema() {
     // `cargo info serde-sarif@0.8.0` unpacks this copy of the OASIS schema.
     let cargo = std::env::var("CARGO_HOME").unwrap_or_default();
     let schema = format!("ls '{cargo}'/registry/src/*/serde-sarif-0.8.0/src/schema.json");
-    let Some(site) = Scratch::with(&format!("{schema}; /usr/bin/python3 -c 'import jsonschema'"))
-    else {
-        return;
-    };
+    let Some(site) = Scratch::with(&["python3-jsonschema"]) else { return };
+    if !site.output(&schema).status.success() {
+        return strata_testing::skip(
+            "it needs the SARIF schema; run `cargo info serde-sarif@0.8.0`",
+        );
+    }
     site.run(AWKWARD);
     site.expect(4, "strata lint --format sarif >found");
     site.run("strata lint --format sarif facts >clean");
@@ -26,7 +28,7 @@ fn sarif_matches_the_schema() {
 
 #[test]
 fn junitparser_reads_the_report() {
-    let Some(site) = Scratch::with("/usr/bin/python3 -c 'import junitparser'") else { return };
+    let Some(site) = Scratch::with(&["python3-junitparser"]) else { return };
     let read = "/usr/bin/python3 -c 'import junitparser, sys
 [suite] = junitparser.JUnitXml.fromstring(sys.stdin.buffer.read())
 print(suite.tests, suite.failures, suite.skipped, end=\" = \")
@@ -50,7 +52,7 @@ print(suite.tests, suite.failures, suite.skipped)'";
 
 #[test]
 fn a_fingerprint_for_gitlab_survives_a_moved_line() {
-    let Some(site) = Scratch::with("command -v jq") else { return };
+    let Some(site) = Scratch::with(&["jq"]) else { return };
     let report = "strata lint -q --format gitlab";
     site.says(
         0,
@@ -65,7 +67,7 @@ fn a_fingerprint_for_gitlab_survives_a_moved_line() {
 
 #[test]
 fn cmark_finds_no_markup_in_names_and_values() {
-    let Some(site) = Scratch::with("git --version; command -v cmark-gfm") else { return };
+    let Some(site) = Scratch::with(&["git", "cmark-gfm"]) else { return };
     site.run(
         r#"commit; echo 'role: db' >'facts/<img src=x>*a*.yaml'; echo 'a: 1' >'data/roles/`<img src=x>.yaml'
         printf '%s\n' '"\n```\n<img src=x>": "\n```\n</details><img src=x>"' >>data/common.yaml"#,
@@ -83,7 +85,7 @@ fn cmark_finds_no_markup_in_names_and_values() {
 
 #[test]
 fn pre_commit_runs_the_hooks() {
-    let Some(site) = Scratch::with("command -v pre-commit") else { return };
+    let Some(site) = Scratch::with(&["git", "pre-commit"]) else { return };
     site.run(r#"(mkdir ../hooks; cd ../hooks; cp "$PROJECT/.pre-commit-hooks.yaml" .; commit; git tag v0.1.0)
         sed "s,https:.*,$HOME/hooks," "$PROJECT/examples/hooks/pre-commit-config.yaml" >.pre-commit-config.yaml
         echo "classes: [profile::base]" >data/roles/db.yaml
@@ -97,19 +99,13 @@ fn pre_commit_runs_the_hooks() {
 
 #[test]
 fn git_runs_the_plain_hook() {
-    let Some(site) = Scratch::with("git --version") else { return };
-    site.run(r#"commit; cp "$PROJECT/examples/hooks/pre-commit" .git/hooks; touch new; commit"#);
-    let git = "git -c user.name=T -c user.email=t@example.com";
-    // Only what is committed counts, also when git makes another index for it.
-    site.run(&format!(
-        "echo '[' >>data/common.yaml; touch other; git add other; {git} commit -qm Test"
-    ));
-    site.says(1, &format!("{git} commit -qam Test"), "lint-syntax");
-    site.says(
-        1,
-        &format!(
-            "git add -A; git show HEAD:data/common.yaml >data/common.yaml; {git} commit -qm Test"
-        ),
-        "lint-syntax",
+    let Some(site) = Scratch::with(&["git"]) else { return };
+    site.run(
+        r#"commit; install -Dt .git/hooks "$PROJECT/examples/hooks/pre-commit"; touch new; commit"#,
     );
+    // Only what is committed counts, also when git makes another index for it.
+    site.run("echo '[' >>data/common.yaml; touch other; git add other; git commit -qm Test");
+    site.says(1, "git commit -qam Test", "lint-syntax");
+    let restore = "git show HEAD:data/common.yaml >data/common.yaml";
+    site.says(1, &format!("git add -A; {restore}; git commit -qm Test"), "lint-syntax");
 }

@@ -2,8 +2,6 @@
 
 use crate::Scratch;
 
-const GIT: &str = "git --version";
-
 /// Defines `zone NAME`, which sets a key for both hosts.
 const ZONE: &str = r#"zone() { echo "zone: $1" >>data/common.yaml; }"#;
 
@@ -12,7 +10,7 @@ pub(crate) const COMPILES: &str = r#"sed -i 's/"443"/443/' data/roles/web.yaml"#
 
 #[test]
 fn revisions_mean_what_they_do_in_git() {
-    let Some(site) = Scratch::with(GIT) else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.run(&format!(
         "{ZONE}; zone base; commit; git checkout -qb topic; zone topic; commit
         git checkout -q main; zone main; commit; zone staged; git add -A; zone dirty"
@@ -36,7 +34,7 @@ fn revisions_mean_what_they_do_in_git() {
 
 #[test]
 fn facts_are_those_of_the_working_tree() {
-    let Some(site) = Scratch::with(GIT) else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.says(0, "commit; echo 'role: db' >facts/export.yaml; strata diff", "no host changes");
     site.says(
         1,
@@ -50,7 +48,7 @@ fn facts_are_those_of_the_working_tree() {
 
 #[test]
 fn it_works_below_the_site_in_a_subdirectory_of_the_repository() {
-    let Some(site) = Scratch::with(GIT) else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.run("strata init; (cd ..; commit); git mv data/roles/web.yaml data/roles/Web.yaml");
     site.says(4, "cd data; strata diff", "was ../data/roles/web.yaml:2");
     site.says(4, "strata diff", "no host reads 1 changed file: `data/roles/Web.yaml`");
@@ -58,7 +56,7 @@ fn it_works_below_the_site_in_a_subdirectory_of_the_repository() {
 
 #[test]
 fn the_options_and_types_of_the_old_revision_keep_its_secrets() {
-    let Some(site) = Scratch::with(GIT) else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.run(
         "echo 'class profile::db (Sensitive[String] $word) {}' >site/profile/manifests/db.pp
         printf '%s\n' 'profile::db::word: planted' 'pin: planted' >>data/common.yaml
@@ -73,7 +71,7 @@ fn the_options_and_types_of_the_old_revision_keep_its_secrets() {
 
 #[test]
 fn resources_show_no_secret_and_a_comment_no_password() {
-    let Some(site) = Scratch::with(GIT) else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.run(
         r#"cat >manifests/site.pp <<'END'
         $word = Sensitive(lookup('word'))
@@ -101,7 +99,7 @@ END
 
 #[test]
 fn each_host_reads_its_own_environment() {
-    let Some(site) = Scratch::with(GIT) else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.run(
         "for name in production testing; do mkdir -p environments/$name; cp -R hiera.yaml data environments/$name; done
         rm hiera.yaml; mkdir facts/testing; mv facts/db01* facts/testing; strata init; commit
@@ -117,7 +115,7 @@ fn each_host_reads_its_own_environment() {
 
 #[test]
 fn errors_say_why_there_is_no_diff() {
-    let Some(site) = Scratch::with(GIT) else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.says(2, "strata diff", "is not in a git repository");
     site.says(4, "git init -qb main; strata diff", "+ profile::base::timezone");
     site.run("commit; touch new; commit; git clone -q --depth 1 --no-single-branch file://$PWD ../shallow");
@@ -139,7 +137,7 @@ const FLEET: &str = r#"rm facts/*; for n in $(seq 3000); do echo "role: r$((n % 
 
 #[test]
 fn a_change_for_3000_hosts_in_11_ways_fits_a_screen() {
-    let Some(site) = Scratch::with(GIT) else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     let text = site.expect(4, &format!("{FLEET}; strata diff --data-only"));
     assert!(
         text.starts_with(
@@ -155,9 +153,10 @@ fn a_change_for_3000_hosts_in_11_ways_fits_a_screen() {
 }
 
 #[test]
-fn a_change_of_code_for_3000_hosts_fits_a_screen() {
-    let Some(site) = Scratch::with(GIT) else { return };
-    site.run(FLEET);
+fn a_change_of_code_for_many_hosts_fits_a_screen() {
+    let Some(site) = Scratch::with(&["git"]) else { return };
+    let hosts = strata_testing::sample_or("110", "3000");
+    site.run(&FLEET.replace("3000", hosts));
     site.run(
         r#"cat >>manifests/site.pp <<'END'
         Integer[1, 40].each |$n| { user { "${role}-${n}": comment => "${trusted['certname']}" } }
@@ -165,14 +164,14 @@ fn a_change_of_code_for_3000_hosts_fits_a_screen() {
 END"#,
     );
     let text = site.expect(4, "strata diff");
-    assert!(text.starts_with("3000 of 3000 hosts change\n"), "{text}");
+    assert!(text.starts_with(&format!("{hosts} of {hosts} hosts change\n")), "{text}");
     assert!(text.contains("+ File[/etc/seed]") && text.contains("+ User[r1-"), "{text}");
     assert!(text.lines().count() <= 60 && text.contains("`--verbose` shows them"), "{text}");
 }
 
 #[test]
 fn a_comment_keeps_to_its_limit_and_counts_the_rest() {
-    let Some(site) = Scratch::with(GIT) else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.run(&format!("rm -r manifests; {}", FLEET.replace("3000", "11")));
     for limit in [0, 20, 100, 400, 1000, 1500] {
         let text = site.expect(4, &format!("strata diff --format markdown --limit {limit}"));
@@ -262,7 +261,7 @@ fn whatever_is_not_compared_is_named_in_every_format() {
             "data/racks/north.yaml",
         ),
     ] {
-        let Some(site) = Scratch::with(GIT) else { return };
+        let Some(site) = Scratch::with(&["git"]) else { return };
         site.run(&format!("{before}; commit; {change}"));
         let json = format!(r#""not_compared":[{{"reason":"{reason}","items":["{item}"]}}]"#);
         site.says(1, "strata diff --data-only --quiet --format json", &json);
@@ -287,7 +286,7 @@ fn whatever_is_not_compared_is_named_in_every_format() {
 
 #[test]
 fn a_host_that_fails_on_both_sides_is_named() {
-    let Some(site) = Scratch::with(GIT) else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.run("commit; echo '# Changed' >>site/profile/manifests/base.pp");
     site.says(0, "strata diff", "no host changes");
     site.run("echo 'class profile::base::a {}' >>site/profile/manifests/base.pp");
@@ -300,7 +299,7 @@ fn a_host_that_fails_on_both_sides_is_named() {
 
 #[test]
 fn committed_facts_and_removed_environments_are_named() {
-    let Some(site) = Scratch::with(GIT) else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.run("commit; echo 'role: web' >facts/db01.example.com.yaml; commit");
     site.says(
         1,
@@ -321,7 +320,7 @@ fn committed_facts_and_removed_environments_are_named() {
 
 #[test]
 fn a_changed_classification_is_named() {
-    let Some(site) = Scratch::with(GIT) else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.run("mkdir enc; echo 'parameters: {role: db}' >enc/db01.example.com.yaml; commit");
     site.run("echo 'parameters: {role: web}' >enc/db01.example.com.yaml");
     site.says(1, "strata diff --classified enc", "`enc/db01.example.com.yaml`");
@@ -330,7 +329,7 @@ fn a_changed_classification_is_named() {
 
 #[test]
 fn changes_that_no_host_can_notice_leave_the_all_clear() {
-    let Some(site) = Scratch::with(GIT) else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.run(
         r#"echo "mod 'a-ntp'" >Puppetfile; commit; echo '# Time' >>Puppetfile
         mkdir -p site/profile/spec/fixtures/manifests scripts/lib
@@ -341,7 +340,7 @@ fn changes_that_no_host_can_notice_leave_the_all_clear() {
 
 #[test]
 fn a_partial_clone_says_why_it_cannot_fetch() {
-    let Some(site) = Scratch::with(GIT) else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.run(
         "commit; echo 'a: 1' >>data/common.yaml; commit; git config uploadpack.allowFilter true
         git clone -q --filter=blob:none file://$PWD ../partial; rm -rf .git",
@@ -355,7 +354,7 @@ fn a_partial_clone_says_why_it_cannot_fetch() {
 
 #[test]
 fn a_comment_hides_the_input_of_a_password_but_not_its_neighbours() {
-    let Some(site) = Scratch::with(GIT) else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.run(
         r#"cat >manifests/site.pp <<'END'
         lookup('people').each |$n, $p| { user { $n: shell => $p['shell'], comment => Sensitive($p['word']) } }

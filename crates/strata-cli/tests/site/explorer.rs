@@ -2,20 +2,23 @@
 
 use crate::Scratch;
 
-fn node_test(name: &str, needs: &str) {
-    let probe = format!(r#"{needs} --version; ls "$PROJECT/tools/explorer/node_modules""#);
-    let Some(scratch) = Scratch::with(&probe) else { return };
+fn node_test(name: &str) {
+    let Some(scratch) = Scratch::with(&["git", "node", "playwright-core"]) else { return };
+    let is_long = u8::from(strata_testing::is_long());
     let program = crate::program();
     let test = format!(r#""$PROJECT/tools/explorer/{name}.test.mjs""#);
-    scratch.run(&format!("STRATA_PROGRAM='{program}' node --test --test-reporter spec {test}"));
+    scratch.run(&format!(
+        "STRATA_LONG={is_long} STRATA_PROGRAM='{program}' node --test --test-reporter spec {test}"
+    ));
 }
 
 #[test]
 fn over_sockets() {
-    node_test("server", "node");
+    node_test("server");
 }
 
 #[test]
 fn in_chromium() {
-    node_test("browser", "node --version; chromium");
+    strata_testing::needs!("chromium");
+    node_test("browser");
 }

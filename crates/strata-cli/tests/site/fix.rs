@@ -89,7 +89,7 @@ fn a_key_stays_if_a_reader_or_a_host_may_be_missing() {
 
 #[test]
 fn a_key_stays_if_an_encrypted_value_looks_it_up() {
-    let Some(site) = Scratch::with("command -v eyaml") else { return };
+    let Some(site) = Scratch::with(&["eyaml"]) else { return };
     site.run(
         r#"cp -R "$PROJECT/examples/site/keys" .
         echo '  - {name: Secrets, lookup_key: eyaml_lookup_key, path: secrets.eyaml,
@@ -105,7 +105,7 @@ fn a_key_stays_if_an_encrypted_value_looks_it_up() {
 
 #[test]
 fn a_sparse_checkout_gets_no_removals_and_no_all_clear() {
-    let Some(site) = Scratch::with("git --version") else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.run("echo 'dead: 1' >>data/common.yaml; strata init; commit");
     site.run("git sparse-checkout set --no-cone '/*' '!/data/roles/'");
     site.says(0, "strata lint --fix --select unused-key", "partly checked");
@@ -123,7 +123,7 @@ fn two_blocks_of_options_both_stay() {
 
 #[test]
 fn each_command_keeps_extended_attributes() {
-    let Some(site) = Scratch::with("python3 --version") else { return };
+    let Some(site) = Scratch::with(&["python3"]) else { return };
     let python = |code: &str| format!("python3 -c 'import os; {code}'");
     for (file, command) in [
         ("a.tf", "strata fmt a.tf"),

@@ -9,7 +9,7 @@ const START: &str = r#"trap 'for home in ~/keys ~/.gnupg; do gpgconf --homedir $
 
 #[test]
 fn a_lookup_decrypts_in_the_home_that_eyaml_would_use() {
-    let Some(site) = Scratch::with("gpg --version") else { return };
+    let Some(site) = Scratch::with(&["gpg"]) else { return };
     let says =
         |status, script: &str, wanted| site.says(status, &format!("{START}{script}"), wanted);
     says(

@@ -8,7 +8,7 @@ const TOOLS: &str = r#"put() { mkdir -p "$(dirname "site/a/$1")"; printf '%s\n' 
 
 #[track_caller]
 fn check(main: &str, before: &str, change: &str, status: i32, wanted: &str) {
-    let Some(site) = Scratch::with("git --version") else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.run(&format!("cat >manifests/site.pp <<'END'\n{main}\nEND"));
     site.run(&format!("{TOOLS}; ruby 1; {before}; commit; {change}"));
     site.says(status, "strata diff", wanted);
@@ -214,7 +214,7 @@ fn a_file_without_a_diff_in_puppet_has_none_here() {
 
 #[test]
 fn two_environments_differ_in_their_puppetfiles_and_facts() {
-    let Some(site) = Scratch::with("git --version") else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.run(
         r#"sed -i 's/"443"/443/' data/roles/web.yaml
         for name in a b; do

@@ -15,14 +15,14 @@ pub(crate) const SERVE: &str = r#"strata serve --listen 127.0.0.1:0 >~/address 2
     get() { curl --silent --show-error --fail-with-body --globoff "$(cat ~/address)$1"; echo; }
 "#;
 
-fn webstack(probe: &str) -> Option<Scratch> {
-    let site = Scratch::with(probe)?;
+fn webstack(programs: &[&str]) -> Option<Scratch> {
+    let site = Scratch::with(programs)?;
     site.run(r#"rm -rf ./* ./.[a-z]*; cp -R "$PROJECT/examples/webstack/." ."#);
     Some(site)
 }
 
 fn with_secrets() -> Option<Scratch> {
-    let site = webstack("sops --help; age-keygen --version; git --version; curl --version")?;
+    let site = webstack(&["sops", "age-keygen", "git", "curl"])?;
     site.run(&format!(
         "{ENCRYPT} age-keygen -o ~/key; encrypt 'metrics_key: orchid'
         echo '  - {{path: secrets.yaml, decrypt: sops}}' >>layers/hierarchy.yaml; commit"

@@ -1,4 +1,4 @@
-//! Tests of `lint`, `diff`, `test` and `serve` that need git, links or other programs. The rest are in `cases`.
+//! Tests of `lint`, `diff`, `test`, `fmt` and `serve` that need git, links or other programs. The rest are in `cases`.
 
 #![cfg(target_os = "linux")]
 
@@ -9,6 +9,7 @@ mod editor;
 mod explorer;
 mod fetch;
 mod fix;
+mod fmt;
 mod fresh_clone;
 mod gate;
 mod gpg;
@@ -28,7 +29,7 @@ mod undeclared_secrets;
 
 use std::env;
 use std::path::Path;
-use std::process::{Command, Output};
+use std::process::Output;
 
 use tempfile::TempDir;
 
@@ -50,23 +51,20 @@ impl Scratch {
         scratch
     }
 
-    /// Returns `None` if the script `probe` finds a program missing, which is an error in CI.
-    fn with(probe: &str) -> Option<Self> {
-        let scratch = Self::new();
-        let is_ready = scratch.output(probe).status.success();
-        strata_testing::require(is_ready, &format!("`{probe}` fails")).then_some(scratch)
+    /// Returns `None` if the test is skipped, because this machine lacks one of the programs.
+    #[track_caller]
+    fn with(programs: &[&str]) -> Option<Self> {
+        strata_testing::has(programs).then(Self::new)
     }
 
     fn output(&self, script: &str) -> Output {
         let programs = Path::new(&program()).with_file_name("");
-        let commit = "git init -qb main; git add -A; git -c user.name=T -c user.email=t@example.com commit -qm Test";
-        Command::new("sh")
-            .args(["-ec", &format!("exec 2>&1; commit() {{ {commit}; }}\n{script}")])
+        strata_testing::command("/bin/sh")
+            .args(["-ec", &format!("exec 2>&1\n{script}")])
             .current_dir(self.0.path().join("control"))
-            .env_clear()
-            .env("PATH", format!("{}:{}", programs.display(), env::var("PATH").expect("a PATH")))
+            .env("PATH", strata_testing::search_path(&[&programs]))
             .env("HOME", self.0.path())
-            .envs([("PROJECT", PROJECT), ("LANG", "C.UTF-8")])
+            .env("PROJECT", PROJECT)
             .output()
             .expect("a shell")
     }

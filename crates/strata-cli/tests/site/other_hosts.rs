@@ -5,7 +5,7 @@ use crate::Scratch;
 const ADD_WEB3: &str = r"printf 'role: web\naddress: 192.0.2.13\n' >facts/web3.yaml";
 
 fn cluster() -> Option<Scratch> {
-    let site = Scratch::with("git --version")?;
+    let site = Scratch::with(&["git"])?;
     site.run(r#"rm -rf ./* ./.[a-z]*; cp -R "$PROJECT/examples/cluster/." .; commit"#);
     Some(site)
 }
@@ -113,7 +113,7 @@ fn a_broken_file_is_never_a_shorter_list() {
 
 #[test]
 fn a_list_beside_an_encrypted_value_may_change() {
-    let Some(site) = Scratch::with("sops --help; age-keygen --version") else { return };
+    let Some(site) = Scratch::with(&["sops", "age-keygen"]) else { return };
     site.run(
         r#"rm -rf ./* ./.[a-z]*; cp -R "$PROJECT/examples/cluster/." .; age-keygen -o ~/key
         sops encrypt --age "$(age-keygen -y ~/key)" --in-place layers/common.yaml

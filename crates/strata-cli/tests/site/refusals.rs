@@ -121,14 +121,13 @@ const OF_MANIFEST: &[Row] = &[
 
 #[test]
 fn lint_fails_the_hosts_that_publish_or_plan_refuses() {
-    let Some(site) = Scratch::with("command -v ssh-keygen") else { return };
+    let Some(site) = Scratch::with(&["ssh-keygen"]) else { return };
     hold(&site, PROJECT, BOTH, OF_PROJECT);
 }
 
 #[test]
 fn an_encrypted_value_neither_causes_nor_hides_a_finding() {
-    let probe = "command -v ssh-keygen; command -v sops; command -v age-keygen";
-    let Some(site) = Scratch::with(probe) else { return };
+    let Some(site) = Scratch::with(&["ssh-keygen", "sops", "age-keygen"]) else { return };
     hold(&site, &format!("{PROJECT}{ENCRYPTED}"), BOTH, OF_ENCRYPTED);
 }
 
@@ -139,7 +138,7 @@ fn lint_fails_the_hosts_that_render_or_plan_refuses() {
 
 #[test]
 fn lint_asks_no_server_and_says_so() {
-    let Some(site) = Scratch::with("command -v ssh-keygen") else { return };
+    let Some(site) = Scratch::with(&["ssh-keygen"]) else { return };
     let key = r#"f /a "content: \"\${ kvGet('a', 'b') }\"""#;
     site.says(0, &format!("{MANIFEST}{key}; strata lint --catalogs"), "a key-value store");
     let asset = r#"asset='asset("https://a.invalid/a", sha256("a"))'
@@ -154,7 +153,7 @@ fn lint_asks_no_server_and_says_so() {
 
 #[test]
 fn resources_that_overlap_are_a_warning() {
-    let Some(site) = Scratch::with("command -v ssh-keygen") else { return };
+    let Some(site) = Scratch::with(&["ssh-keygen"]) else { return };
     let files = r#"for n in 1 2; do r file a$n 'path = "/a"' "content = $n"; done"#;
     let script = format!("{PROJECT}{files}; publish; strata lint --catalogs");
     site.says(4, &script, "warning[lint-duplicate-key]: two resources manage this path");
@@ -162,7 +161,7 @@ fn resources_that_overlap_are_a_warning() {
 
 #[test]
 fn compiling_finds_facts_only_beside_a_site_file() {
-    let Some(site) = Scratch::with("command -v ssh-keygen") else { return };
+    let Some(site) = Scratch::with(&["ssh-keygen"]) else { return };
     site.says(0, &format!("{PROJECT} cd layers; strata validate .."), "validated 1 of 1 hosts");
     for command in ["validate .", "compile . --out-dir out"] {
         site.says(2, &format!("{PROJECT} rm strata.toml; strata {command}"), "no facts given");

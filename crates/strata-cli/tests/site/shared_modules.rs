@@ -31,7 +31,7 @@ struct Project(Scratch);
 
 impl Project {
     fn new(source: &str) -> Option<Self> {
-        let project = Self(Scratch::with("git --version")?);
+        let project = Self(Scratch::with(&["git"])?);
         project.0.run(SETUP);
         project.says(0, &format!("use {source}; save"), "");
         Some(project)

@@ -2,12 +2,11 @@
 
 use crate::Scratch;
 
-const GIT: &str = "git --version";
 const LINT: &str = "strata lint --strict --since HEAD";
 
 #[test]
 fn moved_lines_and_renamed_files_are_not_new() {
-    let Some(site) = Scratch::with(GIT) else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.run("commit; sed -i '1i # Moved' data/roles/web.yaml");
     site.run(LINT);
     site.run("mv data/roles data/role; sed -i s/roles/role/ hiera.yaml");
@@ -18,14 +17,14 @@ fn moved_lines_and_renamed_files_are_not_new() {
 
 #[test]
 fn a_change_to_code_causes_findings_in_data() {
-    let Some(site) = Scratch::with(GIT) else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.run("commit; sed -i s/String/Integer/ site/profile/manifests/base.pp");
     site.says(4, LINT, "--> data/common.yaml:2");
 }
 
 #[test]
 fn links_lead_to_old_files_in_a_subdirectory_of_the_repository() {
-    let Some(site) = Scratch::with(GIT) else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.run(
         "mv data '../the data'; ln -s '../the data' data; ln -s loop data/loop; cd ..; commit; rm control/data/loop",
     );
@@ -45,14 +44,14 @@ fn installed_modules_come_from_the_disk() {
         "(cd site/profile; commit); commit",
         "mv site ..; ln -s ../site .; commit",
     ] {
-        let Some(site) = Scratch::with(GIT) else { return };
+        let Some(site) = Scratch::with(&["git"]) else { return };
         site.run(&format!("{setup}; {LINT}"));
     }
 }
 
 #[test]
 fn errors_say_why_a_revision_cannot_be_read() {
-    let Some(site) = Scratch::with(GIT) else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.says(2, LINT, "is not in a git repository");
     site.run("commit; touch new; commit; git clone -q --depth 1 file://$PWD ../shallow");
     for name in ["nope", "--all", "^HEAD", "HEAD~..HEAD", "HEAD:data", ""] {
@@ -66,13 +65,13 @@ fn errors_say_why_a_revision_cannot_be_read() {
 
 #[test]
 fn everything_is_new_before_the_first_commit() {
-    let Some(site) = Scratch::with(GIT) else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.says(4, &format!("git init -q; git add -A; {LINT}"), "1 error, 1 warning, 1 note since");
 }
 
 #[test]
 fn findings_in_ignored_data_are_new() {
-    let Some(site) = Scratch::with(GIT) else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.says(
         4,
         &format!("echo data >.gitignore; commit; {LINT}"),
@@ -82,7 +81,7 @@ fn findings_in_ignored_data_are_new() {
 
 #[test]
 fn a_submodule_has_its_old_commit() {
-    let Some(site) = Scratch::with(GIT) else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     site.run(&format!("(cd data; commit); commit; {LINT}"));
     site.run("(cd data; echo 'dead: 1' >>common.yaml; commit); commit");
     site.says(4, &format!("{LINT}^"), ": 1 note since");

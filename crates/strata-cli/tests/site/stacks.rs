@@ -8,7 +8,7 @@ const PUT: &str = r#"put() { mkdir -p "$(dirname "$1")"; f=$1; shift; printf '%s
 
 /// Commits `examples/stacks` after the script `setup`.
 fn stacks(setup: &str) -> Option<Scratch> {
-    let site = Scratch::with("git --version; curl --version")?;
+    let site = Scratch::with(&["git", "curl"])?;
     site.run(&format!(
         "{PUT}\nrm -rf ./* ./.[a-z]*; cp -R \"$PROJECT/examples/stacks/.\" .\n{setup}\ncommit"
     ));

@@ -4,7 +4,7 @@ use crate::Scratch;
 
 #[test]
 fn a_command_without_a_server_starts_no_runtime() {
-    let Some(site) = Scratch::with("command -v strace") else { return };
+    let Some(site) = Scratch::with(&["strace"]) else { return };
     let calls = |names: &str, command: &str| {
         site.run(&format!(
             r#"strace -fqq -o calls -e trace=/{names} strata -C "$PROJECT"/examples/{command} >/dev/null 2>&1 || test $? = 1

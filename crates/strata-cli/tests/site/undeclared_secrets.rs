@@ -4,7 +4,6 @@ use crate::Scratch;
 
 const TOOLS: &str = r#"
 put() { mkdir -p "$(dirname "$1")"; printf '%s\n' "$2" >"$1"; }
-commit() { git init -q . && git add -A && git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m one; }
 # check SHOWN ARGUMENT...: the output has SHOWN and no secret.
 check() {
     shown=$1
@@ -28,7 +27,7 @@ mkdir ../site && cd ../site
 /// A script prints each output that is wrong, with the `form` that it has tried.
 #[track_caller]
 fn passes(script: &str) {
-    let Some(site) = Scratch::with("git --version") else { return };
+    let Some(site) = Scratch::with(&["git"]) else { return };
     let wrong = site.run(&format!("{TOOLS}{script}"));
     assert!(wrong.is_empty(), "{wrong}");
 }

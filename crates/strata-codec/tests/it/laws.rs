@@ -80,7 +80,7 @@ fn check(text: &str, limits: &Limits) -> Result<(), TestCaseError> {
 const SMALL: Limits = Limits { depth: 6, nodes: 60, bytes: 400 };
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 800, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: strata_testing::cases(800), ..ProptestConfig::default() })]
 
     #[test]
     fn any_text(text in "\\PC{0,60}") {
@@ -109,7 +109,7 @@ proptest! {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 4_000, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: strata_testing::cases(4_000), ..ProptestConfig::default() })]
 
     #[test]
     fn no_word_is_lost(pieces in proptest::collection::vec(any::<u8>(), 0..12)) {
@@ -220,7 +220,8 @@ fn hostile() -> Vec<String> {
 
 #[test]
 fn a_megabyte_of_anything_takes_linear_time() {
-    for text in UNITS.iter().map(|unit| repeated(unit)).chain(hostile()) {
+    let texts = UNITS.iter().map(|unit| repeated(unit)).chain(hostile());
+    for text in texts.step_by(strata_testing::sample_or(15, 1)) {
         let sources = SourceMap::default();
         let file = sources.add("large", text.as_str().into());
         for (name, read) in READERS {

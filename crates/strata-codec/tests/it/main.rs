@@ -1,9 +1,5 @@
 //! Integration tests for the codec.
-#![expect(
-    clippy::disallowed_methods,
-    clippy::disallowed_types,
-    reason = "tests start Ruby, measure time and read the environment"
-)]
+#![expect(clippy::disallowed_methods, reason = "tests measure time and read the environment")]
 
 mod comments;
 mod errors;

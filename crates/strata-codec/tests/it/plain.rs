@@ -163,7 +163,7 @@ fn write_value(out: &mut String, value: &Tree, indent: usize, comment: Option<&s
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 1500, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: strata_testing::cases(1500), ..ProptestConfig::default() })]
 
     #[test]
     fn generated_documents(tree in tree(), dashes in any::<bool>()) {
@@ -197,7 +197,8 @@ fn ordinary_data_is_in_the_subset() {
 
 /// The properties above pass trivially outside the subset, so enough inputs must be inside it.
 #[test]
-fn enough_of_the_generated_documents_are_in_the_subset() {
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_enough_of_the_generated_documents_are_in_the_subset() {
     use proptest::strategy::ValueTree as _;
     let mut runner = proptest::test_runner::TestRunner::deterministic();
     let (mut read, mut plain) = (0, 0);

@@ -20,7 +20,7 @@ fn long_keys_are_read_back() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 1_000, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: strata_testing::cases(1_000), ..ProptestConfig::default() })]
 
     #[test]
     fn strings_are_read_back(key in ODD, text in ODD) {

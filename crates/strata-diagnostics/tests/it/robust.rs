@@ -54,7 +54,7 @@ fn diagnostic() -> impl Strategy<Value = Diagnostic> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(2_000))]
+    #![proptest_config(ProptestConfig::with_cases(strata_testing::cases(2_000)))]
 
     #[test]
     fn rendering_never_panics(files in prop::collection::vec(text(), 0..3), all in prop::collection::vec(diagnostic(), 1..3)) {

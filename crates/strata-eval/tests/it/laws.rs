@@ -72,7 +72,7 @@ const PIECES: &[&str] = &[
 ];
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 512, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: strata_testing::cases(512), ..ProptestConfig::default() })]
 
     #[test]
     fn random_fragments_evaluate_or_fail(pieces in prop::collection::vec(0..PIECES.len(), 0..24)) {

@@ -7,7 +7,8 @@ use strata_value::{Key, Map, Value};
 use crate::support::{code, evaluate, program, variables};
 
 #[test]
-fn a_for_over_a_million_elements_has_a_million_elements() {
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_a_for_over_a_million_elements_has_a_million_elements() {
     let list =
         || variables([("list", Value::list((0..1_000_000).map(Value::int).collect::<Vec<_>>()))]);
     let doubled =
@@ -90,7 +91,8 @@ fn exponential_values_are_bounded() {
 }
 
 #[test]
-fn memory_is_bounded() {
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_memory_is_bounded() {
     let list = Value::list((0..1000).map(Value::int).collect::<Vec<_>>());
     let long = Value::string("x".repeat(1_000_000));
     let vars = || variables([("l", list.clone()), ("s", long.clone())]);

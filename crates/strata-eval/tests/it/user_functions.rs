@@ -108,7 +108,8 @@ fn recursion_is_bounded() {
 }
 
 #[test]
-fn the_number_of_calls_is_bounded() {
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_the_number_of_calls_is_bounded() {
     let text = "function \"tree\" {\n  params = [n]\n  result = \"${n}${join(\"\", [for m in n == 0 ? [] : [n - 1, n - 1]: tree(m)])}\"\n}\n";
     assert_eq!(call(text, "tree(2)"), Ok(value("\"2100100\"")));
     let error = call(text, "tree(40)").unwrap_err();

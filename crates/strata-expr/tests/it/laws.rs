@@ -150,7 +150,7 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(ProptestConfig::with_cases(2000))]
+        #![proptest_config(ProptestConfig::with_cases(strata_testing::cases(2000)))]
 
         #[test]
         fn any_token_sequence_terminates(text in pieces()) {

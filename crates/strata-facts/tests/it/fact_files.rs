@@ -104,7 +104,7 @@ fn an_invalid_file_is_skipped_and_not_quoted() {
 fn a_pipe_is_refused_and_not_waited_for() {
     let root = directory(&[("sys/facts.d/b.yaml", "b: 1\n")]);
     let pipe = root.path().join("sys/facts.d/a.json");
-    let made = std::process::Command::new("mkfifo").arg(&pipe).status().expect("mkfifo");
+    let made = strata_testing::command("mkfifo").arg(&pipe).status().expect("mkfifo");
     assert!(made.success());
     let gathered = read(root.path());
     assert!(at(&gathered.facts, "b").is_some());

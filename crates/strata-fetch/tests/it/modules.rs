@@ -1,7 +1,6 @@
 //! Modules from a Forge and from git.
 
 use std::fs;
-use std::process::Command;
 
 use serde_json::json;
 use strata_fetch::modules::{self, Fetched, Servers};
@@ -34,12 +33,11 @@ impl Site {
     }
 
     fn sh(&self, script: &str) -> String {
-        let mut command = Command::new("sh");
-        command.args(["-ec", script]).current_dir(&self.home).env_clear();
-        let output =
-            command.env("PATH", std::env::var("PATH").expect("a PATH")).output().expect("a shell");
-        assert!(output.status.success(), "{script}: {output:?}");
-        String::from_utf8_lossy(&output.stdout).trim().to_owned()
+        let output = strata_testing::output_of(
+            strata_testing::command("sh").args(["-ec", script]).current_dir(&self.home),
+            "",
+        );
+        output.trim().to_owned()
     }
 
     /// Makes an archive of these paths the current release.
@@ -60,9 +58,7 @@ impl Site {
     /// Commits and tags a version, and returns the commit.
     fn commit(&self, version: &str) -> String {
         self.sh(&format!(
-            "cd clock; echo {version} >version; git init -qb main; git add .
-            git -c user.name=T -c user.email=t@example.com commit -qm Test
-            git tag v{version}; git rev-parse HEAD"
+            "cd clock; echo {version} >version; commit; git tag v{version}; git rev-parse HEAD"
         ))
     }
 
@@ -174,6 +170,9 @@ fn a_refusal_of_the_forge_says_what_to_do() {
 #[test]
 fn tags_and_commits_are_pinned_and_branches_move() {
     needs!("git");
+    if strata_testing::has_passed_as_child() {
+        return;
+    }
     let site = Site::new();
     let first = site.commit("1");
     let abbreviated = format!(", commit: '{}'", &first[..8]);
@@ -193,6 +192,9 @@ fn tags_and_commits_are_pinned_and_branches_move() {
 #[test]
 fn a_git_module_keeps_only_links_to_its_own_files() {
     needs!("git");
+    if strata_testing::has_passed_as_child() {
+        return;
+    }
     let site = Site::new();
     site.sh("ln -s version clock/inward; ln -s \"$PWD/private\" clock/outward");
     site.commit("1");

@@ -1,7 +1,6 @@
 //! Globs must return the same files as Ruby, in the same order.
 
 use std::path::Path;
-use std::process::Command;
 
 use proptest::prelude::*;
 use proptest::strategy::ValueTree as _;
@@ -159,26 +158,10 @@ fn sample() -> TempDir {
 
 /// Returns Ruby's matches for each pattern, or `None` if Ruby is not installed.
 fn ruby(dir: &Path, patterns: &[String]) -> Option<Vec<Vec<String>>> {
-    use std::io::Write as _;
-    let started = Command::new("ruby")
-        .args(["-E", "UTF-8:UTF-8", "-e", SCRIPT])
-        .env("LC_ALL", "C.UTF-8")
-        .current_dir(dir)
-        .stdin(std::process::Stdio::piped())
-        .stdout(std::process::Stdio::piped())
-        .spawn();
-    let mut ruby = match started {
-        Ok(ruby) => ruby,
-        Err(error) => {
-            strata_testing::skip(&format!("`ruby` does not start: {error}"));
-            return None;
-        }
-    };
-    let input = patterns.join("\0");
-    ruby.stdin.take().unwrap().write_all(input.as_bytes()).unwrap();
-    let output = ruby.wait_with_output().unwrap();
-    assert!(output.status.success());
-    let text = String::from_utf8(output.stdout).unwrap();
+    strata_testing::needs!("ruby"; None);
+    let mut ruby = strata_testing::command("ruby");
+    ruby.args(["-E", "UTF-8:UTF-8", "-e", SCRIPT]).current_dir(dir);
+    let text = strata_testing::output_of(&mut ruby, patterns.join("\0"));
     let lists = text.split_terminator('\u{1}');
     Some(
         lists

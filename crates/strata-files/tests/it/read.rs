@@ -53,7 +53,7 @@ fn a_directory_is_an_error() {
 fn rejects_pipes_without_blocking() {
     let dir = tree(&[]);
     let pipe = dir.path().join("pipe");
-    let made = std::process::Command::new("mkfifo").arg(&pipe).status().unwrap();
+    let made = strata_testing::command("mkfifo").arg(&pipe).status().unwrap();
     assert!(made.success());
     let error = Disk::unconfined().read(&text(&pipe)).unwrap_err();
     assert!(matches!(error, SourceError::NotRegular { .. }), "{error:?}");

@@ -1,9 +1,6 @@
 //! Collects our results and checks them all in one run of `oracle.go`.
 
-#![expect(clippy::disallowed_methods, clippy::disallowed_types, reason = "runs the Go toolchain")]
-
-use std::io::{ErrorKind, Write as _};
-use std::process::{Command, Stdio};
+use strata_testing::{needs, output_of};
 
 #[derive(Default)]
 pub(crate) struct Oracle {
@@ -38,9 +35,8 @@ impl Oracle {
     }
 
     pub(crate) fn verify(self) {
-        let Some(answers) = run_go(&self.queries) else {
-            return strata_testing::skip("`go` is not installed");
-        };
+        needs!("go");
+        let answers = run_go(&self.queries);
         let total = self.ours.lines().count();
         assert_eq!(answers.lines().count(), total);
         assert!(answers.matches("skip").count() < total / 10, "Go skipped too many queries");
@@ -60,24 +56,15 @@ impl Oracle {
     }
 }
 
-/// Returns `None` if Go is not installed.
-fn run_go(queries: &str) -> Option<String> {
-    let spawned = Command::new("go")
-        .args(["run", concat!(env!("CARGO_MANIFEST_DIR"), "/tests/go/oracle.go")])
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .spawn();
-    let mut child = match spawned {
-        Err(error) if error.kind() == ErrorKind::NotFound => return None,
-        spawned => spawned.unwrap(),
-    };
-    let mut stdin = child.stdin.take().unwrap();
-    let output = std::thread::scope(|scope| {
-        scope.spawn(move || stdin.write_all(queries.as_bytes()));
-        child.wait_with_output().unwrap()
-    });
-    assert!(output.status.success(), "oracle.go failed");
-    Some(String::from_utf8(output.stdout).unwrap())
+#[expect(clippy::disallowed_methods, reason = "finds the user's cache")]
+fn run_go(queries: &str) -> String {
+    let mut go = strata_testing::command("go");
+    go.args(["run", concat!(env!("CARGO_MANIFEST_DIR"), "/tests/go/oracle.go")]);
+    // In an empty home, Go would compile its standard library each time.
+    if let Some(home) = std::env::var_os("HOME") {
+        go.env("HOME", home).env("GOENV", "off");
+    }
+    output_of(&mut go, queries)
 }
 
 fn write_hex(bytes: &[u8], out: &mut String) {

@@ -62,7 +62,7 @@ fn reaches_cycle(graph: &Graph, key: usize, path: &mut Vec<usize>) -> bool {
 const CONFIG: &[u8] = b"version: 5\nhierarchy: [{name: n, path: c.yaml}]\n";
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 300, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: strata_testing::cases(300), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn a_lookup_fails_only_on_a_cycle(graph in graph()) {
@@ -120,7 +120,8 @@ fn a_long_chain_fails_without_stack_overflow() {
 
 /// Each key looks up the next one ten times, so the number of paths grows exponentially.
 #[test]
-fn a_fan_of_lookups_is_bounded() {
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_a_fan_of_lookups_is_bounded() {
     let mut data = String::new();
     for key in 0..9 {
         let alias = format!("\"%{{alias('k{}')}}\"", key + 1);

@@ -79,7 +79,7 @@ fn config() -> impl Strategy<Value = String> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 500, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: strata_testing::cases(500), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn any_template_terminates(text in template()) {

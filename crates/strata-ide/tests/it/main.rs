@@ -189,7 +189,6 @@ fn answers(analysis: &mut Analysis, path: &Path, text: &str, seed: Index) -> Vec
 }
 
 fn check(example: &Example, steps: &[Step]) -> Result<(), TestCaseError> {
-    needs!("git", Ok(()));
     let directory = tempfile::tempdir().unwrap();
     let root = real(directory.path());
     let mut files = Vec::new();
@@ -198,14 +197,7 @@ fn check(example: &Example, steps: &[Step]) -> Result<(), TestCaseError> {
         &root,
         &mut files,
     );
-    assert!(
-        std::process::Command::new("git")
-            .args(["init", "-q"])
-            .arg(&root)
-            .status()
-            .unwrap()
-            .success()
-    );
+    strata_testing::output_of(strata_testing::command("git").arg("init").arg(&root), "");
     files
         .extend(example.new_files.iter().map(|(name, text)| (root.join(name), (*text).to_owned())));
     files.retain(|(path, _)| {
@@ -261,31 +253,31 @@ fn check(example: &Example, steps: &[Step]) -> Result<(), TestCaseError> {
     Ok(())
 }
 
-fn config(cases: u32) -> ProptestConfig {
-    let cases = std::env::var("PROPTEST_CASES").map_or(cases, |it| it.parse().unwrap());
-    ProptestConfig {
-        cases,
+fn law(example: &Example) {
+    needs!("git");
+    if strata_testing::has_passed_as_child() {
+        return;
+    }
+    let config = ProptestConfig {
+        cases: strata_testing::cases(12),
         failure_persistence: None,
         max_shrink_iters: 60,
         ..ProptestConfig::default()
-    }
+    };
+    proptest!(config, |(steps in steps())| check(example, &steps)?);
 }
 
-proptest! {
-    #![proptest_config(config(12))]
+#[test]
+fn puppet_code_and_data() {
+    law(&PUPPET);
+}
 
-    #[test]
-    fn puppet_code_and_data(steps in steps()) {
-        check(&PUPPET, &steps)?;
-    }
+#[test]
+fn a_layered_project() {
+    law(&LAYERED);
+}
 
-    #[test]
-    fn a_layered_project(steps in steps()) {
-        check(&LAYERED, &steps)?;
-    }
-
-    #[test]
-    fn terraform(steps in steps()) {
-        check(&TERRAFORM, &steps)?;
-    }
+#[test]
+fn terraform() {
+    law(&TERRAFORM);
 }

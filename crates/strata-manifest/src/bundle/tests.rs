@@ -234,15 +234,13 @@ fn the_order_of_members_and_outputs_makes_no_difference() {
 }
 
 #[test]
-#[expect(clippy::disallowed_types, reason = "checks compatibility with the real `tar`")]
 fn tar_lists_a_bundle() {
     use std::io::Write as _;
     let bytes = encode(&web()).expect("a bundle").bytes;
     let pipes = || std::process::Stdio::piped();
-    let mut tar = std::process::Command::new("tar");
+    let mut tar = strata_testing::command("tar");
     let mut tar = tar
         .args(["-tvf", "-", "--numeric-owner"])
-        .env("TZ", "UTC")
         .stdin(pipes())
         .stdout(pipes())
         .stderr(pipes())

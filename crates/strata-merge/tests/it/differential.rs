@@ -1,7 +1,7 @@
 //! Compares merges of random values with Puppet, if it is installed.
 
 use std::io::{BufRead, BufReader, Write};
-use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
+use std::process::{ChildStdin, ChildStdout, Stdio};
 
 use proptest::prelude::*;
 use proptest::test_runner::{Config, TestRunner};
@@ -11,38 +11,25 @@ use strata_merge::{NoLog, merge};
 use crate::json;
 
 struct Reference {
-    process: Child,
     questions: ChildStdin,
     answers: BufReader<ChildStdout>,
 }
 
-/// Without a network, because Puppet loads Facter, which may look for cloud metadata.
-fn ruby() -> Command {
-    let mut command = Command::new("unshare");
-    command.args(["--map-root-user", "--net", "ruby"]);
-    command
-}
-
 impl Reference {
-    fn start() -> Option<Self> {
-        let present = ruby()
-            .args(["-e", "require 'puppet'; require 'deep_merge'"])
-            .stderr(Stdio::null())
-            .status()
-            .is_ok_and(|status| status.success());
-        if !present {
-            return None;
-        }
-        let mut process = ruby()
+    /// Without a network, because Puppet loads Facter, which may look for cloud metadata.
+    #[expect(clippy::zombie_processes, reason = "it ends with the test")]
+    fn start() -> Self {
+        let mut process = strata_testing::command("unshare")
+            .args(["--map-root-user", "--net", "ruby"])
             .arg(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/it/differential.rb"))
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .stderr(Stdio::null())
             .spawn()
-            .ok()?;
-        let questions = process.stdin.take()?;
-        let answers = BufReader::new(process.stdout.take()?);
-        Some(Self { process, questions, answers })
+            .expect("Ruby starts");
+        let questions = process.stdin.take().expect("it is piped");
+        let answers = BufReader::new(process.stdout.take().expect("it is piped"));
+        Self { questions, answers }
     }
 
     fn merge(&mut self, task: &Json) -> Result<String, String> {
@@ -57,20 +44,11 @@ impl Reference {
     }
 }
 
-impl Drop for Reference {
-    fn drop(&mut self) {
-        // An error here means that the process has already exited.
-        self.process.kill().ok();
-        self.process.wait().ok();
-    }
-}
-
 #[test]
 fn random_values_merge_as_in_the_reference() {
-    let Some(mut reference) = Reference::start() else {
-        return strata_testing::skip("it needs Puppet, deep_merge and user namespaces");
-    };
-    let cases = std::env::var("PROPTEST_CASES").ok().and_then(|n| n.parse().ok()).unwrap_or(2000);
+    strata_testing::needs!("puppet", "user namespaces");
+    let mut reference = Reference::start();
+    let cases = strata_testing::cases(2000);
     let mut runner =
         TestRunner::new(Config { failure_persistence: None, ..Config::with_cases(cases) });
     let reference = std::cell::RefCell::new(&mut reference);

@@ -118,7 +118,8 @@ fn values_nested_too_deep() {
 }
 
 #[test]
-fn too_many_markers_under_a_new_key() {
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_too_many_markers_under_a_new_key() {
     let markers: Vec<_> = (0..12_000).map(|n| Value::string(format!("--{n}"))).collect();
     let plain: Vec<_> = (0..12_000).map(|n| Value::string(format!("x{n}"))).collect();
     let list = Value::list([plain, markers].concat());

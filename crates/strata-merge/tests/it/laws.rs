@@ -147,7 +147,7 @@ fn has_unique_lists(value: &Value) -> bool {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(512) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(strata_testing::cases(512)) })]
 
     #[test]
     fn nothing_merges_to_nothing_and_one_layer_to_itself(

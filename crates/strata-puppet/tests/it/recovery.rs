@@ -34,7 +34,8 @@ fn every_prefix_of_every_test_file_keeps_the_laws() {
     assert!(files.len() > 400);
     for (path, language) in files {
         let text = String::from_utf8_lossy(&fs::read(path).unwrap()).into_owned();
-        for end in (0..=text.len()).filter(|end| text.is_char_boundary(*end)) {
+        let ends = (0..=text.len()).rev().step_by(strata_testing::sample_or(37, 1));
+        for end in ends.filter(|end| text.is_char_boundary(*end)) {
             laws::check_as(&text[..end], language);
         }
     }

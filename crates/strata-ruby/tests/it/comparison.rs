@@ -32,7 +32,9 @@ fn snippets_agree_with_ruby() {
 
 #[test]
 fn random_calls_agree_with_ruby() {
-    let Some(calls) = tools::calls(&["--count", "3"]) else { return };
+    let Some(calls) = tools::calls(&["--count", strata_testing::sample_or("1", "3")]) else {
+        return;
+    };
     let opaque = compare(&calls).len();
     assert!(opaque < calls.len() / 4, "{opaque} of {} calls are opaque", calls.len());
 }

@@ -119,7 +119,8 @@ fn a_search_pays_for_what_it_reads_after_its_match() {
 }
 
 #[test]
-fn a_plain_loop_of_searches_in_a_long_string_ends() {
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_a_plain_loop_of_searches_in_a_long_string_ends() {
     let code = r"s = 'ab   ' * 20_000; i = n = 0; (i += 2; n += 1) while i = s.index(/a\w+/, i); n";
     assert_eq!(outcome_within(code, 5_000_000), json!(["value", "20000"]));
 }

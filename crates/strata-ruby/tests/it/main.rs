@@ -10,4 +10,5 @@ mod outcome;
 mod pieces;
 mod properties;
 mod random;
+mod syntax;
 mod tools;

@@ -13,7 +13,7 @@ use crate::tools::{self, assert_none};
 
 /// Each leaves its result in `v`, its receiver in `r`, and the arguments of its block in `got`.
 static CALLS: LazyLock<Option<Vec<String>>> =
-    LazyLock::new(|| tools::calls(&["--planted", "--count", "3"]));
+    LazyLock::new(|| tools::calls(&["--planted", "--count", strata_testing::sample_or("1", "3")]));
 
 /// Whether two results differ in what they show, beyond an answer or the choice of a branch.
 fn differ(one: &Shape, other: &Shape) -> bool {

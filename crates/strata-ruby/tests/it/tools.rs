@@ -1,10 +1,7 @@
 //! The snippets, and the scripts in `tools/laws/ruby`.
-#![expect(clippy::disallowed_methods, clippy::disallowed_types, reason = "the judge is a program")]
+#![expect(clippy::disallowed_methods, reason = "reads the snippets and the seed")]
 
-use std::io::Write as _;
-use std::process::{Command, Stdio};
-
-use strata_testing::require;
+use strata_testing::{has, output_of};
 
 const CRATE: &str = env!("CARGO_MANIFEST_DIR");
 
@@ -23,34 +20,18 @@ pub(crate) fn snippets() -> Vec<String> {
 /// Makes random calls of each method, with the seed of the property tests or a fixed one.
 pub(crate) fn calls(options: &[&str]) -> Option<Vec<String>> {
     let seed = std::env::var("PROPTEST_RNG_SEED").unwrap_or_else(|_| "1".to_owned());
-    require(succeeds("python3", &["--version"]), "Python is not installed")
+    has(&["python3"])
         .then(|| script("python3", "calls.py", &[options, &["--seed", &seed]].concat(), ""))
 }
 
 pub(crate) fn judge(claims: &[String]) -> Option<Vec<String>> {
-    let test = ["--disable-gems", "-e", "exit RUBY_VERSION.start_with?('3.1.')"];
-    require(succeeds("ruby", &test), "Ruby 3.1 is not installed")
-        .then(|| script("ruby", "judge.rb", &[], &claims.join("\n")))
+    has(&["ruby"]).then(|| script("ruby", "judge.rb", &[], &claims.join("\n")))
 }
 
-fn succeeds(program: &str, arguments: &[&str]) -> bool {
-    Command::new(program).args(arguments).output().is_ok_and(|it| it.status.success())
-}
-
-/// The script must read all its input before it writes.
 fn script(program: &str, name: &str, arguments: &[&str], input: &str) -> Vec<String> {
-    let mut child = Command::new(program)
-        .arg(format!("{CRATE}/../../tools/laws/ruby/{name}"))
-        .args(arguments)
-        .envs([("PYTHONDONTWRITEBYTECODE", "1"), ("PYTHONUTF8", "1")])
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .spawn()
-        .unwrap();
-    child.stdin.take().unwrap().write_all(input.as_bytes()).unwrap();
-    let output = child.wait_with_output().unwrap();
-    assert!(output.status.success(), "{name} has failed");
-    String::from_utf8(output.stdout).unwrap().lines().map(String::from).collect()
+    let script = format!("{CRATE}/../../tools/laws/ruby/{name}");
+    let output = output_of(strata_testing::command(program).arg(script).args(arguments), input);
+    output.lines().map(String::from).collect()
 }
 
 #[track_caller]

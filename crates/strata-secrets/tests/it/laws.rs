@@ -45,7 +45,7 @@ proptest! {
 
 proptest! {
     // Each case runs an RSA decryption, which is slow in test builds.
-    #![proptest_config(ProptestConfig::with_cases(32))]
+    #![proptest_config(ProptestConfig::with_cases(strata_testing::cases(32)))]
 
     #[test]
     fn decryption_undoes_encryption(plain in prop::collection::vec(any::<u8>(), 0..100)) {

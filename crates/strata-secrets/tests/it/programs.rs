@@ -9,39 +9,28 @@ use tempfile::TempDir;
 
 use crate::test_keys::{TWO_PUBLIC, two};
 
-/// If the program is not installed, returns `None`, or fails in CI.
-fn run(command: &mut Command) -> Option<Output> {
-    match command.output() {
-        Ok(output) => {
-            assert!(
-                output.status.success(),
-                "{command:?}: {}",
-                String::from_utf8_lossy(&output.stderr)
-            );
-            Some(output)
-        }
-        Err(error) => {
-            let name = command.get_program().display().to_string();
-            strata_testing::skip(&format!("`{name}` does not start: {error}"));
-            None
-        }
-    }
+fn run(command: &mut Command) -> Output {
+    let output = command.output().unwrap();
+    assert!(output.status.success(), "{command:?}: {}", String::from_utf8_lossy(&output.stderr));
+    output
 }
 
-fn eyaml(dir: &Path, arguments: &[&str]) -> Option<Output> {
+fn eyaml(dir: &Path, arguments: &[&str]) -> Output {
     let keys = ["--pkcs7-private-key=private.pem", "--pkcs7-public-key=public.pem"];
-    run(Command::new("eyaml").args(arguments).args(keys).current_dir(dir))
+    run(strata_testing::command("eyaml").args(arguments).args(keys).current_dir(dir))
 }
 
 /// A directory with a new key pair.
 fn new_pair() -> Option<TempDir> {
+    strata_testing::needs!("eyaml"; None);
     let dir = tempfile::tempdir().unwrap();
-    eyaml(dir.path(), &["createkeys"]).map(|_| dir)
+    eyaml(dir.path(), &["createkeys"]);
+    Some(dir)
 }
 
 /// Edge cases. The last one needs a three-byte DER length.
 fn samples() -> Vec<Vec<u8>> {
-    vec![
+    let mut all = vec![
         b"".to_vec(),
         b"hello".to_vec(),
         b"0123456789abcdef".to_vec(),
@@ -49,7 +38,9 @@ fn samples() -> Vec<Vec<u8>> {
         "gr\u{fc}n %{x} ENC[PKCS7,MII]".as_bytes().to_vec(),
         (0..=255).collect(),
         vec![b'x'; 100_000],
-    ]
+    ];
+    // `eyaml` takes most of a second to start.
+    all.split_off(strata_testing::sample_or(all.len() - 1, 0))
 }
 
 #[test]
@@ -65,7 +56,7 @@ fn eyaml_encrypts_and_we_decrypt() {
     for plain in samples() {
         std::fs::write(at("plain"), &plain).unwrap();
         for form in ["string", "block"] {
-            let output = eyaml(dir.path(), &["encrypt", "-f", "plain", "-o", form]).unwrap();
+            let output = eyaml(dir.path(), &["encrypt", "-f", "plain", "-o", form]);
             let text = String::from_utf8(output.stdout).unwrap();
             let text = text.strip_prefix(">\n").unwrap_or(&text).trim();
             assert!(text.starts_with("ENC[PKCS7,"), "{text}");
@@ -74,7 +65,7 @@ fn eyaml_encrypts_and_we_decrypt() {
     }
     // Only decryption can detect the wrong key: all eyaml certificates share an issuer and serial
     // number.
-    let output = eyaml(dir.path(), &["encrypt", "-s", "text", "-o", "string"]).unwrap();
+    let output = eyaml(dir.path(), &["encrypt", "-s", "text", "-o", "string"]);
     let text = String::from_utf8(output.stdout).unwrap();
     assert!(matches!(decrypt_text(&text, &two()), Err(EyamlError::OtherKey)));
 }
@@ -85,7 +76,7 @@ fn we_encrypt_and_eyaml_decrypts() {
     let public = std::fs::read_to_string(dir.path().join("public.pem")).unwrap();
     for plain in samples() {
         std::fs::write(dir.path().join("value"), encrypt(&plain, &public).unwrap()).unwrap();
-        let output = eyaml(dir.path(), &["decrypt", "-f", "value"]).unwrap();
+        let output = eyaml(dir.path(), &["decrypt", "-f", "value"]);
         // `eyaml` appends a newline.
         let shown = output.stdout.strip_suffix(b"\n").unwrap();
         assert_eq!(shown, plain);
@@ -94,6 +85,7 @@ fn we_encrypt_and_eyaml_decrypts() {
 
 #[test]
 fn supports_only_aes_cbc_ciphers() {
+    strata_testing::needs!("openssl");
     let dir = tempfile::tempdir().unwrap();
     std::fs::write(dir.path().join("public.pem"), TWO_PUBLIC).unwrap();
     std::fs::write(dir.path().join("plain"), "hello").unwrap();
@@ -109,10 +101,8 @@ fn supports_only_aes_cbc_ciphers() {
             "DER",
             "public.pem",
         ];
-        let Some(output) = run(Command::new("openssl").args(arguments).current_dir(dir.path()))
-        else {
-            return;
-        };
+        let output =
+            run(strata_testing::command("openssl").args(arguments).current_dir(dir.path()));
         let text = format!("ENC[PKCS7,{}]", Base64::encode_string(&output.stdout));
         match decrypt_text(&text, &two()) {
             Ok(value) if cipher != "-des3" => assert_eq!(value.expose_bytes(), b"hello"),

@@ -2,7 +2,6 @@
 
 use std::fs;
 use std::path::Path;
-use std::process::Command;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -27,7 +26,10 @@ impl Stub {
         fs::write(&text, format!("#!/bin/sh\nhere=${{0%/*}}\n{script}\n")).unwrap();
         // Write it from another process to avoid `ETXTBSY`: a child forked by a parallel test would
         // briefly inherit our open file.
-        let copied = Command::new("install").args(["-m", "0755"]).args([&text, &program]).status();
+        let copied = strata_testing::command("install")
+            .args(["-m", "0755"])
+            .args([&text, &program])
+            .status();
         assert!(copied.unwrap().success());
         Self { directory, sops: Sops::default().with_program(program) }
     }
@@ -229,7 +231,7 @@ fn runs_in_its_own_process_group() {
     needs!("ps");
     let stub = Stub::new("cat > /dev/null; ps -o pgid= -p $$");
     let group = String::from_utf8(stub.run(b"").unwrap()).unwrap();
-    let ours = Command::new("ps")
+    let ours = strata_testing::command("ps")
         .args(["-o", "pgid=", "-p", &std::process::id().to_string()])
         .output()
         .unwrap();

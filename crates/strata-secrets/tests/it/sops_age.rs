@@ -2,7 +2,6 @@
 
 use std::fs;
 use std::path::Path;
-use std::process::{Command, Stdio};
 use std::sync::atomic::AtomicBool;
 
 use strata_secrets::sops::SopsError;
@@ -15,33 +14,16 @@ const AS_JSON: &str = r#"{"db": {"user": "ann", "password": "pass-s3cret grün",
 /// Wraps `sops` with a new key, stored in the file `key`. Returns `None` if `sops` or `age` is
 /// missing.
 fn sops_with_a_key() -> Option<Stub> {
-    let age = Command::new("age-keygen").arg("--version").stdout(Stdio::null()).status();
-    if !reads_standard_input() || age.is_err() {
-        strata_testing::skip("`sops` (3.10 or later) or `age-keygen` is not installed");
-        return None;
-    }
+    strata_testing::needs!("age-keygen", "sops"; None);
     let stub = Stub::new("SOPS_AGE_KEY_FILE=\"$here/key\" exec sops \"$@\"");
     new_key(&stub);
     Some(stub)
 }
 
-/// Checks for version 3.10 or later in output such as `sops 3.10.2`.
-fn reads_standard_input() -> bool {
-    let asked = Command::new("sops").args(["--disable-version-check", "--version"]).output();
-    let Ok(answer) = asked else { return false };
-    let answer = String::from_utf8_lossy(&answer.stdout);
-    let mut numbers =
-        answer.strip_prefix("sops ").unwrap_or_default().split('.').map(str::parse::<u32>);
-    match (numbers.next(), numbers.next()) {
-        (Some(Ok(major)), Some(Ok(minor))) => (major, minor) >= (3, 10),
-        _ => false,
-    }
-}
-
 fn new_key(stub: &Stub) {
     let key = stub.directory.path().join("key");
     let _ = fs::remove_file(&key);
-    let made = Command::new("age-keygen").arg("-o").arg(&key).output().unwrap();
+    let made = strata_testing::command("age-keygen").arg("-o").arg(&key).output().unwrap();
     assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
 }
 
@@ -50,7 +32,7 @@ fn encrypt(stub: &Stub, name: &str, plain: &str) -> Vec<u8> {
     fs::write(directory.join(name), plain).unwrap();
     let key = fs::read_to_string(directory.join("key")).unwrap();
     let public = key.lines().find_map(|line| line.strip_prefix("# public key: ")).unwrap();
-    let made = Command::new(directory.join("sops"))
+    let made = strata_testing::command(directory.join("sops"))
         .args(["encrypt", "--age", public])
         .arg(Path::new(name))
         .current_dir(directory)

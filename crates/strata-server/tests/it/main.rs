@@ -30,7 +30,7 @@ fn api(explorer: &Explorer, status: u16, target: &str) -> Value {
 }
 
 proptest! {
-    #![proptest_config(Config { rng_seed: RngSeed::Fixed(18), cases: 2000, failure_persistence: None, ..Config::default() })]
+    #![proptest_config(Config { rng_seed: RngSeed::Fixed(18), cases: strata_testing::cases(2000), failure_persistence: None, ..Config::default() })]
 
     #[test]
     fn answers_are_safe(choices in prop::collection::vec(any::<u8>(), 0..60)) {

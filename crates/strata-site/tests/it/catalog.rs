@@ -1,6 +1,5 @@
 //! Catalogs: what `conformance/catalog` does not record.
 
-use proptest::prelude::ProptestConfig;
 use strata_hiera::Scope as _;
 use strata_site::Builder;
 use strata_site::catalog::HostCatalog;
@@ -43,7 +42,7 @@ fn result(code: &str, more: &Files<'_>) -> String {
 
 #[test]
 fn an_opaque_function_never_makes_a_known_result_wrong() {
-    let seeds: Vec<u64> = (0..ProptestConfig::default().cases.into()).collect();
+    let seeds: Vec<u64> = (0..strata_testing::cases(256).into()).collect();
     let results = map_deep(&seeds, |seed| opaque_is_never_wrong(&programs::bytes_of(*seed)));
     let failures =
         seeds.iter().zip(&results).filter_map(|(seed, it)| Some((seed, it.as_ref().err()?)));

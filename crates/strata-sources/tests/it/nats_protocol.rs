@@ -8,7 +8,7 @@ use async_nats::jetstream::{Context, stream};
 use serde_json::{Value, json};
 use strata_sources::{FetchError, Fetcher, NatsFailure, Options};
 
-use crate::nats_server::{NatsServer, free_address, is_at_least, wait_until};
+use crate::nats_server::{NatsServer, free_address, wait_until};
 
 pub(crate) fn start(extra: &str) -> Option<NatsServer> {
     NatsServer::start(&format!(
@@ -62,7 +62,9 @@ fn reads_markers_with_and_without_direct_get() {
 
 #[test]
 fn expired_entries_count_as_deleted() {
-    let Some(server) = start("").filter(|_| is_at_least(11)) else { return };
+    let Some(server) = start("").filter(|_| strata_testing::has(&["nats-server >= 2.11"])) else {
+        return;
+    };
     let fetcher = client(&server, |_| ());
     for (bucket, direct) in [("A", true), ("B", false)] {
         let config = json!({
@@ -112,7 +114,8 @@ fn reads_other_domains_and_mirrors_from_a_leaf_node() {
 }
 
 #[test]
-fn reads_subjects_up_to_the_limit() {
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_reads_subjects_up_to_the_limit() {
     use strata_sources::limits::MAX_SUBJECTS;
     let Some(server) = start("") else { return };
     let mut messages: Vec<_> =
@@ -177,7 +180,7 @@ fn presents_a_client_certificate() {
 
 #[test]
 fn starts_tls_before_the_greeting() {
-    if is_at_least(10) {
+    if strata_testing::has(&["nats-server >= 2.10"]) {
         check_mutual_tls(true);
     }
 }

@@ -3,12 +3,12 @@
 use std::fs;
 use std::io::{BufRead as _, BufReader};
 use std::net::{SocketAddr, TcpListener};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 use std::time::{Duration, Instant};
 
 use async_nats::ConnectOptions;
 use async_nats::jetstream::{self, Context, stream};
-use strata_testing::{require, skip};
+use strata_testing::needs;
 use tempfile::TempDir;
 use tokio::runtime::Builder;
 
@@ -24,6 +24,7 @@ impl NatsServer {
     /// Replaces `{directory}` in the configuration with the temporary directory. If `nats-server`
     /// is not installed, returns `None`, or fails in CI.
     pub(crate) fn start(configuration: &str) -> Option<NatsServer> {
+        needs!("nats-server"; None);
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().to_str().unwrap();
         let file = directory.path().join("server.conf");
@@ -31,18 +32,14 @@ impl NatsServer {
         let listen = "host: 127.0.0.1\nport: -1\n";
         let text = format!("{listen}{}", configuration.replace("{directory}", path));
         fs::write(&file, text).unwrap();
-        let started =
-            Command::new("nats-server").arg("-c").arg(&file).stderr(Stdio::piped()).spawn();
-        match started {
-            Ok(mut process) => {
-                let address = listening_at(&mut process);
-                Some(NatsServer { process, address, directory })
-            }
-            Err(error) => {
-                skip(&format!("`nats-server` does not start: {error}"));
-                None
-            }
-        }
+        let mut process = strata_testing::command("nats-server")
+            .arg("-c")
+            .arg(&file)
+            .stderr(Stdio::piped())
+            .spawn()
+            .unwrap();
+        let address = listening_at(&mut process);
+        Some(NatsServer { process, address, directory })
     }
 
     /// Starts a server with `JetStream` and no authentication.
@@ -59,7 +56,7 @@ impl NatsServer {
     /// Starts a stopped server again, with the same port and storage.
     pub(crate) fn resume(&mut self) {
         let port = self.address.rsplit(':').next().unwrap();
-        let mut command = Command::new("nats-server");
+        let mut command = strata_testing::command("nats-server");
         command.args(["-c", "server.conf", "-p", port]).current_dir(&self.directory);
         self.process = command.stderr(Stdio::piped()).spawn().unwrap();
         listening_at(&mut self.process);
@@ -132,14 +129,6 @@ impl Drop for NatsServer {
     fn drop(&mut self) {
         self.stop();
     }
-}
-
-/// Whether the installed server is version `2.{minor}` or later.
-pub(crate) fn is_at_least(minor: u32) -> bool {
-    let version = Command::new("nats-server").arg("-v").output().map(|output| output.stdout);
-    let version = String::from_utf8(version.unwrap_or_default()).unwrap();
-    let installed: Option<u32> = version.split('.').nth(1).map(|minor| minor.parse().unwrap());
-    require(installed >= Some(minor), &format!("it needs `nats-server` 2.{minor}"))
 }
 
 pub(crate) fn free_address() -> SocketAddr {

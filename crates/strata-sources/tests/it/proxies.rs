@@ -2,7 +2,6 @@
 
 use std::io::{Read, Write};
 use std::net::TcpListener;
-use std::process::Command;
 use std::sync::Arc;
 use std::{env, fs, thread};
 
@@ -53,8 +52,8 @@ fn fetch(proxy_scheme: &str, url: &str, script: &[Step<'_>]) -> String {
     let directory = tempfile::tempdir().unwrap();
     fs::write(directory.path().join("ca.pem"), made.cert.pem()).unwrap();
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-    let mut child = Command::new(env::current_exe().unwrap());
-    child.args(["--ignored", "--exact", "proxies::child"]).current_dir(&directory).env_clear();
+    let mut child = strata_testing::command(env::current_exe().unwrap());
+    child.args(["--ignored", "--exact", "proxies::child"]).current_dir(&directory);
     child
         .env("all_proxy", format!("{proxy_scheme}://me:p%40ss@{}", listener.local_addr().unwrap()));
     child.env("STRATA_TEST_URL", url);

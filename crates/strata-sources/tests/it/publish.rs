@@ -54,7 +54,7 @@ fn child_command(before: &[&str], path: &Path) -> Command {
     let own = std::env::current_exe().unwrap();
     let words = before.iter().map(|word| (*word).into()).chain([own.into_os_string()]);
     let words: Vec<std::ffi::OsString> = words.collect();
-    let mut command = Command::new(&words[0]);
+    let mut command = strata_testing::command(&words[0]);
     command.args(&words[1..]).args(["--exact", "publish::child", "--ignored", "--quiet"]);
     command.env("PUBLISH", path).stdout(Stdio::null()).stderr(Stdio::null());
     command

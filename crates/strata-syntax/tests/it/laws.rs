@@ -168,7 +168,7 @@ fn pieces() -> impl Strategy<Value = String> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, cases: 2000, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, cases: strata_testing::cases(2000), ..ProptestConfig::default() })]
 
     #[test]
     fn fragments_parse_losslessly(text in pieces()) {
@@ -274,7 +274,7 @@ fn unclosed_nesting_scales_linearly() {
         "%{ for a in b }",
         "%{ else }",
     ];
-    for opening in openings {
+    for opening in openings.into_iter().step_by(strata_testing::sample_or(13, 1)) {
         let small = opening.repeat(20_000 / opening.len());
         let large = opening.repeat(200_000 / opening.len());
         for (small, large) in all_trees(&small).iter().zip(&all_trees(&large)) {

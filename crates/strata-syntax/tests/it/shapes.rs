@@ -122,7 +122,8 @@ fn path_to_runs_from_root_to_leaf() {
 
 /// Subtrees of more than 2^24 nodes still report the right size, start and end.
 #[test]
-fn a_list_of_millions() {
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_a_list_of_millions() {
     const ELEMENTS: usize = 8_500_000;
     let text = format!("a = 1\nb = [{}]\nc = 2\n", "0,".repeat(ELEMENTS));
     let tree = parse_body(text.as_str());

@@ -100,7 +100,7 @@ fn arb_typed() -> impl Strategy<Value = Value> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(1_000))]
+    #![proptest_config(ProptestConfig::with_cases(strata_testing::cases(1_000)))]
 
     #[test]
     fn a_value_of_a_type_is_shared(value in arb_typed()) {

@@ -43,7 +43,7 @@ fn truth(value: &Value) -> bool {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(512))]
+    #![proptest_config(ProptestConfig::with_cases(strata_testing::cases(512)))]
 
     #[test]
     fn numbers_have_one_form(a in arb_number(), b in arb_number()) {

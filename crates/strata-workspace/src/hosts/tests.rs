@@ -150,7 +150,7 @@ fn text(value: &str) -> State {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(24))]
+    #![proptest_config(ProptestConfig::with_cases(strata_testing::cases(24)))]
 
     #[test]
     fn facts_on_demand_give_the_answers_of_all_facts(
@@ -187,7 +187,7 @@ proptest! {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(12))]
+    #![proptest_config(ProptestConfig::with_cases(strata_testing::cases(12)))]
 
     #[test]
     fn changed_facts_give_the_fleet_of_a_new_workspace(

@@ -136,7 +136,7 @@ fn describe(workspace: &Workspace, root: &Path) -> String {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 40, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: strata_testing::cases(40), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn changes_give_what_a_fresh_workspace_gives(steps in vec(vec(edit(), 1..3), 1..6)) {

@@ -2,7 +2,6 @@
 
 use std::fs;
 use std::os::unix::fs::symlink;
-use std::process::Command;
 use std::sync::Arc;
 
 use strata_files::{Disk, Files};
@@ -37,14 +36,7 @@ fn diff(main: &str, path: &str, [old, new]: [&str; 2]) -> Diff {
     write("src/index.js", "");
     write(path, old);
     symlink("../shared", top.path().join("src/lib")).expect("a link");
-    for arguments in [
-        "init -q",
-        "add -Af",
-        "-c user.name=A -c user.email=a@example.com -c commit.gpgsign=false commit -qm First",
-    ] {
-        let status = Command::new("git").args(arguments.split(' ')).current_dir(&top).status();
-        assert!(status.expect("git").success());
-    }
+    strata_testing::commit(&top);
     write(path, new);
     let machine = Arc::new(Machine(Disk::unconfined()));
     let stack = Stack::new(&top.path().join("app"), Vec::new(), machine, Arc::default());
@@ -54,6 +46,9 @@ fn diff(main: &str, path: &str, [old, new]: [&str; 2]) -> Diff {
 #[test]
 fn a_file_that_may_be_an_input_is_named() {
     needs!("git");
+    if strata_testing::has_passed_as_child() {
+        return;
+    }
     let archive = r#"data archive_file a { source_dir = "../src" }"#;
     for (main, path, gap) in [
         (archive, "src/README.md", Gap::File),
@@ -73,6 +68,9 @@ fn a_file_that_may_be_an_input_is_named() {
 #[test]
 fn a_change_that_nothing_can_notice_is_clear() {
     needs!("git");
+    if strata_testing::has_passed_as_child() {
+        return;
+    }
     let main = r#"locals {
         size = { live = 2 }[terraform.workspace]
         conf = file("../conf/${var.stage}.yaml")
@@ -94,6 +92,9 @@ fn a_change_that_nothing_can_notice_is_clear() {
 #[test]
 fn a_working_directory_does_not_ship_its_documents() {
     needs!("git");
+    if strata_testing::has_passed_as_child() {
+        return;
+    }
     let main = "data external a { working_dir = path.module }";
     assert_eq!(diff(main, "app/README.md", ["1", "2"]).verdict(), Verdict::Clear);
     assert_eq!(diff(main, "app/build.sh", ["1", "2"]).verdict(), Verdict::Incomplete);
@@ -102,6 +103,9 @@ fn a_working_directory_does_not_ship_its_documents() {
 #[test]
 fn the_input_of_a_secret_is_hidden() {
     needs!("git");
+    if strata_testing::has_passed_as_child() {
+        return;
+    }
     let strings = [r#"stage = "orchid-one""#, r#"stage = "orchid-two""#];
     let numbers = ["stage = 731", "stage = 842"];
     let encoded = r#"resource a_b c {
@@ -151,6 +155,9 @@ fn the_input_of_a_secret_is_hidden() {
 #[test]
 fn data_that_is_taken_out_of_a_manifest_is_hidden() {
     needs!("git");
+    if strata_testing::has_passed_as_child() {
+        return;
+    }
     let main = r#"locals {
         body = file("db.yaml")
         entries = yamldecode(local.body).stringData

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{self, Path};
-use std::process::Command;
 
 use serde_json::{Value, json};
 
@@ -28,11 +27,6 @@ pub(in crate::conformance) fn run(directory: &Path, suite: &mut Suite) -> Result
 fn diff(program: &Path, vector: &Value) -> Result<Value, String> {
     let scratch = tempfile::tempdir().map_err(|error| error.to_string())?;
     let root = scratch.path();
-    let run = |program: &Path, arguments: &str| {
-        let mut command = Command::new(program);
-        command.args(arguments.split(' ')).current_dir(root).env("GIT_CONFIG_GLOBAL", "/dev/null");
-        command.output().map_err(|error| format!("cannot run {}: {error}", program.display()))
-    };
     write(root, "environment.conf", &json!("modulepath = modules\n"))?;
     write(root, "hiera.yaml", &json!("version: 5\n"))?;
     for (name, host) in members(&vector["hosts"]) {
@@ -41,12 +35,12 @@ fn diff(program: &Path, vector: &Value) -> Result<Value, String> {
         write(root, &format!("classified/{name}.json"), &json!(classifier.to_string()))?;
     }
     members(&vector["before"]).try_for_each(|(path, text)| write(root, path, text))?;
-    for step in ["init -q", "add -A", "-c user.name=T -c user.email=t@example.com commit -qm First"]
-    {
-        run(Path::new("git"), step)?;
-    }
+    strata_testing::commit(root);
     members(&vector["after"]).try_for_each(|(path, text)| write(root, path, text))?;
-    let output = run(program, "diff --classified classified --format json")?;
+    let mut diff = strata_testing::command(program);
+    diff.args(["diff", "--classified", "classified", "--format", "json"]).current_dir(root);
+    let output =
+        diff.output().map_err(|error| format!("cannot run {}: {error}", program.display()))?;
     serde_json::from_slice(&output.stdout)
         .map_err(|_| String::from_utf8_lossy(&output.stderr).into_owned())
 }

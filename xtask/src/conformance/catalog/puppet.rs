@@ -63,7 +63,7 @@ pub fn record_site(options: &Options) -> Result<(), String> {
 }
 
 fn recorder() -> Command {
-    let mut command = Command::new("ruby");
+    let mut command = strata_testing::command("ruby");
     command.arg(Path::new(env!("CARGO_MANIFEST_DIR")).join("../conformance/catalog/record.rb"));
     command
 }

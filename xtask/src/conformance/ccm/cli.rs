@@ -8,7 +8,7 @@
 
 use std::fs;
 use std::path::Path;
-use std::process::{Command, Output, Stdio};
+use std::process::{Output, Stdio};
 
 use serde_json::Value as Json;
 use strata_codec::{Limits, yaml};
@@ -38,14 +38,13 @@ fn check(case: &Json, program: &Path) -> Result<(), String> {
     for (name, content) in case["files"].as_object().into_iter().flatten() {
         write(&site.path().join(name), content.as_str().unwrap_or_default())?;
     }
-    let mut command = Command::new(program);
+    let mut command = strata_testing::command(program);
     command
         .args(arguments(&given)?)
         .arg("--host-facts")
         .arg(&facts)
         .current_dir(site.path())
         .stdin(Stdio::null())
-        .env_clear()
         .env("HOME", home.path());
     for (name, value) in case["env"].as_object().into_iter().flatten() {
         command.env(name, value.as_str().unwrap_or_default());

@@ -18,7 +18,9 @@ use super::{Suite, process};
 
 /// Runs the scenarios in `dir/cases` and the examples in `dir/examples` in parallel.
 pub(super) fn run(dir: &Path, suite: &mut Suite) -> Result<(), String> {
-    run_all(&scenarios(dir)?, &process::program()?, suite)
+    let mut scenarios = scenarios(dir)?;
+    scenarios.retain(|scenario| !suite.left_out.contains(&scenario.name()));
+    run_all(&scenarios, &process::program()?, suite)
 }
 
 /// Runs the steps of an `EXPECTED.md` in a copy of its directory.

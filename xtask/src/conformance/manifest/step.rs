@@ -196,10 +196,8 @@ impl Step {
         limit: Duration,
     ) -> Result<Result<Finished, String>, String> {
         let mut environment = vec![
-            variable("PATH", std::env::var_os("PATH").unwrap_or_default()),
             variable("HOME", &tree.home),
             variable("TMPDIR", &tree.home),
-            variable("LANG", "C.UTF-8"),
             variable("NO_COLOR", "1"),
         ];
         if let Some(added) = self.get("env") {

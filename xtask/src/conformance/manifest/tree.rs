@@ -112,7 +112,7 @@ impl Tree {
 impl Drop for Tree {
     fn drop(&mut self) {
         // Directories that a step made unreadable could not be removed otherwise.
-        let _ = std::process::Command::new("chmod")
+        let _ = strata_testing::command("chmod")
             .args(["-R", "u+rwX"])
             .arg(self.directory.path())
             .stderr(std::process::Stdio::null())

@@ -1,10 +1,12 @@
 //! Archives from GNU tar, xz, zstd, Info-ZIP and Python.
 
+use strata_testing::has;
+
 use super::{asset, release};
-use crate::harness::{Host, has_program};
+use crate::harness::Host;
 
 fn host() -> Option<Host> {
-    ["zip", "python3", "xz", "zstd"].into_iter().all(has_program).then(Host::bare_system)?
+    has(&["zip", "python3", "xz", "zstd"]).then(Host::bare_system)?
 }
 
 /// Runs a shell line in `/src` that writes `$A`, and declares the result.

@@ -4,7 +4,9 @@ mod downloads;
 mod formats;
 mod versions;
 
-use crate::harness::{Host, has_program};
+use strata_testing::has;
+
+use crate::harness::Host;
 
 const EXTRACT: &str = "extract_parent = \"/srv/t/opt\"";
 const CREATES: &str = "creates = \"/srv/t/opt/app/VERSION\"";
@@ -127,7 +129,7 @@ fn only_root_gets_read_only_directories_and_nobody_gets_setuid() {
 
 #[test]
 fn the_next_run_completes_a_killed_one() {
-    if !has_program("strace") {
+    if !has(&["strace"]) {
         return;
     }
     for (is_upgrade, more) in [
@@ -169,7 +171,7 @@ fn the_next_run_completes_a_killed_one() {
 
 #[test]
 fn absent_cleans_up_after_a_killed_run() {
-    let Some(host) = has_program("strace").then(Host::bare_system).flatten() else { return };
+    let Some(host) = has(&["strace"]).then(Host::bare_system).flatten() else { return };
     release(&host, "1");
     host.hcl(&asset("a.tgz", &[]));
     host.apply().exits(0);

@@ -4,11 +4,12 @@
 //! the kernel removes its mounts and processes (`pid_namespaces(7)`, "The namespace init process").
 
 use std::cell::Cell;
-use std::io::{self, Write as _};
-use std::process::Command;
+use std::sync::LazyLock;
 use std::{env, fs};
 
-use super::{Run, has_program, is_root, require, test_name};
+use strata_testing::has;
+
+use super::{Run, is_root, require};
 
 const ISOLATE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../.ci/isolate");
 
@@ -24,11 +25,7 @@ pub(super) fn enter() -> bool {
         return true;
     }
     if !HAS_RUN.replace(true) && is_possible() {
-        let mut test = Command::new(ISOLATE);
-        test.arg(env::current_exe().unwrap()).args(["--include-ignored", "--exact", &test_name()]);
-        // A name that matches no test would succeed too.
-        let run = Run::of(&mut test).exits(0).says(" 1 passed");
-        io::stderr().write_all(run.stderr.as_bytes()).unwrap();
+        strata_testing::rerun(strata_testing::command(ISOLATE).arg(env::current_exe().unwrap()));
     }
     false
 }
@@ -44,8 +41,9 @@ pub(super) fn verify() {
 }
 
 fn is_possible() -> bool {
-    is_root() && has_program("ip") && {
-        let trial = Run::of(Command::new(ISOLATE).arg("true"));
-        require(trial.status == 0, &format!("it needs namespaces: {}", trial.stderr.trim()))
-    }
+    static TRIAL: LazyLock<Run> =
+        LazyLock::new(|| Run::of(strata_testing::command(ISOLATE).arg("true")));
+    is_root()
+        && has(&["ip"])
+        && require(TRIAL.status == 0, &format!("it needs namespaces: {}", TRIAL.stderr.trim()))
 }

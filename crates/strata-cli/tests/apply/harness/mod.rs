@@ -182,7 +182,7 @@ impl Host {
     /// Runs `strata` under this machine's `strace`, and also returns the trace.
     pub(crate) fn traced(&self, options: &[&str], arguments: &[&str]) -> (Run, String) {
         let (strata, log) = (self.command(arguments), self.scratch.path().join("trace"));
-        let mut strace = Command::new("strace");
+        let mut strace = strata_testing::command("strace");
         strace.args(["-qq", "--signal=none", "-o"]).arg(&log).args(options);
         strace.arg(strata.get_program()).args(strata.get_args()).current_dir(self.path("/m"));
         strace.env_clear().envs(strata.get_envs().filter_map(|(name, value)| Some((name, value?))));
@@ -194,13 +194,14 @@ impl Host {
         let mut command;
         if is_inside {
             isolation::verify();
-            command = Command::new("/usr/bin/unshare");
+            command = strata_testing::command("/usr/bin/unshare");
             command.arg("--root").arg(self.path("/")).args(["--wd", directory]);
+            // The machine's paths mean nothing in there, and the namespace ends its processes.
             command.env_clear().env("HOME", if self.user.is_some() { "/srv" } else { "/root" });
         } else {
-            command = Command::new("/usr/bin/env");
+            command = strata_testing::command("/usr/bin/env");
             command.current_dir(self.path(directory));
-            command.env_clear().env("HOME", self.scratch.path()).env("TMPDIR", env::temp_dir());
+            command.env("HOME", self.scratch.path());
         }
         if let Some(id) = self.user.map(|id| id.to_string()) {
             command.args(["setpriv", "--reuid", &id, "--regid", &id, "--clear-groups"]);
@@ -224,13 +225,6 @@ impl Host {
     }
 }
 
-/// Whether this machine has a program. The test is skipped if not.
-pub(crate) fn has_program(name: &str) -> bool {
-    let path = format!("{}:{PATH}", env::var("PATH").unwrap_or_default());
-    let is_found = env::split_paths(&path).any(|directory| directory.join(name).is_file());
-    require(is_found, &format!("`{name}` is not installed"))
-}
-
 /// Whether the tests run as root. The test is skipped if not.
 pub(crate) fn is_root() -> bool {
     require(fs::metadata("/proc/self").unwrap().uid() == 0, "it needs root")
@@ -243,8 +237,4 @@ pub(crate) fn wait_until(mut condition: impl FnMut() -> bool) {
         assert!(start.elapsed() < Duration::from_secs(100), "the condition never became true");
         thread::sleep(Duration::from_millis(2));
     }
-}
-
-fn test_name() -> String {
-    thread::current().name().expect("only the test's own thread may do this").to_owned()
 }

@@ -5,7 +5,6 @@
 
 use std::env;
 use std::path::Path;
-use std::process::Command;
 
 use super::{Host, Kind, Run, STRATA, isolation, require};
 
@@ -57,7 +56,8 @@ impl Host {
         (lower.iter().all(is_built) && isolation::enter()).then(|| {
             let host = Self::empty(Kind::System);
             let arguments = ["-ec", MOUNT, "sh", &lower.join(":"), at, STRATA];
-            Run::of(Command::new("sh").args(arguments).current_dir(host.scratch.path())).exits(0);
+            Run::of(strata_testing::command("sh").args(arguments).current_dir(host.scratch.path()))
+                .exits(0);
             host
         })
     }

@@ -1,7 +1,6 @@
 //! The harness keeps tests off this machine. If it did not, these would touch only scratch files.
 
 use std::net::TcpListener;
-use std::process::Command;
 use std::{fs, os};
 
 use super::{Host, Kind, Run};
@@ -34,9 +33,10 @@ fn an_isolated_test_has_a_read_only_machine_and_its_own_loopback() {
     let Some(host) = Host::bare_system() else { return };
     assert_contained(&host);
     for directory in ["/etc", "/usr", "/var/lib"] {
-        Run::of(Command::new("test").args(["-w", directory])).exits(1);
+        Run::of(strata_testing::command("test").args(["-w", directory])).exits(1);
     }
-    let devices = Run::of(Command::new("ip").args(["-brief", "link", "show", "up"])).says("lo ");
+    let devices =
+        Run::of(strata_testing::command("ip").args(["-brief", "link", "show", "up"])).says("lo ");
     assert_eq!(devices.stdout.lines().count(), 1);
     let server = TcpListener::bind("127.0.0.1:0").unwrap();
     host.sh(&format!("bash -c ': </dev/tcp/127.0.0.1/{}'", server.local_addr().unwrap().port()));
@@ -70,7 +70,7 @@ fn writing_through_an_absolute_link_is_refused() {
 
 #[test]
 fn only_the_harness_knows_the_program() {
-    let mut grep = Command::new("grep");
+    let mut grep = strata_testing::command("grep");
     grep.args(["-rl", "--exclude-dir=harness", "CARGO_BIN_EXE", "tests/apply"]);
     Run::of(&mut grep).exits(1);
 }

@@ -32,7 +32,8 @@ pub(super) fn system() -> Option<Host> {
 }
 
 #[test]
-fn versions() {
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_versions() {
     let Some(host) = system() else { return };
     super::follows_versions(&host);
     refuse(&host, "old present").says("also downgrades demo");
@@ -41,7 +42,8 @@ fn versions() {
 
 /// This includes the vector `dnf/absent-needed-by-other`, whose stand-in cannot simulate.
 #[test]
-fn other_packages() {
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_other_packages() {
     let Some(host) = system() else { return };
     super::protects_other_packages(&host);
     super::tracks_earlier_transactions(&host);

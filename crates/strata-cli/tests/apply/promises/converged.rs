@@ -50,7 +50,7 @@ fn status_0_means_that_the_host_is_as_described() {
         Ok(())
     });
     result.unwrap();
-    assert!(successes.get() > 10, "too few runs succeed to prove anything");
+    assert!(successes.get() > config().cases / 10, "too few runs succeed to prove anything");
 }
 
 impl<'d> Declared<'d> {

@@ -1,7 +1,9 @@
 //! A run with nothing to do starts no process per resource.
 
+use strata_testing::has;
+
 use super::resource;
-use crate::harness::{Host, has_program};
+use crate::harness::Host;
 
 /// Each has one instance per number, which replaces `@`.
 const RESOURCES: [(&str, &str); 10] = [
@@ -33,7 +35,7 @@ done"#;
 
 #[test]
 fn a_thousand_resources_start_as_many_programs_as_ten() {
-    let Some(host) = has_program("strace").then(Host::system).flatten() else { return };
+    let Some(host) = has(&["strace"]).then(Host::system).flatten() else { return };
     host.sh(AS_DESIRED);
     let few = programs(&host, 1);
     assert!(few.iter().any(|program| program.ends_with("/systemctl")), "{few:?}");

@@ -8,9 +8,10 @@ use std::fs;
 
 use proptest::strategy::{Just, Strategy as _, ValueTree as _};
 use proptest::test_runner::TestRunner;
+use strata_testing::has;
 
 use super::resource;
-use crate::harness::{Host, has_program, wait_until};
+use crate::harness::{Host, wait_until};
 
 const KILLS: usize = 500;
 pub(super) const APPLY: &[&str] = &["apply", "source", "--format", "json"];
@@ -128,7 +129,7 @@ fn refreshes_are_lost_without_the_record() {
 impl Scenario {
     /// Records a run that is not killed.
     fn record() -> Option<Self> {
-        let host = has_program("strace").then(Host::bare_system)??;
+        let host = has(&["strace"]).then(Host::bare_system)??;
         host.sh(OLD);
         host.script("/usr/bin/systemctl", SYSTEMCTL);
         host.write("/var/lib/standin/web", "active enabled\n");

@@ -5,10 +5,12 @@
 
 use std::fs;
 
+use strata_testing::has;
+
 use super::killed::{APPLY, Moment, kill, moments};
 use super::resource;
 use crate::downloads::serve_files;
-use crate::harness::{Host, has_program};
+use crate::harness::Host;
 
 /// The calls whose number does not depend on timing, and that change the host or wait for a program.
 const CALLS: &str = "--trace=flock,pwrite64,wait4,/^rename,mkdirat,unlinkat,fchown,fchmod,fsync";
@@ -170,8 +172,7 @@ fn ends_a_step(previous: &Moment, moment: &Moment) -> bool {
 impl Scenario {
     /// `is_chosen` gets each moment after the one before it.
     fn check(&self, is_chosen: fn(&Moment, &Moment) -> bool) {
-        let Some(host) =
-            has_program("strace").then(|| Host::system_with_all(self.layers)).flatten()
+        let Some(host) = has(&["strace"]).then(|| Host::system_with_all(self.layers)).flatten()
         else {
             return;
         };
@@ -183,12 +184,13 @@ impl Scenario {
         let new = self.read_files(&host);
         let state = host.sh("/state");
 
-        let mut kills = 0;
-        for pair in moments(&trace).windows(2).filter(|pair| is_chosen(&pair[0], &pair[1])) {
+        let all = moments(&trace);
+        let chosen: Vec<_> = all.windows(2).filter(|pair| is_chosen(&pair[0], &pair[1])).collect();
+        assert!(chosen.len() > self.resources.len(), "only {} kills", chosen.len());
+        for pair in chosen.into_iter().step_by(strata_testing::sample_or(3, 1)) {
             let moment = &pair[1];
             self.start_over(&host);
             kill(&host, moment);
-            kills += 1;
             for (at, now) in self.read_files(&host).iter().enumerate() {
                 assert!(*now == old[at] || *now == new[at], "{moment:?} leaves {now:?}");
             }
@@ -196,7 +198,6 @@ impl Scenario {
             assert_eq!(host.sh(&format!("/state; {LEFTOVERS}")), state, "{moment:?}");
             assert_eq!(host.read("/seen"), state, "{moment:?} loses the refresh");
         }
-        assert!(kills > self.resources.len(), "only {kills} kills");
     }
 
     /// The subscriber saves the state, which shows that it ran after the last change.

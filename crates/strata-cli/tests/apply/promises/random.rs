@@ -16,9 +16,13 @@ const TARGET: &str = r"(\.\./|/srv/t/)?[abc](/[ab])?";
 const MODE: &str = "0644|0600|0750|2775";
 
 pub(super) fn config() -> ProptestConfig {
-    let mut config = ProptestConfig { failure_persistence: None, ..ProptestConfig::default() };
+    let mut config = ProptestConfig {
+        cases: strata_testing::cases(256),
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    };
     if config.rng_seed == RngSeed::Random {
-        (config.rng_seed, config.cases) = (RngSeed::Fixed(1), 100);
+        config.rng_seed = RngSeed::Fixed(1);
     }
     config
 }

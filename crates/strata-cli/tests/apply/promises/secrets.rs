@@ -4,8 +4,10 @@ use std::io::{BufRead as _, BufReader, Write as _};
 use std::net::TcpListener;
 use std::thread;
 
+use strata_testing::has;
+
 use super::resource;
-use crate::harness::{Host, Run, has_program};
+use crate::harness::{Host, Run};
 
 const SECRET: &str = "pl4nted-s3cret";
 /// `me:` and the secret in Base64, as Basic authentication sends them.
@@ -111,7 +113,7 @@ fn credentials_in_a_manifest_stay_hidden() {
 }
 
 fn planted_host() -> Option<Host> {
-    let host = has_program("strace").then(Host::system)??;
+    let host = has(&["strace"]).then(Host::system)??;
     host.write("/srv/t/public", "key =\n");
     host.sh(&format!(
         "umask 77; echo {SECRET} | tee root/key srv/t/rotated srv/t/cleared srv/t/removed"

@@ -7,6 +7,7 @@ use proptest::prelude::*;
 use super::run::Run;
 use super::tree::Tree;
 use super::{Random, property};
+use crate::trials::trial;
 
 /// Invalid files and the commands that read them. `$0` to `$3` are placeholders for secrets.
 struct Data {
@@ -208,7 +209,7 @@ const DATA: &[Data] = &[
 
 pub(super) fn trials() -> impl Iterator<Item = Trial> {
     DATA.iter().map(|data| {
-        Trial::test(format!("secrets: {}", data.name), || property(2, |random| check(data, random)))
+        trial(format!("secrets: {}", data.name), || property(2, |random| check(data, random)))
     })
 }
 

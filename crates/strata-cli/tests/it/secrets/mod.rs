@@ -20,14 +20,16 @@ use errors::ERRORS;
 use run::Run;
 use tree::{SECRETS, Tree};
 
+use crate::trials::trial;
+
 pub(crate) fn trials() -> Vec<Trial> {
     let errors = ERRORS.iter().map(|case| {
         let name = format!("secrets: {}", case.name);
-        Trial::test(name, || property(4, |random| with_error(case, random)))
+        trial(name, || property(4, |random| with_error(case, random)))
     });
     let others = [
-        Trial::test("secrets: a successful run", || property(6, without_error)),
-        Trial::test("secrets: --reveal shows the planted secrets", || property(1, revealed)),
+        trial("secrets: a successful run", || property(6, without_error)),
+        trial("secrets: --reveal shows the planted secrets", || property(1, revealed)),
     ];
     errors
         .chain(others)
@@ -68,6 +70,7 @@ fn property(
     cases: u32,
     check: impl Fn(&Random) -> Result<(), TestCaseError>,
 ) -> Result<(), Failed> {
+    let cases = strata_testing::cases(cases);
     let config =
         Config { cases, failure_persistence: None, max_shrink_iters: 0, ..Config::default() };
     TestRunner::new(config)

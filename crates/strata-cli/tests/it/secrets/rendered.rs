@@ -12,6 +12,7 @@ use strata_workspace::{Options, Workspace};
 
 use super::run::Run;
 use super::site::changed_tree;
+use crate::trials::trial;
 
 /// The start of each secret, in lower case: as it is, reversed, in Base64, in hexadecimal and as bytes.
 const TRACES: [&str; 5] = ["orchid", "dihcro", "b3jjaglk", "6f72636869", "111, 114, 99"];
@@ -146,10 +147,10 @@ struct Site {
 
 pub(super) fn trials() -> impl Iterator<Item = Trial> {
     RULES.into_iter().map(|rule| {
-        Trial::test(format!("secrets: rendered, {}", rule.0), move || {
-            needs!("git", Ok(()));
+        trial(format!("secrets: rendered, {}", rule.0), move || {
+            needs!("git"; Ok(()));
             let config = Config {
-                cases: 4,
+                cases: strata_testing::cases(4),
                 failure_persistence: None,
                 max_shrink_iters: 0,
                 ..Config::default()

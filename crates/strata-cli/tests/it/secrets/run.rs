@@ -2,8 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::io::Read as _;
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 use std::thread;
 use std::time::Duration;
 
@@ -17,7 +16,7 @@ pub(super) struct Run {
     pub(super) output: String,
     /// Standard error alone, for commands whose result is meant to contain secrets.
     pub(super) messages: String,
-    /// The command lines of all processes seen during the run.
+    /// The command lines of the program and its descendants, as seen during the run.
     pub(super) processes: BTreeSet<String>,
 }
 
@@ -51,14 +50,11 @@ impl Run {
     }
 
     fn of(tree: &Tree, arguments: &[String]) -> Self {
-        let path = std::env::var("PATH").unwrap_or_default();
-        let mut child = Command::new(env!("CARGO_BIN_EXE_strata"))
+        let mut child = strata_testing::command(env!("CARGO_BIN_EXE_strata"))
             .args(arguments)
             .current_dir(tree.path())
-            .env("PATH", format!("{}/bin:{path}", tree.path().display()))
+            .env("PATH", strata_testing::search_path(&[&tree.path().join("bin")]))
             .env("HOME", tree.path())
-            .env_remove("XDG_CONFIG_HOME")
-            .env_remove("XDG_CACHE_HOME")
             .stdin(Stdio::null())
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())
@@ -123,17 +119,22 @@ fn reader(mut stream: impl std::io::Read + Send + 'static) -> thread::JoinHandle
 fn watch(child: &mut Child) -> (Option<i32>, BTreeSet<String>) {
     let mut seen = BTreeSet::new();
     loop {
-        for entry in fs::read_dir("/proc").expect("/proc is mounted").flatten() {
-            let mut line = Vec::new();
-            let opened = fs::File::open(entry.path().join("cmdline"));
-            // The process may have exited already.
-            if opened.is_ok_and(|mut file| file.read_to_end(&mut line).is_ok()) {
-                seen.insert(String::from_utf8_lossy(&line).replace('\0', " "));
-            }
-        }
+        add_command_lines(&child.id().to_string(), &mut seen);
         if let Some(status) = child.try_wait().expect("the child's status is available") {
             return (status.code(), seen);
         }
         thread::sleep(Duration::from_millis(10));
+    }
+}
+
+/// Adds those of a process and its descendants. Any of them may have exited already.
+fn add_command_lines(id: &str, seen: &mut BTreeSet<String>) {
+    let line = fs::read(format!("/proc/{id}/cmdline")).unwrap_or_default();
+    seen.insert(String::from_utf8_lossy(&line).replace('\0', " "));
+    for thread in fs::read_dir(format!("/proc/{id}/task")).into_iter().flatten().flatten() {
+        let children = fs::read_to_string(thread.path().join("children")).unwrap_or_default();
+        for child in children.split_whitespace() {
+            add_command_lines(child, seen);
+        }
     }
 }

@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::process::Command;
 
 use libtest_mimic::Trial;
 use proptest::prelude::*;
@@ -14,6 +13,7 @@ use strata_workspace::{Options, Workspace};
 
 use super::run::Run;
 use super::tree::Tree;
+use crate::trials::trial;
 
 /// Every secret has this in it. The end of its text differs between the two revisions.
 const PLANTED: &str = "orchid";
@@ -74,11 +74,15 @@ struct Site {
 
 pub(super) fn trials() -> Vec<Trial> {
     let test = || {
-        needs!("git", Ok(()));
-        let config = Config { cases: 24, failure_persistence: None, ..Config::default() };
+        needs!("git"; Ok(()));
+        let config = Config {
+            cases: strata_testing::cases(24),
+            failure_persistence: None,
+            ..Config::default()
+        };
         TestRunner::new(config).run(&site(), |site| check(&site)).map_err(|e| e.to_string().into())
     };
-    vec![Trial::test("secrets: generated sites", test)]
+    vec![trial("secrets: generated sites", test)]
 }
 
 fn site() -> impl Strategy<Value = Site> {
@@ -173,11 +177,7 @@ pub(super) fn changed_tree(
     files: impl Fn(u32) -> BTreeMap<&'static str, String>,
 ) -> Result<Tree, TestCaseError> {
     let tree = Tree::of(files(1).into_iter());
-    let commit =
-        "git init -q; git add -A; git -c user.name=a -c user.email=a@example.com commit -qm a";
-    prop_assert!(
-        Command::new("sh").args(["-ec", commit]).current_dir(tree.path()).status()?.success()
-    );
+    strata_testing::commit(tree.path());
     for (name, text) in files(2) {
         fs::write(tree.path().join(name), text)?;
     }

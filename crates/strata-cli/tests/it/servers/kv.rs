@@ -4,6 +4,7 @@ use libtest_mimic::{Failed, Trial};
 
 use super::Client;
 use super::nats_server::NatsServer;
+use crate::trials::trial;
 
 const SITE: &str = "\
 hierarchy: {order: [\"env:{{ lookup('facts.env') }}\"]}
@@ -32,11 +33,11 @@ server [[ one.Address ]]:[[ one.Port ]] weight [[ 256 - one.Priority ]]
 
 pub(super) fn trials() -> Vec<Trial> {
     vec![
-        Trial::test("servers: resolves a document from a bucket", resolved),
-        Trial::test("servers: reports missing keys and buckets", failures),
-        Trial::test("servers: the NATS password is never shown", password),
-        Trial::test("servers: NATS ignores unreadable system certificates", unreadable),
-        Trial::test("servers: a manifest reads buckets and registrations", rendered),
+        trial("servers: resolves a document from a bucket", resolved),
+        trial("servers: reports missing keys and buckets", failures),
+        trial("servers: the NATS password is never shown", password),
+        trial("servers: NATS ignores unreadable system certificates", unreadable),
+        trial("servers: a manifest reads buckets and registrations", rendered),
     ]
 }
 

@@ -4,6 +4,7 @@ use libtest_mimic::{Failed, Trial};
 
 use super::Client;
 use super::web_server::{Web, answer};
+use crate::trials::trial;
 
 /// The secret, and the start of its Base64 encoding.
 const PLANTED: [&str; 2] = ["PL4NTED", "UEw0TlRFR"];
@@ -30,9 +31,9 @@ const SETTINGS: [&str; 16] = [
 
 pub(super) fn trials() -> Vec<Trial> {
     vec![
-        Trial::test("servers: secrets in contexts are never shown", contexts),
-        Trial::test("servers: secrets in environment variables are never shown", variables),
-        Trial::test("servers: secrets in URLs are never shown", addresses),
+        trial("servers: secrets in contexts are never shown", contexts),
+        trial("servers: secrets in environment variables are never shown", variables),
+        trial("servers: secrets in URLs are never shown", addresses),
     ]
 }
 

@@ -4,12 +4,13 @@ use libtest_mimic::{Failed, Trial};
 
 use super::Client;
 use super::web_server::{Answer, Asked, Web, answer};
+use crate::trials::trial;
 
 pub(super) fn trials() -> Vec<Trial> {
     vec![
-        Trial::test("servers: a proxy receives the absolute URL", forwarded),
-        Trial::test("servers: a proxy is used only where it applies", direct),
-        Trial::test("servers: a failing proxy is not bypassed", refused),
+        trial("servers: a proxy receives the absolute URL", forwarded),
+        trial("servers: a proxy is used only where it applies", direct),
+        trial("servers: a failing proxy is not bypassed", refused),
     ]
 }
 

@@ -7,6 +7,7 @@ use libtest_mimic::{Failed, Trial};
 
 use super::Client;
 use super::web_server::{Answer, Asked, Web, answer};
+use crate::trials::trial;
 
 const SITE: &str = "\
 hierarchy: {order: [\"env:{{ lookup('facts.env') }}\"]}
@@ -21,12 +22,12 @@ const ANN: &str = "Basic YW5uOnMzY3JldA==";
 
 pub(super) fn trials() -> Vec<Trial> {
     vec![
-        Trial::test("servers: resolves a document over HTTP", resolved),
-        Trial::test("servers: credentials in a URL are sent but never shown", credentials),
-        Trial::test("servers: reports HTTP errors", failures),
-        Trial::test("servers: reports a response that is not a document", invalid_documents),
-        Trial::test("servers: an unchanged document is not downloaded again", cached),
-        Trial::test("servers: renders a template with a document fetched over HTTP", rendered),
+        trial("servers: resolves a document over HTTP", resolved),
+        trial("servers: credentials in a URL are sent but never shown", credentials),
+        trial("servers: reports HTTP errors", failures),
+        trial("servers: reports a response that is not a document", invalid_documents),
+        trial("servers: an unchanged document is not downloaded again", cached),
+        trial("servers: renders a template with a document fetched over HTTP", rendered),
     ]
 }
 

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::path::PathBuf;
-use std::process::{Child, Command, Output, Stdio};
+use std::process::{Child, Output, Stdio};
 use std::sync::mpsc::{Receiver, channel};
 use std::time::Duration;
 
@@ -42,11 +42,9 @@ impl Editor {
 
     /// The server starts outside the site, as with most editors.
     pub(super) fn uninitialized(scratch: &Scratch) -> Self {
-        let mut server = Command::new(crate::program())
+        let mut server = strata_testing::command(crate::program())
             .args(["lsp", "--stdio"])
             .current_dir("/")
-            .env_clear()
-            .env("PATH", std::env::var("PATH").unwrap())
             .env("HOME", scratch.0.path())
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())

@@ -4,7 +4,7 @@ use crate::Scratch;
 
 #[test]
 fn neovim_gets_findings_places_hovers_completions_and_formatting() {
-    let Some(scratch) = Scratch::with("nvim --version") else { return };
+    let Some(scratch) = Scratch::with(&["git", "nvim"]) else { return };
     let output = scratch.run(
         r#"cp -R "$PROJECT/examples/puppet" "$PROJECT/examples/stacks" ~
         (cd ~/puppet; commit); (cd ~/stacks; commit); cd

@@ -1,7 +1,7 @@
 //! Modules from real git, and from a stand-in for the Forge that r10k accepts too.
 
 use std::io::{BufRead as _, BufReader};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 
 use strata_testing::needs;
 
@@ -33,14 +33,14 @@ struct Site {
 }
 
 impl Site {
-    fn with(probe: &str) -> Option<Self> {
-        let scratch = Scratch::with(&format!("git --version; python3 --version; {probe}"))?;
+    fn with(programs: &[&str]) -> Option<Self> {
+        let scratch = Scratch::with(&[&["git", "python3"], programs].concat())?;
         scratch.run(
             "mkdir ~/forge; rm -rf ~/control/*; mkdir manifests facts data
             echo 'version: 5' >hiera.yaml; echo '{}' >data/common.yaml
             echo 'include clock' >manifests/site.pp; echo '{\"a\": 1}' >facts/web1.example.com.json",
         );
-        let mut forge = Command::new("python3")
+        let mut forge = strata_testing::command("python3")
             .args(["-B", &format!("{PROJECT}/tools/live/forge.py")])
             .arg(scratch.0.path().join("forge"))
             .stdin(Stdio::piped())
@@ -74,7 +74,7 @@ impl Drop for Site {
 
 #[test]
 fn a_diff_shows_what_an_upgrade_changes() {
-    let Some(site) = Site::with("true") else { return };
+    let Some(site) = Site::with(&[]) else { return };
     site.run(r#"release 1.0.0; release 2.0.0; list "mod 'example/clock', '1.0.0'"; commit"#);
     site.run("sed -i s/1.0.0/2.0.0/ Puppetfile");
     site.says(
@@ -103,7 +103,7 @@ fn a_diff_shows_what_an_upgrade_changes() {
 
 #[test]
 fn only_what_may_have_moved_is_asked_for_again() {
-    let Some(site) = Site::with("true") else { return };
+    let Some(site) = Site::with(&[]) else { return };
     site.run(r#"release 1.0.0; list "mod 'example/clock', '1.0.0'"; strata fetch modules; rm ~/forge/requests"#);
     site.says(
         0,
@@ -129,10 +129,10 @@ fn only_what_may_have_moved_is_asked_for_again() {
 
 #[test]
 fn r10k_installs_the_same_files() {
-    let Some(site) = Site::with("r10k version") else { return };
+    let Some(site) = Site::with(&["r10k"]) else { return };
     site.run(
         r##"release 1.0.0; release 2.0.0; push 1.0.0
-        (cd ~/clock; git branch old; git -c user.name=T -c user.email=t@example.com tag -am A annotated
+        (cd ~/clock; git branch old; git tag -am A annotated
          echo 'data export-ignore' >.gitattributes; ln -s manifests inner; echo true >run; chmod +x run)
         push 2.0.0
         cp ~/forge/example-clock-1.0.0.tar.gz ~/forge/example-older-1.0.0.tar.gz
@@ -157,7 +157,7 @@ fn r10k_installs_the_same_files() {
 
 #[test]
 fn a_bad_release_leaves_the_cache_whole() {
-    let Some(site) = Site::with("true") else { return };
+    let Some(site) = Site::with(&[]) else { return };
     site.run(r#"release 1.0.0; list "mod 'example/clock', :latest"; strata fetch modules"#);
     let archive = "~/forge/example-clock-2.0.0.tar.gz";
     let fields = "~/forge/example-clock-2.0.0.json";
@@ -200,7 +200,7 @@ fn a_bad_release_leaves_the_cache_whole() {
 
 #[test]
 fn a_checkout_gets_no_credentials_and_runs_no_command() {
-    let Some(site) = Site::with("true") else { return };
+    let Some(site) = Site::with(&[]) else { return };
     site.run(r#"release 1.0.0; release 2.0.0; list "mod 'example/clock', '1.0.0'""#);
     let with_token = "STRATA_FORGE_AUTHORIZATION='Bearer orchid' strata fetch modules";
     site.run(&format!("{with_token}; ! grep orchid ~/forge/requests"));
@@ -228,7 +228,7 @@ fn a_checkout_gets_no_credentials_and_runs_no_command() {
 
 #[test]
 fn what_needs_ruby_is_named_and_the_rest_is_fetched() {
-    let Some(site) = Site::with("true") else { return };
+    let Some(site) = Site::with(&[]) else { return };
     site.run(
         r#"release 1.0.0; list "mod 'a', git: ENV['A']
         mod 'example/clock', '1.0.0'""#,
@@ -239,7 +239,7 @@ fn what_needs_ruby_is_named_and_the_rest_is_fetched() {
 
 #[test]
 fn a_module_gets_its_fixtures_or_else_its_dependencies() {
-    let Some(site) = Site::with("true") else { return };
+    let Some(site) = Site::with(&[]) else { return };
     site.run("release 1.0.0; release 1.2.0; release 2.0.0; push 3.0.0");
     let dependencies = r#"{"dependencies": [{"name": "example/clock", "version_requirement": ">= 1.0.0 < 2.0.0"}]}"#;
     site.says(
@@ -253,7 +253,7 @@ fn a_module_gets_its_fixtures_or_else_its_dependencies() {
 
 #[test]
 fn fetches_at_once_do_not_harm_each_other() {
-    let Some(site) = Site::with("true") else { return };
+    let Some(site) = Site::with(&[]) else { return };
     site.says(
         0,
         r#"release 1.0.0; push 2.0.0; list "mod 'example/clock', '1.0.0'
@@ -267,7 +267,7 @@ fn fetches_at_once_do_not_harm_each_other() {
 
 #[test]
 fn out_replaces_only_its_own_files() {
-    let Some(site) = Site::with("true") else { return };
+    let Some(site) = Site::with(&[]) else { return };
     site.run(
         r#"release 1.0.0; list "mod 'example/clock', '1.0.0'"; strata fetch modules --out modules"#,
     );
@@ -281,14 +281,14 @@ fn out_replaces_only_its_own_files() {
 
 #[test]
 fn a_variable_counts_in_a_statement_that_strata_cannot_follow() {
-    let Some(site) = Site::with("true") else { return };
+    let Some(site) = Site::with(&[]) else { return };
     site.run(r#"list "v = 'v1'; mod 'clock', git: ENV['A'], tag: v"; commit; sed -i s/v1/v2/ Puppetfile"#);
     site.says(1, "strata diff", "changed lines of the Puppetfile: `Puppetfile:2 (clock)`");
 }
 
 #[test]
 fn an_upgrade_that_strata_cannot_follow_is_not_compared() {
-    let Some(site) = Site::with("true") else { return };
+    let Some(site) = Site::with(&[]) else { return };
     let not_compared = "not compared: changed lines of the Puppetfile";
     site.run(r#"release 1.0.0; release 2.0.0; list "mod 'example/clock', '1.0.0'"; commit; strata fetch modules"#);
     site.says(1, "sed -i s/1.0.0/2.0.0/ Puppetfile; strata diff", not_compared);
@@ -305,7 +305,7 @@ fn an_upgrade_that_strata_cannot_follow_is_not_compared() {
 
 #[test]
 fn each_control_branch_has_its_own_module() {
-    let Some(site) = Site::with("true") else { return };
+    let Some(site) = Site::with(&[]) else { return };
     site.run(
         r#"push 1.0.0; git -C ~/clock branch old; push 2.0.0
         list "mod 'clock', git: '$HOME/clock', branch: :control_branch"; commit; strata fetch modules"#,

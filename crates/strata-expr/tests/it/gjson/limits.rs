@@ -23,7 +23,8 @@ fn deep_paths_terminate() {
 }
 
 #[test]
-fn deep_data_terminates() {
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_deep_data_terminates() {
     let json = "[".repeat(100_000);
     assert_eq!(find(&json, "@flatten:{\"deep\":true}"), Err(Limit::Depth));
     assert_eq!(find(&json, "@dig:0"), Err(Limit::Depth));

@@ -52,7 +52,7 @@ fn arb_path() -> impl Strategy<Value = String> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(1_000))]
+    #![proptest_config(ProptestConfig::with_cases(strata_testing::cases(1_000)))]
 
     #[test]
     fn forms_agree(root in arb_data(), path in arb_path()) {

@@ -206,7 +206,7 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(ProptestConfig::with_cases(300))]
+        #![proptest_config(ProptestConfig::with_cases(strata_testing::cases(300)))]
 
         #[test]
         fn any_text_is_a_manifest(text in text()) {

@@ -39,7 +39,8 @@ fn zeros(count: usize) -> String {
 }
 
 #[test]
-fn the_bytes_of_all_files_count_together() {
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_the_bytes_of_all_files_count_together() {
     let padded = |bytes: usize| format!("{{}}\n#{}\n", "x".repeat(bytes - 5));
     let both = layers(&["a", "b"]);
     let own = both.1.len();

@@ -107,7 +107,7 @@ fn files() -> impl Strategy<Value = Vec<(String, String)>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(64))]
+    #![proptest_config(ProptestConfig::with_cases(strata_testing::cases(64)))]
 
     #[test]
     fn other_hosts_do_not_affect_the_result(

@@ -17,8 +17,6 @@ mod lowering;
 mod magic;
 mod paths;
 mod scopes;
-#[cfg(test)]
-mod tests;
 mod variables;
 
 use std::sync::Arc;

@@ -8,7 +8,7 @@ use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
 
 proptest! {
-    #![proptest_config(Config { rng_seed: RngSeed::Fixed(14), failure_persistence: None, max_shrink_iters: 0, ..Config::default() })]
+    #![proptest_config(Config { cases: strata_testing::cases(256), rng_seed: RngSeed::Fixed(14), failure_persistence: None, max_shrink_iters: 0, ..Config::default() })]
 
     #[test]
     fn answers_equal_lookups(choices in prop::collection::vec(any::<u8>(), 300)) {
@@ -58,7 +58,7 @@ proptest! {
 
 proptest! {
     // The length chooses between a project and a document.
-    #![proptest_config(Config { cases: 80, rng_seed: RngSeed::Fixed(14), failure_persistence: None, max_shrink_iters: 0, ..Config::default() })]
+    #![proptest_config(Config { cases: strata_testing::cases(80), rng_seed: RngSeed::Fixed(14), failure_persistence: None, max_shrink_iters: 0, ..Config::default() })]
 
     #[test]
     fn layered_rows_equal_own_values(choices in prop::collection::vec(any::<u8>(), 80..82)) {
@@ -78,7 +78,7 @@ proptest! {
 
 proptest! {
     // Each case lints a site many times.
-    #![proptest_config(Config { cases: 20, rng_seed: RngSeed::Fixed(14), failure_persistence: None, max_shrink_iters: 0, ..Config::default() })]
+    #![proptest_config(Config { cases: strata_testing::cases(20), rng_seed: RngSeed::Fixed(14), failure_persistence: None, max_shrink_iters: 0, ..Config::default() })]
 
     #[test]
     fn files_get_their_share_of_lint(choices in prop::collection::vec(any::<u8>(), 300)) {
@@ -93,7 +93,7 @@ proptest! {
 
 proptest! {
     // Each case compiles about 150 catalogs.
-    #![proptest_config(Config { cases: 40, rng_seed: RngSeed::Fixed(14), failure_persistence: None, max_shrink_iters: 0, ..Config::default() })]
+    #![proptest_config(Config { cases: strata_testing::cases(40), rng_seed: RngSeed::Fixed(14), failure_persistence: None, max_shrink_iters: 0, ..Config::default() })]
 
     #[test]
     fn diffs_of_samples_hold_for_all_that_fit(choices in prop::collection::vec(any::<u8>(), 70)) {

@@ -1,0 +1,144 @@
+//! Holds ARCHITECTURE.md to what Cargo reports.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::Path;
+
+use serde_json::Value as Json;
+
+const ARCHITECTURE: &str = include_str!("../../../ARCHITECTURE.md");
+
+/// From the bottom up.
+const ROWS: [&str; 7] = ["ground", "language", "product", "I/O", "engine", "program", "compat"];
+
+#[test]
+fn the_crate_map_matches_cargo_metadata() {
+    let metadata = metadata();
+    let packages = metadata["packages"].as_array().unwrap().iter();
+    let actual: BTreeMap<&str, BTreeSet<&str>> = packages
+        .filter(|package| package["publish"].is_null())
+        .map(|package| {
+            let dependencies = package["dependencies"].as_array().unwrap().iter();
+            let uses = dependencies.filter(|d| d["kind"] != "dev").filter_map(short_name);
+            (short_name(package).unwrap(), uses.collect())
+        })
+        .collect();
+    let map = crate_map();
+    assert_eq!(map.keys().collect::<Vec<_>>(), actual.keys().collect::<Vec<_>>());
+    for (name, entry) in map {
+        assert_eq!(entry.uses, actual[name], "the dependencies of strata-{name}");
+    }
+}
+
+#[test]
+fn dependencies_point_down() {
+    let map = crate_map();
+    let height = |row| ROWS.iter().position(|known| *known == row).unwrap();
+    for (name, entry) in &map {
+        for used in &entry.uses {
+            let is_allowed = match (entry.row, map[used].row) {
+                ("product" | "I/O", "product") => false,
+                (from, to) => height(to) <= height(from),
+            };
+            assert!(is_allowed, "strata-{name} must not use strata-{used}");
+        }
+    }
+}
+
+#[test]
+fn hiera_needs_no_language() {
+    let crates = dependency_tree("strata-hiera");
+    for language in ["strata-syntax ", "strata-eval ", "strata-expr ", "strata-ccm "] {
+        assert!(!crates.iter().any(|name| name.starts_with(language)), "{language}");
+    }
+}
+
+#[test]
+fn dependency_counts_stay_within_budget() {
+    for (package, budget) in [("strata-hiera", 45), ("strata-hcl", 35)] {
+        let crates = dependency_tree(package);
+        assert!(crates.len() <= budget, "{package} takes {} crates: {crates:?}", crates.len());
+    }
+}
+
+#[test]
+fn the_tests_reuse_the_build_of_the_program() {
+    let with_features = |edges: &str| -> BTreeSet<String> {
+        let tree = cargo(&["tree", "--workspace", "--prefix=none", "--format={p} {f}", edges]);
+        tree.lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect()
+    };
+    let built_twice = &with_features("--edges=no-dev") - &with_features("--edges=normal,build,dev");
+    let program = dependency_tree("strata-cli");
+    for line in built_twice {
+        let is_in_program = program.iter().any(|name| line.starts_with(&format!("{name} ")));
+        assert!(
+            !is_in_program,
+            "tests turn on more features of {line}; add them to tools/features"
+        );
+    }
+    assert!(!include_str!("../../../Cargo.toml").contains("[profile.test"));
+}
+
+#[test]
+fn the_vectors_need_neither_the_server_nor_the_program() {
+    for name in dependency_tree("xtask") {
+        let above = ["strata-cli ", "strata-server ", "strata-workspace "];
+        assert!(!above.iter().any(|it| name.starts_with(it)), "xtask builds {name}");
+    }
+}
+
+/// Cargo compiles a library a second time for its unit tests, unless it has `test = false`.
+#[test]
+fn exactly_the_libraries_with_unit_tests_are_built_for_them() {
+    fn has_tests(path: &Path) -> bool {
+        match fs::read_dir(path) {
+            Ok(mut entries) => entries.any(|entry| has_tests(&entry.unwrap().path())),
+            Err(_) => fs::read_to_string(path).is_ok_and(|text| text.contains("#[test]")),
+        }
+    }
+    let metadata = metadata();
+    for package in metadata["packages"].as_array().unwrap() {
+        for target in package["targets"].as_array().unwrap() {
+            if target["kind"][0] == "lib" {
+                let sources = Path::new(target["src_path"].as_str().unwrap()).parent().unwrap();
+                assert_eq!(target["test"], has_tests(sources), "`test` of {}", target["name"]);
+            }
+        }
+    }
+}
+
+fn metadata() -> Json {
+    serde_json::from_str(&cargo(&["metadata", "--no-deps", "--format-version", "1"])).unwrap()
+}
+
+struct Entry {
+    row: &'static str,
+    uses: BTreeSet<&'static str>,
+}
+
+fn crate_map() -> BTreeMap<&'static str, Entry> {
+    let entry = |line: &'static str| {
+        let cells: Vec<&str> = line.split('|').map(str::trim).collect();
+        let ["", row, name, _, uses, ""] = cells[..] else { return None };
+        let name = name.trim_matches('`').strip_prefix("strata-")?;
+        Some((name, Entry { row, uses: uses.split_terminator(", ").collect() }))
+    };
+    ARCHITECTURE.lines().filter_map(entry).collect()
+}
+
+fn short_name(package: &Json) -> Option<&str> {
+    package["name"].as_str()?.strip_prefix("strata-")
+}
+
+/// Returns every crate that building `package` compiles, itself and build dependencies included.
+fn dependency_tree(package: &str) -> BTreeSet<String> {
+    let tree = cargo(&["tree", "-p", package, "--edges", "normal,build", "--prefix", "none"]);
+    tree.lines().map(|line| line.split(" (").next().unwrap().to_owned()).collect()
+}
+
+fn cargo(arguments: &[&str]) -> String {
+    // Cargo needs the user's toolchain and downloads.
+    let mut cargo = strata_testing::command(env!("CARGO"));
+    cargo.envs(std::env::vars_os()).args(arguments).arg("--color=never");
+    strata_testing::output_of(&mut cargo, "")
+}
