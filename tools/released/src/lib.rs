@@ -12,3 +12,4 @@ fn same<T: ?Sized>(_: &&T) {}
 include!("844d0fb.rs");
 include!("4890d416.rs");
 include!("93c6e8b6.rs");
+include!("f9231bda.rs");
