@@ -8,9 +8,10 @@ export LC_ALL=C
 # Any process may end by itself meanwhile.
 exec 2>/dev/null
 
-# kill_trees ID...: a child may have cleared its environment.
+# kill_trees ID...: a child may have cleared its environment. A stopped process starts no more of them.
 kill_trees() {
     for id; do
+        kill -STOP "$id"
         children=$(cat /proc/"$id"/task/*/children)
         kill -KILL "$id"
         # shellcheck disable=SC2086

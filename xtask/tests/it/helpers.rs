@@ -9,7 +9,7 @@ use std::{env, thread};
 use strata_testing::{as_test, command, needs, output_of};
 
 /// These hold the standard output open, so a test that reads it to the end has outlived them.
-const STRAGGLERS: &str = "setsid sleep 600 & (env -i sleep 600; true) &";
+const STRAGGLERS: &str = "setsid sleep 600 & (env -i sleep 600; true) & sleep 0.5;";
 
 fn child(name: &str) -> Command {
     let mut child = command(env::current_exe().unwrap());

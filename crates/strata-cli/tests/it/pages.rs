@@ -30,8 +30,8 @@ const LINUX_ONLY: &[&str] =
 /// The programs that examples run and that a machine may lack.
 const TOOLS: &[&str] = &["curl", "flock", "git", "python3", "script", "ssh-keygen"];
 
-/// Runs before each example. It puts `strata` on `PATH`, so that
-/// other programs can start it and `$!` is its process.
+/// Runs before each example. It puts `strata` on `PATH`, so that other programs can start it
+/// and `$!` is its process.
 const PRELUDE: &str = r#"unset -f strata
 mkdir ~/bin && ln -s "$GUARD" ~/bin/strata && PATH=~/bin:$PATH
 export SHELL=/bin/sh
