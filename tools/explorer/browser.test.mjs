@@ -9,6 +9,9 @@ import { FLEET, HANG_MS, Site, launch, strata } from "./harness.mjs";
 
 const USERS = "/hosts/web01.example.com/keys/profile::users";
 
+/** Otherwise every third test runs, and those that check all pages take only a few. */
+const IS_LONG = process.env.STRATA_LONG === "1";
+
 const tests = [];
 let browser;
 before(async () => (browser = await launch()));
@@ -384,13 +387,13 @@ const PAGES = [
   "/hosts/role=web",
 ];
 
-for (const [colorScheme, width, sample] of [["light", 1280, ["/compare/revisions"]], ["dark", 360, [USERS, "/findings"]]]) {
+for (const [colorScheme, width] of [["light", 1280], ["dark", 360]]) {
   const options = { sizes: FLEET, colorScheme, viewport: { width, height: 800 }, errors: /status of 40[04]/ };
   inBrowser(`pages are accessible and fit: ${colorScheme}, ${width} px`, options, async (page, site, open) => {
     site.edit("data/roles/web.yaml", "workers: 4", "workers: many");
     await open("/compare/revisions");
     await shows(page, ".verdict", "hosts change");
-    for (const path of process.env.STRATA_LONG === "1" ? PAGES : sample) {
+    for (const path of IS_LONG ? PAGES : [USERS, "/findings"]) {
       await open(path);
       await page.locator("[data-pending]").waitFor({ state: "detached" });
       assert.deepEqual(await violations(page), [], path);
@@ -401,5 +404,6 @@ for (const [colorScheme, width, sample] of [["light", 1280, ["/compare/revisions
 
 // Each test has its own site and server.
 describe("in Chromium", { concurrency: 3 }, () => {
-  for (const [name, run] of tests) test(name, run);
+  // This counts from the end, so that the sample has a check for accessibility.
+  for (const [at, [name, run]] of tests.toReversed().entries()) test(name, { skip: !IS_LONG && at % 3 > 0 }, run);
 });

@@ -41,12 +41,12 @@ fn main() -> ExitCode {
 
 fn real_modules(directory: &Path) -> Result<(), Failed> {
     needs!("puppet", "puppet-modules"; Ok(()));
-    // A sample has a web server and a database.
+    // A sample has one web server.
     let facts = tempfile::tempdir()?;
     for file in fs::read_dir(directory.join("facts"))? {
         let file = file?;
         let name = file.file_name().to_string_lossy().into_owned();
-        if is_long() || name.starts_with("web1.") || name.starts_with("pg2.") {
+        if is_long() || name.starts_with("web1.") {
             fs::copy(file.path(), facts.path().join(name))?;
         }
     }
@@ -67,7 +67,7 @@ fn real_modules(directory: &Path) -> Result<(), Failed> {
     let knows_contents = counts.contents > 0 && counts.opaque_contents == 0;
     assert!(
         suite.failures.is_empty()
-            && counts.hosts >= sample_or(2, 10)
+            && counts.hosts >= sample_or(1, 10)
             && has_all
             && is_certain
             && knows_contents,
@@ -93,7 +93,12 @@ fn extreme_cases(suite: &str) -> &'static [&'static str] {
             "files/28-edit-saved-during-fmt",
             "ruby/03-erb-beside-a-large-value",
         ],
-        "manifest" => &["47-limits-expanded-nodes", "63-sops-hang", "64-sops-huge-output"],
+        "manifest" => &[
+            "46-limits-read-size",
+            "47-limits-expanded-nodes",
+            "63-sops-hang",
+            "64-sops-huge-output",
+        ],
         _ => &[],
     }
 }

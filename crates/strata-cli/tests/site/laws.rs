@@ -7,11 +7,11 @@ use crate::Scratch;
 /// Puppet loads Facter, which may look for cloud metadata.
 const OFFLINE: &str = "unshare --map-root-user --net";
 
-fn law(judges: &[&str], script: &str, options: &str) {
+fn law(judges: &[&str], script: &str, count: usize) {
     needs!("git", "python3");
     let Some(scratch) = Scratch::with(judges) else { return };
     let language = if script == "agent.rb" { "ruby" } else { "python3" };
-    let mut line = format!(r#"{language} "$PROJECT/tools/laws/{script}" {options}"#);
+    let mut line = format!(r#"{language} "$PROJECT/tools/laws/{script}" --count {count}"#);
     if judges.contains(&"puppet") || judges.contains(&"tofu") {
         needs!("user namespaces");
         line = format!("{OFFLINE} {line}");
@@ -21,50 +21,47 @@ fn law(judges: &[&str], script: &str, options: &str) {
 
 #[test]
 fn catalogs_are_the_same_after_a_fix() {
-    law(&["puppet"], "fix.py", "--count 3");
+    law(&["puppet"], "fix.py", 3);
 }
 
 #[test]
 fn a_diff_names_each_changed_host_or_says_what_it_left_out() {
-    law(&[], "diff.py", sample_or("--count 1", "--count 12"));
+    law(&[], "diff.py", sample_or(1, 12));
 }
 
 #[test]
 #[ignore = "it is slow; see `.ci/run long`"]
 fn slow_a_diff_names_each_resource_that_changes_in_puppet() {
-    law(&["puppet", "puppet-modules"], "catalog_diff.py", "--count 4");
+    law(&["puppet", "puppet-modules"], "catalog_diff.py", 4);
 }
 
 #[test]
-fn the_gate_stops_each_mistake_that_rspec_puppet_stops() {
-    law(
-        &["puppet", "puppet-modules", "rspec-puppet"],
-        "gate.py",
-        sample_or("--only 'no node block'", "--count 4"),
-    );
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_the_gate_stops_each_mistake_that_rspec_puppet_stops() {
+    law(&["puppet", "puppet-modules", "rspec-puppet"], "gate.py", 4);
 }
 
 #[test]
 fn a_sample_changes_as_in_puppet_and_hides_no_other_host() {
-    law(&["puppet"], "samples.py", sample_or("--count 1", "--count 4"));
+    law(&["puppet"], "samples.py", sample_or(1, 4));
 }
 
 #[test]
 fn every_kind_of_diff_earns_its_all_clear() {
-    law(&["puppet", "tofu"], "verdict.py", sample_or("--count 1", "--count 12"));
+    law(&["puppet", "tofu"], "verdict.py", sample_or(1, 12));
 }
 
 #[test]
 fn each_stack_whose_plan_has_a_change_is_named() {
-    law(&["tofu"], "stacks.py", sample_or("--count 1", "--count 3"));
+    law(&["tofu"], "stacks.py", sample_or(1, 3));
 }
 
 #[test]
 fn an_edit_of_yaml_changes_one_thing() {
-    law(&["ruby"], "edit_yaml.py", sample_or("--count 20", "--count 50"));
+    law(&["ruby"], "edit_yaml.py", sample_or(20, 50));
 }
 
 #[test]
 fn an_agent_refuses_all_that_strata_says_it_would() {
-    law(&["puppet", "puppet-modules"], "agent.rb", sample_or("--count 3", "--count 20"));
+    law(&["puppet", "puppet-modules"], "agent.rb", sample_or(3, 20));
 }

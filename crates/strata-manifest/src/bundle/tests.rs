@@ -276,6 +276,8 @@ fn arb_marked() -> impl Strategy<Value = Value> {
 }
 
 proptest! {
+    #![proptest_config(ProptestConfig::with_cases(strata_testing::cases(256)))]
+
     #[test]
     fn catalogs_round_trip(
         values in prop::collection::vec(arb_marked(), 1..6),

@@ -63,6 +63,8 @@ const PARTS: [&str; 40] = [
 ];
 
 proptest! {
+    #![proptest_config(ProptestConfig::with_cases(strata_testing::cases(256)))]
+
     #[test]
     fn any_text_has_a_catalog_or_errors(parts in prop::collection::vec(0..PARTS.len(), 0..30)) {
         let text: String = parts.iter().map(|at| PARTS[*at]).collect();

@@ -98,7 +98,8 @@ fn many_collectors_find_what_a_few_find() {
 }
 
 #[test]
-fn work_that_grows_with_its_input_stays_within_the_limit() {
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_work_that_grows_with_its_input_stays_within_the_limit() {
     let code = "$ids = Integer[1, 15000].reduce({}) |$all, $id| { $all + { \"k${id}\" => [$id] } }
         package { 'base': }
         $ids.each |$key, $_| {

@@ -184,8 +184,8 @@ pub(crate) fn check(response: &Response, request: &str) {
     let (head, body) = (response.head(), response.body());
     assert!(head.contains(&format!("\r\nContent-Length: {}\r\n", body.len())), "{request}: {head}");
     assert!(head.contains("\r\nContent-Security-Policy: default-src 'none';"), "{request}: {head}");
-    let secret = body.split_once(PLANTED).map(|(before, _)| before.rsplit("><").next());
-    assert!(secret.is_none(), "{request} shows a secret after {secret:?}");
+    let place = || body.split_once(PLANTED).map(|(before, _)| before.rsplit("><").next());
+    assert!(!body.contains(PLANTED), "{request} shows a secret after {:?}", place());
     if response.content_type() == "application/json" {
         assert!(strata_hiera::value::json::parse(body).is_ok(), "{request}: {body}");
     } else if response.content_type().starts_with("text/csv") {

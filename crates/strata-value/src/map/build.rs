@@ -222,6 +222,8 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(ProptestConfig::with_cases(strata_testing::cases(256)))]
+
         #[test]
         fn the_last_entries_are_taken_if_their_keys_differ(
             before in arb_entries(0..4),

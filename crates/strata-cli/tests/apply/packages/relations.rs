@@ -111,7 +111,8 @@ fn an_interrupted_dpkg_is_finished() {
 }
 
 #[test]
-fn dnf_keeps_declared_packages() {
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_dnf_keeps_declared_packages() {
     let Some(host) = dnf::system() else { return };
     host.sh("dnf install twin-1.0");
     declare_late(&host, &["strict present allow_removal=true", "demo 1.0"]);

@@ -54,6 +54,8 @@ fn read(text: &str, texts: Texts) -> Value {
 }
 
 proptest! {
+    #![proptest_config(ProptestConfig::with_cases(strata_testing::cases(256)))]
+
     #[test]
     fn data_to_hcl_and_back_is_identity(value in body()) {
         let hcl = data_to_hcl(&value, &options(Plain, &[])).expect("it converts to HCL");

@@ -78,6 +78,8 @@ fn check_ranges(document: &Document) -> Result<(), TestCaseError> {
 }
 
 proptest! {
+    #![proptest_config(ProptestConfig::with_cases(strata_testing::cases(256)))]
+
     #[test]
     fn any_text_can_be_read(text in texts()) {
         check_ranges(&parse(text))?;
