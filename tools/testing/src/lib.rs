@@ -9,7 +9,9 @@ use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
 
 pub use needs::has;
-pub use process::{as_test, command, has_passed_as_child, output_of, rerun, search_path};
+pub use process::{
+    as_test, command, has_passed_as_child, output_of, rerun, reset_umask, search_path,
+};
 pub use skip::{require, skip};
 
 /// Commits all files in a directory, which becomes a repository if it is none. Scripts run `commit` for that.

@@ -18,8 +18,7 @@ const NEEDS: &[(&str, Versions, &str)] = &[
     ("cmark-gfm", Since("0.29"), "cmark-gfm --version"),
     ("curl", Since("7.76"), "curl --version"),
     ("eyaml", Since("3.2"), "eyaml version 2>&1"),
-    // Version 4 waits for answers of the terminal, which that of the tests does not give.
-    ("fish", Between("3.4", "3.7"), "fish --version"),
+    ("fish", Since("3.4"), "fish --version"),
     ("flock", Since("2.36"), "flock --version"),
     // It must know `GIT_CONFIG_SYSTEM`.
     ("git", Since("2.32"), "git --version"),
@@ -27,7 +26,7 @@ const NEEDS: &[(&str, Versions, &str)] = &[
     ("gpg", Since("2.2"), "gpg --version && gpg-agent --version"),
     ("ip", Any, "PATH=$PATH:/usr/sbin:/sbin ip -Version"),
     ("jq", Since("1.6"), "jq --version"),
-    ("less", Since("530"), "less --version | cut -d ' ' -f 2 | sed 's/$/.0/'"),
+    ("less", Since("530"), r#"words=$(less --version); set -- $words; echo "$2.0""#),
     ("nats-server", Since("2.9"), "nats-server --version"),
     // It must know `import.meta.dirname`.
     ("node", Since("20.11"), "node --version"),

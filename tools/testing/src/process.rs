@@ -26,6 +26,7 @@ const GRACE: Duration = Duration::from_secs(10);
 /// The process and all that it starts are killed when the test ends. They are also killed five minutes after the
 /// test's latest command, or after `STRATA_TEST_DEADLINE` seconds.
 pub fn command(program: impl AsRef<OsStr>) -> Command {
+    reset_umask();
     let mut command = Command::new(&program);
     command.env_clear().env("PATH", search_path(&[]));
     inherit(&mut command, &["GEM_HOME", "GEM_PATH", "RUBYLIB", "TMPDIR"]);
@@ -43,6 +44,12 @@ pub fn command(program: impl AsRef<OsStr>) -> Command {
             .expect("the watch lasts as long as its test");
     });
     command
+}
+
+/// Gives new files the usual modes, in all of this test program and its processes.
+pub fn reset_umask() {
+    #[cfg(unix)]
+    rustix::process::umask(rustix::fs::Mode::from_raw_mode(0o022));
 }
 
 /// Returns the `PATH` of a [`command`], with some directories before the others.

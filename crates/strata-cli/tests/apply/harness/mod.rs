@@ -212,6 +212,7 @@ impl Host {
     }
 
     fn empty(kind: Kind) -> Self {
+        strata_testing::reset_umask();
         let mut scratch = TempDir::new_in(env::temp_dir().canonicalize().unwrap()).unwrap();
         // A system vanishes with its namespaces.
         scratch.disable_cleanup(kind != Kind::Folder);
