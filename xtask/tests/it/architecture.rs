@@ -88,23 +88,40 @@ fn the_vectors_need_neither_the_server_nor_the_program() {
 }
 
 /// Cargo compiles a library a second time for its unit tests, unless it has `test = false`.
+/// With that setting or `doctest = false`, a new test would silently not run.
 #[test]
-fn exactly_the_libraries_with_unit_tests_are_built_for_them() {
-    fn has_tests(path: &Path) -> bool {
-        match fs::read_dir(path) {
-            Ok(mut entries) => entries.any(|entry| has_tests(&entry.unwrap().path())),
-            Err(_) => fs::read_to_string(path).is_ok_and(|text| text.contains("#[test]")),
-        }
-    }
+fn exactly_the_libraries_with_tests_are_built_for_them() {
     let metadata = metadata();
     for package in metadata["packages"].as_array().unwrap() {
         for target in package["targets"].as_array().unwrap() {
-            if target["kind"][0] == "lib" {
-                let sources = Path::new(target["src_path"].as_str().unwrap()).parent().unwrap();
-                assert_eq!(target["test"], has_tests(sources), "`test` of {}", target["name"]);
+            if target["kind"][0] != "lib" {
+                continue;
+            }
+            let name = &target["name"];
+            let sources = Path::new(target["src_path"].as_str().unwrap()).parent().unwrap();
+            let has_tests = any_source(sources, |text| text.contains("#[test]"));
+            assert_eq!(target["test"], has_tests, "`test` of {name}");
+            if any_source(sources, has_example) {
+                assert_eq!(target["doctest"], true, "`doctest` of {name}");
             }
         }
     }
+}
+
+fn any_source(path: &Path, matches: fn(&str) -> bool) -> bool {
+    if let Ok(mut entries) = fs::read_dir(path) {
+        return entries.any(|entry| any_source(&entry.unwrap().path(), matches));
+    }
+    path.extension().is_some_and(|it| it == "rs") && matches(&fs::read_to_string(path).unwrap())
+}
+
+fn has_example(source: &str) -> bool {
+    let fences = source.lines().filter_map(|line| {
+        let line = line.trim_start();
+        line.strip_prefix("/// ```").or_else(|| line.strip_prefix("//! ```"))
+    });
+    // Every second fence closes a block.
+    fences.step_by(2).any(|kind| ["", "rust", "no_run", "compile_fail"].contains(&kind))
 }
 
 fn metadata() -> Json {
