@@ -9,7 +9,7 @@ import { FLEET, HANG_MS, Site, launch, strata } from "./harness.mjs";
 
 const USERS = "/hosts/web01.example.com/keys/profile::users";
 
-/** Otherwise every third test runs, and those that check all pages take only a few. */
+/** Otherwise only the tests with `isInSample` run. */
 const IS_LONG = process.env.STRATA_LONG === "1";
 
 const tests = [];
@@ -20,7 +20,7 @@ after(() => browser.close());
 /** `options` are those of a browser context, plus `sizes` for the site, `serve` for the server and `errors` for expected messages. */
 function inBrowser(name, options, steps) {
   const run = async () => {
-    const { sizes, serve = () => [], errors = /^$/, ...settings } = options;
+    const { isInSample, sizes, serve = () => [], errors = /^$/, ...settings } = options;
     const site = new Site(sizes);
     const context = await browser.newContext(settings);
     try {
@@ -38,7 +38,7 @@ function inBrowser(name, options, steps) {
       await site.close();
     }
   };
-  tests.push([name, run]);
+  tests.push({ name, run, skip: !IS_LONG && !options.isInSample });
 }
 
 async function shows(page, selector, text) {
@@ -63,7 +63,7 @@ async function violations(page) {
   return violations.map(({ id, nodes }) => `${id}: ${nodes[0].target} ${nodes[0].failureSummary}`);
 }
 
-inBrowser("the keyboard finds a value's origin", {}, async (page, site, open) => {
+inBrowser("the keyboard finds a value's origin", { isInSample: true }, async (page, site, open) => {
   await open("/");
   await press(page, "/");
   await page.keyboard.type("web01 workers");
@@ -100,7 +100,7 @@ inBrowser("the mouse finds a value's origin", { sizes: FLEET }, async (page, sit
   await shows(page, ".sub", "read by 40 hosts");
 });
 
-inBrowser("two hosts are compared", {}, async (page, site, open) => {
+inBrowser("two hosts are compared", { isInSample: true }, async (page, site, open) => {
   await open("/hosts/web01.example.com");
   await page.getByRole("link", { name: "compare with another host" }).click();
   await press(page, "f", "Tab");
@@ -166,7 +166,7 @@ inBrowser("the keys are listed, and work", {}, async (page, site, open) => {
   await shows(page, "h1", "Findings");
 });
 
-inBrowser("users' text stays text", {}, async (page, site, open) => {
+inBrowser("users' text stays text", { isInSample: true }, async (page, site, open) => {
   const text = `"><img src=x onerror=alert(1)></script>`;
   site.write("data/common-text.yaml", `${JSON.stringify(text)}: ${JSON.stringify(text)}`);
   await open("/keys?q=onerror");
@@ -393,7 +393,7 @@ for (const [colorScheme, width] of [["light", 1280], ["dark", 360]]) {
     site.edit("data/roles/web.yaml", "workers: 4", "workers: many");
     await open("/compare/revisions");
     await shows(page, ".verdict", "hosts change");
-    for (const path of IS_LONG ? PAGES : [USERS, "/findings"]) {
+    for (const path of PAGES) {
       await open(path);
       await page.locator("[data-pending]").waitFor({ state: "detached" });
       assert.deepEqual(await violations(page), [], path);
@@ -404,6 +404,5 @@ for (const [colorScheme, width] of [["light", 1280], ["dark", 360]]) {
 
 // Each test has its own site and server.
 describe("in Chromium", { concurrency: 3 }, () => {
-  // This counts from the end, so that the sample has a check for accessibility.
-  for (const [at, [name, run]] of tests.toReversed().entries()) test(name, { skip: !IS_LONG && at % 3 > 0 }, run);
+  for (const { name, run, skip } of tests.toReversed()) test(name, { skip }, run);
 });

@@ -25,9 +25,16 @@ fn main() -> ExitCode {
     let trial_of = |name: &'static str| {
         let dir = root.join("conformance");
         let is_apart = [ON_REQUEST, THIRD_PARTY, SLOW].concat().contains(&name);
-        trial(name, move || reaches_its_figure(dir, name)).with_ignored_flag(is_apart)
+        let check = move || reaches_its_figure(dir, name, extreme_cases(name));
+        trial(name, check).with_ignored_flag(is_apart)
     };
     let mut trials: Vec<Trial> = conformance::names().map(trial_of).collect();
+    for name in conformance::names().filter(|name| !extreme_cases(name).is_empty()) {
+        let dir = root.join("conformance");
+        let check = move || reaches_its_figure(dir, name, &[]);
+        let title = format!("{name}::slow_with_its_extreme_cases");
+        trials.push(trial(&title, check).with_ignored_flag(true));
+    }
     let real_site = root.join("tools/laws/real-modules");
     trials.push(trial("examples/webstack", move || {
         let suite = conformance::run_example(&root.join("examples/webstack"))?;
@@ -103,7 +110,7 @@ fn extreme_cases(suite: &str) -> &'static [&'static str] {
     }
 }
 
-fn reaches_its_figure(dir: PathBuf, name: &str) -> Result<(), Failed> {
+fn reaches_its_figure(dir: PathBuf, name: &str, left_out: &'static [&str]) -> Result<(), Failed> {
     let programs: &[&str] = match name {
         "cases" => &["curl", "git", "jq", "openssl", "ps", "python3"],
         "catalog:changes" => &["git"],
@@ -113,12 +120,7 @@ fn reaches_its_figure(dir: PathBuf, name: &str) -> Result<(), Failed> {
     for program in programs {
         needs!(program; Ok(()));
     }
-    let options = Options {
-        dir: Some(dir),
-        suites: vec![name.to_owned()],
-        corpus: None,
-        left_out: sample_or(extreme_cases(name), &[]),
-    };
+    let options = Options { dir: Some(dir), suites: vec![name.to_owned()], corpus: None, left_out };
     let report = conformance::run(&options)?;
     assert!(report.suites().iter().all(|suite| suite.total > 0), "the suite is empty");
     if report.is_good() { Ok(()) } else { Err(report.text(true).into()) }

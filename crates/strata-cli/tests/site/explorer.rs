@@ -2,9 +2,9 @@
 
 use crate::Scratch;
 
-fn node_test(name: &str) {
+fn node_test(name: &str, is_long: bool) {
     let Some(scratch) = Scratch::with(&["git", "node", "playwright-core"]) else { return };
-    let is_long = u8::from(strata_testing::is_long());
+    let is_long = u8::from(is_long);
     let program = crate::program();
     let test = format!(r#""$PROJECT/tools/explorer/{name}.test.mjs""#);
     scratch.run(&format!(
@@ -14,11 +14,18 @@ fn node_test(name: &str) {
 
 #[test]
 fn over_sockets() {
-    node_test("server");
+    node_test("server", true);
 }
 
 #[test]
-fn in_chromium() {
+fn a_sample_in_chromium() {
     strata_testing::needs!("chromium");
-    node_test("browser");
+    node_test("browser", false);
+}
+
+#[test]
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_all_in_chromium() {
+    strata_testing::needs!("chromium");
+    node_test("browser", true);
 }
