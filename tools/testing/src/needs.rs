@@ -27,6 +27,7 @@ const NEEDS: &[(&str, Versions, &str)] = &[
     ("ip", Any, "PATH=$PATH:/usr/sbin:/sbin ip -Version"),
     ("jq", Since("1.6"), "jq --version"),
     ("less", Since("530"), r#"words=$(less --version); set -- $words; echo "$2.0""#),
+    ("mount in a user namespace", Any, "unshare --mount --map-root-user mount -t tmpfs none /tmp"),
     ("nats-server", Since("2.9"), "nats-server --version"),
     // It must know `import.meta.dirname`.
     ("node", Since("20.11"), "node --version"),

@@ -198,9 +198,10 @@ fn a_write_that_fails_leaves_nothing() {
     assert!(names(directory.path()).is_empty());
 }
 
-/// Fills a small tmpfs, if this user can mount one in a private namespace.
+/// Fills a small tmpfs in a private namespace.
 #[test]
 fn full_disk_leaves_no_partial_files() {
+    strata_testing::needs!("mount in a user namespace");
     let directory = tempfile::tempdir().unwrap();
     let disk = directory.path().join("disk");
     fs::create_dir(&disk).unwrap();
@@ -210,10 +211,7 @@ fn full_disk_leaves_no_partial_files() {
         directory.path().display()
     );
     let mounting = ["unshare", "--mount", "--map-root-user", "sh", "-c", script.as_str()];
-    let status = child_command(&mounting, &disk.join("a")).status();
-    match status.ok().and_then(|status| status.code()) {
-        // Two files fit, but the third does not.
-        Some(0) => assert_eq!(names(directory.path()), ["a", "a.1", "disk"]),
-        other => strata_testing::skip(&format!("a tmpfs cannot be mounted ({other:?})")),
-    }
+    assert!(child_command(&mounting, &disk.join("a")).status().unwrap().success());
+    // Two files fit, but the third does not.
+    assert_eq!(names(directory.path()), ["a", "a.1", "disk"]);
 }
