@@ -2,7 +2,7 @@
 
 Usage: run.py [PART_OF_A_NAME...]
 
-The slow tests run only if a part has `slow_test`.
+The slow tests run only if a part has `slow_test`. The word `sample` stands for the names in `SAMPLE`.
 
 It needs root, `STRATA_PROGRAM`, and `STRATA_TREE` from `.ci/tree`. `.ci/run fleet` installs the rest.
 """
@@ -57,6 +57,23 @@ TESTS: dict[str, Callable[[Lab], None]] = {
     if name.startswith(("test_", "slow_test_"))
 }
 TESTS = test_sequences.TESTS | TESTS | test_upgrade.TESTS | test_mixed.TESTS
+# Each command and each kind of store once, and what the last release has left on hosts and in stores.
+SAMPLE = [
+    "test_release.test_a_directory_behind_a_web_server",
+    "test_release.test_a_host_refuses_what_a_store_has_changed",
+    "test_publish.test_a_prune_leaves_exactly_what_is_needed",
+    "test_agent.test_a_killed_agent_leaves_a_record_and_converges",
+    "test_assets.test_an_asset_is_fetched_once_and_only_after_validation",
+    "test_deploy.test_the_manual_configures_three_fresh_hosts",
+    "test_deploy.test_the_logs_of_sudo_have_no_secret",
+    "test_nats.test_the_permissions_in_the_manual_are_enough",
+    "test_s3.test_conditional_writes",
+    "test_upgrade.agent_of_f9231bda",
+    "test_upgrade.chunks_of_f9231bda",
+    "test_upgrade.deploy_of_f9231bda",
+    "test_upgrade.directory_of_f9231bda",
+    "test_upgrade.lock_of_f9231bda",
+]
 
 
 def inside(name: str) -> None:
@@ -88,6 +105,8 @@ def main(words: list[str]) -> int:
     names = [name for name in TESTS if any(word in name for word in words or [""])]
     if not any("slow_test" in word for word in words):
         names = [name for name in names if "slow_test" not in name]
+    if words == ["sample"]:
+        names = SAMPLE
     with tempfile.TemporaryDirectory() as bytecode, ThreadPoolExecutor(AT_ONCE) as pool:
         passed = sum(pool.map(partial(passes, bytecode), names))
     print(f"{passed} of {len(names)} passed")
