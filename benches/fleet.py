@@ -165,7 +165,7 @@ def main(words: list[str]) -> None:
         sys.exit(__doc__)
     if os.getpid() != 1:
         os.environ["STRATA_PROGRAM"] = str(program())
-        os.environ.setdefault("STRATA_TREE", str(PROJECT / "target/tree"))
+        os.environ.setdefault("STRATA_TREE", str(PROJECT / "target/trees/tree"))
         os.execvp(NAMESPACES[0], [*NAMESPACES, sys.executable, "-Bu", __file__, *words])
     benchmark, default = BENCHMARKS[words[0]]
     benchmark(Lab(), int(words[1]) if words[1:] else default)

@@ -11,7 +11,7 @@ use super::{Failure, Suite, process};
 
 pub(super) fn run(dir: &Path, suite: &mut Suite) -> Result<(), String> {
     let repository = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let tree = env::var_os("STRATA_TREE").map_or(repository.join("target/tree"), Into::into);
+    let tree = env::var_os("STRATA_TREE").map_or(repository.join("target/trees/tree"), Into::into);
     if !tree.is_dir() || !nix::unistd::geteuid().is_root() {
         return Err("the `apply` suite needs root and the tree that `.ci/tree` builds".to_owned());
     }

@@ -8,7 +8,7 @@ use std::path::Path;
 
 use super::{Host, Kind, Run, STRATA, isolation, require};
 
-const DEFAULT_TREE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../target/tree");
+const DEFAULT_TREE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../target/trees/tree");
 
 /// The arguments are the lower directories, where they appear, and Strata.
 const MOUNT: &str = r#"
