@@ -33,7 +33,7 @@ fn main() -> ExitCode {
         let dir = root.join("conformance");
         let check = move || reaches_its_figure(dir, name, &[]);
         let title = format!("{name}::slow_with_its_extreme_cases");
-        trials.push(trial(&title, check).with_ignored_flag(true));
+        trials.push(trial(title, check).with_ignored_flag(true));
     }
     let real_site = root.join("tools/laws/real-modules");
     trials.push(trial("examples/webstack", move || {

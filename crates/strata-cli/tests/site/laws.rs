@@ -42,8 +42,9 @@ fn slow_the_gate_stops_each_mistake_that_rspec_puppet_stops() {
 }
 
 #[test]
-fn a_sample_changes_as_in_puppet_and_hides_no_other_host() {
-    law(&["puppet"], "samples.py", sample_or(1, 4));
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_a_sample_changes_as_in_puppet_and_hides_no_other_host() {
+    law(&["puppet"], "samples.py", 4);
 }
 
 #[test]
@@ -62,6 +63,7 @@ fn an_edit_of_yaml_changes_one_thing() {
 }
 
 #[test]
-fn an_agent_refuses_all_that_strata_says_it_would() {
-    law(&["puppet", "puppet-modules"], "agent.rb", sample_or(3, 20));
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_an_agent_refuses_all_that_strata_says_it_would() {
+    law(&["puppet", "puppet-modules"], "agent.rb", 20);
 }

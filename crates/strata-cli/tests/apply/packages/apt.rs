@@ -46,7 +46,8 @@ fn versions() {
 }
 
 #[test]
-fn other_packages() {
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_other_packages() {
     let Some(host) = system() else { return };
     super::protects_other_packages(&host);
     super::tracks_earlier_transactions(&host);

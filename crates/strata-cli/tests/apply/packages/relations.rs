@@ -48,7 +48,8 @@ fn a_contradiction_is_found_before_the_first_change() {
 }
 
 #[test]
-fn apt_moves_versions_together() {
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_apt_moves_versions_together() {
     let Some(host) = apt::system() else { return };
     let run = converge(&host, &["twin 1.0", "single 0.9", "demo 1.0 hold=true"]);
     assert_eq!(run.ids("changed"), ["package.p0", "package.p1"]);
@@ -73,7 +74,8 @@ fn apt_moves_versions_together() {
 }
 
 #[test]
-fn apt_marks_holds_and_purges() {
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_apt_marks_holds_and_purges() {
     let Some(host) = apt::system() else { return };
     host.sh("apt-get install -y demo=1.0; apt-mark auto demo");
     converge(&host, &["demo present hold=true"]).says(r#"["mark as manually installed","hold"]"#);
