@@ -20,14 +20,21 @@ use strata_value::Key;
 use crate::ast::split_class;
 use crate::{Part, Pattern, Signatures};
 
+/// A deeper member stands for the one above it, and more members of one variable for all of it. That ends any cycle.
+const MAX_MEMBER_DEPTH: usize = 4;
+const MAX_MEMBERS: usize = 100;
+
 /// Where some values come from.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Inputs {
-    /// The keys of lookups, and those of class parameters.
+    /// The keys of lookups, and those of class parameters. One such as `db::login.pin` stands for only that member.
     pub keys: Vec<Pattern>,
     /// The variables that another file may set: `db::login` of a class, or `login` of the main manifest.
+    /// Such a name can have members too.
     pub variables: Vec<String>,
+    /// The variables of this file that the values pass through, each after the name of its class or defined type.
+    pub carriers: Vec<Key>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -50,6 +57,20 @@ pub(crate) struct Vertex {
     /// As in [`Inputs::variables`], if other files can read the variable.
     pub name: Option<Key>,
     pub binding: Binding,
+    /// As in [`Inputs::carriers`].
+    pub carrier: Option<Key>,
+    pub shape: Shape,
+}
+
+/// How the value of a vertex relates to those of its inputs.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) enum Shape {
+    /// It has their members under the same names.
+    #[default]
+    Same,
+    Member(Key),
+    /// Any member of it may be all of an input.
+    Other,
 }
 
 /// How the file sets a variable.
@@ -72,16 +93,17 @@ impl Signatures {
                 starts.push(*vertex);
             }
         }
-        self.inputs_from(starts)
+        self.inputs_from(&starts, "")
     }
 
     /// Finds what this file puts into one of the [`Inputs::variables`].
     pub fn inputs_of(&self, variable: &str) -> Inputs {
+        let (variable, members) = variable.split_at(variable.find('.').unwrap_or(variable.len()));
         let vertex = self.flows.by_name.get(&Key::new(variable)).copied();
         if let Some(vertex) = vertex
             && self.flows.vertices[vertex].binding != Binding::None
         {
-            return self.inputs_from(vec![vertex]);
+            return self.inputs_from(&[vertex], members);
         }
         // A class has the variables of its parent.
         let mut inputs = Inputs::default();
@@ -89,40 +111,58 @@ impl Signatures {
             && let Some(class) = self.classes.iter().find(|it| it.name.eq_ignore_ascii_case(class))
             && let Some(parent) = &class.inherits
         {
-            inputs.add_variable(&format!("{}::{name}", parent.to_lowercase()), Binding::None);
+            inputs.add_variable(
+                &format!("{}::{name}", parent.to_lowercase()),
+                members,
+                Binding::None,
+            );
         }
         inputs
     }
 
-    fn inputs_from(&self, mut pending: Vec<VertexId>) -> Inputs {
+    /// `members` is the wanted part of each start, such as `.db.pin`. It is empty for the whole value.
+    fn inputs_from(&self, starts: &[VertexId], members: &str) -> Inputs {
         let mut inputs = Inputs::default();
-        let mut seen = HashSet::new();
-        while let Some(id) = pending.pop() {
-            if !seen.insert(id) {
+        let mut seen = HashMap::<VertexId, HashSet<String>>::new();
+        let mut pending: Vec<_> = starts.iter().map(|id| (*id, members.to_owned())).collect();
+        while let Some((id, mut members)) = pending.pop() {
+            let vertex = &self.flows.vertices[id];
+            let known = seen.entry(id).or_default();
+            match vertex.shape {
+                _ if known.len() >= MAX_MEMBERS => members.clear(),
+                Shape::Same => {}
+                Shape::Member(name) => members = format!(".{name}{members}"),
+                Shape::Other => members.clear(),
+            }
+            if let Some((end, _)) = members.match_indices('.').nth(MAX_MEMBER_DEPTH) {
+                members.truncate(end);
+            }
+            if !known.insert(members.clone()) {
                 continue;
             }
-            let vertex = &self.flows.vertices[id];
-            pending.extend(&vertex.inputs);
+            pending.extend(vertex.inputs.iter().map(|input| (*input, members.clone())));
             for lookup in self.lookups.get(vertex.lookups.clone()).unwrap_or_default() {
-                inputs.keys.push(lookup.key.clone());
+                let parts = lookup.key.parts().iter().cloned();
+                inputs.keys.push(parts.chain([Part::Literal(members.clone())]).collect());
             }
             if let Some(name) = vertex.name.and_then(Key::as_str) {
-                inputs.add_variable(name, vertex.binding);
+                inputs.add_variable(name, &members, vertex.binding);
             }
+            inputs.carriers.extend(vertex.carrier);
         }
         inputs
     }
 }
 
 impl Inputs {
-    fn add_variable(&mut self, name: &str, binding: Binding) {
+    fn add_variable(&mut self, name: &str, members: &str, binding: Binding) {
         let is_of_class = name.contains("::");
         // The variable of a class in another file may be a parameter.
         if is_of_class && binding != Binding::Assignment {
-            self.keys.push(Part::Literal(name.to_owned()).into());
+            self.keys.push(Part::Literal(format!("{name}{members}")).into());
         }
         if !is_of_class || binding == Binding::None {
-            self.variables.push(name.to_owned());
+            self.variables.push(format!("{name}{members}"));
         }
     }
 }

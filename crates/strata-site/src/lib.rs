@@ -35,6 +35,7 @@ mod any_fleet;
 mod builder;
 pub mod catalog;
 mod code;
+mod compat;
 mod data_file;
 pub mod diff;
 mod fleet;

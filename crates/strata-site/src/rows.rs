@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use hashbrown::HashMap;
 use strata_diagnostics::Diagnostics;
 use strata_hiera::LookupKey;
-use strata_value::Value;
+use strata_value::{Marks, Value};
 
 use crate::any_fleet::Asked;
 use crate::samples::short_name;
@@ -24,6 +24,16 @@ pub struct Row {
     pub locations: BTreeSet<Location>,
     /// For samples, the unknown variables that may give a host another result.
     pub depends_on: BTreeSet<String>,
+}
+
+impl Row {
+    /// Replaces its value with a secret that has no content.
+    #[doc(hidden)]
+    pub fn hide(&mut self) {
+        if let State::Value(value) = &mut self.state {
+            *value = Value::NULL.marked(Marks::SENSITIVE);
+        }
+    }
 }
 
 impl dyn AnyFleet + '_ {

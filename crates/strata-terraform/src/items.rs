@@ -96,10 +96,20 @@ impl Module {
     ///
     /// An error fails only the items that need it.
     pub fn items(&mut self, scope: &Scope<'_>) -> Vec<Item> {
+        self.altered_items(scope, None)
+    }
+
+    /// Like [`Self::items`], with `alter` as in [`Self::values_in`].
+    pub fn altered_items(
+        &mut self,
+        scope: &Scope<'_>,
+        alter: Option<&dyn Fn(&Value) -> Value>,
+    ) -> Vec<Item> {
         self.state.failures.clear();
         let configuration = &self.configuration;
         let declared = &configuration.modules[0].declarations;
         let mut run = Run::new(configuration, &mut self.state, scope);
+        run.alter = alter;
         let mut items = Vec::new();
         items.extend(configuration.variables.keys().map(|name| run.named(Kind::Variable, name)));
         items.extend(declared.locals.keys().map(|name| run.named(Kind::Local, name)));

@@ -13,7 +13,7 @@ use std::collections::HashSet;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_eval::Scope;
-use strata_value::{Marks, Type, Value, convert};
+use strata_value::{Marks, Type, Value, convert, secret_content};
 
 use crate::configuration::Configuration;
 use crate::instances::{Instance, check_number, collected, instances};
@@ -236,6 +236,10 @@ impl<'c, 's> Run<'c, 's> {
         let span = block.map_or(Span::NONE, |it| it.span);
         let switch = block.and_then(|it| it.switch.as_ref());
         let mut all = match switch.zip(value) {
+            // A mark from `alter` must not change which instances there are.
+            Some((switch, value)) if self.alter.is_some() => {
+                instances(switch, &with_marks_inside(value))?
+            }
             Some((switch, value)) => instances(switch, &value)?,
             None => vec![Instance::only()],
         };
@@ -300,14 +304,29 @@ impl<'c, 's> Run<'c, 's> {
                 let message = format!("invalid value for `{}`", self.state.address(node));
                 let error = Diagnostic::error("module-variable", message)
                     .at(rule.condition.span, "this does not hold");
-                // A message with a secret in it is marked, and so not a string.
                 self.prepare(&place, &rule.message)?;
+                let read = self.view().needs(&place, &rule.message)?;
+                if read.iter().any(|(it, _)| secret_content::is_in(&self.view().value(*it))) {
+                    return Err(error
+                        .note("its message is not shown, because it may quote a secret")
+                        .into());
+                }
+                // A message with a secret in it is marked, and so not a string.
                 let message = self.value(&place, &rule.message)?;
                 let lines = message.as_str().unwrap_or_default().lines().map(str::trim);
                 return Err(lines.fold(error, Diagnostic::note).into());
             }
         }
         Ok(())
+    }
+}
+
+/// Moves the marks of a map to its values.
+fn with_marks_inside(value: Value) -> Value {
+    let (plain, marks) = value.unmark();
+    match plain.as_map() {
+        Some(map) => Value::object(map.map_values(|_, it| it.value.clone().marked(marks))),
+        None => value,
     }
 }
 

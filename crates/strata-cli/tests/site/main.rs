@@ -20,12 +20,12 @@ mod other_hosts;
 mod output;
 mod refusals;
 mod review;
+mod secrets;
 mod shared_modules;
 mod since;
 mod stacks;
 mod start;
 mod typical;
-mod undeclared_secrets;
 
 use std::env;
 use std::path::Path;

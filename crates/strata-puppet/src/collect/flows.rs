@@ -18,7 +18,7 @@ use std::ops::Range;
 use hashbrown::HashMap;
 use strata_value::Key;
 
-use crate::flows::{Binding, Flows, Vertex, VertexId};
+use crate::flows::{Binding, Flows, Shape, Vertex, VertexId};
 use crate::functions::Effect;
 use crate::lower::is_data_type;
 use crate::tree::{Expr, Kind, nodes};
@@ -91,12 +91,14 @@ impl<'a> Walk<'a> {
             }
             Kind::Interpolated if has_one_value(expr) => self.visit_all(&expr.children, target),
             Kind::Interpolated | Kind::List | Kind::Hash => {
+                let target = self.reshaped(target, Shape::Other);
                 self.visit_all(&expr.children, target.map(Target::of_part));
             }
             Kind::Access => {
                 // One wrapped member of each user must not hide who the users are. An evaluation finds that member.
                 let whole = nodes::Access(expr).target();
                 let target = if self.is_parameter_of_lambda(whole) { None } else { target };
+                let target = self.reshaped(target, shape_of_access(nodes::Access(expr).keys()));
                 self.visit(whole, target);
                 self.visit_all(nodes::Access(expr).keys(), None);
             }
@@ -130,6 +132,9 @@ impl<'a> Walk<'a> {
         }
         let (function, arguments) = call.resolved();
         let effect = Effect::of(function);
+        let keeps_members =
+            matches!(function, "pick" | "merge" | "deep_merge") && call.lambda().is_none();
+        let target = if keeps_members { target } else { self.reshaped(target, Shape::Other) };
         let target = match (function, arguments) {
             ("new" | "assert_type", [ty, ..]) | ("convert_to", [_, ty, ..]) => {
                 self.conversion(ty, target)
@@ -147,6 +152,7 @@ impl<'a> Walk<'a> {
         let Some(lambda) = call.lambda() else { return self.visit_all(call.arguments(), target) };
         // The parameters of a lambda get the arguments, or their elements.
         let vertex = self.vertex(target);
+        self.flows.vertices[vertex].shape = Shape::Other;
         self.visit_all(call.arguments(), Some(Target { vertex, takes: Takes::All }));
         self.definition(lambda, Some(vertex), target);
     }
@@ -160,6 +166,7 @@ impl<'a> Walk<'a> {
             self.require(argument, vertex);
             let argument = argument.without_parentheses();
             if argument.kind == Kind::Hash {
+                let fallback = self.reshaped(fallback, Shape::Other);
                 for (name, value) in argument.pairs() {
                     let is_option = matches!(name.string(), Some("name" | "merge"));
                     self.visit(value, if is_option { None } else { fallback });
@@ -187,7 +194,11 @@ impl<'a> Walk<'a> {
     fn assignment(&mut self, assignment: nodes::Assignment<'a, 'a>, target: Option<Target>) {
         let (left, value) = (assignment.target(), assignment.value());
         let vertex = self.vertex(target);
-        let takes = if left.kind == Kind::List { Takes::All } else { Takes::Copies };
+        let mut takes = Takes::Copies;
+        if left.kind == Kind::List {
+            takes = Takes::All;
+            self.flows.vertices[vertex].shape = Shape::Other;
+        }
         self.visit(value, Some(Target { vertex, takes }));
 
         // The options of a lookup may be in a variable too.
@@ -298,7 +309,12 @@ impl<'a> Walk<'a> {
                 Kind::Block | Kind::Node => self.named(name),
                 _ => self.vertex(None),
             };
-            self.flows.vertices[vertex].binding = binding;
+            let bound = &mut self.flows.vertices[vertex];
+            bound.binding = binding;
+            bound.carrier = match scope.owner.kind {
+                Kind::Define => Some(Key::new(&qualified(scope.owner, name))),
+                _ => bound.name,
+            };
             vertex
         });
         self.scopes.push(scope);
@@ -314,6 +330,14 @@ impl<'a> Walk<'a> {
         })
     }
 
+    /// Returns the target for a value that changes its shape on its way to `target`.
+    fn reshaped(&mut self, target: Option<Target>, shape: Shape) -> Option<Target> {
+        let takes = target?.takes;
+        let vertex = self.vertex(target);
+        self.flows.vertices[vertex].shape = shape;
+        Some(Target { vertex, takes })
+    }
+
     /// Adds a vertex that flows into `target`.
     fn vertex(&mut self, target: Option<Target>) -> VertexId {
         let vertex = self.flows.vertices.len();
@@ -323,6 +347,15 @@ impl<'a> Walk<'a> {
         }
         vertex
     }
+}
+
+/// Only a plain name selects a member, because a dotted key must be able to spell it.
+fn shape_of_access(keys: &[Expr<'_>]) -> Shape {
+    let is_plain = |name: &&str| {
+        name.starts_with(char::is_alphabetic) && !name.contains(['.', '"', '\'', ' '])
+    };
+    let [key] = keys else { return Shape::Other };
+    key.string().filter(is_plain).map_or(Shape::Other, |name| Shape::Member(Key::new(name)))
 }
 
 fn may_be_sensitive(expr: &Expr<'_>) -> bool {

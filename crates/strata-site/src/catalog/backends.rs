@@ -60,7 +60,8 @@ impl Site {
         let mut words =
             text.split(|it: char| !it.is_alphanumeric() && !matches!(it, '_' | '-' | ':'));
         words.any(|word| {
-            !word.is_empty() && self.secrets().of_key(Key::new(word.trim_end_matches(':')))
+            !word.is_empty()
+                && self.secrets().of_key_or_member(Key::new(word.trim_end_matches(':')))
         })
     }
 
@@ -224,7 +225,7 @@ impl Interpreter for CatalogInterpreter<'_> {
 
     fn conceal(&self, key: Key, value: Value) -> Value {
         let Some(secrets) = self.site.map(Site::secrets) else { return value };
-        let is_whole = secrets.of_key(key);
+        let is_whole = secrets.of_key_or_member(key);
         replace_leaves(&value, |leaf| {
             (is_whole || secrets.is_secret_leaf(leaf)).then(|| leaf.clone().marked(SECRET))
         })

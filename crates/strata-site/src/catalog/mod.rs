@@ -46,7 +46,7 @@ use sample::{Doubts, Indexed};
 use secrets::mark_secrets;
 pub use strata_puppet::catalog::{Catalog, Content, Resource, forms};
 pub use templates::Rendering;
-pub(crate) use unlogged::{Unlogged, is_content, is_fragment, is_password};
+pub(crate) use unlogged::{Unlogged, is_content};
 pub use variables::{Source, Variable, main_manifest};
 
 /// The catalog of one host, with what is needed to show it.
@@ -110,19 +110,6 @@ impl Fleet {
         self.evaluate(host, &|environment, target| Some(environment.explain(target)))
     }
 
-    /// Evaluates a host only to find its secret inputs.
-    ///
-    /// Returns `None` if it fails, or has left out code with a syntax error.
-    pub(crate) fn secret_inputs_of(&self, host: HostId) -> Option<SecretInputs> {
-        let run: Run<'_> = &|environment, target| environment.compile_with_replays(target);
-        let (result, _) =
-            self.evaluate_once(host, run, Doubts::Ignored, SecretInputs::default()).ok()?;
-        let Catalog { tolerated_errors, possible_errors, .. } = &result.catalog;
-        let is_whole =
-            tolerated_errors.iter().chain(possible_errors).all(|it| it.code != "puppet-syntax");
-        is_whole.then_some(result.secret_inputs)
-    }
-
     /// Like [`Self::typical_catalog`], explained, and with the first error as a [`State::Failed`].
     pub fn catalog_or_failure(&self, host: HostId) -> Result<HostCatalog, State> {
         self.typical_catalog(host, true)
@@ -163,6 +150,8 @@ impl Fleet {
             // With the inputs marked from the start, the marks tell a copy from a coincidence.
             (result, is_in_doubt) = self.evaluate_once(host, run, doubts, result.secret_inputs)?;
         }
+        let code = &self.place(host).0.site.code;
+        result.secret_inputs.forget_literals(|text| is_fixed_text(code, &result.catalog, text));
         secrets::hide_in_contents(&mut result.catalog, &result.secret_inputs);
         Ok((result, is_in_doubt))
     }
@@ -217,6 +206,16 @@ impl Fleet {
         }
         Ok((catalog, target.data.is_in_doubt))
     }
+}
+
+/// Whether a text is a line of one of the templates that a catalog has read.
+fn is_fixed_text(code: &code::LazyCode, catalog: &Catalog, text: &str) -> bool {
+    let mut templates = catalog.files.iter().filter(|path| path.contains("templates/"));
+    templates.any(|path| {
+        let Ok(Some(file)) = code.file(path, u64::MAX) else { return false };
+        let template = file.source().text();
+        template.contains(text) && template.lines().any(|line| line.trim() == text)
+    })
 }
 
 /// `None` asks for an evaluation without replays.
@@ -301,6 +300,9 @@ impl strata_puppet::Host for Target<'_> {
             let parameters =
                 class.value.as_map().cloned().unwrap_or_default().map_values(|_, parameter| {
                     let key = Key::new(&format!("{}::{}", class.key, parameter.key));
+                    if self.data.site().is_some_and(|it| it.secrets().of_key_or_member(key)) {
+                        return parameter.value.clone().marked(strata_puppet::SECRET);
+                    }
                     self.data.with_secrets_marked(key, parameter.value.clone())
                 });
             classes.push((class.key.to_string(), parameters));

@@ -59,16 +59,6 @@ pub(crate) fn is_content(attribute: &str) -> bool {
     CONTENTS.contains(&attribute) || attribute.ends_with("_content")
 }
 
-/// Takes a type in any case.
-pub(crate) fn is_password(ty: &str, attribute: &str) -> bool {
-    PASSWORDS.iter().any(|(owner, name)| *name == attribute && owner.eq_ignore_ascii_case(ty))
-}
-
-/// Takes a type in any case.
-pub(crate) fn is_fragment(ty: &str) -> bool {
-    FRAGMENTS.iter().any(|it| it.eq_ignore_ascii_case(ty))
-}
-
 /// Whether `show_diff` is off. An opaque value may be that too, and `md5` makes `ini_setting` log only a digest.
 fn shows_no_diff(resource: &Resource) -> bool {
     static SHOW_DIFF: LazyLock<Key> = LazyLock::new(|| Key::new("show_diff"));

@@ -97,10 +97,6 @@ impl Wildcard {
         Self(pieces)
     }
 
-    /// Takes the pieces of a key, and keeps those of its root.
-    pub(crate) fn of_root(pieces: Vec<String>) -> Self {
-        Self(pieces).root()
-    }
 
     pub(crate) fn matches(&self, text: &str) -> bool {
         let [first, middle @ .., last] = &self.0[..] else { return self.0[0] == text };

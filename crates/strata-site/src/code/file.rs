@@ -1,7 +1,7 @@
 //! One file of code, at its place in an environment.
 
 use std::borrow::Cow;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_puppet::{Language, ParsedFile, Signatures};
@@ -9,7 +9,6 @@ use strata_puppet::{Language, ParsedFile, Signatures};
 use super::LazyCode;
 use super::clues::Unparsed;
 use super::layout::Place;
-use super::word_search::Searchable;
 use crate::data_file::{io_error, located};
 
 pub(crate) struct CodeFile {
@@ -24,7 +23,6 @@ pub(crate) struct CodeFile {
     pub(super) unparsed: Option<Unparsed>,
     /// Top-scope variables that the file may set besides its assignments.
     pub(super) variables: Vec<String>,
-    pub(super) searchable: OnceLock<Searchable>,
 }
 
 impl CodeFile {
@@ -38,7 +36,6 @@ impl CodeFile {
             source: None,
             unparsed: None,
             variables: Vec::new(),
-            searchable: OnceLock::new(),
         }
     }
 

@@ -186,9 +186,18 @@ impl<'s> CodeIndex<'s> {
 
     /// Like [`Self::shown`], for a variable of a class or a defined type. Code elsewhere may make that secret.
     pub fn shown_member<'t>(self, key: &str, ty: &str, code: &'t str) -> &'t str {
-        let is_secret =
-            self.site.code.names_sensitive_type(ty) || self.site.secrets().of_key(Key::new(key));
-        if is_secret { SENSITIVE } else { self.shown(key, code) }
+        if self.declares_secret(key, ty, code) { SENSITIVE } else { shown_code(key, code) }
+    }
+
+    /// Whether the code that sets such a variable may have a declared secret.
+    pub fn declares_secret(self, key: &str, ty: &str, code: &str) -> bool {
+        let all = &self.site.code;
+        code != "undef"
+            && (all.names_sensitive_type(ty)
+                || all.names_sensitive_type(code)
+                || all.is_wrapped(key)
+                || self.site.secrets().of_key_or_member(Key::new(key))
+                || content::is_secret(code))
     }
 
     /// Reads the comment that ends `before`, for the definition below it or for one of its parameters.

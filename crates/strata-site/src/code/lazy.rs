@@ -177,7 +177,7 @@ impl LazyCode {
         &self.shared.sensitive_types
     }
 
-    pub(super) fn file(
+    pub(crate) fn file(
         &self,
         path: &str,
         limit: u64,

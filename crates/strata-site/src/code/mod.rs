@@ -16,7 +16,6 @@ mod sensitive_types;
 pub(crate) mod settings;
 mod unseen;
 mod uses;
-mod word_search;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
@@ -41,7 +40,6 @@ pub(crate) use modules::{CLASSES, class_names, is_module_name};
 use modules::{Declared, Modules};
 pub(crate) use unseen::Unseen;
 pub(crate) use uses::Uses;
-pub(crate) use word_search::WordSearch;
 
 /// A file, and a position in one of its lists.
 type Position = (usize, usize);

@@ -1,7 +1,7 @@
 //! Finds the keys that code treats as `Sensitive`.
 //!
 //! The signatures of a file say what flows into that type. A variable from another file leads on to
-//! that file, so here `db::login` and `vault::db` are both secret:
+//! that file, so here the member `password` is secret in both `db::login` and `vault::db`:
 //!
 //! ```puppet
 //! class db (Hash $login = lookup('vault::db')) { }
@@ -15,8 +15,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
 
 use hashbrown::HashSet;
+use strata_hiera::{Dialect, LookupKey, Segment};
 use strata_puppet::loading::{module_of, namespaces};
 use strata_puppet::{Inputs, Language, Pattern};
+use strata_value::Key;
 
 use super::clues::Unparsed;
 use super::layout::{Module, Place};
@@ -37,6 +39,10 @@ pub(super) struct SensitiveKeys {
 #[derive(Default)]
 pub(super) struct Declarations {
     keys: HashSet<String>,
+    /// For each root key, the dotted keys of the members that are wrapped alone.
+    members: BTreeMap<String, Vec<LookupKey>>,
+    /// See [`Inputs::carriers`].
+    carriers: HashSet<Key>,
     computed: BTreeSet<Wildcard>,
     /// The clues in the files that were not parsed, by path.
     broken: BTreeMap<String, Unparsed>,
@@ -68,7 +74,37 @@ impl SensitiveKeys {
 impl LazyCode {
     /// Whether code treats a root key as `Sensitive`, or may do so in a file that was not parsed.
     pub(crate) fn is_sensitive(&self, key: &str) -> bool {
-        if self.declarations().has(key) {
+        self.any_declaration(key, |it| it.has(key))
+    }
+
+    /// Whether code wraps a member of a root key alone.
+    pub(crate) fn has_sensitive_member(&self, key: &str) -> bool {
+        self.any_declaration(key, |it| it.members.contains_key(key))
+    }
+
+    /// Whether a variable such as `db::login` goes into `Sensitive`, whole or in part.
+    pub(crate) fn is_wrapped(&self, variable: &str) -> bool {
+        self.any_declaration(variable, |it| it.carriers.contains(&Key::new(variable)))
+    }
+
+    /// Lists the members that the code wraps alone, as far as it has been searched.
+    pub(crate) fn sensitive_members(&self) -> Vec<&LookupKey> {
+        let mut all: Vec<_> = self.declarations().members.values().flatten().collect();
+        if self.sensitive_keys.modules.is_some() {
+            for module in &self.layout().roots {
+                let Some(declared) = module.declarations.get() else { continue };
+                let counts = |key: &&LookupKey| {
+                    self.sensitive_keys.includes(module) || key.module() == Some(module.name())
+                };
+                all.extend(declared.members.values().flatten().filter(counts));
+            }
+        }
+        all
+    }
+
+    /// Asks the code that can decide about a key.
+    fn any_declaration(&self, key: &str, says: impl Fn(&Declarations) -> bool) -> bool {
+        if says(self.declarations()) {
             return true;
         }
         if self.sensitive_keys.modules.is_none() {
@@ -77,7 +113,7 @@ impl LazyCode {
         for module in &self.layout().roots {
             if let Some(declarations) = module.declarations.get()
                 && self.sensitive_keys.includes(module)
-                && declarations.has(key)
+                && says(declarations)
             {
                 return true;
             }
@@ -87,7 +123,7 @@ impl LazyCode {
             Some(module) if !self.sensitive_keys.includes(module) => {
                 let places = &module.listing(self.tree().files()).places;
                 let find = || Declarations::find(self, &Vec::from_iter(places));
-                module.declarations.get_or_init(find).has(key)
+                says(module.declarations.get_or_init(find))
             }
             _ => false,
         }
@@ -160,8 +196,9 @@ impl Declarations {
             if !followed.insert(variable.clone()) {
                 continue;
             }
-            let name = variable.rsplit("::").next().unwrap_or(&variable);
-            for place in code.places_of_variable(&variable) {
+            let whole = variable.split('.').next().unwrap_or(&variable);
+            let name = whole.rsplit("::").next().unwrap_or(whole);
+            for place in code.places_of_variable(whole) {
                 if found.broken.contains_key(&place.path) {
                     continue;
                 }
@@ -177,6 +214,7 @@ impl Declarations {
 
     /// Returns the variables to follow.
     fn add(&mut self, file: CodeFile, mut inputs: Inputs) -> Vec<String> {
+        self.carriers.extend(&inputs.carriers);
         for key in &inputs.keys {
             self.add_key(key);
         }
@@ -191,6 +229,13 @@ impl Declarations {
     }
 
     fn add_key(&mut self, pattern: &Pattern) {
+        if let Some(Ok(key)) = pattern.as_literal().map(|it| LookupKey::parse(it, Dialect::Hiera))
+    && !key.segments().is_empty()
+    // A merge moves the elements of a list.
+    && key.segments().iter().all(|it| matches!(it, Segment::Name(_)))
+        {
+            return self.members.entry(key.root().to_string()).or_default().push(key);
+        }
         let key = Wildcard::new(pattern).root();
         match key.precision() {
             Precision::Exact => self.keys.extend([key.prefix().to_owned()]),

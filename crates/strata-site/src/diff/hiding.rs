@@ -58,8 +58,9 @@ pub(super) fn moved_in_trees(fleets: [&Fleet; 2]) -> SecretInputs {
             files.entry(file.text.name()).or_default()[side] = file.map.clone();
         }
     }
-    let is_secret =
-        |side: usize, key| fleets[side].parts.iter().any(|it| it.site.secrets().of_key(key));
+    let is_secret = |side: usize, key| {
+        fleets[side].parts.iter().any(|it| it.site.secrets().of_key_or_member(key))
+    };
     moved(&files, Value::clone, is_secret)
 }
 

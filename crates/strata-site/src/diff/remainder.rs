@@ -155,7 +155,7 @@ fn of_data(
             continue;
         }
         let is_secret = is_secret_file
-            || sites.iter().any(|it| it.secrets().of_key(key))
+            || sites.iter().any(|it| it.secrets().of_key_or_member(key))
             || maps.iter().any(|it| it.get(Key::new("lookup_options")).is_some_and(has_sensitive));
         let states = [0, 1].map(|side| {
             let marked =

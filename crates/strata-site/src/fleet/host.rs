@@ -202,7 +202,11 @@ impl Fleet {
         let parameter = part.site.code.parameter(key)?;
         let is_secret = self.is_secret(&LookupKey::root_only(key));
         let default = parameter.default.as_ref().map(|it| {
-            if is_secret { SENSITIVE } else { part.site.code_index().shown(key, &it.text) }
+            if is_secret {
+                SENSITIVE
+            } else {
+                part.site.code_index().shown_member(key, "", &it.text)
+            }
         });
         let (class, name) = key.rsplit_once("::")?;
         let (file, range) = part.site.sources().resolve(part.site.code.class(class)?.span)?;

@@ -20,7 +20,6 @@ use strata_hiera::{Facts, LookupKey, Store, Tree};
 
 use crate::question::Question;
 use crate::samples::{System, TypicalHost};
-use crate::secrets::evaluated::KnownInputs;
 use crate::select::host_name;
 use crate::{Builder, HostId, Site};
 pub use calls::{Call, merging_call};
@@ -64,7 +63,6 @@ pub struct Fleet {
     pub(crate) trials: OnceLock<Box<Self>>,
     /// It is empty unless this is such a twin.
     pub(crate) typical_hosts: Arc<[TypicalHost]>,
-    pub(crate) known_inputs: KnownInputs,
 }
 
 /// The hosts that read one tree, usually those of one environment. Its site numbers them from 0.
@@ -211,7 +209,6 @@ impl Fleet {
             twin: OnceLock::new(),
             trials: OnceLock::new(),
             typical_hosts: Arc::default(),
-            known_inputs: KnownInputs::default(),
         }
     }
 }

@@ -11,6 +11,7 @@ use super::values::of_hcl;
 use super::{Form, LayeredFleet, facts_along};
 use crate::hosts::{Column, numbered};
 use crate::secrets::marks::hidden_if;
+use crate::secrets::messages::without_values;
 use crate::secrets::{SecretInputs, content};
 use crate::{HostId, Location, host_name, parallel};
 
@@ -24,6 +25,8 @@ pub struct Compiled<'f> {
     host: HostId,
     pub(crate) inspection: Inspection<'f>,
     pub(super) secret_inputs: OnceLock<SecretInputs>,
+    /// Whether a variable is a secret by its content.
+    pub(super) has_secret_content: OnceLock<bool>,
     /// In the order of their dependencies, and then the outputs.
     pub resources: Vec<CompiledResource>,
 }
@@ -78,7 +81,12 @@ impl LayeredFleet {
             let error = Diagnostic::error("usage", format!("{kind} has no catalog"));
             return Err(Failure::of_configuration(error.hint(hint)));
         };
-        let inspection = configuration.inspect(&self.facts_for(configuration, host)?, values)?;
+        let facts = self.facts_for(configuration, host)?;
+        let inspection = configuration.inspect(&facts, values).map_err(|failure| {
+            self.without_secrets(failure, values, |marked| {
+                configuration.inspect(&facts, marked).err()
+            })
+        })?;
 
         let catalog = inspection.catalog();
         let mut resources = Vec::with_capacity(catalog.resources.len() + catalog.outputs.len());
@@ -100,7 +108,36 @@ impl LayeredFleet {
                 span,
             });
         }
-        Ok(Compiled { fleet: self, host, inspection, secret_inputs: OnceLock::new(), resources })
+        Ok(Compiled {
+            fleet: self,
+            host,
+            inspection,
+            secret_inputs: OnceLock::new(),
+            has_secret_content: OnceLock::new(),
+            resources,
+        })
+    }
+
+    /// The evaluator quotes any value without a mark. So this takes the errors of a run with all declared secrets marked.
+    fn without_secrets(
+        &self,
+        mut failure: Failure,
+        values: &Map,
+        run: impl FnOnce(&Map) -> Option<Failure>,
+    ) -> Failure {
+        let marked = values
+            .map_values(|_, it| hidden_if(self.is_secret_key(it.key), &content::mark(&it.value)));
+        if marked == *values {
+            return failure;
+        }
+        let quiet = run(&marked).map(|it| it.diagnostics).unwrap_or_default();
+        let span_of = |error: &Diagnostic| error.primary.as_ref().map_or(Span::NONE, |it| it.span);
+        for error in std::mem::take(&mut failure.diagnostics) {
+            let same =
+                quiet.iter().find(|it| it.code == error.code && span_of(it) == span_of(&error));
+            failure.diagnostics.push(same.cloned().unwrap_or_else(|| without_values(error)));
+        }
+        failure
     }
 
     /// Returns the facts of a host that a configuration reads.
@@ -158,12 +195,13 @@ impl Compiled<'_> {
 
     /// Returns the attributes with their secrets marked. One that needs a key to compute is a marked null.
     pub fn attributes(&self, resource: &CompiledResource) -> Map {
+        let has_secret_inputs = self.has_secret_inputs();
         let is_hidden = |name: Key| {
             self.fleet.has_unmarked_secrets(self.host) && self.reads_secret(resource, name)
         };
         resource.attributes.map_values(|_, entry| {
             let value = hidden_if(is_hidden(entry.key), &resource_value(&entry.value));
-            if self.secret_inputs().is_empty() {
+            if !has_secret_inputs {
                 return value;
             }
             self.with_inputs_marked(&value, &self.steps(resource, Some(entry.key)))

@@ -1,7 +1,7 @@
 //! Finds the variables that a configuration makes secret, and hides them in its other attributes.
 
 use strata_manifest::Step;
-use strata_value::Value;
+use strata_value::{Value, secret_content};
 
 use super::Compiled;
 use crate::secrets::marks::{has_leaf, hidden_if, replace_leaves};
@@ -12,11 +12,27 @@ impl Compiled<'_> {
         self.secret_inputs.get_or_init(|| self.find_secret_inputs())
     }
 
+    pub(super) fn has_secret_inputs(&self) -> bool {
+        let has_secret =
+            || self.inspection.values().iter().any(|it| secret_content::is_in(&it.value));
+        !self.secret_inputs().is_empty() || *self.has_secret_content.get_or_init(has_secret)
+    }
+
     /// Marks the leaves of a value that have a secret input of its derivation.
     pub(super) fn with_inputs_marked(&self, value: &Value, derivation: &[Step]) -> Value {
         let inputs = self.secret_inputs();
         let variables = derivation.iter().filter(|step| step.input.is_some());
         let sources: Vec<_> = variables.filter_map(|step| step.value.as_ref()).collect();
+        // A function may have changed the text, as `base64encode` does.
+        let is_secret = |source: &Value| {
+            inputs.has_leaf(source) || source.as_str().is_some_and(content::is_secret)
+        };
+        if value.as_str().is_some()
+            && !sources.contains(&value)
+            && sources.iter().any(|it| is_secret(it))
+        {
+            return hidden_if(true, value);
+        }
         replace_leaves(value, |leaf| {
             let is_secret = sources.iter().any(|source| inputs.is_passed_on(source, leaf));
             is_secret.then(|| hidden_if(true, leaf))

@@ -63,12 +63,12 @@ use strata_terraform::stacks::Repository;
 use strata_value::{Entry, Key, Map, Origin, Value};
 
 use crate::HostId;
+pub use crate::compat::ModuleRows;
 use crate::hosts::Column;
 use crate::secrets::marks::has_leaf;
 use crate::secrets::scalar_text;
 pub(crate) use catalog::root_of;
 pub use catalog::{Compiled, CompiledResource, Derived};
-pub use module_values::ModuleRows;
 pub use open::{OpenProject, OutsideFiles, ProjectFiles};
 pub(crate) use stacks::Stacks;
 pub use stacks::{host_of_stack, stack_of_host};

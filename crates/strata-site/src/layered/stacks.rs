@@ -14,7 +14,7 @@ use strata_terraform::{Data, DroppedMember, Item, Module, VariableFile, altered_
 use strata_value::{Key, Map, Origin, Value};
 
 use super::{Choice, Form, Layer, LayeredFleet, Level, Reading, RootKey, Table};
-use crate::secrets::suggests_secret;
+
 use crate::{HostId, host_name, parallel};
 
 const DIRECTORY: &str = "directory";
@@ -99,7 +99,7 @@ pub(super) fn read(repository: &Repository, reading: &Reading, hosts: &[Facts]) 
         let names = |data: &Data| data.variables.iter().map(|it| it.name).collect();
         stacks.declared.push(data.as_ref().ok().map(names));
         stacks.dropped.push(data.as_ref().map(|it| it.dropped.clone()).unwrap_or_default());
-        results.push(data.and_then(values_of));
+        results.push(data.and_then(|it| it.values));
     }
     Table {
         form: Form::Stacks(Box::new(stacks)),
@@ -110,25 +110,6 @@ pub(super) fn read(repository: &Repository, reading: &Reading, hosts: &[Facts]) 
         results,
         result_of: (0..hosts.len() as u32).collect(),
     }
-}
-
-/// The message of a validation can quote a password that no `sensitive` marks.
-fn values_of(data: Data) -> Result<Map, Diagnostics> {
-    let Err(errors) = data.values else { return data.values };
-    let mut secrets = Vec::new();
-    for entry in data.files.iter().flat_map(|it| &it.values) {
-        for (path, leaf) in entry.value.leaves() {
-            if suggests_secret(&format!("{} {path}", entry.key)) {
-                secrets.extend(leaf.as_str().filter(|it| !it.is_empty()).map(str::to_owned));
-            }
-        }
-    }
-    let mut shown = Diagnostics::new();
-    for mut error in errors {
-        error.notes.retain(|note| !secrets.iter().any(|it| note.contains(it)));
-        shown.push(error);
-    }
-    Err(shown)
 }
 
 fn rank(kind: &str) -> Option<usize> {

@@ -163,7 +163,10 @@ impl Site {
     fn finish(&self, mut report: Report, focus: Focus<'_>, settings: &Settings) -> Report {
         let mut findings = std::mem::take(&mut report.findings);
         findings.retain(|it| focus.has_finding(self, it) && self.is_wanted(it, settings));
-        self.hide_passwords(findings.iter_mut().filter(|it| is_about_hosts(it)).collect());
+        self.hide_passwords(
+            findings.iter_mut().filter(|it| is_about_hosts(it)).collect(),
+            &settings.secret_names,
+        );
         report.findings = allow::hiera::apply(self, focus, settings, overlap::join(self, findings));
         fix::doubt::check(self, settings, &mut report.findings);
         self.secrets().hide_excerpts(&mut report.findings);

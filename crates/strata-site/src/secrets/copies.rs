@@ -12,7 +12,7 @@
 use hashbrown::{HashMap, HashSet};
 use strata_hiera::index::Reader;
 use strata_hiera::{LookupKey, Segment};
-use strata_value::{Key, Origin, Value};
+use strata_value::{Key, Origin, Step, Value};
 
 use super::{Secrets, content, is_declared_by};
 use crate::data_file::DataFile;
@@ -66,6 +66,10 @@ impl Copies {
             for file in &substituting {
                 search.follow_substitutions(file);
             }
+            // This comes last, because the questions above may have searched further modules.
+            for member in secrets.site.code.sensitive_members() {
+                search.add_member(member);
+            }
             if search.copies.len() == before {
                 return search.copies;
             }
@@ -114,6 +118,23 @@ impl Search<'_> {
             for token in tokens.iter().filter(|token| origins.contains(&token.origin)) {
                 if is_whole || self.copies.leaves.contains(&token.origin) {
                     self.add_source(&token.name);
+                }
+            }
+        }
+    }
+
+    /// Adds the leaves of a member that code wraps. The names in a map cannot be marked, so that hides its whole key.
+    fn add_member(&mut self, member: &LookupKey) {
+        for file in &self.secrets.site.hierarchy.files {
+            let Some(root) = file.map.get(member.root()) else { continue };
+            let Some(value) = dig(root, member.segments()) else { continue };
+            for (path, leaf) in value.leaves() {
+                if leaf.origin() == Origin::NONE
+                    || path.steps().iter().any(|it| matches!(it, Step::Key(_)))
+                {
+                    self.copies.keys.insert(member.root());
+                } else {
+                    self.copies.leaves.insert(leaf.origin());
                 }
             }
         }

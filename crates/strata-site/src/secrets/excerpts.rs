@@ -20,7 +20,7 @@ impl Secrets<'_> {
                     || shows_next && !self.may_quote(&at.file, at.line + 1)
             });
             let is_about_secret =
-                finding.path.as_deref().is_some_and(|key| self.of_key(Key::new(key)));
+                finding.path.as_deref().is_some_and(|key| self.of_key_or_member(Key::new(key)));
             finding.hide_source |= reveals || is_about_secret;
         }
     }

@@ -5,11 +5,12 @@ use std::cell::LazyCell;
 use std::sync::Arc;
 
 use hashbrown::HashSet;
-use strata_value::{Entry, Key, Map, Value};
+use strata_value::{Entry, Key, Map, Value, json};
 
 use super::marks::{hidden_if, redacted};
 use super::names::naming_entries;
 use super::texts::{TextSearch, is_distinctive, text_of};
+use super::words::{has_hash_or_token, is_exempt};
 use super::{Names, SecretInputs, content, is_suspect_path, lines};
 use crate::diff::{self, Diff, Edit, Excerpt, MissingInput};
 use crate::records::SENSITIVE;
@@ -36,11 +37,17 @@ pub(super) struct Place {
     has_secret_content: bool,
 }
 
+impl Place {
+    fn hides(&self, leaf: &Value) -> bool {
+        self.is_secret && !leaf.as_str().is_some_and(is_exempt)
+    }
+}
+
 impl Names {
     /// Hides what these names, or the names of its files, suggest to be a secret in a row of a key.
     pub fn hidden_in(&self, key: &str, row: &Row) -> State {
         let filter = Filter { names: Some(self), ..Filter::default() };
-        let mut place = filter.root(key);
+        let mut place = filter.place_at(key);
         place.is_secret |= row.locations.iter().any(|it| is_suspect_path(&it.file));
         // Another part of the value may repeat its password.
         let mut texts = Vec::new();
@@ -59,12 +66,6 @@ impl Names {
             filter.collect(&filter.root(""), value, &mut texts);
         }
         texts.into_iter().collect()
-    }
-
-    /// Hides the parts of a computed value that have one of some texts, or a secret name.
-    pub(crate) fn without_texts(&self, texts: &HashSet<String>, value: &Value) -> Value {
-        let filter = Filter { names: Some(self), ..Filter::default() };
-        filter.hidden_value(&filter.root(""), value, &TextSearch::new(texts))
     }
 }
 
@@ -93,7 +94,7 @@ impl Filter<'_> {
         }
         for change in diff.changes_mut() {
             change.refreshes.hide(|name| {
-                search.finds(name) || self.names.is_some_and(|it| it.is_assigned_in(name))
+                search.finds(name) || self.names.is_some_and(|it| it.is_guessed_in(name))
             });
             change.templates.retain(|path| !search.finds(path));
             change.missing_input.take_if(
@@ -118,7 +119,7 @@ impl Filter<'_> {
             for (place, member) in self.of_members(place, list) {
                 self.collect(&place, member, texts);
             }
-        } else if place.is_secret {
+        } else if place.hides(value) || value.as_str().is_some_and(has_hash_or_token) {
             texts.extend(text_of(value));
         }
     }
@@ -154,12 +155,18 @@ impl Filter<'_> {
         edit.path = path;
     }
 
-    fn hidden_state(&self, place: &Place, state: &State, search: &TextSearch<'_>) -> State {
+    pub(super) fn hidden_state(
+        &self,
+        place: &Place,
+        state: &State,
+        search: &TextSearch<'_>,
+    ) -> State {
         let Some(error) = state.error() else {
             return state.map(|value| self.hidden_value(place, value, search));
         };
         // An error may quote the value that it is about.
         let quotes_secret = search.finds(&error.message)
+            || self.names.is_some() && has_hash_or_token(&error.message)
             || error.hint.as_deref().is_some_and(|hint| search.finds(hint));
         if !place.is_secret && !quotes_secret {
             return state.clone();
@@ -195,15 +202,31 @@ impl Filter<'_> {
         if value.is_null() || value.as_bool().is_some() {
             return value.clone();
         }
-        let has_secret = |text: String| {
-            search.finds(&text) || self.names.is_some_and(|it| it.is_assigned_in(&text))
-        };
+        let has_secret = |text: String| search.finds(&text) || self.is_guessed_in(&text, search);
         let is_input =
             self.inputs.is_some_and(|it| it.has_place(&place.path) || it.has_leaf(value));
-        if place.is_secret || is_input || text_of(value).is_some_and(has_secret) {
+        if place.hides(value) || is_input || text_of(value).is_some_and(has_secret) {
             return placeholder(value);
         }
         value.clone()
+    }
+
+    /// A string of JSON is judged as the data that it has.
+    fn is_guessed_in(&self, text: &str, search: &TextSearch<'_>) -> bool {
+        let Some(names) = self.names else { return false };
+        if text.starts_with(['[', '{'])
+            && let Ok(data) = json::parse(text)
+        {
+            return self.hidden_value(&self.root(""), &data, search).contains_marks();
+        }
+        names.is_guessed_in(text)
+    }
+
+    /// Takes a root key with any steps into its value.
+    pub(super) fn place_at(&self, key: &str) -> Place {
+        let mut names = key.split('.');
+        let root = self.root(names.next().unwrap_or_default());
+        names.fold(root, |place, name| self.below(&place, unquoted(name)))
     }
 
     pub(super) fn verdict(&self, name: &str, path: &str) -> Option<bool> {
@@ -222,7 +245,8 @@ impl Filter<'_> {
     }
 
     fn below(&self, above: &Place, name: &str) -> Place {
-        let path = format!("{}.{name}", above.path);
+        let path =
+            if above.path.is_empty() { name.to_owned() } else { format!("{}.{name}", above.path) };
         let inherited = above.is_secret || above.has_secret_content && name == "content";
         let is_secret = self.verdict(name, &path).unwrap_or(inherited);
         Place { path, is_secret, has_secret_content: false }

@@ -1,28 +1,25 @@
 //! Guesses from names what may be a secret, although nothing declares it.
 
-use super::content;
+use super::words::is_exempt;
+use super::{Names, content};
 use crate::data_file::DataFile;
 use crate::records::SENSITIVE;
 
-/// A generous guess, for places where a hidden value is hardly missed: excerpts, comments and hints.
-pub(crate) fn suggests_secret(text: &str) -> bool {
-    const PARTS: [&str; 6] = ["passw", "phrase", "secret", "token", "credential", "private"];
-    const ENDINGS: [&str; 10] =
-        ["pass", "pw", "pwd", "pin", "key", "code", "psk", "salt", "otp", "community"];
-    let text = text.to_ascii_lowercase();
-    let words = text.split(|c: char| !c.is_ascii_alphabetic());
-    let mut words = words.flat_map(|word| [word, word.trim_end_matches('s')]);
-    PARTS.iter().any(|part| text.contains(part))
-        || words.any(|word| ENDINGS.iter().any(|ending| word.ends_with(ending)))
+/// Returns the code of a default or an assignment, or a placeholder if [that has a secret](Names::hides_code).
+pub fn shown_code<'c>(name: &str, code: &'c str) -> &'c str {
+    if Names::default().hides_code(name, code) { SENSITIVE } else { code }
 }
 
-/// Returns the code of a default or an assignment, or a placeholder if its name or its text suggests a secret.
-pub fn shown_code<'c>(name: &str, code: &'c str) -> &'c str {
-    if matches!(code, "true" | "false" | "undef" | "null" | "''" | "\"\"" | "[]" | "{}") {
-        return code;
+impl Names {
+    /// Whether the code that sets a name has a secret by its content, or a guessed one.
+    pub fn hides_code(&self, name: &str, code: &str) -> bool {
+        let is_empty = matches!(code, "undef" | "null" | "''" | "\"\"" | "[]" | "{}");
+        let is_variable = code.starts_with('$') && !code.contains([' ', '(']);
+        if is_empty || is_variable || is_exempt(code.trim_matches(['"', '\''])) {
+            return false;
+        }
+        self.is_secret(name) || self.is_guessed_in(code) || content::is_secret(code)
     }
-    let may_be_secret = suggests_secret(name) || suggests_secret(code) || content::is_secret(code);
-    if may_be_secret { SENSITIVE } else { code }
 }
 
 /// Whether a file's name or directory says that it is for secrets.

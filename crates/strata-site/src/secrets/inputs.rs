@@ -215,6 +215,10 @@ impl SecretInputs {
         }
     }
 
+    pub(crate) fn forget_literals(&mut self, is_harmless: impl Fn(&str) -> bool) {
+        self.literals.retain(|text| !is_harmless(text));
+    }
+
     pub(crate) fn is_empty(&self) -> bool {
         self.origins.is_empty()
     }
@@ -259,13 +263,6 @@ impl SecretInputs {
                 self.texts().filter(|text| is_distinctive(text)).map(str::to_owned).collect();
             Filter { inputs: Some(self), ..Filter::default() }.hide(diff, &texts);
         }
-    }
-
-    /// Whether an input is the value of a root key, or a part of that.
-    pub(super) fn has_key(&self, key: &str) -> bool {
-        let root = place_of(key, &Path::ROOT);
-        let mut rests = self.places.iter().filter_map(|place| place.strip_prefix(&root));
-        rests.any(|rest| rest.is_empty() || rest.starts_with('.'))
     }
 
     /// `path` has the names from a root key on, joined with dots.

@@ -34,12 +34,6 @@ impl<'t> Line<'t> {
     }
 }
 
-/// An indented `kind` only refers to a secret.
-pub(super) fn has_kubernetes_secret(yaml: &str) -> bool {
-    yaml.lines().map(Line::new).any(|line| line.declares_secret && line.column == 0)
-        || !data_in_braces(yaml).is_empty()
-}
-
 /// Whether a text has any [lines of a secret's data](lines_of_kubernetes_secrets).
 #[doc(hidden)]
 pub fn has_kubernetes_data(yaml: &str) -> bool {

@@ -4,10 +4,8 @@ use hashbrown::HashSet;
 
 use super::Names;
 use super::texts::{MIN_CONTAINED_BYTES, TextSearch, may_be_password};
+use super::words::{is_exempt, is_switch};
 use crate::records::SENSITIVE;
-
-/// These are the values of switches, even under a secret name.
-const SWITCHES: [&str; 7] = ["yes", "no", "on", "off", "true", "false", "none"];
 
 const MIN_WORD_BYTES: usize = 3;
 
@@ -30,7 +28,7 @@ pub(super) fn has_text(line: &str, search: &TextSearch<'_>) -> bool {
 pub(super) fn has_named_value(line: &str, above: &str, names: &Names) -> bool {
     let above = above.trim_end();
     let is_open = above.ends_with(['|', '=', ':', '>', '-', '[', '\\']) && !above.contains("</");
-    if is_open && names.is_assigned_in(&format!("{above} ")) {
+    if is_open && names.is_guessed_in(&format!("{above} ")) {
         return true;
     }
     // In `password = "(sensitive)";`, nothing is left to hide.
@@ -39,10 +37,6 @@ pub(super) fn has_named_value(line: &str, above: &str, names: &Names) -> bool {
     let line = before_secret.map_or(line, |it| it.trim_end_matches(is_sign));
     let mut words = line.split_whitespace();
     let is_setting = words.next().is_some_and(|name| names.verdict(name, name) == Some(true))
-        && words.any(|word| !is_switch(word));
-    is_setting || names.is_assigned_in(line)
-}
-
-fn is_switch(word: &str) -> bool {
-    SWITCHES.iter().any(|it| it.eq_ignore_ascii_case(word))
+        && words.map(|word| word.trim_matches(is_sign)).any(|it| !it.is_empty() && !is_exempt(it));
+    is_setting || names.is_guessed_in(line)
 }

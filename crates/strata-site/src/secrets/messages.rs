@@ -1,56 +1,41 @@
-//! Takes likely passwords out of the errors of code, which may quote a title or an attribute.
+//! Takes secrets out of prose: messages, comments and descriptions.
 
 use std::cmp::Reverse;
 
-use strata_diagnostics::Diagnostic;
-use strata_value::Value;
+use strata_diagnostics::{Diagnostic, Span};
 
-use super::{is_distinctive, suggests_secret};
-use crate::Site;
+use super::texts::MIN_CONTAINED_BYTES;
+use crate::records::SENSITIVE;
 
-impl Site {
-    /// Hides the strings that the data has under a name such as `password`.
-    pub(crate) fn hide_passwords(&self, errors: Vec<&mut Diagnostic>) {
-        if errors.is_empty() {
-            return;
-        }
-        let mut passwords = Vec::new();
-        for file in self.hierarchy.files_in_use() {
-            collect(&Value::map(file.map.clone()), false, &mut passwords);
-        }
-        // One password may be the start of another.
-        passwords.sort_unstable_by_key(|it| Reverse(it.len()));
-        for error in errors {
-            let labels = error.primary.iter_mut().chain(&mut error.labels);
-            let labels = labels.map(|it| it.message.to_mut());
-            let others = error.notes.iter_mut().chain(&mut error.hint);
-            for text in labels.chain(others).chain([&mut error.message]) {
-                for password in &passwords {
-                    if text.contains(password.as_str()) {
-                        *text = text.replace(password.as_str(), "(sensitive)");
-                    }
-                }
-            }
-        }
+/// Replaces each of the secrets that is too long to be there by chance.
+pub fn without_texts(text: &str, secrets: &[String]) -> String {
+    let mut found: Vec<_> = secrets.iter().flat_map(|it| it.lines()).map(str::trim).collect();
+    found.retain(|secret| secret.len() >= MIN_CONTAINED_BYTES && text.contains(secret));
+    // One may be a part of another.
+    found.sort_unstable_by_key(|it| (Reverse(it.len()), *it));
+    found.iter().fold(text.to_owned(), |text, secret| text.replace(secret, SENSITIVE))
+}
+
+pub(crate) fn hide_in_message(message: &mut Diagnostic, secrets: &[String]) {
+    let labels = message.primary.iter_mut().chain(&mut message.labels);
+    let labels = labels.map(|it| it.message.to_mut());
+    let others = message.notes.iter_mut().chain(&mut message.hint);
+    for text in labels.chain(others).chain([&mut message.message]) {
+        *text = without_texts(text, secrets);
     }
 }
 
-fn collect(value: &Value, has_secret_name: bool, passwords: &mut Vec<String>) {
-    if let Some(map) = value.as_map() {
-        for entry in map {
-            collect(&entry.value, is_name_of_password(&entry.key.to_string()), passwords);
-        }
-    } else if let Some(list) = value.as_seq() {
-        for element in list {
-            collect(element, has_secret_name, passwords);
-        }
-    } else if let Some(text) = value.as_str().filter(|it| has_secret_name && is_distinctive(it)) {
-        passwords.push(text.to_owned());
+/// Keeps the code and the location of an error of evaluation. The message stays too if it only quotes a name.
+pub(crate) fn without_values(error: Diagnostic) -> Diagnostic {
+    let at = error.primary.as_ref().map_or(Span::NONE, |it| it.span);
+    if matches!(error.code, "hcl-unsupported-attribute" | "hcl-unknown-function") {
+        return Diagnostic {
+            hint: error.hint,
+            ..Diagnostic::error(error.code, error.message).at(at, "")
+        };
     }
-}
-
-/// A key such as `tls_key_name` only refers to a secret. Its value is often the name of a host or a role.
-fn is_name_of_password(key: &str) -> bool {
-    const REFERENCES: [&str; 6] = ["_name", "_file", "_path", "_dir", "_user", "_type"];
-    suggests_secret(key) && !REFERENCES.iter().any(|it| key.ends_with(it))
+    Diagnostic::error(error.code, format!("the evaluation fails with `{}`", error.code))
+        .at(at, "")
+        .note("the reason is not shown, because it may quote a secret")
+        .hint("run `strata validate` to see it")
 }

@@ -24,12 +24,11 @@ mod bundles;
 pub(crate) mod comments;
 pub mod content;
 mod copies;
-pub(crate) mod decoys;
+
 mod documents;
-pub(crate) mod evaluated;
+
 mod excerpts;
-mod familiar;
-pub(crate) mod file_decoys;
+
 mod filter;
 mod guess;
 mod inputs;
@@ -37,17 +36,18 @@ mod kubernetes;
 mod lines;
 pub(crate) mod marks;
 mod mask;
-mod messages;
+pub(crate) mod messages;
 mod names;
 mod ordinary;
-mod prose;
+
+mod marker;
 mod providers;
 mod published;
-mod reach;
 mod texts;
 mod tokens;
 mod types;
 pub(crate) mod unevaluated;
+mod words;
 
 use std::borrow::Cow;
 use std::sync::OnceLock;
@@ -56,27 +56,41 @@ use strata_hiera::Layer;
 use strata_value::{Key, Value};
 
 use crate::Site;
+pub use crate::compat::{DataState, Prose, Secrecy};
 use crate::data_file::DataFile;
 use crate::keys::{IndexedKey, Keys, Link};
 pub(crate) use bundles::with_copies_marked;
 use copies::Copies;
-pub use evaluated::{DataState, Secrecy};
 pub use guess::shown_code;
-pub(crate) use guess::{is_suspect_file, is_suspect_path, suggests_secret};
+pub(crate) use guess::{is_suspect_file, is_suspect_path};
 pub(crate) use inputs::{Concealed, SecretInputs, place_of, scalar_text};
 pub use kubernetes::{has_kubernetes_data, lines_of_kubernetes_secrets};
+pub use marker::InputMarker;
 use marks::{hidden_if, replace_leaves};
 pub use mask::masked;
+pub(crate) use messages::hide_in_message;
+pub use messages::without_texts;
 pub use names::Names;
-pub use prose::Prose;
 pub use providers::{is_secret_of_provider, secrets_with_sources};
 pub use published::PublishingFilter;
 pub(crate) use texts::is_distinctive;
 pub use types::without_values;
+pub(crate) use words::suggests_secret;
 
 #[doc(hidden)]
 #[deprecated(note = "use `PublishingFilter`")]
 pub type Publication<'n> = PublishingFilter<'n>;
+
+/// Who reads an output.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Audience {
+    /// Someone who can read the repository. Declared and used secrets are hidden.
+    #[default]
+    Private,
+    /// The readers of a comment, an annotation or a report, which stays. Guessed secrets are hidden too.
+    Published,
+}
 
 /// The judge of one site.
 #[derive(Clone, Copy)]
@@ -118,6 +132,13 @@ impl<'s> Secrets<'s> {
         }
     }
 
+    /// Like [`Self::of_key`], or whether code wraps a member of it.
+    ///
+    /// Such a member is known by its place in the data files. So this is for text, and for values from elsewhere.
+    pub(crate) fn of_key_or_member(self, key: Key) -> bool {
+        self.of_key(key) || key.as_str().is_some_and(|it| self.site.code.has_sensitive_member(it))
+    }
+
     /// Like [`Self::of_key`], also for a file that no host reads, whose options are not in the index.
     pub(crate) fn of_key_in(self, file: &DataFile, key: Key) -> bool {
         self.of_key(key) || is_declared_by(file, key)
@@ -151,7 +172,10 @@ impl<'s> Secrets<'s> {
     pub(crate) fn agrees_with(self, other: Self, keys: &[Key]) -> bool {
         keys.is_empty()
             || self.copies().leaves == other.copies().leaves
-                && keys.iter().all(|key| self.of_key(*key) == other.of_key(*key))
+                && keys.iter().all(|key| {
+                    self.of_key(*key) == other.of_key(*key)
+                        && self.of_key_or_member(*key) == other.of_key_or_member(*key)
+                })
     }
 
     /// Whether `lookup_options` convert a key for any host, or might if their files were not broken.

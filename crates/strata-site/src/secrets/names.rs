@@ -1,38 +1,10 @@
-//! The names whose values published output hides.
-//!
-//! This guess is stricter than that of `guess`, because a diff without values is of little use. It
-//! reads a name as words. `db_password` and `secretKeyBase` have a word for a secret. So has
-//! `password_min_length`, but its last word says that the value only describes one.
+//! Guesses secrets by the [words](super::words) of their names, as the site file adjusts them.
 
 use globset::GlobMatcher;
 
-/// These count anywhere in a name, also at the end of a word such as `rootpassword`.
-const SECRET_WORDS: [&str; 7] =
-    ["password", "passwd", "passphrase", "secret", "credential", "token", "authorization"];
-
-/// These count at the end of a name, as in `bindpw`.
-const SECRET_ENDINGS: [&str; 8] =
-    ["pass", "pw", "pwd", "psk", "salt", "community", "cookie", "masterauth"];
-
-/// These are no secrets even below a secret name, such as that of a plugin called `credentials`.
-const NEVER_SECRET: [&str; 2] = ["ensure", "version"];
-
-/// Endings that only look like one of [`SECRET_ENDINGS`], without their separators.
-const HARMLESS_ENDINGS: [&str; 5] =
-    ["bypass", "proxypass", "fastcgipass", "uwsgipass", "servertoken"];
-
-/// A key is a secret, unless one of these comes before it. Then it is public, or no key in this sense.
-const HARMLESS_KEYS: &str = "apt authorized cache foreign gpg hash host hot mon partition pgp primary pub \
-    public range registry repo routing sort ssh sshpub";
-
-/// Last words that make a name describe a secret.
-const DESCRIPTIONS: &str = "age algorithm auth authentication backend class cmd command complexity \
-    count day dir directory enable enabled endpoint ensure expiration expire expiry file format group \
-    history host interval len length lifetime max method min mode name owner path policy port provider \
-    required retry size timeout ttl type uri url user username version";
-
-/// Namespaces whose keys are all secrets, as in `profile::secrets::db`.
-const SECRET_NAMESPACES: [&str; 3] = ["secrets", "passwords", "credentials"];
+use super::words::{
+    SECRET_NAMESPACES, has_hash_or_token, is_exempt, is_never_secret, is_reference, names_secret,
+};
 
 /// The site file's changes to the names that [published](super::PublishingFilter) output hides.
 ///
@@ -72,7 +44,7 @@ impl Names {
         if self.plain.iter().any(matches) {
             return Some(false);
         }
-        if NEVER_SECRET.contains(&name) {
+        if is_never_secret(own_name, path) {
             return Some(self.secret.iter().any(matches));
         }
         // The class completes a name that says little, as in `munge::key` and `root_password::hash`.
@@ -109,22 +81,32 @@ impl Names {
         }
     }
 
-    /// Whether a text assigns to a secret name, as in `DB_PASSWORD=orchid`, `"token": "tulip"` or `--secret rose`.
-    pub(crate) fn is_assigned_in(&self, text: &str) -> bool {
-        let is_secret = |name: &str| self.is_secret(name);
-        let ends_with_secret = |(at, _): (usize, &str)| {
-            let before = text[..at].trim_end().trim_end_matches(['"', '\'']);
-            before.rsplit(|c| !is_in_name(c)).next().is_some_and(is_secret)
-        };
-        let is_element = |rest: &str| {
-            rest.split_once('>')
-                .is_some_and(|(name, _)| name.chars().all(is_in_name) && is_secret(name))
-        };
-        text.split('<').skip(1).any(is_element)
-            || ["=", ": ", ":\""].iter().any(|sign| text.match_indices(sign).any(ends_with_secret))
-            || text
-                .split_whitespace()
-                .any(|word| word.starts_with("--") && !word.contains('=') && is_secret(word))
+    /// Whether a text has the hash of a password or a well-known token, or assigns to a secret name.
+    ///
+    /// `DB_PASSWORD=orchid`, `"token": "tulip"`, `<password>` and `--secret rose` do that.
+    pub(crate) fn is_guessed_in(&self, text: &str) -> bool {
+        let assigns = |name: &str, rest: &str| self.is_secret(name) && !starts_with_exempt(rest);
+        for sign in ["=", ": ", ":\""] {
+            for (at, _) in text.match_indices(sign) {
+                let before = text[..at].trim_end().trim_end_matches(['"', '\'']);
+                let name = before.rsplit(|c| !is_in_name(c)).next().unwrap_or_default();
+                if assigns(name, &text[at + sign.len()..]) {
+                    return true;
+                }
+            }
+        }
+        let mut elements = text.split('<').skip(1).filter_map(|it| it.split_once('>'));
+        if elements.any(|(name, rest)| name.chars().all(is_in_name) && assigns(name, rest)) {
+            return true;
+        }
+        let mut words = text.split_whitespace().peekable();
+        while let Some(word) = words.next() {
+            let is_option = word.starts_with("--") && !word.contains('=');
+            if is_option && assigns(word, words.peek().unwrap_or(&"")) {
+                return true;
+            }
+        }
+        has_hash_or_token(text)
     }
 }
 
@@ -137,57 +119,9 @@ const fn is_in_name(c: char) -> bool {
     c.is_ascii_alphanumeric() || matches!(c, '_' | '-')
 }
 
-fn names_secret(name: &str) -> bool {
-    // The title of a column may end with a note, as `Password [Required]` does.
-    let note = [" [", " ("].iter().filter_map(|start| name.find(start)).min();
-    if note.is_some_and(|at| names_secret(&name[..at])) {
-        return true;
-    }
-    let words = words(name);
-    let Some(last) = words.last() else { return false };
-    let joined = words.concat();
-    // In `passwords_by_user`, the last word describes only the names inside.
-    let describes =
-        is_listed(DESCRIPTIONS, last) && !words.iter().any(|it| it == "by" || it == "per");
-    if describes || HARMLESS_ENDINGS.iter().any(|it| joined.ends_with(it)) {
-        return false;
-    }
-    // The hash of a password, as in `pw_hash`, is a secret too.
-    let subject = words.iter().rfind(|word| *word != "hash").unwrap_or(last);
-    if SECRET_ENDINGS.iter().any(|ending| subject.ends_with(ending)) {
-        return true;
-    }
-    let mut previous = "";
-    for word in &words {
-        let kind_of_key = if word == "key" { Some(previous) } else { word.strip_suffix("key") };
-        let is_secret_key =
-            kind_of_key.is_some_and(|kind| !kind.is_empty() && !is_listed(HARMLESS_KEYS, kind));
-        if is_secret_key || SECRET_WORDS.iter().any(|secret| word.ends_with(secret)) {
-            return true;
-        }
-        previous = word;
-    }
-    false
-}
-
-fn is_listed(list: &str, word: &str) -> bool {
-    list.split(' ').any(|listed| listed == word)
-}
-
-/// Splits a name into singular words in lower case: `apiKeys_2` gives `api` and `key`.
-fn words(name: &str) -> Vec<String> {
-    let mut spaced = String::new();
-    let mut follows_lower_case = false;
-    for c in name.chars() {
-        if follows_lower_case && c.is_ascii_uppercase() {
-            spaced.push(' ');
-        }
-        spaced.push(if c.is_ascii_alphabetic() { c.to_ascii_lowercase() } else { ' ' });
-        follows_lower_case = c.is_ascii_lowercase();
-    }
-    spaced.split_whitespace().map(|word| singular(word).to_owned()).collect()
-}
-
-fn singular(word: &str) -> &str {
-    if word.ends_with("ss") { word } else { word.strip_suffix('s').unwrap_or(word) }
+/// Takes the text after the sign of an assignment.
+pub(super) fn starts_with_exempt(text: &str) -> bool {
+    let text = text.trim_start_matches([' ', '\t', '=', '>', '"', '\'']);
+    let value = text.split(['"', '\'', ',', ';', '\n']).next().unwrap_or_default();
+    is_exempt(value.trim()) || value.split_whitespace().next().is_some_and(is_reference)
 }

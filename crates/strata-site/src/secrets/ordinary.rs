@@ -6,8 +6,9 @@
 
 use strata_codec::yaml::{Outline, WrittenEntry};
 use strata_diagnostics::{Diagnostic, SourceFile};
+use strata_value::Value;
 
-use super::{Names, content, is_suspect_file, suggests_secret};
+use super::{Names, content, hide_in_message, is_distinctive, is_suspect_file, suggests_secret};
 use crate::Site;
 use crate::lint::Rule;
 
@@ -15,6 +16,20 @@ const RULES_ABOUT_VALUES: [Rule; 5] =
     [Rule::TypeMismatch, Rule::YamlSurprise, Rule::MergeConflict, Rule::NeverWins, Rule::Redundant];
 
 impl Site {
+    /// Hides the guessed secrets of the data in errors of code, which may quote a title or an attribute.
+    pub(crate) fn hide_passwords(&self, errors: Vec<&mut Diagnostic>, names: &Names) {
+        if errors.is_empty() {
+            return;
+        }
+        let files: Vec<_> =
+            self.hierarchy.files_in_use().map(|it| Value::map(it.map.clone())).collect();
+        let mut passwords = Vec::from_iter(names.secret_texts_in(&files));
+        passwords.retain(|it| is_distinctive(it));
+        for error in errors {
+            hide_in_message(error, &passwords);
+        }
+    }
+
     /// Whether the excerpts of one of its findings need no mask. `names` are those of the site file.
     pub fn has_ordinary_values(&self, finding: &Diagnostic, names: &Names) -> bool {
         if !RULES_ABOUT_VALUES.iter().any(|rule| rule.code() == finding.code) {
@@ -44,7 +59,7 @@ impl Site {
             return false;
         };
         let has_hint =
-            suggests_secret(line) || content::is_secret(line) || names.is_assigned_in(line);
+            suggests_secret(line) || content::is_secret(line) || names.is_guessed_in(line);
         if has_hint || data.document().is_none() || is_suspect_file(data) {
             return false;
         }

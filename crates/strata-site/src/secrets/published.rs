@@ -17,10 +17,12 @@ use hashbrown::HashSet;
 use strata_hiera::index::Outcome;
 use strata_value::{Map, Value};
 
-use super::Names;
 use super::filter::Filter;
+use super::marker::OF_SECRET_INPUT;
 use super::marks::hidden_if;
-use super::texts::{is_distinctive, may_be_password, text_of};
+use super::texts::{TextSearch, is_distinctive, may_be_password, text_of};
+use super::words::is_exempt;
+use super::{InputMarker, Names};
 use crate::any_fleet::FleetKind;
 use crate::catalog::{HostCatalog, Reason};
 use crate::data_file::DataFile;
@@ -29,6 +31,7 @@ use crate::keys::IndexedKey;
 use crate::layered::LayeredFleet;
 use crate::question::Question;
 use crate::records::SENSITIVE;
+use crate::test::{Observed, Problem, Verdict};
 use crate::{AnyFleet, Fleet, HostId, Location, Site, parallel};
 
 /// Prepares a diff for publishing. Add both of its sides, and then call [`Self::hide`].
@@ -177,6 +180,56 @@ impl<'n> PublishingFilter<'n> {
         self.hidden_texts.extend(texts);
     }
 
+    /// Returns a marker for the secrets that it has collected.
+    pub fn marker(&self) -> InputMarker {
+        InputMarker::new(self.hidden_texts.clone())
+    }
+
+    /// Collects what is computed from secrets, in the results of an evaluation with the [marker](Self::marker).
+    ///
+    /// Many functions mark their whole result. So a string stays visible if the results also have it without a mark.
+    pub fn add_computed(&mut self, results: &[Value]) {
+        let leaves = || results.iter().flat_map(Value::leaves).map(|(_, leaf)| leaf);
+        let plain: HashSet<_> = leaves().filter_map(text_of).collect();
+        for marked in leaves().filter(|it| it.marks() == OF_SECRET_INPUT) {
+            for (_, leaf) in marked.unmark_deep().0.leaves() {
+                let Some(text) = text_of(leaf) else { continue };
+                if is_distinctive(&text) && !is_exempt(&text) && !plain.contains(&text) {
+                    self.hidden_texts.insert(text);
+                }
+            }
+        }
+    }
+
+    /// Like [`Self::hide`], for the results of tests.
+    pub fn hide_in_verdicts(&self, verdicts: &mut [Verdict]) {
+        let search = TextSearch::new(&self.hidden_texts);
+        let hide = |observed: &mut Observed| {
+            let place = self.filter.place_at(&observed.key);
+            observed.state = self.filter.hidden_state(&place, &observed.state, &search);
+        };
+        let failures = verdicts.iter_mut().flat_map(|it| &mut it.failures);
+        for (problem, _) in failures.flat_map(|it| &mut it.problems) {
+            match problem {
+                Problem::NoHost => {}
+                Problem::Value { expected, actual } => {
+                    hide(actual);
+                    let place = self.filter.place_at(&actual.key);
+                    *expected = self.filter.hidden_state(&place, expected, &search);
+                }
+                Problem::Condition { text, error, lookups } => {
+                    let plain = lookups.clone();
+                    lookups.iter_mut().for_each(hide);
+                    // The condition and its error may quote what they read.
+                    if *lookups != plain {
+                        *text = None;
+                        *error = error.take().map(|_| ("it cannot be evaluated".to_owned(), None));
+                    }
+                }
+            }
+        }
+    }
+
     /// Hides the secret names and the collected texts in a diff.
     pub fn hide(mut self, diff: &mut Diff) {
         // An edit may have tokens for each host's own strings, and then equals no text of either side.
@@ -208,7 +261,7 @@ impl<'n> PublishingFilter<'n> {
                     passwords.push(word);
                 }
                 if let Some((_, value)) = word.split_once('=')
-                    && names.is_assigned_in(word)
+                    && names.is_guessed_in(word)
                 {
                     passwords.push(value);
                 }
@@ -217,7 +270,7 @@ impl<'n> PublishingFilter<'n> {
         }
         let unquoted = passwords.into_iter().map(|it| it.trim_matches(['"', '\'']));
         unquoted
-            .filter(|it| is_distinctive(it) && !it.contains(SENSITIVE))
+            .filter(|it| is_distinctive(it) && !is_exempt(it) && !it.contains(SENSITIVE))
             .map(str::to_owned)
             .collect()
     }

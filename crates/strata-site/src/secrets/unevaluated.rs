@@ -15,8 +15,19 @@ use crate::{Fleet, Site};
 /// Code with one of these words may keep its values and files out of logs.
 const CONCEALING: [&str; 3] = ["Sensitive", "show_diff", "sensitive"];
 
-pub(super) fn conceals(code: &str) -> bool {
+fn conceals(code: &str) -> bool {
     CONCEALING.iter().any(|word| code.contains(word))
+}
+
+/// Like [`conceals`], but the type of a parameter does not count. Only its own default can be a secret.
+fn conceals_own_values(code: &str) -> bool {
+    let is_in_type = |c: char| c.is_alphanumeric() || " :_,[]".contains(c);
+    let is_type_of_parameter = |rest: &str| {
+        // In `new(Sensitive, $pin)`, a comma comes before the variable.
+        rest.split_once('$')
+            .is_some_and(|(ty, _)| ty.chars().all(is_in_type) && !ty.trim_end().ends_with(','))
+    };
+    CONCEALING.iter().any(|word| code.split(word).skip(1).any(|rest| !is_type_of_parameter(rest)))
 }
 
 fn sites(fleets: [&Fleet; 2]) -> impl Iterator<Item = &Site> {
@@ -67,8 +78,10 @@ pub(crate) fn lines_to_hide<'t>(fleets: [&Fleet; 2], texts: [&'t str; 2]) -> Has
     for text in texts {
         lines.extend(suspect_lines(fleets, text));
     }
-    if texts.into_iter().any(conceals) {
+    if texts.into_iter().any(conceals_own_values) {
         lines.extend(texts.into_iter().flat_map(outside_open_resources));
+    }
+    if texts.into_iter().any(conceals) {
         // An open resource may have a plain copy of a secret.
         let strings: Vec<_> = lines.iter().copied().flat_map(possible_passwords).collect();
         for line in texts.into_iter().flat_map(str::lines) {
@@ -121,6 +134,7 @@ fn suspect_lines<'t>(fleets: [&Fleet; 2], text: &'t str) -> HashSet<&'t str> {
         // After `class {`, the title may have a line of its own.
         let is_title = line.starts_with(['\'', '"']) || line.ends_with(':');
         suggests_secret(line)
+            || line.contains("Sensitive")
             || unnamed.contains(line) && !concealing.is_empty()
             || hides_all_files && words(line).any(is_content)
             || (is_title || rest.contains('{')) && words(rest).any(is_concealing)

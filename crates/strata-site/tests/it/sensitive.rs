@@ -21,7 +21,7 @@ fn only_what_flows_into_the_type_is_secret() {
         ("Sensitive(\"${a}:${b}\")", &["m::a", "m::b"]),
         ("Sensitive(base64('encode', $b))", &["m::b"]),
         ("Sensitive(if $a { $b } else { lookup('k') })", &["m::b", "k"]),
-        ("if $a { $c = $b } else { $c = lookup('k.pin') } Sensitive($c)", &["m::b", "k"]),
+        ("if $a { $c = $b } else { $c = lookup('k') } Sensitive($c)", &["m::b", "k"]),
         ("$a.each |$user, $login| { Sensitive($login['pin']) }", &[]),
         ("$a.each |$user, $pin| { Sensitive($pin) }", &["m::a"]),
         ("['x'].each |$a| { Sensitive($a) }", &[]),
@@ -68,4 +68,31 @@ fn code_without_a_tree_errs_towards_hiding() {
         secrets(&[("modules/m/lib/puppet/functions/m/pin.rb", &broken)]),
         ["k", "pins::ann"]
     );
+}
+
+#[test]
+fn a_wrapped_member_hides_no_other() {
+    for (body, hidden) in [
+        ("Sensitive($a['db']['pin'])", "1"),
+        ("$b = $a['db'] Sensitive($b[pin])", "1"),
+        ("$b = pick($a, {}) + {} Sensitive($b['host'])", "3"),
+        ("Sensitive(lookup('m::a.db.pin'))", "1"),
+        ("Sensitive($m::copy::db['pin'])", "1"),
+        ("Sensitive($a['none'])", ""),
+        // The member may be all of the key, or has names of its own.
+        ("$b = {host => lookup('m::a')} Sensitive($b['host'])", "123"),
+        ("$b = other($a) Sensitive($b['host'])", "123"),
+        ("Sensitive($a[$name]['pin'])", "123"),
+        ("Sensitive($a['db'])", "123"),
+    ] {
+        let files = [
+            (INIT, &*format!("class m ($a) {{ {body} }}")),
+            ("modules/m/manifests/copy.pp", "class m::copy { $db = $m::a['db'] }"),
+            ("data/common.yaml", "m::a: {db: {pin: 1, port: 2}, host: 3}"),
+        ];
+        let fleet = Fleet::new(tree(&files), &[Facts::default().with_name("a")].into());
+        let (state, _) = fleet.lookup(0, &LookupKey::root_only("m::a"), None).unwrap();
+        let shown = strata_site::records::json(state.value().unwrap());
+        assert_eq!("123".replace(|digit| shown.contains(digit), ""), hidden, "{body}");
+    }
 }

@@ -1,18 +1,18 @@
 //! Decides what an editor may show of a site's values, code and comments.
 //!
-//! An editor differs from a command in three ways. It quotes code, which may have a secret as a default. It answers
-//! after each keystroke, so it cannot always evaluate all hosts. And its text may be half typed, so the workspace may
-//! lack the line that makes a value secret.
+//! It hides declared and guessed secrets, and evaluates no catalog to find others. Code in the open file is on the
+//! screen anyway, and is shown as it is written.
 //!
-//! A [`Disclosure`] takes code as it is written, and returns it with placeholders for all that may be a secret.
-//! The caller only lays that out. `docs/editors.md` has the rules from the user's side.
+//! A [`Disclosure`] takes code, and returns it with placeholders. The caller only lays that out.
 
 mod hcl;
 mod puppet;
 mod set_aside;
 mod values;
 
-use strata_site::secrets::DataState;
+use std::sync::LazyLock;
+
+use strata_site::secrets::Names;
 
 use crate::Workspace;
 pub use hcl::{HclVariable, shown_description, shown_hcl_type};
@@ -56,8 +56,8 @@ impl<'w> Disclosure<'w> {
             || self.workspace.is_some_and(|it| it.files().identity(path) == self.open_file)
     }
 
-    fn data_state(&self) -> DataState {
-        let is_invalid = self.workspace.is_some_and(Workspace::has_invalid_configuration);
-        if self.set_aside.is_empty() && !is_invalid { DataState::Whole } else { DataState::Partial }
+    fn names(&self) -> &Names {
+        static USUAL: LazyLock<Names> = LazyLock::new(Names::default);
+        self.workspace.map_or(&USUAL, |it| it.settings().secret_names())
     }
 }

@@ -1,13 +1,12 @@
 //! Hides the secrets in the defaults, the types and the comments of Puppet code.
 
-use std::cell::LazyCell;
 use std::ops::Range;
 
 use strata_puppet::follow;
 use strata_puppet::symbols::{FileSymbols, Scope, ScopeKind, ScopeParameter};
-use strata_site::records::{MAY_BE_SECRET, SENSITIVE, json};
-use strata_site::secrets::{Prose, Secrecy, shown_code, without_values};
-use strata_site::{AnyFleet, CodeIndex, Site};
+use strata_site::records::{SENSITIVE, json};
+use strata_site::secrets::{without_texts, without_values};
+use strata_site::{CodeIndex, Site};
 use strata_value::Value;
 
 use super::{Disclosure, ShownValues, ShownVariable};
@@ -57,7 +56,9 @@ impl<'f> PuppetScope<'f> {
     /// For a variable of a class, this is its key in Hiera.
     fn key_of(self, variable: &str) -> String {
         match self.scope() {
-            Scope { kind: ScopeKind::Class, name, .. } => format!("{name}::{variable}"),
+            Scope { kind: ScopeKind::Class | ScopeKind::DefinedType, name, .. } => {
+                format!("{name}::{variable}")
+            }
             _ => variable.to_owned(),
         }
     }
@@ -66,17 +67,11 @@ impl<'f> PuppetScope<'f> {
 impl Disclosure<'_> {
     /// Describes the definition that opens a scope. Its defaults are never shown.
     pub fn puppet_definition(&self, scope: PuppetScope<'_>) -> ShownDefinition {
-        let mut types = Vec::new();
-        let mut visible = String::new();
-        for parameter in &scope.scope().parameters {
-            let ty = without_values(scope.text_of(parameter.ty.as_ref()));
-            visible.extend([&ty, " ", &parameter.name, " "]);
-            types.push(ty);
+        let parameters = scope.scope().parameters.iter();
+        ShownDefinition {
+            types: parameters.map(|it| without_values(scope.text_of(it.ty.as_ref()))).collect(),
+            documentation: without_texts(&scope.comment(None), &self.hidden_literals(scope)),
         }
-        let mut comment = Prose::new(scope.comment(None), self.site());
-        self.hide_literals_of(scope, &mut [&mut comment]);
-        hide_words_of_body(scope, &mut comment, &visible);
-        ShownDefinition { types, documentation: comment.text }
     }
 
     /// Describes a parameter of a scope.
@@ -85,37 +80,23 @@ impl Disclosure<'_> {
         scope: PuppetScope<'_>,
         parameter: &ScopeParameter,
     ) -> ShownVariable {
-        let key = scope.key_of(&parameter.name);
         let values = match scope.scope().kind {
-            ScopeKind::Class if self.site().is_some() => self.values_of_key(&key),
+            ScopeKind::Class if self.site().is_some() => {
+                self.values_of_key(&scope.key_of(&parameter.name))
+            }
             _ => ShownValues::None,
         };
-        let written_type = scope.text_of(parameter.ty.as_ref());
-        let written_default = scope.text_of(parameter.default.as_ref());
-        let placeholder = parameter
-            .default
-            .as_ref()
-            .and_then(|code| self.placeholder(scope, &parameter.name, written_type, code));
-        let default = placeholder.unwrap_or(written_default);
-        let has_secret = placeholder.is_some() || values.has_secret();
-
-        let ty = if has_secret { without_values(written_type) } else { written_type.to_owned() };
-        let mut ty = Prose::new(ty, self.site());
-        let mut comment = Prose::new(scope.comment(Some(&parameter.name)), self.site());
-        self.hide_literals_of(scope, &mut [&mut ty, &mut comment]);
-        let visible = format!("{} {} {default}", ty.text, parameter.name);
-        hide_words_of_body(scope, &mut comment, &visible);
-        if placeholder.is_some() {
-            comment.hide(written_default.trim_matches(['\'', '"']));
-        }
-        if has_secret || written_default.contains('$') {
-            // The comment may repeat a default from `params.pp`, or from the module's data.
-            comment.hide_cryptic_words(|word| !key.contains(&word.to_lowercase()));
+        let secrets = self.hidden_literals(scope);
+        let default =
+            parameter.default.as_ref().map(|it| self.puppet_assignment(scope, &parameter.name, it));
+        let mut ty = without_texts(scope.text_of(parameter.ty.as_ref()), &secrets);
+        if !self.is_open(scope.path) && (default == Some(SENSITIVE) || values.has_secret()) {
+            ty = without_values(&ty);
         }
         ShownVariable {
-            ty: parameter.ty.is_some().then_some(ty.text),
-            default: parameter.default.is_some().then(|| default.to_owned()),
-            documentation: comment.text,
+            ty: parameter.ty.is_some().then_some(ty),
+            default: default.map(str::to_owned),
+            documentation: without_texts(&scope.comment(Some(&parameter.name)), &secrets),
             values,
         }
     }
@@ -127,76 +108,32 @@ impl Disclosure<'_> {
         variable: &str,
         code: &Range<usize>,
     ) -> &'f str {
-        self.placeholder(scope, variable, "", code).unwrap_or_else(|| scope.text_of(Some(code)))
+        let code = scope.text_of(Some(code));
+        let key = scope.key_of(variable);
+        let parameter = scope.scope().parameters.iter().find(|it| it.name == variable);
+        let ty = scope.text_of(parameter.and_then(|it| it.ty.as_ref()));
+        let is_secret = self.names().hides_code(&key, code)
+            || self.site().is_some_and(|it| it.code_index().declares_secret(&key, ty, code));
+        if is_secret && !self.is_open(scope.path) { SENSITIVE } else { code }
     }
 
-    /// Takes the literals of a scope's hidden variables out of some texts.
-    fn hide_literals_of(&self, scope: PuppetScope<'_>, texts: &mut [&mut Prose<'_>]) {
-        if texts.iter().all(|it| it.text.is_empty()) {
-            return;
-        }
+    /// Lists the literals in the hidden code of a scope, which its comments and types often repeat.
+    fn hidden_literals(&self, scope: PuppetScope<'_>) -> Vec<String> {
+        let mut all = Vec::new();
         for (name, binding) in scope.symbols.bindings(scope.position) {
-            let (ty, code) = match scope.scope().parameters.iter().find(|it| it.name == name) {
-                Some(parameter) => (scope.text_of(parameter.ty.as_ref()), &parameter.default),
-                None => ("", &binding.value),
-            };
-            let Some(code) = code else { continue };
-            let literals = literals(scope.text_of(Some(code)));
-            let is_hidden = LazyCell::new(|| self.placeholder(scope, name, ty, code).is_some());
-            for text in &mut *texts {
-                text.hide_literals(&literals, || *is_hidden);
+            let parameter = scope.scope().parameters.iter().find(|it| it.name == name);
+            if let Some(code) = parameter.map_or(&binding.value, |it| &it.default)
+                && self.puppet_assignment(scope, name, code) == SENSITIVE
+            {
+                all.extend(literals(scope.text_of(Some(code))));
             }
         }
-    }
-
-    /// Returns what to show instead of the code that sets a variable, if that may have a secret.
-    fn placeholder(
-        &self,
-        scope: PuppetScope<'_>,
-        variable: &str,
-        ty: &str,
-        range: &Range<usize>,
-    ) -> Option<&'static str> {
-        let key = scope.key_of(variable);
-        let code = scope.text_of(Some(range));
-        let shown = match self.site() {
-            Some(site) => site.code_index().shown_member(&key, ty, code),
-            None => shown_code(&key, code),
-        };
-        if shown != code {
-            return Some(SENSITIVE);
-        }
-        match self.secrecy(scope, range) {
-            Secrecy::Plain => None,
-            Secrecy::Secret => Some(SENSITIVE),
-            _ => Some(MAY_BE_SECRET),
-        }
-    }
-
-    /// Says whether other code makes the literals in some code secret.
-    fn secrecy(&self, scope: PuppetScope<'_>, code: &Range<usize>) -> Secrecy {
-        if self.is_open(scope.path) {
-            return Secrecy::Plain;
-        }
-        let fleet = self.workspace.and_then(|it| it.fleet_around(self.open_file.as_ref()).ok());
-        match fleet.as_deref().and_then(<dyn AnyFleet>::hiera) {
-            Some(fleet) => fleet.secrecy_of_code(scope.path, scope.text, code, self.data_state()),
-            None => Secrecy::Unknown,
-        }
+        all
     }
 
     fn site(&self) -> Option<&Site> {
         self.workspace.filter(|it| it.project().is_none())?.site().ok()
     }
-}
-
-/// Hides the cryptic words that a comment shares with the code below it, unless the hover has them as `visible` code.
-///
-/// Besides a default, a secret may be in a heredoc, in an attribute or in a half-typed statement.
-fn hide_words_of_body(scope: PuppetScope<'_>, comment: &mut Prose<'_>, visible: &str) {
-    let below = &scope.text[scope.scope().range.start..];
-    let visible = format!("{} {visible}", scope.scope().name).to_lowercase();
-    comment.hide_cryptic_words(|it| below.contains(it) && !visible.contains(&it.to_lowercase()));
 }
 
 /// Lists the strings and the whole numbers in some code.

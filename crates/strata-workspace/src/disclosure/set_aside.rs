@@ -34,9 +34,4 @@ impl SetAside {
     pub(super) fn may_look_up(&self, key: &str) -> bool {
         self.0.contains("%{") && self.has_word(key)
     }
-
-    /// Whether a part reads a name of HCL, such as `var.port`.
-    pub(super) fn reads(&self, address: &str) -> bool {
-        self.0.contains(address) && address.split('.').all(|name| self.has_word(name))
-    }
 }

@@ -5,13 +5,12 @@
 use std::collections::BTreeSet;
 use std::convert::Infallible;
 
-use base64ct::{Base64, Encoding as _};
 use strata_site::State;
 use strata_site::diff::{Diff, Edit};
 use strata_site::secrets::{PublishingFilter, has_kubernetes_data, secrets_with_sources};
 use strata_value::{Key, Map, Marks, Path, Value};
 
-use super::plan::Side;
+use super::plan::{Plan, Side};
 use crate::Settings;
 
 pub(super) fn hide(diff: &mut Diff, sides: &[Side; 2], settings: &Settings) {
@@ -28,14 +27,14 @@ pub(super) fn hide(diff: &mut Diff, sides: &[Side; 2], settings: &Settings) {
             }
             if let Ok(value) = &item.value {
                 add(&item.address, value.clone());
-                if item.address.starts_with("var.") {
-                    add(&item.address, in_base64(value));
-                }
+
                 add("sensitive", secrets_in(&item.address, value));
             }
         }
         for (name, value) in &plan.review.arguments {
-            add(&format!("var.{name}"), value.clone());
+            if name.as_str() != Some("key") || !is_in_backend(plan, value) {
+                add(&format!("var.{name}"), value.clone());
+            }
         }
         add("sensitive", Value::tuple(plan.review.secrets.clone()));
     }
@@ -44,6 +43,10 @@ pub(super) fn hide(diff: &mut Diff, sides: &[Side; 2], settings: &Settings) {
         if let Ok(value) = &item.value {
             add("sensitive", secrets_in(&item.address, value));
         }
+    }
+    let marker = filter.marker();
+    for side in sides {
+        filter.add_computed(&side.marked_values(&marker));
     }
     let before: Vec<_> = edits(diff).map(|edit| numbers_in(edit)).collect();
     filter.hide(diff);
@@ -61,20 +64,19 @@ pub(super) fn hide(diff: &mut Diff, sides: &[Side; 2], settings: &Settings) {
     }
 }
 
+/// The `key` of a backend is the path of the state.
+fn is_in_backend(plan: &Plan, value: &Value) -> bool {
+    let blocks =
+        plan.items.iter().filter_map(|it| it.written.as_ref()?.as_map()?.get(Key::new("backend")));
+    blocks.flat_map(Value::leaves).any(|(_, leaf)| leaf == value)
+}
+
 /// Lists the secrets of providers, and each whole string that has a secret of Kubernetes.
 fn secrets_in(address: &str, value: &Value) -> Value {
     let mut secrets = secrets_with_sources(address, value);
     let leaves = value.leaves().map(|(_, leaf)| leaf);
     secrets.extend(leaves.filter(|it| it.as_str().is_some_and(has_kubernetes_data)).cloned());
     Value::tuple(secrets).marked(Marks::SENSITIVE)
-}
-
-/// Kubernetes and cloud-init take secrets in this form.
-fn in_base64(value: &Value) -> Value {
-    let Ok(encoded) = value.replace_leaves::<Infallible>(&mut |_: &Path, leaf| {
-        Ok(leaf.as_str().map(|text| Value::text(&Base64::encode_string(text.as_bytes()))))
-    });
-    encoded
 }
 
 fn edits(diff: &mut Diff) -> impl Iterator<Item = &mut Edit> {

@@ -8,10 +8,13 @@ use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_eval::{Functions, Scope};
 use strata_files::Files;
 use strata_files::path;
+use strata_site::secrets::InputMarker;
 use strata_terraform::stacks::{Repository, RepositoryHost, StackDefinition};
 use strata_terraform::{
-    Host, Inputs, InstalledModule, Item, Module, Moves, ParsedModules, Purpose, Review, has_module,
+    Host, Inputs, InstalledModule, Item, ItemKind, Module, Moves, ParsedModules, Purpose, Review,
+    altered_functions, has_module,
 };
+use strata_value::Value;
 
 use super::no_module;
 use crate::real;
@@ -155,6 +158,28 @@ impl Side {
 
     pub(super) fn plans(&self) -> impl Iterator<Item = &Plan> {
         [&self.plan].into_iter().chain(&self.in_any_workspace)
+    }
+
+    /// Evaluates the items again, with the secret inputs marked. Returns none if there can be no such input.
+    pub(super) fn marked_values(&self, marker: &InputMarker) -> Vec<Value> {
+        let named = self.plan.items.iter().filter(|it| it.kind == ItemKind::Value);
+        let arguments = self.plan.review.arguments.iter().map(|(_, value)| value);
+        let mut inputs = named.filter_map(|it| it.value.as_ref().ok()).chain(arguments);
+        let is_marked = |value: &Value| marker.mark(value).all_marks() != value.all_marks();
+        if self.plan.looked_at.is_empty() && !inputs.any(is_marked) {
+            return Vec::new();
+        }
+        let Some(recipe) = &self.recipe else { return Vec::new() };
+        let Ok(Loaded { mut module, host, .. }) = recipe.load() else { return Vec::new() };
+        let functions = altered_functions(
+            host,
+            &recipe.directory,
+            Arc::clone(&recipe.sources),
+            InputMarker::mark_files,
+        );
+        let scope = Scope::new().with_functions(&functions).keeping_marks();
+        let items = module.altered_items(&scope, Some(&|value| marker.mark(value)));
+        items.into_iter().filter_map(|it| it.value.ok()).collect()
     }
 
     /// Evaluates the items again, with stand-ins for the unknown values.

@@ -14,7 +14,7 @@ use crate::Scratch;
 /// It only keeps a broken server from hanging the tests.
 const PATIENCE: Duration = Duration::from_secs(120);
 
-pub(super) struct Editor {
+pub(crate) struct Editor {
     pub root: PathBuf,
     server: Child,
     incoming: Receiver<Value>,
@@ -26,7 +26,7 @@ pub(super) struct Editor {
 }
 
 impl Editor {
-    pub(super) fn start(scratch: &Scratch) -> Self {
+    pub(crate) fn start(scratch: &Scratch) -> Self {
         let mut editor = Self::uninitialized(scratch);
         let capabilities = json!({
             "textDocument": { "hover": { "contentFormat": ["markdown"] } },
@@ -41,7 +41,7 @@ impl Editor {
     }
 
     /// The server starts outside the site, as with most editors.
-    pub(super) fn uninitialized(scratch: &Scratch) -> Self {
+    pub(crate) fn uninitialized(scratch: &Scratch) -> Self {
         let mut server = strata_testing::command(crate::program())
             .args(["lsp", "--stdio"])
             .current_dir("/")
@@ -68,17 +68,17 @@ impl Editor {
         Self { root, server, incoming, received: Vec::new(), texts: HashMap::new(), last_id: 0 }
     }
 
-    pub(super) fn write(&mut self, body: &str) {
+    pub(crate) fn write(&mut self, body: &str) {
         let input = self.server.stdin.as_mut().unwrap();
         write!(input, "Content-Length: {}\r\n\r\n{body}", body.len()).unwrap();
     }
 
-    pub(super) fn notify(&mut self, method: &str, params: &Value) {
+    pub(crate) fn notify(&mut self, method: &str, params: &Value) {
         self.write(&json!({ "jsonrpc": "2.0", "method": method, "params": params }).to_string());
     }
 
     /// Does not wait for the response.
-    pub(super) fn ask(&mut self, method: &str, params: &Value) -> i64 {
+    pub(crate) fn ask(&mut self, method: &str, params: &Value) -> i64 {
         self.last_id += 1;
         let id = self.last_id;
         self.write(
@@ -99,7 +99,7 @@ impl Editor {
 
     /// Returns the last message that fits, and waits if there is none.
     #[track_caller]
-    pub(super) fn message(&mut self, fits: impl Fn(&Value) -> bool) -> Value {
+    pub(crate) fn message(&mut self, fits: impl Fn(&Value) -> bool) -> Value {
         loop {
             match self.received.iter().rfind(|it| fits(it)) {
                 Some(message) => return message.clone(),
@@ -109,12 +109,12 @@ impl Editor {
     }
 
     #[track_caller]
-    pub(super) fn response(&mut self, id: i64) -> Value {
+    pub(crate) fn response(&mut self, id: i64) -> Value {
         self.message(|it| it["id"] == id && it["method"].is_null())
     }
 
     #[track_caller]
-    pub(super) fn request(&mut self, method: &str, params: &Value) -> Value {
+    pub(crate) fn request(&mut self, method: &str, params: &Value) -> Value {
         let id = self.ask(method, params);
         let response = self.response(id);
         assert!(response["error"].is_null(), "{response}");
@@ -122,23 +122,23 @@ impl Editor {
     }
 
     /// Closes the server's input.
-    pub(super) fn leave(self) -> Output {
+    pub(crate) fn leave(self) -> Output {
         self.server.wait_with_output().unwrap()
     }
 
-    pub(super) fn uri(&self, file: &str) -> String {
+    pub(crate) fn uri(&self, file: &str) -> String {
         format!("file://{}", self.root.join(file).display())
             .replace(' ', "%20")
             .replace('é', "%C3%A9")
     }
 
-    pub(super) fn text(&self, file: &str) -> String {
+    pub(crate) fn text(&self, file: &str) -> String {
         let on_disk = || std::fs::read_to_string(self.root.join(file)).unwrap();
         self.texts.get(file).map_or_else(on_disk, |(_, text)| text.clone())
     }
 
     /// Opens a file with a text that is not saved, or replaces the text.
-    pub(super) fn set(&mut self, file: &str, text: &str) {
+    pub(crate) fn set(&mut self, file: &str, text: &str) {
         if self.texts.contains_key(file) {
             return self.change(file, &json!([{ "text": text }]), text.to_owned());
         }
@@ -148,19 +148,19 @@ impl Editor {
         self.notify("textDocument/didOpen", &json!({ "textDocument": item }));
     }
 
-    pub(super) fn open(&mut self, file: &str) {
+    pub(crate) fn open(&mut self, file: &str) {
         if !self.texts.contains_key(file) {
             self.set(file, &self.text(file));
         }
     }
 
-    pub(super) fn close(&mut self, file: &str) {
+    pub(crate) fn close(&mut self, file: &str) {
         self.texts.remove(file);
         self.notify("textDocument/didClose", &self.document(file));
     }
 
     /// Sends only the range of the first `old`.
-    pub(super) fn replace(&mut self, file: &str, old: &str, new: &str) {
+    pub(crate) fn replace(&mut self, file: &str, old: &str, new: &str) {
         self.open(file);
         let text = self.text(file);
         let start = text.find(old).expect(old);
@@ -179,12 +179,12 @@ impl Editor {
         );
     }
 
-    pub(super) fn document(&self, file: &str) -> Value {
+    pub(crate) fn document(&self, file: &str) -> Value {
         json!({ "textDocument": { "uri": self.uri(file) } })
     }
 
     /// Returns parameters that suit each request. `place` is a piece of the file, with `‸` for the cursor.
-    pub(super) fn cursor(&mut self, file: &str, place: &str) -> Value {
+    pub(crate) fn cursor(&mut self, file: &str, place: &str) -> Value {
         self.open(file);
         let text = self.text(file);
         let at = position(
@@ -200,14 +200,14 @@ impl Editor {
     }
 
     #[track_caller]
-    pub(super) fn at(&mut self, method: &str, file: &str, place: &str) -> Value {
+    pub(crate) fn at(&mut self, method: &str, file: &str, place: &str) -> Value {
         let params = self.cursor(file, place);
         self.request(&format!("textDocument/{method}"), &params)
     }
 
     /// Lists the results of `definition` or `references` as `file:line`.
     #[track_caller]
-    pub(super) fn places(&mut self, method: &str, file: &str, place: &str) -> Vec<String> {
+    pub(crate) fn places(&mut self, method: &str, file: &str, place: &str) -> Vec<String> {
         let found = self.at(method, file, place);
         let shown = |it: &Value| {
             let line = it["range"]["start"]["line"].as_u64().unwrap() + 1;
@@ -217,17 +217,17 @@ impl Editor {
     }
 
     #[track_caller]
-    pub(super) fn hover(&mut self, file: &str, place: &str) -> String {
+    pub(crate) fn hover(&mut self, file: &str, place: &str) -> String {
         self.at("hover", file, place)["contents"]["value"].as_str().unwrap_or_default().to_owned()
     }
 
     #[track_caller]
-    pub(super) fn completions(&mut self, file: &str, place: &str) -> Vec<String> {
+    pub(crate) fn completions(&mut self, file: &str, place: &str) -> Vec<String> {
         strings(&self.at("completion", file, place)["items"], "label")
     }
 
     /// Lists the hints as `line: text`.
-    pub(super) fn hints(&mut self, file: &str) -> Vec<String> {
+    pub(crate) fn hints(&mut self, file: &str) -> Vec<String> {
         let mut params = self.cursor(file, "‸");
         params["range"]["end"]["line"] = 9999.into();
         let hints = self.request("textDocument/inlayHint", &params);
@@ -243,7 +243,7 @@ impl Editor {
 
     /// Waits for the first findings of the file's present text.
     #[track_caller]
-    pub(super) fn diagnostics(&mut self, file: &str) -> Value {
+    pub(crate) fn diagnostics(&mut self, file: &str) -> Value {
         self.open(file);
         let (uri, version) = (self.uri(file), self.texts[file].0);
         let message =
@@ -253,7 +253,7 @@ impl Editor {
 
     /// Lists them as `line: rule`.
     #[track_caller]
-    pub(super) fn findings(&mut self, file: &str) -> Vec<String> {
+    pub(crate) fn findings(&mut self, file: &str) -> Vec<String> {
         let shown = |it: &Value| {
             format!(
                 "{}: {}",
@@ -266,14 +266,14 @@ impl Editor {
 
     /// Waits until a change elsewhere has reached a file.
     #[track_caller]
-    pub(super) fn await_findings(&mut self, file: &str, expected: &[&str]) {
+    pub(crate) fn await_findings(&mut self, file: &str, expected: &[&str]) {
         while self.findings(file) != expected {
             self.receive();
         }
     }
 
     /// Returns the text of a file with edits, which must be in order.
-    pub(super) fn edited(&self, file: &str, edits: &Value) -> String {
+    pub(crate) fn edited(&self, file: &str, edits: &Value) -> String {
         let mut text = self.text(file);
         let old = text.clone();
         let offset = |at: &Value| {
@@ -296,6 +296,6 @@ fn position(text: &str, offset: usize) -> Value {
 }
 
 /// Takes one field of each object in a list.
-pub(super) fn strings(list: &Value, field: &str) -> Vec<String> {
+pub(crate) fn strings(list: &Value, field: &str) -> Vec<String> {
     list.as_array().unwrap().iter().map(|it| it[field].as_str().unwrap().to_owned()).collect()
 }

@@ -1,6 +1,6 @@
 //! `strata lsp`, with real Neovim and with a small client of our own.
 
-mod client;
+pub(crate) mod client;
 mod hcl;
 mod neovim;
 mod protocol;

@@ -23,7 +23,7 @@ use crate::eval::tags::Tag;
 use crate::value::{self, View, text_of, view};
 use crate::{Language, lexer, opaque};
 pub use ruby::variables_set_by_ruby;
-pub(crate) use ruby::{Helper, variables_set};
+pub(crate) use ruby::variables_set;
 
 /// What the text of one template or function names.
 #[derive(Default)]

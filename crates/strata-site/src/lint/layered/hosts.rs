@@ -9,9 +9,10 @@ use strata_value::Value;
 
 use super::adopt;
 use crate::hosts::{affected, by_columns};
-use crate::layered::{Form, LayeredFleet};
+use crate::layered::{Choice, Form, LayeredFleet};
 use crate::lint::{Report, Rule, location};
-use crate::secrets::{Names, content, is_distinctive};
+use crate::secrets::messages::without_values;
+use crate::secrets::{Names, content, hide_in_message, is_distinctive};
 use crate::{HostId, parallel};
 
 /// The checks of the engines that publish and apply resources. Those do I/O, so the caller provides them.
@@ -99,7 +100,16 @@ impl LayeredFleet {
         let mut messages = HostMessages::default();
         match (self.result(hosts[0]), &self.table.form, depth) {
             (Err(errors), ..) => {
-                messages.findings.extend(errors.iter().map(|error| (adopt(error.clone()), hosts)));
+                let layers = self.table.choices[hosts[0] as usize].iter().filter_map(Choice::layer);
+                let written = |layer: usize| {
+                    content::mark(&Value::map(self.table.layers[layer].values.clone()))
+                };
+                let secrets =
+                    Vec::from_iter(names.secret_texts_in(&layers.map(written).collect::<Vec<_>>()));
+                for mut error in errors.clone() {
+                    hide_in_message(&mut error, &secrets);
+                    messages.findings.push((adopt(error), hosts));
+                }
             }
             (_, _, Depth::Values) => {}
             (_, Form::Manifest { configuration, .. }, _) => {
@@ -138,7 +148,10 @@ impl LayeredFleet {
             }
             Err(failure) => {
                 for mut error in failure.diagnostics {
-                    if matches!(depth, Depth::CatalogsWithoutValues) || quotes_password(&error) {
+                    if matches!(depth, Depth::CatalogsWithoutValues)
+                        || quotes_password(&error)
+                        || quotes_secret(&error)
+                    {
                         error = without_values(error);
                     }
                     messages.findings.push((Rule::FailingHost.adopt(error), hosts));
@@ -202,19 +215,4 @@ fn texts_of(found: &Diagnostic) -> impl Iterator<Item = &str> {
         [&found.message].into_iter().chain(&found.path).chain(&found.notes).chain(&found.hint);
     let labels = found.primary.iter().chain(&found.labels).map(|label| &*label.message);
     texts.map(String::as_str).chain(labels)
-}
-
-/// Keeps the code and the location of an error of evaluation. The message stays too if it only quotes a name.
-fn without_values(error: Diagnostic) -> Diagnostic {
-    let at = location(&error);
-    if matches!(error.code, "hcl-unsupported-attribute" | "hcl-unknown-function") {
-        return Diagnostic {
-            hint: error.hint,
-            ..Diagnostic::error(error.code, error.message).at(at, "")
-        };
-    }
-    Diagnostic::error(error.code, format!("the evaluation fails with `{}`", error.code))
-        .at(at, "")
-        .note("the reason is not shown, because it may quote a secret")
-        .hint("run `strata validate` to see it")
 }

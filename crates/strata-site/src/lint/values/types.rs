@@ -83,7 +83,7 @@ impl Trial<'_> {
 
     fn mismatch(&self, problem: Problem, declared: Span) -> Diagnostic {
         let Problem { mismatch: Mismatch { path, expected, found, hint }, origin, .. } = problem;
-        let is_secret = self.site.secrets().of_key(self.key.into());
+        let is_secret = self.site.secrets().of_key_or_member(self.key.into());
         let subject = self.subject(if is_secret { &[] } else { &path });
         let finding =
             Rule::TypeMismatch.finding(format!("`{subject}` expects {expected}, found {found}"));

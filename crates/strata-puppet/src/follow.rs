@@ -1,34 +1,12 @@
-//! Follows one value forwards through a manifest, on every branch and without a host.
+//! Released names for following a value through code without a host.
 //!
-//! ```puppet
-//! class agent ($licence) {                      # the follower says that `$licence` is the value
-//!   $line = "key=${licence}"                    # `$line` has it as a part
-//!   if $facts['role'] == 'db' {
-//!     keys::file { 'agent': text => $line }     # the follower hears that `text` gets that part
-//!   }
-//! }
-//! ```
-//!
-//! Puppet sets a variable before it reads it, so one walk in source order is enough. The walk knows only its own file.
-//! A [`Follower`] says which names of other files have the value, and hears where it leaves.
-//!
-//! Where the text does not say where the value goes, as with a computed type or function, the follower hears
-//! [`Follower::may_conceal`]. No text shows all the ways to build a URL, so it also hears of each [join](Follower::joins).
+//! Only an evaluation finds where a value goes. So these give the answer that is always true: any code may conceal it.
 
-mod calls;
-mod lost;
-mod resources;
-mod strings;
-mod survey;
-mod walk;
-
-use strata_value::Value;
+use strata_value::secret_content::{is_secret, url_passwords};
+use strata_value::{Key, Value};
 
 use crate::tree::{Expr, Kind};
 use crate::{Language, parser};
-pub use strings::is_url_piece;
-pub use survey::{Amendment, Survey, is_active_string};
-use walk::Walk;
 
 /// Stands for a name that the code computes.
 pub const ANY: &str = "*";
@@ -127,14 +105,87 @@ pub trait Follower<'s> {
     fn has_errors(&mut self, lost_names: &[&str], has_own: bool);
 }
 
-/// Walks a manifest of a module.
-pub fn manifest(text: &str, module: Option<&str>, follower: &mut dyn Follower<'_>) {
-    let parser::Recovered { root, errors, .. } = parser::parse_leniently(text, Language::Manifest);
-    let mut walk = Walk::new(follower, module);
-    walk.visit(&root);
-    if !errors.is_empty() {
-        let lost = lost::names(text, &root);
-        walk.follower.has_errors(&lost, lost.iter().any(|it| walk.carriers.contains(*it)));
+/// What a file may do with a value.
+#[derive(Default)]
+#[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
+pub struct Survey {
+    /// Whether it computes the name of a variable or a function, and so may read any value.
+    pub computes_names: bool,
+    /// The functions that it calls by their names, if they are not built in.
+    pub functions: Vec<Key>,
+    /// The templates that it renders by their names.
+    pub templates: Vec<Key>,
+    /// Whether it computes the name of a template.
+    pub computes_templates: bool,
+    /// Its lookups of computed keys: the offset of each, and the text around the computed parts.
+    pub computed_lookups: Vec<(usize, Vec<String>)>,
+    /// The types and classes whose attributes it may read, in lower case. One may be [`ANY`].
+    pub references: Vec<String>,
+    pub amendments: Vec<Amendment>,
+    pub has_url_piece: bool,
+    /// Whether other code may render one of its strings, and that [is active](is_active_string).
+    pub has_active_string: bool,
+}
+
+/// Defaults, an override or a collector that may set `show_diff`.
+pub struct Amendment {
+    /// In lower case, or [`ANY`].
+    pub ty: String,
+    /// Whether it changes only the resources that it names.
+    pub is_override: bool,
+    pub show_diff: ShowDiff,
+}
+
+impl Survey {
+    /// Rules nothing out.
+    pub fn of(_path: &str, _text: &str, _: Language, _is_in_module: &dyn Fn(&str) -> bool) -> Self {
+        let any =
+            Amendment { ty: ANY.to_owned(), is_override: false, show_diff: ShowDiff::Computed };
+        Self {
+            computes_names: true,
+            computes_templates: true,
+            references: vec![ANY.to_owned()],
+            amendments: vec![any],
+            has_url_piece: true,
+            has_active_string: true,
+            ..Self::default()
+        }
+    }
+
+    /// Whether a script may do more with a value than to return it.
+    pub fn is_active(&self) -> bool {
+        self.computes_names || self.computes_templates
+    }
+}
+
+#[deprecated(note = "evaluate a catalog, which marks its secrets")]
+pub fn manifest(_text: &str, _module: Option<&str>, follower: &mut dyn Follower<'_>) {
+    follower.may_conceal(Share::Whole);
+}
+
+#[deprecated(note = "evaluate a catalog, which marks its secrets")]
+pub fn script(_: &Survey, follower: &mut dyn Follower<'_>) {
+    follower.may_conceal(Share::Whole);
+}
+
+/// Whether a string may be a template that runs code.
+pub fn is_active_string(text: &str) -> bool {
+    text.contains("<%")
+}
+
+/// Whether a string is a URL that lacks its password, as `mysql://app:`, `?token=` and `mysql://app:%s@db` do.
+pub fn is_url_piece(text: &str) -> bool {
+    let is_placeholder = |password: &str| {
+        password.starts_with(['%', '{', '<', '$']) && !password.starts_with("%{")
+            || password.trim_matches(['_', '@']).eq_ignore_ascii_case("password")
+    };
+    if text.ends_with(':') {
+        text.contains("://") && is_secret(&format!("{text}x@x"))
+    } else if text.ends_with('=') {
+        text.contains(['?', '&', ';']) && is_secret(&format!("https://x/{text}x"))
+    } else {
+        text.contains("://") && url_passwords(text).any(is_placeholder)
     }
 }
 
@@ -148,13 +199,7 @@ pub fn literals(code: &str) -> Value {
     Value::list(root.descendants().filter_map(value).collect::<Vec<_>>())
 }
 
-/// Whether a walk knows what a function does, and needs no survey of its Ruby.
+/// Whether Strata knows what a function does without reading its Ruby.
 pub fn knows_function(name: &str) -> bool {
     crate::functions::Effect::of(name).is_some()
-}
-
-/// Looks into a template or a function in Ruby that gets the value by itself, and not from its caller.
-pub fn script(survey: &Survey, follower: &mut dyn Follower<'_>) {
-    let mut walk = Walk::new(follower, None);
-    walk.report(&walk.parts_of(survey), Share::Whole, false);
 }

@@ -1,0 +1,4 @@
+//! What each output hides. `tests/it/secrets` plants declared secrets in generated sites.
+
+mod undeclared;
+mod used;

@@ -1,0 +1,175 @@
+//! The one table of words and forms by which Strata guesses a secret.
+//!
+//! A name is read as words. `db_password` and `secretKeyBase` have a word for a secret. So has
+//! `password_min_length`, but its last word says that the value only describes one.
+
+/// These count anywhere in a name, also at the end of a word such as `rootpassword`.
+const SECRET_WORDS: [&str; 7] =
+    ["password", "passwd", "passphrase", "secret", "credential", "token", "authorization"];
+
+/// These count at the end of a name, as in `bindpw`.
+const SECRET_ENDINGS: [&str; 8] =
+    ["pass", "pw", "pwd", "psk", "salt", "community", "cookie", "masterauth"];
+
+/// These are no secrets even below a secret name, such as that of a plugin called `credentials`.
+const NEVER_SECRET: [&str; 4] = ["ensure", "version", "valueFrom", "value_from"];
+
+/// Endings that only look like one of [`SECRET_ENDINGS`], without their separators.
+const HARMLESS_ENDINGS: [&str; 5] =
+    ["bypass", "proxypass", "fastcgipass", "uwsgipass", "servertoken"];
+
+/// A key is a secret, unless one of these comes before it. Then it is public, or no key in this sense.
+const HARMLESS_KEYS: &str = "apt authorized cache foreign gpg hash host hot mon partition pgp primary pub \
+    public range registry repo routing sort ssh sshpub";
+
+/// Last words that make a name describe a secret.
+const DESCRIPTIONS: &str = "age algorithm auth authentication backend class cmd command complexity \
+    count day dir directory enable enabled endpoint ensure expiration expire expiry file format group \
+    history host interval len length lifetime max method min mode name owner path policy port provider \
+    required retry size timeout ttl type uri url user username version";
+
+/// Namespaces whose keys are all secrets, as in `profile::secrets::db`.
+pub(super) const SECRET_NAMESPACES: [&str; 3] = ["secrets", "passwords", "credentials"];
+
+/// These are often harmless, so they count only [in quoted text](suggests_secret).
+const VAGUE_ENDINGS: [&str; 6] = ["phrase", "private", "pin", "key", "code", "otp"];
+
+/// The values of switches.
+const SWITCHES: &str = "true false yes no on off none enabled disabled required optional";
+
+/// The files in which keys are kept.
+const EXTENSIONS: &str = "asc crt gpg jks json key keytab p12 pem pub";
+
+/// The starts of the hashes of crypt(5), htpasswd and LDAP, and of the tokens that their issuers make recognizable.
+const PREFIXES: &str = "$1$ $2a$ $2b$ $2y$ $5$ $6$ $7$ $y$ $apr1$ $argon2 {SHA} {SSHA} ghp_ gho_ ghu_ ghs_ ghr_ \
+    github_pat_ glpat- glrt- xoxb- xoxp- xapp- sk_live_ rk_live_ hvs. npm_ pypi-AgE AIza dop_v1_";
+
+/// After one of [`PREFIXES`], a hash or a token has at least so many characters.
+const MIN_TOKEN_BYTES: usize = 20;
+
+/// Whether a text has any word for a secret.
+///
+/// This is for text that Strata quotes without knowing its values: excerpts, comments and code that no host runs.
+pub(crate) fn suggests_secret(text: &str) -> bool {
+    let text = text.to_ascii_lowercase();
+    let has_ending = |word: &str| {
+        SECRET_ENDINGS.iter().chain(&VAGUE_ENDINGS).any(|it| singular(word).ends_with(it))
+    };
+    SECRET_WORDS.iter().any(|word| text.contains(word))
+        || text.split(|c: char| !c.is_ascii_alphabetic()).any(has_ending)
+}
+
+/// Whether a name is for an id, an address or a version. `path` has the names down to it.
+pub(super) fn is_never_secret(name: &str, path: &str) -> bool {
+    match &words(name)[..] {
+        // In Vault, this is the password of a role.
+        [.., kind, last] if kind == "secret" && last == "id" => {
+            let is_of_vault = path.to_ascii_lowercase().replace("key_vault", "").contains("vault");
+            !is_of_vault && !path.contains("approle")
+        }
+        [.., before, last] if last == "id" || last == "arn" => before != "by" && before != "per",
+        [only] if only == "id" || only == "arn" => true,
+        // A task of ECS lists its `secrets` by name and address.
+        _ => NEVER_SECRET.contains(&name) || path.ends_with("secrets.name"),
+    }
+}
+
+/// Whether a string is no secret, whatever its name is.
+pub(super) fn is_exempt(text: &str) -> bool {
+    is_switch(text) || is_reference(text)
+}
+
+pub(super) fn is_switch(word: &str) -> bool {
+    SWITCHES.split(' ').any(|it| it.eq_ignore_ascii_case(word))
+}
+
+/// Whether a string is an ARN or the path of a file.
+pub(super) fn is_reference(text: &str) -> bool {
+    if text.starts_with("arn:") {
+        return !text.contains(char::is_whitespace);
+    }
+    let path = text.strip_prefix("puppet://").unwrap_or(text);
+    if !path.chars().all(|c| c.is_ascii_alphanumeric() || "/\\._-~:%${}".contains(c)) {
+        return false;
+    }
+    let has_extension = path.rsplit_once('.').is_some_and(|(_, it)| is_listed(EXTENSIONS, it));
+    let has_directory =
+        path.trim_start_matches(['.', '~']).strip_prefix('/').is_some_and(|it| it.contains('/'));
+    // Base64 can start with a slash too.
+    let may_be_base64 = path.contains(char::is_uppercase) && !path.contains(['.', '_', '-']);
+    has_extension || has_directory && !may_be_base64
+}
+
+pub(super) fn has_hash_or_token(text: &str) -> bool {
+    // A name such as `npm_config_registry_address` has neither capitals nor digits.
+    let is_random = |rest: &str| {
+        rest.len() >= MIN_TOKEN_BYTES
+            && rest.contains(|c: char| c.is_ascii_uppercase() || c.is_ascii_digit())
+    };
+    for word in text.split_whitespace().filter(|it| it.len() > MIN_TOKEN_BYTES) {
+        for prefix in PREFIXES.split(' ') {
+            if let Some((before, rest)) = word.split_once(prefix)
+                && !before.ends_with(char::is_alphanumeric)
+                && is_random(rest)
+            {
+                return true;
+            }
+        }
+    }
+    false
+}
+
+pub(super) fn names_secret(name: &str) -> bool {
+    // The title of a column may end with a note, as `Password [Required]` does.
+    let note = [" [", " ("].iter().filter_map(|start| name.find(start)).min();
+    if note.is_some_and(|at| names_secret(&name[..at])) {
+        return true;
+    }
+    let words = words(name);
+    let Some(last) = words.last() else { return false };
+    let joined = words.concat();
+    // In `passwords_by_user`, the last word describes only the names inside.
+    let describes =
+        is_listed(DESCRIPTIONS, last) && !words.iter().any(|it| it == "by" || it == "per");
+    if describes || HARMLESS_ENDINGS.iter().any(|it| joined.ends_with(it)) {
+        return false;
+    }
+    // The hash of a password, as in `pw_hash`, is a secret too.
+    let subject = words.iter().rfind(|word| *word != "hash").unwrap_or(last);
+    if SECRET_ENDINGS.iter().any(|ending| subject.ends_with(ending)) {
+        return true;
+    }
+    let mut previous = "";
+    for word in &words {
+        let kind_of_key = if word == "key" { Some(previous) } else { word.strip_suffix("key") };
+        let is_secret_key =
+            kind_of_key.is_some_and(|kind| !kind.is_empty() && !is_listed(HARMLESS_KEYS, kind));
+        if is_secret_key || SECRET_WORDS.iter().any(|secret| word.ends_with(secret)) {
+            return true;
+        }
+        previous = word;
+    }
+    false
+}
+
+fn is_listed(list: &str, word: &str) -> bool {
+    list.split(' ').any(|listed| listed == word)
+}
+
+/// Splits a name into singular words in lower case: `apiKeys_2` gives `api` and `key`.
+fn words(name: &str) -> Vec<String> {
+    let mut spaced = String::new();
+    let mut follows_lower_case = false;
+    for c in name.chars() {
+        if follows_lower_case && c.is_ascii_uppercase() {
+            spaced.push(' ');
+        }
+        spaced.push(if c.is_ascii_alphabetic() { c.to_ascii_lowercase() } else { ' ' });
+        follows_lower_case = c.is_ascii_lowercase();
+    }
+    spaced.split_whitespace().map(|word| singular(word).to_owned()).collect()
+}
+
+fn singular(word: &str) -> &str {
+    if word.ends_with("ss") { word } else { word.strip_suffix('s').unwrap_or(word) }
+}
