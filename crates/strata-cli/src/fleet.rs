@@ -9,7 +9,7 @@ use strata_site::{AnyFleet, Fleet};
 use strata_workspace::{Options, Settings, Workspace};
 
 use crate::hosts::{NewHostOptions, SelectOptions, VariableOptions};
-use crate::report::{Failure, Report, Status};
+use crate::report::Report;
 use crate::tree::TreeOptions;
 
 #[derive(clap::Args, Clone, Debug, Default)]
@@ -41,22 +41,21 @@ impl FleetOptions {
 
     /// Freeing a large site takes time, and the program is about to end. So the workspace is never dropped.
     pub(crate) fn open(&self, settings: &Settings) -> Result<&'static Workspace, Diagnostics> {
-        self.open_for(&self.select.plain().names, settings)
+        Ok(Box::leak(Box::new(self.site_of(&self.select.plain().names, settings)?)))
     }
 
-    /// Opens the stacks beside a site, if these are their names.
-    pub(crate) fn open_for(
+    /// Like [`Self::open`], for all sites of the repository that the options do not rule out.
+    pub(crate) fn sites(&self, settings: &Settings) -> Result<&'static [Workspace], Diagnostics> {
+        Ok(self.site_of(&self.select.plain().names, settings)?.sites().leak())
+    }
+
+    /// Opens the site that has these hosts.
+    pub(crate) fn site_of(
         &self,
         names: &[String],
         settings: &Settings,
-    ) -> Result<&'static Workspace, Diagnostics> {
-        let mut options = self.plain()?;
-        let mut workspace = Workspace::with_settings(settings.clone(), options.clone())?;
-        if workspace.are_stacks_beside(names) {
-            options.tree.stacks = true;
-            workspace = Workspace::with_settings(settings.clone(), options)?;
-        }
-        Ok(Box::leak(Box::new(workspace)))
+    ) -> Result<Workspace, Diagnostics> {
+        Workspace::with_hosts(settings.clone(), self.plain()?, names)
     }
 }
 
@@ -79,24 +78,15 @@ pub(crate) fn sources_of(fleet: &dyn AnyFleet) -> impl Iterator<Item = &SourceMa
     of_trees.chain(fleet.layered().map(|it| &**it.source_map()))
 }
 
-/// Runs a command for the site, and then for the stacks beside it. With one document as output, a note names those.
-pub(crate) fn for_each_kind(
-    workspace: &Workspace,
-    is_one_document: bool,
-    report: &Report,
-    mut run: impl FnMut(&Workspace) -> Result<Status, Failure>,
-) -> Result<Status, Failure> {
-    let status = run(workspace)?;
-    let Some(stacks) = workspace.stacks_beside() else { return Ok(status) };
-    if is_one_document {
-        note_stacks(report);
-        return Ok(status);
+/// Keeps the first site, for an option or a format that has room for only one. A note names each other one.
+pub(crate) fn only_first<'s>(sites: &'s [Workspace], report: &Report) -> &'s [Workspace] {
+    for site in &sites[1..] {
+        let message = format!("this leaves out {} of the repository", site.kind_title());
+        let hint = format!("run it again with `--{}`", site.kind_name());
+        report.show(
+            &Diagnostic::info("site-found", message).hint(hint).into(),
+            &SourceMap::default(),
+        );
     }
-    Ok(status.joined(run(&stacks)?))
-}
-
-pub(crate) fn note_stacks(report: &Report) {
-    let note =
-        Diagnostic::info("site-found", "this leaves out the Terraform stacks of the repository");
-    report.show(&note.hint("run it again with `--stacks`").into(), &SourceMap::default());
+    &sites[..1]
 }

@@ -41,3 +41,14 @@ pub const fn is_invisible(c: char) -> bool {
         | '\u{206a}'..='\u{206f}' | '\u{fff9}'..='\u{fffb}' | '\u{e0000}'..='\u{e01ef}'
     )
 }
+
+/// For example "`a`, `b`, `c` and 2 more".
+pub fn first_of<'n>(names: impl IntoIterator<Item = &'n String>) -> String {
+    const MOST: usize = 3;
+    let mut names = names.into_iter();
+    let shown: Vec<_> = names.by_ref().take(MOST).map(|it| format!("`{}`", one_line(it))).collect();
+    match names.count() {
+        0 => shown.join(", "),
+        more => format!("{} and {more} more", shown.join(", ")),
+    }
+}

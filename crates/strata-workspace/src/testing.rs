@@ -7,6 +7,7 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, Diagnostics, one_line};
 use strata_files::path::PathExt as _;
 use strata_hiera::{Facts, UnknownFact};
+use strata_site::secrets::{Audience, PublishingFilter};
 use strata_site::test::{self, Test, Verdict};
 use strata_site::{AnyFleet, Fleet, HostId};
 
@@ -25,6 +26,8 @@ pub struct TestOptions {
     pub files: Vec<PathBuf>,
     /// Whether a directory may have no tests.
     pub allow_empty: bool,
+    /// Who reads the results.
+    pub audience: Audience,
 }
 
 /// The result of [`Workspace::test`].
@@ -55,13 +58,7 @@ impl Workspace {
         &self,
         options: &TestOptions,
     ) -> Result<Tested<Box<dyn AnyFleet>>, Diagnostics> {
-        let open = |hosts: &Arc<[Facts]>| -> Result<Box<dyn AnyFleet>, Diagnostics> {
-            Ok(match self.project() {
-                Some(project) => Box::new(self.layered_fleet(project, hosts)?),
-                None => Box::new(self.checked_fleet(hosts)?),
-            })
-        };
-        self.tested(options, open, |fleet| &**fleet)
+        self.tested(options, |hosts| self.kind().fleet(self, hosts), |fleet| &**fleet)
     }
 
     fn tested<F>(
@@ -89,7 +86,14 @@ impl Workspace {
         };
         let selected: Vec<_> = selected.into_iter().map(|at| at as HostId).collect();
         let fleet = open(&hosts)?;
-        let verdicts = as_any(&fleet).test(&tests, &selected);
+        let mut verdicts = as_any(&fleet).test(&tests, &selected);
+        if options.audience == Audience::Published
+            && verdicts.iter().any(|it| !it.failures.is_empty())
+        {
+            let mut filter = PublishingFilter::new(self.settings.secret_names());
+            filter.add_any_fleet(as_any(&fleet));
+            filter.hide_in_verdicts(&mut verdicts);
+        }
 
         unchecked.extend(unfetched_facts(&tests, &hosts[0]));
         for name in &missing_environments {

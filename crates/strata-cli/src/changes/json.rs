@@ -10,7 +10,7 @@ use super::Changes;
 
 pub(super) fn write(
     changes: &Changes<'_>,
-    stacks: Option<&Changes<'_>>,
+    further: &[(&str, Changes<'_>)],
     is_stat: bool,
     out: &mut dyn Write,
 ) -> io::Result<()> {
@@ -25,9 +25,9 @@ pub(super) fn write(
     if diff.has_catalogs || diff.has_samples {
         write!(out, r#""may_change":{},"#, diff.may_change)?;
     }
-    if let Some(stacks) = stacks {
-        write!(out, r#""stacks":"#)?;
-        self::write(stacks, None, is_stat, out)?;
+    for (kind, site) in further {
+        write!(out, r#""{kind}":"#)?;
+        self::write(site, &[], is_stat, out)?;
         write!(out, ",")?;
     }
     if is_stat {

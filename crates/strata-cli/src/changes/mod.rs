@@ -15,6 +15,8 @@ use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_site::diff::outline::{Note, Topic};
 use strata_site::diff::{Diff, Edit, Kind, RemainderKind, Verdict};
+use strata_site::secrets::Audience;
+use strata_workspace::SiteDiff;
 
 use crate::global::Global;
 use crate::output::brief::{Brief, count, host_noun, painted};
@@ -57,9 +59,9 @@ pub(crate) struct Changes<'a> {
     pub(crate) pair: Option<[&'a str; 2]>,
     pub(crate) sides: Sides,
     /// What the command has to say besides the notes of the diff.
-    pub(crate) notes: Vec<Diagnostic>,
+    pub(crate) notes: &'a [Diagnostic],
     /// The messages from reading the inputs. They are never part of a comment.
-    pub(crate) warnings: Vec<strata_diagnostics::Report>,
+    pub(crate) warnings: &'a [strata_diagnostics::Report],
 }
 
 /// What a diff compares. That decides what it means if only the old side has a resource.
@@ -85,19 +87,24 @@ impl Sides {
 }
 
 impl FormatOptions {
-    /// Whether values go where many people read them, and so need the stricter rule for secrets.
-    pub(crate) fn publishes_values(self) -> bool {
-        // Even `--stat` has the titles of resources.
-        self.format == Format::Markdown
+    pub(crate) const fn audience(self) -> Audience {
+        match self.format {
+            // Even `--stat` has the titles of resources.
+            Format::Markdown => Audience::Published,
+            Format::Text | Format::Json => Audience::Private,
+        }
     }
 
     pub(crate) fn is_json(self) -> bool {
         self.format == Format::Json
     }
 
-    /// Returns the options for one of two diffs that share a comment.
-    fn halved(self) -> Self {
-        Self { limit: Some(self.limit.unwrap_or(DEFAULT_LIMIT).saturating_sub(1) / 2), ..self }
+    /// Returns the options for one of several diffs that share a comment, with an empty line between them.
+    fn shared_by(self, diffs: usize) -> Self {
+        Self {
+            limit: Some(self.limit.unwrap_or(DEFAULT_LIMIT).saturating_sub(diffs - 1) / diffs),
+            ..self
+        }
     }
 
     pub(crate) fn check(self) -> Result<(), Diagnostics> {
@@ -111,41 +118,61 @@ impl FormatOptions {
     }
 }
 
-impl Changes<'_> {
+/// Prints the diffs of one or more sites. People see a further site unless it is clear, and JSON has it as a field.
+pub(crate) fn print_sites(
+    sites: &[SiteDiff],
+    options: FormatOptions,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
+    let names: Vec<Vec<_>> =
+        sites.iter().map(|it| it.names.iter().map(String::as_str).collect()).collect();
+    let all: Vec<_> =
+        sites.iter().zip(&names).map(|(it, names)| (it.kind, Changes::of(it, names))).collect();
+    let [(_, first), further @ ..] = &all[..] else { return Ok(Status::Success) };
+    let mut status = Status::Success;
+    if options.is_json() {
+        for (_, changes) in further {
+            for note in changes.diff.notes() {
+                report.show(&note.into(), &strata_diagnostics::SourceMap::default());
+            }
+            status = status.joined(changes.status());
+        }
+        return Ok(status.joined(first.print_with(further, options, global, report)?));
+    }
+
+    let mut shown = vec![first];
+    shown.extend(further.iter().map(|(_, it)| it).filter(|it| it.status() != Status::Success));
+    // "No host changes" must not be the first line.
+    shown.sort_by_key(|it| it.status() == Status::Success);
+    for (at, changes) in shown.iter().enumerate() {
+        if at > 0 {
+            writeln!(io::stdout().lock())?;
+        }
+        status = status.joined(changes.print(options.shared_by(shown.len()), global, report)?);
+    }
+    Ok(status)
+}
+
+impl<'a> Changes<'a> {
+    fn of(site: &'a SiteDiff, names: &'a [&'a str]) -> Self {
+        let SiteDiff { diff, notes, warnings, .. } = site;
+        let pair = site.pair.as_ref().map(|names| names.each_ref().map(String::as_str));
+        let sides = match pair {
+            _ if site.fleets.is_empty() => Sides::Stacks,
+            Some(_) => Sides::Hosts,
+            None => Sides::Sites,
+        };
+        Self { diff, names, pair, sides, notes, warnings }
+    }
+
     pub(crate) fn print(
         &self,
         options: FormatOptions,
         global: Global,
         report: &Report,
     ) -> Result<Status, Failure> {
-        self.print_with(None, options, global, report)
-    }
-
-    /// Also prints the diff of the stacks beside the site, unless that is clear. In JSON it is the field `stacks`.
-    pub(crate) fn print_beside(
-        &self,
-        stacks: &Self,
-        options: FormatOptions,
-        global: Global,
-        report: &Report,
-    ) -> Result<Status, Failure> {
-        if options.format == Format::Json {
-            for note in stacks.diff.notes() {
-                report.show(&note.into(), &strata_diagnostics::SourceMap::default());
-            }
-            return Ok(self
-                .print_with(Some(stacks), options, global, report)?
-                .joined(stacks.status()));
-        }
-        if stacks.status() == Status::Success {
-            return self.print(options, global, report);
-        }
-        // "No host changes" must not be the first line.
-        let [first, second] =
-            if self.status() == Status::Success { [stacks, self] } else { [self, stacks] };
-        let status = first.print(options.halved(), global, report)?;
-        writeln!(io::stdout().lock())?;
-        Ok(status.joined(second.print(options.halved(), global, report)?))
+        self.print_with(&[], options, global, report)
     }
 
     fn status(&self) -> Status {
@@ -158,7 +185,7 @@ impl Changes<'_> {
 
     fn print_with(
         &self,
-        stacks: Option<&Self>,
+        further: &[(&str, Self)],
         options: FormatOptions,
         global: Global,
         report: &Report,
@@ -181,7 +208,7 @@ impl Changes<'_> {
         {
             notes.insert(0, Note::new(Topic::Omission, text));
         }
-        let closing = Closing::new(notes.clone(), &self.warnings, is_for_people, global);
+        let closing = Closing::new(notes.clone(), self.warnings, is_for_people, global);
         let status =
             terminal::show(status, global, Lines::wrapped_if(is_text), |out| {
                 match options.format {
@@ -193,7 +220,7 @@ impl Changes<'_> {
                         )
                     }
                     Format::Json => {
-                        json::write(self, stacks, options.stat, out)?;
+                        json::write(self, further, options.stat, out)?;
                         writeln!(out)
                     }
                 }

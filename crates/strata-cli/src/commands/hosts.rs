@@ -46,8 +46,16 @@ pub(crate) fn run(
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
-    let show = |workspace: &Workspace| show(args, workspace, global, report);
-    fleet::for_each_kind(args.fleet.open(site)?, args.format != Format::Text, report, show)
+    let mut sites = args.fleet.sites(site)?;
+    // A script passes each name of such a list to commands for one kind of site.
+    if args.format != Format::Text {
+        sites = fleet::only_first(sites, report);
+    }
+    let mut status = Status::Success;
+    for workspace in sites {
+        status = status.joined(show(args, workspace, global, report)?);
+    }
+    Ok(status)
 }
 
 fn show(

@@ -13,7 +13,7 @@ use strata_site::search::{FoundValue, ValueIndex, Words};
 use strata_value::Value;
 use strata_workspace::{Settings, Workspace};
 
-use crate::fleet::{self, FleetOptions};
+use crate::fleet::FleetOptions;
 use crate::global::Global;
 use crate::output;
 use crate::output::brief::{Brief, aligned, count, first_of, host_noun, painted};
@@ -62,9 +62,22 @@ pub(crate) fn run(
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
-    let show = |workspace: &Workspace| show(args, workspace, global, report);
-    let status =
-        fleet::for_each_kind(args.fleet.open(site)?, args.format != Format::Text, report, show)?;
+    let mut status = Status::NotFound;
+    let mut fields = Vec::new();
+    for (at, workspace) in args.fleet.sites(site)?.iter().enumerate() {
+        let print = |matches: &Matches<'_>| {
+            match args.format {
+                Format::Text => terminal::show_text(&matches.text(global), global)?,
+                Format::Json if at == 0 => fields.extend(matches.fields()),
+                Format::Json => fields.push((workspace.kind_name(), record(matches.fields()))),
+            }
+            Ok(())
+        };
+        status = status.joined(search(args, workspace, report, print)?);
+    }
+    if !fields.is_empty() {
+        output::print(&record(fields), output::Format::Json, global)?;
+    }
     if status == Status::NotFound {
         let message = format!("no key, value or host has `{}`", one_line(&args.words.join(" ")));
         let error = Diagnostic::error("search-not-found", message)
@@ -75,11 +88,11 @@ pub(crate) fn run(
     Ok(status)
 }
 
-fn show(
+fn search(
     args: &Args,
     workspace: &Workspace,
-    global: Global,
     report: &Report,
+    print: impl FnOnce(&Matches<'_>) -> Result<(), Failure>,
 ) -> Result<Status, Failure> {
     let fleet = match report.while_asking(workspace, "reading the site", || workspace.any_fleet()) {
         // Freeing a large site takes time, and the program is about to end.
@@ -96,10 +109,7 @@ fn show(
         values: index.find(&words, usize::MAX).1,
         hosts: names(words.best(fleet.names().into_iter().map(label))),
     };
-    match args.format {
-        Format::Text => terminal::show_text(&matches.text(global), global)?,
-        Format::Json => output::print(&matches.record(), output::Format::Json, global)?,
-    }
+    print(&matches)?;
 
     let show = |message: Diagnostic| report.show(&message.into(), &SourceMap::default());
     let unread = index.unread_files();
@@ -128,10 +138,7 @@ impl Matches<'_> {
                 one_line(&found.path),
                 found.excerpt(self.words).map(|it| brief.value(&it)).unwrap_or_default(),
                 brief.locations([&found.location]),
-                count(
-                    self.readers(found),
-                    host_noun(self.fleet.has_samples(), self.fleet.has_stacks()),
-                ),
+                count(self.readers(found), self.fleet.noun()),
             ]
         };
         let keys = lines(self.keys.iter().take(shown).map(key).collect());
@@ -143,7 +150,7 @@ impl Matches<'_> {
         for (noun, total, lines) in [
             ("key", self.keys.len(), keys),
             ("value", self.values.len(), values),
-            ("host", self.hosts.len(), hosts),
+            (host_noun(false, self.fleet.has_stacks()), self.hosts.len(), hosts),
         ] {
             if total > 0 {
                 let _ = writeln!(text, "{}", painted(&count(total, noun), "1", color));
@@ -164,7 +171,7 @@ impl Matches<'_> {
         self.fleet.file(&found.location.file).map_or(0, |file| file.readers().len())
     }
 
-    fn record(&self) -> Value {
+    fn fields(&self) -> [(&'static str, Value); 3] {
         let key = |key: &&str| {
             let locations = records::locations(&self.fleet.definitions(key));
             record([("key", Value::string(*key)), ("locations", locations)])
@@ -172,11 +179,11 @@ impl Matches<'_> {
         let value = |found: &FoundValue| {
             record(found.fields().into_iter().chain([("readers", number(self.readers(found)))]))
         };
-        record([
+        [
             ("keys", list(self.keys.iter().map(key))),
             ("values", list(self.values.iter().map(value))),
             ("hosts", list(self.hosts.iter().map(|name| Value::string(*name)))),
-        ])
+        ]
     }
 }
 

@@ -1,6 +1,6 @@
 //! Short forms of hosts, values and locations, for reports that should fit a screen.
 
-pub(crate) use strata_diagnostics::count;
+pub(crate) use strata_diagnostics::{count, first_of};
 pub(crate) use strata_site::host_noun;
 use strata_site::records::{SENSITIVE, json};
 use strata_site::{HostId, Location, State};
@@ -138,17 +138,6 @@ impl Brief<'_> {
 /// Counts the characters up to the first difference.
 fn shared(a: impl Iterator<Item = char>, b: impl Iterator<Item = char>) -> usize {
     a.zip(b).take_while(|(a, b)| a == b).count()
-}
-
-/// For example "`a`, `b`, `c` and 2 more".
-pub(crate) fn first_of<'n>(names: impl IntoIterator<Item = &'n String>) -> String {
-    const MOST: usize = 3;
-    let mut names = names.into_iter();
-    let shown: Vec<_> = names.by_ref().take(MOST).map(|it| format!("`{}`", one_line(it))).collect();
-    match names.count() {
-        0 => shown.join(", "),
-        more => format!("{} and {more} more", shown.join(", ")),
-    }
 }
 
 fn text(value: &Value) -> String {

@@ -288,6 +288,20 @@ fn puppet_and_terraform_share_a_repository() {
     has(&site.diff_after(4, &both), "1 of 2 hosts changes");
     site.says(4, &format!("{both}; strata diff --json"), r#""stacks":{"hosts":5,"changed":1,"#);
     site.says(4, "strata diff --key 'profile::*' 2>&1", "leaves out the Terraform stacks");
+    site.says(
+        0,
+        "strata search m6.large --format json | tr -d ' \n'",
+        r#""stacks":{"keys":[],"values":[{"#,
+    );
+
+    site.run(
+        "echo 'unread = 1' >>shop/env/live.tfvars; echo 'profile::web::prot: 1' >>data/common.yaml",
+    );
+    for format in ["text", "concise", "json", "sarif", "github", "gitlab", "junit"] {
+        let findings = site.expect(4, &format!("strata lint --format {format}"));
+        has(&findings, "live.tfvars");
+        has(&findings, "common.yaml");
+    }
 }
 
 #[test]

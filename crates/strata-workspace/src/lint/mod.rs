@@ -4,7 +4,7 @@ mod ccm;
 mod environments;
 mod filter;
 mod fix;
-mod project;
+pub(crate) mod project;
 mod refusals;
 mod since;
 
@@ -75,6 +75,18 @@ pub struct LintedSite {
     has_stacks: bool,
 }
 
+impl Linted {
+    pub(crate) fn into_any(self) -> Linted<LintedSite> {
+        let Self { site, report, older, hosts, config, repository, fixes } = self;
+        let site = LintedSite {
+            sources: Arc::clone(site.sources()),
+            hiera: Some(site),
+            has_stacks: false,
+        };
+        Linted { site, report, older, hosts, config, repository, fixes }
+    }
+}
+
 impl LintedSite {
     /// The files that locations refer to.
     pub const fn sources(&self) -> &Arc<SourceMap> {
@@ -124,26 +136,6 @@ struct Checked {
 }
 
 impl Workspace {
-    /// Like [`Self::lint`], for any kind of site.
-    pub fn check(&self, options: &LintOptions) -> Result<Linted<LintedSite>, Diagnostics> {
-        if let Some(project) = self.project() {
-            if options.upgrade {
-                return Err(
-                    Diagnostic::error("usage", "`--upgrade` needs a Puppet environment").into()
-                );
-            }
-            return project::lint(self, project, options);
-        }
-        let Linted { site, report, older, hosts, config, repository, fixes } =
-            self.lint(options)?;
-        let site = LintedSite {
-            sources: Arc::clone(site.sources()),
-            hiera: Some(site),
-            has_stacks: false,
-        };
-        Ok(Linted { site, report, older, hosts, config, repository, fixes })
-    }
-
     /// Checks one environment against its Puppet code and its hosts.
     pub fn lint(&self, options: &LintOptions) -> Result<Linted, Diagnostics> {
         let linter = Linter::new(self, options)?;

@@ -16,7 +16,7 @@ use crate::Workspace;
 use crate::project::{paths, reading};
 use crate::repository::{real, revision_error};
 
-pub(super) fn lint(
+pub(crate) fn lint(
     workspace: &Workspace,
     project: &Project,
     options: &LintOptions,

@@ -40,7 +40,7 @@ pub struct Stack {
     directory: PathBuf,
     variables: Vec<VariableOption>,
     machine: Arc<dyn Host>,
-    sources: Arc<SourceMap>,
+    pub(crate) sources: Arc<SourceMap>,
 }
 
 /// An option of Terraform that sets variables.

@@ -144,11 +144,14 @@ impl StackSite {
         })
     }
 
-    /// Whether the top is the only stack on both sides.
-    pub(super) fn has_only_top(&self, sides: &[Arc<dyn Files>]) -> bool {
+    /// Whether each side has no stack but the directory of the site itself.
+    pub(super) fn has_only_own_module(&self, sides: &[Arc<dyn Files>]) -> bool {
+        let is_own = |stack: StackDefinition| {
+            stack.seen_from(&self.repository.scope) == StackDefinition::new(".")
+        };
         sides.iter().all(|files| {
             let found = self.find(files, &Arc::default(), &Arc::default());
-            found.is_ok_and(|it| it.stacks.iter().all(|stack| *stack == StackDefinition::new(".")))
+            found.is_ok_and(|it| it.stacks.into_iter().all(is_own))
         })
     }
 

@@ -148,8 +148,9 @@ impl Workspace {
         found.is_ok_and(|all| names.iter().all(|name| all.stacks.iter().any(|it| it.name == *name)))
     }
 
-    /// Whether the user is in a root module, and means it alone: it is below the top, or it is the only stack
-    /// in the revisions. `arguments` are as for git-diff(1).
+    /// Whether the user is in a module, and the revisions have no stack but that, without variable files.
+    ///
+    /// `arguments` are as for git-diff(1).
     pub fn is_in_one_module(&self, arguments: &[String], is_staged: bool) -> bool {
         let Some(site) = &self.options.tree.stack_site else { return false };
         let here = path::join(".", &self.settings.directory.slashed());
@@ -159,12 +160,10 @@ impl Workspace {
         {
             return false;
         }
-        if site.repository.top != here {
-            return true;
-        }
+
         match Sides::open(site.repository.top.as_ref(), arguments, is_staged) {
-            Ok(revisions) => site.has_only_top(&revisions.files()),
-            Err(_) => site.has_only_top(std::slice::from_ref(&self.version.files)),
+            Ok(revisions) => site.has_only_own_module(&revisions.files()),
+            Err(_) => site.has_only_own_module(std::slice::from_ref(&self.version.files)),
         }
     }
 

@@ -10,7 +10,7 @@ use strata_manifest::bundle::Digest;
 use strata_manifest::{Catalog, Resource};
 use strata_site::diff::Diff;
 use strata_site::records::list;
-use strata_site::secrets::PublishingFilter;
+use strata_site::secrets::{Audience, PublishingFilter};
 use strata_value::{Key, Map, Value};
 use strata_workspace::Settings;
 use strata_workspace::hosts::natural_order;
@@ -33,7 +33,7 @@ pub(super) fn run(
     format.check()?;
     let sources = SourceMap::default();
     let compared = hosts(sides).and_then(|hosts| {
-        let diff = if format.publishes_values() {
+        let diff = if format.audience() == Audience::Published {
             compare_for_publishing(&hosts, &sources)?
         } else {
             compare(&hosts, &sources, |_| {})?
@@ -51,15 +51,8 @@ pub(super) fn run(
     let names: Vec<_> = hosts.iter().map(|(name, _)| name.as_str()).collect();
     let [old_name, new_name] = sides.map(input::name);
     let pair = if sides[0].is_dir() { None } else { Some([old_name.as_str(), new_name.as_str()]) };
-    Changes {
-        diff: &diff,
-        names: &names,
-        pair,
-        sides: Sides::Bundles,
-        notes: Vec::new(),
-        warnings: Vec::new(),
-    }
-    .print(format, global, report)
+    Changes { diff: &diff, names: &names, pair, sides: Sides::Bundles, notes: &[], warnings: &[] }
+        .print(format, global, report)
 }
 
 /// `visit` sees the entries of each bundle.

@@ -1,18 +1,18 @@
 //! `strata diff`: what a change does, and to which hosts.
 
-mod stacks;
-mod terraform;
+mod module;
+mod to_plan;
 
 use std::mem::ManuallyDrop;
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use globset::{Glob, GlobMatcher};
-use strata_diagnostics::Diagnostic;
-use strata_site::AnyFleet;
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_site::search::similar_key;
-use strata_workspace::{Comparison, Settings};
+use strata_workspace::{DiffRequest, Settings, SiteDiff};
 
-use crate::changes::{Changes, FormatOptions, Sides};
+use crate::changes::{self, FormatOptions};
 use crate::commands::completions::candidates;
 use crate::evaluation::ModuleOptions;
 use crate::fleet::{self, FleetOptions};
@@ -78,98 +78,74 @@ pub(crate) fn run(
     report: &Report,
 ) -> Result<Status, Failure> {
     args.format.check()?;
-    if terraform::is_asked_for(args) && !args.to_plan {
-        return terraform::run(args, site, global, report);
-    }
     if args.to_plan {
-        return stacks::list(args, site, global, report);
+        return to_plan::list(args, site, global, report);
     }
-    // With the wrong options for stacks, the user of one module gets the hint for that.
-    let opened = match &args.between[..] {
-        [] => args.fleet.open(site),
-        names => args.fleet.open_for(names, site),
-    };
-    let workspace = match opened {
-        Err(_) if terraform::is_here() => return terraform::run(args, site, global, report),
-        opened => opened?,
-    };
-    if terraform::is_meant(args, workspace) {
-        return terraform::run(args, site, global, report);
-    }
-    if workspace.has_stacks() {
-        return stacks::run(args, workspace, global, report);
-    }
-    let is_wanted = |key: &str| args.wants(key);
-    let compare = || {
-        let is_data_only = args.data_only || !args.key.is_empty();
-        let keys = is_data_only.then_some(&is_wanted as &dyn Fn(&str) -> bool);
-        let mut comparison = match &args.between[..] {
-            [a, b] => workspace.diff_between([a, b], keys),
-            _ => workspace.diff_revisions(&args.revisions, args.staged, keys),
-        }?;
-        if args.format.publishes_values() {
-            comparison.prepare_for_publishing(site);
+    let mut status = Status::Success;
+    // Freeing a large site takes time, and the program is about to end.
+    let mut results = ManuallyDrop::new(Vec::new());
+    for (result, sources) in args.compare(site, report)? {
+        match result {
+            Ok(mut result) => {
+                if global.verbose {
+                    let of_sides = result.fleets.iter().flat_map(|it| fleet::sources_of(&**it));
+                    report.list_sorted(of_sides.chain([&*sources]));
+                }
+                result.notes.extend(args.notes(&result));
+                results.push(result);
+            }
+            // In JSON, the other sites are fields of the first.
+            Err(errors) if results.is_empty() => return Ok(report.errors(&errors, &sources)),
+            Err(errors) => status = status.joined(report.errors(&errors, &sources)),
         }
-        Ok(comparison)
-    };
-    let comparison = match report.with_progress(workspace, "comparing", compare) {
-        // Freeing a large site takes time, and the program is about to end.
-        Ok(comparison) => ManuallyDrop::new(comparison),
-        Err(errors) => {
-            report.show_warnings(workspace);
-            return Ok(report.errors(&errors, workspace.sources()));
-        }
-    };
-    let Comparison { diff, fleets, pair, .. } = &*comparison;
-    if global.verbose {
-        report.list_sorted(
-            fleets.iter().flat_map(|it| fleet::sources_of(&**it)).chain([&**workspace.sources()]),
-        );
     }
-    let pair = pair.as_ref().map(|names| names.each_ref().map(String::as_str));
-    let names = pair.map_or_else(|| fleets[1].names(), |[_, new]| vec![new]);
-    let notes = args.notes(&comparison);
-    let sides = if pair.is_some() { Sides::Hosts } else { Sides::Sites };
-    let warnings = workspace.take_warnings();
-    let changes = Changes { diff, names: &names, pair, sides, notes, warnings };
-    match workspace.stacks_beside().filter(|_| args.between.is_empty()) {
-        Some(other) if args.key.is_empty() => {
-            stacks::run_beside(args, &other, &changes, global, report)
-        }
-        Some(_) => {
-            fleet::note_stacks(report);
-            args.print(&changes, global, report)
-        }
-        None => args.print(&changes, global, report),
-    }
+    let of_changes = changes::print_sites(&results, args.format, global, report)?;
+    Ok(status.joined(match args.fail_on {
+        FailOn::Changes => of_changes,
+        FailOn::Errors if results.iter().any(|it| it.diff.has_new_errors()) => Status::Found,
+        FailOn::Errors => Status::Success,
+    }))
 }
 
+/// The diff of one site, with the files that its errors refer to.
+type Compared = (Result<SiteDiff, Diagnostics>, Arc<SourceMap>);
+
 impl Args {
-    fn print(
-        &self,
-        changes: &Changes<'_>,
-        global: Global,
-        report: &Report,
-    ) -> Result<Status, Failure> {
-        let status = changes.print(self.format, global, report)?;
-        Ok(self.status(status, changes.diff.has_new_errors()))
-    }
-
-    const fn status(&self, of_changes: Status, has_new_errors: bool) -> Status {
-        match self.fail_on {
-            FailOn::Changes => of_changes,
-            FailOn::Errors if has_new_errors => Status::Found,
-            FailOn::Errors => Status::Success,
+    fn compare(&self, settings: &Settings, report: &Report) -> Result<Vec<Compared>, Diagnostics> {
+        let is_wanted = |key: &str| self.key.iter().any(|it| it.is_match(key));
+        let mut request = DiffRequest::new(self.format.audience());
+        request.revisions = &self.revisions;
+        request.is_staged = self.staged;
+        request.is_data_only = self.data_only;
+        if !self.key.is_empty() {
+            request.keys = Some(&is_wanted);
         }
-    }
+        let sites = if let [old, new] = &self.between[..] {
+            request.between = Some([old, new]);
+            self.fleet.site_of(&self.between, settings).map(|it| &*vec![it].leak())
+        } else {
+            self.fleet.sites(settings)
+        };
 
-    fn wants(&self, key: &str) -> bool {
-        self.key.is_empty() || self.key.iter().any(|it| it.is_match(key))
+        if module::is_meant(self, sites.as_ref().ok().map(|it| &it[0])) {
+            let sources = Arc::default();
+            let result = module::open(self, &sources).and_then(|it| it.review(&request, settings));
+            return Ok(vec![(result, sources)]);
+        }
+        let sites = if self.key.is_empty() { sites? } else { fleet::only_first(sites?, report) };
+        let mut all = Vec::new();
+        for site in sites {
+            let result = report.while_asking(site, "comparing", || site.review(&request));
+            all.push((result, Arc::clone(site.sources())));
+            // Stacks would refuse it.
+            request.is_data_only = false;
+        }
+        Ok(all)
     }
 
     /// Lists the reasons why the diff may show less than the user expects.
-    fn notes(&self, comparison: &Comparison<dyn AnyFleet>) -> Vec<Diagnostic> {
-        let Comparison { diff, fleets: [old, new], .. } = comparison;
+    fn notes(&self, SiteDiff { diff, fleets, .. }: &SiteDiff) -> Vec<Diagnostic> {
+        let [old, new] = &fleets[..] else { return Vec::new() };
         let keys = &old.keys() | &new.keys();
         let unused = self.key.iter().filter(|glob| !keys.iter().any(|key| glob.is_match(key)));
         let mut notes: Vec<_> =

@@ -8,6 +8,7 @@ use std::io;
 use std::mem::ManuallyDrop;
 
 use strata_diagnostics::Diagnostics;
+use strata_workspace::lint::{Linted, LintedSite};
 use strata_workspace::{Settings, Workspace};
 
 pub(crate) use args::Args;
@@ -22,34 +23,47 @@ pub(crate) fn run(
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
-    let show = |workspace: &Workspace| show(args, workspace, global, report);
-    let is_for_one = args.format != output::Format::Text || args.diff || args.plain().upgrade;
-    crate::fleet::for_each_kind(args.fleet.open(site)?, is_for_one, report, show)
-}
+    let mut sites = args.fleet.sites(site)?;
+    if args.diff || args.plain().upgrade {
+        sites = crate::fleet::only_first(sites, report);
+    }
+    let mut status = Status::Success;
+    // Freeing a large site takes time, and the program is about to end.
+    let mut results = ManuallyDrop::new(Vec::new());
+    for workspace in sites {
+        match lint(args, workspace, global, report) {
+            Ok(linted) => results.push(linted),
+            Err(errors) => {
+                report.show(&errors, workspace.sources());
+                status = status.joined(Status::of_errors(&errors, &["io", fix::CANNOT_FIX]));
+            }
+        }
+    }
+    if results.is_empty() {
+        return Ok(status);
+    }
 
-fn show(
-    args: &Args,
-    workspace: &Workspace,
-    global: Global,
-    report: &Report,
-) -> Result<Status, Failure> {
-    let (text, status) = lint(args, workspace, global, report).unwrap_or_else(|errors| {
-        report.show(&errors, workspace.sources());
-        (String::new(), Status::of_errors(&errors, &["io", fix::CANNOT_FIX]))
-    });
+    let text = if args.diff {
+        results.iter().map(|it| fix::diff(&it.fixes, global.colors(&io::stdout()))).collect()
+    } else {
+        output::render(args, &results, site.secret_names(), global)
+    };
+    let mut findings = results.iter().flat_map(|it| &it.report.findings);
+    if args.diff && !text.is_empty() || findings.any(|finding| args.fails_on(finding)) {
+        status = status.joined(Status::Found);
+    }
     let lines = Lines::wrapped_if(args.format == output::Format::Text && !args.diff);
     terminal::show(status, global, lines, |out| out.write_all(text.as_bytes()))
 }
 
+/// Checks one site, and writes its fixes.
 fn lint(
     args: &Args,
     workspace: &Workspace,
     global: Global,
     report: &Report,
-) -> Result<(String, Status), Diagnostics> {
+) -> Result<Linted<LintedSite>, Diagnostics> {
     let linted = report.while_asking(workspace, "checking", || workspace.check(&args.plain()))?;
-    // Freeing a large site takes time, and the program is about to end.
-    let linted = ManuallyDrop::new(linted);
     let sources = linted.site.sources();
     for notice in &linted.report.notices {
         report.show(&output::for_people(notice).into(), sources);
@@ -57,17 +71,11 @@ fn lint(
     if global.verbose {
         report.list_sorted([&**sources, workspace.sources()]);
     }
-    if args.fix && !args.diff {
+    if args.diff {
+        report.show(&fix::summary("would fix", &linted).into(), sources);
+    } else if args.fix {
         fix::write(&linted.fixes)?;
         report.show(&fix::summary("fixed", &linted).into(), sources);
     }
-    let text = if args.diff {
-        report.show(&fix::summary("would fix", &linted).into(), sources);
-        fix::diff(&linted.fixes, global.colors(&io::stdout()))
-    } else {
-        output::render(args, &linted, workspace.settings().secret_names(), global)
-    };
-    let fails = args.diff && !text.is_empty()
-        || linted.report.findings.iter().any(|finding| args.fails_on(finding));
-    Ok((text, if fails { Status::Found } else { Status::Success }))
+    Ok(linted)
 }

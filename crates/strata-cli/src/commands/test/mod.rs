@@ -73,6 +73,7 @@ impl Args {
         let mut options = TestOptions::default();
         options.files.clone_from(&self.files);
         options.allow_empty = self.allow_empty;
+        options.audience = self.format.audience();
         let tested = report.while_asking(workspace, "testing", || workspace.run_tests(&options))?;
         // Freeing a large site takes time, and the program is about to end.
         let tested = ManuallyDrop::new(tested);

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use clap::ValueEnum;
 use strata_site::Location;
 use strata_site::records::{self, list, number, record};
+use strata_site::secrets::Audience;
 use strata_site::test::{Failure, Test, Verdict};
 use strata_value::Value;
 use strata_workspace::Repository;
@@ -25,6 +26,15 @@ pub(super) enum Format {
     Github,
     /// One object, with all hosts and whole values
     Json,
+}
+
+impl Format {
+    pub(super) const fn audience(self) -> Audience {
+        match self {
+            Self::Text | Self::Json => Audience::Private,
+            Self::Junit | Self::Github => Audience::Published,
+        }
+    }
 }
 
 pub(super) struct Results<'a> {

@@ -1,4 +1,5 @@
 //! What each output hides. `tests/it/secrets` plants declared secrets in generated sites.
 
+mod table;
 mod undeclared;
 mod used;

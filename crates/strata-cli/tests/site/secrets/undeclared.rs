@@ -282,3 +282,29 @@ done
 "#,
     );
 }
+
+#[test]
+fn terraform_shows_switches_and_addresses_under_secret_names() {
+    passes(
+        r#"
+while read -r shown form; do
+    put main.tf "resource \"a_b\" \"c\" {
+  password = \"orchid-one\"
+  $form
+}"
+    put task.json '[{"image": "app-one", "secrets": [{"name": "DB_PASSWORD", "valueFrom": "db"}]}]'
+    commit
+    sed -i 's/-one/-two/g; s/optional/required/' main.tf task.json
+    check_diff "$shown" diff
+done <<'END'
+required metadata_options { http_tokens = "optional" }
+db-two definitions = jsonencode([{ secrets = [{ name = "DB_PASSWORD", valueFrom = "db-one" }] }])
+DB-two definitions = jsonencode([{ secrets = [{ name = "DB-one", valueFrom = "db" }] }])
+app-two definitions = file("task.json")
+app-two.pem command = "run --api-key /etc/app-one.pem"
+sensitive vault_secret_id = "4711-one"
+sensitive secret_key = "/4711aB/cDoptional"
+END
+"#,
+    );
+}

@@ -6,7 +6,11 @@ use strata_diagnostics::Severity;
 
 use super::Findings;
 
-pub(super) fn render(findings: &Findings<'_>) -> String {
+pub(super) fn render(sites: &[Findings<'_>]) -> String {
+    format!("{:#}\n", sites.iter().flat_map(issues).collect::<Value>())
+}
+
+fn issues(findings: &Findings<'_>) -> Vec<Value> {
     let mut issues = Vec::new();
     for (finding, name) in findings.with_stable_names() {
         let Some(place) = findings.some_place(finding) else { continue };
@@ -27,5 +31,5 @@ pub(super) fn render(findings: &Findings<'_>) -> String {
             "location": {"path": place.file, "lines": {"begin": place.line}},
         }));
     }
-    format!("{:#}\n", Value::from(issues))
+    issues
 }

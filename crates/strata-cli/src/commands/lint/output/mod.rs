@@ -37,38 +37,48 @@ pub(super) enum Format {
     Junit,
 }
 
+/// Takes the result of each site.
 pub(super) fn render(
     args: &Args,
-    checked: &Linted<LintedSite>,
+    results: &[Linted<LintedSite>],
     names: &Names,
     global: Global,
 ) -> String {
     use strata_diagnostics::Format::{Concise, Json};
-    let findings = Findings {
-        all: &checked.report.findings,
-        notices: &checked.report.notices,
-        sources: checked.site.sources(),
-        args,
-        linted: checked,
-    };
-    match args.format {
-        Format::Text => {
-            let mut parts = findings.for_terminal(names, global);
-            parts.extend((!global.quiet).then(|| {
-                findings.summary(checked) + &coverage(checked) + &verdicts(checked, global)
-            }));
-            parts.join("\n")
-        }
-        Format::Concise => findings.each(Concise).concat(),
-        Format::Json => findings.each(Json).concat(),
-        Format::Sarif => sarif::render(&findings),
-        Format::Github => {
-            let all = findings.all.iter().chain(findings.notices);
-            all.map(|it| findings.annotation(it)).collect()
-        }
-        Format::Gitlab => gitlab::render(&findings),
-        Format::Junit => findings.test_report(),
+    let mut sites = Vec::new();
+    for linted in results {
+        let report = &linted.report;
+        sites.push(Findings {
+            all: &report.findings,
+            notices: &report.notices,
+            sources: linted.site.sources(),
+            args,
+            linted,
+        });
     }
+    match args.format {
+        Format::Text => sites.iter().map(|it| it.text(names, global)).collect(),
+        Format::Concise => sites.iter().flat_map(|it| it.each(Concise)).collect(),
+        Format::Json => sites.iter().flat_map(|it| it.each(Json)).collect(),
+        Format::Sarif => sarif::render(&sites),
+        Format::Github => sites.iter().map(Findings::annotations).collect(),
+        Format::Gitlab => gitlab::render(&sites),
+        Format::Junit => test_report(&sites),
+    }
+}
+
+fn test_report(sites: &[Findings<'_>]) -> String {
+    let mut cases: Vec<_> = sites.iter().flat_map(Findings::test_cases).collect();
+    if cases.is_empty() {
+        // Jenkins rejects a report without tests.
+        cases.push(junit::Case {
+            class: "strata".into(),
+            name: "lint".into(),
+            place: None,
+            problem: None,
+        });
+    }
+    junit::report("strata lint", &cases)
 }
 
 /// Says how much of the data has a type, and how to check more.
@@ -162,6 +172,16 @@ struct Findings<'a> {
 }
 
 impl Findings<'_> {
+    fn text(&self, names: &Names, global: Global) -> String {
+        let mut parts = self.for_terminal(names, global);
+        if !global.quiet {
+            parts.push(
+                self.summary(self.linted) + &coverage(self.linted) + &verdicts(self.linted, global),
+            );
+        }
+        parts.join("\n")
+    }
+
     fn for_terminal(&self, names: &Names, global: Global) -> Vec<String> {
         let mut look = Look::default();
         look.color = global.colors(&io::stdout());
@@ -220,6 +240,10 @@ impl Findings<'_> {
         format!("{checked}: {counts}{since}{fixable}; see `strata explain {}`\n", worst.code)
     }
 
+    fn annotations(&self) -> String {
+        self.all.iter().chain(self.notices).map(|it| self.annotation(it)).collect()
+    }
+
     fn annotation(&self, finding: &Diagnostic) -> String {
         let level =
             if finding.severity == Severity::Note { "notice" } else { finding.severity.name() };
@@ -228,7 +252,7 @@ impl Findings<'_> {
     }
 
     /// Each finding is a test case. Those that do not fail the run are skipped.
-    fn test_report(&self) -> String {
+    fn test_cases(&self) -> Vec<junit::Case> {
         let case = |(finding, name): (&Diagnostic, String)| {
             let (place, message) = (self.place(finding.primary.as_ref()), finding.message.clone());
             let is_notice = self.notices.iter().any(|notice| std::ptr::eq(notice, finding));
@@ -238,17 +262,7 @@ impl Findings<'_> {
                 junit::Problem { is_failure, kind, message, details: self.description(finding) };
             junit::Case { class: finding.code.to_owned(), name, place, problem: Some(problem) }
         };
-        let mut cases: Vec<_> = self.with_stable_names().into_iter().map(case).collect();
-        if cases.is_empty() {
-            // Jenkins rejects a report without tests.
-            cases.push(junit::Case {
-                class: "strata".into(),
-                name: "lint".into(),
-                place: None,
-                problem: None,
-            });
-        }
-        junit::report("strata lint", &cases)
+        self.with_stable_names().into_iter().map(case).collect()
     }
 
     fn place(&self, label: Option<&Label>) -> Option<Place> {

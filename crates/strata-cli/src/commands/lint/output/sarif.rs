@@ -10,16 +10,21 @@ use super::{Findings, Place};
 const SCHEMA: &str =
     "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json";
 
-pub(super) fn render(findings: &Findings<'_>) -> String {
+pub(super) fn render(sites: &[Findings<'_>]) -> String {
     let rules: Value = Rule::ALL.iter().copied().map(rule).collect();
-    // 3.20.21.
-    let notice = |it| json!({"level": "note", "message": message(it, findings)});
-    let notices: Value = findings.notices.iter().map(notice).collect();
+    let mut notices = Vec::new();
+    let mut results = Vec::new();
+    for findings in sites {
+        // 3.20.21.
+        let notice = |it| json!({"level": "note", "message": message(it, findings)});
+        notices.extend(findings.notices.iter().map(notice));
+        results.extend(findings.all.iter().map(|finding| result(finding, findings)));
+    }
     let run = json!({
         "tool": {"driver": {"name": "strata", "version": env!("CARGO_PKG_VERSION"), "rules": rules}},
         "invocations": [{"executionSuccessful": true, "toolExecutionNotifications": notices}],
         "columnKind": "unicodeCodePoints",
-        "results": findings.all.iter().map(|finding| result(finding, findings)).collect::<Value>(),
+        "results": results,
     });
     format!("{:#}\n", json!({"$schema": SCHEMA, "version": "2.1.0", "runs": [run]}))
 }

@@ -1,61 +1,18 @@
-//! `strata diff` for the stacks of a Terraform repository.
+//! `strata diff --to-plan`: the stacks that need a plan, as commands or as JSON.
 
 use std::fmt::Write as _;
 
-use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_diagnostics::SourceMap;
 use strata_site::records::{list as list_of, record};
 use strata_terraform::stacks::{Repository, StackDefinition, from_directory};
 use strata_value::Value;
-use strata_workspace::terraform::StacksComparison;
+
 use strata_workspace::{Settings, Workspace};
 
-use super::{Args, terraform};
-use crate::changes::{Changes, Sides};
+use super::Args;
 use crate::global::Global;
 use crate::report::{Failure, Report, Status, one_line};
 use crate::{output, terminal};
-
-pub(super) fn run(
-    args: &Args,
-    workspace: &Workspace,
-    global: Global,
-    report: &Report,
-) -> Result<Status, Failure> {
-    terraform::check_options(args)?;
-    let failed = |errors| Ok(report.errors(&errors, workspace.sources()));
-    if let [old, new] = &args.between[..] {
-        return match workspace.diff_between_stacks([old, new], &|it| args.wants(it)) {
-            Ok(comparison) => {
-                terraform::print(args, comparison, workspace.sources(), global, report)
-            }
-            Err(errors) => failed(errors),
-        };
-    }
-    match compare(args, workspace, report) {
-        Ok(comparison) => args.print(&changes(&comparison, &names(&comparison)), global, report),
-        Err(errors) => failed(errors),
-    }
-}
-
-/// Prints the diff of another kind of site with that of the stacks.
-pub(super) fn run_beside(
-    args: &Args,
-    workspace: &Workspace,
-    main: &Changes<'_>,
-    global: Global,
-    report: &Report,
-) -> Result<Status, Failure> {
-    let comparison = match compare(args, workspace, report) {
-        Ok(comparison) => comparison,
-        Err(errors) => {
-            let status = args.print(main, global, report)?;
-            return Ok(status.joined(report.errors(&errors, workspace.sources())));
-        }
-    };
-    let names = names(&comparison);
-    let status = main.print_beside(&changes(&comparison, &names), args.format, global, report)?;
-    Ok(args.status(status, main.diff.has_new_errors() || comparison.diff.has_new_errors()))
-}
 
 /// Prints the stacks that need a plan. What was not compared goes to standard error.
 pub(super) fn list(
@@ -67,7 +24,8 @@ pub(super) fn list(
     let mut options = args.fleet.plain()?;
     options.tree.stacks = true;
     let workspace = Workspace::with_settings(site.clone(), options)?;
-    let comparison = match compare(args, &workspace, report) {
+    let compare = || workspace.diff_stacks(&args.revisions, args.staged, &|_| true);
+    let comparison = match report.with_progress(&workspace, "comparing", compare) {
         Ok(comparison) => comparison,
         Err(errors) => return Ok(report.errors(&errors, workspace.sources())),
     };
@@ -88,30 +46,6 @@ pub(super) fn list(
     notes.extend(comparison.diff.notes());
     report.show(&notes, &SourceMap::default());
     Ok(Status::Success)
-}
-
-fn compare(
-    args: &Args,
-    workspace: &Workspace,
-    report: &Report,
-) -> Result<StacksComparison, Diagnostics> {
-    let compare = || workspace.diff_stacks(&args.revisions, args.staged, &|it| args.wants(it));
-    report.with_progress(workspace, "comparing", compare)
-}
-
-fn names(comparison: &StacksComparison) -> Vec<&str> {
-    comparison.stacks.iter().map(|it| it.name.as_str()).collect()
-}
-
-fn changes<'c>(comparison: &'c StacksComparison, names: &'c [&'c str]) -> Changes<'c> {
-    Changes {
-        diff: &comparison.diff,
-        names,
-        pair: None,
-        sides: Sides::Stacks,
-        notes: comparison.notes.iter().cloned().collect(),
-        warnings: Vec::new(),
-    }
 }
 
 /// How to plan one stack.

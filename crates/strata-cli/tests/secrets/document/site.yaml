@@ -1,0 +1,17 @@
+data:
+  a_url: "pg://app:Declared1url@db/app"
+  a_pem: "-----BEGIN PRIVATE KEY-----\nDeclared1pem\n-----END PRIVATE KEY-----"
+  db_password: "Guessed1name"
+  a_digest: "$6$Guessed1hash$abcdefghijklm"
+  a_access: "glpat-Guessed1token-abcdefghi"
+  a_line: "API_TOKEN=Guessed1line"
+  a_server: "Plain1server"
+  ssl_key: "/etc/ssl/Plain1path.pem"
+  secret_arn: "Plain1name"
+  db_secret: "arn:aws:secretsmanager:Plain1arn"
+  kms_key_id: "Plain1id"
+  a_login: Declared1credential
+ccm:
+  resources:
+    - archive:
+        - /a.zip: {password: "${ Data.a_login }"}

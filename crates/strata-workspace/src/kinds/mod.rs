@@ -1,0 +1,198 @@
+//! A repository is a list of sites, and each site is of one kind.
+//!
+//! A command asks each of [`Workspace::sites`] the same question, and the site's [`SiteKind`] answers it. A new kind
+//! implements that trait, and has an entry in [`KINDS`].
+
+mod hiera;
+mod project;
+mod stacks;
+
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, Report};
+use strata_hiera::Facts;
+use strata_site::AnyFleet;
+use strata_site::diff::Diff;
+use strata_site::secrets::Audience;
+
+use crate::lint::{LintOptions, Linted, LintedSite};
+use crate::{Options, Settings, Workspace};
+
+/// The first that claims a site has it. Any other site is a Hiera tree.
+const KINDS: [&dyn SiteKind; 2] = [&stacks::Stacks, &project::Project];
+
+pub(crate) trait SiteKind {
+    /// See [`Workspace::kind_name`].
+    fn name(&self) -> &'static str;
+
+    /// See [`Workspace::kind_title`].
+    fn title(&self) -> &'static str;
+
+    /// Whether the options of a site describe one of this kind.
+    fn claims(&self, site: &Workspace) -> bool;
+
+    /// Opens the site of this kind that the repository has beside another one, unless an option is only for that.
+    fn open_beside(&self, _first: &Workspace) -> Option<Workspace> {
+        None
+    }
+
+    /// Returns the options for such a site, if all the names are those of its hosts.
+    fn options_for_names(&self, _first: &Workspace, _names: &[String]) -> Option<Options> {
+        None
+    }
+
+    fn fleet(
+        &self,
+        site: &Workspace,
+        hosts: &Arc<[Facts]>,
+    ) -> Result<Box<dyn AnyFleet>, Diagnostics>;
+
+    fn lint(
+        &self,
+        site: &Workspace,
+        options: &LintOptions,
+    ) -> Result<Linted<LintedSite>, Diagnostics>;
+
+    /// The default compares two fleets.
+    fn compare(
+        &self,
+        site: &Workspace,
+        request: &DiffRequest<'_>,
+    ) -> Result<SiteDiff, Diagnostics> {
+        let is_wanted = |key: &str| request.wants(key);
+        let is_data_only = request.is_data_only || request.keys.is_some();
+        let keys = is_data_only.then_some(&is_wanted as &dyn Fn(&str) -> bool);
+        let mut comparison = match request.between {
+            Some(names) => site.diff_between(names, keys),
+            None => site.diff_revisions(request.revisions, request.is_staged, keys),
+        }?;
+        if request.audience == Audience::Published {
+            comparison.prepare_for_publishing(&site.settings);
+        }
+        let names = match &comparison.pair {
+            Some([_, new]) => vec![new.clone()],
+            None => comparison.fleets[1].names().into_iter().map(str::to_owned).collect(),
+        };
+        Ok(SiteDiff {
+            pair: comparison.pair,
+            warnings: site.take_warnings(),
+            fleets: comparison.fleets.into(),
+            ..SiteDiff::new(self.name(), comparison.diff, names)
+        })
+    }
+}
+
+/// The arguments of `strata diff`.
+#[derive(Clone, Copy)]
+#[non_exhaustive]
+pub struct DiffRequest<'r> {
+    /// Who reads the result.
+    pub audience: Audience,
+    /// As for git-diff(1): none, one revision, two, `A..B` or `A...B`.
+    pub revisions: &'r [String],
+    /// Whether the staged files take the place of the working tree.
+    pub is_staged: bool,
+    /// Two hosts or environments to compare instead of revisions.
+    pub between: Option<[&'r str; 2]>,
+    /// Whether to evaluate no code.
+    pub is_data_only: bool,
+    /// Selects the root keys to compare.
+    pub keys: Option<&'r (dyn Fn(&str) -> bool + Sync)>,
+}
+
+/// The diff of one site, ready to be shown.
+#[non_exhaustive]
+pub struct SiteDiff {
+    /// See [`Workspace::kind_name`].
+    pub kind: &'static str,
+    /// The differences, without the secrets that their audience must not see.
+    pub diff: Diff,
+    /// Those of its hosts.
+    pub names: Vec<String>,
+    /// The names of the two sides, if they are one pair rather than many hosts.
+    pub pair: Option<[String; 2]>,
+    /// What there is to say besides the notes of the diff.
+    pub notes: Vec<Diagnostic>,
+    /// The messages from reading the inputs.
+    pub warnings: Vec<Report>,
+    /// The old and the new side, if they are fleets.
+    pub fleets: Vec<Arc<dyn AnyFleet>>,
+}
+
+impl DiffRequest<'_> {
+    /// Asks for all that the working tree changes since the last commit.
+    pub const fn new(audience: Audience) -> Self {
+        Self {
+            audience,
+            revisions: &[],
+            is_staged: false,
+            between: None,
+            is_data_only: false,
+            keys: None,
+        }
+    }
+
+    fn wants(&self, key: &str) -> bool {
+        self.keys.is_none_or(|is_wanted| is_wanted(key))
+    }
+}
+
+impl SiteDiff {
+    const fn new(kind: &'static str, diff: Diff, names: Vec<String>) -> Self {
+        Self {
+            kind,
+            diff,
+            names,
+            pair: None,
+            notes: Vec::new(),
+            warnings: Vec::new(),
+            fleets: Vec::new(),
+        }
+    }
+}
+
+impl Workspace {
+    /// Opens the first site of a repository, or the one whose hosts have all these names.
+    pub fn with_hosts(
+        settings: Settings,
+        options: Options,
+        names: &[String],
+    ) -> Result<Self, Diagnostics> {
+        let first = Self::with_settings(settings, options)?;
+        match KINDS.iter().find_map(|kind| kind.options_for_names(&first, names)) {
+            Some(options) => Self::with_settings(first.settings, options),
+            None => Ok(first),
+        }
+    }
+
+    /// Lists this site, and then the others of its repository that the options do not rule out.
+    pub fn sites(self) -> Vec<Self> {
+        let mut sites: Vec<_> = KINDS.iter().filter_map(|kind| kind.open_beside(&self)).collect();
+        sites.insert(0, self);
+        sites
+    }
+
+    /// Returns `hiera`, `project` or `stacks`. For a further site, that is also its field in JSON and its option.
+    pub fn kind_name(&self) -> &'static str {
+        self.kind().name()
+    }
+
+    /// What a message calls the site, such as "the Terraform stacks".
+    pub fn kind_title(&self) -> &'static str {
+        self.kind().title()
+    }
+
+    /// Compares two states of any kind of site.
+    pub fn review(&self, request: &DiffRequest<'_>) -> Result<SiteDiff, Diagnostics> {
+        self.kind().compare(self, request)
+    }
+
+    /// Like [`Self::lint`], for any kind of site.
+    pub fn check(&self, options: &LintOptions) -> Result<Linted<LintedSite>, Diagnostics> {
+        self.kind().lint(self, options)
+    }
+
+    pub(crate) fn kind(&self) -> &'static dyn SiteKind {
+        KINDS.into_iter().find(|kind| kind.claims(self)).unwrap_or(&hiera::Hiera)
+    }
+}
