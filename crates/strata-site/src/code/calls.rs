@@ -97,7 +97,6 @@ impl Wildcard {
         Self(pieces)
     }
 
-
     pub(crate) fn matches(&self, text: &str) -> bool {
         let [first, middle @ .., last] = &self.0[..] else { return self.0[0] == text };
         let Some(after_first) = text.strip_prefix(first) else { return false };

@@ -1,7 +1,7 @@
 //! Follows an edit of one file of code, at a cost that hardly depends on the size of the site.
 //!
-//! The list of files stays. Each index is made again only if the edited file's part in it differs. So a
-//! keystroke inside a resource parses one file, and replaces one entry of that list.
+//! The indexes are made of the [`Interface`] of each file. If an edit keeps that, as a keystroke inside a resource does,
+//! they all stay. Otherwise they are all made again, from the files that are parsed already.
 
 use std::sync::Arc;
 
@@ -103,52 +103,52 @@ impl Code {
         for at in &edit.positions {
             files[*at] = Arc::new(CodeFile::read(lazy, &files[*at].place));
         }
-        let differs = |differs: fn(&CodeFile, &CodeFile) -> bool| {
-            edit.positions.iter().any(|at| differs(&self.files[*at], &files[*at]))
-        };
-        let mut code = Self {
+        let edited = || edit.positions.iter().map(|at| [&*self.files[*at], &*files[*at]]);
+        let loaded_files = Arc::clone(&self.loaded_files);
+        if !edit.is_contained || edited().any(|[old, new]| Interface::of(old) != Interface::of(new))
+        {
+            return Self { loaded_files, ..Self::of(files, self.errors.clone(), lazy) };
+        }
+        // The entries of the calls have locations, which any edit moves.
+        let has_calls = edited().flatten().any(|file| !file.found.lookups.is_empty());
+        Self {
+            calls: if has_calls { Calls::new(&files).into() } else { Arc::clone(&self.calls) },
             unparsed: unparsed_among(&files),
+            files,
+            loaded_files,
             errors: self.errors.clone(),
             aliases: Arc::clone(&self.aliases),
-            calls: Arc::clone(&self.calls),
             modules: Arc::clone(&self.modules),
-            loaded_files: Arc::clone(&self.loaded_files),
+            declared: Arc::clone(&self.declared),
             classes: Arc::clone(&self.classes),
             defined_types: Arc::clone(&self.defined_types),
             variables: Arc::clone(&self.variables),
             ..Self::default()
-        };
-        // The entries of the calls have locations, which any edit moves.
-        if differs(|old, new| !old.found.lookups.is_empty() || !new.found.lookups.is_empty()) {
-            code.calls = Calls::new(&files).into();
         }
-        if !differs(|old, new| Declared::of_file(old) != Declared::of_file(new)) {
-            code.declared = Arc::clone(&self.declared);
-        }
-        if differs(|old, new| variables_of(old) != variables_of(new)) {
-            code.variables = Variables::of(&files).into();
-        }
-        let has_other_names = !edit.is_contained || differs(|old, new| names(old) != names(new));
-        if has_other_names || differs(|old, new| old.found.modules != new.found.modules) {
-            code.modules = lazy.layout().modules.with_code(&files).into();
-        }
-        code.files = files;
-        if has_other_names {
-            code.index_definitions();
-        }
-        code
     }
 }
 
-fn variables_of(file: &CodeFile) -> Variables {
-    let mut variables = Variables::default();
-    variables.add(file);
-    variables
+/// The names that a file defines, sets and declares.
+#[derive(PartialEq)]
+struct Interface<'f> {
+    classes: Vec<&'f str>,
+    defined_types: Vec<&'f str>,
+    modules: Vec<&'f String>,
+    variables: Variables,
+    declared: Declared,
 }
 
-fn names(file: &CodeFile) -> [Vec<&str>; 2] {
-    fn of(definitions: &[Definition]) -> Vec<&str> {
-        definitions.iter().map(|it| it.name.as_str()).collect()
+impl<'f> Interface<'f> {
+    fn of(file: &'f CodeFile) -> Self {
+        let names = |all: &'f [Definition]| all.iter().map(|it| it.name.as_str()).collect();
+        let mut variables = Variables::default();
+        variables.add(file);
+        Self {
+            classes: names(&file.found.classes),
+            defined_types: names(&file.found.defined_types),
+            modules: file.found.modules.iter().collect(),
+            variables,
+            declared: Declared::of_file(file),
+        }
     }
-    [of(&file.found.classes), of(&file.found.defined_types)]
 }

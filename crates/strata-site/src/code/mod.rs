@@ -84,6 +84,10 @@ impl Code {
         let files = parallel::map_cheap(&places, |place| {
             Arc::new(CodeFile::read_if(lazy, place, &is_wanted))
         });
+        Self::of(files, errors, lazy)
+    }
+
+    fn of(files: Vec<Arc<CodeFile>>, errors: Vec<Diagnostic>, lazy: &LazyCode) -> Self {
         let mut code = Self {
             calls: Calls::new(&files).into(),
             unparsed: unparsed_among(&files),

@@ -8,7 +8,7 @@ mod file;
 mod host;
 mod new_hosts;
 mod rows;
-mod state;
+pub(crate) mod state;
 mod warnings;
 
 use std::collections::BTreeSet;

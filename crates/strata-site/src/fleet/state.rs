@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
-use strata_diagnostics::{Code, Diagnostics, Severity, SourceMap};
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity, SourceMap};
 use strata_hiera::index::Outcome;
 use strata_value::{Origin, Value};
 
@@ -117,6 +117,14 @@ impl Error {
     pub(crate) fn is_like(&self, other: &Self) -> bool {
         self.code == other.code && self.message == other.message
     }
+}
+
+/// Like [`Error::is_like`], for the errors of two evaluations.
+pub(crate) fn is_among<'e>(
+    error: &Diagnostic,
+    others: impl IntoIterator<Item = &'e Diagnostic>,
+) -> bool {
+    others.into_iter().any(|other| other.code == error.code && other.message == error.message)
 }
 
 impl Location {

@@ -12,6 +12,7 @@ use super::{Report, Rule, Settings, keys, location, span};
 use crate::catalog::reason_of;
 use crate::code::CLASSES;
 use crate::diff::listed;
+use crate::fleet::state::is_among;
 use crate::samples::Assumption;
 use crate::{Fleet, HostId, Site, parallel};
 
@@ -142,9 +143,7 @@ impl Survey {
             // Hidden data or a classifier often fixes an error of the compiler, but hardly one of the agent.
             let of_all_hosts = LazyCell::new(|| Self::default().evaluate(fleet, host));
             for error in &mut errors {
-                if error.code != "puppet-agent"
-                    || of_all_hosts.iter().all(|it| it.message != error.message)
-                {
+                if error.code != "puppet-agent" || !is_among(error, of_all_hosts.iter()) {
                     error.severity = Severity::Warning;
                 }
             }

@@ -17,6 +17,7 @@ use strata_value::Key;
 
 use super::{Report, Rule, location};
 use crate::catalog::{Catalog, HostCatalog, Withheld};
+use crate::fleet::state::is_among;
 use crate::samples::Assumption;
 use crate::{Fleet, HostId, Site, legacy_facts, parallel};
 use effect::Effect;
@@ -159,9 +160,7 @@ fn preview([old, new]: [&Fleet; 2], host: HostId, in_tokens: &BTreeSet<&str>) ->
 
 /// Lists the errors that a typical host has only in the new catalog.
 fn new_errors<'c>(old: &Catalog, new: &'c Catalog) -> impl Iterator<Item = &'c Diagnostic> {
-    let is_new =
-        |error: &&Diagnostic| old.tolerated_errors.iter().all(|it| it.message != error.message);
-    new.tolerated_errors.iter().filter(is_new)
+    new.tolerated_errors.iter().filter(|it| !is_among(it, &old.tolerated_errors))
 }
 
 fn of_hazards(catalog: &Catalog) -> Vec<Impact> {

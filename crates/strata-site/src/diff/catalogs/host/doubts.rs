@@ -60,16 +60,7 @@ impl HostPair<'_> {
         for (value, span) in self.catalogs[NEW].catalog.retyped(&self.catalogs[OLD].catalog) {
             self.add_type(value, span);
         }
-        for (side, verb) in [(NEW, "start"), (OLD, "stop")] {
-            let others = &self.catalogs[1 - side].catalog.possible_errors;
-            for error in &self.catalogs[side].catalog.possible_errors {
-                if others.iter().all(|other| other.message != error.message) {
-                    let span = error.primary.as_ref().map_or(Span::NONE, |it| it.span);
-                    let doubt = super::errors::doubt_of(verb, error);
-                    self.push_doubt(doubt, self.causes.only_key(), self.place(side, span));
-                }
-            }
-        }
+        self.add_errors_in_branches();
     }
 
     /// An opaque value may need a type for the first time. It is usually new itself, and then the host has a line already.

@@ -122,7 +122,7 @@ impl<'t> Examples<'t> {
         self.old_errors
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
-            .extend(old.tolerated_errors.iter().map(|it| errors::doubt_of("start", it)));
+            .extend(old.tolerated_errors.iter().map(|it| errors::Trend::Starts.doubt(it)));
         self.work[0].fetch_add(choice::work_of(&fleet.place(host).0.site, new), Relaxed);
         self.work[1].fetch_add(1, Relaxed);
         if !std::ptr::eq(fleet, self.fleet()) {
