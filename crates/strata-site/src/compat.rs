@@ -5,11 +5,13 @@ use std::ops::Range;
 use strata_puppet::follow::Share;
 use strata_value::Value;
 
-use crate::layered::LayeredFleet;
-use crate::records::MAY_BE_SECRET;
-use crate::secrets::marks::has_leaf;
+use crate::kinds::AnyFleet;
+use crate::kinds::project::LayeredFleet;
+use crate::kinds::puppet::{Fleet, Site};
+use crate::model::Row;
+use crate::model::marks::has_leaf;
+use crate::model::records::MAY_BE_SECRET;
 use crate::secrets::{Names, is_distinctive, without_texts};
-use crate::{AnyFleet, Fleet, Row, Site};
 
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 #[doc(hidden)]

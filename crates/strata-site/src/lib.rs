@@ -31,53 +31,23 @@
 //! # Ok::<(), strata_hiera::Report>(())
 //! ```
 
-mod any_fleet;
-mod builder;
-pub mod catalog;
-mod code;
 mod compat;
-mod data_file;
-pub mod diff;
-mod fleet;
-mod hierarchy;
-mod hosts;
-mod keys;
-pub mod layered;
-mod legacy_facts;
-pub mod lint;
-mod listing;
-pub mod parallel;
-mod question;
-pub mod records;
-mod rows;
-pub mod samples;
-pub mod search;
+
+// The layers are `model`, `secrets`, `kinds` and `questions`. Each imports only from those before it.
+mod kinds;
+mod model;
+mod questions;
 pub mod secrets;
-mod select;
-mod site;
-pub mod test;
-mod variables_in_use;
 
-pub use any_fleet::{AnyFile, AnyFleet, LevelName, LevelOfHost, Place};
-pub use builder::Builder;
-pub use code::puppetfile::{missing_modules, missing_modules_warning};
-pub use code::{CodeIndex, CodePlace, module_directories};
-pub use fleet::{
-    Call, Error, Fate, File, Fleet, HostLevel, Location, Parameter, State, merging_call,
+pub use kinds::puppet::{
+    Answer, Builder, Call, CodeIndex, CodePlace, Fate, File, Fleet, HostLevel, Parameter, Site,
+    catalog, merging_call, missing_modules, missing_modules_warning, module_directories, samples,
+    type_aliases,
 };
-pub use hosts::HostId;
-pub use listing::Line;
-pub use rows::Row;
-pub use secrets::marks::Ciphertext;
-pub use select::{
-    DEFAULT_ENVIRONMENT, Selection, facts_changed, host_name, host_noun, unknown_fact,
+pub use kinds::{AnyFile, AnyFleet, LevelName, LevelOfHost, Line, Place, project as layered};
+pub use model::{
+    Ciphertext, DEFAULT_ENVIRONMENT, Error, HostId, Location, Row, Selection, State, facts_changed,
+    host_name, host_noun, parallel, records, unknown_fact,
 };
-pub use site::{Answer, Site};
+pub use questions::{diff, lint, search, test};
 pub use strata_hiera::index::Outcome;
-
-/// Reads the type aliases in a tree's module path, without its data. Broken files define none.
-pub fn type_aliases(tree: &strata_hiera::Tree) -> strata_hiera::types::Aliases {
-    let code = code::Code::read(&code::LazyCode::of(tree), |text| text.contains("type"));
-    // Only code that was edited shares them.
-    std::sync::Arc::into_inner(code.aliases).expect("fresh code has its own aliases")
-}

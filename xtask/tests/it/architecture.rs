@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use serde_json::Value as Json;
 
@@ -99,20 +99,50 @@ fn exactly_the_libraries_with_tests_are_built_for_them() {
             }
             let name = &target["name"];
             let sources = Path::new(target["src_path"].as_str().unwrap()).parent().unwrap();
-            let has_tests = any_source(sources, |text| text.contains("#[test]"));
+            let sources = sources_in(sources);
+            let has_tests = sources.iter().any(|(_, text)| text.contains("#[test]"));
             assert_eq!(target["test"], has_tests, "`test` of {name}");
-            if any_source(sources, has_example) {
+            if sources.iter().any(|(_, text)| has_example(text)) {
                 assert_eq!(target["doctest"], true, "`doctest` of {name}");
             }
         }
     }
 }
 
-fn any_source(path: &Path, matches: fn(&str) -> bool) -> bool {
-    if let Ok(mut entries) = fs::read_dir(path) {
-        return entries.any(|entry| any_source(&entry.unwrap().path(), matches));
+#[test]
+fn the_layers_of_the_site_crate_import_only_downwards() {
+    const LAYERS: [&str; 4] = ["model", "secrets", "kinds", "questions"];
+    let sources = Path::new(env!("CARGO_MANIFEST_DIR")).join("../crates/strata-site/src");
+    for (at, layer) in LAYERS.iter().enumerate() {
+        for (path, text) in sources_in(&sources.join(layer)) {
+            let text = text.replace("#[cfg(doc)]\n", "// ");
+            // A released name keeps its path.
+            let is_code = |line: &&str| {
+                !line.trim_start().starts_with("//") && !line.starts_with("pub use crate::compat::")
+            };
+            // This way to the root of the crate would reach its re-exports.
+            let depth = path.strip_prefix(&sources).unwrap().iter().count()
+                - usize::from(path.ends_with("mod.rs"));
+            for line in text.lines().filter(is_code) {
+                let is_below = |rest: &str| LAYERS[..=at].iter().any(|it| rest.starts_with(it));
+                let is_valid = line.split("crate::").skip(1).all(is_below)
+                    && !line.contains(&"super::".repeat(depth));
+                assert!(is_valid, "{} must name a layer up to `{layer}`: {line}", path.display());
+            }
+        }
     }
-    path.extension().is_some_and(|it| it == "rs") && matches(&fs::read_to_string(path).unwrap())
+}
+
+/// Lists the files of Rust at or below a path, each with its text.
+fn sources_in(path: &Path) -> Vec<(PathBuf, String)> {
+    if path.extension().is_some_and(|it| it == "rs") {
+        return vec![(path.to_owned(), fs::read_to_string(path).unwrap())];
+    }
+    fs::read_dir(path)
+        .into_iter()
+        .flatten()
+        .flat_map(|entry| sources_in(&entry.unwrap().path()))
+        .collect()
 }
 
 fn has_example(source: &str) -> bool {

@@ -6,43 +6,22 @@
 use hashbrown::HashSet;
 use strata_value::{Map, Value};
 
-use super::marks::{hidden_if, replace_leaves};
-use super::texts::is_distinctive;
+use super::filter::Filter;
+use super::texts::{TextSearch, is_distinctive};
+use crate::model::marks::{hidden_if, replace_leaves};
 
 /// Marks in both maps the copies of what is marked in either.
 pub(crate) fn with_copies_marked(maps: [Map; 2]) -> [Map; 2] {
-    let mut texts = MarkedTexts::default();
-    for entry in maps.iter().flatten() {
-        texts.add(&entry.value);
+    let mut texts = Vec::new();
+    let filter = Filter::default();
+    for entry in maps.iter().flatten().filter(|it| it.value.contains_marks()) {
+        filter.collect(&filter.root(""), &entry.value, &mut texts);
     }
-    maps.map(|map| map.map_values(|_, entry| texts.mark(&entry.value)))
-}
-
-#[derive(Default)]
-struct MarkedTexts(HashSet<String>);
-
-impl MarkedTexts {
-    fn add(&mut self, value: &Value) {
-        if !value.contains_marks() {
-            return;
-        }
-        for (_, secret) in value.leaves().filter(|(_, leaf)| leaf.contains_marks()) {
-            for (_, leaf) in secret.unmark_deep().0.leaves() {
-                let text = leaf.as_str().unwrap_or_default().trim();
-                if is_distinctive(text) {
-                    self.0.insert(text.to_owned());
-                }
-            }
-        }
+    let texts: HashSet<_> = texts.into_iter().filter(|it| is_distinctive(it)).collect();
+    if texts.is_empty() {
+        return maps;
     }
-
-    fn mark(&self, value: &Value) -> Value {
-        if self.0.is_empty() {
-            return value.clone();
-        }
-        replace_leaves(value, |leaf| {
-            let text = leaf.as_str()?;
-            self.0.iter().any(|secret| text.contains(secret)).then(|| hidden_if(true, leaf))
-        })
-    }
+    let search = TextSearch::new(&texts);
+    let mark = |leaf: &Value| search.finds(leaf.as_str()?).then(|| hidden_if(true, leaf));
+    maps.map(|map| map.map_values(|_, entry| replace_leaves(&entry.value, mark)))
 }

@@ -8,7 +8,7 @@ pub(crate) use strata_value::secret_content::{
 };
 use strata_value::{Marks, Value};
 
-use super::marks::replace_leaves;
+use crate::model::marks::replace_leaves;
 
 /// Marks the strings that hold a block of eyaml, a private key, or a URL with a password or a token.
 ///

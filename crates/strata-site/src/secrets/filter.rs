@@ -7,18 +7,18 @@ use std::sync::Arc;
 use hashbrown::HashSet;
 use strata_value::{Entry, Key, Map, Value, json};
 
-use super::marks::{hidden_if, redacted};
 use super::names::naming_entries;
 use super::texts::{TextSearch, is_distinctive, text_of};
 use super::words::{has_hash_or_token, is_exempt};
-use super::{Names, SecretInputs, content, is_suspect_path, lines};
-use crate::diff::{self, Diff, Edit, Excerpt, MissingInput};
-use crate::records::SENSITIVE;
-use crate::{Error, Row, State};
+use super::{Names, content, is_suspect_path, lines};
+use crate::model::diff::{self, Diff, Edit, Excerpt, MissingInput};
+use crate::model::marks::{hidden_if, redacted};
+use crate::model::records::SENSITIVE;
+use crate::model::{Error, Row, SecretInputs, State};
 
 /// Says which places are secret.
 #[derive(Default)]
-pub(super) struct Filter<'f> {
+pub(crate) struct Filter<'f> {
     /// Without them, no name is secret.
     pub names: Option<&'f Names>,
     pub inputs: Option<&'f SecretInputs>,
@@ -28,7 +28,7 @@ pub(super) struct Filter<'f> {
 
 /// A place in a value, and what the names on the way to it say.
 #[derive(Clone)]
-pub(super) struct Place {
+pub(crate) struct Place {
     /// The names from the root key on, joined with dots. Positions in lists are left out.
     path: String,
     is_secret: bool,
@@ -71,7 +71,7 @@ impl Names {
 
 impl Filter<'_> {
     /// Hides the values in secret places, and all that has one of the texts.
-    pub(super) fn hide(&self, diff: &mut Diff, texts: &HashSet<String>) {
+    pub(crate) fn hide(&self, diff: &mut Diff, texts: &HashSet<String>) {
         let search = TextSearch::new(texts);
         let with_lines = LazyCell::new(|| lines::with_their_lines(texts));
         let search_in_lines = LazyCell::new(|| TextSearch::new(&with_lines));
@@ -104,7 +104,7 @@ impl Filter<'_> {
     }
 
     /// Adds the texts of the leaves that are marked, or are under a secret name.
-    pub(super) fn collect(&self, place: &Place, value: &Value, texts: &mut Vec<String>) {
+    pub(crate) fn collect(&self, place: &Place, value: &Value, texts: &mut Vec<String>) {
         if !value.marks().is_empty() {
             let (plain, _) = value.unmark_deep();
             for text in plain.leaves().filter_map(|(_, leaf)| text_of(leaf)) {
@@ -119,7 +119,9 @@ impl Filter<'_> {
             for (place, member) in self.of_members(place, list) {
                 self.collect(&place, member, texts);
             }
-        } else if place.hides(value) || value.as_str().is_some_and(has_hash_or_token) {
+        } else if place.hides(value)
+            || self.names.is_some() && value.as_str().is_some_and(has_hash_or_token)
+        {
             texts.extend(text_of(value));
         }
     }
@@ -155,7 +157,7 @@ impl Filter<'_> {
         edit.path = path;
     }
 
-    pub(super) fn hidden_state(
+    pub(crate) fn hidden_state(
         &self,
         place: &Place,
         state: &State,
@@ -223,17 +225,17 @@ impl Filter<'_> {
     }
 
     /// Takes a root key with any steps into its value.
-    pub(super) fn place_at(&self, key: &str) -> Place {
+    pub(crate) fn place_at(&self, key: &str) -> Place {
         let mut names = key.split('.');
         let root = self.root(names.next().unwrap_or_default());
         names.fold(root, |place, name| self.below(&place, unquoted(name)))
     }
 
-    pub(super) fn verdict(&self, name: &str, path: &str) -> Option<bool> {
+    pub(crate) fn verdict(&self, name: &str, path: &str) -> Option<bool> {
         self.names?.verdict(name, path)
     }
 
-    pub(super) fn root(&self, key: &str) -> Place {
+    pub(crate) fn root(&self, key: &str) -> Place {
         let is_named = self.verdict(key, key) == Some(true);
         let is_value = ["output.", "var.", "local."].iter().any(|start| key.starts_with(start));
         let is_resource = self.has_resources && !is_value;
@@ -278,7 +280,7 @@ impl Filter<'_> {
         })
     }
 
-    pub(super) fn place_of(&self, edit: &Edit) -> Place {
+    pub(crate) fn place_of(&self, edit: &Edit) -> Place {
         let mut place = self.root(&edit.key);
         for step in steps_of(edit) {
             let is_position = step.bytes().all(|byte| byte.is_ascii_digit());

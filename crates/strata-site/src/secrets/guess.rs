@@ -2,8 +2,7 @@
 
 use super::words::is_exempt;
 use super::{Names, content};
-use crate::data_file::DataFile;
-use crate::records::SENSITIVE;
+use crate::model::records::SENSITIVE;
 
 /// Returns the code of a default or an assignment, or a placeholder if [that has a secret](Names::hides_code).
 pub fn shown_code<'c>(name: &str, code: &'c str) -> &'c str {
@@ -20,11 +19,6 @@ impl Names {
         }
         self.is_secret(name) || self.is_guessed_in(code) || content::is_secret(code)
     }
-}
-
-/// Whether a file's name or directory says that it is for secrets.
-pub(crate) fn is_suspect_file(file: &DataFile) -> bool {
-    is_suspect_path(file.text.name())
 }
 
 pub(crate) fn is_suspect_path(path: &str) -> bool {

@@ -21,7 +21,6 @@
 use std::borrow::Cow;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 
 use hashbrown::HashMap;
 use strata_puppet::opaque;
@@ -29,9 +28,10 @@ use strata_value::{Kind, Origin, Path, Step, Value};
 
 use super::content;
 use super::filter::Filter;
-use super::marks::has_leaf;
 use super::texts::{is_distinctive, may_be_password};
-use crate::diff::Diff;
+use crate::model::SecretInputs;
+use crate::model::diff::Diff;
+use crate::model::marks::has_leaf;
 
 /// The strings and numbers that an evaluation has made secret.
 #[derive(Default)]
@@ -50,17 +50,6 @@ enum Evidence {
     PartOfText,
     SameText,
     SameOrigin,
-}
-
-/// Values that are secrets for what becomes of them. It holds them in plain text, which `Debug` leaves out.
-#[derive(Default)]
-pub(crate) struct SecretInputs {
-    /// For each text, where it is written.
-    origins: BTreeMap<String, BTreeSet<Origin>>,
-    /// See [`place_of`].
-    places: BTreeSet<String>,
-    /// The concealed strings of one line that come from no input, such as literals.
-    literals: BTreeSet<String>,
 }
 
 impl Concealed {
@@ -275,12 +264,6 @@ impl SecretInputs {
             return self.places.iter().any(|it| it.starts_with(start) && it.ends_with(end));
         }
         self.places.contains(&place)
-    }
-}
-
-impl fmt::Debug for SecretInputs {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("SecretInputs").finish_non_exhaustive()
     }
 }
 

@@ -5,7 +5,7 @@ use hashbrown::HashSet;
 use super::Names;
 use super::texts::{MIN_CONTAINED_BYTES, TextSearch, may_be_password};
 use super::words::{is_exempt, is_switch};
-use crate::records::SENSITIVE;
+use crate::model::records::SENSITIVE;
 
 const MIN_WORD_BYTES: usize = 3;
 

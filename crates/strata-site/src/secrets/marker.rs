@@ -12,8 +12,8 @@ use strata_eval::{Custom, Function, Functions};
 use strata_value::{Key, Marks, Value};
 
 use super::content;
-use super::marks::replace_leaves;
 use super::texts::{MIN_CONTAINED_BYTES, text_of};
+use crate::model::marks::replace_leaves;
 
 pub(super) const OF_SECRET_INPUT: Marks = Marks::custom(27).expect("27 is a custom mark");
 

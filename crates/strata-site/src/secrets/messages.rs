@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use strata_diagnostics::{Diagnostic, Span};
 
 use super::texts::MIN_CONTAINED_BYTES;
-use crate::records::SENSITIVE;
+use crate::model::records::SENSITIVE;
 
 /// Replaces each of the secrets that is too long to be there by chance.
 pub fn without_texts(text: &str, secrets: &[String]) -> String {

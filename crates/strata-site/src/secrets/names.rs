@@ -37,7 +37,7 @@ impl Names {
     }
 
     /// Says whether the values under a name are secrets. `None` leaves that to the names above it.
-    pub(super) fn verdict(&self, name: &str, path: &str) -> Option<bool> {
+    pub(crate) fn verdict(&self, name: &str, path: &str) -> Option<bool> {
         let (namespace, own_name) = name.rsplit_once("::").unwrap_or(("", name));
         let matches =
             |glob: &GlobMatcher| [own_name, name, path].iter().any(|text| glob.is_match(text));

@@ -7,7 +7,7 @@ use strata_value::{Kind, Value};
 use super::content;
 
 /// A shorter secret would be found inside other strings by chance. It hides only equal strings.
-pub(super) const MIN_CONTAINED_BYTES: usize = 6;
+pub(crate) const MIN_CONTAINED_BYTES: usize = 6;
 
 /// A longer run of letters is hardly the start of another word.
 const MAX_WORD_BYTES: usize = 12;
@@ -16,7 +16,7 @@ const MAX_WORD_BYTES: usize = 12;
 const MIN_SECRET_NUMBER: u64 = 1000;
 
 /// Finds the hidden texts in other texts.
-pub(super) struct TextSearch<'t> {
+pub(crate) struct TextSearch<'t> {
     texts: &'t HashSet<String>,
     /// Those of them that also count inside other texts.
     searched: Vec<&'t str>,
@@ -25,7 +25,7 @@ pub(super) struct TextSearch<'t> {
 }
 
 impl<'t> TextSearch<'t> {
-    pub(super) fn new(texts: &'t HashSet<String>) -> Self {
+    pub(crate) fn new(texts: &'t HashSet<String>) -> Self {
         // A text that has ciphertext or a private key in it is already hidden for its content.
         let is_searched =
             |text: &&str| text.len() >= MIN_CONTAINED_BYTES && !content::is_secret(text);
@@ -33,7 +33,7 @@ impl<'t> TextSearch<'t> {
         Self { texts, parts: AhoCorasick::new(&searched).ok(), searched }
     }
 
-    pub(super) fn finds(&self, text: &str) -> bool {
+    pub(crate) fn finds(&self, text: &str) -> bool {
         self.texts.contains(text.trim()) || self.finds_inside(text) || self.finds_beside_token(text)
     }
 
@@ -64,7 +64,7 @@ impl<'t> TextSearch<'t> {
 }
 
 /// Returns the text by which a leaf is recognized elsewhere. A block of YAML adds a line break to it.
-pub(super) fn text_of(leaf: &Value) -> Option<String> {
+pub(crate) fn text_of(leaf: &Value) -> Option<String> {
     match leaf.kind() {
         Kind::Int(number) if number.unsigned_abs() >= MIN_SECRET_NUMBER => Some(number.to_string()),
         Kind::String(text) if !text.trim().is_empty() => Some(text.trim().to_owned()),
@@ -73,7 +73,7 @@ pub(super) fn text_of(leaf: &Value) -> Option<String> {
 }
 
 /// Whether a text may be a password. A short one, a number, an address and a path hardly are.
-pub(super) fn may_be_password(text: &str) -> bool {
+pub(crate) fn may_be_password(text: &str) -> bool {
     // Base64 can start with a slash too, but has capitals.
     let is_path = text.starts_with('/') && !text.contains(char::is_uppercase);
     text.len() >= MIN_CONTAINED_BYTES && text.contains(char::is_alphabetic) && !is_path
@@ -84,6 +84,6 @@ pub(crate) fn is_distinctive(text: &str) -> bool {
     may_be_password(text) && !is_plain_word(text)
 }
 
-pub(super) fn is_plain_word(text: &str) -> bool {
+pub(crate) fn is_plain_word(text: &str) -> bool {
     text.len() <= MAX_WORD_BYTES && text.bytes().all(|byte| byte.is_ascii_lowercase())
 }

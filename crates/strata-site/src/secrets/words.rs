@@ -37,8 +37,8 @@ const VAGUE_ENDINGS: [&str; 6] = ["phrase", "private", "pin", "key", "code", "ot
 /// The values of switches.
 const SWITCHES: &str = "true false yes no on off none enabled disabled required optional";
 
-/// The files in which keys are kept.
-const EXTENSIONS: &str = "asc crt gpg jks json key keytab p12 pem pub";
+/// The files in which keys and states are kept.
+const EXTENSIONS: &str = "asc crt gpg jks json key keytab p12 pem pub tfstate";
 
 /// The starts of the hashes of crypt(5), htpasswd and LDAP, and of the tokens that their issuers make recognizable.
 const PREFIXES: &str = "$1$ $2a$ $2b$ $2y$ $5$ $6$ $7$ $y$ $apr1$ $argon2 {SHA} {SSHA} ghp_ gho_ ghu_ ghs_ ghr_ \
@@ -68,7 +68,7 @@ pub(super) fn is_never_secret(name: &str, path: &str) -> bool {
             !is_of_vault && !path.contains("approle")
         }
         [.., before, last] if last == "id" || last == "arn" => before != "by" && before != "per",
-        [only] if only == "id" || only == "arn" => true,
+
         // A task of ECS lists its `secrets` by name and address.
         _ => NEVER_SECRET.contains(&name) || path.ends_with("secrets.name"),
     }

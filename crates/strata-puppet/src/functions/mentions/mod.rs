@@ -22,8 +22,8 @@ use crate::eval::stop::Outcome;
 use crate::eval::tags::Tag;
 use crate::value::{self, View, text_of, view};
 use crate::{Language, lexer, opaque};
-pub use ruby::variables_set_by_ruby;
 pub(crate) use ruby::variables_set;
+pub use ruby::variables_set_by_ruby;
 
 /// What the text of one template or function names.
 #[derive(Default)]

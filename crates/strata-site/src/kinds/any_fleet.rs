@@ -1,0 +1,354 @@
+//! [`AnyFleet`]: the questions that every kind of site answers.
+
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostics, Report, SourceMap};
+use strata_hiera::{Explanation, Facts, Layer, LookupKey, Query, Terms};
+use strata_value::{Origin, Value};
+
+use super::Line;
+use super::listing::{Contents, line_in};
+use super::project::LayeredFleet;
+use super::puppet::{Fate, Fleet};
+use crate::model::diff::Diff;
+use crate::model::{Error, HostId, Location, State, host_name};
+use crate::secrets::PublishingFilter;
+pub(crate) use sealed::{Asked, FleetKind, Merging};
+
+/// The hosts of a Hiera tree, of a layered project or of a CCM document, and what they get.
+///
+/// Rows, tests and the explorer are written once, on top of this. All results have their secrets marked.
+/// Only this crate can implement it.
+pub trait AnyFleet: Send + Sync {
+    #[doc(hidden)]
+    fn kind(&self) -> FleetKind<'_>;
+
+    /// The hosts. A [`HostId`] is a position in this list.
+    fn hosts(&self) -> &[Facts];
+
+    /// The files that the origins in a host's results refer to.
+    fn sources(&self, host: HostId) -> &SourceMap;
+
+    /// Lists the root keys that some host has.
+    fn keys(&self) -> BTreeSet<&str>;
+
+    /// Lists the root keys of a host, in alphabetical order.
+    fn keys_of(&self, host: HostId) -> Vec<&LookupKey>;
+
+    /// Whether a key's whole value is a secret. Other keys may still have secrets inside their values.
+    fn is_secret(&self, key: &LookupKey) -> bool;
+
+    /// Prepares the lookups of one key.
+    #[doc(hidden)]
+    fn ask<'f>(
+        &'f self,
+        key: &LookupKey,
+        merging: Merging<'f>,
+    ) -> Result<Box<dyn Asked + 'f>, Diagnostics>;
+
+    /// Explains a host's value.
+    fn explain(&self, host: HostId, key: &LookupKey, query: &Query<'_>) -> Explanation;
+
+    /// Finds the entry of a root key whose value starts at `origin`. Returns the line of the key, and the value as written.
+    fn written(&self, host: HostId, key: &str, origin: Origin)
+    -> Option<(Location, Option<Value>)>;
+
+    /// Returns the error that makes all of a host's lookups fail.
+    fn failure(&self, host: HostId) -> Option<Arc<Error>>;
+
+    /// Lists a host's levels, highest first.
+    fn levels(&self, host: HostId) -> Vec<LevelOfHost<'_>>;
+
+    /// Lists the variables that choose the levels of some host, such as `facts.os.family`.
+    fn variables(&self) -> Vec<&str>;
+
+    /// Returns the value of one of [`Self::variables`] for a host.
+    fn variable(&self, host: HostId, name: &str) -> Option<Value>;
+
+    /// Lists the data files that some level can name, whether or not a host reads them.
+    fn files(&self) -> BTreeSet<&str>;
+
+    /// Finds one of [`Self::files`].
+    fn file(&self, path: &str) -> Option<Box<dyn AnyFile + '_>>;
+
+    /// Lists where a root key is written, in the data that some host reads.
+    fn definitions(&self, key: &str) -> Vec<Location>;
+
+    /// Compares the wanted root keys of two hosts. The result has one host, whose id is 0.
+    fn compare_hosts(&self, hosts: [HostId; 2], is_wanted: &dyn Fn(&str) -> bool) -> Diff;
+}
+
+/// A data file of any kind of site.
+pub trait AnyFile: Sync {
+    /// The path, as in a [`Location`].
+    fn path(&self) -> &str;
+
+    /// The level that names the file.
+    fn level(&self) -> LevelName<'_>;
+
+    /// Lists the hosts that read the file, in ascending order.
+    fn readers(&self) -> Vec<HostId>;
+
+    /// Returns the errors and warnings of reading the file.
+    fn messages(&self) -> Report;
+
+    /// Lists the root keys, each with its line. A document can have a key in several sections.
+    fn keys(&self) -> Vec<(&'static str, usize)>;
+
+    /// Counts the hosts for which one of [`Self::keys`] wins, is merged, or loses.
+    fn fate(&self, key: &str, line: usize) -> Fate;
+
+    /// Returns the file's lines without its secrets.
+    fn listing(&self) -> Vec<Line>;
+
+    /// Returns the last line of the value of one of [`Self::keys`], given the line of the key.
+    #[doc(hidden)]
+    fn last_line(&self, line: usize) -> usize;
+
+    /// `None` if the file cannot be read.
+    #[doc(hidden)]
+    fn contents(&self) -> Option<Contents<'_>>;
+}
+
+impl dyn AnyFile + '_ {
+    /// Returns the lines that decide one of the [keys](AnyFile::keys), given its line: its own, and those
+    /// that it takes from anchors.
+    pub fn lines_of(&self, line: usize) -> Vec<RangeInclusive<usize>> {
+        let own = line..=self.last_line(line);
+        let Some(Contents { text, values }) = self.contents() else { return vec![own] };
+        let mut others = BTreeSet::new();
+        for root in values.iter().filter(|root| root.line == line) {
+            others.extend(root.value.leaves().filter_map(|(_, leaf)| line_in(text, leaf.origin())));
+        }
+        let mut all = vec![own.clone()];
+        for other in others.into_iter().filter(|other| !own.contains(other)) {
+            match all.last_mut() {
+                Some(last) if *last.end() + 1 == other => *last = *last.start()..=other,
+                _ => all.push(other..=other),
+            }
+        }
+        all
+    }
+}
+
+/// What to call a level.
+#[derive(Clone, Copy)]
+#[non_exhaustive]
+pub struct LevelName<'f> {
+    /// Its name, or its path as written if it has none.
+    pub name: &'f str,
+    /// Hiera's layer. All other levels count as those of the environment.
+    pub layer: &'f Layer,
+    /// The function that reads it, such as `yaml_data`.
+    pub function: &'f str,
+    /// Whether Strata can run that function.
+    pub is_known: bool,
+}
+
+/// A level, resolved for one host.
+#[non_exhaustive]
+pub struct LevelOfHost<'f> {
+    /// The level.
+    pub level: LevelName<'f>,
+    /// What it searches, highest first.
+    pub places: Vec<Place>,
+    /// Whether it has further places, whose variables the host does not know.
+    pub is_open: bool,
+}
+
+/// A file, or a section of a document.
+#[non_exhaustive]
+pub struct Place {
+    /// The path or the name.
+    pub name: String,
+    /// The path of the file that has it. `None` if it does not exist.
+    pub file: Option<String>,
+    /// The number of its root keys.
+    pub keys: usize,
+}
+
+impl dyn AnyFleet + '_ {
+    /// Calls the function for its kind, which can use what only that kind has, such as Puppet code.
+    pub fn by_kind<'f, T>(
+        &'f self,
+        of_hiera: impl FnOnce(&'f Fleet) -> T,
+        of_layers: impl FnOnce(&'f LayeredFleet) -> T,
+    ) -> T {
+        match self.kind() {
+            FleetKind::Hiera(fleet) => of_hiera(fleet),
+            FleetKind::Layered(fleet) => of_layers(fleet),
+        }
+    }
+
+    /// The fleet itself, if it is that of a Hiera tree.
+    pub fn hiera(&self) -> Option<&Fleet> {
+        self.by_kind(Some, |_| None)
+    }
+
+    /// The fleet itself, if it is that of a layered project or a document.
+    pub fn layered(&self) -> Option<&LayeredFleet> {
+        self.by_kind(|_| None, Some)
+    }
+
+    /// The words for its explanations.
+    pub fn terms(&self) -> Terms {
+        self.layered().map_or(Terms::Hiera, LayeredFleet::terms)
+    }
+
+    /// Whether the hosts are [samples](crate::samples).
+    pub fn has_samples(&self) -> bool {
+        self.hiera().is_some_and(Fleet::has_samples)
+    }
+
+    /// Whether the hosts are the stacks of a Terraform repository.
+    pub fn has_stacks(&self) -> bool {
+        self.layered().is_some_and(|it| it.stacks().is_some())
+    }
+
+    /// What to call one of the hosts.
+    pub fn noun(&self) -> &'static str {
+        crate::model::host_noun(self.has_samples(), self.has_stacks())
+    }
+
+    /// Whether hosts have resources besides their keys.
+    pub fn has_catalogs(&self) -> bool {
+        self.by_kind(Fleet::has_catalogs, LayeredFleet::has_catalogs)
+    }
+
+    /// See [`Fleet::fact_names`].
+    pub fn fact_names(&self, path: &[&str]) -> BTreeSet<&'static str> {
+        self.by_kind(
+            |it| it.fact_names(path),
+            |it| crate::model::select::fact_names(it.hosts(), path),
+        )
+    }
+
+    /// Lists the [names](host_name) of the hosts.
+    pub fn names(&self) -> Vec<&str> {
+        self.hosts().iter().map(host_name).collect()
+    }
+
+    /// The environment of a host's tree, if that has one.
+    pub fn environment(&self, host: HostId) -> Option<&str> {
+        self.hiera()?.tree(host).environment()
+    }
+
+    /// The environment of a host's tree, or else the one that its facts name, or else the default.
+    pub fn environment_or_default(&self, host: HostId) -> &str {
+        let own = self.hosts()[host as usize].environment.as_deref();
+        self.environment(host).or(own).unwrap_or(crate::model::DEFAULT_ENVIRONMENT)
+    }
+
+    /// Resolves an origin in a host's result.
+    pub fn locate(&self, host: HostId, origin: Origin) -> Option<Location> {
+        match self.hiera() {
+            Some(fleet) => fleet.locate(host, origin),
+            None => Location::at(origin.address()?, self.sources(host)),
+        }
+    }
+
+    /// Looks up a key for one host, and returns the result with its locations.
+    ///
+    /// `merge` is that of a [`Query`]. Only an invalid `merge` is an error.
+    pub fn lookup(
+        &self,
+        host: HostId,
+        key: &LookupKey,
+        merge: Option<&Value>,
+    ) -> Result<(State, Vec<Location>), Diagnostics> {
+        let state = self.ask(key, merge.into())?.state(host);
+        let locations = state.locations(self.sources(host));
+        Ok((state, locations))
+    }
+
+    /// Asks with the merge that a host's code would use.
+    pub(crate) fn ask_as_code_does(&self, key: &LookupKey) -> Box<dyn Asked + '_> {
+        self.ask(key, Merging::OfCode).expect("only a given merge can be invalid")
+    }
+}
+
+/// Other crates cannot name these, and so cannot implement [`AnyFleet`].
+mod sealed {
+    use std::collections::BTreeSet;
+
+    use strata_value::Value;
+
+    use crate::kinds::project::LayeredFleet;
+    use crate::kinds::puppet::Fleet;
+    use crate::model::hosts::Column;
+    use crate::model::{HostId, State};
+
+    #[derive(Clone, Copy)]
+    pub enum FleetKind<'f> {
+        Hiera(&'f Fleet),
+        Layered(&'f LayeredFleet),
+    }
+
+    /// Who decides how a key is merged.
+    #[derive(Clone, Copy)]
+    pub enum Merging<'v> {
+        /// `lookup_options`, the manifest or the document.
+        OfData,
+        /// The Puppet code that reads the key, and else the data.
+        OfCode,
+        /// The question.
+        Given(&'v Value),
+    }
+
+    impl<'v> From<Option<&'v Value>> for Merging<'v> {
+        fn from(merge: Option<&'v Value>) -> Self {
+            merge.map_or(Self::OfData, Self::Given)
+        }
+    }
+
+    /// One key of a fleet. The methods with a default are for samples.
+    pub trait Asked {
+        /// Divides all hosts into groups that get the same state for the same reasons.
+        fn groups(&self) -> Vec<Vec<HostId>>;
+
+        /// Looks up the key, and marks its secrets.
+        fn state(&self, host: HostId) -> State;
+
+        /// Whether the key's whole value is a secret.
+        fn is_secret(&self) -> bool;
+
+        /// Gives each host the number of its group.
+        fn column(&self) -> Column {
+            let groups = self.groups();
+            let mut column = vec![0; groups.iter().map(Vec::len).sum()];
+            for (number, group) in (0..).zip(groups) {
+                for host in group {
+                    column[host as usize] = number;
+                }
+            }
+            column.into()
+        }
+
+        /// Lists the unknown variables that may give a host another result.
+        fn doubts(&self, _: HostId) -> BTreeSet<&str> {
+            BTreeSet::new()
+        }
+
+        /// Whether a host that fits a sample may get another result.
+        fn is_in_doubt(&self, _: HostId) -> bool {
+            false
+        }
+
+        /// Like [`Self::state`], but unknown if it may be that no host that fits a sample gets this result.
+        fn state_to_judge(&self, host: HostId) -> State {
+            self.state(host)
+        }
+    }
+}
+
+impl PublishingFilter<'_> {
+    /// Like [`Self::add_fleet`], for any kind of site.
+    pub fn add_any_fleet(&mut self, fleet: &dyn AnyFleet) {
+        match fleet.kind() {
+            FleetKind::Hiera(fleet) => self.add_fleet(fleet),
+            FleetKind::Layered(fleet) => self.add_layers(fleet),
+        }
+    }
+}

@@ -1,0 +1,11 @@
+//! The kinds of site. Each reads its files, finds its declared secrets, and answers through [`AnyFleet`].
+
+pub(crate) mod any_fleet;
+pub(crate) mod listing;
+pub mod project;
+pub(crate) mod puppet;
+mod rows;
+mod stacks;
+
+pub use any_fleet::{AnyFile, AnyFleet, LevelName, LevelOfHost, Place};
+pub use listing::Line;

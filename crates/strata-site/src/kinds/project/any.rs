@@ -1,0 +1,176 @@
+//! A layered manifest or a document as [any fleet](AnyFleet).
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_hiera::{Explanation, Facts, Layer, LookupKey, Query};
+use strata_value::{Key, Origin, Value};
+
+use super::file::File;
+use super::{Choice, LayeredFleet, Stacks};
+use crate::kinds::any_fleet::{Asked, FleetKind, Merging};
+use crate::kinds::{AnyFile, AnyFleet, LevelName, LevelOfHost, Place};
+use crate::model::diff::Diff;
+use crate::model::{Error, HostId, Location, State};
+
+struct Question<'f> {
+    fleet: &'f LayeredFleet,
+    key: LookupKey,
+}
+
+impl Asked for Question<'_> {
+    fn groups(&self) -> Vec<Vec<HostId>> {
+        self.fleet.groups(self.key.root())
+    }
+
+    fn state(&self, host: HostId) -> State {
+        self.fleet.state(host, &self.key)
+    }
+
+    fn is_secret(&self) -> bool {
+        self.fleet.is_secret(&self.key)
+    }
+}
+
+impl LayeredFleet {
+    pub(super) fn level_name(&self, level: usize) -> LevelName<'_> {
+        LevelName {
+            name: &self.table.levels[level].template,
+            layer: &Layer::Environment,
+            function: if self.has_variables() { "layer" } else { "section" },
+            is_known: true,
+        }
+    }
+}
+
+impl AnyFleet for LayeredFleet {
+    fn kind(&self) -> FleetKind<'_> {
+        FleetKind::Layered(self)
+    }
+
+    fn hosts(&self) -> &[Facts] {
+        &self.hosts
+    }
+
+    fn sources(&self, _: HostId) -> &SourceMap {
+        &self.sources
+    }
+
+    fn keys(&self) -> BTreeSet<&str> {
+        // Each host has all variables of a configuration, but only the keys of its own sections.
+        if self.has_variables() {
+            return self.keys.keys().copied().collect();
+        }
+        let layers = self.table.layers.iter().zip(&self.readers);
+        let read = layers.filter(|(_, readers)| !readers.is_empty());
+        read.flat_map(|(layer, _)| &layer.values).map(super::name_of).collect()
+    }
+
+    fn keys_of(&self, host: HostId) -> Vec<&LookupKey> {
+        let is_own =
+            |key: &&LookupKey| self.has_catalogs() || !self.chain(host, key.root()).is_empty();
+        self.keys.values().map(|key| &key.name).filter(is_own).collect()
+    }
+
+    fn is_secret(&self, key: &LookupKey) -> bool {
+        self.is_secret_key(self.own_key(key).root())
+    }
+
+    fn ask<'f>(
+        &'f self,
+        key: &LookupKey,
+        merging: Merging<'f>,
+    ) -> Result<Box<dyn Asked + 'f>, Diagnostics> {
+        if let Merging::Given(_) = merging {
+            let error =
+                Diagnostic::error("usage", "only a Hiera tree can be asked with another merge");
+            return Err(error
+                .hint("change `merge` in the manifest or the document instead")
+                .into());
+        }
+        Ok(Box::new(Question { fleet: self, key: self.own_key(key).into_owned() }))
+    }
+
+    fn explain(&self, host: HostId, key: &LookupKey, query: &Query<'_>) -> Explanation {
+        self.explanation(host, &self.own_key(key), query)
+    }
+
+    fn written(
+        &self,
+        host: HostId,
+        key: &str,
+        origin: Origin,
+    ) -> Option<(Location, Option<Value>)> {
+        let (origin, value) = self.written_at(host, Key::known(key)?, origin)?;
+        Some((self.place(origin)?, Some(value)))
+    }
+
+    fn failure(&self, host: HostId) -> Option<Arc<Error>> {
+        match State::failed(self.result(host).as_ref().err()?, &self.sources) {
+            State::Failed(error) => Some(error),
+            _ => None,
+        }
+    }
+
+    fn levels(&self, host: HostId) -> Vec<LevelOfHost<'_>> {
+        let mut levels = Vec::new();
+        for (level, choice) in self.table.choices[host as usize].iter().enumerate().rev() {
+            let places = match choice {
+                Choice::Read(id) => {
+                    let layer = &self.table.layers[*id];
+                    let file = Some(layer.file.clone());
+                    vec![Place { name: layer.name.clone(), file, keys: layer.values.len() }]
+                }
+                Choice::Missing(name) => vec![Place { name: name.clone(), file: None, keys: 0 }],
+                Choice::Undefined | Choice::NotSearched => Vec::new(),
+            };
+            levels.push(LevelOfHost { level: self.level_name(level), places, is_open: false });
+        }
+        levels
+    }
+
+    fn variables(&self) -> Vec<&str> {
+        if self.stacks().is_some() {
+            return Stacks::FACTS.into();
+        }
+        let mut names = Vec::new();
+        for name in self.table.levels.iter().rev().flat_map(|level| &level.variables) {
+            if !names.contains(&name.as_str()) {
+                names.push(name.as_str());
+            }
+        }
+        names
+    }
+
+    fn variable(&self, host: HostId, name: &str) -> Option<Value> {
+        let path: Vec<_> = name.split('.').skip(1).map(Key::new).collect();
+        let facts = super::facts_along(&self.hosts[host as usize], std::slice::from_ref(&path));
+        let facts = Value::map(facts.ok()?);
+        path.iter().try_fold(&facts, |value, name| value.as_map()?.get(*name)).cloned()
+    }
+
+    fn files(&self) -> BTreeSet<&str> {
+        self.by_file.keys().map(String::as_str).collect()
+    }
+
+    fn file(&self, path: &str) -> Option<Box<dyn AnyFile + '_>> {
+        Some(Box::new(File { fleet: self, layers: self.by_file.get(path)? }))
+    }
+
+    fn definitions(&self, key: &str) -> Vec<Location> {
+        let mut all = Vec::new();
+        for (layer, readers) in self.table.layers.iter().zip(&self.readers) {
+            let entry = Key::known(key).and_then(|key| layer.values.entry(key));
+            if let Some(entry) = entry.filter(|_| !readers.is_empty()) {
+                all.extend(self.location_of(entry));
+            }
+        }
+        all.sort_unstable();
+        all
+    }
+
+    fn compare_hosts(&self, hosts: [HostId; 2], is_wanted: &dyn Fn(&str) -> bool) -> Diff {
+        self.diff_hosts(hosts, Some(is_wanted))
+    }
+}

@@ -1,0 +1,182 @@
+//! The values of a local, or of a variable of any module, for each host or stack.
+//!
+//! A first evaluation finds the secret inputs, and a second one has them [marked](InputMarker).
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+use hashbrown::HashMap;
+use strata_diagnostics::Diagnostic;
+use strata_eval::Scope;
+use strata_terraform::{Module, placeholder, replace_unknown};
+use strata_value::{Key, Map, Marks, Value};
+
+use super::{LayeredFleet, Stacks, of_hcl};
+use crate::model::hosts::by_columns;
+use crate::model::marks::{hidden_if, replace_leaves};
+use crate::model::{HostId, Row, State, parallel};
+use crate::secrets::messages::without_values;
+use crate::secrets::{InputMarker, Names, content};
+
+/// The most catalogs to evaluate for one question.
+const MAX_EVALUATIONS: usize = 200;
+
+/// A variable or a local, for one host.
+struct NamedValue<'n> {
+    fleet: &'n LayeredFleet,
+    host: HostId,
+    /// The identity of its module's directory.
+    directory: &'n str,
+    address: &'n str,
+}
+
+#[derive(Default)]
+struct Evaluation {
+    /// One for each instance of the module.
+    results: Vec<State>,
+    /// The variables and the locals, each in a map under its name.
+    inputs: Vec<Value>,
+}
+
+impl LayeredFleet {
+    /// Evaluates `var.NAME` or `local.NAME` in the module whose directory has this [identity](strata_files::Files::identity).
+    ///
+    /// A host is in one row for each value that its instances of the module have. All that is computed from a declared
+    /// secret is hidden, or from one that `names` guess. Returns `None` if too many hosts differ.
+    pub fn rows_of_name(&self, directory: &str, address: &str, names: &Names) -> Option<Vec<Row>> {
+        let groups = by_columns(&self.all_hosts(), [self.catalog_column()]);
+        if groups.len() > MAX_EVALUATIONS && self.stacks().is_none() {
+            return None;
+        }
+        let results = parallel::map_deep(&groups, |hosts| {
+            NamedValue { fleet: self, host: hosts[0], directory, address }.states(names)
+        });
+
+        let mut rows: Vec<Row> = Vec::new();
+        for (hosts, states) in groups.iter().zip(results) {
+            for state in states {
+                if let Some(row) = rows.iter_mut().find(|row| row.state == state) {
+                    row.hosts.extend(hosts);
+                } else {
+                    rows.push(Row {
+                        hosts: hosts.clone(),
+                        state,
+                        locations: BTreeSet::new(),
+                        depends_on: BTreeSet::new(),
+                    });
+                }
+            }
+        }
+        for row in &mut rows {
+            row.hosts.sort_unstable();
+            row.hosts.dedup();
+        }
+        rows.sort_by_key(|row| (Reverse(row.hosts.len()), row.hosts[0]));
+        Some(rows)
+    }
+}
+
+impl NamedValue<'_> {
+    fn states(&self, names: &Names) -> Vec<State> {
+        let Evaluation { results, inputs } = self.evaluate(None);
+        let marker = InputMarker::new(names.secret_texts_in(&inputs));
+        let with_marks = self.evaluate(Some(&marker)).results;
+        // A mark can make `for_each` fail.
+        if with_marks.len() != results.len() || self.fleet.has_unmarked_secrets(self.host) {
+            return results.iter().map(|state| state.map(|it| hidden_if(true, it))).collect();
+        }
+        let placeholder =
+            |leaf: &Value| leaf.contains_marks().then(|| Value::NULL.marked(Marks::SENSITIVE));
+        let mut states = Vec::new();
+        for (result, second) in results.iter().zip(&with_marks) {
+            // The second evaluation runs no validations, so the first one says what fails.
+            states.push(result.map(|plain| match second.value() {
+                Some(value) => replace_leaves(value, placeholder),
+                None => hidden_if(true, plain),
+            }));
+        }
+        states
+    }
+
+    fn evaluate(&self, marker: Option<&InputMarker>) -> Evaluation {
+        let mark = marker.map(|marker| |value: &Value| marker.mark(value));
+        let mark = mark.as_ref().map(|it| it as &dyn Fn(&Value) -> Value);
+        match self.fleet.stacks() {
+            Some(stacks) => self.in_stack(stacks, mark),
+            None => self.in_catalog(mark),
+        }
+    }
+
+    /// The result is empty if the stack does not load, or does not call the module.
+    fn in_stack(&self, stacks: &Stacks, mark: Option<&dyn Fn(&Value) -> Value>) -> Evaluation {
+        let known =
+            |value| of_hcl(&replace_unknown(&value, &mut |_, _| Value::string(placeholder(&[]))));
+        let evaluate = |module: &mut Module, scope: &Scope<'_>| {
+            let mut evaluation = Evaluation::default();
+            for result in module.values_in(|it| self.is_in(it), self.address, scope, mark) {
+                evaluation.results.push(result.map(known).map_or(State::Unknown, State::Value));
+            }
+            module.visit_known_values(|_, address, value| evaluation.add_input(&address, value));
+            evaluation
+        };
+        let facts = &self.fleet.hosts[self.host as usize];
+        let evaluation = match mark {
+            Some(_) => stacks.evaluate_altered(facts, InputMarker::mark_files, evaluate),
+            None => stacks.evaluate(facts, evaluate),
+        };
+        evaluation.unwrap_or_default()
+    }
+
+    fn in_catalog(&self, mark: Option<&dyn Fn(&Value) -> Value>) -> Evaluation {
+        let fleet = self.fleet;
+        let mut evaluation = Evaluation::default();
+        // Resolving a path is slow, and a module may have many instances.
+        let mut is_wanted = HashMap::<String, bool>::new();
+        let visit = |directory: &str, address: String, value: &Value| {
+            if address == self.address
+                && *is_wanted.entry_ref(directory).or_insert_with(|| self.is_in(directory))
+            {
+                evaluation.results.push(State::Value(of_hcl(value)));
+            }
+            evaluation.add_input(&address, value);
+        };
+        let failed = |errors: &[Diagnostic]| {
+            errors.first().map_or(State::Unknown, |it| {
+                State::failed(&without_values(it.clone()).into(), &fleet.sources)
+            })
+        };
+        let Some(mark) = mark else {
+            match fleet.compile(self.host) {
+                Ok(compiled) => compiled.inspection.visit_values(visit),
+                Err(failure) if failure.is_opaque() => evaluation.results.push(State::Unknown),
+                Err(failure) => evaluation.results.push(failed(&failure.diagnostics)),
+            }
+            return evaluation;
+        };
+        if let Some(configuration) = fleet.configuration()
+            && let Ok(values) = fleet.result(self.host)
+            && let Ok(facts) = fleet.facts_for(configuration, self.host)
+        {
+            configuration.visit_altered_values(
+                &facts,
+                values,
+                mark,
+                InputMarker::mark_files,
+                visit,
+            );
+        }
+        evaluation
+    }
+
+    fn is_in(&self, directory: &str) -> bool {
+        self.fleet.files.identity(directory) == self.directory
+    }
+}
+
+impl Evaluation {
+    fn add_input(&mut self, address: &str, value: &Value) {
+        let (_, name) = address.split_once('.').unwrap_or_default();
+        let value = content::mark(&of_hcl(value));
+        self.inputs.push(Value::map(Map::from_iter([(Key::new(name), value)])));
+    }
+}

@@ -1,0 +1,169 @@
+//! A Hiera tree as [any fleet](AnyFleet).
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostics, Report, SourceMap};
+use strata_hiera::index::Level;
+use strata_hiera::{Explanation, Facts, LookupKey, Query};
+use strata_value::{Origin, Value};
+
+use super::{Fate, File, Fleet, HostLevel};
+use crate::kinds::any_fleet::{Asked, FleetKind, Merging};
+use crate::kinds::listing::Contents;
+use crate::kinds::puppet::question::{FleetQuestion, Merge};
+use crate::kinds::{AnyFile, AnyFleet, LevelName, LevelOfHost, Line, Place};
+use crate::model::diff::Diff;
+use crate::model::{Error, HostId, Location};
+
+impl Fleet {
+    pub(crate) fn any(&self) -> &dyn AnyFleet {
+        self
+    }
+}
+
+impl AnyFleet for Fleet {
+    fn kind(&self) -> FleetKind<'_> {
+        FleetKind::Hiera(self)
+    }
+
+    fn hosts(&self) -> &[Facts] {
+        self.hosts()
+    }
+
+    fn sources(&self, host: HostId) -> &SourceMap {
+        self.tree(host).sources()
+    }
+
+    fn keys(&self) -> BTreeSet<&str> {
+        self.keys()
+    }
+
+    fn keys_of(&self, host: HostId) -> Vec<&LookupKey> {
+        self.keys_of(host)
+    }
+
+    fn is_secret(&self, key: &LookupKey) -> bool {
+        self.is_secret(key)
+    }
+
+    fn ask<'f>(
+        &'f self,
+        key: &LookupKey,
+        merging: Merging<'f>,
+    ) -> Result<Box<dyn Asked + 'f>, Diagnostics> {
+        Ok(Box::new(match merging {
+            Merging::OfData => FleetQuestion::new(self, key, None),
+            Merging::OfCode => FleetQuestion::as_code_asks(self, key),
+            Merging::Given(merge) => FleetQuestion::new(self, key, Some(&Merge::new(merge)?)),
+        }))
+    }
+
+    fn explain(&self, host: HostId, key: &LookupKey, query: &Query<'_>) -> Explanation {
+        self.explain(host, key, query)
+    }
+
+    fn written(
+        &self,
+        host: HostId,
+        key: &str,
+        origin: Origin,
+    ) -> Option<(Location, Option<Value>)> {
+        let mut location = self.locate(host, origin)?;
+        let Some(file) = self.file(&location.file) else { return Some((location, None)) };
+        // The value may start below its key, or at an anchor.
+        if let Some((_, line)) = file.keys().find(|(name, _)| *name == key) {
+            location.line = line;
+        }
+        Some((location, file.written(key)))
+    }
+
+    fn failure(&self, host: HostId) -> Option<Arc<Error>> {
+        self.failure(host)
+    }
+
+    fn levels(&self, host: HostId) -> Vec<LevelOfHost<'_>> {
+        let place = |name: String| {
+            let file = self.file(&name);
+            let keys = file.as_ref().map_or(0, File::key_count);
+            Place { name, file: file.map(|file| file.path().to_owned()), keys }
+        };
+        let mut levels = Vec::new();
+        for HostLevel { level, paths, is_open, .. } in self.levels_of(host) {
+            let places = paths.into_iter().map(place).collect();
+            levels.push(LevelOfHost { level: name_of(level), places, is_open });
+        }
+        levels
+    }
+
+    fn variables(&self) -> Vec<&str> {
+        self.variables()
+    }
+
+    fn variable(&self, host: HostId, name: &str) -> Option<Value> {
+        self.variable(host, name)
+    }
+
+    fn files(&self) -> BTreeSet<&str> {
+        self.files()
+    }
+
+    fn file(&self, path: &str) -> Option<Box<dyn AnyFile + '_>> {
+        Some(Box::new(self.file(path)?))
+    }
+
+    fn definitions(&self, key: &str) -> Vec<Location> {
+        self.definitions(key)
+    }
+
+    fn compare_hosts(&self, hosts: [HostId; 2], is_wanted: &dyn Fn(&str) -> bool) -> Diff {
+        self.diff_hosts_as_code_merges(hosts, is_wanted)
+    }
+}
+
+impl AnyFile for File<'_> {
+    fn path(&self) -> &str {
+        self.path()
+    }
+
+    fn level(&self) -> LevelName<'_> {
+        name_of(self.level())
+    }
+
+    fn readers(&self) -> Vec<HostId> {
+        self.readers()
+    }
+
+    fn messages(&self) -> Report {
+        self.messages()
+    }
+
+    fn keys(&self) -> Vec<(&'static str, usize)> {
+        self.keys().collect()
+    }
+
+    fn fate(&self, key: &str, _: usize) -> Fate {
+        self.fate(key)
+    }
+
+    fn listing(&self) -> Vec<Line> {
+        self.listing()
+    }
+
+    fn last_line(&self, line: usize) -> usize {
+        self.parsed().last_line(line)
+    }
+
+    fn contents(&self) -> Option<Contents<'_>> {
+        self.contents()
+    }
+}
+
+fn name_of(level: &Level) -> LevelName<'_> {
+    LevelName {
+        name: level.name(),
+        layer: level.layer(),
+        function: level.function().0,
+        is_known: level.reader().is_some(),
+    }
+}

@@ -1,0 +1,150 @@
+//! Collects the hidden texts of a Hiera site for publishing.
+
+use hashbrown::HashSet;
+use strata_hiera::index::Outcome;
+
+use crate::kinds::puppet::catalog::{HostCatalog, Reason};
+use crate::kinds::puppet::data_file::DataFile;
+use crate::kinds::puppet::keys::IndexedKey;
+use crate::kinds::puppet::question::Question;
+use crate::kinds::puppet::{Fleet, Site};
+use crate::model::diff::{Change, Diff};
+use crate::model::marks::hidden_if;
+use crate::model::{HostId, Location, parallel};
+use crate::secrets::PublishingFilter;
+use crate::secrets::texts::{may_be_password, text_of};
+
+impl PublishingFilter<'_> {
+    /// Collects the hidden values of one side of [`Fleet::diff`], also from files that no host reads.
+    pub fn add_fleet(&mut self, fleet: &Fleet) {
+        self.add_written(fleet);
+        for site in fleet.parts.iter().map(|it| &it.site) {
+            let resolved = parallel::map_cheap(&site.keys.all, |it| self.in_lookups(site, it));
+            self.hidden_texts.extend(resolved.into_iter().flatten());
+        }
+    }
+
+    /// Collects them only as the files have them, with their tokens.
+    pub(crate) fn add_written(&mut self, fleet: &Fleet) {
+        for site in fleet.parts.iter().map(|it| &it.site) {
+            site.code.read();
+            let written = parallel::map_cheap(&site.hierarchy.files, |it| self.in_file(site, it));
+            self.hidden_texts.extend(written.into_iter().flatten());
+        }
+    }
+
+    /// Collects what code has put into the changed contents and the refreshed commands of one side from values with secret names.
+    ///
+    /// The data does not have the default of `$password`, nor that which a template makes of a password.
+    pub fn add_contents(&mut self, fleet: &Fleet, diff: &Diff) {
+        let fleet = if diff.has_typical_hosts { fleet.typical().unwrap_or(fleet) } else { fleet };
+        if fleet.is_typical() {
+            // Its tokens have other values than those of the samples.
+            self.add_fleet(fleet);
+        }
+        let is_of_content = |it: &Change| {
+            !it.edit.excerpt.hunks.is_empty()
+                || it.edit.path.ends_with(".content")
+                || !it.refreshes.by_verb().is_empty()
+        };
+        // The hosts of a group share their lines, so one speaks for all.
+        let groups = diff.resources.iter().filter(|it| it.changes.iter().any(is_of_content));
+        let mut hosts: Vec<_> = groups.map(|it| it.hosts[0]).collect();
+        hosts.sort_unstable();
+        hosts.dedup();
+        // A diff of two hosts counts them as one.
+        if !hosts.is_empty() && fleet.hosts().len() != diff.hosts {
+            hosts = (0..fleet.hosts().len() as HostId).collect();
+        }
+        self.add_catalogs(fleet, &hosts);
+        if let Some(trials) = fleet.trials.get() {
+            self.add_catalogs(trials, &(0..trials.hosts().len() as HostId).collect::<Vec<_>>());
+        }
+    }
+
+    fn add_catalogs(&mut self, fleet: &Fleet, hosts: &[HostId]) {
+        let texts = parallel::map_deep(hosts, |host| {
+            // A host that fails has no contents.
+            fleet.explained_catalog(*host).map(|it| self.in_catalog(&it)).unwrap_or_default()
+        });
+        self.hidden_texts.extend(texts.into_iter().flatten());
+    }
+
+    fn in_catalog(&self, host: &HostCatalog) -> Vec<String> {
+        let mut hidden_places = HashSet::new();
+        for (key, value) in host.found_values() {
+            let mut hidden = Vec::new();
+            self.filter.collect(&self.filter.root(&key.to_string()), value, &mut hidden);
+            for (_, leaf) in value.leaves() {
+                if text_of(leaf).is_some_and(|it| hidden.contains(&it)) {
+                    hidden_places.extend(
+                        leaf.origin().address().and_then(|it| Location::at(it, &host.sources)),
+                    );
+                }
+            }
+        }
+        let has_secret_name = |reason: &Reason| match reason {
+            Reason::Data(_, Some(place)) => hidden_places.contains(place),
+            Reason::Default(path, _) | Reason::Host(path) => {
+                path.split('.').any(|name| self.filter.verdict(name, path) == Some(true))
+            }
+            _ => false,
+        };
+        let parameters = host.catalog.resources.iter().flat_map(|it| &it.parameters);
+        let mut texts = Vec::new();
+        for entry in parameters.chain(&host.catalog.variables) {
+            let name = entry.key.as_str().unwrap_or_default();
+            if !entry.value.contains_marks() {
+                self.filter.collect(&self.filter.root(name), &entry.value, &mut texts);
+            }
+            if name == "content"
+                && let Some(content) = host.catalog.content(&entry.value)
+            {
+                for (line, explained) in content.lines.iter().zip(host.explain_lines(&content)) {
+                    let shows_values = line.secret().is_none() && !explained.is_verbatim;
+                    if shows_values && explained.reasons.iter().any(has_secret_name) {
+                        texts.push(line.shown.trim().to_owned());
+                    }
+                }
+            }
+        }
+        texts.retain(|text| may_be_password(text));
+        texts
+    }
+
+    /// Lists the hidden texts in a file, as they are written.
+    fn in_file(&self, site: &Site, file: &DataFile) -> Vec<String> {
+        let secrets = site.secrets();
+        let mut texts = Vec::new();
+        for (_, name, entry) in file.entries() {
+            // The index has the options of the files that are read.
+            let is_secret = !file.is_read && secrets.of_key_in(file, entry.key);
+            let value = hidden_if(is_secret, &secrets.mark(entry.key, &entry.value));
+            self.filter.collect(&self.filter.root(name), &value, &mut texts);
+        }
+        texts
+    }
+
+    /// Lists the hidden texts that tokens produce, as in `password: "%{lookup('shared')}"`.
+    fn in_lookups(&self, site: &Site, key: &IndexedKey) -> Vec<String> {
+        let root = self.filter.root(key.name.as_str());
+        let mut written = Vec::new();
+        for definition in site.definitions(key) {
+            let tokens = definition.tokens;
+            if !tokens.keys.is_empty() || !tokens.variables.is_empty() {
+                let value = site.secrets().mark(key.name.root(), &definition.entry.value);
+                self.filter.collect(&root, &value, &mut written);
+            }
+        }
+        let mut texts = Vec::new();
+        if written.iter().any(|text| text.contains("%{")) {
+            let question = Question::new(site, &key.name, None);
+            for hosts in question.groups() {
+                if let Outcome::Value(value) = question.outcome(hosts[0]) {
+                    self.filter.collect(&root, &value, &mut texts);
+                }
+            }
+        }
+        texts
+    }
+}

@@ -1,0 +1,204 @@
+//! Reads the stacks of a Terraform repository. The facts of each host say which stack it is.
+//!
+//! The layers are the files with defaults and the variable files, and the highest one wins whole. Stacks differ
+//! in how many files of each kind they have, so there are as many levels of a kind as any stack needs.
+
+use std::sync::Arc;
+
+use hashbrown::{HashMap, HashSet};
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_eval::{Functions, Scope};
+use strata_hiera::Facts;
+use strata_terraform::stacks::{Repository, RepositoryHost, StackDefinition};
+use strata_terraform::{Data, DroppedMember, Item, Module, VariableFile, altered_functions};
+use strata_value::{Key, Map, Origin, Value};
+
+use super::project::{Choice, Form, Layer, LayeredFleet, Level, Reading, RootKey, Table};
+use crate::model::{HostId, host_name, parallel};
+
+const DIRECTORY: &str = "directory";
+const VAR_FILES: &str = "var_files";
+const VARS: &str = "vars";
+const WORKSPACE: &str = "workspace";
+
+/// What only stacks have.
+pub(crate) struct Stacks {
+    repository: Repository,
+    reading: Reading,
+    /// For each host, the variables of its root module. `None` if that does not load.
+    pub declared: Vec<Option<HashSet<Key>>>,
+    /// For each host.
+    pub dropped: Vec<Vec<DroppedMember>>,
+}
+
+/// Returns a stack as a host, whose facts are `directory`, `var_files`, `vars` and `workspace`. Their paths start at the
+/// scope of the repository.
+pub fn host_of_stack(stack: &StackDefinition, repository: &Repository) -> Facts {
+    let stack = stack.clone().seen_from(&repository.scope);
+    let mut facts = vec![(Key::new(DIRECTORY), Value::string(&stack.directory))];
+    for (name, list) in [(VAR_FILES, &stack.var_files), (VARS, &stack.vars)] {
+        if !list.is_empty() {
+            let list: Vec<_> = list.iter().map(Value::string).collect();
+            facts.push((Key::new(name), Value::list(list)));
+        }
+    }
+    facts.extend(stack.workspace.iter().map(|it| (Key::new(WORKSPACE), Value::string(it))));
+    Facts::from(Map::from_iter(facts)).with_name(&stack.name)
+}
+
+/// The reverse of [`host_of_stack`]. The paths of the result start at the top of the repository.
+pub fn stack_of_host(host: &Facts, repository: &Repository) -> StackDefinition {
+    let fact = |name| host.values.get(Key::new(name));
+    let text = |value: &Value| value.as_str().map(str::to_owned);
+    let mut stack = StackDefinition::new(fact(DIRECTORY).and_then(Value::as_str).unwrap_or("."));
+    host_name(host).clone_into(&mut stack.name);
+    for (name, list) in [(VAR_FILES, &mut stack.var_files), (VARS, &mut stack.vars)] {
+        let all = fact(name).and_then(Value::as_seq);
+        list.extend(all.into_iter().flat_map(|all| all.iter().filter_map(text)));
+    }
+    stack.workspace = fact(WORKSPACE).and_then(text);
+    stack.seen_from_top(&repository.scope)
+}
+
+pub(crate) fn read(repository: &Repository, reading: &Reading, hosts: &[Facts]) -> Table {
+    let mut stacks = Stacks {
+        repository: repository.clone(),
+        reading: reading.clone(),
+        declared: Vec::new(),
+        dropped: Vec::new(),
+    };
+    let all = parallel::map(hosts, |host| stacks.evaluate(host, Module::data));
+    let levels = levels(&all);
+    let mut layers = Vec::new();
+    let mut ids = HashMap::new();
+    let mut keys: HashMap<Key, RootKey> = HashMap::new();
+    let mut choices = Vec::new();
+    let mut results = Vec::new();
+    for data in all {
+        let mut own = vec![Choice::NotSearched; levels.len()];
+        let mut free = 0;
+        for file in data.iter().flat_map(|it| &it.files) {
+            let level =
+                free + levels[free..].partition_point(|it| rank(&it.template) < rank(file.kind));
+            let id = *ids.entry(file.source.name().to_owned()).or_insert_with(|| {
+                layers.push(layer(file, level, reading));
+                layers.len() - 1
+            });
+            own[level] = Choice::Read(id);
+            free = level + 1;
+        }
+        for variable in data.iter().flat_map(|it| &it.variables) {
+            let key = keys.entry(variable.name).or_insert_with(|| RootKey {
+                declaration: variable.origin,
+                ..RootKey::new(variable.name)
+            });
+            key.is_secret |= variable.is_secret;
+        }
+        choices.push(own);
+        let names = |data: &Data| data.variables.iter().map(|it| it.name).collect();
+        stacks.declared.push(data.as_ref().ok().map(names));
+        stacks.dropped.push(data.as_ref().map(|it| it.dropped.clone()).unwrap_or_default());
+        results.push(data.and_then(|it| it.values));
+    }
+    Table {
+        form: Form::Stacks(Box::new(stacks)),
+        levels,
+        layers,
+        keys: keys.into_values().collect(),
+        choices,
+        results,
+        result_of: (0..hosts.len() as u32).collect(),
+    }
+}
+
+fn rank(kind: &str) -> Option<usize> {
+    VariableFile::KINDS.iter().position(|it| *it == kind)
+}
+
+fn levels(all: &[Result<Data, Diagnostics>]) -> Vec<Level> {
+    let mut levels = Vec::new();
+    for kind in VariableFile::KINDS {
+        let counts =
+            all.iter().flatten().map(|data| data.files.iter().filter(|it| it.kind == kind).count());
+        for _ in 0..counts.max().unwrap_or(0) {
+            levels.push(Level {
+                template: kind.to_owned(),
+                origin: Origin::NONE,
+                variables: Vec::new(),
+                removals: Vec::new(),
+            });
+        }
+    }
+    levels
+}
+
+fn layer(file: &VariableFile, level: usize, reading: &Reading) -> Layer {
+    let name = file.source.name();
+    Layer {
+        name: name.to_owned(),
+        file: name.to_owned(),
+        source: Some(Arc::clone(&file.source)),
+        start: file.source.span(0..0),
+        level,
+        values: file.values.clone(),
+        errors: Diagnostics::new(),
+        is_secret: reading.files.is_secret(name),
+    }
+}
+
+impl Stacks {
+    /// The names of the facts of a stack, as [`crate::AnyFleet::variables`] has them.
+    pub(crate) const FACTS: [&str; 3] = ["facts.directory", "facts.workspace", "facts.var_files"];
+
+    pub(crate) fn evaluate<T>(
+        &self,
+        host: &Facts,
+        ask: impl FnOnce(&mut Module, &Scope<'_>) -> T,
+    ) -> Result<T, Diagnostics> {
+        self.evaluate_altered(host, |_| {}, ask)
+    }
+
+    /// Like [`Self::evaluate`], but `alter` may replace functions.
+    pub(crate) fn evaluate_altered<T>(
+        &self,
+        host: &Facts,
+        alter: impl FnOnce(&mut Functions),
+        ask: impl FnOnce(&mut Module, &Scope<'_>) -> T,
+    ) -> Result<T, Diagnostics> {
+        let Reading { files, sources, modules, .. } = &self.reading;
+        let stack = stack_of_host(host, &self.repository);
+        let inputs = stack.inputs(&**files, &self.repository, modules, sources)?;
+        let machine = Arc::new(RepositoryHost::new(Arc::clone(files), &self.repository));
+        let directory = self.repository.locate(&stack.directory);
+        if !strata_terraform::has_module(&**files, &directory) {
+            let message = format!("there is no Terraform module in `{directory}`");
+            let error = Diagnostic::error("site-setting", message);
+            return Err(error.hint("correct the `directory` of the stack in `strata.toml`").into());
+        }
+        let mut module = Module::load(&*machine, &directory, &inputs, sources)?;
+        let functions = altered_functions(machine, &directory, Arc::clone(sources), alter);
+        Ok(ask(&mut module, &Scope::new().with_functions(&functions).keeping_marks()))
+    }
+}
+
+impl LayeredFleet {
+    pub(crate) fn stacks(&self) -> Option<&Stacks> {
+        if let Form::Stacks(stacks) = &self.table.form { Some(stacks) } else { None }
+    }
+
+    /// Evaluates all of a stack. Returns `None` for another kind of host.
+    pub(crate) fn items(&self, host: HostId) -> Option<Result<Vec<Item>, Diagnostics>> {
+        Some(self.stacks()?.evaluate(&self.hosts[host as usize], Module::items))
+    }
+
+    /// Whether a host has a key at all. The root modules of stacks differ in their variables.
+    pub(crate) fn declares(&self, host: HostId, key: Key) -> bool {
+        let declared = self.stacks().and_then(|it| it.declared[host as usize].as_ref());
+        declared.is_none_or(|all| all.contains(&key))
+    }
+
+    /// Whether a layer has the defaults of a root module.
+    pub(crate) fn has_defaults(&self, layer: &Layer) -> bool {
+        self.stacks().is_some() && self.table.levels[layer.level].template == VariableFile::KINDS[0]
+    }
+}

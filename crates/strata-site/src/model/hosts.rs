@@ -1,0 +1,110 @@
+//! Names hosts, and groups them.
+//!
+//! Hosts that agree on the variables of a question share its answer. To find them, each variable gets a
+//! *column*, in which equal values have equal numbers:
+//!
+//! | host | `role` | column | `zone` | column | group |
+//! | --- | --- | --- | --- | --- | --- |
+//! | web1 | web | 0 | fra | 0 | 0 |
+//! | web2 | web | 0 | ams | 1 | 1 |
+//! | db1 | db | 1 | fra | 0 | 2 |
+//! | web3 | web | 0 | fra | 0 | 0 |
+//!
+//! A column is made once. After that, [`by_columns`] groups hosts by numbers, and reads no fact.
+
+use std::hash::Hash;
+use std::ops::Index;
+use std::sync::Arc;
+
+use hashbrown::HashMap;
+use strata_hiera::Scope;
+
+/// The position of a host among the facts given to [`Site::new`](crate::Site::new).
+pub type HostId = u32;
+
+/// For each host, a number that stands for a value, such as that of a variable.
+pub(crate) type Column = Arc<[u32]>;
+
+/// The hint for a variable that no host has.
+pub(crate) const SET_VARIABLE: &str =
+    "pass a node classifier's output with `--classified`, or the variable with `--scope`";
+
+/// Ends the name of a sample that could be taken for a real host.
+pub(crate) const SUFFIX: &str = " (sample)";
+
+/// Shortens `::role` and `facts.role` to `role`.
+pub fn short_name(variable: &str) -> &str {
+    let name = variable.trim_start_matches("::");
+    name.strip_prefix("facts.").unwrap_or(name)
+}
+
+/// Returns a host's name without the mark of a sample.
+pub fn label(name: &str) -> &str {
+    name.strip_suffix(SUFFIX).unwrap_or(name)
+}
+
+/// See [`Hosts::affected`]. `all` is the number of all hosts.
+pub(crate) fn affected<'n>(
+    hosts: &[HostId],
+    all: usize,
+    name: impl Fn(HostId) -> Option<&'n str>,
+) -> Option<String> {
+    const SHOWN: usize = 3;
+    let names = hosts.iter().take(SHOWN).map(|host| name(*host));
+    let names = names.collect::<Option<Vec<_>>>()?.join(", ");
+    let subject = match hosts.len() {
+        0 => return None,
+        1 => names,
+        count if count == all => format!("all {count} hosts"),
+        count if count > SHOWN => format!("{count} hosts ({names}, …)"),
+        count => format!("{count} hosts ({names})"),
+    };
+    Some(format!("this affects {subject}"))
+}
+
+/// Splits hosts into groups that agree on all columns.
+///
+/// Each column refines the groups so far: groups `0 0 1 1` and a column `7 8 7 7` give `0 1 2 2`.
+pub(crate) fn by_columns(
+    hosts: &[HostId],
+    columns: impl IntoIterator<Item = Column>,
+) -> Vec<Vec<HostId>> {
+    let mut groups = vec![0; hosts.len()];
+    for column in columns {
+        // Two hosts stay together if they were, and this column agrees too.
+        let pairs = groups.iter().zip(hosts).map(|(group, host)| (*group, column[*host as usize]));
+        groups = numbered(pairs);
+    }
+    gather(hosts, &groups)
+}
+
+/// Gives equal items equal numbers, counting from zero.
+pub(crate) fn numbered<T: Hash + Eq>(items: impl Iterator<Item = T>) -> Vec<u32> {
+    numbered_in(&mut HashMap::new(), items)
+}
+
+pub(crate) fn numbered_in<T: Hash + Eq>(
+    numbers: &mut HashMap<T, u32>,
+    items: impl IntoIterator<Item = T>,
+) -> Vec<u32> {
+    let number = |item| {
+        let next = numbers.len() as u32;
+        *numbers.entry(item).or_insert(next)
+    };
+    items.into_iter().map(number).collect()
+}
+
+/// Collects the hosts of each group, and orders the groups by their first host.
+pub(crate) fn gather(hosts: &[HostId], groups: &[u32]) -> Vec<Vec<HostId>> {
+    let group_count = groups.iter().max().map_or(0, |last| *last as usize + 1);
+    let mut gathered = vec![Vec::new(); group_count];
+    // Neighbours are often in the same group, so they are copied together.
+    let mut start = 0;
+    for run in groups.chunk_by(PartialEq::eq) {
+        gathered[run[0] as usize].extend_from_slice(&hosts[start..start + run.len()]);
+        start += run.len();
+    }
+    gathered.retain(|hosts| !hosts.is_empty());
+    gathered.sort_unstable_by_key(|hosts| hosts[0]);
+    gathered
+}

@@ -1,0 +1,257 @@
+//! The JSON forms of results, which the program and the explorer share. They show no secret.
+
+use std::collections::BTreeSet;
+
+use strata_value::{Key, Kind, Map, Marks, Value, json};
+
+use super::diff::{self, Change, Diff};
+use super::{Error, HostId, Location, State};
+
+/// The placeholder for a secret.
+pub const SENSITIVE: &str = "(sensitive)";
+
+/// Stands for a value that an editor hides on a guess.
+#[doc(hidden)]
+pub const MAY_BE_SECRET: &str = "(may be a secret)";
+
+/// A named member of a [`record`].
+pub type Field = (&'static str, Value);
+
+/// Creates a map that keeps the order of its fields.
+pub fn record(fields: impl IntoIterator<Item = Field>) -> Value {
+    Value::map(fields.into_iter().map(|(name, value)| (Key::new(name), value)).collect::<Map>())
+}
+
+/// Collects values into a list.
+pub fn list(values: impl IntoIterator<Item = Value>) -> Value {
+    Value::list(Vec::from_iter(values))
+}
+
+/// Converts a count, saturating at the largest integer.
+pub fn number(number: usize) -> Value {
+    Value::int(i64::try_from(number).unwrap_or(i64::MAX))
+}
+
+/// Lists hosts by name.
+pub fn hosts(hosts: &[HostId], names: &[&str]) -> Value {
+    list(hosts.iter().map(|host| Value::string(names[*host as usize])))
+}
+
+/// Returns `{file, line}`.
+pub fn location(location: &Location) -> Value {
+    record([("file", Value::string(&location.file)), ("line", number(location.line))])
+}
+
+/// Lists each [`location`].
+pub fn locations<'l>(all: impl IntoIterator<Item = &'l Location>) -> Value {
+    list(all.into_iter().map(location))
+}
+
+/// Returns `{code, message, help, location}`.
+pub fn error(error: &Error) -> Value {
+    record([
+        ("code", Value::string(error.code)),
+        ("message", Value::string(&error.message)),
+        ("help", error.hint.as_ref().map_or(Value::NULL, Value::string)),
+        ("location", error.location.as_ref().map_or(Value::NULL, location)),
+    ])
+}
+
+/// Returns `value` and perhaps `sensitive`, or one of `missing`, `unknown` and `error`.
+pub fn state(state: &State) -> Vec<Field> {
+    let flag = |name| (name, Value::bool(true));
+    match state {
+        State::Value(value) if value.contains_marks() => {
+            vec![("value", writable(value)), flag("sensitive")]
+        }
+        State::Value(value) => vec![("value", writable(value))],
+        State::Missing => vec![flag("missing")],
+        State::Unknown => vec![flag("unknown")],
+        State::Failed(failure) => vec![("error", error(failure))],
+    }
+}
+
+/// Returns the fields of a change. Those that do not apply are left out.
+pub fn change(change: &Change) -> Vec<Field> {
+    let edit = &change.edit;
+    let mut fields = vec![
+        ("key", Value::string(&edit.key)),
+        ("path", Value::string(&edit.path)),
+        ("change", kind(edit.kind)),
+    ];
+    for (name, state) in [("old", &edit.old), ("new", &edit.new)] {
+        if let Some(value) = state.value() {
+            fields.push((name, writable(value)));
+        }
+    }
+    for (name, state) in [("old_error", &edit.old), ("new_error", &edit.new)] {
+        if let Some(failure) = state.error() {
+            fields.push((name, error(failure)));
+        }
+    }
+    fields.push(("old_locations", locations(&change.old_locations)));
+    fields.push(("new_locations", locations(&change.new_locations)));
+    if edit.old.has_secret() || edit.new.has_secret() || edit.excerpt.has_secret() {
+        fields.push(("sensitive", Value::bool(true)));
+    }
+    for (name, text) in [("cause", &edit.cause), ("reason", &edit.doubt)] {
+        fields.extend(text.as_ref().map(|text| (name, Value::string(text))));
+    }
+    if edit.is_excerpt {
+        fields.push(("excerpt", Value::bool(true)));
+    }
+    if !edit.excerpt.hunks.is_empty() {
+        fields.push(("hunks", list(edit.excerpt.hunks.iter().map(hunk))));
+    }
+    match &edit.fate {
+        Some(diff::ResourceFate::Destroyed) => fields.push(("destroyed", Value::bool(true))),
+        Some(diff::ResourceFate::MovedFrom(from)) => {
+            fields.push(("moved_from", Value::string(from)));
+        }
+        Some(diff::ResourceFate::MovedTo(to)) => fields.push(("moved_to", Value::string(to))),
+        Some(diff::ResourceFate::Imported) => fields.push(("imported", Value::bool(true))),
+        Some(diff::ResourceFate::Forgotten) => fields.push(("forgotten", Value::bool(true))),
+        None => {}
+    }
+    match edit.role {
+        diff::Role::Own => {}
+        diff::Role::Repeated => fields.push(("repeated", Value::bool(true))),
+        diff::Role::Assembled => fields.push(("assembled", Value::bool(true))),
+    }
+    for (name, items) in [
+        ("templates", &change.templates),
+        ("refreshes", &change.refreshes.certain),
+        ("may_refresh", &change.refreshes.possible),
+    ] {
+        if !items.is_empty() {
+            fields.push((name, list(items.iter().map(Value::string))));
+        }
+    }
+    if let Some(field) = assumes(&change.assumes) {
+        fields.extend([("certain", Value::bool(false)), field]);
+    }
+    if change.is_per_host {
+        fields.push(("per_host", Value::bool(true)));
+    }
+    fields
+}
+
+/// Returns `assumes` for the result of a typical host, if it has any assumption.
+pub fn assumes(all: &BTreeSet<crate::model::Assumption>) -> Option<Field> {
+    (!all.is_empty()).then(|| ("assumes", list(all.iter().map(|it| Value::string(it.to_string())))))
+}
+
+fn remainder(remainder: &diff::Remainder) -> Value {
+    let kind = match remainder.kind {
+        diff::RemainderKind::Trial(_) => "trial",
+        diff::RemainderKind::Unreached => "unreached",
+        diff::RemainderKind::Text => "text",
+    };
+    record([
+        ("kind", Value::string(kind)),
+        ("title", Value::string(remainder.title())),
+        ("subject", Value::string(&remainder.subject)),
+        ("changes", list(remainder.changes.iter().map(change).map(record))),
+    ])
+}
+
+fn hunk(hunk: &diff::Hunk) -> Value {
+    let parts = [
+        ("before", &hunk.before),
+        ("old", &hunk.lost),
+        ("new", &hunk.gained),
+        ("after", &hunk.after),
+    ];
+    record(parts.map(|(name, lines)| (name, list(lines.iter().map(Value::string)))))
+}
+
+/// Names a kind of change.
+pub fn kind(kind: diff::Kind) -> Value {
+    Value::string(match kind {
+        diff::Kind::Added => "added",
+        diff::Kind::Removed => "removed",
+        diff::Kind::Changed => "changed",
+        diff::Kind::MemberAdded => "member-added",
+        diff::Kind::MemberRemoved => "member-removed",
+        diff::Kind::Reordered => "reordered",
+        diff::Kind::Fails => "failed",
+        diff::Kind::Recovers => "recovered",
+        diff::Kind::StillFails => "still-failing",
+    })
+}
+
+/// Returns compact JSON with secrets redacted. A value that JSON cannot hold becomes a description.
+pub fn json(value: &Value) -> String {
+    let text = to_json(value).unwrap_or_else(|| format!("\"{}\"", description(value)));
+    json::printable(&text).into_owned()
+}
+
+/// Redacts secrets. A value that JSON cannot hold becomes a description, so that its record stays whole.
+pub fn writable(value: &Value) -> Value {
+    match to_json(value) {
+        Some(_) => redacted_as(value, Marks::NONE, SENSITIVE),
+        None => Value::string(description(value)),
+    }
+}
+
+/// Removes the `revealed` marks, and replaces values that have other marks with a placeholder.
+pub fn redacted_as(value: &Value, revealed: Marks, placeholder: &str) -> Value {
+    if !value.contains_marks() {
+        return value.clone();
+    }
+    let value = value.reveal(revealed);
+    let inner = |value: &Value| redacted_as(value, revealed, placeholder);
+    match value.kind() {
+        Kind::Marked(_) => Value::string(placeholder).at(value.origin()),
+        Kind::List(elements) => Value::list(elements.iter().map(inner).collect::<Vec<_>>()),
+        Kind::Tuple(elements) => Value::tuple(elements.iter().map(inner).collect::<Vec<_>>()),
+        Kind::Map(map) => Value::map(map.map_values(|_, entry| inner(&entry.value))),
+        Kind::Object(map) => Value::object(map.map_values(|_, entry| inner(&entry.value))),
+        _ => value,
+    }
+}
+
+fn to_json(value: &Value) -> Option<String> {
+    let redact = Some(SENSITIVE.to_owned());
+    let options = json::Options { redact, non_finite_as_text: true, ..json::Options::default() };
+    json::write(value, &options).ok()
+}
+
+fn description(value: &Value) -> String {
+    format!("({})", value.kind_phrase())
+}
+
+/// The fields that only a diff of samples has.
+pub fn of_samples(diff: &Diff, names: &[&str]) -> Vec<Field> {
+    if !diff.has_samples {
+        return Vec::new();
+    }
+    let possible = diff.possible.iter().map(|(key, samples)| {
+        record([("key", Value::string(key)), ("hosts", hosts(samples, names))])
+    });
+    vec![("samples", Value::bool(true)), ("possible", list(possible))]
+}
+
+/// Returns `depends_on` for the result of a sample that is in doubt.
+pub fn depends_on(variables: &BTreeSet<String>) -> Option<Field> {
+    (!variables.is_empty()).then(|| ("depends_on", list(variables.iter().map(Value::string))))
+}
+
+/// The fields that say what a diff leaves out. Each is there only if it has something to say.
+pub fn omissions(diff: &Diff) -> Vec<Field> {
+    let strings = |items: &BTreeSet<String>| list(items.iter().map(Value::string));
+    let mut fields = Vec::new();
+    if !diff.gaps.is_empty() {
+        let gaps = diff.gaps.iter().map(|(gap, items)| {
+            record([("reason", Value::string(gap.name())), ("items", strings(items))])
+        });
+        fields.push(("not_compared", list(gaps)));
+    }
+    if !diff.remainders.is_empty() {
+        fields.push(("remainders", list(diff.remainders.iter().map(remainder))));
+    }
+    if !diff.unread.is_empty() {
+        fields.push(("unread", strings(&diff.unread)));
+    }
+    fields
+}

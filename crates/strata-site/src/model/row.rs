@@ -1,0 +1,31 @@
+//! One result of a question to many hosts.
+
+use std::collections::BTreeSet;
+
+use strata_value::{Marks, Value};
+
+use super::{HostId, Location, State};
+
+/// One result of a lookup, with the hosts that get it.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Row {
+    /// The hosts, in ascending order.
+    pub hosts: Vec<HostId>,
+    /// Their result.
+    pub state: State,
+    /// Where the value is written, for any of the hosts.
+    pub locations: BTreeSet<Location>,
+    /// For samples, the unknown variables that may give a host another result.
+    pub depends_on: BTreeSet<String>,
+}
+
+impl Row {
+    /// Replaces its value with a secret that has no content.
+    #[doc(hidden)]
+    pub fn hide(&mut self) {
+        if let State::Value(value) = &mut self.state {
+            *value = Value::NULL.marked(Marks::SENSITIVE);
+        }
+    }
+}

@@ -1,0 +1,40 @@
+//! What changes between two states, and for which hosts. Start with [`Fleet::diff`](crate::Fleet::diff).
+//!
+//! A key whose inputs are the same on both sides is never looked up. Any other key is looked up once
+//! per side for each group of hosts that agree on its files and variables on both sides.
+//!
+//! Suppose that `users.ann.shell` changes in `common.yaml`, and that the web servers merge more users:
+//!
+//! 1. `unchanged` finds that only the key `users` has other inputs.
+//! 2. `sites` looks it up on both sides, once for the web servers and once for the other hosts.
+//! 3. `compare` reduces each pair of values to *edits*. Here both give the one edit of Ann's shell.
+//! 4. `tally` joins equal edits and their hosts, and `fold` those that differ only by a host's name.
+//! 5. Edits that reach the same hosts form a [`Group`].
+//!
+//! `catalogs` goes on to the resources. `layered` takes the same steps for a manifest or a document.
+//! Each of them accounts for the changed files and for the hosts in a [`Ledger`], which makes the result.
+
+mod catalogs;
+mod hiding;
+mod inputs;
+mod layered;
+mod levels;
+mod maps;
+mod names;
+mod remainder;
+mod review;
+mod side;
+mod sites;
+mod stacks;
+mod tree_changes;
+mod unchanged;
+mod unevaluated;
+
+pub use crate::model::diff::{
+    Change, Diff, Differences, Edit, Evidence, Excerpt, Gap, Gaps, Group, Hunk, Kind, Ledger,
+    Refreshes, Remainder, RemainderKind, ResourceFate, Role, Verdict, WHOLE_HOST, is_document,
+    outline,
+};
+pub use layered::ChangedFiles;
+pub use stacks::StackChanges;
+pub(crate) use unchanged::is_same_order;

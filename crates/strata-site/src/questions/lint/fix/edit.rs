@@ -1,0 +1,162 @@
+//! The text edits that remove or rename one entry.
+//!
+//! An edit keeps everything that is not the entry, including the comments inside it. These remove `b`:
+//!
+//! ```text
+//! - b: 1           - c: 2          {a: 1, b: 2}     {a: 1}
+//!   c: 2      ─►                   {b: 2, c: 3} ─►  {c: 3}
+//! ```
+
+use std::ops::Range;
+
+use strata_codec::yaml::{Outline, WrittenEntry};
+use strata_diagnostics::{Edit, Fix};
+use strata_value::{Entry, Key};
+
+use crate::kinds::puppet::data_file::{DataFile, offset, span};
+
+const BLANKS: [char; 2] = [' ', '\t'];
+const BREAKS: [char; 2] = ['\r', '\n'];
+
+/// Removes a top-level entry, if that leaves the rest of the file as it is.
+pub(in crate::questions::lint) fn remove(file: &DataFile, entry: &Entry) -> Option<Fix> {
+    remove_at(file, own_key(file, entry)?.start, "`--fix` removes the key")
+}
+
+/// Renames a top-level key, unless the file already has the new one.
+pub(in crate::questions::lint) fn rename(
+    file: &DataFile,
+    entry: &Entry,
+    name: &str,
+) -> Option<Fix> {
+    if file.map.get(Key::new(name)).is_some() {
+        return None;
+    }
+    let key = own_key(file, entry)?;
+    // The quotes stay.
+    let quote = usize::from(file.text.text()[key.clone()].starts_with(['"', '\'']));
+    let span = file.text.span(key.start + quote..key.end - quote);
+    Some(Fix {
+        title: "`--fix` renames the key".to_owned(),
+        edits: vec![Edit { span, text: name.to_owned() }],
+    })
+}
+
+/// Removes the entry whose key starts at an offset, at any depth.
+pub(in crate::questions::lint) fn remove_at(
+    file: &DataFile,
+    at: usize,
+    title: &str,
+) -> Option<Fix> {
+    let text = file.text.text();
+    let outline = file.outline();
+    let entry = written(outline, at).filter(|entry| !entry.is_shared)?;
+    let (comma, range) =
+        if entry.is_flow { in_flow(text, outline, entry)? } else { (None, in_block(text, entry)?) };
+    let edit = |range, text: &str| Edit { span: file.text.span(range), text: text.to_owned() };
+    let mut edits = Vec::from_iter(comma.map(|at| edit(at..at + 1, "")));
+    // Comments stay, at the indentation of the key.
+    let indent = &text[range.start..entry.key.start];
+    let mut from = range.start;
+    let comments = &outline.comments[outline.comments.partition_point(|it| it.start < from)..];
+    for comment in comments.iter().take_while(|it| it.start < range.end) {
+        edits.push(edit(from..comment.start, indent));
+        from = after_break(text, comment.end);
+    }
+    if from < range.end {
+        edits.push(edit(from..range.end, ""));
+    }
+    edits.sort_unstable_by_key(|edit| edit.span);
+    Some(Fix { title: title.to_owned(), edits })
+}
+
+fn line_end(text: &str, at: usize) -> usize {
+    text[at..].find(BREAKS).map_or(text.len(), |length| at + length)
+}
+
+/// Locates a top-level key, unless it comes from `<<`.
+fn own_key(file: &DataFile, entry: &Entry) -> Option<Range<usize>> {
+    let outline = file.outline();
+    let written = written(outline, offset(&file.text, span(entry.key_origin)))?;
+    written.parent.is_none().then(|| written.key.clone())
+}
+
+/// Finds the entry whose key starts at an offset.
+fn written(outline: &Outline, at: usize) -> Option<&WrittenEntry> {
+    // Without an end, the outline is incomplete.
+    outline.end?;
+    outline.around(at).next().filter(|entry| entry.key.start == at && entry.name.is_some())
+}
+
+fn in_block(text: &str, entry: &WrittenEntry) -> Option<Range<usize>> {
+    let start = entry.key.start;
+    let end = line_end(text, entry.end);
+    if let Some(lines) = whole_lines(text, start..end) {
+        return Some(lines);
+    }
+    if !text[..start].trim_end_matches(BLANKS).ends_with('-') {
+        return None;
+    }
+    // The dash of a list element stays. A key on the next line moves up to it.
+    let next = text[after_break(text, end)..].trim_start_matches(BLANKS);
+    let next_stays = next.starts_with(['#', '\r', '\n']) || text[start..end].contains('#');
+    Some(if next_stays { start..end } else { start..text.len() - next.len() })
+}
+
+/// Returns the entry's range, and its comma if that is elsewhere.
+fn in_flow(
+    text: &str,
+    outline: &Outline,
+    entry: &WrittenEntry,
+) -> Option<(Option<usize>, Range<usize>)> {
+    let comma_after = |entry: &WrittenEntry| {
+        Some(next_token(text, outline, entry.end)).filter(|at| text[*at..].starts_with(','))
+    };
+    let start = entry.key.start;
+    let (comma, end) = match (comma_after(entry), entry.previous) {
+        // The comma follows on the same line, so it is part of the range.
+        (Some(comma), _) if comma == after_blanks(text, entry.end) => (None, comma + 1),
+        // The last entry takes the comma before it.
+        (None, Some(previous)) => (Some(comma_after(&outline.entries[previous])?), entry.end),
+        (comma, _) => (comma, entry.end),
+    };
+    let next = after_blanks(text, end);
+    let in_line = if comma.is_some() || text[next..].starts_with(['#', '\r', '\n']) {
+        text[..start].trim_end_matches(BLANKS).len()..end
+    } else {
+        start..next
+    };
+    let with_comment = start..comment_end(outline, next).unwrap_or(next);
+    Some((comma, whole_lines(text, with_comment).unwrap_or(in_line)))
+}
+
+/// Adds the indentation and the line break, if nothing else is on these lines.
+fn whole_lines(text: &str, range: Range<usize>) -> Option<Range<usize>> {
+    let before = text[..range.start].trim_end_matches(BLANKS);
+    let after = &text[range.end..];
+    let is_alone = (before.is_empty() || before.ends_with(BREAKS))
+        && (after.is_empty() || after.starts_with(BREAKS));
+    is_alone.then(|| before.len()..after_break(text, range.end))
+}
+
+/// Skips white space and comments.
+fn next_token(text: &str, outline: &Outline, mut at: usize) -> usize {
+    loop {
+        at = text.len() - text[at..].trim_ascii_start().len();
+        let Some(end) = comment_end(outline, at) else { return at };
+        at = end;
+    }
+}
+
+fn comment_end(outline: &Outline, at: usize) -> Option<usize> {
+    let found = outline.comments.binary_search_by_key(&at, |comment| comment.start).ok()?;
+    Some(outline.comments[found].end)
+}
+
+fn after_blanks(text: &str, at: usize) -> usize {
+    text.len() - text[at..].trim_start_matches(BLANKS).len()
+}
+
+fn after_break(text: &str, at: usize) -> usize {
+    at + ["\r\n", "\n", "\r"].into_iter().find(|it| text[at..].starts_with(it)).map_or(0, str::len)
+}

@@ -1,0 +1,171 @@
+//! Applies the fixes of findings, and proves that nothing else changes.
+//!
+//! The proof is a parse: the edited text must give the old data, except for the keys that were meant to
+//! be removed or renamed.
+
+pub(super) mod doubt;
+mod edit;
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use hashbrown::HashMap;
+use strata_diagnostics::{Diagnostic, SourceFile};
+use strata_value::{Entry, Key, Map};
+
+use super::{Rule, location};
+use crate::kinds::puppet::Site;
+use crate::kinds::puppet::data_file::DataFile;
+pub(super) use edit::{remove, remove_at, rename};
+
+/// Bounds how often one round parses a file to single out the fixes that would damage it.
+const MAX_PROOFS: usize = 200;
+
+/// The new contents of a file.
+#[non_exhaustive]
+pub struct Change {
+    /// The path, as given to the tree's files.
+    pub path: String,
+    /// The whole file, in its original encoding.
+    pub bytes: Vec<u8>,
+    /// The number of findings that this resolves.
+    pub fixed: usize,
+}
+
+/// A fix with its intended effect.
+struct Step<'a> {
+    file: &'a DataFile,
+    edits: Vec<(Range<usize>, &'a str)>,
+    key: Key,
+    /// The root key afterwards, or `None` if it is removed. Its value never changes.
+    becomes: Option<Key>,
+}
+
+/// Applies the fixes of findings in memory. Lint the result again until nothing changes.
+///
+/// It leaves out a fix that would change other data or an external module, and a file that no longer
+/// has the contents that were linted. Their findings remain.
+pub fn changes(site: &Site, findings: &[Diagnostic]) -> Vec<Change> {
+    let files = site.hierarchy.files_in_use().map(|file| (file.text.name(), file)).collect();
+    let steps = findings.iter().filter_map(|finding| Step::of(site, &files, finding));
+    let (mut renames, removals): (Vec<_>, Vec<_>) =
+        steps.partition(|step| step.becomes.is_some_and(|new| new != step.key));
+    // If two keys would get the same name, only the first is renamed.
+    let mut claimed = HashMap::new();
+    renames.retain(|step| *claimed.entry(step.becomes).or_insert(step.key) == step.key);
+    // A rename changes what hosts get, so removals must be judged again after it.
+    let changed = round(site, &renames);
+    if changed.is_empty() { round(site, &removals) } else { changed }
+}
+
+impl<'a> Step<'a> {
+    fn of(
+        site: &Site,
+        files: &HashMap<&str, &'a DataFile>,
+        finding: &'a Diagnostic,
+    ) -> Option<Self> {
+        let edits = &finding.fix.as_ref()?.edits;
+        let (source, at) = site.sources().resolve(location(finding))?;
+        let file = *files.get(source.name())?;
+        if file.is_sops() || site.code.is_external(source.name()) {
+            return None;
+        }
+        let key = file.outline().root(at.start)?;
+        let becomes = match (Rule::named(finding.code)?, edits.first()?.text.trim()) {
+            (Rule::DuplicateKey, _) => Some(key),
+            (_, "") => None,
+            (_, name) => Some(Key::new(name)),
+        };
+        let edits =
+            edits.iter().map(|edit| Some((site.sources().resolve(edit.span)?.1, &*edit.text)));
+        Some(Self { file, edits: edits.collect::<Option<_>>()?, key, becomes })
+    }
+}
+
+fn round(site: &Site, steps: &[Step<'_>]) -> Vec<Change> {
+    let mut by_file: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for step in steps {
+        by_file.entry(step.file.text.name()).or_default().push(step);
+    }
+    by_file.into_values().filter_map(|steps| change(site, &disjoint(steps))).collect()
+}
+
+/// Leaves steps that overlap an earlier one to the next round.
+fn disjoint<'a>(mut steps: Vec<&'a Step<'a>>) -> Vec<&'a Step<'a>> {
+    steps.sort_by_key(|step| step.edits[0].0.start);
+    steps.dedup_by(|step, earlier| {
+        step.edits[0].0.start < earlier.edits[earlier.edits.len() - 1].0.end
+    });
+    steps
+}
+
+fn change(site: &Site, steps: &[&Step<'_>]) -> Option<Change> {
+    let file = steps.first()?.file;
+    let path = file.text.name();
+    let old = file.text.text();
+    let (new, fixed) = apply_harmless(file, steps)?;
+    let current = site.tree.files().read(path, u64::MAX).ok()??.into_vec();
+    // The file must still be the text that was linted, in UTF-8. A byte order mark stays.
+    let mark = current.strip_suffix(old.as_bytes())?;
+    if !matches!(mark, [] | [0xEF, 0xBB, 0xBF]) {
+        return None;
+    }
+    Some(Change { path: path.to_owned(), bytes: [mark, new.as_bytes()].concat(), fixed })
+}
+
+/// Tries all steps together, and halves any group that fails. Returns the text and the steps taken.
+///
+/// If only `c` is harmful, it tries `abcd`, `ab`, `abcd`, `abc` and `abd`, and takes the last.
+fn apply_harmless(file: &DataFile, steps: &[&Step<'_>]) -> Option<(String, usize)> {
+    let mut taken = Vec::new();
+    let mut pending = vec![steps];
+    let mut result = None;
+    for _ in 0..MAX_PROOFS {
+        let Some(group) = pending.pop() else { break };
+        let trial = [&taken, group].concat();
+        if let Some(text) = apply(file, &trial).filter(|text| is_intended(file, &trial, text)) {
+            taken = trial;
+            result = Some(text);
+        } else if group.len() > 1 {
+            let (first, second) = group.split_at(group.len() / 2);
+            pending.extend([second, first]);
+        }
+    }
+    Some((result?, taken.len()))
+}
+
+fn apply(file: &DataFile, steps: &[&Step<'_>]) -> Option<String> {
+    let old = file.text.text();
+    let mut new = String::new();
+    let mut done = 0;
+    for (range, text) in steps.iter().flat_map(|step| &step.edits) {
+        new.extend([old.get(done..range.start)?, text]);
+        done = range.end;
+    }
+    Some(new + old.get(done..)?)
+}
+
+/// Whether the new text has the old data, except for what the steps remove or rename.
+fn is_intended(file: &DataFile, steps: &[&Step<'_>], text: &str) -> bool {
+    let changed = steps.iter().filter(|step| step.becomes != Some(step.key));
+    let changed: HashMap<_, _> = changed.map(|step| (step.key, step.becomes)).collect();
+    let expected = file.map.iter().filter_map(|entry| {
+        let key = changed.get(&entry.key).map_or(Some(entry.key), |becomes| *becomes)?;
+        Some(Entry { key, ..entry.clone() })
+    });
+    let (expected, clashes) = Map::with_duplicates(expected.collect());
+    let source = SourceFile::new(file.text.name(), text);
+    let Some(Ok(new)) = file.reader.map(|reader| reader.parse(&source)) else { return false };
+    if !clashes.is_empty() {
+        return false;
+    }
+    let Some(map) = new.value.as_map() else {
+        // Puppet 7 and 8 read a YAML file without data as an empty map.
+        return new.value.is_null() && expected.is_empty();
+    };
+    let keeps_order = |entry: &Entry| {
+        map.get(entry.key)
+            .is_none_or(|value| crate::questions::diff::is_same_order(&entry.value, value))
+    };
+    *map == expected && expected.iter().all(keeps_order)
+}

@@ -1,0 +1,264 @@
+//! Finds what is wrong in a site's data. Start with [`Site::lint`].
+//!
+//! A finding is a [`Diagnostic`] with the code of its [`Rule`]. Its `path` is the root key that it is
+//! about, if any. A rule reports only what the files prove, and is silent about the unknown.
+//!
+//! For each file, a rule sees one of three states: a host reads it, does not read it, or may read it. A site without
+//! facts is one host whose variables are all unknown, so the rules need no second mode for it.
+//!
+//! The rules run first, each on its own. Then `overlap` joins findings that have one cause, `allow` drops
+//! those that the user accepts, `fix::doubt` withholds unsafe fixes, and the judge of secrets hides excerpts.
+
+mod allow;
+mod catalogs;
+mod classes;
+mod dead;
+mod documents;
+mod fix;
+mod focus;
+mod keys;
+mod layered;
+mod levels;
+mod missing_value;
+mod names;
+mod options;
+mod ordinary;
+mod overlap;
+mod plaintext;
+mod rule;
+mod strings;
+mod surprise;
+mod tokens;
+mod unreachable;
+mod upgrade;
+mod values;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceMap, Span};
+use strata_hiera::Layer;
+
+use crate::kinds::puppet::data_file::span;
+use crate::kinds::puppet::keys::IndexedKey;
+use crate::kinds::puppet::{Fleet, Site};
+use crate::model::parallel;
+pub use fix::doubt::withhold;
+pub use fix::{Change, changes};
+use focus::Focus;
+pub use layered::RunCheck;
+pub use overlap::join_variables;
+pub use rule::Rule;
+
+/// Selects the findings to report.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Settings {
+    /// The rules that are switched off.
+    pub ignore: Vec<Rule>,
+    /// Keys that a rule leaves alone. For a finding that has no key, the glob matches its file.
+    pub allow: Vec<(Rule, globset::GlobMatcher)>,
+    /// The directory that the globs for files start in. It is empty for the working directory.
+    pub directory: String,
+    /// Whether the caller confirms each finding in all environments that read its file. Otherwise, a
+    /// file outside the environment gets no fixes.
+    pub has_all_environments: bool,
+    /// Whether a sparse checkout leaves out files of the site. If so, only duplicate keys get fixes.
+    pub is_sparse: bool,
+    /// No finding quotes a value that has one of these names.
+    pub secret_names: crate::secrets::Names,
+}
+
+/// The result of [`Site::lint`]. Locations refer to [`Site::sources`].
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct Report {
+    /// Sorted by file name and position.
+    pub findings: Vec<Diagnostic>,
+    /// Messages about things that could not be checked.
+    pub notices: Diagnostics,
+    /// The number of data files that were checked.
+    pub files: usize,
+    /// The number of root keys in the site's own data files. A key counts in each file that has it.
+    pub values: usize,
+    /// The number of those that were checked against the type of a parameter or a call.
+    pub typed_values: usize,
+    /// Whether the site needs modules that are not installed.
+    pub lacks_modules: bool,
+    /// The number of hosts whose catalogs were evaluated, if that was asked for.
+    pub catalogs: Option<usize>,
+    /// For [an upgrade](Site::lint_upgrade), the hosts by what it does to them, in words such as "would fail".
+    pub hosts_by_verdict: Vec<(&'static str, Vec<String>)>,
+}
+
+impl Report {
+    fn sort(&mut self, sources: &SourceMap) {
+        self.findings.sort_by_cached_key(|finding| {
+            let place = sources.resolve(location(finding));
+            place.map(|(file, range)| (file.name().to_owned(), range.start))
+        });
+    }
+
+    fn append(&mut self, other: Self) {
+        self.findings.extend(other.findings);
+        self.notices.extend(other.notices);
+    }
+}
+
+/// A group of rules that walks the site by itself, rather than key by key.
+type Pass<'a> = &'a (dyn Fn(&Site, Focus<'_>, &mut Report) + Sync);
+
+impl Site {
+    /// Checks the data against the hierarchy, the Puppet code and the hosts.
+    pub fn lint(&self, settings: &Settings) -> Report {
+        self.lint_in(Focus::Site, settings, None)
+    }
+
+    /// Like [`Self::lint`], and evaluates each host. `fleet` must have the same hosts or else samples, and share the site's [`Store`](strata_hiera::Store).
+    pub fn lint_with_catalogs(&self, fleet: &Fleet, settings: &Settings) -> Report {
+        self.lint_in(Focus::Site, settings, Some(fleet))
+    }
+
+    /// Finds what the hosts would lose or fail on with Puppet 8. The fleets have the dialects of Puppet 7 and 8.
+    pub fn lint_upgrade(&self, fleets: [&Fleet; 2], settings: &Settings) -> Report {
+        if !self.has_valid_hierarchy() {
+            return self.lint(settings);
+        }
+        let mut report =
+            Report { files: self.hierarchy.files_in_use().count(), ..Report::default() };
+        upgrade::check(self, fleets, &mut report);
+        // The rules that the other comments name have not run.
+        let mut settings = settings.clone();
+        settings.ignore.push(Rule::UnusedAllow);
+        self.finish(report, Focus::Site, &settings)
+    }
+
+    /// Returns those findings of [`Self::lint`] that are in one file.
+    ///
+    /// For a file of code, or a data file that some level can name, it checks only what can have a finding
+    /// there. Any other file, such as `hiera.yaml`, takes a whole run.
+    pub fn lint_file(&self, path: &str, settings: &Settings) -> Vec<Diagnostic> {
+        if let Some(&file) = self.hierarchy.by_path.get(path) {
+            let name = self.hierarchy.files[file].text.name();
+            return self.lint_in(Focus::File(name), settings, None).findings;
+        }
+        if self.code.files.iter().any(|file| file.place.path == path) {
+            return self.lint_in(Focus::File(path), settings, None).findings;
+        }
+        let mut findings = self.lint(settings).findings;
+        findings.retain(|finding| Focus::File(path).has_finding(self, finding));
+        findings
+    }
+
+    fn lint_in(&self, focus: Focus<'_>, settings: &Settings, fleet: Option<&Fleet>) -> Report {
+        let mut report = Report::default();
+        levels::check(self, focus, &mut report);
+        if self.has_valid_hierarchy() {
+            // The catalogs come first, because the check of names can use the types that they load.
+            let surveyed = fleet.map(|it| (it, catalogs::survey(it)));
+            self.check_data(focus, settings, &mut report);
+            names::check(self, focus, &mut report);
+            if let Some((fleet, survey)) = surveyed {
+                catalogs::check(self, fleet, survey, settings, &mut report);
+            }
+        }
+        self.finish(report, focus, settings)
+    }
+
+    fn finish(&self, mut report: Report, focus: Focus<'_>, settings: &Settings) -> Report {
+        let mut findings = std::mem::take(&mut report.findings);
+        findings.retain(|it| focus.has_finding(self, it) && self.is_wanted(it, settings));
+        self.hide_passwords(
+            findings.iter_mut().filter(|it| is_about_hosts(it)).collect(),
+            &settings.secret_names,
+        );
+        report.findings = allow::hiera::apply(self, focus, settings, overlap::join(self, findings));
+        fix::doubt::check(self, settings, &mut report.findings);
+        self.secrets().hide_excerpts(&mut report.findings);
+        report.sort(self.sources());
+        report
+    }
+
+    fn check_data(&self, focus: Focus<'_>, settings: &Settings, report: &mut Report) {
+        let passes: [Pass<'_>; 9] = [
+            &missing_value::check,
+            &|site, focus, report| keys::check(site, focus, settings, report),
+            &documents::check,
+            &plaintext::check,
+            &strings::check,
+            &classes::check,
+            &tokens::check,
+            &options::check,
+            &unreachable::check,
+        ];
+        let of_passes = parallel::map(&passes, |pass| {
+            let mut part = Report::default();
+            pass(self, focus, &mut part);
+            part
+        });
+        let of_keys = parallel::map(&focus.keys(self), |key| self.check_key(focus, key));
+        for part in of_passes.into_iter().chain(of_keys) {
+            report.append(part);
+        }
+        report.files = focus.files_in_use(self).count();
+        report.lacks_modules = focus == Focus::Site && !self.missing_modules().is_empty();
+        for file in focus.files_in_use(self).filter(|file| !self.is_third_party(file.text.name())) {
+            for (_, key, _) in file.entries() {
+                report.values += 1;
+                report.typed_values += usize::from(values::has_type(self, key));
+            }
+        }
+    }
+
+    /// Runs the rules that look up a key.
+    fn check_key(&self, focus: Focus<'_>, key: &IndexedKey) -> Report {
+        let mut report = Report::default();
+        if let Some(finding) = tokens::too_many(self, key) {
+            report.findings.push(finding);
+            return report;
+        }
+        let inputs = self.inputs(key);
+        let cohorts = self.cohorts(key, &inputs, []);
+        report.findings = values::check(self, key, &cohorts);
+        dead::check(self, focus, key, &cohorts, &mut report);
+        // A value that a merge drops is reported as that.
+        if report.findings.iter().any(|finding| finding.code == Rule::MergeConflict.code()) {
+            report.findings.retain(|finding| finding.code != Rule::NeverWins.code());
+        }
+        report
+    }
+
+    /// Whether each `hiera.yaml` outside the modules is valid. Otherwise, no data can be checked.
+    fn has_valid_hierarchy(&self) -> bool {
+        self.hierarchy.invalid_layers.iter().all(Layer::is_module)
+    }
+
+    fn is_wanted(&self, finding: &Diagnostic, settings: &Settings) -> bool {
+        if settings.ignore.iter().any(|rule| rule.code() == finding.code) {
+            return false;
+        }
+        // In other people's modules, only errors and effects on hosts are worth the user's time.
+        finding.severity == Severity::Error
+            || is_about_hosts(finding) && finding.severity == Severity::Warning
+            || !self.is_in_third_party(finding)
+    }
+
+    fn is_in_third_party(&self, diagnostic: &Diagnostic) -> bool {
+        let file = self.sources().file_at(location(diagnostic).start);
+        file.is_some_and(|file| self.is_third_party(file.name()))
+    }
+
+    /// Whether the data and options of a key's module are unknown.
+    fn lacks_module_of(&self, key: &str) -> bool {
+        let Some((module, _)) = key.split_once("::") else { return false };
+        let is_its_layer = |layer: &Layer| matches!(layer, Layer::Module(name) if name == module);
+        self.lacks_module(module) || self.hierarchy.invalid_layers.iter().any(is_its_layer)
+    }
+}
+
+/// Returns the span at which a finding is shown.
+fn location(finding: &Diagnostic) -> Span {
+    finding.primary.as_ref().map_or(Span::NONE, |label| label.span)
+}
+
+/// Whether a finding comes from the evaluation of hosts.
+fn is_about_hosts(finding: &Diagnostic) -> bool {
+    matches!(Rule::named(finding.code), Some(Rule::FailingHost | Rule::LegacyFact | Rule::Upgrade))
+}

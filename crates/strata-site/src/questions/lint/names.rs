@@ -1,0 +1,90 @@
+//! `unknown-class`, `unknown-name` and `unknown-variable` in the site's own code, whether or not a host runs it.
+
+use strata_diagnostics::{Diagnostic, Severity, did_you_mean};
+use strata_puppet::{Language, NameKind, UnknownName};
+
+use super::{Focus, Report, Rule};
+use crate::kinds::puppet::code::CodeFile;
+use crate::kinds::puppet::{Site, legacy_facts};
+use crate::model::parallel;
+
+/// The server and the agent add these to the facts.
+const BUILT_IN: [&str; 9] = [
+    "clientcert",
+    "clientnoop",
+    "clientversion",
+    "environment",
+    "puppetversion",
+    "serverip",
+    "serverip6",
+    "servername",
+    "serverversion",
+];
+
+/// Nearly every server has stdlib, and so these.
+const OF_STDLIB: [&str; 2] = ["anchor", "file_line"];
+
+pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
+    // The errors of Ruby are reported with the file.
+    let is_checked =
+        |it: &&CodeFile| it.errors.is_empty() || it.place.language != Some(Language::Erb);
+    let places: Vec<_> = focus.own_code(site).filter(is_checked).map(|it| &it.place).collect();
+    if places.is_empty() {
+        return;
+    }
+    let environment = site.code.environment();
+    let of_files = parallel::map_deep(&places, |place| {
+        place.language.map(|it| environment.unknown_names(&place.path, place.name.as_deref(), it))
+    });
+    let all = of_files.into_iter().flatten().flatten();
+    report.findings.extend(all.filter_map(|it| finding(site, it)));
+}
+
+fn finding(
+    site: &Site,
+    UnknownName { kind, name, mut error, .. }: UnknownName,
+) -> Option<Diagnostic> {
+    let code = &site.code;
+    let rule = match kind {
+        NameKind::Syntax => Rule::Syntax,
+        NameKind::Class => {
+            error.hint =
+                did_you_mean(&name, code.classes("")).map(|it| format!("did you mean `{it}`?"));
+            Rule::UnknownClass
+        }
+        NameKind::Global => {
+            let has_all_modules =
+                site.missing_modules().is_empty() && !code.environment().layout().may_lack_modules;
+            if !has_all_modules || OF_STDLIB.iter().any(|it| it.eq_ignore_ascii_case(&name)) {
+                return None;
+            }
+            error.hint.get_or_insert_with(|| {
+                "check its name, or add its module to the module path".to_owned()
+            });
+            return Some(Diagnostic {
+                severity: Severity::Warning,
+                ..Rule::UnknownName.adopt(error)
+            });
+        }
+        NameKind::Variable if may_be_of_host(site, &name) => return None,
+        NameKind::Variable | NameKind::ClassVariable => {
+            if !code.environment().layout().is_strict {
+                error.severity = Severity::Warning;
+                error = error.note("Puppet 7 takes it as undef, and Puppet 8 fails");
+            }
+            Rule::UnknownVariable
+        }
+        _ => Rule::UnknownName,
+    };
+    Some(rule.adopt(error))
+}
+
+/// Exports of facts often leave out the legacy ones.
+fn may_be_of_host(site: &Site, name: &str) -> bool {
+    let top = format!("::{name}");
+    BUILT_IN.contains(&name)
+        || legacy_facts::is_legacy(name)
+        || site.code.sets_variable(&top)
+        || site.code.hides_fact(name)
+        || !site.hosts.all_lack(&top)
+}

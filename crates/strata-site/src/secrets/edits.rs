@@ -1,0 +1,25 @@
+//! Compares two states from outside a fleet, whose secrets by content have no marks yet.
+
+use strata_diagnostics::SourceMap;
+
+use super::content;
+use crate::model::State;
+use crate::model::diff::compare::compare;
+use crate::model::diff::{Change, Edit};
+
+impl Change {
+    /// Like [`Edit::between`], with the locations of the values in the old and the new sources.
+    pub fn between(key: &str, [old, new]: [&State; 2], sources: [&SourceMap; 2]) -> Vec<Self> {
+        Self::located(Edit::between(key, old, new), sources)
+    }
+}
+
+impl Edit {
+    /// Returns the edits between two results of a key. Their secrets must be marked.
+    pub fn between(key: &str, old: &State, new: &State) -> Vec<Self> {
+        if old == new {
+            return Vec::new();
+        }
+        compare(key, [&old.map(content::mark), &new.map(content::mark)])
+    }
+}
