@@ -133,6 +133,15 @@ impl Options {
         }
     }
 
+    /// Whether it names a site, an environment or hosts. The other options only say how to read a site.
+    pub(crate) fn selects(&self) -> bool {
+        let tree = &self.tree;
+        let names_site = [&tree.config, &tree.environmentpath, &tree.codedir, &tree.data_hierarchy]
+            .iter()
+            .any(|it| it.is_some());
+        names_site || tree.environment.is_some() || self.select.is_given() || self.like.is_some()
+    }
+
     /// Whether the command line adds to the facts.
     pub(crate) fn has_overrides(&self) -> bool {
         self.scope.is_some() || !self.overrides.is_empty()

@@ -15,6 +15,7 @@ use crate::hosts::{environment_of, samples_of};
 use crate::modules::{Modules, on_control_branch};
 use crate::repository::revision_error;
 use crate::sides::{HEAD, versions};
+use crate::terraform::site::lost_code;
 use crate::version::Version;
 use crate::{Settings, TreeOptions, Workspace, layout, moved};
 
@@ -52,10 +53,7 @@ pub(crate) fn publish(diff: &mut Diff, fleets: [&dyn AnyFleet; 2], settings: &Se
     }
     let mut filter = PublishingFilter::new(settings.secret_names());
     for fleet in fleets {
-        filter.add_any_fleet(fleet);
-        if let Some(fleet) = fleet.hiera() {
-            filter.add_contents(fleet, diff);
-        }
+        filter.add_side(fleet, diff);
     }
     filter.hide(diff);
 }
@@ -288,6 +286,9 @@ impl TreeRevisions<'_> {
                     ledger.add_gap(Gap::Layout, item);
                 }
             }
+        }
+        for path in lost_code(root, &changes) {
+            ledger.leave_open(path, Gap::OtherFile);
         }
         // Both sides have the modules of the current branch, but r10k would give each its own.
         if versions.iter().any(may_be_other_branch) {

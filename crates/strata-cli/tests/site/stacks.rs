@@ -284,6 +284,12 @@ fn puppet_and_terraform_share_a_repository() {
     site.says(4, "strata diff --between shop:test shop:live", "m5.large");
     let change = "sed -i s/m5.large/m6.large/ shop/env/live.tfvars";
     assert!(site.diff_after(4, change).starts_with("1 of 5 stacks changes"));
+    for command in ["strata diff --facts facts", "cd data; strata diff", "cd shop/env; strata diff"]
+    {
+        site.says(4, &format!("{change}; {command}"), "m6.large");
+    }
+    site.says(0, "cd modules/zone; strata search port --format json", "profile::web::port");
+    has(&site.diff_after(1, "rm -r dns modules shop"), "dns/");
     let both = format!("{change}; sed -i s/443/8443/ data/roles/web.yaml");
     has(&site.diff_after(4, &both), "1 of 2 hosts changes");
     site.says(4, &format!("{both}; strata diff --json"), r#""stacks":{"hosts":5,"changed":1,"#);

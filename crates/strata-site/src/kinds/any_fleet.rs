@@ -344,6 +344,15 @@ mod sealed {
 }
 
 impl PublishingFilter<'_> {
+    /// Collects all that one side of a diff hides: its values, and what its code computes from them.
+    pub fn add_side(&mut self, fleet: &dyn AnyFleet, diff: &Diff) {
+        self.add_any_fleet(fleet);
+        match fleet.kind() {
+            FleetKind::Hiera(fleet) => self.add_contents(fleet, diff),
+            FleetKind::Layered(fleet) => self.add_catalogs_of_layers(fleet, diff),
+        }
+    }
+
     /// Like [`Self::add_fleet`], for any kind of site.
     pub fn add_any_fleet(&mut self, fleet: &dyn AnyFleet) {
         match fleet.kind() {

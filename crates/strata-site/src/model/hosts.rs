@@ -13,11 +13,9 @@
 //! A column is made once. After that, [`by_columns`] groups hosts by numbers, and reads no fact.
 
 use std::hash::Hash;
-use std::ops::Index;
 use std::sync::Arc;
 
 use hashbrown::HashMap;
-use strata_hiera::Scope;
 
 /// The position of a host among the facts given to [`Site::new`](crate::Site::new).
 pub type HostId = u32;

@@ -9,7 +9,7 @@ use strata_value::{Entry, Key, Map, Value, json};
 
 use super::names::naming_entries;
 use super::texts::{TextSearch, is_distinctive, text_of};
-use super::words::{has_hash_or_token, is_exempt};
+use super::words::{has_hash_or_token, is_exempt_at};
 use super::{Names, content, is_suspect_path, lines};
 use crate::model::diff::{self, Diff, Edit, Excerpt, MissingInput};
 use crate::model::marks::{hidden_if, redacted};
@@ -39,7 +39,7 @@ pub(crate) struct Place {
 
 impl Place {
     fn hides(&self, leaf: &Value) -> bool {
-        self.is_secret && !leaf.as_str().is_some_and(is_exempt)
+        self.is_secret && !leaf.as_str().is_some_and(|text| is_exempt_at(&self.path, text))
     }
 }
 

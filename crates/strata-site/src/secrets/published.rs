@@ -21,6 +21,7 @@ use super::marker::OF_SECRET_INPUT;
 use super::texts::{is_distinctive, may_be_password, text_of};
 use super::words::is_exempt;
 use super::{InputMarker, Names};
+use crate::model::HostId;
 use crate::model::diff::{Change, Diff, Edit};
 use crate::model::records::SENSITIVE;
 
@@ -146,4 +147,24 @@ impl<'n> PublishingFilter<'n> {
 fn strings_of(edit: &Edit) -> impl Iterator<Item = &str> {
     let values = edit.old.value().into_iter().chain(edit.new.value());
     values.flat_map(Value::leaves).filter_map(|(_, leaf)| leaf.as_str())
+}
+
+impl Diff {
+    /// Lists the hosts whose catalogs have the wanted changes. `count` is that of the hosts of one side.
+    pub(crate) fn hosts_to_search(
+        &self,
+        count: usize,
+        is_wanted: impl Fn(&Change) -> bool,
+    ) -> Vec<HostId> {
+        // The hosts of a group share their lines, so one speaks for all.
+        let groups = self.resources.iter().filter(|it| it.changes.iter().any(&is_wanted));
+        let mut hosts: Vec<_> = groups.map(|it| it.hosts[0]).collect();
+        hosts.sort_unstable();
+        hosts.dedup();
+        // A diff of two hosts counts them as one.
+        if !hosts.is_empty() && count != self.hosts {
+            hosts = (0..count as HostId).collect();
+        }
+        hosts
+    }
 }

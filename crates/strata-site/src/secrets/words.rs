@@ -61,17 +61,24 @@ pub(crate) fn suggests_secret(text: &str) -> bool {
 
 /// Whether a name is for an id, an address or a version. `path` has the names down to it.
 pub(super) fn is_never_secret(name: &str, path: &str) -> bool {
-    match &words(name)[..] {
-        // In Vault, this is the password of a role.
-        [.., kind, last] if kind == "secret" && last == "id" => {
-            let is_of_vault = path.to_ascii_lowercase().replace("key_vault", "").contains("vault");
-            !is_of_vault && !path.contains("approle")
-        }
-        [.., before, last] if last == "id" || last == "arn" => before != "by" && before != "per",
-
-        // A task of ECS lists its `secrets` by name and address.
-        _ => NEVER_SECRET.contains(&name) || path.ends_with("secrets.name"),
+    if let [.., before, last] = &words(name)[..]
+        && (last == "id" || last == "arn")
+    {
+        return before != "by" && before != "per" && !is_secret_id(name);
     }
+    // A task of ECS lists its `secrets` by name and address.
+    NEVER_SECRET.contains(&name) || path.ends_with("secrets.name")
+}
+
+/// Whether a string is no secret, although its path has a secret name.
+pub(super) fn is_exempt_at(path: &str, text: &str) -> bool {
+    let is_uuid = text.len() == 36 && text.chars().all(|c| c.is_ascii_hexdigit() || c == '-');
+    is_exempt(text) || is_secret_id(path) && !is_uuid
+}
+
+/// In the clouds, that is the address of a secret. In Vault and Consul it is a password, and a UUID.
+fn is_secret_id(name: &str) -> bool {
+    matches!(&words(name)[..], [.., before, last] if before == "secret" && last == "id")
 }
 
 /// Whether a string is no secret, whatever its name is.

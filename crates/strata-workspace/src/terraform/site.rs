@@ -5,8 +5,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, count};
-use strata_files::Files;
 use strata_files::path::{self, PathExt as _};
+use strata_files::{Changes, Files};
 use strata_hiera::Facts;
 use strata_site::layered::{Project, host_of_stack};
 use strata_site::parallel;
@@ -122,30 +122,53 @@ impl Workspace {
         self.options.tree.stack_site.is_some()
     }
 
-    /// Opens the stacks of a repository that also has another kind of site, unless an option is only for that one.
+    /// Opens the stacks of a repository that also has another kind of site, unless an option selects that one or its hosts.
+    ///
+    /// If the user is in a directory without stacks, it looks further up, as far as it has for the other site.
     pub fn stacks_beside(&self) -> Option<Self> {
-        let is_plain = super::Stack::check_options(&self.given).is_ok();
-        if self.has_stacks() || !is_plain || !StackSite::exists(&self.settings, true) {
+        if self.has_stacks() || self.given.selects() {
+            return None;
+        }
+        let home = real(self.home().ok()?.join("."));
+        let mut settings = self.settings.clone();
+        for _ in
+            real(settings.directory.join(".")).ancestors().take_while(|it| !home.starts_with(it))
+        {
+            if !self.is_found_in_checkout()
+                || settings.file().is_some()
+                || !self.find_stacks(&settings).is_empty()
+            {
+                break;
+            }
+            settings.directory.push("..");
+        }
+        if !StackSite::exists(&settings, true) {
             return None;
         }
         let mut options = Options::default();
         options.tree.stacks = true;
-        Self::with_settings(self.settings.clone(), options).ok()
+        Self::with_settings(settings, options).ok()
+    }
+
+    /// An error counts as no stacks. The site that is opened then reports it.
+    fn find_stacks(&self, settings: &Settings) -> Vec<StackDefinition> {
+        if !StackSite::exists(settings, true) {
+            return Vec::new();
+        }
+        let found =
+            StackSite::around(settings).find(&self.version.files, &Arc::default(), &Arc::default());
+        found.map(|it| it.stacks).unwrap_or_default()
     }
 
     /// Whether some names are all those of stacks beside another kind of site.
     pub fn are_stacks_beside(&self, names: &[String]) -> bool {
         // A host can have the name of a directory, but hardly such a one.
         let may_be = !names.is_empty() && names.iter().all(|it| it.contains([':', '/']));
-        if !may_be || self.has_stacks() || !StackSite::exists(&self.settings, true) {
+        if !may_be || self.has_stacks() {
             return false;
         }
-        let found = StackSite::around(&self.settings).find(
-            &self.version.files,
-            &Arc::default(),
-            &Arc::default(),
-        );
-        found.is_ok_and(|all| names.iter().all(|name| all.stacks.iter().any(|it| it.name == *name)))
+        let stacks = self.find_stacks(&self.settings);
+        names.iter().all(|name| stacks.iter().any(|it| it.name == *name))
     }
 
     /// Whether the user is in a module, and the revisions have no stack but that, without variable files.
@@ -178,6 +201,15 @@ impl Workspace {
             note.map(Diagnostics::from).unwrap_or_default(),
         ))
     }
+}
+
+/// Lists the changed files of Terraform if the working tree has none left, so that no site of stacks compares them.
+pub(crate) fn lost_code<'c>(root: &Path, changes: &'c Changes) -> Vec<&'c String> {
+    let is_lost = |path: &&String| {
+        Listing::is_code(path.rsplit('/').next().unwrap_or(path)) && !Path::new(path).exists()
+    };
+    let lost: Vec<_> = changes.changed.iter().filter(is_lost).collect();
+    if lost.is_empty() || has_code(root, DEPTH_BESIDE_SITE) { Vec::new() } else { lost }
 }
 
 /// A module of Puppet has none that counts, and most of the directories of a control repository.

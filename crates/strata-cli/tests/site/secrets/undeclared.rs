@@ -302,7 +302,8 @@ db-two definitions = jsonencode([{ secrets = [{ name = "DB_PASSWORD", valueFrom 
 DB-two definitions = jsonencode([{ secrets = [{ name = "DB-one", valueFrom = "db" }] }])
 app-two definitions = file("task.json")
 app-two.pem command = "run --api-key /etc/app-one.pem"
-sensitive vault_secret_id = "4711-one"
+sensitive secret_id = "optional" == "required" ? "47110000-0000-4000-8000-000000000000" : "none"
+db-two secret_id = "live/db-one"
 sensitive secret_key = "/4711aB/cDoptional"
 END
 "#,

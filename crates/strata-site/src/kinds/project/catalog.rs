@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 use strata_diagnostics::{Diagnostic, Span};
 use strata_hiera::LevelReport;
 use strata_manifest::{Configuration, Failure, Inspection, Inventory, Resource, Step, check_facts};
-use strata_value::{Entry, Key, Map, Origin, Value};
+use strata_value::{Entry, Key, Map, Origin, Value, secret_content};
 
 use super::values::of_hcl;
 use super::{Form, LayeredFleet, facts_along};
@@ -22,11 +22,13 @@ const OUTPUT: &str = "output";
 /// The result of [`LayeredFleet::compile`].
 pub struct Compiled<'f> {
     pub(super) fleet: &'f LayeredFleet,
-    host: HostId,
+    pub(super) host: HostId,
     pub(crate) inspection: Inspection<'f>,
     pub(super) secret_inputs: OnceLock<SecretInputs>,
-    /// Whether a variable is a secret by its content.
-    pub(super) has_secret_content: OnceLock<bool>,
+    /// Whether a variable has a secret by its content, and no mark.
+    pub(super) has_secret_content: bool,
+    /// See [`Self::with_content_marked`].
+    pub(super) marked: OnceLock<Option<Box<Compiled<'f>>>>,
     /// In the order of their dependencies, and then the outputs.
     pub resources: Vec<CompiledResource>,
 }
@@ -113,7 +115,8 @@ impl LayeredFleet {
             host,
             inspection,
             secret_inputs: OnceLock::new(),
-            has_secret_content: OnceLock::new(),
+            has_secret_content: values.iter().any(|it| secret_content::is_in(&it.value)),
+            marked: OnceLock::new(),
             resources,
         })
     }
@@ -195,7 +198,10 @@ impl Compiled<'_> {
 
     /// Returns the attributes with their secrets marked. One that needs a key to compute is a marked null.
     pub fn attributes(&self, resource: &CompiledResource) -> Map {
-        let has_secret_inputs = self.has_secret_inputs();
+        if let Some((marked, resource)) = self.with_content_marked(resource) {
+            return marked.attributes(resource);
+        }
+        let has_secret_inputs = self.has_secret_content || !self.secret_inputs().is_empty();
         let is_hidden = |name: Key| {
             self.fleet.has_unmarked_secrets(self.host) && self.reads_secret(resource, name)
         };
@@ -210,6 +216,9 @@ impl Compiled<'_> {
 
     /// Follows an attribute back to the layers and the facts. Without a name, it explains why the resource is there.
     pub fn derivation(&self, resource: &CompiledResource, attribute: Option<Key>) -> Vec<Derived> {
+        if let Some((marked, resource)) = self.with_content_marked(resource) {
+            return marked.derivation(resource, attribute);
+        }
         let mut all: Vec<Derived> = Vec::new();
         // The depth of the secret that the next steps are parts of.
         let mut secret_depth = None;

@@ -3,7 +3,7 @@
 use strata_manifest::Step;
 use strata_value::{Value, secret_content};
 
-use super::Compiled;
+use super::{Compiled, CompiledResource};
 use crate::model::SecretInputs;
 use crate::model::marks::{has_leaf, hidden_if, replace_leaves};
 use crate::secrets::{Concealed, content};
@@ -13,10 +13,38 @@ impl Compiled<'_> {
         self.secret_inputs.get_or_init(|| self.find_secret_inputs())
     }
 
-    pub(super) fn has_secret_inputs(&self) -> bool {
-        let has_secret =
-            || self.inspection.values().iter().any(|it| secret_content::is_in(&it.value));
-        !self.secret_inputs().is_empty() || *self.has_secret_content.get_or_init(has_secret)
+    /// Returns the same catalog and resource, evaluated with the secrets by content marked.
+    ///
+    /// Returns `None` if there are none, or if the marks change the result, as they do in a `count`.
+    pub(super) fn with_content_marked(
+        &self,
+        resource: &CompiledResource,
+    ) -> Option<(&Self, &CompiledResource)> {
+        if !self.has_secret_content {
+            return None;
+        }
+        let marked = self.marked.get_or_init(|| {
+            let values = self.inspection.values().map_values(|_, it| {
+                // The mark of a ciphertext is not one of HCL.
+                replace_leaves(&content::mark(&it.value), |leaf| {
+                    leaf.contains_marks().then(|| hidden_if(true, &leaf.unmark().0))
+                })
+            });
+            let marked = self.fleet.compile_with(self.host, &values).ok()?;
+            let plain = |it: &CompiledResource| Value::map(it.attributes.clone()).unmark_deep().0;
+            if !marked.resources.iter().map(plain).eq(self.resources.iter().map(plain)) {
+                return None;
+            }
+            let mut inputs = SecretInputs::default();
+            inputs.extend(self.secret_inputs());
+            Some(Box::new(Self {
+                has_secret_content: false,
+                secret_inputs: inputs.into(),
+                ..marked
+            }))
+        });
+        let marked = marked.as_deref()?;
+        Some((marked, marked.resources.iter().find(|it| it.id == resource.id)?))
     }
 
     /// Marks the leaves of a value that have a secret input of its derivation.
@@ -24,18 +52,18 @@ impl Compiled<'_> {
         let inputs = self.secret_inputs();
         let variables = derivation.iter().filter(|step| step.input.is_some());
         let sources: Vec<_> = variables.filter_map(|step| step.value.as_ref()).collect();
-        // A function may have changed the text, as `base64encode` does.
-        let is_secret = |source: &Value| {
-            inputs.has_leaf(source) || source.as_str().is_some_and(content::is_secret)
+        // A function may have changed the text, as `base64encode` does. Then only copies and literals are safe.
+        let reads_secret =
+            sources.iter().any(|it| inputs.has_leaf(it) || secret_content::is_in(it));
+        let is_computed = |text: &str| {
+            let mut code =
+                derivation.iter().flat_map(|it| &it.spans).filter_map(|it| self.text(*it));
+            !sources.iter().any(|source| has_leaf(source, &|it| it.as_str() == Some(text)))
+                && !code.any(|it| it.contains(&format!("\"{text}\"")))
         };
-        if value.as_str().is_some()
-            && !sources.contains(&value)
-            && sources.iter().any(|it| is_secret(it))
-        {
-            return hidden_if(true, value);
-        }
         replace_leaves(value, |leaf| {
-            let is_secret = sources.iter().any(|source| inputs.is_passed_on(source, leaf));
+            let is_secret = sources.iter().any(|source| inputs.is_passed_on(source, leaf))
+                || reads_secret && leaf.as_str().is_some_and(is_computed);
             is_secret.then(|| hidden_if(true, leaf))
         })
     }

@@ -7,8 +7,10 @@ use strata_merge::{Lists, Log, Strategy};
 use strata_value::{Capsule, CapsuleData, Entry, Key, Kind, Marks, Origin, Value};
 
 use super::{Form, LayerId, LayeredFleet, RootKey, credentials};
+use crate::model::diff::Diff;
 use crate::model::hosts::{by_columns, numbered};
 use crate::model::marks::hidden_if;
+use crate::model::parallel;
 use crate::model::{HostId, State};
 use crate::secrets::{PublishingFilter, content};
 
@@ -195,6 +197,24 @@ pub(crate) fn of_hcl(value: &Value) -> Value {
 }
 
 impl PublishingFilter<'_> {
+    /// Collects what the changed hosts compute from the hidden values so far.
+    pub(crate) fn add_catalogs_of_layers(&mut self, fleet: &LayeredFleet, diff: &Diff) {
+        let marker = self.marker();
+        let results =
+            parallel::map_deep(&diff.hosts_to_search(fleet.hosts.len(), |_| true), |host| {
+                let values = fleet.result(*host).as_ref().ok()?;
+                let with_marks = values.map_values(|_, entry| marker.mark(&entry.value));
+                if with_marks == *values {
+                    return None;
+                }
+                let resources = fleet.compile_with(*host, &with_marks).ok()?.resources;
+                Some(resources.into_iter().map(|it| Value::map(it.attributes)).collect::<Vec<_>>())
+            });
+        for of_host in results.into_iter().flatten() {
+            self.add_computed(&of_host);
+        }
+    }
+
     pub(crate) fn add_layers(&mut self, fleet: &LayeredFleet) {
         let mut texts = Vec::new();
         let written = fleet.table.layers.iter().flat_map(|layer| &layer.values);

@@ -34,6 +34,8 @@ output "of_13" { value = var.a_licence }
 output "licence" { value = sensitive(var.a_licence) }
 output "of_url" { value = upper(split("@", var.a_url)[0]) }
 output "of_pem" { value = upper(split("\n", var.a_pem)[1]) }
+output "of_name" { value = upper("app:${var.db_password}") }
+output "in_list" { value = [for it in [var.a_url, var.a_login] : { text = upper(replace(it, ":", "-")) }] }
 output "of_login" { value = upper("app:${var.a_login}") }
 
 resource "a_user" "ann" { password = var.a_login }

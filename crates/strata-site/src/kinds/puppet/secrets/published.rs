@@ -47,15 +47,7 @@ impl PublishingFilter<'_> {
                 || it.edit.path.ends_with(".content")
                 || !it.refreshes.by_verb().is_empty()
         };
-        // The hosts of a group share their lines, so one speaks for all.
-        let groups = diff.resources.iter().filter(|it| it.changes.iter().any(is_of_content));
-        let mut hosts: Vec<_> = groups.map(|it| it.hosts[0]).collect();
-        hosts.sort_unstable();
-        hosts.dedup();
-        // A diff of two hosts counts them as one.
-        if !hosts.is_empty() && fleet.hosts().len() != diff.hosts {
-            hosts = (0..fleet.hosts().len() as HostId).collect();
-        }
+        let hosts = diff.hosts_to_search(fleet.hosts().len(), is_of_content);
         self.add_catalogs(fleet, &hosts);
         if let Some(trials) = fleet.trials.get() {
             self.add_catalogs(trials, &(0..trials.hosts().len() as HostId).collect::<Vec<_>>());
