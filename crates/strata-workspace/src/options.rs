@@ -203,7 +203,10 @@ impl TreeOptions {
                 }
                 Some(search) => search,
                 None if StackSite::exists(site, false) => return Ok(self.with_stacks(site)),
-                None => Err(nothing_in(&site.directory)),
+                None => match StackSite::module_above(site) {
+                    Some(above) => return Ok(self.with_stacks(&above)),
+                    None => Err(nothing_in(&site.directory)),
+                },
             };
             if let Ok(found) = &search {
                 found.add_to(&mut self);
@@ -285,11 +288,19 @@ impl Select {
     }
 
     /// Returns the only one of the selected hosts, for an option that cannot handle more.
-    pub fn the_one<H>(mut hosts: Vec<H>, option: &str) -> Result<H, Diagnostics> {
+    pub fn the_one<H>(hosts: Vec<H>, option: &str) -> Result<H, Diagnostics> {
+        Self::the_only(hosts, option, "host")
+    }
+
+    pub(crate) fn the_only<H>(
+        mut hosts: Vec<H>,
+        option: &str,
+        noun: &str,
+    ) -> Result<H, Diagnostics> {
         if hosts.len() == 1 {
             return Ok(hosts.remove(0));
         }
-        let message = format!("`{option}` needs one host, but {} are selected", hosts.len());
+        let message = format!("`{option}` needs one {noun}, but {} are selected", hosts.len());
         Err(Diagnostic::error("site-selection", message)
             .hint("select one with `--node NAME`")
             .into())

@@ -79,8 +79,7 @@ impl Workspace {
             }
             None => {
                 let hosts = if all.is_empty() { self.hosts_of_samples(&samples)? } else { all };
-                let selected =
-                    self.options.select.compile(self.sources())?.of(&hosts, self.environment())?;
+                let selected = self.selection()?.of(&hosts, self.environment())?;
                 (hosts, selected)
             }
         };

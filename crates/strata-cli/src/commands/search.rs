@@ -64,7 +64,8 @@ pub(crate) fn run(
 ) -> Result<Status, Failure> {
     let mut status = Status::NotFound;
     let mut fields = Vec::new();
-    for (at, workspace) in args.fleet.sites(site)?.iter().enumerate() {
+    let sites = args.fleet.sites(site)?;
+    for (at, workspace) in sites.iter().enumerate() {
         let print = |matches: &Matches<'_>| {
             match args.format {
                 Format::Text => terminal::show_text(&matches.text(global), global)?,
@@ -79,7 +80,11 @@ pub(crate) fn run(
         output::print(&record(fields), output::Format::Json, global)?;
     }
     if status == Status::NotFound {
-        let message = format!("no key, value or host has `{}`", one_line(&args.words.join(" ")));
+        let message = format!(
+            "no key, value or {} has `{}`",
+            sites[0].noun(),
+            one_line(&args.words.join(" "))
+        );
         let error = Diagnostic::error("search-not-found", message)
             .note("secrets, facts and code are not searched")
             .hint("try fewer or shorter words; `strata hosts --where` finds a fact");

@@ -275,6 +275,24 @@ fn the_top_alone_is_one_module_unless_a_revision_has_more_stacks() {
 }
 
 #[test]
+fn a_directory_of_variable_files_belongs_to_the_module_above() {
+    let Some(site) = stacks("true") else { return };
+    site.says(
+        4,
+        "cd shop/env; sed -i s/m5.large/m6.large/ live.tfvars; strata diff",
+        "1 of 3 stacks changes",
+    );
+}
+
+#[test]
+fn errors_speak_of_stacks() {
+    let Some(site) = stacks("true") else { return };
+    site.says(2, "strata lookup size --node none", "no stack matches");
+    site.says(2, "strata diff --node none", "no stack matches");
+    site.says(3, "strata lookup none", "no stack has");
+}
+
+#[test]
 fn puppet_and_terraform_share_a_repository() {
     let Some(site) = stacks(r#"cp -R "$PROJECT/examples/puppet/." ."#) else { return };
     let hosts = site.run("strata hosts");

@@ -29,6 +29,8 @@ pub struct Selection {
     /// Each name, with its matcher if it is a glob.
     names: Vec<(String, Option<GlobSet>)>,
     condition: Option<(Condition, Arc<SourceFile>)>,
+    /// What its errors say instead of "host".
+    noun: Option<&'static str>,
 }
 
 /// An Expr program that gives a boolean.
@@ -93,6 +95,12 @@ impl Selection {
         Ok(selection)
     }
 
+    /// Makes its errors call a host by another word, such as "stack".
+    #[must_use]
+    pub fn with_noun(self, noun: &'static str) -> Self {
+        Self { noun: Some(noun), ..self }
+    }
+
     /// Whether a name has wildcards.
     pub fn is_glob(name: &str) -> bool {
         name.contains(['*', '?', '[', '{'])
@@ -121,11 +129,15 @@ impl Selection {
     ) -> Result<Vec<usize>, Diagnostics> {
         let selected = self.any_of_names(names, environment, facts)?;
         if let (Some((_, file)), []) = (&self.condition, &selected[..]) {
-            return Err(Diagnostic::error(CODE, "the condition matches no host")
+            let noun = self.noun.unwrap_or("host");
+            let mut error = Diagnostic::error(CODE, format!("the condition matches no {noun}"))
                 .at(file.span(0..file.text().len()), "")
-                .note("a variable that Puppet code or a classifier sets is not a fact")
-                .hint("check the names and values of the facts; a missing fact is `nil`")
-                .into());
+                .hint("check the names and values of the facts; a missing fact is `nil`");
+            if noun == "host" {
+                error =
+                    error.note("a variable that Puppet code or a classifier sets is not a fact");
+            }
+            return Err(error.into());
         }
         Ok(selected)
     }
@@ -160,7 +172,13 @@ impl Selection {
 
     /// Returns the error for a name or glob that matches none of `names`.
     pub fn no_match(wanted: &str, names: &[&str]) -> Diagnostic {
-        let error = Diagnostic::error(CODE, format!("no host matches `{wanted}`"));
+        Self::default().unmatched(wanted, names)
+    }
+
+    /// Like [`Self::no_match`], with its own noun.
+    pub fn unmatched(&self, wanted: &str, names: &[&str]) -> Diagnostic {
+        let noun = self.noun.unwrap_or("host");
+        let error = Diagnostic::error(CODE, format!("no {noun} matches `{wanted}`"));
         let names: Vec<_> = names.iter().map(|it| hosts::label(it)).collect();
         if let Some(ambiguous) = ambiguous_name(CODE, wanted, &names) {
             ambiguous
@@ -186,7 +204,7 @@ impl Selection {
                 }
             }
             if !is_used {
-                return Err(Self::no_match(wanted, names).into());
+                return Err(self.unmatched(wanted, names).into());
             }
         }
         Ok((0..names.len()).filter(|at| is_selected[*at]).collect())

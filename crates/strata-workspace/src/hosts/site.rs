@@ -114,7 +114,7 @@ impl Workspace {
     ) -> Result<(Facts, Diagnostics), Diagnostics> {
         let mut warnings = Diagnostics::new();
         if self.options.select.is_broad() || self.needs_all_hosts() || self.has_stacks() {
-            let host = Select::the_one(self.selected_hosts()?.to_vec(), option)?;
+            let host = Select::the_only(self.selected_hosts()?.to_vec(), option, self.noun())?;
             return Ok((host, warnings));
         }
         let name = self.options.select.name();
@@ -135,7 +135,7 @@ impl Workspace {
                 // No host has such a name, so it is meant as a sample's.
                 let names = self.host_names()?;
                 let names: Vec<_> = names.iter().map(String::as_str).collect();
-                return Err(Selection::no_match(name, &names).into());
+                return Err(self.selection()?.unmatched(name, &names).into());
             } else {
                 warnings.extend(self.taken_literally(name));
                 match unlisted {
@@ -284,8 +284,7 @@ impl Workspace {
         if !self.options.select.is_given() {
             return Ok(Arc::clone(hosts));
         }
-        let selected =
-            self.options.select.compile(self.sources())?.of(hosts, self.environment())?;
+        let selected = self.selection()?.of(hosts, self.environment())?;
         Ok(selected.into_iter().map(|at| hosts[at].clone()).collect())
     }
 

@@ -11,9 +11,9 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report};
 use strata_hiera::Facts;
-use strata_site::AnyFleet;
 use strata_site::diff::Diff;
 use strata_site::secrets::Audience;
+use strata_site::{AnyFleet, Selection};
 
 use crate::lint::{LintOptions, Linted, LintedSite};
 use crate::{Options, Settings, Workspace};
@@ -27,6 +27,11 @@ pub(crate) trait SiteKind {
 
     /// See [`Workspace::kind_title`].
     fn title(&self) -> &'static str;
+
+    /// See [`Workspace::noun`].
+    fn noun(&self) -> &'static str {
+        "host"
+    }
 
     /// Whether the options of a site describe one of this kind.
     fn claims(&self, site: &Workspace) -> bool;
@@ -182,6 +187,11 @@ impl Workspace {
         self.kind().title()
     }
 
+    /// What a message calls one of its hosts.
+    pub fn noun(&self) -> &'static str {
+        self.kind().noun()
+    }
+
     /// Compares two states of any kind of site.
     pub fn review(&self, request: &DiffRequest<'_>) -> Result<SiteDiff, Diagnostics> {
         self.kind().compare(self, request)
@@ -190,6 +200,10 @@ impl Workspace {
     /// Like [`Self::lint`], for any kind of site.
     pub fn check(&self, options: &LintOptions) -> Result<Linted<LintedSite>, Diagnostics> {
         self.kind().lint(self, options)
+    }
+
+    pub(crate) fn selection(&self) -> Result<Selection, Diagnostics> {
+        Ok(self.options.select.compile(self.sources())?.with_noun(self.noun()))
     }
 
     pub(crate) fn kind(&self) -> &'static dyn SiteKind {

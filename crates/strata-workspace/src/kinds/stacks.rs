@@ -27,6 +27,10 @@ impl SiteKind for Stacks {
         "the Terraform stacks"
     }
 
+    fn noun(&self) -> &'static str {
+        "stack"
+    }
+
     fn claims(&self, site: &Workspace) -> bool {
         site.has_stacks()
     }

@@ -232,7 +232,7 @@ impl Workspace {
         let recipes = names.map(|name| {
             let Some(stack) = all.iter().find(|it| it.name == name.trim_end_matches('/')) else {
                 let known: Vec<_> = all.iter().map(|it| it.name.as_str()).collect();
-                return Err(strata_site::Selection::no_match(name, &known).into());
+                return Err(self.selection()?.unmatched(name, &known).into());
             };
             Recipe::of_stack(stack, &site.repository, files, &parsed, self.sources())
         });

@@ -218,6 +218,7 @@ impl<'c> Chosen<'c> {
                     all.iter().map(|it| host_of_stack(&it.newest(), repository)).collect();
                 Ok(select
                     .compile(sources)?
+                    .with_noun("stack")
                     .of(&hosts, None)?
                     .into_iter()
                     .map(|at| all[at])

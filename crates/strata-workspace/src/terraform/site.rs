@@ -56,6 +56,19 @@ impl StackSite {
         !settings.stacks.is_empty() || has_code(&Self::home(settings).join("."), depth)
     }
 
+    /// Returns the settings for the nearest module above the user, who may be among its variable files.
+    pub(crate) fn module_above(settings: &Settings) -> Option<Settings> {
+        let top = real(settings::find(&settings.directory, ".git")?.join("."));
+        let mut above = settings.clone();
+        for _ in real(settings.directory.join(".")).strip_prefix(top).ok()? {
+            above.directory.push("..");
+            if settings.file().is_none() && has_code(&above.directory, 0) {
+                return Some(above);
+            }
+        }
+        None
+    }
+
     pub(crate) fn project(&self) -> Project {
         Project::Stacks(self.repository.clone())
     }

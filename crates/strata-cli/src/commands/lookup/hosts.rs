@@ -110,8 +110,12 @@ impl<'a> Table<'a> {
             Some(close) => format!("did you mean `{}`?", one_line(close)),
             None => NOT_FOUND_HINT.to_owned(),
         };
-        Diagnostic::error("hiera-not-found", format!("no host has the key `{}`", self.key.as_str()))
-            .hint(hint)
+        let noun = host_noun(false, self.fleet.has_stacks());
+        Diagnostic::error(
+            "hiera-not-found",
+            format!("no {noun} has the key `{}`", self.key.as_str()),
+        )
+        .hint(hint)
     }
 
     fn text(&self, global: Global) -> String {
