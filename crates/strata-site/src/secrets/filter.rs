@@ -142,10 +142,14 @@ impl Filter<'_> {
     /// A title or a reason may have been computed from a secret.
     fn hide_path(edit: &mut Edit, search: &TextSearch<'_>) {
         let mut key = edit.key.clone();
-        if edit.is_of_resource() && search.finds(&key) {
+        // `for_each` may have made a URL the key of an instance.
+        for password in content::url_passwords(&edit.key) {
+            key = key.replace(password, SENSITIVE);
+        }
+        if edit.is_of_resource() && search.finds(&key) || has_plain_secret(&key) {
             key = format!("{}[{SENSITIVE}]", key.split('[').next().unwrap_or_default());
         }
-        if edit.doubt.as_deref().is_some_and(|it| search.finds(it)) {
+        if edit.doubt.as_deref().is_some_and(|it| search.finds(it) || has_plain_secret(it)) {
             edit.doubt = Some(SENSITIVE.to_owned());
         }
         let mut path = key.clone();
@@ -167,7 +171,8 @@ impl Filter<'_> {
             return state.map(|value| self.hidden_value(place, value, search));
         };
         // An error may quote the value that it is about.
-        let quotes_secret = search.finds(&error.message)
+        let quotes_secret = has_plain_secret(&error.message)
+            || search.finds(&error.message)
             || self.names.is_some() && has_hash_or_token(&error.message)
             || error.hint.as_deref().is_some_and(|hint| search.finds(hint));
         if !place.is_secret && !quotes_secret {
@@ -290,6 +295,11 @@ impl Filter<'_> {
         }
         place
     }
+}
+
+/// Whether prose quotes a private key or the password of a URL. It may well speak of `ENC[…]`.
+fn has_plain_secret(text: &str) -> bool {
+    text.contains("PRIVATE KEY-----") || content::url_passwords(text).any(|it| it != SENSITIVE)
 }
 
 fn placeholder(value: &Value) -> Value {

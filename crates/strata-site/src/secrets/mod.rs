@@ -12,20 +12,17 @@
 mod bundles;
 pub(crate) mod comments;
 pub mod content;
-
 mod documents;
 mod edits;
-
 pub(crate) mod filter;
 mod guess;
 mod inputs;
 mod kubernetes;
 mod lines;
+mod marker;
 mod mask;
 pub(crate) mod messages;
 mod names;
-
-mod marker;
 pub(crate) mod places;
 mod published;
 pub(crate) mod texts;

@@ -116,7 +116,12 @@ impl Site {
             scratch.run(&format!("cp {file} {code}"));
             for (output, script) in FAILURES {
                 let answer = ask(script);
-                assert!(answer.contains(code.trim_start_matches("./")), "nothing fails:\n{answer}");
+                // For Terraform, `lint` evaluates only the variables.
+                let may_pass = output == "`lint`" && code.ends_with("twice.tf");
+                assert!(
+                    may_pass || answer.contains(code.trim_start_matches("./")),
+                    "nothing fails:\n{answer}"
+                );
                 wrong.extend(self.judge(
                     output,
                     &answer,

@@ -39,3 +39,4 @@ output "in_list" { value = [for it in [var.a_url, var.a_login] : { text = upper(
 output "of_login" { value = upper("app:${var.a_login}") }
 
 resource "a_user" "ann" { password = var.a_login }
+resource "a_check" "url" { for_each = toset([var.a_url]) }
