@@ -136,25 +136,11 @@ impl Workspace {
     }
 
     /// Opens the stacks of a repository that also has another kind of site, unless an option selects that one or its hosts.
-    ///
-    /// If the user is in a directory without stacks, it looks further up, as far as it has for the other site.
     pub fn stacks_beside(&self) -> Option<Self> {
         if self.has_stacks() || self.given.selects() {
             return None;
         }
-        let home = real(self.home().ok()?.join("."));
-        let mut settings = self.settings.clone();
-        for _ in
-            real(settings.directory.join(".")).ancestors().take_while(|it| !home.starts_with(it))
-        {
-            if !self.is_found_in_checkout()
-                || settings.file().is_some()
-                || !self.find_stacks(&settings).is_empty()
-            {
-                break;
-            }
-            settings.directory.push("..");
-        }
+        let settings = self.settings_of_stacks()?;
         if !StackSite::exists(&settings, true) {
             return None;
         }
@@ -163,7 +149,29 @@ impl Workspace {
         Self::with_settings(settings, options).ok()
     }
 
-    /// An error counts as no stacks. The site that is opened then reports it.
+    /// Finds the nearest directory with stacks, from that of the user up to the one that also has this site.
+    fn settings_of_stacks(&self) -> Option<Settings> {
+        let mut settings = self.settings.clone();
+        if !self.is_found_in_checkout() || settings.file().is_some() {
+            return Some(settings);
+        }
+        let home = real(self.home().ok()?.join("."));
+        let here = real(settings.directory.join("."));
+        let levels = here.ancestors().take_while(|it| !home.starts_with(it)).count();
+        for _ in 0..levels {
+            if !self.find_stacks(&settings).is_empty() {
+                let directory = path::join(".", &settings.directory.slashed());
+                let message = format!("this leaves out any stacks outside `{directory}`");
+                let hint = "for all, run it at the top of the repository";
+                self.warn(Diagnostic::info("site-found", message).hint(hint).into());
+                break;
+            }
+            settings.directory.push("..");
+        }
+        Some(settings)
+    }
+
+    /// An error counts as no stacks.
     fn find_stacks(&self, settings: &Settings) -> Vec<StackDefinition> {
         if !StackSite::exists(settings, true) {
             return Vec::new();
