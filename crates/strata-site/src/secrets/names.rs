@@ -120,7 +120,7 @@ const fn is_in_name(c: char) -> bool {
 }
 
 /// Takes the text after the sign of an assignment.
-pub(super) fn starts_with_exempt(text: &str) -> bool {
+fn starts_with_exempt(text: &str) -> bool {
     let text = text.trim_start_matches([' ', '\t', '=', '>', '"', '\'']);
     let value = text.split(['"', '\'', ',', ';', '\n']).next().unwrap_or_default();
     is_exempt(value.trim()) || value.split_whitespace().next().is_some_and(is_reference)

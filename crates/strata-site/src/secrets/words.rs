@@ -11,7 +11,7 @@ const SECRET_WORDS: [&str; 7] =
 const SECRET_ENDINGS: [&str; 8] =
     ["pass", "pw", "pwd", "psk", "salt", "community", "cookie", "masterauth"];
 
-/// These are no secrets even below a secret name, such as that of a plugin called `credentials`.
+/// These are not secret even below a secret name, such as that of a plugin called `credentials`.
 const NEVER_SECRET: [&str; 4] = ["ensure", "version", "valueFrom", "value_from"];
 
 /// Endings that only look like one of [`SECRET_ENDINGS`], without their separators.
@@ -70,7 +70,7 @@ pub(super) fn is_never_secret(name: &str, path: &str) -> bool {
     NEVER_SECRET.contains(&name) || path.ends_with("secrets.name")
 }
 
-/// Whether a string is no secret, although its path has a secret name.
+/// Whether a string is harmless, although its path has a secret name.
 pub(super) fn is_exempt_at(path: &str, text: &str) -> bool {
     let is_uuid = text.len() == 36 && text.chars().all(|c| c.is_ascii_hexdigit() || c == '-');
     is_exempt(text) || is_secret_id(path) && !is_uuid
@@ -81,7 +81,7 @@ fn is_secret_id(name: &str) -> bool {
     matches!(&words(name)[..], [.., before, last] if before == "secret" && last == "id")
 }
 
-/// Whether a string is no secret, whatever its name is.
+/// Whether a string is harmless, whatever its name is.
 pub(super) fn is_exempt(text: &str) -> bool {
     is_switch(text) || is_reference(text)
 }

@@ -1,4 +1,4 @@
-//! Tells whether `strata diff` is for one Terraform module, with the variables that Terraform would get.
+//! Decides whether `strata diff` is for one Terraform module, with the variables that Terraform would get.
 
 use std::path::Path;
 use std::sync::Arc;

@@ -24,12 +24,7 @@ impl Compiled<'_> {
             return None;
         }
         let marked = self.marked.get_or_init(|| {
-            let values = self.inspection.values().map_values(|_, it| {
-                // The mark of a ciphertext is not one of HCL.
-                replace_leaves(&content::mark(&it.value), |leaf| {
-                    leaf.contains_marks().then(|| hidden_if(true, &leaf.unmark().0))
-                })
-            });
+            let values = self.inspection.values().map_values(|_, it| as_sensitive(&it.value));
             let marked = self.fleet.compile_with(self.host, &values).ok()?;
             let plain = |it: &CompiledResource| Value::map(it.attributes.clone()).unmark_deep().0;
             if !marked.resources.iter().map(plain).eq(self.resources.iter().map(plain)) {
@@ -88,4 +83,11 @@ impl Compiled<'_> {
         let variables = self.inspection.values().iter().map(|it| (it.key.as_str(), &it.value));
         concealed.sources(variables, |origin| origin, is_shown)
     }
+}
+
+/// Gives each secret by content the mark that HCL knows. A ciphertext would get that of Hiera.
+fn as_sensitive(value: &Value) -> Value {
+    replace_leaves(&content::mark(value), |leaf| {
+        leaf.contains_marks().then(|| hidden_if(true, &leaf.unmark().0))
+    })
 }
