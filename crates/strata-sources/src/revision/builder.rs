@@ -13,6 +13,7 @@ use strata_files::limits::MAX_FILE_BYTES;
 use strata_files::path::PathExt as _;
 use strata_files::{Changes, Files as _};
 
+use super::line_endings::WorkingFile;
 use super::objects::Objects;
 use super::work_tree::{Conversion, Entry, Listing, Name, WorkTree};
 use super::{Blob, Node, Revision, RevisionError, Version, canonical, git, work_tree};
@@ -116,6 +117,17 @@ impl Builder {
                     && (differs || path.starts_with(&revision.working_directory))
                 {
                     stored.push(blob.id.clone());
+                }
+                if states.len() > 1
+                    && conversion.is_none()
+                    && matches!(node, Node::OnDisk | Node::Unchanged)
+                {
+                    let file = WorkingFile::new(
+                        &objects,
+                        tree.staged_id(name),
+                        matches!(node, Node::OnDisk),
+                    );
+                    revision.working.insert(path.clone(), file);
                 }
                 revision.add(&path, node);
                 if conversion == Some(Conversion::Secret) {

@@ -4,6 +4,7 @@ mod builder;
 mod error;
 pub mod git;
 mod history;
+mod line_endings;
 mod objects;
 mod work_tree;
 
@@ -20,6 +21,7 @@ use strata_files::{Cause, Changes, Contents, Disk, Entries, FileError, Files, So
 
 pub use error::RevisionError;
 pub use history::{Blame, Commit, History};
+use line_endings::WorkingFile;
 use objects::Objects;
 
 /// The symbolic links that one path may go through, as on Linux.
@@ -36,6 +38,8 @@ pub struct Revision {
     nodes: HashMap<PathBuf, Node>,
     /// The files that a filter may decrypt.
     secret: HashSet<PathBuf>,
+    /// In a comparison, the files on the disk whose line endings git may convert.
+    working: HashMap<PathBuf, WorkingFile>,
     failure: OnceLock<RevisionError>,
     /// The directories that paths have led through, as written. `None` if one does not exist.
     directories: RwLock<HashMap<OsString, Option<Reached>>>,
@@ -151,6 +155,7 @@ impl Revision {
             working_directory: canonical(Path::new("."))?,
             nodes: HashMap::from([(root.to_owned(), Node::Directory(BTreeSet::new()))]),
             secret: HashSet::new(),
+            working: HashMap::new(),
             failure: OnceLock::new(),
             directories: RwLock::default(),
             listings: RwLock::default(),
@@ -286,7 +291,13 @@ impl Files for Revision {
                 // An error should name the file as the user does.
                 let near = Path::new(&real).strip_prefix(&self.working_directory).ok();
                 let name = near.filter(|it| it.file_name().is_some()).unwrap_or(Path::new(&real));
-                Files::read(&Disk::unconfined(), &name.slashed(), limit)
+                let contents = Files::read(&Disk::unconfined(), &name.slashed(), limit)?;
+                match (contents, self.working.get_key_value(Path::new(&real))) {
+                    (Some(contents), Some((path, file))) => {
+                        Ok(Some(self.recorded(file.stored(path, contents.into_vec()))?.into()))
+                    }
+                    (contents, _) => Ok(contents),
+                }
             }
             Some(_) => Err(SourceError::Directory { path: path.to_owned() }.into()),
             None => Ok(None),

@@ -78,6 +78,13 @@ impl Objects {
         git::output(git::command(&self.root, &["cat-file", "--filters"]).arg(option).arg(id))
     }
 
+    /// Whether git would store a file with other bytes than the disk has.
+    pub(super) fn converts(&self, path: &Path) -> Result<bool, RevisionError> {
+        let name = path.strip_prefix(&self.root).unwrap_or(path);
+        let id = |arguments: &[&str]| git::output(git::command(&self.root, arguments).arg(name));
+        Ok(id(&["hash-object", "--"])? != id(&["hash-object", "--no-filters", "--"])?)
+    }
+
     /// Asks again for one object, to get git's reason.
     fn failure(&self, id: &str) -> RevisionError {
         let why = match git::run(&self.root, &["cat-file", "-s", id]) {

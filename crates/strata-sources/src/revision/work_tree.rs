@@ -195,6 +195,14 @@ impl WorkTree {
         listing
     }
 
+    /// Returns the id of a file's blob in the index.
+    pub(super) fn staged_id(&self, name: &Name) -> Option<String> {
+        match self.index.get(name)? {
+            Entry::File(id, _) => Some(id.clone()),
+            _ => None,
+        }
+    }
+
     /// Whether git finds that the disk has exactly this entry.
     pub(super) fn is_on_disk(&self, name: &Name, entry: &Entry) -> bool {
         self.index.get(name) == Some(entry)
