@@ -17,6 +17,8 @@ libfuzzer_sys::fuzz_target!(|choices: &[u8]| {
     laws::fleet::hosts_differ_as_fleets_do(choices);
     laws::fleet::fates_equal_explanations(choices);
     laws::fleet::tests_equal_lookups(choices);
+    laws::layout::a_cut_keeps_causes_failures_and_removals(choices);
+    laws::layout::a_whole_layout_has_all_of_the_json(choices);
     laws::samples::diffs_hold_for_all_that_fit(choices);
     laws::spelling::spelling_keeps_secrets(choices);
     layered::rows_equal_own_values(choices);

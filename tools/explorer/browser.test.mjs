@@ -108,10 +108,9 @@ inBrowser("two hosts are compared", { isInSample: true }, async (page, site, ope
   await page.locator('option[value="web02.example.com"]').waitFor({ state: "attached" });
   await page.keyboard.type(".example.com");
   await press(page, "Enter");
-  const row = page.getByRole("row").filter({ hasText: "profile::web::workers" });
+  const row = page.locator(".changes > div").filter({ hasText: "profile::web::workers" });
   await row.waitFor();
-  const cells = await row.getByRole("cell").allInnerTexts();
-  assert.deepEqual(cells.map((it) => it.split(/\s+/).join(" ")), ["profile::web::workers", "16 data/nodes/web01.example.com.yaml:3", "4 data/roles/web.yaml:6"]);
+  assert.match(await row.textContent(), /workers +16 → 4 data.roles.web.yaml:6, was data.nodes.web01.example.com.yaml:3$/);
   await row.getByRole("link").first().click();
   await shows(page, ".sub", "on web02.example.com");
 });
@@ -309,15 +308,14 @@ inBrowser("YAML and comparisons have color", {}, async (page, site, open) => {
   assert.equal(await colors("ins, del", "backgroundColor"), 2);
 });
 
-inBrowser("lists that differ a lot take one row", {}, async (page, site, open) => {
+inBrowser("lists that differ a lot are counted, and unfold", {}, async (page, site, open) => {
   const list = (prefix) => `mirrors: [shared, ${Array.from({ length: 40 }, (_, number) => prefix + number)}]`;
   site.write("data/nodes/web02.example.com.yaml", list("east"));
   site.write("data/nodes/web04.example.com.yaml", list("west"));
   await open("/compare/hosts?a=web02.example.com&b=web04.example.com");
-  await shows(page, "tr", /east39.*west39/s);
-  const rows = page.getByRole("row").filter({ hasText: "mirrors" });
-  assert.equal(await rows.count(), 1);
-  assert.match(await rows.textContent(), /east39.*west39/s);
+  await shows(page, ".changes", /loses east0, .* and \d+ more.*gains west0, /s);
+  await page.getByRole("link", { name: "show all" }).click();
+  await shows(page, ".changes", /east39.*west39/s);
   assert.deepEqual(await violations(page), []);
 });
 

@@ -154,7 +154,7 @@ describe("strata serve", { concurrency: 3 }, () => {
     // Unlike the page, the API waits for the comparison.
     await api(site, "/compare/revisions");
     const page = await (await fetch(`${site.url}/compare/revisions`)).text();
-    assert.match(page.replace(/<[^>]*>/g, ""), /not here.*refreshes Service\[a\].*\+ port 443.*no host reads/s);
+    assert.match(page.replace(/<[^>]*>/g, ""), /not here.*\+ port 443.*refreshes Service\[a\].*no host reads/s);
     const [, group, hosts] = page.match(/group=(\d+)">(\d+) hosts/);
     assert.equal((await api(site, `/hosts?group=${group}`)).total, Number(hosts));
   });

@@ -111,6 +111,7 @@ paths:
       parameters:
         - {name: a, in: query, required: true, schema: {type: string}, description: The host of the old values.}
         - {name: b, in: query, required: true, schema: {type: string}, description: The host of the new values.}
+        - &show {name: show, in: query, schema: {type: string, enum: [all]}, description: Unfolds the page for people. The API always has all changes.}
         - *q
         - *page
         - *limit
@@ -120,7 +121,7 @@ paths:
   /api/compare/revisions:
     get:
       summary: Show what changes between two git revisions, and for which hosts
-      parameters: [*from, *to, *q, *page, *limit]
+      parameters: [*from, *to, *show, *q, *page, *limit]
       responses:
         "200": {description: One page of changes., content: {application/json: {schema: {$ref: "#/components/schemas/RevisionComparison"}}}}
         default: *error

@@ -21,6 +21,8 @@ pub struct Doubt {
     pub path: Path,
     /// Why it may differ.
     pub reason: String,
+    /// Whether it only reads other values that are in doubt.
+    pub is_indirect: bool,
 }
 
 /// For each block, the arguments that differ in some instance.
@@ -45,11 +47,14 @@ pub fn doubts(old: &[Item], new: &[Item], has_other_files: bool) -> Vec<Doubt> {
         }
     }
 
+    let certain = changed.clone();
     let mut doubts = Vec::new();
     loop {
         let count = doubts.len();
         open.retain(|(item, path, origins, old_identity)| {
-            let Some(reason) = reason(origins, *old_identity, has_other_files, &changed) else {
+            let reason_among = |blocks| reason(origins, *old_identity, has_other_files, blocks);
+            let is_indirect = reason_among(&certain).is_none();
+            let Some(reason) = reason_among(&changed) else {
                 return true;
             };
             changed.entry(&item.block).or_default().extend(path.first().map(Step::to_string));
@@ -57,6 +62,7 @@ pub fn doubts(old: &[Item], new: &[Item], has_other_files: bool) -> Vec<Doubt> {
                 address: item.address.clone(),
                 path: path.iter().copied().collect(),
                 reason,
+                is_indirect,
             });
             false
         });

@@ -90,7 +90,7 @@ pub use number::exact_numbers;
 pub use parsed::ParsedModules;
 pub use review::{Concern, ConcernKind, Mention, MentionKind, Review};
 pub use secrets::Secrets;
-pub use unknown::{placeholder, replace_unknown, unset_placeholder};
+pub use unknown::{addresses_in_placeholder, placeholder, replace_unknown, unset_placeholder};
 
 /// The mark of a value that Terraform keeps out of plans and states.
 pub const EPHEMERAL: strata_value::Marks = strata_value::Marks::custom(0).expect("a valid mark");

@@ -4,6 +4,8 @@ use strata_value::{Kind, Seq, Step, Value};
 
 use crate::{Cause, Source};
 
+const START: &str = "(known after apply";
+
 /// Replaces each unknown value with the result of `replace` for its path.
 pub fn replace_unknown(value: &Value, replace: &mut dyn FnMut(&[Step], &Value) -> Value) -> Value {
     walk(value, &mut Vec::new(), replace)
@@ -55,5 +57,11 @@ pub fn placeholder(causes: &[Cause]) -> String {
     let named: Vec<String> = causes.iter().take(3).map(Cause::to_string).collect();
     let (colon, more) =
         (if named.is_empty() { "" } else { ": " }, if causes.len() > 3 { ", …" } else { "" });
-    format!("(known after apply{colon}{}{more})", named.join(", "))
+    format!("{START}{colon}{}{more})", named.join(", "))
+}
+
+/// Lists the addresses that a [`placeholder`] names. Returns `None` for any other string.
+pub fn addresses_in_placeholder(text: &str) -> Option<Vec<&str>> {
+    let causes = text.strip_prefix(START)?.strip_suffix(')')?;
+    Some(causes.split(", ").filter_map(|it| it.split_whitespace().last()).collect())
 }

@@ -5,69 +5,86 @@
 
 use std::fmt::Write as _;
 
+use strata_site::diff::layout::{Block, Layout};
 use strata_site::diff::outline::{FittedNotes, Note};
 
-use super::sections::{Heading, Section};
-use crate::output::brief::count;
+use super::lines;
+use crate::output::brief::{Brief, count, width};
 use crate::output::junit::escape;
 use crate::report::one_line;
 
 const END: &str = "```\n\n</details>\n";
 
-/// Returns at most `limit` characters. Whole changes are left out to fit, and counted.
+/// A longer comment is cut, even if it is within the limit.
+const MAX_LINES: usize = 400;
+
+/// The blocks after this many lines are folded.
+const OPEN_LINES: usize = 20;
+
+const CUT: &str = "\nSome changes are only counted; `strata diff --verbose` shows all.\n";
+
+/// Returns at most `limit` characters. `layout` takes the most lines.
 pub(super) fn comment(
-    headline: &str,
-    sections: Vec<Section>,
+    layout: impl Fn(usize) -> Layout,
     notes: Vec<Note>,
+    brief: Brief<'_>,
     limit: usize,
 ) -> String {
-    let mut out = format!("**{}**\n", plain(headline));
-    let mut room = limit.saturating_sub(length(&out) + length(&rest(u32::MAX as usize)));
-    let mut fits = |text: &str| room.checked_sub(length(text)).map(|left| room = left).is_some();
     let notes = closing(notes);
-    let notes = if fits(&notes) { notes } else { String::new() };
+    let mut max_lines = MAX_LINES;
+    loop {
+        let (text, is_whole) = within(&layout(max_lines), &notes, brief, limit);
+        if is_whole || max_lines == 0 {
+            return text;
+        }
+        max_lines /= 2;
+    }
+}
+
+/// Leaves out the last lines to fit, and counts them. Also returns whether it has all.
+fn within(layout: &Layout, notes: &str, brief: Brief<'_>, limit: usize) -> (String, bool) {
+    let mut out = format!("**{}**\n", plain(&layout.headline));
+    let mut room = limit.saturating_sub(length(&out) + length(CUT));
+    let mut fits = |text: &str| room.checked_sub(length(text)).map(|left| room = left).is_some();
+    let notes = if fits(notes) { notes } else { "" };
     let mut left_out = 0;
-    for (at, Section { heading, mut changes, doubts }) in sections.into_iter().enumerate() {
-        changes.extend(doubts.into_iter().map(|line| vec![line]));
-        let summary = heading.map_or_else(
-            || count(changes.len(), "change"),
-            |Heading { hosts, names }| {
-                let hosts = escape(hosts.trim_end_matches(':'));
-                if names.is_empty() {
-                    return format!("{hosts}, {}", count(changes.len(), "change"));
-                }
-                format!(
-                    "{hosts}, {}: <code>{}</code>",
-                    count(changes.len(), "change"),
-                    escape(&names)
-                )
-            },
-        );
-        // The first section has the answer, which must not need a click.
-        let state = if at == 0 { " open" } else { "" };
-        let start = format!("\n<details{state}><summary>{summary}</summary>\n\n```diff\n");
-        let mut block = String::new();
-        for lines in &changes {
-            let text: String = lines.iter().map(|line| line.with_sign_first() + "\n").collect();
-            let needed = if block.is_empty() { &format!("{start}{text}{END}") } else { &text };
+    let mut above = 0;
+    for block in &layout.blocks {
+        // The answer must not need a click.
+        let state = if above < OPEN_LINES { " open" } else { "" };
+        above += block.lines.len();
+        let start =
+            format!("\n<details{state}><summary>{}</summary>\n\n```diff\n", summary(block, brief));
+        let mut body = String::new();
+        for line in lines::with_signs_first(block) {
+            let text = line + "\n";
+            let needed = if body.is_empty() { &format!("{start}{text}{END}") } else { &text };
             if left_out == 0 && fits(needed) {
-                block += &text;
+                body += &text;
             } else {
                 left_out += 1;
             }
         }
-        if !block.is_empty() {
-            out.extend([&start, &block, END]);
+        if !body.is_empty() {
+            out.extend([&start, &body, END]);
         }
     }
     if left_out > 0 {
-        out += &rest(left_out);
+        let _ =
+            writeln!(out, "\n{} left out; the text format has them.", count(left_out, "more line"));
+    } else if layout.is_cut {
+        out += CUT;
     }
-    out.chars().chain(notes.chars()).take(limit).collect()
+    (out.chars().chain(notes.chars()).take(limit).collect(), left_out == 0)
 }
 
-fn rest(changes: usize) -> String {
-    format!("\n{} left out; the text format shows all.\n", count(changes, "more change"))
+fn summary(block: &Block, brief: Brief<'_>) -> String {
+    let title = escape(block.title.trim_end_matches(':'));
+    match &*lines::subject(block, brief) {
+        "" if title.is_empty() => "Changes".to_owned(),
+        "" => title,
+        subject => format!("{title}: <code>{}</code>", escape(subject)),
+    }
 }
 
 fn closing(notes: Vec<Note>) -> String {
@@ -87,7 +104,11 @@ fn block_of(notes: &[Note]) -> String {
     let mut text = String::new();
     for note in notes {
         let start = if note.diagnostic.is_some() { "note: " } else { "" };
-        let _ = writeln!(text, "{start}{}", one_line(&note.text));
+        let _ = writeln!(
+            text,
+            "{}",
+            crate::terminal::wrapped(&one_line(&format!("{start}{}", note.text)), width())
+        );
     }
     if text.is_empty() { text } else { format!("\n```text\n{text}```\n") }
 }

@@ -2,10 +2,12 @@
 
 use strata_diagnostics::{Diagnostic, Severity, SourceMap};
 use strata_site::Location;
-use strata_site::diff::outline::{FittedNotes, Note};
+use strata_site::diff::layout::{Compared, Layout};
+use strata_site::diff::outline::{FittedNotes, Note, Topic};
 
+use super::Changes;
 use crate::global::{Global, MessageFormat};
-use crate::output::brief::count;
+use crate::output::brief::{count, width};
 use crate::report::{Report, one_line};
 use crate::terminal;
 
@@ -22,20 +24,32 @@ pub(super) struct Closing {
 }
 
 impl Closing {
-    /// `warnings` are those of reading the inputs. Programs and `--verbose` get all messages in their usual form.
+    /// Keeps all messages in their usual form. `warnings` are those of reading the inputs.
+    pub(super) fn whole(notes: Vec<Note>, warnings: &[strata_diagnostics::Report]) -> Self {
+        let mut closing = Self { whole_messages: warnings.to_vec(), ..Self::default() };
+        for note in notes {
+            match note.diagnostic {
+                Some(message) => closing
+                    .whole_messages
+                    .push(strata_diagnostics::Report::new(message, &SourceMap::default())),
+                None => closing.lines.push(note.text),
+            }
+        }
+        closing
+    }
+
     pub(super) fn new(
         notes: Vec<Note>,
-        warnings: &[strata_diagnostics::Report],
-        is_for_people: bool,
+        changes: &Changes<'_>,
+        layout: &Layout,
         global: Global,
     ) -> Self {
-        let is_short = is_for_people
-            && !global.verbose
-            && !global.quiet
-            && global.message_format == MessageFormat::Full;
+        if global.verbose || global.quiet || global.message_format != MessageFormat::Full {
+            return Self::whole(notes, changes.warnings);
+        }
         let no_sources = SourceMap::default();
         let mut all = Vec::new();
-        for report in warnings {
+        for report in changes.warnings {
             all.extend(
                 report.diagnostics().iter().map(|it| (Note::from(it.clone()), report.sources())),
             );
@@ -44,14 +58,18 @@ impl Closing {
 
         let mut closing = Self::default();
         let mut short = Vec::new();
+        let mut has_more = layout.is_cut;
         for (mut note, sources) in all {
+            let severity = note.diagnostic.as_ref().map_or(Severity::Note, |it| it.severity);
+            // The errors of a module are on both sides, and the first line counts their values.
+            if severity == Severity::Error && changes.layout.compared == Compared::Stacks {
+                note.topic = Topic::Background;
+            }
             match &note.diagnostic {
-                Some(message) if !is_short || message.severity == Severity::Error => {
-                    closing
-                        .whole_messages
-                        .push(strata_diagnostics::Report::new(message.clone(), sources));
-                }
-                None if !is_short => closing.lines.push(note.text),
+                _ if !is_worth_showing(&note, layout) => has_more |= severity != Severity::Note,
+                Some(message) if severity == Severity::Error => closing
+                    .whole_messages
+                    .push(strata_diagnostics::Report::new(message.clone(), sources)),
                 message => {
                     let start = message.as_ref().map(|it| prefix(it, sources)).unwrap_or_default();
                     note.text = clipped(start + &note.text);
@@ -59,15 +77,25 @@ impl Closing {
                 }
             }
         }
-        closing.add_short(FittedNotes::new(short, height));
+        if has_more {
+            point_to_verbose(&mut short);
+        }
+        closing.add_short(short);
         closing
     }
 
-    fn add_short(&mut self, FittedNotes { shown, rest, .. }: FittedNotes) {
+    fn add_short(&mut self, notes: Vec<Note>) {
+        let mut columns = terminal_columns().unwrap_or_else(width);
+        let fitted = |columns| FittedNotes::new(notes.clone(), |text| height(text, columns));
+        // In a log, a long line is better than a lost note.
+        if terminal_columns().is_none() && !fitted(columns).rest.is_empty() {
+            columns = usize::MAX;
+        }
+        let FittedNotes { shown, rest, .. } = FittedNotes::new(notes, |text| height(text, columns));
         for note in shown {
             let lines =
                 if note.diagnostic.is_some() { &mut self.short_messages } else { &mut self.lines };
-            lines.push(one_line(&note.text));
+            lines.push(terminal::wrapped(&one_line(&note.text), columns));
         }
         if !rest.is_empty() {
             self.short_messages
@@ -98,13 +126,30 @@ fn prefix(message: &Diagnostic, sources: &SourceMap) -> String {
     }
 }
 
-fn height(text: &str) -> usize {
-    let columns = terminal::message_columns().or_else(terminal::columns);
-    columns.map_or(1, |columns| terminal::wrapped(&one_line(text), columns).lines().count())
+/// Every run would repeat how Strata has read the site. That matters only if it has found nothing.
+pub(super) fn is_worth_showing(note: &Note, layout: &Layout) -> bool {
+    note.topic != Topic::Background || layout.blocks.is_empty()
+}
+
+/// Adds a sentence to the footer, which is one line.
+fn point_to_verbose(notes: &mut Vec<Note>) {
+    const SENTENCE: &str = "`--verbose` shows more.";
+    match notes.iter_mut().find(|it| it.topic == Topic::Samples && it.diagnostic.is_none()) {
+        Some(footer) => footer.text = format!("{} {SENTENCE}", footer.text),
+        None => notes.push(Note::new(Topic::Background, SENTENCE.to_owned())),
+    }
+}
+
+fn terminal_columns() -> Option<usize> {
+    terminal::message_columns().or_else(terminal::columns)
+}
+
+fn height(text: &str, columns: usize) -> usize {
+    terminal::wrapped(&one_line(text), columns).lines().count()
 }
 
 fn clipped(mut text: String) -> String {
-    while height(&text) > MAX_HEIGHT
+    while terminal_columns().is_some_and(|it| height(&text, it) > MAX_HEIGHT)
         && let Some((start, _)) = text.trim_end_matches(" …").rsplit_once(' ')
     {
         text = format!("{start} …");

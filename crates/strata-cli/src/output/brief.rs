@@ -66,7 +66,7 @@ impl Brief<'_> {
     }
 
     /// If the difference would not fit, it leaves out the middle of the shared start. The first words name a setting.
-    pub(crate) fn pair_of_texts(self, [a, b]: [&str; 2]) -> [String; 2] {
+    fn pair_of_texts(self, [a, b]: [&str; 2]) -> [String; 2] {
         let width = value_width();
         let kept = width / 4;
         let same = shared(a.chars(), b.chars());
@@ -84,33 +84,9 @@ impl Brief<'_> {
         })
     }
 
-    /// Shortens a name where it agrees with the most similar of some others. Without one, it keeps both ends.
-    pub(crate) fn name_among<'o>(
-        self,
-        name: &str,
-        others: impl Iterator<Item = &'o str>,
-    ) -> String {
-        // A name is indented less than a line of a text.
-        if name.chars().count() <= value_width() + 10 {
-            return name.to_owned();
-        }
-        let likeness = |other: &&str| shared(name.chars(), other.chars());
-        let similar = others.filter(|it| *it != name && likeness(it) > value_width() / 4);
-        let [short, _] = self.pair_of_texts([name, similar.max_by_key(likeness).unwrap_or(name)]);
-        short
-    }
-
     pub(crate) fn locations<'l>(self, all: impl IntoIterator<Item = &'l Location>) -> String {
-        self.first_locations(all, MAX_LOCATIONS)
-    }
-
-    pub(crate) fn first_locations<'l>(
-        self,
-        all: impl IntoIterator<Item = &'l Location>,
-        most: usize,
-    ) -> String {
         let mut all = all.into_iter();
-        let shown = all.by_ref().take(self.at_most(most));
+        let shown = all.by_ref().take(self.at_most(MAX_LOCATIONS));
         let shown = shown.map(|it| one_line(&it.to_string())).collect::<Vec<_>>().join(", ");
         match all.count() {
             0 => shown,

@@ -63,7 +63,10 @@ fn break_before(line: &str, end: usize) -> usize {
     let start = line.len() - line.trim_start_matches(' ').len();
     let fitting = &line[..if line[end..].starts_with(' ') { end + 1 } else { end }];
     let column = fitting.rfind(COLUMN_GAP).filter(|at| *at > start && *at >= end / 3);
-    column.or_else(|| fitting.rfind(' ').filter(|at| *at > start)).unwrap_or(end)
+    // A command stays on one line, so that it can be copied.
+    let is_in_quote = fitting.rsplit_once(' ').is_some_and(|it| it.0.matches('`').count() % 2 == 1);
+    let quote = fitting.rfind(" `").filter(|at| is_in_quote && *at > start && *at >= end / 2);
+    column.or(quote).or_else(|| fitting.rfind(' ').filter(|at| *at > start)).unwrap_or(end)
 }
 
 #[cfg(test)]

@@ -166,7 +166,7 @@ END"#,
     let text = site.expect(4, "strata diff");
     assert!(text.starts_with(&format!("{hosts} of {hosts} hosts change\n")), "{text}");
     assert!(text.contains("+ File[/etc/seed]") && text.contains("+ User[r1-"), "{text}");
-    assert!(text.lines().count() <= 60 && text.contains("`--verbose` shows them"), "{text}");
+    assert!(text.lines().count() <= 60 && text.matches(" more]").count() == 11, "{text}");
 }
 
 #[test]
@@ -177,8 +177,11 @@ fn a_comment_keeps_to_its_limit_and_counts_the_rest() {
         let text = site.expect(4, &format!("strata diff --format markdown --limit {limit}"));
         assert!(text.chars().count() <= limit, "{text}");
         assert_eq!(text.matches("<details").count(), text.matches("</details>").count());
-        let rest = format!("\n{} more changes left out", 11 - text.matches("~ workers").count());
-        assert!(limit < 100 || text.contains(&rest), "{text}");
+        let rest = format!(" in {} more group", 11 - text.matches("~ workers").count());
+        assert!(
+            limit < 100 || text.contains(if limit < 1000 { " more " } else { &rest }),
+            "{text}"
+        );
     }
     let text = site.expect(4, "strata diff --format markdown");
     assert!(text.matches("~ workers").count() == 11 && !text.contains("left out"), "{text}");

@@ -99,7 +99,7 @@ fn a_diff_has_the_samples_of_both_sides() {
     assert!(text.starts_with("2 of 3 sample hosts change\n"), "{text}");
     assert!(text.contains("role=web\n  ~ profile::port  443 → 80"), "{text}");
     assert!(text.contains("role=proxy\n  ~ profile::port  80 → 443"), "{text}");
-    assert!(text.contains("Samples assume no `role`"), "{text}");
+    scratch.says(4, "strata diff --verbose", "Samples assume no `role`");
     let query = "strata diff --quiet --format json | jq -c '[.samples, .may_change, .possible]'";
     assert_eq!(
         scratch.run(query),

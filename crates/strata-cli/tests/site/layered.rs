@@ -73,7 +73,7 @@ fn a_merged_secret_changes_in_the_layer_that_was_edited() {
     let Some(site) = with_secrets() else { return };
     site.run(&format!("{ENCRYPT} encrypt '{{metrics_key: orchid, gateway: {{headers: {{X-Key: tulip}}}}}}'; commit"));
     let edit = "sed -i 's/workers: 16/workers: 32/' layers/hosts/web1.yaml; strata diff";
-    site.says(4, edit, "~ gateway  (sensitive) changed  layers/hosts/web1.yaml:");
+    site.says(4, edit, "~ gateway  (sensitive) changed          layers/hosts/web1.yaml:");
 }
 
 #[test]

@@ -86,6 +86,13 @@ impl Scratch {
     #[track_caller]
     fn says(&self, status: i32, script: &str, wanted: &str) {
         let text = self.expect(status, script);
-        assert!(text.contains(wanted), "no `{wanted}` in\n{text}");
+        let is_found = text.contains(wanted)
+            || script.contains("strata diff") && unwrapped(&text).contains(wanted);
+        assert!(is_found, "no `{wanted}` in\n{text}");
     }
+}
+
+/// Joins the indented lines of a diff, which wraps its prose even in a pipe.
+fn unwrapped(text: &str) -> String {
+    text.split("\n    ").map(str::trim_start).collect::<Vec<_>>().join(" ")
 }

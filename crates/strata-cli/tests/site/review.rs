@@ -30,7 +30,7 @@ fn failures_come_before_changes_and_those_before_doubts() {
         r"printf '[b]\nname = b\nslots = <%%= @slots %%>\n' >modules/app/templates/b.erb",
     );
     let change = "1 host  b
-  ~ app::slots  4 → 8  data/common.yaml:1
+  ~ app::slots  4 → 8    data/common.yaml:1
     ~ File[/b]  modules/app/templates/b.erb
          name = b
         -slots = 4
@@ -38,7 +38,7 @@ fn failures_come_before_changes_and_those_before_doubts() {
       refreshes Service[b]
 1 host may change  a\n";
     site.says(4, "strata diff", change);
-    site.says(4, "strata diff --color always", "\x1b[32m+slots = 8\x1b[0m");
+    site.says(4, "strata diff --color always", "\x1b[32mslots = \x1b[0m\x1b[7;32m8\x1b[0m");
     site.says(
         4,
         "strata diff --format json",
@@ -126,13 +126,14 @@ fn doubts_with_one_cause_are_one_line() {
         r#"printf "mod 'a/one'\nmod 'a/two'\n" >Puppetfile"#,
     );
     let text = site.expect(4, "strata diff");
+    let text = crate::unwrapped(&text);
     let doubts: Vec<_> = text.lines().filter(|it| it.trim_start().starts_with('?')).collect();
     let cause = "the modules `one`, `two` are not installed; run `strata fetch modules`";
     assert!(
         matches!(doubts[..], [line] if line.contains("File[/a], File[/b]") && line.contains(cause)),
         "{text}"
     );
-    site.says(4, "strata diff --verbose", "File[/b]  content: the module `two` is not installed");
+    site.says(4, "strata diff --verbose", "File[/b] content  the module `two` is not installed");
 }
 
 #[test]
@@ -143,7 +144,11 @@ fn a_long_change_of_a_key_is_shown_once() {
         r"printf 'ids:\n  x: 4\n  y: 4\n  z: 4\n' >data/common.yaml",
     );
     let text = site.expect(4, "strata diff");
-    assert_eq!([" ids.z ", " ids  as above"].map(|it| text.matches(it).count()), [1, 2], "{text}");
+    assert_eq!(
+        [" z  4 → 8", " ids  as above"].map(|it| text.matches(it).count()),
+        [1, 2],
+        "{text}"
+    );
 }
 
 #[test]
@@ -179,9 +184,106 @@ fn long_names_keep_what_tells_them_apart() {
         ),
         "rm facts/*; for host in db1 mail $(seq -f web%g 30); do echo 'a: 1' >facts/$host.example.com.yaml; done",
     );
-    for part in
-        ["32 hosts  {db1, mail, web1 … web30}.example.com\n", "/one]  owner", "/two]  owner"]
-    {
+    for part in ["32 hosts  {db1, mail, web1 … web30}.example.com\n", "/one]\n", "/two]\n"] {
         site.says(4, "strata diff", part);
+    }
+}
+
+#[test]
+fn removals_lead_and_fold() {
+    needs!("git");
+    let site = site("Integer[1, 30].each |$n| { if lookup('app::slots') > 4 { exec { \"/bin/kill ${n}\": command => \"/bin/pkill -u ${n} --signal TERM --full --newest\" } }
+        user { \"u${n}\": ensure => if lookup('app::slots') > 4 { absent } else { present }, shell => \"/${lookup('app::slots')}\" } }", "");
+    let text = site.expect(4, "strata diff");
+    assert!(
+        text.lines()
+            .nth(4)
+            .is_some_and(|it| it.starts_with("    ~ User[u1") && it.contains(" more]")),
+        "{text}"
+    );
+    assert!(text.contains("present → absent") && !text.contains("shell"), "{text}");
+    let rest = format!("… and {} Exec\n", 30 - text.matches("+ Exec[").count());
+    assert!(text.contains(&rest) && text.lines().all(|it| it.chars().count() <= 100), "{text}");
+    site.says(4, "strata diff --verbose", "shell");
+}
+
+#[test]
+fn hosts_share_a_new_resource_unless_it_removes_something() {
+    needs!("git");
+    let site = site(
+        "if lookup('app::slots') > 4 { package { 'jdk': ensure => { a => absent, b => '1', c => '2' }[$who] } }",
+        "",
+    );
+    let query = "strata diff --format json | jq -c '[.resources[] | [.hosts, .changes[0].absent]]'";
+    assert_eq!(site.run(query), "[[[\"b\",\"c\"],null],[[\"a\"],true]]\n");
+    site.says(4, "strata diff", "change\n\n1 host  a\n");
+}
+
+#[test]
+fn neither_a_new_resource_nor_the_name_of_a_member_shows_a_secret() {
+    needs!("git");
+    let site = site("class app ($slots, $word, $db_password, $jobs) { user { 'ann': password => $word }
+        if $slots > 4 {
+          exec { 'a': command => \"/bin/a ${word}\"; 'b': command => \"/bin/b ${db_password}\" }
+          file { '/c': content => Sensitive('orchid-c'); '/d': content => 'orchid-d', show_diff => false }
+        } }
+        include app",
+        r"printf 'app::word: orchid-one\napp::db_password: tulip-two\napp::jobs: [{name: tulip-two, n: 4}, {name: orchid-one, n: 4}]\n' >>data/common.yaml; sed -i 's/}, /},\n  /' data/common.yaml");
+    let text = site.expect(4, "strata diff --verbose");
+    assert!(
+        text.contains("/bin/b tulip") && text.contains("[tulip-two]") && !text.contains("orchid"),
+        "{text}"
+    );
+    let text = site.expect(4, "strata diff --verbose --format markdown");
+    assert!(!text.contains("tulip") && !text.contains("orchid"), "{text}");
+}
+
+#[test]
+fn a_node_definition_makes_a_sample_new_or_retired() {
+    needs!("git");
+    let site = site(
+        "class web { package { [a, b]: } }\nnode web1 { include web }\nnode web2 { include web }\nnode /^db/ { include web }",
+        r#"rm -r facts; echo 'hierarchy: [{name: All, paths: ["%{clientcert}.yaml", common.yaml]}]' >>hiera.yaml; echo 'a: 1' >data/web2.yaml"#,
+    );
+    for (edit, status, wanted) in [
+        (
+            "/web1/d",
+            0,
+            "1 host  web1\n  - retired host with `web`: 2 Package  was manifests/site.pp:2\n",
+        ),
+        (
+            "$a node web3 { include web }",
+            0,
+            "1 host  web3\n  + new host with `web`: 2 Package  manifests/site.pp:5\n",
+        ),
+        ("$a node web3 { include wbe }", 4, "`wbe`"),
+        ("/db/d", 0, "1 retired"),
+        // These hosts may well exist.
+        ("/web2/d", 4, "no node definition matches"),
+        ("s/db/bd/", 4, "no node definition matches"),
+        ("s/web1 {/web1 {{/", 4, "starts failing"),
+    ] {
+        site.says(
+            status,
+            &format!(
+                "git checkout -q .; sed -i '{edit}' manifests/site.pp; strata diff --fail-on errors"
+            ),
+            wanted,
+        );
+    }
+}
+
+#[test]
+fn line_endings_differ_only_if_they_do_for_git() {
+    needs!("git");
+    for setup in ["commit; git config core.autocrlf true", "echo '* text eol=crlf' >.gitattributes"] {
+        let site = site(
+            "file { '/a': content => template('app/a.erb'), owner => lookup('app::slots') }",
+            &format!(r"{setup}; printf 'one\r\ntwo\r\n' >modules/app/templates/a.erb"),
+        );
+        assert!(!site.expect(4, "strata diff").contains("two"));
+        let text = site.expect(4, "sed -i s/two/six/ modules/app/templates/a.erb; strata diff");
+        assert!(text.contains(" one\n") && text.contains("+six\n"), "{text}");
+        site.says(4, "git config core.autocrlf false; : >.gitattributes; strata diff", r"+one\r");
     }
 }

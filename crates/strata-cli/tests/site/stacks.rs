@@ -198,9 +198,9 @@ fn a_nested_block_shows_what_changes_inside_it() {
     };
     let change = r#"sed -i 's/2Gi/4Gi/; s/port = 1/port = 2/; s/^rule {/rule { name = "new" }\n&/' one/main.tf"#;
     let text = site.diff_after(4, change);
-    has(&text, r#"spec.0.limits.0.memory: "2Gi" → "4Gi""#);
-    has(&text, "rule.1.port: 1 → 2");
-    has(&text, r#"rule: gains {"name":"new"}"#);
+    has(&text, r#"spec.limits.memory  "2Gi" → "4Gi""#);
+    has(&text, "rule[a].port        1 → 2");
+    has(&text, r#"rule                gains {"name":"new"}"#);
 }
 
 #[test]
@@ -217,7 +217,7 @@ fn an_installed_module_counts_only_while_it_fits_the_call() {
     let resize = "sed -i 's/size = 1/size = 2/' far/main.tf";
     has(&site.diff_after(4, resize), "module.net.aws_vpc.v  size: 8 → 16");
     let text = site.diff_after(4, &format!("{resize}; sed -i s/2.1/3.0/ far/main.tf"));
-    has(&text, r#"version: "~> 2.1" → "~> 3.0""#);
+    has(&text, r#"version  "~> 2.1" → "~> 3.0""#);
     assert!(!text.contains("aws_vpc"), "{text}");
 }
 

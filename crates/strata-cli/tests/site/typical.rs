@@ -50,7 +50,8 @@ fn a_change_is_definite_and_states_its_assumptions() {
     let text = site.expect(4, EDIT);
     assert!(text.starts_with("1 of 4 sample hosts changes\n\n1 host  batch1\n"), "{text}");
     assert!(text.contains(r#""new Debian batch1.fra.example.com""#), "{text}");
-    assert!(text.contains("Samples assume Debian 12 and no `rack` or `role`"), "{text}");
+    assert!(text.ends_with("\nReal hosts may differ; run `strata fetch hosts`.\n"), "{text}");
+    site.says(4, "strata diff --verbose", "Samples assume Debian 12 and no `rack` or `role`");
     let query = "strata diff --quiet --format json | jq -c '[.changed, .may_change, (.resources[0] | .certain, .assumes[0])]'";
     assert_eq!(site.run(query), "[0,4,false,\"Debian 12\"]\n");
 }
@@ -116,7 +117,7 @@ fn a_class_is_tried_on_its_own() {
     needs!("git");
     let gpu = ("modules/queue/manifests/gpu.pp", "class queue::gpu { package { 'old': } }");
     let site = queue("if $slots > 8 { include queue::gpu }", &[gpu]);
-    let heading = "`queue::gpu` on its own  not reached by any sample, declared by `queue` if `$slots > 8`\n  + Package[new]";
+    let heading = "`queue::gpu` on its own  not reached by any sample, declared by `queue` if `$slots > 8`\n  ~ Package[old]  no longer managed";
     site.says(4, EDIT, heading);
 }
 
@@ -356,11 +357,9 @@ fn a_computed_class_is_the_plain_one_by_default() {
         ("manifests/site.pp", "include \"queue::as_${facts['kind']}\""),
         ("modules/queue/manifests/as_base.pp", "class queue::as_base { include queue }"),
     ];
-    let text = queue("package { 'old': }", &files).expect(4, EDIT);
-    assert!(
-        text.starts_with("1 of 1 sample host changes") && text.contains("a likely `kind`"),
-        "{text}"
-    );
+    let site = queue("package { 'old': }", &files);
+    site.says(4, EDIT, "1 of 1 sample host changes");
+    site.says(4, "strata diff --verbose", "a likely `kind`");
 }
 
 #[test]

@@ -10,7 +10,7 @@ use crate::{Address, Response, Route, assets};
 const NO_FACTS: &str = "This site has no facts, so pages show only what a host without facts gets. \
     To see real hosts, save `facter --json` of each as `facts/HOST.json`.";
 
-const SAMPLES: &str = "This site has no facts, so its hosts are samples from the names in the repository. \
+const SAMPLES: &str = "This site has no facts, so its hosts are samples. \
     To see the real ones, run `strata fetch hosts`.";
 
 const FIND: &str = "Find a key, value, host or file";

@@ -25,6 +25,17 @@ pub(crate) fn location(site: Option<&Snapshot>, at: &Location, is_row: bool) -> 
     }
 }
 
+/// Like [`location`], below a line that names the same file.
+pub(super) fn line_number(site: &Snapshot, at: &Location) -> Markup {
+    html! {
+        @if site.fleet.file(&at.file).is_some() {
+            a.at data-row href=(line_address(at)) title=(at) { span { ":" (at.line) } }
+        } @else {
+            span.at { span { ":" (at.line) } }
+        }
+    }
+}
+
 pub(crate) fn locations<'l>(
     site: Option<&Snapshot>,
     all: impl IntoIterator<Item = &'l Location>,

@@ -7,6 +7,7 @@ use strata_site::records::{self, SENSITIVE, redacted_as};
 use strata_site::{Location, State};
 use strata_value::{Marks, Origin, Value};
 
+use super::links::line_number;
 use super::{colored, count, location, prose};
 use crate::snapshot::Snapshot;
 
@@ -42,18 +43,23 @@ pub(crate) fn yaml_lines(value: &Value) -> Vec<(String, Origin)> {
     lines.into_iter().map(|(line, origin)| (line.replace(&quoted, SENSITIVE), origin)).collect()
 }
 
-/// Shows lines as `git blame` shows code.
+/// Shows lines as `git blame` shows code. A run of lines from one file names it once.
 pub(crate) fn blame(
     site: &Snapshot,
     lines: &[(String, Option<Location>)],
     colors: &mut Colors,
 ) -> Markup {
+    let mut file = None;
     html! {
         div.value.mono role="group" aria-label="The value, with the location of each line" {
             @for (nth, (text, at)) in lines.iter().enumerate() {
                 div class=[file_of(lines, nth).map(|file| colors.of(file))] {
                     span { (colored(text)) }
-                    @if let Some(at) = at { (location(Some(site), at, true)) }
+                    @match at {
+                        Some(at) if file.replace(&at.file) == Some(&at.file) => (line_number(site, at)),
+                        Some(at) => (location(Some(site), at, true)),
+                        None => {}
+                    }
                 }
             }
         }

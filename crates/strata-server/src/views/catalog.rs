@@ -15,10 +15,12 @@ use crate::problem::Problem;
 use crate::snapshot::Snapshot;
 
 pub(super) const RESOURCES: usize = 100;
+/// The resources of a page for people, which folds them by class.
+const FOLDED_RESOURCES: usize = 1000;
 /// The most characters of an attribute on a page.
 const WIDTH: usize = 300;
-/// A page with more resources folds their files.
-const MAX_UNFOLDED: usize = 10;
+/// A page with more resources folds them.
+pub(super) const MAX_UNFOLDED: usize = 10;
 
 pub(super) struct CatalogView<'c> {
     context: Context<'c>,
@@ -37,9 +39,18 @@ impl<'c> CatalogView<'c> {
         let catalog = fleet.catalog_or_failure(host);
         let words = context.words();
         let resources = catalog.iter().flat_map(|it| &it.catalog.resources).enumerate();
-        let found: Vec<_> =
+        let mut found: Vec<_> =
             resources.filter(|(_, it)| words.matches(&it.reference())).map(|(at, _)| at).collect();
-        let paging = Paging::new(context, found.len(), RESOURCES)?;
+        if let Ok(catalog) = &catalog
+            && !context.is_api()
+        {
+            found.sort_by_cached_key(|at| class_of(catalog, *at));
+        }
+        let paging = Paging::new(
+            context,
+            found.len(),
+            if context.is_api() { RESOURCES } else { FOLDED_RESOURCES },
+        )?;
         Ok(Self { context, host, catalog, shown: found[paging.range()].to_vec(), paging })
     }
 
@@ -53,8 +64,8 @@ impl<'c> CatalogView<'c> {
 
     fn resource(&self, catalog: &HostCatalog, resource: &Resource) -> Markup {
         let site = self.context.site();
+        let is_open = self.shown.len() <= MAX_UNFOLDED;
         let lines = |name: &str, content: &Content| {
-            let is_open = self.shown.len() <= MAX_UNFOLDED;
             rendered::row(site, self.host, name, &catalog.explain_lines(content), is_open)
         };
         // A `Concat` has a `Concat_file`, which shows the file.
@@ -63,46 +74,74 @@ impl<'c> CatalogView<'c> {
             Some(fleet) if has_file => catalog.file_of(fleet.tree(self.host), resource),
             _ => None,
         };
+        let title = html! {
+            span {
+                b.mono { (html::wrapping(&resource.reference())) }
+                @if let Some(ensure) = resource.parameter("ensure").and_then(Value::as_str) { span.soft { " " (ensure) } }
+                @if resource.is_exported { span.soft { " exported" } }
+                @if let Some(cause) = &resource.condition { span.soft { " maybe: " (html::prose(&reason_of(cause))) } }
+            }
+        };
+        let rows = html! {
+            @for entry in &resource.parameters {
+                @if let Some(content) = catalog.lines_of(&entry.value) {
+                    (lines(&entry.key.to_string(), &content))
+                } @else {
+                    (attribute(site, self.host, entry.key, &forms::line(&entry.value), catalog.reasons(&entry.value)))
+                }
+            }
+            @if let Some(file) = file {
+                @if !file.content.lines.is_empty() { (lines(&file.path, &file.content)) }
+                @for doubt in &file.doubts { tr { td.warning colspan="2" { "not known: " (html::prose(doubt)) } } }
+            }
+        };
+        folded_resource(&title, catalog.location(resource).as_ref(), &rows, is_open)
+    }
+
+    /// `members` are the positions of the shown resources of one class.
+    fn class(&self, catalog: &HostCatalog, members: &[usize]) -> Markup {
+        const NAMED: usize = 6;
+        let all = &catalog.catalog.resources;
+        let class = class_of(catalog, members[0]).map(|at| &all[at]);
+        let name =
+            class.map_or("main manifest".to_owned(), |it| forms::bare(&it.title).to_lowercase());
+        let others: Vec<_> =
+            members.iter().map(|at| &all[*at]).filter(|it| it.ty != "Class").collect();
+        let titles: Vec<_> = others.iter().take(NAMED).map(|it| it.reference()).collect();
         html! {
-            tbody {
-                tr {
-                    th colspan="2" {
-                        span.mono { (html::wrapping(&resource.reference())) }
-                        @if resource.is_exported { span.soft { " exported" } }
-                        @if let Some(cause) = &resource.condition { span.soft { " maybe: " (html::prose(&reason_of(cause))) } }
+            details.class open[self.shown.len() <= MAX_UNFOLDED || self.context.get("q").is_some()] {
+                summary data-row {
+                    span {
+                        b.mono.soft[others.is_empty()] { (name) }
+                        @if class.is_some_and(|it| it.condition.is_some()) { span.soft { " maybe" } }
                     }
-                    td { (self.place(catalog.location(resource))) }
+                    span.titles.mono.soft { (titles.join(", ")) @if others.len() > NAMED { ", …" } }
+                    @if !others.is_empty() { span.soft { (thousands(others.len())) } }
                 }
-                @for entry in &resource.parameters {
-                    @if let Some(content) = catalog.lines_of(&entry.value) {
-                        (lines(&entry.key.to_string(), &content))
-                    } @else {
-                        (attribute(site, self.host, entry.key, &forms::line(&entry.value), catalog.reasons(&entry.value)))
-                    }
-                }
-                @if let Some(file) = file {
-                    @if !file.content.lines.is_empty() { (lines(&file.path, &file.content)) }
-                    @for doubt in &file.doubts { tr { td.warning colspan="3" { "not known: " (html::prose(doubt)) } } }
-                }
+                @for at in members { (self.resource(catalog, &all[*at])) }
             }
         }
     }
+}
 
-    fn side(&self, catalog: &HostCatalog) -> Markup {
-        let address = self
-            .context
-            .address
-            .carry(Route::Catalog(self.context.site().name(self.host).into()), &[]);
-        html! {
-            h2 { "Classes" }
-            ol.stack {
-                @for class in &catalog.catalog.classes {
-                    li {
-                        a.mono href=(address.clone().with("q", format!("Class[{}]", class.name))) { (html::wrapping(&class.name)) }
-                        @if !class.is_certain { span.soft { " maybe" } }
-                    }
-                }
-            }
+/// Returns the position of the class that a resource is in. A class is in itself.
+fn class_of(catalog: &HostCatalog, position: usize) -> Option<usize> {
+    let all = &catalog.catalog.resources;
+    std::iter::successors(Some(position), |at| all[*at].declared_by)
+        .find(|at| all[*at].ty == "Class")
+}
+
+/// Shows the title of a resource, which unfolds to the `rows` of its attributes.
+pub(super) fn folded_resource(
+    title: &Markup,
+    location: Option<&Location>,
+    rows: &Markup,
+    is_open: bool,
+) -> Markup {
+    html! {
+        details.resource open[is_open] {
+            summary data-row { (title) @if let Some(at) = location { (html::location(None, at, false)) } }
+            @if rows.0.is_empty() { p.soft { "no attributes" } } @else { table.attributes { tbody { (rows) } } }
         }
     }
 }
@@ -128,8 +167,8 @@ impl View for CatalogView<'_> {
         let main = html! {
             (heading(self.context, name, self.paging.total, catalog.catalog.resources.len()))
             (empty_catalog::explanation(self.context, self.host, catalog))
-            @if !self.shown.is_empty() {
-                table.stacked.keys.resources { @for resource in self.resources(catalog) { (self.resource(catalog, resource)) } }
+            @for members in self.shown.chunk_by(|a, b| class_of(catalog, *a) == class_of(catalog, *b)) {
+                (self.class(catalog, members))
             }
             (self.paging.links(self.context.address))
             @if !catalog.catalog.gaps.is_empty() {
@@ -139,7 +178,7 @@ impl View for CatalogView<'_> {
                 }
             }
         };
-        Page::new(title, main).beside(self.side(catalog))
+        Page::new(title, main)
     }
 
     fn json(&self) -> Value {
@@ -184,15 +223,15 @@ pub(super) fn attribute(
     reasons.dedup_by(|a, b| matches!((a, b), (Reason::Data(a, _), Reason::Data(b, _)) if a == b));
     html! {
         tr {
-            td.mono { (name) }
-            td { code { (html::wrapping(&start)) @if start.len() < line.len() { "…" } } }
+            td.mono.soft { (name) }
             td {
+                code { (html::wrapping(&start)) @if start.len() < line.len() { "…" } }
                 @for reason in reasons {
                     @match reason {
-                        Reason::Data(key, _) if site.has_page_for(&key) => div {
+                        Reason::Data(key, _) if site.has_page_for(&key) => span.origin {
                             a.mono href=(Route::Key(site.name(host).into(), key.clone())) { (html::wrapping(&key)) }
                         },
-                        Reason::Default(name, _) => div.soft { "default of " code { "$" (name) } },
+                        Reason::Default(name, _) => span.origin.soft { "default of " code { "$" (name) } },
                         _ => {}
                     }
                 }

@@ -1,23 +1,22 @@
-//! Two hosts or two revisions, side by side.
+//! The differences between two hosts or two revisions.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
-use maud::{Markup, html};
-use strata_site::diff::outline::{FittedNotes, Item, SharedDoubt};
+use maud::html;
+use strata_site::HostId;
 use strata_site::diff::{Change, Diff, Edit, Group, WHOLE_HOST};
 use strata_site::records::{self, list, number, record};
-use strata_site::{HostId, State};
+use strata_site::search::Words;
 use strata_value::Value;
 
-use super::compare_cells::{self, UNMANAGED, is_of_member};
 use super::compare_form::form;
-use super::compare_rows::{self, Row};
-use super::facts::{fact, fact_name};
+use super::compare_page::ComparisonPage;
 use super::paging::{ITEMS, Paging};
-use super::selection::{HostSet, host_page};
+use super::selection::HostSet;
 use super::{Context, View};
 use crate::csv::{Cell, Table};
-use crate::html::{self, Page, count, thousands};
+use crate::html::Page;
 use crate::problem::Problem;
 use crate::{Address, Route};
 
@@ -29,7 +28,7 @@ pub(super) struct Comparison<'c> {
     hosts: Option<[HostId; 2]>,
     /// `None` until both hosts are named.
     diff: Option<Arc<Diff>>,
-    /// The changes of this page of the API. A page for people has the rows of the outline instead.
+    /// The changes of this page of the API. A page for people has the lines of a layout instead.
     shown: Vec<Position>,
     paging: Paging,
 }
@@ -60,7 +59,20 @@ impl<'c> Comparison<'c> {
             }
             _ => return Self::new(context, None, None),
         };
-        let diff = site.fleet.compare_hosts(hosts, &|key| words.matches(key));
+        let diff = if context.is_api() {
+            site.fleet.compare_hosts(hosts, &|key| words.matches(key))
+        } else {
+            site.fleet.by_kind(
+                |it| {
+                    if it.has_catalogs() {
+                        it.diff_catalogs_of_hosts(hosts)
+                    } else {
+                        site.fleet.compare_hosts(hosts, &|_| true)
+                    }
+                },
+                |it| it.diff_hosts(hosts, None),
+            )
+        };
         Self::new(context, Some(hosts), Some(Arc::new(diff)))
     }
 
@@ -74,17 +86,11 @@ impl<'c> Comparison<'c> {
         diff: Option<Arc<Diff>>,
     ) -> Result<Self, Problem> {
         let words = context.words();
-        if !context.is_api() {
-            let sections = diff.as_deref().map(compare_rows::sections).unwrap_or_default();
-            let paging = Paging::new(context, compare_rows::rows(&sections, &words).len(), ITEMS)?;
-            drop(sections);
-            return Ok(Self { context, hosts, diff, shown: Vec::new(), paging });
-        }
         let groups = diff.as_deref().map(all_groups).unwrap_or_default();
         let mut found = Vec::new();
         for (group, (_, members)) in groups.iter().enumerate() {
             for (at, change) in members.changes.iter().enumerate() {
-                if compare_rows::matches(change, &words) {
+                if matches(change, &words) {
                     found.push(Position { group, change: at });
                 }
             }
@@ -100,16 +106,11 @@ impl<'c> Comparison<'c> {
         let mut groups = Vec::new();
         for run in self.shown.chunk_by(|a, b| a.group == b.group) {
             let (part, group) = all[run[0].group];
-            let list = self.list_of_group(run[0].group);
+            let list = list_of_set(self.context, run[0].group);
             let changes = run.iter().map(|position| &group.changes[position.change]).collect();
             groups.push((part, HostSet { hosts: &group.hosts, list }, changes));
         }
         groups
-    }
-
-    /// Addresses count from 1.
-    fn list_of_group(&self, position: usize) -> Address {
-        self.context.address.carry(Route::Hosts, &["from", "to"]).with("group", position + 1)
     }
 
     /// The headings of the two sides.
@@ -123,167 +124,23 @@ impl<'c> Comparison<'c> {
         }
     }
 
-    fn summary(&self, diff: &Diff) -> Markup {
-        let [changed, may_change] = diff.affected_hosts();
-        html! {
-            p.verdict {
-                @match (self.hosts, changed) {
-                    (Some(_), _) if self.paging.total == 0 && !diff.is_conclusive() => "the hosts may differ",
-                    (Some(_), _) if self.paging.total == 0 => "no differences",
-                    (Some(_), _) => (count(self.paging.total, "difference")),
-                    (None, 0) if !self.context.site().has_facts() && !diff.has_samples => "hosts may change: no difference for a host without facts",
-                    (None, 0) if may_change > 0 => { (thousands(may_change)) " of " (count(diff.hosts, diff.noun())) " may change" }
-                    (None, 0) if !diff.is_conclusive() => { "hosts may change: no difference in their " (if diff.has_catalogs { "catalogs" } else { "data" }) }
-                    (None, 0) => { "no host changes " span.soft { "(" (thousands(diff.hosts)) " compared)" } }
-                    (None, hosts) => { (thousands(hosts)) " of " (count(diff.hosts, diff.noun())) @if hosts == 1 { " changes" } @else { " change" } }
-                }
-                @if changed > 0 && may_change > 0 { ", " (thousands(may_change)) " may" }
-                @if !diff.unknown.is_empty() { span.soft { " · cannot compare " (count(diff.unknown.len(), "key")) " whose value is unknown" } }
-                @if self.paging.total > 0 { span.soft { " · " (self.context.csv_link()) } }
-            }
-        }
-    }
-
-    /// The facts that differ, which explain the rest.
-    fn facts(&self, hosts: [HostId; 2]) -> Markup {
-        let fleet = &self.context.site().fleet;
-        let [left_name, right_name] = self.names();
-        html! {
-            @for variable in fleet.variables() {
-                @let [left, right] = hosts.map(|host| fleet.variable(host, variable));
-                // The headings have the names already.
-                @let is_name = left.as_ref().and_then(Value::as_str) == Some(left_name);
-                @if left != right && !is_name {
-                    tr {
-                        td.soft { "fact " (fact_name(variable)) }
-                        td data-side=(left_name) { (fact(self.context.site(), hosts[0], variable, left.as_ref())) }
-                        td data-side=(right_name) { (fact(self.context.site(), hosts[1], variable, right.as_ref())) }
-                    }
-                }
-            }
-        }
-    }
-
     /// Whether the edit says that a resource is no longer managed. Two hosts only differ.
     fn unmanages(&self, edit: &Edit) -> bool {
         self.hosts.is_none() && edit.is_of_resource() && edit.drops_resource()
-    }
-
-    /// Shows the changes of one row. `example` is a host that has them.
-    fn row(&self, items: &[Item<'_>], example: HostId) -> Markup {
-        let changes: Vec<_> = items.iter().map(|it| it.change).collect();
-        let site = self.context.site();
-        let edit = &changes[0].edit;
-        let is_current = [self.hosts.is_some(), self.context.get("to").is_none()];
-        // The link leads to a host that has the value.
-        let host = match self.hosts {
-            Some([left, _]) if changes.iter().all(|it| it.edit.new == State::Missing) => left,
-            Some([_, right]) => right,
-            None => example,
-        };
-        html! {
-            tr {
-                td {
-                    @if site.has_key(&edit.key) {
-                        a.mono data-row href=(Route::Key(site.name(host).into(), edit.key.clone())) { (html::wrapping(&edit.path)) }
-                    } @else if edit.key == WHOLE_HOST {
-                        (if edit.is_of_resource() { "the host" } else { "all keys" })
-                    } @else {
-                        code { (html::wrapping(&edit.path)) }
-                    }
-                    @if is_of_member(edit) { code.soft { "[]" } }
-                    @if let Some(key) = &edit.cause { div.soft { "because of " code { (html::wrapping(key)) } } }
-                    @if let Some(doubt) = items[0].doubt() { div.soft { "may change: " (html::prose(&doubt)) } }
-                    @else if edit.doubt.is_some() { div.soft { "may change" } }
-                    @for (verb, names) in changes[0].refreshes.by_verb() {
-                        div.soft { (verb) @for name in names { " " code { (html::wrapping(name)) } } }
-                    }
-                }
-                (compare_cells::cells(site, &changes, self.names(), is_current, self.unmanages(edit)))
-            }
-        }
-    }
-}
-
-fn shared_doubt(doubt: &SharedDoubt<'_>) -> Markup {
-    html! {
-        tr {
-            td colspan="3" {
-                "not certain: " (html::prose(&doubt.explanation()))
-                @if !doubt.vague.is_empty() {
-                    details {
-                        summary.soft { (count(doubt.vague.len(), "change")) " without values" }
-                        @for change in doubt.vague.iter().take(ITEMS) {
-                            div {
-                                @if change.edit.key == WHOLE_HOST { "the host" } @else { code { (html::wrapping(&change.edit.path)) } }
-                                (html::locations(None, change.new_locations.union(&change.old_locations)))
-                            }
-                        }
-                        @if doubt.vague.len() > ITEMS { p.soft { "The CSV file has the rest." } }
-                    }
-                }
-            }
-        }
-    }
-}
-
-fn notes(diff: &Diff) -> Markup {
-    let FittedNotes { shown, rest, .. } = FittedNotes::new(diff.closing_notes(), |_| 1);
-    html! {
-        @for note in &shown { p.soft { (html::prose(&note.text)) } }
-        @if !rest.is_empty() {
-            details {
-                summary.soft { (count(rest.len(), "more note")) }
-                @for note in &rest { p.soft { (html::prose(&note.text)) } }
-            }
-        }
     }
 }
 
 impl View for Comparison<'_> {
     fn page(&self) -> Page {
-        let site = self.context.site();
         let page = form(self.context);
         let Some(diff) = &self.diff else { return page };
-        let sections = compare_rows::sections(diff);
-        let rows = compare_rows::rows(&sections, &self.context.words());
-        let groups = all_groups(diff).len();
-        let main = html! {
-            (page.main)
-            (self.summary(diff))
-            @for run in rows[self.paging.range()].chunk_by(|a, b| self.hosts.is_some() || a.0 == b.0) {
-                @let section = &sections[run[0].0];
-                @let set = HostSet { hosts: &section.hosts, list: self.list_of_group(groups + run[0].0) };
-                @if let Some(remainder) = section.remainder {
-                    h2.group {
-                        (html::prose(remainder.title())) " " span.soft { (html::prose(&remainder.subject)) }
-                        @if !set.hosts.is_empty() { "· read by " (set.link(site, host_page)) " " (set.examples(site, host_page)) }
-                    }
-                } @else if self.hosts.is_none() {
-                    h2.group {
-                        (set.link(site, host_page)) " " (set.examples(site, host_page))
-                        @if let Some(remark) = section.outlook.remark() { span.soft { " · " (remark) } }
-                    }
-                }
-                table.stacked.changes {
-                    thead { tr { th { (if diff.has_catalogs { "Key or resource" } else { "Key" }) } @for name in self.names() { th { (name) } } } }
-                    @if let Some(hosts) = self.hosts {
-                        @if self.context.get("q").is_none() { tbody { (self.facts(hosts)) } }
-                    }
-                    tbody {
-                        @for (_, row) in run {
-                            @match row {
-                                Row::Changes(items) => (self.row(items, set.hosts.first().copied().unwrap_or_default())),
-                                Row::Doubt(doubt) => (shared_doubt(doubt)),
-                            }
-                        }
-                    }
-                }
-            }
-            (self.paging.links(self.context.address))
-            (notes(diff))
-        };
-        Page { title: self.names().join(" and "), main, ..page }
+        let changes =
+            ComparisonPage { context: self.context, diff, hosts: self.hosts, names: self.names() };
+        Page {
+            title: self.names().join(" and "),
+            main: html! { (page.main) (changes.html()) },
+            ..page
+        }
     }
 
     fn json(&self) -> Value {
@@ -343,7 +200,7 @@ impl View for Comparison<'_> {
                 let remark = match (&edit.doubt, part) {
                     (Some(doubt), _) => format!("may change: {doubt}"),
                     (None, Part::NoEffect) => "no effect".to_owned(),
-                    (None, _) if self.unmanages(edit) => UNMANAGED.to_owned(),
+                    (None, _) if self.unmanages(edit) => "no longer managed".to_owned(),
                     (None, _) => String::new(),
                 };
                 let kind = Cell::fact(Some(&records::kind(edit.kind)));
@@ -369,13 +226,21 @@ impl View for Comparison<'_> {
     }
 }
 
-/// Finds the hosts that an address names by a number. The sections of the page count after the groups of the API.
-pub(super) fn hosts_of_group(diff: &Diff, number: usize) -> Option<Vec<HostId>> {
-    let groups = all_groups(diff);
-    match groups.get(number - 1) {
-        Some((_, group)) => Some(group.hosts.clone()),
-        None => Some(compare_rows::sections(diff).get(number - 1 - groups.len())?.hosts.to_vec()),
-    }
+/// Lists the sets of hosts that an address can name by a number, from 1. Those of a page follow the groups of the API.
+pub(super) fn host_sets(diff: &Diff) -> Vec<Cow<'_, [HostId]>> {
+    let mut sets: Vec<_> =
+        all_groups(diff).iter().map(|(_, it)| Cow::Borrowed(&it.hosts[..])).collect();
+    sets.extend(diff.outline(false).sections.into_iter().map(|it| it.hosts));
+    sets
+}
+
+pub(super) fn list_of_set(context: Context<'_>, position: usize) -> Address {
+    context.address.carry(Route::Hosts, &["from", "to"]).with("group", position + 1)
+}
+
+/// A change of the whole host concerns every key, so no filter hides it.
+pub(super) fn matches(change: &Change, words: &Words) -> bool {
+    change.edit.key == WHOLE_HOST || words.matches(&change.edit.key)
 }
 
 /// Lists the groups in the order of the API.

@@ -28,7 +28,7 @@ pub(super) fn form(context: Context<'_>) -> Page {
                 a href=(route) aria-current=[(route == context.address.route).then_some("page")] { (name) }
             }
         }
-        (html::filter(context.address, &[old, new, ("q", "Filter the keys")]))
+        (html::filter(context.address, &[old, new, ("q", "Filter the changes")]))
     };
     let page = Page::new("Compare", main);
     match &site.history {

@@ -175,6 +175,7 @@ fn alike(context: Context<'_>) -> Result<Option<Vec<HostId>>, Problem> {
     };
     let key = site.key(name).ok_or_else(|| site.no_key(name, Route::Values))?;
     let rows = site.rows(&key, context.merge(&key)?, site.hosts().collect())?;
+    let rows = super::values::listed_once(context, rows);
     let row = rows.iter().find(|row| row.hosts.binary_search(&host).is_ok());
     Ok(row.map(|row| row.hosts.clone()))
 }
@@ -187,7 +188,12 @@ fn changed(context: Context<'_>) -> Result<Option<Vec<HostId>>, Problem> {
     let diff = super::compare::revisions(context)?;
     if let Some(number) = context.address.number("group", usize::MAX)? {
         // The group may be gone after a change, which leaves the list empty.
-        return Ok(Some(super::compare::hosts_of_group(&diff, number).unwrap_or_default()));
+        return Ok(Some(
+            super::compare::host_sets(&diff)
+                .get(number - 1)
+                .map(|it| it.to_vec())
+                .unwrap_or_default(),
+        ));
     }
     let mut groups = super::compare::all_groups(&diff);
     groups.retain(|(part, _)| *part != Part::NoEffect);

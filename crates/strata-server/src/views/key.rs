@@ -83,7 +83,9 @@ impl<'c> KeyView<'c> {
         if state == State::Missing && !site.has_key(&root) && parameter.is_none() {
             return Err(no_key());
         }
-        let rows = site.rows(&key, merge.clone(), site.hosts().collect());
+        let rows = site
+            .rows(&key, merge.clone(), site.hosts().collect())
+            .map(|rows| values::listed_once(context, rows));
         // A page can fill in the other hosts later, but a program gets one answer.
         if context.is_api()
             && let Err(problem) = rows
@@ -274,7 +276,7 @@ impl View for KeyView<'_> {
         let name = self.key.as_str();
         // The levels come second on the page, but their order decides the colors.
         let mut colors = Colors::default();
-        let reasons = self.reasons.html(&mut colors);
+        let reasons = self.reasons.html(self.state.value(), &mut colors);
         let findings = self.context.findings().filter(|it| it.key.as_ref() == Some(&self.root));
         let all = self.context.address.carry(Route::Values(name.into()), &["merge"]);
         let main = html! {

@@ -123,7 +123,8 @@ impl<'c> Reasons<'c> {
         Self { site, levels: levels.collect(), decisions }
     }
 
-    pub(super) fn html(&self, colors: &mut Colors) -> Markup {
+    /// `answer` is at the top of the page, so the level that has it does not repeat it.
+    pub(super) fn html(&self, answer: Option<&Value>, colors: &mut Colors) -> Markup {
         let lacks_key = |level: &LevelFile| level.location.is_none() && level.outcome != "unknown";
         let site = Some(self.site);
         html! {
@@ -132,11 +133,11 @@ impl<'c> Reasons<'c> {
                 // Adjacent files without the key fold into one line.
                 @for run in self.levels.chunk_by(|a, b| lacks_key(a) && lacks_key(b)) {
                     @if let [level] = run {
-                        (self.level(level, colors))
+                        (self.level(level, answer, colors))
                     } @else {
                         details.fold {
                             summary { (count(run.len(), "place")) " without the key" }
-                            @for level in run { (self.level(level, colors)) }
+                            @for level in run { (self.level(level, answer, colors)) }
                         }
                     }
                 }
@@ -169,6 +170,7 @@ impl<'c> Reasons<'c> {
     fn level(
         &self,
         LevelFile { report, outcome, location, written }: &LevelFile,
+        answer: Option<&Value>,
         colors: &mut Colors,
     ) -> Markup {
         let contributes = matches!(report.outcome, Outcome::Won(_) | Outcome::Merged(_));
@@ -200,7 +202,7 @@ impl<'c> Reasons<'c> {
                         _ => (outcome.replace('-', " ")),
                     }
                 }
-                @if let Some(value) = written { div.written { (html::folded(value)) } }
+                @if let Some(value) = written.as_ref().filter(|it| !contributes || Some(*it) != answer) { div.written { (html::folded(value)) } }
             }
         }
     }

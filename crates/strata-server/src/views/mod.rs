@@ -2,9 +2,8 @@
 
 mod catalog;
 mod compare;
-mod compare_cells;
 mod compare_form;
-mod compare_rows;
+mod compare_page;
 mod empty_catalog;
 mod environments;
 mod facts;

@@ -21,7 +21,7 @@ pub(super) fn row(
 ) -> Markup {
     let mut file = None;
     html! {
-        tr { td colspan="3" { details open[is_open] {
+        tr { td colspan="2" { details open[is_open] {
             summary { span.mono { (name) } " " span.soft { (count(lines.len(), "line")) } }
             div.listing.rendered.mono {
                 @for (at, line) in lines.iter().enumerate().take(MAX_LINES) {

@@ -6,7 +6,7 @@ use strata_site::records::{self, list, record};
 use strata_site::{HostId, State};
 use strata_value::Value;
 
-use super::catalog::{RESOURCES, attribute, head_fields, heading};
+use super::catalog::{MAX_UNFOLDED, RESOURCES, attribute, folded_resource, head_fields, heading};
 use super::paging::Paging;
 use super::{Context, View};
 use crate::Route;
@@ -42,18 +42,19 @@ impl<'c> ResourceList<'c> {
 
     fn resource(&self, compiled: &Compiled<'_>, resource: &CompiledResource) -> Markup {
         let site = self.context.site();
-        html! {
-            tbody {
-                tr {
-                    th colspan="2" { span.mono { (html::wrapping(&resource.id)) } }
-                    td { @if let Some(at) = compiled.location(resource) { (html::location(Some(site), &at, false)) } }
-                }
-                @for entry in &compiled.attributes(resource) {
-                    @let line = records::json(&entry.value);
-                    (attribute(site, self.host, entry.key, &line, compiled.reasons(resource, entry.key)))
-                }
+        let title = html! { b.mono { (html::wrapping(&resource.id)) } };
+        let rows = html! {
+            @for entry in &compiled.attributes(resource) {
+                @let line = records::json(&entry.value);
+                (attribute(site, self.host, entry.key, &line, compiled.reasons(resource, entry.key)))
             }
-        }
+        };
+        folded_resource(
+            &title,
+            compiled.location(resource).as_ref(),
+            &rows,
+            self.shown.len() <= MAX_UNFOLDED,
+        )
     }
 }
 
@@ -64,9 +65,7 @@ impl View for ResourceList<'_> {
         let main = match &self.compiled {
             Ok(compiled) => html! {
                 (heading(self.context, name, self.paging.total, compiled.resources.len()))
-                @if !self.shown.is_empty() {
-                    table.stacked.keys.resources { @for at in &self.shown { (self.resource(compiled, &compiled.resources[*at])) } }
-                }
+                @for at in &self.shown { (self.resource(compiled, &compiled.resources[*at])) }
                 (self.paging.links(self.context.address))
             },
             Err(state) => html! {

@@ -1,6 +1,7 @@
 //! One key over all hosts: who gets which value.
 
-use std::collections::HashSet;
+use std::cmp::Reverse;
+use std::collections::HashMap;
 use std::sync::Arc;
 
 use maud::{Markup, html};
@@ -36,7 +37,7 @@ impl<'c> ValueList<'c> {
         let root = key.root().to_string();
         let hosts = by_name_and_facts(context)?;
         let total = hosts.len();
-        let rows = site.rows(&key, context.merge(&key)?, hosts)?;
+        let rows = listed_once(context, site.rows(&key, context.merge(&key)?, hosts)?);
         let parameter = site.fleet.hiera().and_then(|fleet| fleet.parameter(0, &root));
         // If every lookup fails, the key may be in a broken file, and the page should say why.
         if !site.has_key(&root)
@@ -121,10 +122,31 @@ pub(super) fn form(context: Context<'_>, key: &str, summary: &Markup) -> Page {
     Page::new(key, main)
 }
 
+/// Samples have further rows for a value, by the variables that put it in doubt. A page joins those.
+pub(super) fn listed_once(context: Context<'_>, rows: Arc<[Row]>) -> Arc<[Row]> {
+    if context.is_api() || rows.iter().all(|row| row.depends_on.is_empty()) {
+        return rows;
+    }
+    let mut positions = HashMap::new();
+    let mut joined: Vec<Row> = Vec::new();
+    for row in rows.iter() {
+        let at = *positions.entry(&row.state).or_insert(joined.len());
+        let Some(first) = joined.get_mut(at) else {
+            joined.push(row.clone());
+            continue;
+        };
+        first.hosts.extend(&row.hosts);
+        first.hosts.sort_unstable();
+        first.locations.extend(row.locations.iter().cloned());
+        first.depends_on.extend(row.depends_on.iter().cloned());
+    }
+    joined.sort_by_key(|row| Reverse(row.hosts.len()));
+    joined.into()
+}
+
 /// Says "2 values on 9 of 10 hosts; the lookup fails on 1".
 pub(super) fn summary(rows: &[Row]) -> String {
-    // Samples have a second row for a value that is in doubt.
-    let mut values = HashSet::new();
+    let mut values = 0;
     let mut all = 0;
     let mut with_value = 0;
     let mut failed = 0;
@@ -132,7 +154,7 @@ pub(super) fn summary(rows: &[Row]) -> String {
         all += row.hosts.len();
         match row.state {
             State::Value(_) => {
-                values.insert(&row.state);
+                values += 1;
                 with_value += row.hosts.len();
             }
             State::Failed(_) => failed += row.hosts.len(),
@@ -141,7 +163,7 @@ pub(super) fn summary(rows: &[Row]) -> String {
     }
     let text = format!(
         "{} on {} of {}",
-        count(values.len(), "value"),
+        count(values, "value"),
         thousands(with_value),
         count(all, "host")
     );
@@ -169,7 +191,7 @@ pub(super) fn table<'r>(
                     td {
                         @match (html::edits(base, &row.state), row.state.value()) {
                             (Some(edits), _) => (edits),
-                            (None, Some(it)) if is_own && it.depth() > 1 => span.soft { "the value above" },
+                            (None, Some(it)) if is_own && it.depth() > 0 => span.soft { "the value above" },
                             (None, Some(value)) => (html::folded(value)),
                             (None, None) => (html::state(&row.state)),
                         }

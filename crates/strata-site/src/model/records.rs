@@ -103,6 +103,9 @@ pub fn change(change: &Change) -> Vec<Field> {
     if !edit.excerpt.hunks.is_empty() {
         fields.push(("hunks", list(edit.excerpt.hunks.iter().map(hunk))));
     }
+    if edit.declared.is_absent {
+        fields.push(("absent", Value::bool(true)));
+    }
     match &edit.fate {
         Some(diff::ResourceFate::Destroyed) => fields.push(("destroyed", Value::bool(true))),
         Some(diff::ResourceFate::MovedFrom(from)) => {

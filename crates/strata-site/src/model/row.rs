@@ -7,7 +7,7 @@ use strata_value::{Marks, Value};
 use super::{HostId, Location, State};
 
 /// One result of a lookup, with the hosts that get it.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Row {
     /// The hosts, in ascending order.

@@ -87,6 +87,13 @@ impl Filter<'_> {
                 });
                 edit.take_lines();
             }
+            if let Some(attributes) = &mut edit.declared.attributes {
+                *attributes = self.hidden_value(&place, attributes, &search);
+            }
+            edit.member_names.retain(|it| {
+                !place.is_secret
+                    && !self.hidden_value(&self.root(""), &it.name, &search).contains_marks()
+            });
             Self::hide_path(edit, &search);
         }
         for remainder in diff.remainders.iter_mut().filter(|it| search.finds(&it.subject)) {
@@ -153,7 +160,7 @@ impl Filter<'_> {
             edit.doubt = Some(SENSITIVE.to_owned());
         }
         let mut path = key.clone();
-        for step in steps_of(edit) {
+        for step in edit.steps() {
             path.push('.');
             path.push_str(if search.finds(unquoted(step)) { SENSITIVE } else { step });
         }
@@ -287,7 +294,7 @@ impl Filter<'_> {
 
     pub(crate) fn place_of(&self, edit: &Edit) -> Place {
         let mut place = self.root(&edit.key);
-        for step in steps_of(edit) {
+        for step in edit.steps() {
             let is_position = step.bytes().all(|byte| byte.is_ascii_digit());
             if !is_position {
                 place = self.below(&place, unquoted(step));
@@ -304,22 +311,6 @@ fn has_plain_secret(text: &str) -> bool {
 
 fn placeholder(value: &Value) -> Value {
     redacted(&hidden_if(true, value))
-}
-
-/// Splits an edit's path after its root key: `users.'a.b'.uid` gives `'a.b'` and `uid`.
-fn steps_of(edit: &Edit) -> Vec<&str> {
-    let mut steps = Vec::new();
-    let mut rest = &edit.path[edit.key.len()..];
-    while let Some(text) = rest.strip_prefix('.') {
-        let end = match text.chars().next() {
-            Some(quote @ ('\'' | '"')) => text[1..].find(&format!("{quote}.")).map(|at| at + 2),
-            _ => text.find('.'),
-        };
-        let (step, after) = text.split_at(end.unwrap_or(text.len()));
-        steps.push(step);
-        rest = after;
-    }
-    steps
 }
 
 fn unquoted(step: &str) -> &str {

@@ -145,8 +145,7 @@ impl<'n> PublishingFilter<'n> {
 
 /// Lists the strings that an edit shows.
 fn strings_of(edit: &Edit) -> impl Iterator<Item = &str> {
-    let values = edit.old.value().into_iter().chain(edit.new.value());
-    values.flat_map(Value::leaves).filter_map(|(_, leaf)| leaf.as_str())
+    edit.values().flat_map(Value::leaves).filter_map(|(_, leaf)| leaf.as_str())
 }
 
 impl Diff {

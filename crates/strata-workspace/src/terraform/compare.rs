@@ -173,7 +173,9 @@ impl Comparer<'_> {
             if changes.iter().all(|it| it.edit.path != path) {
                 let location =
                     part.origin().address().and_then(|it| Location::at(it, self.sources));
-                changes.push(Change::doubtful(&item.address, &path, &doubt.reason, location));
+                let mut change = Change::doubtful(&item.address, &path, &doubt.reason, location);
+                change.is_indirect = doubt.is_indirect;
+                changes.push(change);
             }
         }
         changes

@@ -5,8 +5,8 @@
 
 use strata_diagnostics::{SourceMap, Span};
 use strata_site::State;
-use strata_site::diff::Change;
-use strata_terraform::{Item, exact_numbers};
+use strata_site::diff::{Change, Kind, Role};
+use strata_terraform::{Item, addresses_in_placeholder, exact_numbers};
 use strata_value::{Path, Step, Value};
 
 use super::compare::{Comparer, Found, Shown, by_address, path_in};
@@ -19,8 +19,11 @@ pub(super) fn add_values(found: &mut Found, sides: &[Side; 2], comparer: &Compar
     let code = std::mem::take(&mut found.code);
     let readers = std::mem::take(&mut found.readers);
     let mut sketched = Vec::new();
-    if !code.is_empty() || !readers.is_empty() || found.changes.iter().any(is_vague) {
-        sketched = of_sketches(sides, &found.changes, comparer);
+    if !code.is_empty()
+        || !readers.is_empty()
+        || found.changes.iter().any(|it| is_vague(it) || has_placeholder(it))
+    {
+        sketched = of_sketches(sides, comparer);
     }
     let shown = Shown::of(found.changes.iter().filter(|it| !is_vague(it)).chain(&sketched));
     // A template has its effect elsewhere than the local or the argument of a call that reads it.
@@ -36,6 +39,16 @@ pub(super) fn add_values(found: &mut Found, sides: &[Side; 2], comparer: &Compar
     sketched.extend(others);
     let better = Shown::of(&sketched);
     found.changes.retain(|it| !is_vague(it) || !better.covers(it));
+    sketched.retain(|sketch| !found.changes.iter().any(|known| says_as_much(known, sketch)));
+    for known in found.changes.iter_mut().filter(|it| has_placeholder(it)) {
+        let below = format!("{}.", known.edit.path);
+        if sketched
+            .iter()
+            .any(|it| it.edit.path == known.edit.path || it.edit.path.starts_with(&below))
+        {
+            known.edit.role = Role::Repeated;
+        }
+    }
     found.changes.extend(sketched);
 }
 
@@ -43,29 +56,68 @@ fn is_vague(change: &Change) -> bool {
     change.edit.doubt.is_some() && change.edit.new.value().is_none()
 }
 
-/// Compares the sketches of the values that are unknown on both sides, and that `known` has no values for.
-fn of_sketches(sides: &[Side; 2], known: &[Change], comparer: &Comparer<'_>) -> Vec<Change> {
+/// Whether a value or a member of a list is unknown as a whole on some side.
+fn has_placeholder(change: &Change) -> bool {
+    !matches!(change.edit.kind, Kind::Added | Kind::Removed)
+        && strings(change).any(|it| addresses_in_placeholder(it).is_some())
+}
+
+fn strings(change: &Change) -> impl Iterator<Item = &str> {
+    [&change.edit.old, &change.edit.new].into_iter().filter_map(|it| it.value()?.as_str())
+}
+
+/// Whether a change of the plans makes one of the sketches needless.
+fn says_as_much(known: &Change, sketch: &Change) -> bool {
+    if is_vague(known) || known.edit.path != sketch.edit.path || known.edit.kind != sketch.edit.kind
+    {
+        return false;
+    }
+    let has_stand_in = |text: &str| text.contains("${");
+    if !has_placeholder(known) {
+        return known.edit.kind == Kind::Changed
+            || !strings(sketch).any(has_stand_in)
+            || strings(known).eq(strings(sketch));
+    }
+    // A placeholder names a plain reference too.
+    let is_plain =
+        |text: &str| !has_stand_in(text) || text.rfind("${") == Some(0) && text.ends_with('}');
+    known.edit.kind == Kind::Changed && strings(sketch).all(is_plain)
+}
+
+/// Compares the sketches of the values that are unknown on some side.
+fn of_sketches(sides: &[Side; 2], comparer: &Comparer<'_>) -> Vec<Change> {
     let sketches = sides.each_ref().map(|side| by_address(side.sketch()));
     let old_items = by_address(&sides[0].plan.items);
     let mut changes = Vec::new();
     for item in sides[1].plan.items.iter().filter(|it| (comparer.is_wanted)(&it.address)) {
-        let Some(before) = old_items.get(&*item.address) else { continue };
-        for steps in item.unknown_paths() {
-            let is_plain_unknown = |it: &Item| {
-                part(it, steps).is_some_and(|it| !it.is_known() && !it.contains_marks())
+        let Some(&before) = old_items.get(&*item.address) else { continue };
+        let drawn = |steps: &[Step]| {
+            if part(before, steps)?.contains_marks() || part(item, steps)?.contains_marks() {
+                return None;
+            }
+            let [old, new] = sketches.each_ref().map(|all| {
+                part(all.get(&*item.address)?, steps).filter(|it| !it.contains_unknown())
+            });
+            Some([old?, new?])
+        };
+        let mut done: Vec<&[Step]> = Vec::new();
+        let mut unknown: Vec<_> = item.unknown_paths().chain(before.unknown_paths()).collect();
+        unknown.sort_by_key(|it| it.len());
+        for steps in unknown {
+            if done.iter().any(|it| steps.starts_with(it)) {
+                continue;
+            }
+            // Members may shift, so the outermost list around the value is compared as a whole.
+            let lists = (0..steps.len()).filter(|at| matches!(steps[*at], Step::Index(_)));
+            let mut outer = lists.map(|end| &steps[..end]).chain([steps]);
+            let Some((steps, values)) = outer.find_map(|it| Some((it, drawn(it)?))) else {
+                continue;
             };
-            let drawn = sketches.each_ref().map(|all| part(all.get(&*item.address)?, steps));
-            let [Some(old), Some(new)] = drawn else { continue };
-            if old == new || old.contains_unknown() || new.contains_unknown() {
-                continue;
-            }
-            let path = path_in(item, steps);
-            let is_shown = known.iter().any(|it| it.edit.path == path && !is_vague(it));
-            if is_shown || !is_plain_unknown(before) || !is_plain_unknown(item) {
-                continue;
-            }
-            let states = [old, new].map(|it| State::Value(exact_numbers(it)));
-            for mut change in Change::between(&path, states.each_ref(), [comparer.sources; 2]) {
+            done.push(steps);
+            let states = values.map(|it| State::Value(exact_numbers(it)));
+            for mut change in
+                Change::between_blocks(&path_in(item, steps), states.each_ref(), comparer.sources)
+            {
                 change.edit.key.clone_from(&item.address);
                 change.edit.doubt = Some(REASON.to_owned());
                 changes.push(change);

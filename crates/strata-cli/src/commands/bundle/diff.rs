@@ -9,6 +9,7 @@ use strata_files::path::PathExt as _;
 use strata_manifest::bundle::Digest;
 use strata_manifest::{Catalog, Resource};
 use strata_site::diff::Diff;
+use strata_site::diff::layout::{Compared, LayoutOptions};
 use strata_site::records::list;
 use strata_site::secrets::{Audience, PublishingFilter};
 use strata_value::{Key, Map, Value};
@@ -16,7 +17,7 @@ use strata_workspace::Settings;
 use strata_workspace::hosts::natural_order;
 
 use super::{Failed, bytes, decode, unreadable};
-use crate::changes::{Changes, FormatOptions, Sides};
+use crate::changes::{Changes, FormatOptions};
 use crate::global::Global;
 use crate::input;
 use crate::report::{Failure, Report, Status};
@@ -50,8 +51,10 @@ pub(super) fn run(
     report.list_files(global.verbose, &sources);
     let names: Vec<_> = hosts.iter().map(|(name, _)| name.as_str()).collect();
     let [old_name, new_name] = sides.map(input::name);
-    let pair = if sides[0].is_dir() { None } else { Some([old_name.as_str(), new_name.as_str()]) };
-    Changes { diff: &diff, names: &names, pair, sides: Sides::Bundles, notes: &[], warnings: &[] }
+    let mut layout = LayoutOptions::new(Compared::Bundles);
+    layout.pair =
+        if sides[0].is_dir() { None } else { Some([old_name.as_str(), new_name.as_str()]) };
+    Changes { diff: &diff, names: &names, layout, notes: &[], warnings: &[] }
         .print(format, global, report)
 }
 

@@ -99,7 +99,8 @@ pub(crate) fn run(
             Err(errors) => status = status.joined(report.errors(&errors, &sources)),
         }
     }
-    let of_changes = changes::print_sites(&results, args.format, global, report)?;
+    let of_changes =
+        changes::print_sites(&results, !args.between.is_empty(), args.format, global, report)?;
     Ok(status.joined(match args.fail_on {
         FailOn::Changes => of_changes,
         FailOn::Errors if results.iter().any(|it| it.diff.has_new_errors()) => Status::Found,

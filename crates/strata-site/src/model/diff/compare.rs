@@ -7,12 +7,10 @@
 use hashbrown::HashMap;
 use strata_value::{Key, Map, Step, Value};
 
-use super::{Edit, Kind};
+use super::members::{self, Matching, MemberName};
+use super::{Edit, Kind, subject};
 use crate::model::State;
 use crate::model::marks::{hidden_if, redacted};
-
-/// The most blocks that a list may lose or gain, for a search among all their pairs.
-const MAX_BLOCKS: usize = 32;
 
 /// Returns the edits between two results of a key, which differ and are known.
 ///
@@ -79,40 +77,35 @@ impl Edits<'_> {
         }
     }
 
-    /// Compares two lists in three steps. Take `[a, b, {port: 80, to: x}, c]` and `[b, a, {port: 443, to: x}, d]`.
-    ///
-    /// 1. Equal members are kept, wherever they are: `a` and `b`. Their order has changed.
-    /// 2. Similar maps at one position are one member that has changed: its `port`.
-    /// 3. The other members are lost or gained: `c` and `d`.
     fn lists(&mut self, path: &str, old: &[Value], new: &[Value]) {
-        let mut old_is_kept = is_in_other(old, new);
-        let mut new_is_kept = is_in_other(new, old);
-        let is_reordered = members(old, &old_is_kept, true) != members(new, &new_is_kept, true);
-
-        for (at, (old, new)) in old.iter().zip(new).enumerate() {
-            if !old_is_kept[at] && !new_is_kept[at] && are_similar_maps(old, new) {
-                old_is_kept[at] = true;
-                new_is_kept[at] = true;
-                self.values(&format!("{path}.{at}"), Some(old), Some(new));
+        let is_one_block = self.has_blocks
+            && matches!((old, new), ([old], [new]) if old.as_map().is_some() && new.as_map().is_some());
+        let matching =
+            if is_one_block { Matching::of_only_members() } else { Matching::of(old, new) };
+        for [from, to] in matching.pairs().filter(|[from, to]| old[*from] != new[*to]) {
+            let inner = format!("{path}.{to}");
+            let first = self.all.len();
+            self.values(&inner, Some(&old[from]), Some(&new[to]));
+            let name = match members::name_of(&new[to]) {
+                _ if is_one_block => Value::NULL,
+                // A name that changes may be a secret on the other side.
+                Some(name) if members::name_of(&old[from]) == Some(name) => name.clone(),
+                _ => continue,
+            };
+            for edit in &mut self.all[first..] {
+                let steps_below = subject::steps(&edit.path[inner.len()..]).len();
+                edit.member_names.push(MemberName { steps_below, name: name.clone() });
             }
         }
 
-        if self.has_blocks {
-            for [from, to] in similar_blocks([old, new], [&old_is_kept, &new_is_kept]) {
-                old_is_kept[from] = true;
-                new_is_kept[to] = true;
-                self.values(&format!("{path}.{to}"), Some(&old[from]), Some(&new[to]));
-            }
-        }
-
-        let lost = members(old, &old_is_kept, false);
-        let gained = members(new, &new_is_kept, false);
+        let lost: Vec<_> = matching.lost().map(|at| &old[at]).collect();
+        let gained: Vec<_> = matching.gained().map(|at| &new[at]).collect();
         // A lost member may be the plain text of a gained secret, and the reverse.
         let has_secret = |members: &[&Value]| members.iter().any(|member| member.contains_marks());
         self.push_members(path, Kind::MemberRemoved, &lost, has_secret(&gained));
         self.push_members(path, Kind::MemberAdded, &gained, has_secret(&lost));
 
-        if is_reordered {
+        if !matching.pairs().is_sorted() {
             // Without values, hosts with different lists share the edit. Origins say where to look.
             let [old, new] = [old, new].map(|list| Value::NULL.at(list[0].origin()));
             self.push(path, Kind::Reordered, [Some(&old), Some(&new)], 0);
@@ -142,65 +135,4 @@ impl Edits<'_> {
             ..Edit::whole(self.key, kind, old, new)
         });
     }
-}
-
-/// For each member of a list, whether the other list has it too. Of `[a, a]`, only the first is in `[a]`.
-fn is_in_other(list: &[Value], other: &[Value]) -> Vec<bool> {
-    let mut unmatched: HashMap<&Value, usize> = HashMap::new();
-    for member in other {
-        *unmatched.entry(member).or_default() += 1;
-    }
-    let mut flags = Vec::with_capacity(list.len());
-    for member in list {
-        match unmatched.get_mut(member) {
-            Some(count) if *count > 0 => {
-                *count -= 1;
-                flags.push(true);
-            }
-            _ => flags.push(false),
-        }
-    }
-    flags
-}
-
-/// Selects the members whose flag is `wanted`.
-fn members<'v>(list: &'v [Value], flags: &[bool], wanted: bool) -> Vec<&'v Value> {
-    let flagged = list.iter().zip(flags);
-    flagged.filter(|(_, flag)| **flag == wanted).map(|(member, _)| member).collect()
-}
-
-/// Whether two values are maps that agree on at least half of their entries.
-fn are_similar_maps(old: &Value, new: &Value) -> bool {
-    let (Some(old), Some(new)) = (old.as_map(), new.as_map()) else { return false };
-    let equal = old.iter().filter(|entry| new.get(entry.key) == Some(&entry.value)).count();
-    2 * equal >= old.len().max(new.len())
-}
-
-/// Pairs the positions of the maps that are left, if most of their leaves agree or if each is alone in its list.
-fn similar_blocks([old, new]: [&[Value]; 2], is_kept: [&[bool]; 2]) -> Vec<[usize; 2]> {
-    let left = |list: &[Value], is_kept: &[bool]| -> Vec<usize> {
-        (0..list.len()).filter(|at| !is_kept[*at] && list[*at].as_map().is_some()).collect()
-    };
-    let lost = left(old, is_kept[0]);
-    let mut gained = left(new, is_kept[1]);
-    let mut pairs = Vec::new();
-    if lost.len().max(gained.len()) > MAX_BLOCKS {
-        return pairs;
-    }
-    let is_alone = old.len() == 1 && new.len() == 1;
-    for from in lost {
-        let likeness = |to: &usize| shared_percent(&old[from], &new[*to]);
-        let best = gained.iter().copied().max_by_key(likeness);
-        if let Some(to) = best.filter(|to| is_alone || likeness(to) > 50) {
-            gained.retain(|it| *it != to);
-            pairs.push([from, to]);
-        }
-    }
-    pairs
-}
-
-fn shared_percent(old: &Value, new: &Value) -> usize {
-    let leaves: Vec<_> = old.leaves().collect();
-    let equal = leaves.iter().filter(|(path, leaf)| path.get(new) == Some(leaf)).count();
-    100 * equal / leaves.len().max(new.leaves().count()).max(1)
 }

@@ -63,6 +63,18 @@ impl Edit {
         Some(Excerpt::of_strings(texts).narrowed())
     }
 
+    /// Like [`Self::lines`], with all the context that it has.
+    pub(crate) fn all_lines(&self) -> Option<Excerpt> {
+        if !self.excerpt.hunks.is_empty() {
+            return Some(self.excerpt.clone());
+        }
+        if self.is_excerpt {
+            return self.lines();
+        }
+        let texts = self.texts()?;
+        Some(Excerpt::with_context(contents_of(texts).each_ref(), texts[1].len()).0)
+    }
+
     /// Whether it has [lines](Self::lines).
     pub fn has_lines(&self) -> bool {
         !self.excerpt.hunks.is_empty() || self.texts().is_some()
@@ -85,12 +97,7 @@ impl Edit {
 impl Excerpt {
     /// Compares two texts that have no secrets.
     pub(crate) fn of_strings(texts: [&str; 2]) -> Self {
-        let contents = texts.map(|text| {
-            let mut content = Content::default();
-            content.push_plain(text, None);
-            content
-        });
-        Self::between(contents.each_ref()).0
+        Self::between(contents_of(texts).each_ref()).0
     }
 
     /// Keeps some hunks, by their position among the new lines.
@@ -128,6 +135,10 @@ impl Excerpt {
 
     /// Also returns the reason of an opaque piece in a changed line.
     pub(crate) fn between(contents: [&Content; 2]) -> (Self, Option<String>) {
+        Self::with_context(contents, CONTEXT)
+    }
+
+    fn with_context(contents: [&Content; 2], unchanged: usize) -> (Self, Option<String>) {
         let [old, new] = contents.map(|it| &it.lines);
         let [from, to] = [old, new].map(|it| it.iter().map(Line::identity).collect::<Vec<_>>());
         let mut steps = capture_diff_slices(Algorithm::Myers, &from, &to);
@@ -159,10 +170,10 @@ impl Excerpt {
         let mut end = 0;
         for (at, step) in steps.iter().enumerate() {
             let range = step.new_range();
-            let start = range.start.saturating_sub(CONTEXT).max(end);
+            let start = range.start.saturating_sub(unchanged).max(end);
             let is_adjacent = start == end;
             let next = steps.get(at + 1).map_or(new.len(), |it| it.new_range().start);
-            end = next.min(range.end + CONTEXT);
+            end = next.min(range.end + unchanged);
             hunks.push(Hunk {
                 is_adjacent,
                 start: range.start,
@@ -288,6 +299,14 @@ impl Hash for Excerpt {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.hunks.is_empty().hash(state);
     }
+}
+
+fn contents_of(texts: [&str; 2]) -> [Content; 2] {
+    texts.map(|text| {
+        let mut content = Content::default();
+        content.push_plain(text, None);
+        content
+    })
 }
 
 fn with_visible_end(line: &str) -> String {

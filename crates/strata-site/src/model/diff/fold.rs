@@ -45,7 +45,7 @@ pub(crate) fn without_values(tally: Tally) -> Tally {
     let bare = |it: &Tallied| {
         let edit = &it.change.edit;
         let has_value = edit.old.value().is_some() || edit.new.value().is_some();
-        has_value.then(|| Edit {
+        (has_value && !edit.makes_absent()).then(|| Edit {
             old: State::Missing,
             new: State::Missing,
             is_excerpt: false,
@@ -144,7 +144,8 @@ fn mentions(edit: &Edit, text: &str) -> bool {
         return false;
     }
     let steps = if edit.is_of_resource { &edit.path } else { &edit.path[edit.key.len()..] };
-    let mut values = edit.old.value().into_iter().chain(edit.new.value());
+    let names = edit.member_names.iter().map(|it| &it.name);
+    let mut values = edit.old.value().into_iter().chain(edit.new.value()).chain(names);
     steps.contains(text) || values.any(|value| contains(value, text))
 }
 
@@ -167,6 +168,9 @@ fn with_tokens(edit: &Edit, variables: &[Variable<'_>]) -> Edit {
     let key =
         if edit.is_of_resource { tokens_in_text(&edit.key, variables) } else { edit.key.clone() };
     let mut edit = Edit { path: format!("{key}{steps}"), key, old, new, ..edit.clone() };
+    for member in &mut edit.member_names {
+        member.name = tokens_in_value(&member.name, variables);
+    }
     for line in edit.excerpt.lines_mut() {
         *line = tokens_in_text(line, variables);
     }

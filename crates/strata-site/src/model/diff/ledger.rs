@@ -205,6 +205,7 @@ impl<'l> Ledger<'l> {
             unknown: found.unknown,
             gaps: found.gaps,
             unread: BTreeSet::new(),
+            changed_files: self.paths.values().map(|it| it.name.clone()).collect(),
             secret_inputs: SecretInputs::default(),
             certainty: Vec::new(),
             remainders: found.remainders,

@@ -1,11 +1,13 @@
 //! The result of a comparison: edits, the hosts that they reach, and the [`Ledger`] of what was compared.
 
 pub(crate) mod compare;
+pub(crate) mod declared;
 pub(crate) mod excerpt;
 mod fate;
 pub(crate) mod fold;
 pub(crate) mod gaps;
 pub(crate) mod ledger;
+mod members;
 pub mod outline;
 pub(crate) mod refreshes;
 mod remainder;
@@ -66,6 +68,8 @@ pub struct Diff {
     pub unread: BTreeSet<String>,
     /// What no host shows of the change.
     pub remainders: Vec<Remainder>,
+    /// The files that differ between two revisions, from the top of the repository.
+    pub(crate) changed_files: BTreeSet<String>,
     /// What its typical hosts assume: those with a change, or else all that the change may reach.
     pub(crate) assumptions: BTreeSet<Assumption>,
     /// Whether each sample is shown by a typical host.
@@ -101,6 +105,7 @@ pub struct Group {
 /// One difference, and where both values are written.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Change {
     /// The difference.
     pub edit: Edit,
@@ -121,6 +126,8 @@ pub struct Change {
     pub assumes: BTreeSet<Assumption>,
     /// Whether it is the doubt of a place that may read or run anything.
     pub(crate) is_of_blind_spot: bool,
+    /// Whether it is a doubt that only follows from another doubt.
+    pub is_indirect: bool,
     /// Whether it is a new error of a typical host.
     pub(crate) may_break: bool,
 }
@@ -128,7 +135,7 @@ pub struct Change {
 /// What the change of a resource does to a host by itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Effect {
-    /// It is a class parameter, and all that follows from it is a change of its own.
+    /// It leaves the host as it is. For a class or its parameter, all that follows is a change of its own.
     Inert,
     /// It is a class parameter, which code that Strata has not seen may read.
     Possible,
@@ -183,6 +190,8 @@ pub struct Edit {
     /// For Terraform, what happens to the object.
     pub fate: Option<ResourceFate>,
     pub(crate) is_of_resource: bool,
+    pub(crate) declared: declared::Declared,
+    pub(crate) member_names: Vec<members::MemberName>,
 }
 
 /// Tells apart the edits that say the same about a file.
@@ -191,7 +200,7 @@ pub struct Edit {
 pub enum Role {
     /// No other edit says it.
     Own,
-    /// It is that of a fragment, or of a defined type that passes a text on. The edit of the file says it better.
+    /// Another edit says it better, as that of a file does for a fragment, or for a defined type that passes a text on.
     Repeated,
     /// It is that of the file which the agent makes of fragments. No resource of the catalog has that content.
     Assembled,
@@ -389,6 +398,7 @@ impl Change {
             missing_input: None,
             assumes: BTreeSet::new(),
             is_of_blind_spot: false,
+            is_indirect: false,
             may_break: false,
             effect: Effect::Direct,
         }
@@ -424,6 +434,8 @@ impl Edit {
             role: Role::Own,
             fate: None,
             is_of_resource: false,
+            declared: declared::Declared::default(),
+            member_names: Vec::new(),
         }
     }
 
@@ -439,7 +451,12 @@ impl Edit {
 
     /// Whether the edit has a value, or a path into one.
     pub(crate) fn shows_data(&self) -> bool {
-        self.old.value().is_some() || self.new.value().is_some() || self.path != self.key
+        self.values().next().is_some() || self.path != self.key
+    }
+
+    /// Lists its old and new value, and the attributes of a new resource.
+    pub(crate) fn values(&self) -> impl Iterator<Item = &Value> {
+        self.old.value().into_iter().chain(self.new.value()).chain(&self.declared.attributes)
     }
 
     /// Whether the key is a resource rather than a root key.
@@ -465,6 +482,8 @@ impl Edit {
 
     pub(crate) fn hide_values(&mut self) {
         self.excerpt = Excerpt::default();
+        self.declared.attributes = None;
+        self.member_names.clear();
         let secret = redacted(&hidden_if(true, &Value::NULL));
         self.old = self.old.map(|_| secret.clone());
         self.new = self.new.map(|_| secret.clone());

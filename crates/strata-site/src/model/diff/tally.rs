@@ -70,6 +70,7 @@ impl Tally {
             std::mem::swap(&mut known.change.edit, &mut more.change.edit);
             known.rank = more.rank;
         }
+        known.change.edit.declared.intersect(&more.change.edit.declared);
         if known.change.edit.is_excerpt {
             known.change.edit.excerpt.intersect(&more.change.edit.excerpt);
         }

@@ -18,6 +18,7 @@ mod catalogs;
 mod hiding;
 mod inputs;
 mod layered;
+pub mod layout;
 mod levels;
 mod maps;
 mod names;

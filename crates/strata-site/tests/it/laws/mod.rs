@@ -46,6 +46,16 @@ proptest! {
     }
 
     #[test]
+    fn a_cut_keeps_causes_failures_and_removals(choices in prop::collection::vec(any::<u8>(), 6..50)) {
+        sites::layout::a_cut_keeps_causes_failures_and_removals(&choices);
+    }
+
+    #[test]
+    fn a_whole_layout_has_all_of_the_json(choices in prop::collection::vec(any::<u8>(), 4..30)) {
+        sites::layout::a_whole_layout_has_all_of_the_json(&choices);
+    }
+
+    #[test]
     fn spelling_keeps_secrets(choices in prop::collection::vec(any::<u8>(), 200)) {
         sites::spelling::spelling_keeps_secrets(&choices);
     }

@@ -45,6 +45,7 @@ impl PublishingFilter<'_> {
         let is_of_content = |it: &Change| {
             !it.edit.excerpt.hunks.is_empty()
                 || it.edit.path.ends_with(".content")
+                || it.edit.declared.attributes.is_some()
                 || !it.refreshes.by_verb().is_empty()
         };
         let hosts = diff.hosts_to_search(fleet.hosts().len(), is_of_content);

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::listing::Listing;
 use super::{Item, Weight};
 use crate::model::HostId;
 use crate::model::diff::{Change, Diff, MissingInput, WHOLE_HOST, listed};
@@ -27,13 +28,17 @@ enum Cause<'d> {
 pub(super) struct SharedDoubts<'d>(BTreeMap<Cause<'d>, (BTreeSet<HostId>, SharedDoubt<'d>)>);
 
 impl<'d> SharedDoubts<'d> {
-    pub(super) fn of(diff: &'d Diff, is_listed: impl Fn(&Change) -> bool) -> Self {
+    pub(super) fn of(diff: &'d Diff, listing: &Listing<'_>) -> Self {
         let mut all = Self::default();
         for group in diff.resources.iter().chain(&diff.groups) {
-            for change in group.changes.iter().filter(|it| is_listed(it)) {
+            for change in &group.changes {
                 let Some(cause) = cause_of(change) else { continue };
+                let listed = listing.hosts(group.hosts[..].into(), change);
+                if listed.is_empty() {
+                    continue;
+                }
                 let (hosts, doubt) = all.0.entry(cause).or_default();
-                hosts.extend(&group.hosts);
+                hosts.extend(&*listed);
                 doubt.all.push(change);
                 if Weight::of(change) == Weight::Vague {
                     doubt.vague.push(change);
@@ -98,6 +103,10 @@ impl SharedDoubt<'_> {
 }
 
 fn cause_of(change: &Change) -> Option<Cause<'_>> {
+    // An error needs its own line, and the indirect doubts of a section are only counted.
+    if change.may_break || change.is_indirect {
+        return None;
+    }
     let reason = change.edit.doubt.as_deref()?;
     Some(match change.missing_input {
         Some(MissingInput::Module(_)) => Cause::Modules,

@@ -1,10 +1,11 @@
-//! The order in which people read a diff. The text format, Markdown and the explorer all draw an [`Outline`].
+//! The order in which people read a diff. A [layout](crate::diff::layout) puts an [`Outline`] into words.
 //!
 //! Suppose that `port` changes for three hosts. One starts failing, one gets another file, and one passes it to
 //! a missing module. That gives three sections, in this order. The second has one entry: the key, with the file under it.
 //! The [notes](Diff::closing_notes) come after all sections.
 
 mod doubts;
+mod listing;
 mod notes;
 mod sections;
 
@@ -13,7 +14,8 @@ use std::borrow::Cow;
 pub use doubts::SharedDoubt;
 pub use notes::{FittedNotes, Note, Topic};
 
-use super::{Change, Diff, Kind, Remainder, ResourceFate};
+use super::subject::type_of;
+use super::{Change, Diff, Effect, Kind, Remainder, ResourceFate};
 use crate::model::HostId;
 
 /// The changes of a diff, the most important first.
@@ -80,14 +82,20 @@ pub struct Item<'d> {
     shares_doubt: bool,
 }
 
-/// How much a change tells a reviewer, the most first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Weight {
+/// How much a change matters to a reviewer, the most first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Weight {
     Failure,
-    Lines,
-    Resource,
+    /// Something is taken off a host, or destroyed.
+    Removal,
+    /// A resource leaves the configuration, and stays on the host.
+    Unmanaged,
+    /// A variable of a stack, or a class parameter. It explains the changes after it.
+    Input,
+    Change,
+    Addition,
     Key,
-    /// A class, or the order of resources.
+    /// A class, an output, a data source, or the order of resources.
     Structure,
     /// It says that something may change, but not how.
     Vague,
@@ -95,12 +103,11 @@ enum Weight {
 
 impl Diff {
     /// Arranges the changes for people. A verbose outline keeps each doubt with its change, and has the
-    /// class parameters that only repeat their keys.
+    /// changes that only repeat others, those without effect, and those of new and retired hosts.
     pub fn outline(&self, is_verbose: bool) -> Outline<'_> {
         let mut idle_keys = Vec::new();
         for group in &self.no_effect {
-            let keys =
-                group.changes.iter().map(|change| Item { change, shares_doubt: false }).collect();
+            let keys = group.changes.iter().map(Item::new).collect();
             let mut section = Section::new(Outlook::NoEffect, Cow::Borrowed(&group.hosts));
             section.entries.push(Entry { keys, ..Entry::default() });
             idle_keys.push(section);
@@ -134,10 +141,10 @@ impl<'d> Section<'d> {
         Self { outlook, remainder: None, hosts, entries: Vec::new(), doubts: Vec::new() }
     }
 
-    /// Among the sections with resources, the number of hosts matters more than the kind of change.
+    /// Among the sections with resources, the number of hosts matters more than the kind of change, unless that is a removal.
     fn weight(&self) -> Weight {
         match self.entries.iter().map(Entry::weight).min() {
-            Some(Weight::Lines) => Weight::Resource,
+            Some(Weight::Unmanaged | Weight::Addition) => Weight::Change,
             other => other.unwrap_or(Weight::Vague),
         }
     }
@@ -150,7 +157,11 @@ impl Entry<'_> {
     }
 }
 
-impl Item<'_> {
+impl<'d> Item<'d> {
+    pub(crate) const fn new(change: &'d Change) -> Self {
+        Self { change, shares_doubt: false }
+    }
+
     /// Says why the change is not certain and what would settle it, unless a [`SharedDoubt`] does.
     pub fn doubt(&self) -> Option<String> {
         (self.change.edit.doubt.is_some() && !self.shares_doubt)
@@ -159,16 +170,34 @@ impl Item<'_> {
 }
 
 impl Weight {
-    fn of(Change { edit, may_break, .. }: &Change) -> Self {
+    fn of(change: &Change) -> Self {
+        Self::as_resource(change, change.edit.is_of_resource())
+    }
+
+    /// The edits of a bundle or of one Terraform module do not say whether they are those of resources.
+    pub(crate) fn as_resource(change: &Change, is_resource: bool) -> Self {
+        let edit = &change.edit;
         match edit.kind {
-            _ if *may_break || edit.fate == Some(ResourceFate::Destroyed) => Self::Failure,
+            _ if change.may_break => Self::Failure,
+            Kind::Fails | Kind::Recovers | Kind::StillFails => Self::Failure,
+            _ if edit.fate == Some(ResourceFate::Destroyed) => Self::Removal,
+            Kind::Removed if edit.is_of_presence() => Self::Removal,
             _ if edit.is_vague() => Self::Vague,
-            _ if !edit.is_of_resource() => Self::Key,
-            Kind::Fails | Kind::Recovers => Self::Failure,
-            _ if edit.class().is_some() || edit.is_of_metaparameter() => Self::Structure,
-            _ if edit.key.starts_with("Anchor[") => Self::Structure,
-            _ if edit.has_lines() => Self::Lines,
-            _ => Self::Resource,
+            _ if !is_resource => Self::Key,
+            _ if change.effect != Effect::Direct
+                || edit.is_of_metaparameter()
+                || is_structure(&edit.key) =>
+            {
+                Self::Structure
+            }
+            _ if edit.makes_absent() => Self::Removal,
+            Kind::Removed if edit.is_one_sided() => Self::Unmanaged,
+            Kind::Added if edit.is_one_sided() => Self::Addition,
+            _ => Self::Change,
         }
     }
+}
+
+fn is_structure(resource: &str) -> bool {
+    matches!(type_of(resource), "Anchor" | "data" | "output" | "import" | "moved" | "removed")
 }

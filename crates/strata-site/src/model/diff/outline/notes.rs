@@ -33,7 +33,7 @@ pub enum Topic {
     Warning,
     /// A change has no effect.
     NoEffect,
-    /// How Strata has read the site.
+    /// How Strata has read the site. Every run would repeat it.
     Background,
 }
 
@@ -113,6 +113,7 @@ impl From<Diagnostic> for Note {
             "site-no-facts" => Topic::Samples,
             "diff-not-compared" | strata_hiera::UnknownLevel::CODE => Topic::Omission,
             "diff-unread" => Topic::NoEffect,
+            "hiera-datadir" => Topic::Background,
             _ if diagnostic.severity == Severity::Note => Topic::Background,
             _ => Topic::Warning,
         };

@@ -10,14 +10,16 @@ use std::collections::BTreeMap;
 use hashbrown::{HashMap, HashSet};
 
 use super::doubts::SharedDoubts;
+use super::listing::Listing;
 use super::{Entry, Item, Outlook, Section, Weight};
 use crate::model::HostId;
-use crate::model::diff::{Change, Diff, Effect, Gap, Kind, Remainder, Role};
+use crate::model::diff::{Change, Diff, Effect, Gap, Kind, Remainder};
 
 type Hosts<'d> = Cow<'d, [HostId]>;
 
 struct Builder<'d> {
     diff: &'d Diff,
+    listing: Listing<'d>,
     doubts: SharedDoubts<'d>,
     /// That of each host as a whole.
     outlooks: Vec<Outlook>,
@@ -27,23 +29,19 @@ struct Builder<'d> {
 }
 
 pub(super) fn of(diff: &Diff, is_verbose: bool) -> Vec<Section<'_>> {
-    let is_listed = |Change { edit, effect, .. }: &Change| {
-        let repeats_cause = *effect != Effect::Direct && edit.cause == edit.parameter_key();
-        edit.role != Role::Repeated && (is_verbose || !repeats_cause)
-    };
+    let listing = Listing::new(diff, is_verbose);
+    let doubts =
+        if is_verbose { SharedDoubts::default() } else { SharedDoubts::of(diff, &listing) };
     let mut builder = Builder {
         diff,
-        doubts: if is_verbose {
-            SharedDoubts::default()
-        } else {
-            SharedDoubts::of(diff, is_listed)
-        },
+        listing,
+        doubts,
         outlooks: outlooks(diff),
         sections: BTreeMap::new(),
         shown: HashMap::new(),
     };
     for group in &diff.resources {
-        for change in group.changes.iter().filter(|it| is_listed(it)) {
+        for change in &group.changes {
             builder.add_resource(&group.hosts, change);
         }
     }
@@ -95,6 +93,10 @@ impl<'d> Builder<'d> {
     /// A key or a class parameter does nothing by itself, so it takes the outlook of each host. So does a doubt
     /// in a stack, where the question is whether it needs a plan.
     fn split(&self, hosts: Hosts<'d>, change: &Change) -> Vec<(Outlook, Hosts<'d>)> {
+        let hosts = self.listing.hosts(hosts, change);
+        if hosts.is_empty() {
+            return Vec::new();
+        }
         let own = own_outlook(change);
         let is_input = change.effect != Effect::Direct
             || self.diff.has_catalogs && !change.edit.is_of_resource();
@@ -196,13 +198,14 @@ impl<'d> Builder<'d> {
                 || it.outlook == Outlook::MayChange && it.weight() < Weight::Vague
         };
         let at = sections.iter().take_while(says_more).count();
-        sections.splice(at..at, self.diff.remainders.iter().map(of_remainder));
+        sections
+            .splice(at..at, self.diff.remainders.iter().map(|it| of_remainder(it, &self.listing)));
         sections
     }
 }
 
-fn of_remainder(remainder: &Remainder) -> Section<'_> {
-    let items = remainder.changes.iter().map(|change| Item { change, shares_doubt: false });
+fn of_remainder<'d>(remainder: &'d Remainder, listing: &Listing<'_>) -> Section<'d> {
+    let items = listing.of_remainder(remainder).map(Item::new);
     let (mut resources, keys): (Vec<_>, _) = items.partition(|it| it.change.edit.is_of_resource());
     resources.sort_by_key(|it| Weight::of(it.change));
     Section {

@@ -5,6 +5,8 @@ use strata_value::{Key, Map, Step, Value};
 
 use crate::model::State;
 use crate::model::diff::compare::compare;
+use crate::model::diff::declared::Declared;
+use crate::model::diff::subject::is_metaparameter;
 use crate::model::diff::{Edit, Excerpt, Kind};
 use crate::model::marks::{hidden_if, redacted};
 use crate::secrets::content;
@@ -45,6 +47,22 @@ pub(in crate::questions::diff) fn edits(
     let states =
         [old, new].map(|it| State::Value(Value::map(Map::from_iter([(name, it.clone())]))));
     compare(resource, states.each_ref())
+}
+
+/// Returns the edit of a new resource.
+pub(in crate::questions::diff) fn of_new(resource: &str, attributes: &Map) -> Edit {
+    let mut shown = Vec::new();
+    for entry in attributes {
+        if forms::has_secret(&entry.value) {
+            shown.push((entry.key, redacted(&hidden_if(true, &Value::NULL))));
+        } else if entry.value.depth() <= 1 && !entry.key.as_str().is_some_and(is_metaparameter) {
+            shown.push((entry.key, forms::plain(&entry.value)));
+        }
+    }
+    Edit {
+        declared: Declared::new(Map::from_iter(shown)),
+        ..Edit::whole(resource, Kind::Added, State::Missing, State::Missing)
+    }
 }
 
 /// Returns the edit of a file that a resource gets through `source`.

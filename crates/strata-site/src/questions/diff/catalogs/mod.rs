@@ -67,6 +67,7 @@ struct Sides<'f> {
     examples: Option<&'f Examples<'f>>,
     /// The fleets that typical hosts stand for.
     samples: Option<[&'f Fleet; 2]>,
+    own_samples: [host::presence::OwnSamples; 2],
 }
 
 /// Says for which of the evaluated hosts the catalogs speak.
@@ -190,6 +191,7 @@ impl<'f> Sides<'f> {
             secret_inputs: SharedInputs::default(),
             examples,
             samples: None,
+            own_samples: Default::default(),
         }
     }
 

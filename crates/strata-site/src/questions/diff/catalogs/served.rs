@@ -102,6 +102,18 @@ impl<'f> ServedFiles<'f> {
         found
     }
 
+    /// Whether both resources get the same content from modules, whatever their URLs are.
+    pub(super) fn are_equal(&self, hosts: [HostId; 2], resources: [&Resource; 2]) -> bool {
+        let is_known = |side: usize| {
+            let resource = resources[side];
+            let urls = urls(resource);
+            resource.parameter("source").is_some_and(|it| it.leaves().count() == urls.len())
+                && resource.parameter("source_permissions").is_none()
+                && !files(self.fleets[side].tree(hosts[side]), &urls, false).is_empty()
+        };
+        is_known(0) && is_known(1) && self.compare(hosts, resources).is_empty()
+    }
+
     fn changed(
         &self,
         trees: [&Tree; 2],

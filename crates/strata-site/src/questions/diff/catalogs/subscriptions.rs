@@ -18,7 +18,7 @@ struct Subscriptions {
 /// Gives each change of a host the resources that it refreshes in the new catalog.
 pub(super) fn add_refreshes(catalog: &Catalog, changes: &mut [Change]) {
     let mut subscriptions = None;
-    for Change { edit, refreshes, .. } in changes.iter_mut().filter(|it| it.edit.may_send_event()) {
+    for Change { edit, refreshes, .. } in changes.iter_mut().filter(|it| it.may_send_event()) {
         let all = subscriptions.get_or_insert_with(|| Subscriptions::of(catalog));
         if let Some(at) = all.source(catalog, edit) {
             let is_command = catalog.resources[at].ty == "Exec";

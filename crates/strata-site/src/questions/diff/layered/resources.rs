@@ -20,7 +20,9 @@ use crate::kinds::puppet::data_file::span;
 use crate::model::diff::compare::keys_of_both;
 use crate::model::diff::ledger::HostEvidence;
 use crate::model::diff::tally::{Tallied, Tally};
-use crate::model::diff::{Change, Edit, Gap, Group, Kind, Ledger, WHOLE_HOST, groups_of_resources};
+use crate::model::diff::{
+    Change, Edit, Effect, Gap, Group, Kind, Ledger, WHOLE_HOST, groups_of_resources,
+};
 use crate::model::{HostId, State, parallel};
 use crate::questions::diff::catalogs::attributes;
 
@@ -204,7 +206,6 @@ impl Catalogs<'_> {
     }
 
     fn add_one_sided(&mut self, side: usize, resource: &CompiledResource) {
-        let kind = if side == NEW { Kind::Added } else { Kind::Removed };
         let causes = self.causes(|| {
             let steps = self.compiled[side].steps(resource, None);
             steps.iter().filter_map(|step| root_of(step.input.as_ref()?)).collect()
@@ -217,12 +218,17 @@ impl Catalogs<'_> {
                     .extend(steps.iter().filter_map(|it| root_of(it.input.as_ref()?)));
             }
         }
-        let edit = Edit::whole(&resource.id, kind, State::Missing, State::Missing);
+        let edit = if side == NEW {
+            attributes::of_new(&resource.id, &self.compiled[NEW].attributes(resource))
+        } else {
+            Edit::whole(&resource.id, Kind::Removed, State::Missing, State::Missing)
+        };
         self.push(vec![edit], &causes, side, resource.span);
     }
 
     fn compare_attributes(&mut self, resources: [&CompiledResource; 2]) {
         let [old, new] = resources;
+        let first = self.changes.len();
         let mut shown = None;
         for name in keys_of_both(&old.attributes, &new.attributes) {
             let [before, after] = resources.map(|it| it.attributes.get(name));
@@ -259,6 +265,11 @@ impl Catalogs<'_> {
                 side,
                 origin.filter(|it| !it.is_none()).unwrap_or(resources[side].span),
             );
+        }
+        for change in &mut self.changes[first..] {
+            if change.edit.is_moot(new.attributes.get(Key::new("ensure"))) {
+                change.effect = Effect::Inert;
+            }
         }
     }
 

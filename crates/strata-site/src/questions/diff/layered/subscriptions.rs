@@ -27,7 +27,7 @@ pub(super) fn add_refreshes(resources: &[CompiledResource], changes: &mut [Chang
             }
         }
     }
-    for Change { edit, refreshes, .. } in changes.iter_mut().filter(|it| it.edit.may_send_event()) {
+    for Change { edit, refreshes, .. } in changes.iter_mut().filter(|it| it.may_send_event()) {
         if let Some(&at) = positions.get(edit.key.as_str()) {
             *refreshes =
                 graph.refreshes(at, edit.attribute(), resources[at].ty.as_str() == Some("exec"));

@@ -2,6 +2,7 @@
 
 mod case;
 pub(crate) mod fleet;
+pub(crate) mod layout;
 pub(crate) mod samples;
 pub(crate) mod spelling;
 

@@ -48,9 +48,21 @@ pub(crate) struct TypicalHost {
     variables: Map,
     /// Those that it gets as if from a node classifier, where they exist.
     pub classes: Vec<String>,
+    role: RoleEvidence,
     unset: Arc<BTreeSet<String>>,
     /// Those that hold whatever the code reads.
     assumptions: BTreeSet<Assumption>,
+}
+
+/// What a sample says about its classes.
+#[derive(Clone, Copy, Default)]
+enum RoleEvidence {
+    /// It is made for a role, or its variables or its data name one.
+    Stated,
+    /// It lacks no variable that chooses classes.
+    #[default]
+    Implied,
+    Missing,
 }
 
 impl Fleet {
@@ -173,6 +185,20 @@ fn typical_hosts(versions: &[&Fleet]) -> Arc<[TypicalHost]> {
 }
 
 impl TypicalHost {
+    /// Whether real hosts have the classes of its catalog, which rests on these assumptions.
+    pub(crate) fn has_known_role(&self, assumptions: &BTreeSet<Assumption>) -> bool {
+        match self.role {
+            RoleEvidence::Stated => true,
+            RoleEvidence::Implied => !assumptions.contains(&Assumption::Classes),
+            RoleEvidence::Missing => false,
+        }
+    }
+
+    /// Whether its sample is one host, rather than a kind of host.
+    pub(crate) fn is_named(&self) -> bool {
+        self.text("hostname").is_some()
+    }
+
     /// Whether its sample leaves the system open.
     pub(crate) fn has_free_system(&self) -> bool {
         ["os", "kernel"].iter().all(|it| value_at(&self.facts, it).is_none())

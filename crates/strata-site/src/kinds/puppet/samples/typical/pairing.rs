@@ -12,7 +12,7 @@ use strata_puppet::Owner;
 use strata_value::{Key, Map, Value};
 
 use super::conventions::{Conventions, lists_classes};
-use super::{Assumption, TypicalHost, shown_name};
+use super::{Assumption, RoleEvidence, TypicalHost, shown_name};
 use crate::kinds::puppet::samples::known::{steps, value_at, with_value};
 use crate::kinds::puppet::samples::roles::{self, Role, is_same_name};
 use crate::model::hosts::{label, short_name};
@@ -42,6 +42,11 @@ impl Conventions<'_> {
             || data.iter().any(|it| lists_classes(self.sites[0], it));
 
         let mut role = self.stated_role(&host, &data);
+        if role.is_some() {
+            host.role = RoleEvidence::Stated;
+        } else if self.lacks_role(&host, has_classes) {
+            host.role = RoleEvidence::Missing;
+        }
         if !has_name && sample.node().is_none() {
             self.add_node(&mut host, role.as_deref());
         }
@@ -117,6 +122,18 @@ impl Conventions<'_> {
         let of_data = data.iter().find_map(|it| value_at(it, "role")?.as_str());
         let of_matrix = self.matrix.iter().find(|(_, node)| node == own).map(|it| &*it.0);
         of_class.or(of_variable).or(of_data).or(of_matrix).map(str::to_owned)
+    }
+
+    /// Whether a variable that the sample does not have may give it more classes.
+    fn lacks_role(&self, host: &TypicalHost, has_classes: bool) -> bool {
+        if host.node.is_some() || !host.sample.classes().is_empty() {
+            return false;
+        }
+        let mut unknown =
+            self.choices.keys().chain(&self.role_variables).filter(|it| host.text(it).is_none());
+        unknown.any(|it| {
+            roles::is_variable(it) || !has_classes && !self.unset.contains(short_name(it))
+        })
     }
 
     fn role_named(&self, name: &str) -> Option<&Role> {

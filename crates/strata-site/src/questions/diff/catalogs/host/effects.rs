@@ -1,9 +1,10 @@
 //! Adds to the changes of a host what a reviewer needs to weigh them.
 
-use hashbrown::HashMap;
+use hashbrown::{HashMap, HashSet};
 use strata_puppet::opaque;
 
 use super::{HostPair, NEW};
+use crate::kinds::puppet::catalog::Resource;
 use crate::model::diff::{Edit, Effect, MissingInput};
 use crate::questions::diff::catalogs::subscriptions::add_refreshes;
 
@@ -11,14 +12,48 @@ impl HostPair<'_> {
     pub(super) fn add_effects(&mut self) {
         add_refreshes(&self.catalogs[NEW].catalog, &mut self.changes);
         for at in 0..self.changes.len() {
-            self.changes[at].effect = self.effect(&self.changes[at].edit);
+            self.changes[at].effect =
+                self.changes[at].effect.min(self.effect(&self.changes[at].edit));
         }
+        self.mark_containers();
         if self.changes.iter().any(|it| it.edit.doubt.is_some()) {
             let inputs = self.missing_inputs();
             for change in &mut self.changes {
                 if let Some(input) = change.edit.doubt.as_ref().and_then(|it| inputs.get(it)) {
                     change.missing_input = Some(input.clone());
                 }
+            }
+        }
+    }
+
+    /// Marks the changes of one resource, from `first` on, that leave the host as it is.
+    pub(super) fn mark_moot(&mut self, first: usize, resources: [&Resource; 2]) {
+        for change in &mut self.changes[first..] {
+            let is_move = change.edit.attribute() == Some("source")
+                && self.sides.served.are_equal(self.hosts, resources);
+            if is_move || change.edit.is_moot(resources[NEW].parameter("ensure")) {
+                change.effect = Effect::Inert;
+            }
+        }
+    }
+
+    /// A class that comes or goes only repeats its resources, if the catalog has those.
+    fn mark_containers(&mut self) {
+        let is_of_class = |edit: &Edit| edit.is_one_sided() && edit.class().is_some();
+        if !self.changes.iter().any(|it| is_of_class(&it.edit)) {
+            return;
+        }
+        let mut containers = HashSet::new();
+        for resources in self.catalogs.map(|it| &it.catalog.resources) {
+            let declarers: HashSet<_> = resources.iter().filter_map(|it| it.declared_by).collect();
+            let declarers = declarers.iter().map(|at| &resources[*at]);
+            containers.extend(
+                declarers.filter(|it| it.parameter("noop").is_none()).map(Resource::reference),
+            );
+        }
+        for change in &mut self.changes {
+            if is_of_class(&change.edit) && containers.contains(&change.edit.key) {
+                change.effect = Effect::Inert;
             }
         }
     }

@@ -103,6 +103,15 @@ impl HostPair<'_> {
         self.add_error(trend, error, trend == Trend::Starts);
     }
 
+    pub(super) fn add_errors_of_new_host(&mut self) {
+        if let Some((Trend::Starts, error)) =
+            changed(self.catalogs.map(|it| &it.catalog.tolerated_errors)).next()
+        {
+            self.add_error(Trend::Starts, error, true);
+        }
+        self.add_refusals();
+    }
+
     pub(super) fn add_errors_in_branches(&mut self) {
         for (trend, error) in changed(self.catalogs.map(|it| &it.catalog.possible_errors)) {
             self.add_error(trend, error, false);

@@ -4,6 +4,7 @@ mod contents;
 mod doubts;
 mod effects;
 pub(super) mod errors;
+pub(super) mod presence;
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -138,7 +139,10 @@ impl<'p> HostPair<'p> {
         if let Some(examples) = sides.examples {
             examples.note(sides.fleets[NEW], hosts[NEW], catalogs);
         }
-        if let Some(errors) = errors::certain_errors(sides, hosts, catalogs) {
+        let only_side = presence::only_side(sides, hosts[NEW], catalogs);
+        if let Some(errors) = errors::certain_errors(sides, hosts, catalogs)
+            && only_side.is_none_or(|side| side == NEW && errors[NEW].is_some())
+        {
             return of_failure(sides, hosts, &errors, changed_keys);
         }
         Self::compare_catalogs(sides, hosts, catalogs, changed_keys, is_all, explains)
@@ -180,8 +184,12 @@ impl<'p> HostPair<'p> {
         }
         pair.mark_passed_texts();
         pair.add_assembled_files();
-        pair.add_doubts();
-        pair.add_refusals();
+        if let Some(side) = presence::only_side(sides, hosts[NEW], catalogs) {
+            pair.add_presence(side);
+        } else {
+            pair.add_doubts();
+            pair.add_refusals();
+        }
         let mut keys = HashSet::new();
         if !pair.changes.is_empty() {
             keys.extend(read_keys.iter().map(|key| (*key).to_owned()));
@@ -244,6 +252,7 @@ impl<'p> HostPair<'p> {
                 self.add_one_sided(NEW, resource);
                 continue;
             };
+            let first = self.changes.len();
             self.add_attributes([earlier, resource]);
             if let Some(doubt) = order::doubt([old, new], [earlier, resource]) {
                 let edit = Edit::whole(
@@ -263,6 +272,7 @@ impl<'p> HostPair<'p> {
             if has_files && resource.ty != "Class" && !declarers.contains(&at) {
                 self.add_files([earlier, resource]);
             }
+            self.mark_moot(first, [earlier, resource]);
         }
         for resource in &old[same_start..] {
             if unmatched[&name(resource)].iter().any(|it| std::ptr::eq(*it, resource)) {
@@ -286,7 +296,10 @@ impl<'p> HostPair<'p> {
             doubt = Some(gap.unwrap_or_else(|| "an opaque title may be the same".to_owned()));
         }
         let cause = self.causes.of_resource(self.catalogs[side], resource);
-        let edit = Edit::whole(&resource.reference(), kind, State::Missing, State::Missing);
+        let edit = match kind {
+            Kind::Added => attributes::of_new(&resource.reference(), &resource.parameters),
+            _ => Edit::whole(&resource.reference(), kind, State::Missing, State::Missing),
+        };
         self.push(resource, Edit { doubt, ..edit }, cause, self.place(side, resource.span));
     }
 

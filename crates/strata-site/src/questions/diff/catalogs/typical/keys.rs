@@ -61,6 +61,40 @@ impl Examples<'_> {
         }
     }
 
+    /// A key has no effect on a sample only if its classes are known.
+    pub(super) fn doubt_unknown_roles(
+        &self,
+        sides: &Sides<'_>,
+        outcomes: &mut BTreeMap<HostId, HostOutcome>,
+        tally: &mut Tally,
+    ) {
+        let mut has_reader = BTreeMap::new();
+        for (id, outcome) in outcomes {
+            let host = &self.fleet().typical_hosts[*id as usize];
+            let HostOutcome::Compared(compared) = outcome else { continue };
+            if host.has_known_role(&compared.assumptions) {
+                continue;
+            }
+            for key in compared.idle_keys.iter().cloned().collect::<BTreeSet<_>>() {
+                let is_read = has_reader
+                    .entry((host.part, key.clone()))
+                    .or_insert_with(|| self.reader_of(sides, host.part, &key).is_some());
+                if !*is_read {
+                    continue;
+                }
+                Arc::make_mut(&mut compared.idle_keys).remove(&key);
+                // Any other sample overlaps with those of the roles, which show the effect.
+                if host.is_named() {
+                    let doubt = doubt_of_host(
+                        "the effect depends on the role, which is unknown".to_owned(),
+                        Some(&key),
+                    );
+                    tally.merge(Tallied::new(vec![*id], doubt, usize::MAX));
+                }
+            }
+        }
+    }
+
     fn reader_of(&self, sides: &Sides<'_>, part: usize, key: &str) -> Option<String> {
         let code = &self.fleet().parts[part].site.code;
         let mut missing = code.environment().layout().missing_modules.iter();

@@ -94,6 +94,7 @@ impl<'t> Examples<'t> {
             tally.merge(Tallied::new(near, doubt_of_host(doubt.to_owned(), None), usize::MAX));
         }
         self.doubt_idle_keys(sides, changed_keys, &mut outcomes, tally);
+        self.doubt_unknown_roles(sides, &mut outcomes, tally);
         outcomes
     }
 

@@ -1,0 +1,340 @@
+//! Turns the sections of an outline into trees.
+
+use std::collections::BTreeSet;
+
+use hashbrown::HashSet;
+use strata_diagnostics::{count, one_line};
+
+use super::describe::{UNMANAGED, sign_of};
+use super::folding::{arrange, by_module, by_type, folded, grouped};
+use super::node::{Detail, NEVER, Node, NodeKind, Tree};
+use super::{Block, Compared, Extent, LayoutOptions};
+use crate::model::HostId;
+use crate::model::diff::outline::{Item, Section, SharedDoubt, Weight};
+use crate::model::diff::subject::block_of_setting;
+use crate::model::diff::{Change, Diff, Effect, Kind, Role, WHOLE_HOST};
+use crate::model::hosts::short_name;
+
+/// If more resources follow from a key in which two hosts differ, they are only counted.
+const MAX_CONSEQUENCES: usize = 3;
+
+struct Builder<'b> {
+    diff: &'b Diff,
+    options: &'b LayoutOptions<'b>,
+}
+
+pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Tree> {
+    let builder = Builder { diff, options };
+    if options.extent == Extent::Names && !(diff.groups.is_empty() && diff.resources.is_empty()) {
+        return vec![Tree { heading: Block::default(), nodes: builder.names() }];
+    }
+    let mut outline = diff.outline(options.is_whole());
+    // Two hosts differ in a key whatever its effect is.
+    if options.is_whole() || options.are_peers || outline.sections.is_empty() {
+        outline.sections.append(&mut outline.idle_keys);
+    }
+    let share_heading = |a: &Section<'_>, b: &Section<'_>| {
+        options.pair.is_some()
+            || a.remainder.is_none()
+                && b.remainder.is_none()
+                && a.hosts == b.hosts
+                && a.outlook.remark() == b.outlook.remark()
+    };
+    let mut trees: Vec<_> =
+        outline.sections.chunk_by(share_heading).map(|it| builder.tree(it)).collect();
+    if options.are_peers
+        && let Some(tree) = trees.pop()
+    {
+        trees = builder.with_inputs_first(tree.nodes);
+    }
+    trees.retain(|it| !it.nodes.is_empty());
+    trees
+}
+
+impl Builder<'_> {
+    fn tree(&self, sections: &[Section<'_>]) -> Tree {
+        let options = self.options;
+        let hosts = &sections[0].hosts;
+        let entries = sections.iter().flat_map(|it| &it.entries);
+        let mut items: Vec<_> =
+            entries.flat_map(|it| it.keys.iter().chain(&it.resources)).copied().collect();
+        let mut seen = HashSet::new();
+        items.retain(|it| {
+            (options.is_wanted)(it.change) && seen.insert(std::ptr::from_ref(it.change))
+        });
+        if !options.is_whole() {
+            drop_repetitions(&mut items);
+        }
+        let assumptions: BTreeSet<_> = items.iter().flat_map(|it| &it.change.assumes).collect();
+
+        let mut nodes = Vec::new();
+        let by_cause = grouped(items, |it| {
+            let edit = &it.change.edit;
+            if options.is_resource(edit) { edit.cause.as_ref() } else { Some(&edit.key) }
+        });
+        for (cause, items) in by_cause {
+            let (resources, keys): (Vec<_>, Vec<_>) =
+                items.into_iter().partition(|it| options.is_resource(&it.change.edit));
+            let resources = self.resources(resources, hosts);
+            match cause {
+                Some(key) => nodes.extend(self.cause(key, &keys, resources)),
+                None => nodes.extend(resources),
+            }
+        }
+        arrange(&mut nodes);
+        nodes.extend(sections.iter().flat_map(|it| &it.doubts).map(|it| self.shared_doubt(it)));
+        if options.is_whole() && !assumptions.is_empty() {
+            nodes.push(Node::aside(Detail::list(
+                "assumes ",
+                assumptions.iter().map(|it| one_line(&it.to_string())).collect(),
+                1,
+            )));
+        }
+        Tree { heading: self.heading(&sections[0]), nodes }
+    }
+
+    fn heading(&self, section: &Section<'_>) -> Block {
+        if self.options.pair.is_some() {
+            return Block::default();
+        }
+        let hosts = count(section.hosts.len(), self.diff.noun());
+        let title = match (section.remainder, section.outlook.remark()) {
+            (Some(remainder), _) if section.hosts.is_empty() => one_line(remainder.title()),
+            (Some(remainder), _) => format!("{}, read by {hosts}", remainder.title()),
+            (None, Some(remark)) => format!("{hosts} {remark}"),
+            (None, None) => hosts,
+        };
+        let subject = section.remainder.map(|it| one_line(&it.subject)).unwrap_or_default();
+        Block { title, subject, hosts: section.hosts.to_vec(), lines: Vec::new() }
+    }
+
+    /// `changes` is empty if the hosts differ in them. Other blocks have them then.
+    fn cause(&self, key: &str, changes: &[Item<'_>], mut resources: Vec<Node>) -> Vec<Node> {
+        let mut nodes = if changes.is_empty() {
+            vec![Node {
+                subjects: vec![key.to_owned()],
+                ..Node::new(NodeKind::Key, '~', one_line(key), Detail::NONE)
+            }]
+        } else {
+            self.options.key(changes, !resources.is_empty())
+        };
+        arrange(&mut resources);
+        if self.options.are_peers && resources.len() > MAX_CONSEQUENCES {
+            for node in &mut resources {
+                node.turn = NEVER;
+            }
+        }
+        nodes[0].children.extend(resources);
+        nodes
+    }
+
+    fn resources(&self, mut items: Vec<Item<'_>>, hosts: &[HostId]) -> Vec<Node> {
+        let options = self.options;
+        let mut statements = Vec::new();
+        for item in items.extract_if(.., |it| it.change.edit.key == WHOLE_HOST) {
+            statements.push(self.statement(item, hosts));
+        }
+        let indirect: Vec<_> =
+            items.extract_if(.., |it| it.change.is_indirect && !options.is_whole()).collect();
+        if !indirect.is_empty() {
+            let names: BTreeSet<_> =
+                indirect.iter().map(|it| it.change.edit.key.as_str()).collect();
+            let detail = Detail::list("through other unknown values: ", by_type(names), 1);
+            statements.push(Node::new(NodeKind::Statement, '?', String::new(), detail));
+        }
+
+        let mut nodes = Vec::new();
+        // Hidden titles all look the same, so a resource that comes or goes is alone.
+        let by_resource = grouped(items, |it| {
+            let edit = &it.change.edit;
+            (&edit.key, edit.is_one_sided().then_some(std::ptr::from_ref(edit)))
+        });
+        for (_, items) in by_resource {
+            let mut node = options.resource(&items);
+            let change = items[0].change;
+            node.cause = items.iter().find_map(|it| self.changed_file(it.change));
+            if change.effect != Effect::Direct
+                && change.edit.parameter_key().is_some()
+                && change.edit.cause.is_none()
+                && !change.edit.is_vague()
+                && !options.are_peers
+            {
+                node.weight = Weight::Input;
+                node.cause = Some(node.name.clone());
+            }
+            nodes.push(node);
+        }
+        if !options.is_whole() {
+            nodes = by_module(folded(nodes, options.columns));
+        }
+        nodes.extend(statements);
+        nodes
+    }
+
+    /// Finds the changed file in which a change is written.
+    fn changed_file(&self, change: &Change) -> Option<String> {
+        let mut files = change
+            .templates
+            .iter()
+            .chain(change.new_locations.iter().chain(&change.old_locations).map(|it| &it.file));
+        // A location starts at the working directory.
+        let is_changed = |file: &&String| {
+            self.diff.changed_files.iter().any(|it| it.ends_with(file.trim_start_matches("../")))
+        };
+        files.find(is_changed).cloned()
+    }
+
+    /// Describes the change of a whole host.
+    fn statement(&self, item: Item<'_>, hosts: &[HostId]) -> Node {
+        let edit = &item.change.edit;
+        let mut node = self.options.describe(NodeKind::Statement, &[item]);
+        if !edit.is_of_presence() {
+            return node;
+        }
+        let mut words = match (edit.kind, self.options.compared) {
+            (Kind::Added, _) => format!("new {}", self.diff.noun()),
+            (_, Compared::Stacks) => {
+                "the stack is gone, and nothing destroys its resources".to_owned()
+            }
+            _ => "retired host".to_owned(),
+        };
+        let leaves = edit.declared.attributes.iter().flat_map(strata_value::Value::leaves);
+        let classes: Vec<_> = leaves.filter_map(|(_, it)| it.as_str().map(str::to_owned)).collect();
+        if !classes.is_empty() {
+            words = format!("{words} with {}", strata_diagnostics::first_of(&classes));
+        }
+        let groups = self
+            .diff
+            .resources
+            .iter()
+            .filter(|it| hosts.iter().any(|host| it.hosts.binary_search(host).is_ok()));
+        let changes = groups
+            .flat_map(|it| &it.changes)
+            .filter(|it| it.effect == Effect::Direct && it.edit.role == Role::Own);
+        let names: BTreeSet<_> =
+            changes.map(|it| it.edit.key.as_str()).filter(|it| *it != WHOLE_HOST).collect();
+        node.detail = if names.is_empty() {
+            Detail::words(&words)
+        } else {
+            Detail::list(&format!("{words}: "), by_type(names), 1)
+        };
+        node
+    }
+
+    fn shared_doubt(&self, doubt: &SharedDoubt<'_>) -> Node {
+        let mut parts = vec![doubt.subjects(self.options.columns * 3 / 5), doubt.explanation()];
+        parts.retain(|it| !it.is_empty());
+        let mut node =
+            Node::new(NodeKind::Statement, '?', String::new(), Detail::words(&parts.join(": ")));
+        node.place = doubt.vague.first().map(|it| self.options.place(it)).unwrap_or_default();
+        // Listed changes may have their reason here, so a cut keeps at least one.
+        node.cause = Some(String::new());
+        node
+    }
+
+    /// For two hosts, returns their facts and keys, and then the resources that follow from no single key.
+    fn with_inputs_first(&self, nodes: Vec<Node>) -> Vec<Tree> {
+        let (mut inputs, others): (Vec<_>, Vec<_>) = nodes
+            .into_iter()
+            .partition(|it| it.kind == NodeKind::Key || it.weight == Weight::Failure);
+        let failures = inputs.iter().take_while(|it| it.weight == Weight::Failure).count();
+        inputs.splice(failures..failures, self.facts());
+        let mut heading = Block::default();
+        let names: Vec<_> = others
+            .iter()
+            .flat_map(Node::all)
+            .flat_map(|it| &it.subjects)
+            .map(String::as_str)
+            .collect();
+        if !inputs.is_empty() && !names.is_empty() {
+            let has_some =
+                inputs.iter().flat_map(|it| &it.children).any(|it| it.kind == NodeKind::Resource);
+            heading.title =
+                count(names.len(), if has_some { "other resource" } else { "resource" });
+        }
+        vec![Tree { heading: Block::default(), nodes: inputs }, Tree { heading, nodes: others }]
+    }
+
+    /// Lists the variables of the hierarchy in which two hosts differ.
+    fn facts(&self) -> Vec<Node> {
+        let Some((fleet, hosts)) = self.options.facts else { return Vec::new() };
+        let name = crate::model::hosts::label(fleet.names()[hosts[0] as usize]);
+        let mut nodes = Vec::new();
+        for variable in fleet.variables() {
+            let values = hosts.map(|host| fleet.variable(host, variable));
+            // The headline has the names.
+            let is_name = values[0]
+                .as_ref()
+                .and_then(|it| it.as_str())
+                .is_some_and(|it| it == name || name.split('.').next() == Some(it));
+            if values[0] != values[1] && !is_name {
+                let lacking = if self.diff.has_samples { "unknown" } else { "unset" };
+                let texts =
+                    values.map(|it| it.map_or(lacking.to_owned(), |it| self.options.text(&it)));
+                let label = one_line(&format!("fact {}", short_name(variable)));
+                nodes.push(Node {
+                    cause: Some(label.clone()),
+                    ..Node::new(NodeKind::Key, '~', label, Detail::Pair(texts))
+                });
+            }
+        }
+        nodes
+    }
+
+    /// Returns a node for each root key and each resource.
+    fn names(&self) -> Vec<Node> {
+        let diff = self.diff;
+        let edits = || {
+            diff.groups.iter().chain(&diff.resources).flat_map(|it| &it.changes).map(|it| &it.edit)
+        };
+        let unmanaged: HashSet<_> =
+            edits().filter(|it| self.options.unmanages(it)).map(|it| it.key.as_str()).collect();
+        let absent: HashSet<_> = edits()
+            .filter(|it| self.options.is_resource(it) && it.makes_absent())
+            .map(|it| it.key.as_str())
+            .collect();
+        let mut nodes = Vec::new();
+        for (key, kind, hosts) in [diff.by_key(), diff.by_resource()].concat() {
+            let mut sign = sign_of(kind);
+            let mut remarks = Vec::new();
+            if self.options.pair.is_none() {
+                remarks.push(count(hosts, diff.noun()));
+            }
+            if kind == Kind::Removed && unmanaged.contains(key) {
+                sign = '~';
+                remarks.push(UNMANAGED.to_owned());
+            } else if absent.contains(key) {
+                remarks.push("absent".to_owned());
+            }
+            let name = match (key, kind) {
+                (WHOLE_HOST, Kind::Added) => "(new host)",
+                (WHOLE_HOST, Kind::Removed) => "(retired host)",
+                (WHOLE_HOST, _) => "(all keys)",
+                _ => key,
+            };
+            nodes.push(Node::new(
+                NodeKind::Key,
+                sign,
+                one_line(name),
+                Detail::Words(remarks.join(", ")),
+            ));
+        }
+        nodes
+    }
+}
+
+/// Drops the settings of blocks that come or go, and the class parameters whose values something else shows.
+fn drop_repetitions(items: &mut Vec<Item<'_>>) {
+    let edits = items.iter().map(|it| &it.change.edit);
+    let one_sided: HashSet<_> =
+        edits.filter(|it| it.is_one_sided()).map(|it| it.key.trim_end_matches("[0]")).collect();
+    items.retain(|it| {
+        block_of_setting(&it.change.edit.key).is_none_or(|block| !one_sided.contains(block))
+    });
+
+    let direct = items.iter().map(|it| it.change).filter(|it| it.effect == Effect::Direct);
+    let shown: HashSet<_> = direct.map(|it| (&it.edit.old, &it.edit.new)).collect();
+    items.retain(|Item { change, .. }| {
+        change.effect == Effect::Direct || !shown.contains(&(&change.edit.old, &change.edit.new))
+    });
+}

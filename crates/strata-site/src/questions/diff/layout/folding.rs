@@ -1,0 +1,151 @@
+//! Groups and sorts the nodes of a block. It joins the resources that change alike, as in `User[ann, bob and 9 more]`.
+
+use std::cmp::Reverse;
+use std::hash::Hash;
+
+use hashbrown::HashMap;
+use strata_diagnostics::one_line;
+
+use super::length;
+use super::node::{Detail, Node, NodeKind};
+use super::subjects::MAX_REPEATED;
+use crate::model::diff::outline::Weight;
+use crate::model::diff::subject::{type_of, within_module};
+
+/// Fewer resources keep a line each, with their own locations.
+const MIN_FOLDED: usize = 4;
+
+/// Groups items in the order of their first occurrence.
+pub(super) fn grouped<T, K: Clone + Eq + Hash>(
+    items: impl IntoIterator<Item = T>,
+    key_of: impl Fn(&T) -> K,
+) -> Vec<(K, Vec<T>)> {
+    let mut positions = HashMap::new();
+    let mut groups: Vec<(K, Vec<T>)> = Vec::new();
+    for item in items {
+        let at = *positions.entry(key_of(&item)).or_insert_with_key(|key| {
+            groups.push((key.clone(), Vec::new()));
+            groups.len() - 1
+        });
+        groups[at].1.push(item);
+    }
+    groups
+}
+
+pub(super) fn folded(resources: Vec<Node>, columns: usize) -> Vec<Node> {
+    let mut nodes = Vec::new();
+    for (_, mut alike) in grouped(resources, |it| {
+        (type_of(&it.subjects[0]).to_owned(), it.cause.clone(), it.wording())
+    }) {
+        if alike.len() < MIN_FOLDED {
+            nodes.extend(alike);
+            continue;
+        }
+        // Attributes can go below the name, but other words belong after it.
+        let room = if alike[0].children.is_empty() { columns * 2 / 3 } else { columns * 7 / 8 };
+        let name = joined(&alike.iter().map(|it| it.name.as_str()).collect::<Vec<_>>(), room);
+        let subjects = alike.iter().flat_map(|it| it.subjects.clone()).collect();
+        nodes.push(Node { name, subjects, ..alike.swap_remove(0) });
+    }
+    nodes
+}
+
+/// Names a module with a long address once, with its resources below it.
+pub(super) fn by_module(resources: Vec<Node>) -> Vec<Node> {
+    let module_of = |node: &Node| {
+        let address = &node.subjects[0];
+        let module = &address[..address.len() - within_module(address).len()];
+        if node.name.starts_with(module) { module.to_owned() } else { String::new() }
+    };
+    let mut nodes = Vec::new();
+    for (module, mut members) in grouped(resources, module_of) {
+        if members.len() == 1 || length(&module) <= MAX_REPEATED {
+            nodes.extend(members);
+            continue;
+        }
+        for member in &mut members {
+            member.name.drain(..module.len());
+        }
+        arrange(&mut members);
+        let name = module.trim_end_matches('.').to_owned();
+        nodes.push(Node {
+            children: members,
+            ..Node::new(NodeKind::Resource, '~', name, Detail::NONE)
+        });
+    }
+    nodes
+}
+
+/// Counts resources by their type, the most first. It names one that is alone of its type.
+pub(super) fn by_type<'n>(names: impl IntoIterator<Item = &'n str>) -> Vec<String> {
+    const MAX_NAME: usize = 40;
+    let mut types = grouped(names, |it| type_of(it));
+    types.sort_by_key(|(_, names)| Reverse(names.len()));
+    let text = |(ty, names): &(&str, Vec<&str>)| match names[..] {
+        [only] if length(only) <= MAX_NAME => one_line(only),
+        _ => one_line(&format!("{} {ty}", names.len())),
+    };
+    types.iter().map(text).collect()
+}
+
+/// Writes the shared start and end of some names once, as in `module.{a, b and 2 more}.aws_vpc.main`.
+fn joined(names: &[&str], room: usize) -> String {
+    let first = names[0];
+    let is_outside =
+        |at: &usize| first[..*at].matches('[').count() == first[..*at].matches(']').count();
+    let mut starts =
+        first.rmatch_indices(['.', '[']).map(|it| it.0).filter(is_outside).map(|at| &first[..=at]);
+    let start =
+        starts.find(|start| names.iter().all(|it| it.starts_with(start))).unwrap_or_default();
+    let mut ends = first
+        .match_indices(['.', ']'])
+        .map(|it| it.0)
+        .filter(|at| is_outside(&(at + 1)))
+        .map(|at| &first[at..]);
+    let is_in_brackets = start.ends_with('[');
+    let end = ends
+        .find(|end| {
+            end.starts_with(']') == is_in_brackets
+                && names.iter().all(|it| it[start.len()..].ends_with(end))
+        })
+        .unwrap_or_default();
+
+    let mut used = length(start) + length(end) + " and 10 more".len();
+    let mut shown = Vec::new();
+    for name in names {
+        let middle = &name[start.len()..name.len() - end.len()];
+        used += length(middle) + ", ".len();
+        if used > room && !shown.is_empty() {
+            break;
+        }
+        shown.push(middle);
+    }
+    let mut middle = shown.join(", ");
+    if shown.len() < names.len() {
+        middle = format!("{middle} and {} more", names.len() - shown.len());
+    }
+    if is_in_brackets {
+        format!("{start}{middle}{end}")
+    } else {
+        format!("{start}{{{middle}}}{end}")
+    }
+}
+
+/// Sorts siblings, the worst first. Each type or key gets a turn before any gets a second.
+pub(super) fn arrange(nodes: &mut [Node]) {
+    nodes.sort_by_cached_key(|it| {
+        let weight = it.worst_weight();
+        let of_key = if weight == Weight::Key { "-~+?".find(it.sign) } else { None };
+        (weight, of_key, it.kind != NodeKind::Key, it.cause.is_none())
+    });
+    let mut turns = HashMap::new();
+    for node in nodes {
+        let family = node.subjects.first().map(|it| type_of(it).to_owned());
+        // Of many families, the later ones start later, and so do those that say little.
+        let first_turn =
+            turns.len() / 4 + 2 * usize::from(node.worst_weight() >= Weight::Structure);
+        let turn = turns.entry((node.weight as u8, family)).or_insert(first_turn);
+        node.turn = *turn;
+        *turn += 1;
+    }
+}

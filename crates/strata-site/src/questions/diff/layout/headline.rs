@@ -1,0 +1,103 @@
+//! The first line of a diff.
+
+use std::collections::BTreeSet;
+
+use strata_diagnostics::{count, one_line};
+
+use super::LayoutOptions;
+use crate::model::diff::{
+    Change, Diff, Effect, Kind, Remainder, RemainderKind, ResourceFate, Role, WHOLE_HOST,
+    count_hosts,
+};
+use crate::model::host_noun;
+
+pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> String {
+    let mut parts =
+        vec![options.pair.map_or_else(|| of_hosts(diff), |names| of_pair(diff, names, options))];
+    for (kind, word) in [(Kind::Added, "new"), (Kind::Removed, "retired")] {
+        let has_it = |it: &Change| it.edit.is_of_presence() && it.edit.kind == kind;
+        match count_hosts(
+            diff.hosts,
+            diff.resources.iter().filter(|it| it.changes.iter().any(has_it)),
+        ) {
+            0 => {}
+            hosts => parts.push(format!("{hosts} {word}")),
+        }
+    }
+    let of_module = diff
+        .groups
+        .iter()
+        .flat_map(|it| &it.changes)
+        .filter(|it| it.edit.fate == Some(ResourceFate::Destroyed));
+    let destroyed = diff.destroyed() + of_module.count();
+    if destroyed > 0 {
+        parts.push(format!("destroys {}", count(destroyed, "resource")));
+    }
+    if !diff.unknown.is_empty() {
+        parts.push(format!("{} may differ", count(diff.unknown.len(), "unknown value")));
+    }
+    if !diff.gaps.is_empty() {
+        parts.push(format!(
+            "{} not compared",
+            count(diff.gaps.values().map(BTreeSet::len).sum(), "item")
+        ));
+    }
+    parts.join("; ")
+}
+
+fn of_hosts(diff: &Diff) -> String {
+    let [certain, may_change] = diff.affected_hosts();
+    let noun = host_noun(diff.has_samples, diff.has_stacks);
+    let all = count(diff.hosts, noun);
+    let may = if may_change > 0 { format!(", {may_change} may") } else { String::new() };
+    match certain {
+        0 if may_change > 0 => format!("{may_change} of {all} may change"),
+        0 if diff.remainders.iter().any(Remainder::is_trial) => {
+            format!("hosts may change as follows, though none of {all} does")
+        }
+        0 if diff.remainders.iter().any(|it| it.kind == RemainderKind::Unreached) => {
+            format!("hosts may change: some changed code runs on none of {all}")
+        }
+        0 if !diff.is_conclusive() => {
+            let compared = match diff {
+                Diff { has_stacks: true, .. } => "values",
+                Diff { has_catalogs: true, .. } => "catalogs",
+                _ => "data",
+            };
+            format!("{}s may change: no difference in the {compared} of {all}", diff.noun())
+        }
+        0 => format!("no {noun} changes ({} compared)", diff.hosts),
+        1 => format!("1 of {all} changes{may}"),
+        _ => format!("{certain} of {all} change{may}"),
+    }
+}
+
+fn of_pair(diff: &Diff, names: [&str; 2], options: &LayoutOptions<'_>) -> String {
+    let [old, new] = names.map(one_line);
+    let sides = format!("{old} and {new}{}", if diff.has_samples { ", as samples" } else { "" });
+    let changes =
+        diff.groups.iter().chain(&diff.resources).chain(&diff.no_effect).flat_map(|it| &it.changes);
+    let changes: Vec<_> = changes
+        .filter(|it| it.edit.kind != Kind::StillFails && it.edit.role != Role::Repeated)
+        .collect();
+    if changes.is_empty() {
+        return if diff.is_conclusive() {
+            format!("no differences between {sides}")
+        } else {
+            format!("{old} and {new} may differ")
+        };
+    }
+    let subjects = |of_resources: bool| {
+        let wanted = changes.iter().filter(|it| {
+            it.effect == Effect::Direct && options.is_resource(&it.edit) == of_resources
+        });
+        wanted.map(|it| &it.edit.key).filter(|it| *it != WHOLE_HOST).collect::<BTreeSet<_>>().len()
+    };
+    let text = format!("{} between {sides}", count(changes.len(), "difference"));
+    match [subjects(false), subjects(true)] {
+        [inputs @ (1..), resources @ (1..)] if options.are_peers => {
+            format!("{text}: {} and {}", count(inputs, "input"), count(resources, "resource"))
+        }
+        _ => text,
+    }
+}
