@@ -6,7 +6,7 @@ use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 
 use strata_diagnostics::Span;
 use strata_eval::Scope;
-use strata_value::{Path, Step};
+use strata_value::{Key, Path, Step};
 
 use crate::expression::Reference;
 use crate::links::{Link, part_of};
@@ -152,7 +152,12 @@ impl<'c> Search<'c> {
                     if value.contains_unknown()
                         && let Some((outside, switch)) = place.switch_of(reference.root)
                     {
-                        self.queue.push_back((outside, switch, Vec::new()));
+                        // An instance gets only its own entry of a map.
+                        let iterator = place.names.get(reference.root);
+                        let key =
+                            iterator.and_then(|it| it.as_map()?.get(Key::new("key"))?.as_str());
+                        let path = Vec::from_iter(key.map(|it| Step::Key(Key::new(it))));
+                        self.queue.push_back((outside, switch, path));
                     }
                 }
             }

@@ -260,6 +260,7 @@ fn a_node_definition_makes_a_sample_new_or_retired() {
         ("/db/d", 0, "1 retired"),
         // These hosts may well exist.
         ("/web2/d", 4, "no node definition matches"),
+        ("s,web1,/^www/,", 4, "no node definition matches"),
         ("s/db/bd/", 4, "no node definition matches"),
         ("s/web1 {/web1 {{/", 4, "starts failing"),
     ] {
@@ -276,7 +277,8 @@ fn a_node_definition_makes_a_sample_new_or_retired() {
 #[test]
 fn line_endings_differ_only_if_they_do_for_git() {
     needs!("git");
-    for setup in ["commit; git config core.autocrlf true", "echo '* text eol=crlf' >.gitattributes"] {
+    for setup in ["commit; git config core.autocrlf true", "echo '* text eol=crlf' >.gitattributes"]
+    {
         let site = site(
             "file { '/a': content => template('app/a.erb'), owner => lookup('app::slots') }",
             &format!(r"{setup}; printf 'one\r\ntwo\r\n' >modules/app/templates/a.erb"),
@@ -286,4 +288,30 @@ fn line_endings_differ_only_if_they_do_for_git() {
         assert!(text.contains(" one\n") && text.contains("+six\n"), "{text}");
         site.says(4, "git config core.autocrlf false; : >.gitattributes; strata diff", r"+one\r");
     }
+}
+
+#[test]
+fn a_source_that_becomes_a_link_changes_the_host() {
+    needs!("git");
+    let site = site(
+        "file { '/a': source => \"puppet:///modules/app/${lookup('app::slots')}\" }",
+        "mkdir modules/app/files; echo a | tee modules/app/files/4 modules/app/files/8",
+    );
+    site.says(4, "strata diff", "3 hosts without effect");
+    site.says(4, "ln -sf 4 modules/app/files/8; strata diff", "3 of 3 hosts change");
+}
+
+#[test]
+fn an_unchanged_secret_does_not_hide_the_other_members() {
+    needs!("git");
+    let site = site(
+        "exec { '/bin/a': environment => ['A=https://ann:orchid-one@example.com', \"B=${lookup('app::slots')}\"] }",
+        "",
+    );
+    site.says(4, "strata diff", r#""B=4" → "B=8""#);
+    site.says(
+        4,
+        "sed -i s/-one/-two/ manifests/site.pp; strata diff",
+        "environment: (sensitive) changed",
+    );
 }

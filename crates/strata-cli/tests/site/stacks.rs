@@ -401,3 +401,23 @@ fn the_explorer_follows_the_stacks() {
         has(&text, wanted);
     }
 }
+
+#[test]
+fn a_sketch_takes_the_place_of_only_its_placeholder() {
+    let Some(site) = stacks(
+        r#"put one/main.tf 'resource "x_a" "a" {}' 'resource "x_a" "b" {}' 'resource "x_b" "c" {' 'ids = ["1"]' 'effect = "Allow"' '}' \
+        'resource "x_c" "old" {}' 'resource "x_user" "u" {' 'for_each = { ann = [x_a.a.name] }' 'groups = each.value' '}'"#,
+    ) else {
+        return;
+    };
+    let change = r#"sed -i 's/"1"/&, x_a.a.id/; s/Allow/Deny/; /old/d; s/name]/&, bob = [x_a.b.name, x_a.b.arn]/' one/main.tf"#;
+    for text in [
+        site.diff_after(4, change),
+        site.expect(4, &format!("git checkout -q .; {change}; strata diff --module one")),
+    ] {
+        for wanted in ["x_c.old  DESTROYED", "Deny", "${x_a.b.name}"] {
+            has(&text, wanted);
+        }
+        assert!(text.matches("x_a.a.id").count() == 1 && !text.contains("x_a.a.name"), "{text}");
+    }
+}

@@ -62,6 +62,7 @@ impl Comparer<'_> {
             add_from_other_workspaces(&mut found.changes, changes, doubt);
             add_from_other_workspaces(&mut found.remaining, remaining, doubt);
         }
+        doubt_settings_without_instances(&mut found.changes, sides);
         found
     }
 
@@ -301,4 +302,24 @@ pub(super) fn by_address(items: &[Item]) -> BTreeMap<&str, &Item> {
 fn fails_around(side: &BTreeMap<&str, &Item>, item: &Item) -> bool {
     let mut starts = item.address.match_indices(['[', '.']).map(|(at, _)| &item.address[..at]);
     starts.any(|start| side.get(start).is_some_and(|it| it.value.is_err()))
+}
+
+/// Terraform still validates those.
+fn doubt_settings_without_instances(changes: &mut [Change], sides: &[Side; 2]) {
+    for change in changes {
+        let Some(block) = block_of_setting(change) else { continue };
+        let mut items = sides.iter().flat_map(|it| &it.plan.items);
+        let is_resource = block.rsplit('.').nth(1) != Some("module");
+        if is_resource && !items.any(|it| without_keys(&it.address) == block) {
+            change.edit.doubt = Some("the block has no instances".to_owned());
+        }
+    }
+}
+
+/// Returns the address of the block, for a change of its `lifecycle` or the like.
+pub(super) fn block_of_setting(change: &Change) -> Option<String> {
+    match without_keys(&change.edit.key).rsplit_once('.')? {
+        (block, "lifecycle" | "provider" | "providers" | "depends_on") => Some(block.to_owned()),
+        _ => None,
+    }
 }

@@ -3,6 +3,8 @@
 //! The best is a [sketch](strata_terraform::Purpose::Sketch) of each side, such as `${aws_s3_bucket.logs.arn}/*`.
 //! Where the sketches are equal or fail, a statement with other code shows that code. The doubt stays in both cases.
 
+use std::cell::LazyCell;
+
 use strata_diagnostics::{SourceMap, Span};
 use strata_site::State;
 use strata_site::diff::{Change, Kind, Role};
@@ -25,8 +27,9 @@ pub(super) fn add_values(found: &mut Found, sides: &[Side; 2], comparer: &Compar
     {
         sketched = of_sketches(sides, comparer);
     }
-    let shown = Shown::of(found.changes.iter().filter(|it| !is_vague(it)).chain(&sketched));
+    let shown = Shown::of(found.changes.iter().filter(|it| says_what_changes(it)).chain(&sketched));
     // A template has its effect elsewhere than the local or the argument of a call that reads it.
+
     let readers = readers.into_iter().filter(|it| sketched.is_empty() && !shown.covers(it));
     let mut others: Vec<_> = readers.collect();
     for (mut change, concern) in code.into_iter().filter(|(it, _)| !shown.covers(it)) {
@@ -49,6 +52,7 @@ pub(super) fn add_values(found: &mut Found, sides: &[Side; 2], comparer: &Compar
             known.edit.role = Role::Repeated;
         }
     }
+    sketched.extend(of_new_items(&found.changes, &sides[1], comparer));
     found.changes.extend(sketched);
 }
 
@@ -60,6 +64,16 @@ fn is_vague(change: &Change) -> bool {
 fn has_placeholder(change: &Change) -> bool {
     !matches!(change.edit.kind, Kind::Added | Kind::Removed)
         && strings(change).any(|it| addresses_in_placeholder(it).is_some())
+}
+
+/// Whether a placeholder in the new value names several addresses, which says little.
+fn has_many_causes(change: &Change) -> bool {
+    let leaves = change.edit.new.value().into_iter().flat_map(Value::leaves);
+    leaves.filter_map(|(_, it)| addresses_in_placeholder(it.as_str()?)).any(|it| it.len() > 1)
+}
+
+fn says_what_changes(change: &Change) -> bool {
+    !(is_vague(change) || has_placeholder(change) && has_many_causes(change))
 }
 
 fn strings(change: &Change) -> impl Iterator<Item = &str> {
@@ -115,14 +129,57 @@ fn of_sketches(sides: &[Side; 2], comparer: &Comparer<'_>) -> Vec<Change> {
             };
             done.push(steps);
             let states = values.map(|it| State::Value(exact_numbers(it)));
-            for mut change in
-                Change::between_blocks(&path_in(item, steps), states.each_ref(), comparer.sources)
-            {
-                change.edit.key.clone_from(&item.address);
-                change.edit.doubt = Some(REASON.to_owned());
-                changes.push(change);
-            }
+            changes.extend(doubts(item, steps, &states, comparer));
         }
+    }
+    changes
+}
+
+fn of_new_items(known: &[Change], side: &Side, comparer: &Comparer<'_>) -> Vec<Change> {
+    let items = LazyCell::new(|| [by_address(&side.plan.items), by_address(side.sketch())]);
+    let mut changes = Vec::new();
+    for change in known.iter().filter(|it| it.edit.kind == Kind::Added && has_many_causes(it)) {
+        if let [Some(item), Some(sketch)] = items.each_ref().map(|all| all.get(&*change.edit.path))
+        {
+            changes.extend(of_new_item(item, sketch, comparer));
+        }
+    }
+    changes
+}
+
+/// Sketches the plain arguments of a new resource for which a placeholder says little.
+fn of_new_item(item: &Item, sketch: &Item, comparer: &Comparer<'_>) -> Vec<Change> {
+    let unclear = item.unknown_paths().filter(|it| item.has_objects && item.causes(it).len() > 1);
+    let mut arguments: Vec<_> = unclear.filter_map(|it| it.get(..1)).collect();
+    arguments.dedup();
+    let mut changes = Vec::new();
+    for steps in arguments {
+        if part(item, steps).is_some_and(|it| !it.contains_marks())
+            && let Some(value) =
+                part(sketch, steps).filter(|it| it.depth() <= 1 && !it.contains_unknown())
+        {
+            changes.extend(doubts(
+                item,
+                steps,
+                &[State::Missing, State::Value(exact_numbers(value))],
+                comparer,
+            ));
+        }
+    }
+    changes
+}
+
+fn doubts(
+    item: &Item,
+    steps: &[Step],
+    states: &[State; 2],
+    comparer: &Comparer<'_>,
+) -> Vec<Change> {
+    let mut changes =
+        Change::between_blocks(&path_in(item, steps), states.each_ref(), comparer.sources);
+    for change in &mut changes {
+        change.edit.key.clone_from(&item.address);
+        change.edit.doubt = Some(REASON.to_owned());
     }
     changes
 }
@@ -136,7 +193,8 @@ fn text_of(spans: &[Span], sources: &SourceMap) -> Option<Value> {
     let mut texts = Vec::new();
     for span in spans {
         let (file, range) = sources.resolve(*span)?;
-        texts.push(strata_terraform::without_comments(file.text().get(range)?));
+        let code = strata_terraform::without_comments(file.text().get(range)?);
+        texts.extend(code.lines().map(|it| it.trim_end().to_owned()));
     }
     let text = Value::text(&texts.join("\n"));
     (!texts.is_empty()).then(|| strata_site::secrets::content::mark(&text))

@@ -12,7 +12,7 @@ use strata_terraform::{ParsedModules, has_module, locked_versions};
 use strata_value::Value;
 
 use super::account::{Account, AllStacks, Verdicts};
-use super::compare::{Comparer, Found, without_keys};
+use super::compare::{Comparer, Found, block_of_setting, without_keys};
 use super::hiding;
 use super::plan::{Recipe, Side};
 use super::site::StackSite;
@@ -104,7 +104,7 @@ impl Pair<'_> {
             has_site: true,
         };
         let Found { mut changes, remaining, failing, .. } = comparer.sides(&sides);
-        doubt_settings_without_instances(&mut changes, &sides);
+
         let mut verdicts = account.verdicts(!changes.is_empty());
         changes.extend(self.providers(&mut verdicts));
         if changes.iter().all(is_input) {
@@ -233,24 +233,4 @@ fn drop_settings_of_whole_blocks(changes: &mut Vec<Change>) {
     let whole = changes.iter().filter(is_whole);
     let blocks: BTreeSet<_> = whole.map(|it| without_keys(&it.edit.key)).collect();
     changes.retain(|it| block_of_setting(it).is_none_or(|block| !blocks.contains(&block)));
-}
-
-/// Terraform still validates those.
-fn doubt_settings_without_instances(changes: &mut [Change], sides: &[Side; 2]) {
-    for change in changes {
-        let Some(block) = block_of_setting(change) else { continue };
-        let mut items = sides.iter().flat_map(|it| &it.plan.items);
-        let is_resource = block.rsplit('.').nth(1) != Some("module");
-        if is_resource && !items.any(|it| without_keys(&it.address) == block) {
-            change.edit.doubt = Some("the block has no instances".to_owned());
-        }
-    }
-}
-
-/// Returns the address of the block, for a change of its `lifecycle` or the like.
-fn block_of_setting(change: &Change) -> Option<String> {
-    match without_keys(&change.edit.key).rsplit_once('.')? {
-        (block, "lifecycle" | "provider" | "providers" | "depends_on") => Some(block.to_owned()),
-        _ => None,
-    }
 }

@@ -131,6 +131,7 @@ pub(crate) fn within_module(mut resource: &str) -> &str {
 pub(crate) fn block_of_setting(address: &str) -> Option<&str> {
     match address.rsplit_once('.')? {
         (block, "lifecycle" | "provider" | "providers" | "depends_on") => Some(block),
+        (module, "terraform") if within_module(address) == "terraform" => Some(module),
         _ => None,
     }
 }

@@ -14,7 +14,7 @@ use std::borrow::Cow;
 pub use doubts::SharedDoubt;
 pub use notes::{FittedNotes, Note, Topic};
 
-use super::subject::type_of;
+use super::subject::{block_of_setting, type_of};
 use super::{Change, Diff, Effect, Kind, Remainder, ResourceFate};
 use crate::model::HostId;
 
@@ -199,5 +199,9 @@ impl Weight {
 }
 
 fn is_structure(resource: &str) -> bool {
-    matches!(type_of(resource), "Anchor" | "data" | "output" | "import" | "moved" | "removed")
+    block_of_setting(resource).is_some()
+        || matches!(
+            type_of(resource),
+            "Anchor" | "data" | "output" | "import" | "moved" | "removed"
+        )
 }

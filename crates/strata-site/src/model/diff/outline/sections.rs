@@ -151,7 +151,9 @@ impl<'d> Builder<'d> {
             // Many keys may reach many hosts, so a run of keys looks for its sections only once.
             let has_catalogs = self.diff.has_catalogs;
             let is_alike = |a: &Change, b: &Change| {
-                own_outlook(a) == own_outlook(b) && (!has_catalogs || a.edit.key == b.edit.key)
+                own_outlook(a) == own_outlook(b)
+                    && a.edit.role == b.edit.role
+                    && (!has_catalogs || a.edit.key == b.edit.key)
             };
             for run in group.changes.chunk_by(is_alike) {
                 let mut hosts = Cow::Borrowed(&group.hosts[..]);

@@ -27,11 +27,14 @@ pub(in crate::questions::diff) fn edits(
         let [old, new] = [old, new].map(|it| it.map_or(State::Missing, State::Value));
         vec![Edit { path: path.clone(), ..Edit::whole(resource, kind, old, new) }]
     };
-    // A value that becomes a secret, or stops being one, may be the same secret.
-    if values.into_iter().flatten().any(forms::has_secret) {
-        return whole(values.map(|it| it.map(|_| redacted(&hidden_if(true, &Value::NULL)))));
-    }
-    let plain = values.map(|it| it.map(forms::plain));
+    let plain = if !values.into_iter().flatten().any(forms::has_secret) {
+        values.map(|it| it.map(forms::plain))
+    } else if let Some(lists) = lists_with_same_secrets(values) {
+        lists.map(Some)
+    } else {
+        // A value that becomes a secret, or stops being one, may be the same secret.
+        return whole(values.map(|it| it.map(|_| secret())));
+    };
     let [Some(old), Some(new)] = &plain else { return whole(plain) };
     if old == new {
         // Only opaque parts differ.
@@ -49,12 +52,23 @@ pub(in crate::questions::diff) fn edits(
     compare(resource, states.each_ref())
 }
 
+/// If no member with a secret changes, returns both lists with only those hidden.
+fn lists_with_same_secrets([old, new]: [Option<&Value>; 2]) -> Option<[Value; 2]> {
+    let lists = [old?.as_seq()?, new?.as_seq()?];
+    let [before, after] = lists.map(|list| list.iter().filter(|it| forms::has_secret(it)));
+    let shown =
+        |member: &Value| if forms::has_secret(member) { secret() } else { forms::plain(member) };
+    before
+        .eq(after)
+        .then(|| lists.map(|list| Value::list(list.iter().map(shown).collect::<Vec<_>>())))
+}
+
 /// Returns the edit of a new resource.
 pub(in crate::questions::diff) fn of_new(resource: &str, attributes: &Map) -> Edit {
     let mut shown = Vec::new();
     for entry in attributes {
         if forms::has_secret(&entry.value) {
-            shown.push((entry.key, redacted(&hidden_if(true, &Value::NULL))));
+            shown.push((entry.key, secret()));
         } else if entry.value.depth() <= 1 && !entry.key.as_str().is_some_and(is_metaparameter) {
             shown.push((entry.key, forms::plain(&entry.value)));
         }
@@ -71,7 +85,7 @@ pub(super) fn of_file(resource: &str, contents: &[Option<Vec<u8>>; 2], is_hidden
         contents.each_ref().map(|it| std::str::from_utf8(it.as_deref().unwrap_or_default()).ok());
     let edit = match texts {
         [Some(old), Some(new)] if is_hidden || [old, new].into_iter().any(content::is_secret) => {
-            let secret = State::Value(redacted(&hidden_if(true, &Value::NULL)));
+            let secret = State::Value(secret());
             Edit::whole(resource, Kind::Changed, secret.clone(), secret)
         }
         [Some(old), Some(new)] if old != new => of_lines(resource, [old, new]),
@@ -106,4 +120,8 @@ fn of_excerpt(resource: &str, excerpt: Excerpt) -> Edit {
     let mut edit = Edit { is_excerpt: true, excerpt, ..whole };
     edit.take_lines();
     edit
+}
+
+fn secret() -> Value {
+    redacted(&hidden_if(true, &Value::NULL))
 }

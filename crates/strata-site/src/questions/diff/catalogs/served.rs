@@ -107,9 +107,18 @@ impl<'f> ServedFiles<'f> {
         let is_known = |side: usize| {
             let resource = resources[side];
             let urls = urls(resource);
+            let tree = self.fleets[side].tree(hosts[side]);
+            let paths = files(tree, &urls, false);
+            // Puppet makes a link of a source that is one.
+            let is_link = |path: &String| {
+                let (directory, name) = path.rsplit_once('/').unwrap_or_default();
+                tree.files().identity(path)
+                    != format!("{}/{name}", tree.files().identity(directory))
+            };
             resource.parameter("source").is_some_and(|it| it.leaves().count() == urls.len())
                 && resource.parameter("source_permissions").is_none()
-                && !files(self.fleets[side].tree(hosts[side]), &urls, false).is_empty()
+                && !paths.is_empty()
+                && !paths.values().any(is_link)
         };
         is_known(0) && is_known(1) && self.compare(hosts, resources).is_empty()
     }

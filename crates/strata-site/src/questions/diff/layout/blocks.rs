@@ -9,11 +9,12 @@ use super::describe::{UNMANAGED, sign_of};
 use super::folding::{arrange, by_module, by_type, folded, grouped};
 use super::node::{Detail, NEVER, Node, NodeKind, Tree};
 use super::{Block, Compared, Extent, LayoutOptions};
-use crate::model::HostId;
 use crate::model::diff::outline::{Item, Section, SharedDoubt, Weight};
 use crate::model::diff::subject::block_of_setting;
 use crate::model::diff::{Change, Diff, Effect, Kind, Role, WHOLE_HOST};
 use crate::model::hosts::short_name;
+use crate::model::records::SENSITIVE;
+use crate::model::{HostId, State};
 
 /// If more resources follow from a key in which two hosts differ, they are only counted.
 const MAX_CONSEQUENCES: usize = 3;
@@ -21,10 +22,19 @@ const MAX_CONSEQUENCES: usize = 3;
 struct Builder<'b> {
     diff: &'b Diff,
     options: &'b LayoutOptions<'b>,
+    /// The paths that some sample loses, with their values.
+    lost: HashSet<(&'b str, &'b State)>,
 }
 
 pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Tree> {
-    let builder = Builder { diff, options };
+    let mut builder = Builder { diff, options, lost: HashSet::new() };
+    if diff.has_typical_hosts {
+        let edits =
+            diff.groups.iter().chain(&diff.no_effect).flat_map(|it| &it.changes).map(|it| &it.edit);
+        builder.lost.extend(
+            edits.filter(|it| it.kind == Kind::Removed).map(|it| (it.path.as_str(), &it.old)),
+        );
+    }
     if options.extent == Extent::Names && !(diff.groups.is_empty() && diff.resources.is_empty()) {
         return vec![Tree { heading: Block::default(), nodes: builder.names() }];
     }
@@ -67,6 +77,9 @@ impl Builder<'_> {
         }
         let assumptions: BTreeSet<_> = items.iter().flat_map(|it| &it.change.assumes).collect();
 
+        let indirect = items.extract_if(.., |it| it.change.is_indirect && !options.is_whole());
+        let indirect: BTreeSet<_> = indirect.map(|it| it.change.edit.key.as_str()).collect();
+
         let mut nodes = Vec::new();
         let by_cause = grouped(items, |it| {
             let edit = &it.change.edit;
@@ -83,6 +96,10 @@ impl Builder<'_> {
         }
         arrange(&mut nodes);
         nodes.extend(sections.iter().flat_map(|it| &it.doubts).map(|it| self.shared_doubt(it)));
+        if !indirect.is_empty() {
+            let detail = Detail::list("through other unknown values: ", by_type(indirect), 1);
+            nodes.push(Node::new(NodeKind::Statement, '?', String::new(), detail));
+        }
         if options.is_whole() && !assumptions.is_empty() {
             nodes.push(Node::aside(Detail::list(
                 "assumes ",
@@ -118,6 +135,13 @@ impl Builder<'_> {
         } else {
             self.options.key(changes, !resources.is_empty())
         };
+        let is_moved = |Item { change, .. }: &Item<'_>| {
+            change.edit.kind == Kind::Added
+                && self.lost.contains(&(change.edit.path.as_str(), &change.edit.new))
+        };
+        if nodes[0].remark.is_empty() && changes.iter().any(is_moved) {
+            "(moved here, so real hosts may have it already)".clone_into(&mut nodes[0].remark);
+        }
         arrange(&mut resources);
         if self.options.are_peers && resources.len() > MAX_CONSEQUENCES {
             for node in &mut resources {
@@ -134,20 +158,16 @@ impl Builder<'_> {
         for item in items.extract_if(.., |it| it.change.edit.key == WHOLE_HOST) {
             statements.push(self.statement(item, hosts));
         }
-        let indirect: Vec<_> =
-            items.extract_if(.., |it| it.change.is_indirect && !options.is_whole()).collect();
-        if !indirect.is_empty() {
-            let names: BTreeSet<_> =
-                indirect.iter().map(|it| it.change.edit.key.as_str()).collect();
-            let detail = Detail::list("through other unknown values: ", by_type(names), 1);
-            statements.push(Node::new(NodeKind::Statement, '?', String::new(), detail));
-        }
 
         let mut nodes = Vec::new();
         // Hidden titles all look the same, so a resource that comes or goes is alone.
         let by_resource = grouped(items, |it| {
             let edit = &it.change.edit;
-            (&edit.key, edit.is_one_sided().then_some(std::ptr::from_ref(edit)))
+            (
+                &edit.key,
+                (edit.is_one_sided() && edit.key.contains(SENSITIVE))
+                    .then_some(std::ptr::from_ref(edit)),
+            )
         });
         for (_, items) in by_resource {
             let mut node = options.resource(&items);
@@ -326,10 +346,19 @@ impl Builder<'_> {
 /// Drops the settings of blocks that come or go, and the class parameters whose values something else shows.
 fn drop_repetitions(items: &mut Vec<Item<'_>>) {
     let edits = items.iter().map(|it| &it.change.edit);
-    let one_sided: HashSet<_> =
-        edits.filter(|it| it.is_one_sided()).map(|it| it.key.trim_end_matches("[0]")).collect();
-    items.retain(|it| {
-        block_of_setting(&it.change.edit.key).is_none_or(|block| !one_sided.contains(block))
+    let one_sided: Vec<_> =
+        edits.filter(|it| it.is_one_sided() && block_of_setting(&it.key).is_none()).collect();
+    items.retain(|Item { change, .. }| {
+        let Some(block) = block_of_setting(&change.edit.key) else { return true };
+        let is_inside = |address: &str| {
+            address
+                .strip_prefix(block)
+                .is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+        };
+        // A resource may have a name such as `provider`.
+        change.edit.fate.is_some()
+            || !block.contains('.')
+            || !one_sided.iter().any(|it| it.kind == change.edit.kind && is_inside(&it.key))
     });
 
     let direct = items.iter().map(|it| it.change).filter(|it| it.effect == Effect::Direct);

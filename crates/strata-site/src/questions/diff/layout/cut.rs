@@ -27,7 +27,7 @@ pub(super) fn shorten(trees: &mut Vec<Tree>, max_lines: usize, noun: &str) -> bo
     for (at, tree) in trees.iter_mut().enumerate() {
         for node in &mut tree.nodes {
             mark_essential(node, &mut causes);
-            set_rounds(node, at);
+            set_rounds(node, at / 2);
         }
     }
     let last = last_round(trees, max_lines);
@@ -90,7 +90,10 @@ fn last_round(trees: &[Tree], max_lines: usize) -> usize {
     }
     // A cut is worth it only if it saves a good part. Many removals must still leave room for the rest.
     let room = (max_lines * 3 / 5).max(total(0) + max_lines / 5);
-    (1..=room).take_while(|last| total(*last) <= room).last().unwrap_or(0)
+    (1..=room)
+        .take_while(|last| total(last - 1) < room && total(*last) <= room.max(max_lines))
+        .last()
+        .unwrap_or(0)
 }
 
 /// Estimates the lines of the nodes up to a round.

@@ -118,6 +118,7 @@ impl LayoutOptions<'_> {
             (Kind::Removed, ..) if edit.has_lines() && says_unset => Detail::words("no longer set"),
             (_, None, None) if edit.has_lines() => Detail::words("differs by host; on the first"),
             _ if edit.has_lines() => Detail::NONE,
+            (_, Some(old), Some(new)) if text(old) == text(new) => self.value("", new, " changed"),
             (_, Some(old), Some(new)) => Detail::Pair([text(old), text(new)]),
             (_, None, Some(new)) if says_unset && new.depth() == 0 => {
                 Detail::Pair(["unset".to_owned(), text(new)])

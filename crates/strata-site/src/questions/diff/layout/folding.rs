@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::hash::Hash;
 
-use hashbrown::HashMap;
+use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::one_line;
 
 use super::length;
@@ -34,9 +34,15 @@ pub(super) fn grouped<T, K: Clone + Eq + Hash>(
 
 pub(super) fn folded(resources: Vec<Node>, columns: usize) -> Vec<Node> {
     let mut nodes = Vec::new();
-    for (_, mut alike) in grouped(resources, |it| {
-        (type_of(&it.subjects[0]).to_owned(), it.cause.clone(), it.wording())
-    }) {
+    // The addresses of Terraform have no title, and tags or the like change alike in many types.
+    let type_to_keep = |it: &Node| {
+        let ty = type_of(&it.subjects[0]);
+        (it.children.is_empty()
+            || ty.starts_with(char::is_uppercase)
+            || it.weight <= Weight::Removal)
+            .then(|| ty.to_owned())
+    };
+    for (_, mut alike) in grouped(resources, |it| (type_to_keep(it), it.wording())) {
         if alike.len() < MIN_FOLDED {
             nodes.extend(alike);
             continue;
@@ -45,20 +51,20 @@ pub(super) fn folded(resources: Vec<Node>, columns: usize) -> Vec<Node> {
         let room = if alike[0].children.is_empty() { columns * 2 / 3 } else { columns * 7 / 8 };
         let name = joined(&alike.iter().map(|it| it.name.as_str()).collect::<Vec<_>>(), room);
         let subjects = alike.iter().flat_map(|it| it.subjects.clone()).collect();
-        nodes.push(Node { name, subjects, ..alike.swap_remove(0) });
+        let cause = alike.iter().find_map(|it| it.cause.clone());
+        nodes.push(Node { name, subjects, cause, ..alike.swap_remove(0) });
     }
     nodes
 }
 
 /// Names a module with a long address once, with its resources below it.
 pub(super) fn by_module(resources: Vec<Node>) -> Vec<Node> {
-    let module_of = |node: &Node| {
-        let address = &node.subjects[0];
-        let module = &address[..address.len() - within_module(address).len()];
+    let shared_module = |node: &Node| {
+        let module = module_of(&node.subjects[0]);
         if node.name.starts_with(module) { module.to_owned() } else { String::new() }
     };
     let mut nodes = Vec::new();
-    for (module, mut members) in grouped(resources, module_of) {
+    for (module, mut members) in grouped(resources, shared_module) {
         if members.len() == 1 || length(&module) <= MAX_REPEATED {
             nodes.extend(members);
             continue;
@@ -131,7 +137,9 @@ fn joined(names: &[&str], room: usize) -> String {
     }
 }
 
-/// Sorts siblings, the worst first. Each type or key gets a turn before any gets a second.
+/// Sorts siblings, the worst first. Each module and each *family* gets a turn before any gets a second.
+///
+/// A family is a key, or the resources of one type that change in the same attributes.
 pub(super) fn arrange(nodes: &mut [Node]) {
     nodes.sort_by_cached_key(|it| {
         let weight = it.worst_weight();
@@ -139,13 +147,27 @@ pub(super) fn arrange(nodes: &mut [Node]) {
         (weight, of_key, it.kind != NodeKind::Key, it.cause.is_none())
     });
     let mut turns = HashMap::new();
-    for node in nodes {
-        let family = node.subjects.first().map(|it| type_of(it).to_owned());
+    let mut modules = HashSet::new();
+    for node in nodes.iter_mut().filter(|it| it.weight > Weight::Removal) {
+        let subject = node.subjects.first().map_or("", String::as_str);
+        let attributes: Vec<_> = node
+            .children
+            .iter()
+            .filter(|it| it.kind == NodeKind::Attribute)
+            .map(|it| it.name.clone())
+            .collect();
         // Of many families, the later ones start later, and so do those that say little.
         let first_turn =
-            turns.len() / 4 + 2 * usize::from(node.worst_weight() >= Weight::Structure);
-        let turn = turns.entry((node.weight as u8, family)).or_insert(first_turn);
-        node.turn = *turn;
+            turns.len() / 6 + 2 * usize::from(node.worst_weight() >= Weight::Structure);
+        let family = (node.weight as u8, type_of(subject).to_owned(), attributes);
+        let turn = turns.entry(family).or_insert(first_turn);
+        let is_first_of_module = modules.insert(module_of(subject).to_owned());
+        node.turn = if is_first_of_module { (*turn).min(modules.len() / 6) } else { *turn };
         *turn += 1;
     }
+}
+
+/// Returns the calls of modules at the start of an address, with the last dot.
+fn module_of(address: &str) -> &str {
+    &address[..address.len() - within_module(address).len()]
 }

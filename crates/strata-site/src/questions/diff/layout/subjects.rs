@@ -1,5 +1,6 @@
 //! Names a key or a resource once, and puts its changes below it.
 
+use hashbrown::HashMap;
 use strata_diagnostics::one_line;
 
 use super::describe::is_of_member;
@@ -38,7 +39,11 @@ impl LayoutOptions<'_> {
             let mut node =
                 self.with_attributes(Node::new(NodeKind::Key, '~', start, Detail::NONE), parts);
             if has_resources {
-                node.children.iter_mut().skip(MAX_PARTS).for_each(|it| it.turn = NEVER);
+                let mut by_turn: Vec<_> = node.children.iter_mut().collect();
+                by_turn.sort_by_key(|it| it.turn);
+                for child in by_turn.into_iter().skip(MAX_PARTS) {
+                    child.turn = NEVER;
+                }
             }
             nodes.push(node);
         } else {
@@ -50,7 +55,7 @@ impl LayoutOptions<'_> {
         }
         for node in &mut nodes {
             node.subjects = vec![key.clone()];
-            node.cause = Some(key.clone());
+            node.cause = Some(format!("{} {key}", node.sign));
             if self.compared == Compared::Stacks && key.starts_with("var.") {
                 node.weight = node.weight.min(Weight::Input);
             }
@@ -132,7 +137,8 @@ impl LayoutOptions<'_> {
         {
             head.sign = '?';
         }
-        for (turn, (steps, mut node)) in parts.into_iter().enumerate() {
+        let mut counts = HashMap::new();
+        for (steps, mut node) in parts {
             head.weight = head.weight.min(node.weight);
             if !self.is_whole() {
                 if head.place.is_empty() {
@@ -143,8 +149,11 @@ impl LayoutOptions<'_> {
                     node.place.clear();
                 }
             }
-            // The changes of a key are causes, so they get lines faster.
-            let turn = if head.kind == NodeKind::Key { turn / 3 } else { turn };
+            // Each first step gets lines before one has many. The changes of a key are causes, so they come faster.
+            let others = counts.len();
+            let count = counts.entry(steps.first().cloned()).or_insert(others);
+            let turn = if head.kind == NodeKind::Key { *count / 3 } else { *count };
+            *count += 1;
             let sign = if node.sign == '?' && head.sign != '?' { '?' } else { ' ' };
             let name = steps.concat().trim_start_matches('.').to_owned();
             head.children.push(Node { kind: NodeKind::Attribute, sign, name, turn, ..node });

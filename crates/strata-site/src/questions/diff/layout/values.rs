@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use strata_diagnostics::one_line;
-use strata_terraform::addresses_in_placeholder;
+use strata_terraform::{addresses_in_placeholder, placeholder};
 use strata_value::{Key, Map, Step, Value};
 
 use super::node::Detail;
@@ -25,10 +25,11 @@ impl LayoutOptions<'_> {
             return SENSITIVE.to_owned();
         }
         if self.compared == Compared::Stacks && !self.is_whole() {
-            if let Some(addresses) =
-                value.as_str().and_then(addresses_in_placeholder).filter(|it| !it.is_empty())
-            {
-                return one_line(&format!("(from {})", addresses.join(", ")));
+            match value.as_str().and_then(addresses_in_placeholder).as_deref() {
+                Some([only]) => return one_line(&format!("(from {only})")),
+                // It may read only some of them.
+                Some(_) => return placeholder(&[]),
+                None => {}
             }
             if let Some(list) = value.as_seq() {
                 return format!(

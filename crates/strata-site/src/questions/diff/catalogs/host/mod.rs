@@ -212,7 +212,10 @@ impl<'p> HostPair<'p> {
                 compared.effective_keys.clone_from(&keys);
             }
             if let Some(examples) = sides.examples
-                && changes.iter().any(|it| it.effect == Effect::Direct && !it.edit.is_vague())
+                && changes.iter().any(|it| {
+                    (it.effect == Effect::Direct || it.edit.class().is_none())
+                        && !it.edit.is_vague()
+                })
             {
                 examples.note_effect(catalogs);
             }
