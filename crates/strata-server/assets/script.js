@@ -189,7 +189,7 @@ document.addEventListener("input", async ({ target }) => {
 
 /** Moves on from the focus, from the line that the address names, or from the top of the window. */
 function move(step) {
-  const rows = all("main [data-row]");
+  const rows = all("main [data-row]").filter((row) => !(row.matches("summary") ? row.parentElement.parentElement : row).closest("details:not([open])"));
   const here = document.activeElement.closest("main *") ?? $("main :target");
   const side = step > 0 ? Node.DOCUMENT_POSITION_FOLLOWING : Node.DOCUMENT_POSITION_PRECEDING;
   const ahead = rows.filter((row) => (here ? here.compareDocumentPosition(row) & side : row.getBoundingClientRect().top > 0));

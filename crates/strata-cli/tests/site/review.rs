@@ -315,3 +315,13 @@ fn an_unchanged_secret_does_not_hide_the_other_members() {
         "environment: (sensitive) changed",
     );
 }
+
+#[test]
+fn a_missing_module_may_still_declare_its_class() {
+    needs!("git");
+    let site = site(
+        "include ntp\nif lookup('app::slots') == 4 { include ntp::extra }",
+        r#"echo "mod 'a/ntp'" >Puppetfile"#,
+    );
+    site.says(4, "strata diff", "`ntp` may still declare it");
+}

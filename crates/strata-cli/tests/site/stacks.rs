@@ -421,3 +421,16 @@ fn a_sketch_takes_the_place_of_only_its_placeholder() {
         assert!(text.matches("x_a.a.id").count() == 1 && !text.contains("x_a.a.name"), "{text}");
     }
 }
+
+#[test]
+fn a_trust_condition_and_the_code_of_a_failing_block_are_shown() {
+    let Some(site) = stacks(
+        r#"put one/main.tf 'resource "x_role" "a" { test = { "token.example.com:sub" = "repo:old" } }' \
+        'resource "x_vm" "b" {' 'size = "old-size"' 'boot = file("absent")' '}'"#,
+    ) else {
+        return;
+    };
+    let text = site.diff_after(4, "sed -i s/old/new/ one/main.tf");
+    has(&text, "repo:new");
+    has(&text, "new-size");
+}

@@ -47,6 +47,11 @@ impl Names {
         if is_never_secret(own_name, path) {
             return Some(self.secret.iter().any(matches));
         }
+        // The key of an IAM condition starts with a host, as in `token.actions.githubusercontent.com:sub`.
+        let own_name = own_name
+            .split_once(':')
+            .filter(|(host, _)| host.contains('.'))
+            .map_or(own_name, |it| it.1);
         // The class completes a name that says little, as in `munge::key` and `root_password::hash`.
         let class = namespace.rsplit("::").next().unwrap_or_default();
         let is_vague = matches!(own_name, "key" | "hash" | "value" | "content");

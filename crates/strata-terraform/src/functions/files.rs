@@ -77,7 +77,7 @@ impl Context {
             Some(contents) => Ok((name, contents)),
             None => Err(FunctionError::argument(0, "the file does not exist")
                 .detail(format!("the file is `{name}`"))
-                .hint("paths start at the module's directory")),
+                .hint("paths start at the module's directory; if it is in a git submodule, check that out")),
         }
     }
 

@@ -98,6 +98,14 @@ impl Comparer<'_> {
                     found.code.push((doubt("its code differs, and a value is unknown"), concern));
                 }
                 ConcernKind::File => found.readers.push(doubt("a file that it may read differs")),
+                _ if found.failing.contains_key(address)
+                    && concern.code.iter().any(|it| !it.is_empty()) =>
+                {
+                    found.code.push((
+                        doubt("its code differs, and its block fails on both sides"),
+                        concern,
+                    ));
+                }
                 _ if is_named => {
                     found.remaining.push(doubt("its code, its inputs or its type differ"));
                 }
@@ -310,7 +318,9 @@ fn doubt_settings_without_instances(changes: &mut [Change], sides: &[Side; 2]) {
         let Some(block) = block_of_setting(change) else { continue };
         let mut items = sides.iter().flat_map(|it| &it.plan.items);
         let is_resource = block.rsplit('.').nth(1) != Some("module");
-        if is_resource && !items.any(|it| without_keys(&it.address) == block) {
+        let is_setting =
+            items.clone().any(|it| it.address == change.edit.key && it.kind == ItemKind::Text);
+        if is_resource && is_setting && !items.any(|it| without_keys(&it.address) == block) {
             change.edit.doubt = Some("the block has no instances".to_owned());
         }
     }

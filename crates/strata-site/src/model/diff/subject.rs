@@ -130,7 +130,10 @@ pub(crate) fn within_module(mut resource: &str) -> &str {
 /// For the address of a block's `lifecycle` or the like, returns that of the block.
 pub(crate) fn block_of_setting(address: &str) -> Option<&str> {
     match address.rsplit_once('.')? {
-        (block, "lifecycle" | "provider" | "providers" | "depends_on") => Some(block),
+        // A resource may have such a name too.
+        (block, "lifecycle" | "provider" | "providers" | "depends_on") => {
+            within_module(block).trim_start_matches("data.").contains('.').then_some(block)
+        }
         (module, "terraform") if within_module(address) == "terraform" => Some(module),
         _ => None,
     }

@@ -355,9 +355,8 @@ fn drop_repetitions(items: &mut Vec<Item<'_>>) {
                 .strip_prefix(block)
                 .is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
         };
-        // A resource may have a name such as `provider`.
-        change.edit.fate.is_some()
-            || !block.contains('.')
+        // The provider says in which account a new resource is.
+        change.edit.kind == Kind::Added && change.edit.key.ends_with(".provider")
             || !one_sided.iter().any(|it| it.kind == change.edit.kind && is_inside(&it.key))
     });
 

@@ -157,7 +157,7 @@ fn summary(nodes: &[Node], is_rest: bool) -> Option<Node> {
             items.extend(subjects(NodeKind::Key).into_iter().map(strata_diagnostics::one_line));
             let statements = all.iter().filter(|it| it.kind == NodeKind::Statement).count();
             if statements > 0 {
-                items.push(count(statements, "doubt"));
+                items.insert(0, count(statements, "doubt"));
             }
         }
     }

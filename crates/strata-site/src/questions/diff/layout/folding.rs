@@ -10,7 +10,7 @@ use super::length;
 use super::node::{Detail, Node, NodeKind};
 use super::subjects::MAX_REPEATED;
 use crate::model::diff::outline::Weight;
-use crate::model::diff::subject::{type_of, within_module};
+use crate::model::diff::subject::{block_of_setting, type_of, within_module};
 
 /// Fewer resources keep a line each, with their own locations.
 const MIN_FOLDED: usize = 4;
@@ -85,7 +85,11 @@ pub(super) fn by_module(resources: Vec<Node>) -> Vec<Node> {
 /// Counts resources by their type, the most first. It names one that is alone of its type.
 pub(super) fn by_type<'n>(names: impl IntoIterator<Item = &'n str>) -> Vec<String> {
     const MAX_NAME: usize = 40;
-    let mut types = grouped(names, |it| type_of(it));
+    let mut types =
+        grouped(
+            names,
+            |it| if block_of_setting(it).is_some() { "meta-arguments" } else { type_of(it) },
+        );
     types.sort_by_key(|(_, names)| Reverse(names.len()));
     let text = |(ty, names): &(&str, Vec<&str>)| match names[..] {
         [only] if length(only) <= MAX_NAME => one_line(only),

@@ -56,7 +56,7 @@ impl LayoutOptions<'_> {
         for node in &mut nodes {
             node.subjects = vec![key.clone()];
             node.cause = Some(format!("{} {key}", node.sign));
-            if self.compared == Compared::Stacks && key.starts_with("var.") {
+            if self.compared == Compared::Stacks && key.starts_with("var.") && node.sign != '-' {
                 node.weight = node.weight.min(Weight::Input);
             }
         }

@@ -298,6 +298,12 @@ impl<'p> HostPair<'p> {
             let gap = other.gaps.first().map(|gap| reason_of(&gap.cause));
             doubt = Some(gap.unwrap_or_else(|| "an opaque title may be the same".to_owned()));
         }
+        if doubt.is_none() && kind == Kind::Removed && resource.ty == "Class" {
+            let name = forms::bare(&resource.title).to_lowercase();
+            let module =
+                other.missing_modules.iter().find(|it| name.split("::").next() == Some(it));
+            doubt = module.map(|it| format!("the missing module `{it}` may still declare it"));
+        }
         let cause = self.causes.of_resource(self.catalogs[side], resource);
         let edit = match kind {
             Kind::Added => attributes::of_new(&resource.reference(), &resource.parameters),

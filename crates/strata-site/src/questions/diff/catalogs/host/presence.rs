@@ -51,12 +51,13 @@ pub(super) fn only_side(
     let is_among = |labels: &HashSet<String>| {
         ['@', '.'].iter().filter_map(|end| name.split(*end).next()).any(|it| labels.contains(it))
     };
-    // A new pattern may be meant to match the host. Without any definition, the manifest is probably lost.
+    // A new pattern may be meant to match the host.
     let is_pattern = |label: &str| label.ends_with('/') || label.contains("/@");
-    let is_edited = others.difference(own).any(|it| is_pattern(it))
-        || side == OLD
-            && samples[NEW].place(host).0.site.code.environment().nodes().next().is_none();
-    (!is_broken && !is_edited && is_among(own) && !is_among(others)).then_some(side)
+    let is_edited = others.difference(own).any(|it| is_pattern(it));
+    // Without any definition, the manifest has probably moved.
+    let code = samples[NEW].place(host).0.site.code.environment();
+    let is_lost = code.nodes().next().is_none();
+    (!is_broken && !is_edited && !is_lost && is_among(own) && !is_among(others)).then_some(side)
 }
 
 impl HostPair<'_> {
