@@ -177,11 +177,14 @@ fn a_comment_keeps_to_its_limit_and_counts_the_rest() {
         let text = site.expect(4, &format!("strata diff --format markdown --limit {limit}"));
         assert!(text.chars().count() <= limit, "{text}");
         assert_eq!(text.matches("<details").count(), text.matches("</details>").count());
-        let rest = format!(" in {} more group", 11 - text.matches("~ workers").count());
-        assert!(
-            limit < 100 || text.contains(if limit < 1000 { " more " } else { &rest }),
-            "{text}"
-        );
+        // The shortest form has one group, and a line that counts the others.
+        let shown = text.matches("~ workers").count();
+        let rest = if text.contains("left out") {
+            format!("\n{} more line", 2 - shown)
+        } else {
+            format!(" in {} more group", 11 - shown)
+        };
+        assert!(limit < 100 || text.contains(&rest), "{text}");
     }
     let text = site.expect(4, "strata diff --format markdown");
     assert!(text.matches("~ workers").count() == 11 && !text.contains("left out"), "{text}");

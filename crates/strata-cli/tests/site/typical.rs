@@ -119,6 +119,7 @@ fn a_class_is_tried_on_its_own() {
     let site = queue("if $slots > 8 { include queue::gpu }", &[gpu]);
     let heading = "`queue::gpu` on its own  not reached by any sample, declared by `queue` if `$slots > 8`\n  ~ Package[old]  no longer managed";
     site.says(4, EDIT, heading);
+    site.says(4, "strata diff", "gpu.pp:1\n  + Package[new]");
 }
 
 #[test]
