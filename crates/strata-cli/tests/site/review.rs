@@ -257,6 +257,7 @@ fn a_node_definition_makes_a_sample_new_or_retired() {
             "1 host  web3\n  + new host with `web`: 2 Package  manifests/site.pp:5\n",
         ),
         ("$a node web3 { include wbe }", 4, "`wbe`"),
+        ("$a node web3 { user { ann: ensure => absent } }", 0, "new host (1 absent): User[ann]"),
         ("/db/d", 0, "1 retired"),
         // These hosts may well exist.
         ("/web2/d", 4, "no node definition matches"),
@@ -324,4 +325,29 @@ fn a_missing_module_may_still_declare_its_class() {
         r#"echo "mod 'a/ntp'" >Puppetfile"#,
     );
     site.says(4, "strata diff", "`ntp` may still declare it");
+}
+
+#[test]
+fn texts_that_differ_in_what_is_cut_are_not_called_equal() {
+    needs!("git");
+    let site = site(
+        r#"if lookup('app::slots') > 4 { $text = Integer[1, 40].map |$n| { "${n}\n" }.join } else { $text = '' }
+        [a, b].each |$n| { file { "/${n}": content => "x\n${text}${n}${lookup('app::slots')}\n".regsubst('[ab]4', '') } }"#,
+        "",
+    );
+    let text = site.expect(4, "strata diff");
+    assert!(
+        text.matches("more changed lines").count() == 2 && !text.contains("as above"),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_missing_module_may_use_the_name_of_a_source() {
+    needs!("git");
+    let site = site(
+        "far::file { a: source => \"puppet:///modules/app/${lookup('app::slots')}\" }",
+        r#"echo "mod 'a/far'" >Puppetfile; mkdir modules/app/files; echo a | tee modules/app/files/4 modules/app/files/8"#,
+    );
+    site.says(4, "strata diff", "3 of 3 hosts change");
 }

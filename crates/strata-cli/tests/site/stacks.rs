@@ -434,3 +434,16 @@ fn a_trust_condition_and_the_code_of_a_failing_block_are_shown() {
     has(&text, "repo:new");
     has(&text, "new-size");
 }
+
+#[test]
+fn a_lost_instance_does_not_hide_a_lost_protection() {
+    let Some(site) = stacks(
+        r#"put one/main.tf 'resource "x_db" "a" {' 'count = 2' 'lifecycle { prevent_destroy = true }' '}'"#,
+    ) else {
+        return;
+    };
+    has(
+        &site.expect(4, "sed -i 's/2/1/; /lifecycle/d' one/main.tf; strata diff --module one"),
+        "prevent_destroy",
+    );
+}

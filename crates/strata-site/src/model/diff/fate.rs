@@ -23,6 +23,6 @@ impl Diff {
     pub fn destroyed(&self) -> usize {
         let is_destroyed = |it: &&Change| it.edit.fate == Some(ResourceFate::Destroyed);
         let of_group = |it: &Group| it.hosts.len() * it.changes.iter().filter(is_destroyed).count();
-        self.resources.iter().map(of_group).sum()
+        self.resources.iter().chain(&self.groups).map(of_group).sum()
     }
 }

@@ -120,7 +120,7 @@ impl<'f> ServedFiles<'f> {
                 && !paths.is_empty()
                 && !paths.values().any(is_link)
         };
-        is_known(0) && is_known(1) && self.compare(hosts, resources).is_empty()
+        self.compare(hosts, resources).is_empty() && is_known(0) && is_known(1)
     }
 
     fn changed(

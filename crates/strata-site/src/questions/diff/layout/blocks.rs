@@ -10,7 +10,7 @@ use super::folding::{arrange, by_module, by_type, folded, grouped};
 use super::node::{Detail, NEVER, Node, NodeKind, Tree};
 use super::{Block, Compared, Extent, LayoutOptions};
 use crate::model::diff::outline::{Item, Section, SharedDoubt, Weight};
-use crate::model::diff::subject::block_of_setting;
+
 use crate::model::diff::{Change, Diff, Effect, Kind, Role, WHOLE_HOST};
 use crate::model::hosts::short_name;
 use crate::model::records::SENSITIVE;
@@ -73,7 +73,7 @@ impl Builder<'_> {
             (options.is_wanted)(it.change) && seen.insert(std::ptr::from_ref(it.change))
         });
         if !options.is_whole() {
-            drop_repetitions(&mut items);
+            drop_repeated_parameters(&mut items);
         }
         let assumptions: BTreeSet<_> = items.iter().flat_map(|it| &it.change.assumes).collect();
 
@@ -231,6 +231,11 @@ impl Builder<'_> {
         let changes = groups
             .flat_map(|it| &it.changes)
             .filter(|it| it.effect == Effect::Direct && it.edit.role == Role::Own);
+        let absent: BTreeSet<_> =
+            changes.clone().filter(|it| it.edit.makes_absent()).map(|it| &it.edit.key).collect();
+        if !absent.is_empty() {
+            words = format!("{words} ({} absent)", absent.len());
+        }
         let names: BTreeSet<_> =
             changes.map(|it| it.edit.key.as_str()).filter(|it| *it != WHOLE_HOST).collect();
         node.detail = if names.is_empty() {
@@ -343,23 +348,8 @@ impl Builder<'_> {
     }
 }
 
-/// Drops the settings of blocks that come or go, and the class parameters whose values something else shows.
-fn drop_repetitions(items: &mut Vec<Item<'_>>) {
-    let edits = items.iter().map(|it| &it.change.edit);
-    let one_sided: Vec<_> =
-        edits.filter(|it| it.is_one_sided() && block_of_setting(&it.key).is_none()).collect();
-    items.retain(|Item { change, .. }| {
-        let Some(block) = block_of_setting(&change.edit.key) else { return true };
-        let is_inside = |address: &str| {
-            address
-                .strip_prefix(block)
-                .is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
-        };
-        // The provider says in which account a new resource is.
-        change.edit.kind == Kind::Added && change.edit.key.ends_with(".provider")
-            || !one_sided.iter().any(|it| it.kind == change.edit.kind && is_inside(&it.key))
-    });
-
+/// Drops the class parameters whose values something else shows.
+fn drop_repeated_parameters(items: &mut Vec<Item<'_>>) {
     let direct = items.iter().map(|it| it.change).filter(|it| it.effect == Effect::Direct);
     let shown: HashSet<_> = direct.map(|it| (&it.edit.old, &it.edit.new)).collect();
     items.retain(|Item { change, .. }| {

@@ -90,7 +90,7 @@ fn last_round(trees: &[Tree], max_lines: usize) -> usize {
     }
     // A cut is worth it only if it saves a good part. Many removals must still leave room for the rest.
     let room = (max_lines * 3 / 5).max(total(0) + max_lines / 5);
-    (1..=room)
+    (1..=max_lines)
         .take_while(|last| total(last - 1) < room && total(*last) <= room.max(max_lines))
         .last()
         .unwrap_or(0)
@@ -105,10 +105,7 @@ fn height(nodes: &[Node], last: usize) -> usize {
 
 /// Replaces the nodes of later rounds with counts, separately for the details and for the resources below a node.
 fn keep(nodes: &mut Vec<Node>, last: usize) {
-    let details = nodes
-        .iter()
-        .take_while(|it| matches!(it.kind, NodeKind::Attribute | NodeKind::Text))
-        .count();
+    let details = count_details(nodes);
     let others = nodes.split_off(details);
     for siblings in [std::mem::take(nodes), others] {
         let (mut kept, dropped): (Vec<_>, Vec<_>) =
@@ -116,7 +113,7 @@ fn keep(nodes: &mut Vec<Node>, last: usize) {
         for node in &mut kept {
             keep(&mut node.children, last);
         }
-        let rest = summary(&dropped, !kept.is_empty());
+        let rest = summary(&dropped, !kept.is_empty()).map(|it| Node { is_count: true, ..it });
         nodes.extend(kept.into_iter().chain(rest));
     }
 }
@@ -170,11 +167,7 @@ fn refer_to_earlier(trees: &mut [Tree]) {
     for tree in trees {
         refer_to_neighbors(&mut tree.nodes);
         for node in tree.nodes.iter_mut().filter(|it| it.kind == NodeKind::Key) {
-            let own = node
-                .children
-                .iter()
-                .take_while(|it| matches!(it.kind, NodeKind::Attribute | NodeKind::Text))
-                .count();
+            let own = count_details(&node.children);
             let mut rest = node.children.split_off(own);
             refer_to_neighbors(&mut rest);
             if shown.insert(node.name.clone(), node.wording()) == Some(node.wording()) && own > 1 {
@@ -190,7 +183,7 @@ fn refer_to_neighbors(nodes: &mut [Node]) {
     for node in nodes {
         let wording = node.wording();
         if node.kind == NodeKind::Resource
-            && node.weight > Weight::Removal
+            && node.worst_weight() > Weight::Removal
             && wording.len() > 2
             && wording == above
         {
@@ -198,4 +191,9 @@ fn refer_to_neighbors(nodes: &mut [Node]) {
         }
         above = wording;
     }
+}
+
+/// Counts the attributes and the lines of text, which come before any other siblings.
+fn count_details(nodes: &[Node]) -> usize {
+    nodes.iter().take_while(|it| matches!(it.kind, NodeKind::Attribute | NodeKind::Text)).count()
 }

@@ -6,8 +6,7 @@ use strata_diagnostics::{count, one_line};
 
 use super::LayoutOptions;
 use crate::model::diff::{
-    Change, Diff, Effect, Kind, Remainder, RemainderKind, ResourceFate, Role, WHOLE_HOST,
-    count_hosts,
+    Change, Diff, Effect, Kind, Remainder, RemainderKind, Role, WHOLE_HOST, count_hosts,
 };
 use crate::model::host_noun;
 
@@ -24,12 +23,7 @@ pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> String {
             hosts => parts.push(format!("{hosts} {word}")),
         }
     }
-    let of_module = diff
-        .groups
-        .iter()
-        .flat_map(|it| &it.changes)
-        .filter(|it| it.edit.fate == Some(ResourceFate::Destroyed));
-    let destroyed = diff.destroyed() + of_module.count();
+    let destroyed = diff.destroyed();
     if destroyed > 0 {
         parts.push(format!("destroys {}", count(destroyed, "resource")));
     }

@@ -29,6 +29,8 @@ pub(super) struct Node {
     pub cause: Option<String>,
     /// How long it waits for a line after its parent has one.
     pub turn: usize,
+    /// Whether it stands for nodes that are cut.
+    pub is_count: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -72,6 +74,7 @@ impl Node {
             subjects: Vec::new(),
             cause: None,
             turn: 0,
+            is_count: false,
         }
     }
 
@@ -99,8 +102,11 @@ impl Node {
         all
     }
 
-    /// Refers to an earlier node with the same wording.
+    /// Refers to an earlier node with the same wording, unless they may differ in what is cut.
     pub(super) fn refer_above(&mut self) {
+        if self.all().iter().any(|it| it.is_count) {
+            return;
+        }
         self.children.clear();
         self.detail = Detail::words("as above");
     }

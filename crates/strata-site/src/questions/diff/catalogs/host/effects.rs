@@ -27,9 +27,17 @@ impl HostPair<'_> {
     }
 
     /// Marks the changes of one resource, from `first` on, that leave the host as it is.
-    pub(super) fn mark_moot(&mut self, first: usize, resources: [&Resource; 2]) {
+    pub(super) fn mark_moot(
+        &mut self,
+        first: usize,
+        resources: [&Resource; 2],
+        is_container: bool,
+    ) {
+        // Another type may use the name of its source.
+        let takes_content = is_container || matches!(resources[NEW].ty, "File" | "Concat_fragment");
         for change in &mut self.changes[first..] {
-            let is_move = change.edit.attribute() == Some("source")
+            let is_move = takes_content
+                && change.edit.attribute() == Some("source")
                 && self.sides.served.are_equal(self.hosts, resources);
             if is_move || change.edit.is_moot(resources[NEW].parameter("ensure")) {
                 change.effect = Effect::Inert;

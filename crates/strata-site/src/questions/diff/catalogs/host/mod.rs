@@ -275,7 +275,9 @@ impl<'p> HostPair<'p> {
             if has_files && resource.ty != "Class" && !declarers.contains(&at) {
                 self.add_files([earlier, resource]);
             }
-            self.mark_moot(first, [earlier, resource]);
+            if self.changes.len() > first {
+                self.mark_moot(first, [earlier, resource], declarers.contains(&at));
+            }
         }
         for resource in &old[same_start..] {
             if unmatched[&name(resource)].iter().any(|it| std::ptr::eq(*it, resource)) {
