@@ -1,6 +1,7 @@
 //! Short forms of hosts, values and locations, for reports that should fit a screen.
 
 pub(crate) use strata_diagnostics::{count, first_of};
+use strata_site::diff::layout::shortened_pair;
 pub(crate) use strata_site::host_noun;
 use strata_site::records::{SENSITIVE, json};
 use strata_site::{HostId, Location, State};
@@ -61,27 +62,8 @@ impl Brief<'_> {
 
     /// Shortens two values so that the place where they differ stays visible.
     pub(crate) fn pair(self, values: [&Value; 2]) -> [String; 2] {
-        let [a, b] = values.map(text);
-        self.pair_of_texts([&a, &b])
-    }
-
-    /// If the difference would not fit, it leaves out the middle of the shared start. The first words name a setting.
-    fn pair_of_texts(self, [a, b]: [&str; 2]) -> [String; 2] {
-        let width = value_width();
-        let kept = width / 4;
-        let same = shared(a.chars(), b.chars());
-        let longest = a.chars().count().max(b.chars().count());
-        let end_of_difference = same.max(longest - shared(a.chars().rev(), b.chars().rev()));
-        // The ellipsis takes one column, and a little of the shared end shows that the difference is over.
-        let excess = longest.min(end_of_difference + kept / 2).saturating_sub(width);
-        let skipped = (excess + 1).min(same.saturating_sub(2 * kept));
-        [a, b].map(|text| {
-            if self.is_verbose || excess == 0 || skipped < 2 {
-                return self.cut(text);
-            }
-            let rest = text.chars().skip(kept + skipped);
-            self.cut(&text.chars().take(kept).chain(['…']).chain(rest).collect::<String>())
-        })
+        let [old, new] = values.map(text);
+        shortened_pair([&old, &new], self.at_most(value_width()))
     }
 
     pub(crate) fn locations<'l>(self, all: impl IntoIterator<Item = &'l Location>) -> String {
@@ -109,11 +91,6 @@ impl Brief<'_> {
             None => text.to_owned(),
         }
     }
-}
-
-/// Counts the characters up to the first difference.
-fn shared(a: impl Iterator<Item = char>, b: impl Iterator<Item = char>) -> usize {
-    a.zip(b).take_while(|(a, b)| a == b).count()
 }
 
 fn text(value: &Value) -> String {

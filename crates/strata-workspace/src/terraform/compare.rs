@@ -315,7 +315,7 @@ fn fails_around(side: &BTreeMap<&str, &Item>, item: &Item) -> bool {
 /// Terraform still validates those.
 fn doubt_settings_without_instances(changes: &mut [Change], sides: &[Side; 2]) {
     for change in changes {
-        let Some(block) = block_of_setting(change) else { continue };
+        let Some(block) = change.edit.block_of_setting().map(without_keys) else { continue };
         let mut items = sides.iter().flat_map(|it| &it.plan.items);
         let is_resource = block.rsplit('.').nth(1) != Some("module");
         let is_setting =
@@ -323,13 +323,5 @@ fn doubt_settings_without_instances(changes: &mut [Change], sides: &[Side; 2]) {
         if is_resource && is_setting && !items.any(|it| without_keys(&it.address) == block) {
             change.edit.doubt = Some("the block has no instances".to_owned());
         }
-    }
-}
-
-/// Returns the address of the block, for a change of its `lifecycle` or the like.
-pub(super) fn block_of_setting(change: &Change) -> Option<String> {
-    match without_keys(&change.edit.key).rsplit_once('.')? {
-        (block, "lifecycle" | "provider" | "providers" | "depends_on") => Some(block.to_owned()),
-        _ => None,
     }
 }

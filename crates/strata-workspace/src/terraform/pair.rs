@@ -12,7 +12,7 @@ use strata_terraform::{ParsedModules, has_module, locked_versions};
 use strata_value::Value;
 
 use super::account::{Account, AllStacks, Verdicts};
-use super::compare::{Comparer, Found, block_of_setting, without_keys};
+use super::compare::{Comparer, Found, without_keys};
 use super::hiding;
 use super::plan::{Recipe, Side};
 use super::site::StackSite;
@@ -232,5 +232,7 @@ fn drop_settings_of_whole_blocks(changes: &mut Vec<Change>) {
     };
     let whole = changes.iter().filter(is_whole);
     let blocks: BTreeSet<_> = whole.map(|it| without_keys(&it.edit.key)).collect();
-    changes.retain(|it| block_of_setting(it).is_none_or(|block| !blocks.contains(&block)));
+    changes.retain(|it| {
+        it.edit.block_of_setting().is_none_or(|it| !blocks.contains(&without_keys(it)))
+    });
 }

@@ -18,6 +18,11 @@ const DESCRIPTIVE: [&str; 12] = [
 ];
 
 impl Edit {
+    /// If the key is the `lifecycle` or the like of a Terraform block, returns the address of that block.
+    pub fn block_of_setting(&self) -> Option<&str> {
+        block_of_setting(&self.key)
+    }
+
     /// The first step of the path after the key.
     pub(crate) fn attribute(&self) -> Option<&str> {
         self.path[self.key.len()..].split('.').nth(1)

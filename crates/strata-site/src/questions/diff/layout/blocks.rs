@@ -5,14 +5,11 @@ use std::collections::BTreeSet;
 use hashbrown::HashSet;
 use strata_diagnostics::{count, one_line};
 
-use super::describe::{UNMANAGED, sign_of};
 use super::folding::{arrange, by_module, by_type, folded, grouped};
 use super::node::{Detail, NEVER, Node, NodeKind, Tree};
-use super::{Block, Compared, Extent, LayoutOptions};
+use super::{Block, Compared, Extent, LayoutOptions, names, peers};
 use crate::model::diff::outline::{Item, Section, SharedDoubt, Weight};
-
 use crate::model::diff::{Change, Diff, Effect, Kind, Role, WHOLE_HOST};
-use crate::model::hosts::short_name;
 use crate::model::records::SENSITIVE;
 use crate::model::{HostId, State};
 
@@ -36,7 +33,7 @@ pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Tree> {
         );
     }
     if options.extent == Extent::Names && !(diff.groups.is_empty() && diff.resources.is_empty()) {
-        return vec![Tree { heading: Block::default(), nodes: builder.names() }];
+        return vec![Tree { heading: Block::default(), nodes: names::of(diff, options) }];
     }
     let mut outline = diff.outline(options.is_whole());
     // Two hosts differ in a key whatever its effect is.
@@ -55,7 +52,7 @@ pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Tree> {
     if options.are_peers
         && let Some(tree) = trees.pop()
     {
-        trees = builder.with_inputs_first(tree.nodes);
+        trees = peers::with_inputs_first(tree.nodes, diff, options);
     }
     trees.retain(|it| !it.nodes.is_empty());
     trees
@@ -255,96 +252,6 @@ impl Builder<'_> {
         // Listed changes may have their reason here, so a cut keeps at least one.
         node.cause = Some(String::new());
         node
-    }
-
-    /// For two hosts, returns their facts and keys, and then the resources that follow from no single key.
-    fn with_inputs_first(&self, nodes: Vec<Node>) -> Vec<Tree> {
-        let (mut inputs, others): (Vec<_>, Vec<_>) = nodes
-            .into_iter()
-            .partition(|it| it.kind == NodeKind::Key || it.weight == Weight::Failure);
-        let failures = inputs.iter().take_while(|it| it.weight == Weight::Failure).count();
-        inputs.splice(failures..failures, self.facts());
-        let mut heading = Block::default();
-        let names: Vec<_> = others
-            .iter()
-            .flat_map(Node::all)
-            .flat_map(|it| &it.subjects)
-            .map(String::as_str)
-            .collect();
-        if !inputs.is_empty() && !names.is_empty() {
-            let has_some =
-                inputs.iter().flat_map(|it| &it.children).any(|it| it.kind == NodeKind::Resource);
-            heading.title =
-                count(names.len(), if has_some { "other resource" } else { "resource" });
-        }
-        vec![Tree { heading: Block::default(), nodes: inputs }, Tree { heading, nodes: others }]
-    }
-
-    /// Lists the variables of the hierarchy in which two hosts differ.
-    fn facts(&self) -> Vec<Node> {
-        let Some((fleet, hosts)) = self.options.facts else { return Vec::new() };
-        let name = crate::model::hosts::label(fleet.names()[hosts[0] as usize]);
-        let mut nodes = Vec::new();
-        for variable in fleet.variables() {
-            let values = hosts.map(|host| fleet.variable(host, variable));
-            // The headline has the names.
-            let is_name = values[0]
-                .as_ref()
-                .and_then(|it| it.as_str())
-                .is_some_and(|it| it == name || name.split('.').next() == Some(it));
-            if values[0] != values[1] && !is_name {
-                let lacking = if self.diff.has_samples { "unknown" } else { "unset" };
-                let texts =
-                    values.map(|it| it.map_or(lacking.to_owned(), |it| self.options.text(&it)));
-                let label = one_line(&format!("fact {}", short_name(variable)));
-                nodes.push(Node {
-                    cause: Some(label.clone()),
-                    ..Node::new(NodeKind::Key, '~', label, Detail::Pair(texts))
-                });
-            }
-        }
-        nodes
-    }
-
-    /// Returns a node for each root key and each resource.
-    fn names(&self) -> Vec<Node> {
-        let diff = self.diff;
-        let edits = || {
-            diff.groups.iter().chain(&diff.resources).flat_map(|it| &it.changes).map(|it| &it.edit)
-        };
-        let unmanaged: HashSet<_> =
-            edits().filter(|it| self.options.unmanages(it)).map(|it| it.key.as_str()).collect();
-        let absent: HashSet<_> = edits()
-            .filter(|it| self.options.is_resource(it) && it.makes_absent())
-            .map(|it| it.key.as_str())
-            .collect();
-        let mut nodes = Vec::new();
-        for (key, kind, hosts) in [diff.by_key(), diff.by_resource()].concat() {
-            let mut sign = sign_of(kind);
-            let mut remarks = Vec::new();
-            if self.options.pair.is_none() {
-                remarks.push(count(hosts, diff.noun()));
-            }
-            if kind == Kind::Removed && unmanaged.contains(key) {
-                sign = '~';
-                remarks.push(UNMANAGED.to_owned());
-            } else if absent.contains(key) {
-                remarks.push("absent".to_owned());
-            }
-            let name = match (key, kind) {
-                (WHOLE_HOST, Kind::Added) => "(new host)",
-                (WHOLE_HOST, Kind::Removed) => "(retired host)",
-                (WHOLE_HOST, _) => "(all keys)",
-                _ => key,
-            };
-            nodes.push(Node::new(
-                NodeKind::Key,
-                sign,
-                one_line(name),
-                Detail::Words(remarks.join(", ")),
-            ));
-        }
-        nodes
     }
 }
 

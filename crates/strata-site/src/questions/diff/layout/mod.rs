@@ -1,7 +1,7 @@
 //! The lines that people read in a diff. The terminal, Markdown and the explorer only draw them.
 //!
 //! 1. `blocks` turns each section of the [outline](super::outline) into a tree of nodes. A key has its resources
-//!    below it, and a resource its attributes. `describe` and `values` find the words.
+//!    below it, and a resource its attributes. `describe`, `values` and `rows` find the words.
 //! 2. `folding` joins the resources that change alike.
 //! 3. `cut` drops the least telling nodes of a long diff, and counts them.
 //! 4. `fit` breaks the nodes into lines, and `shorten` leaves out what two values share.
@@ -12,8 +12,11 @@ mod describe;
 mod fit;
 mod folding;
 mod headline;
+mod names;
 mod node;
 mod notes;
+mod peers;
+mod rows;
 mod shorten;
 mod subjects;
 mod values;
@@ -22,6 +25,7 @@ use super::outline::Note;
 use super::{Change, Diff, Edit};
 use crate::kinds::any_fleet::AnyFleet;
 use crate::model::{HostId, Location};
+pub use shorten::shortened_pair;
 
 /// What a diff compares, and how much of it to show.
 #[derive(Clone, Copy)]

@@ -8,6 +8,14 @@ use super::{Piece, Style, length};
 /// A difference grows to whole words, but by no more than this on each side.
 const MAX_WORD: usize = 12;
 
+/// Shortens two texts to `room` columns each, so that the place where they differ stays visible.
+pub fn shortened_pair([old, new]: [&str; 2], room: usize) -> [String; 2] {
+    let shortened = |text, other| {
+        beside(text, other, Style::Plain, room).into_iter().map(|it| it.text).collect()
+    };
+    [shortened(old, new), shortened(new, old)]
+}
+
 /// Returns `text` in at most `room` columns, with `style` on the part that `other` does not have.
 pub(super) fn beside(text: &str, other: &str, style: Style, room: usize) -> Vec<Piece> {
     let own: Vec<_> = text.chars().collect();
