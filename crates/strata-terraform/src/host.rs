@@ -12,6 +12,11 @@ pub trait Host: Send + Sync {
         true
     }
 
+    /// Whether a path has content that is not here, as in a submodule that is not checked out. Reading it gives an unknown value.
+    fn is_unavailable(&self, _path: &str) -> bool {
+        false
+    }
+
     /// Returns the absolute path of the working directory.
     fn working_directory(&self) -> String {
         "/".to_owned()

@@ -62,7 +62,7 @@ impl Context {
     pub(super) fn allowed(&self, path: &str) -> Result<String, FunctionError> {
         let path = path::join(&self.directory, path);
         if self.host.may_read(&path) {
-            return Ok(path);
+            return if self.host.is_unavailable(&path) { Err(unavailable()) } else { Ok(path) };
         }
         Err(FunctionError::argument(0, "the path leads out of the module")
             .code(FunctionError::REFUSED)
@@ -90,6 +90,11 @@ impl Context {
         })?;
         Ok((name, text))
     }
+}
+
+/// Ends a function at an [unavailable](crate::Host::is_unavailable) path. The table makes its result unknown.
+pub(super) fn unavailable() -> FunctionError {
+    FunctionError::new("the file is not available")
 }
 
 /// The message has the path, which may be a secret.

@@ -85,12 +85,16 @@ impl Table {
         let (optional, required): (Vec<_>, Vec<_>) =
             parameters.iter().partition(|it| it.0.ends_with("..."));
         let context = Arc::clone(&self.context);
+        let unknown = Value::unknown_of(result.clone());
         let function = Custom {
             description: description.to_owned(),
             parameters: required.into_iter().map(parameter).collect(),
             variadic: optional.into_iter().next().map(parameter),
             result: Box::new(move |_| Ok(result.clone())),
-            body: Box::new(move |arguments| body(&context, arguments)),
+            body: Box::new(move |arguments| match body(&context, arguments) {
+                Err(error) if error == files::unavailable() => Ok(unknown.clone()),
+                other => other,
+            }),
         };
         self.functions.insert(name, Function::Custom(Arc::new(function)));
     }

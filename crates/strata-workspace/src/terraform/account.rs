@@ -115,6 +115,15 @@ impl<'a> Account<'a> {
                 is_mentioned: !self.telling_mentions(&file).is_empty(),
             });
         }
+        // The files of an absent submodule are unknown, so a difference may have more effects than it shows.
+        if has_differences {
+            let looked_at = || self.plans.iter().flat_map(|it| &it.looked_at);
+            for submodule in &self.changes.absent {
+                if looked_at().any(|it| it.starts_with(submodule)) {
+                    verdicts.gaps.push((Gap::Submodule, self.name(Path::new(submodule))));
+                }
+            }
+        }
         // Both sides take an untracked file from the disk, where it may have been edited.
         if self.changes.has_working_tree {
             for path in self.plans.iter().flat_map(|it| it.loaded.iter().chain(&it.looked_at)) {

@@ -121,9 +121,10 @@ impl Stack {
         let name = self.directory.slashed();
         let exists = files.each_ref().map(|files| has_module(&**files, &name));
         // A module that is new or gone is empty on the other side.
-        let [old, new] = Side::pair([0, 1].map(|side| {
+        let recipes = [0, 1].map(|side| {
             (exists[side] || !exists[1 - side]).then(|| self.recipe(Some(&files[side])))
-        }));
+        });
+        let [old, new] = Side::pair(recipes, &revisions.changes.absent);
         revisions.check()?;
         let sides = [old?, new?];
 
@@ -200,6 +201,7 @@ impl Stack {
             directory: self.directory.slashed().into_owned(),
             machine: Arc::clone(&self.machine),
             revision: revision.cloned(),
+            absent: Vec::new(),
             inputs,
             sources: Arc::clone(&self.sources),
         })
@@ -253,7 +255,7 @@ fn between(
     comparer: &Comparer<'_>,
     settings: &Settings,
 ) -> Result<StackComparison, Diagnostics> {
-    let [old, new] = Side::pair(recipes.map(Some));
+    let [old, new] = Side::pair(recipes.map(Some), &[]);
     let sides = [old?, new?];
     let found = comparer.sides(&sides);
     Ok(settle(Ledger::of_hosts(&[names[1]]), found, &sides, names.map(str::to_owned), settings))

@@ -38,6 +38,8 @@ pub(super) struct Recipe {
     pub machine: Arc<dyn Host>,
     /// Without it, the files are those of the machine.
     pub revision: Option<Arc<dyn Files>>,
+    /// The absolute paths of the submodules whose files are unknown.
+    pub absent: Vec<String>,
     pub inputs: Inputs,
     pub sources: Arc<SourceMap>,
 }
@@ -70,6 +72,7 @@ pub(super) struct Loaded {
 struct PlanHost {
     machine: Arc<dyn Host>,
     revision: Option<Arc<dyn Files>>,
+    absent: Vec<String>,
     /// Functions may read the directories of all modules.
     directories: OnceLock<Vec<String>>,
     looked_at: Mutex<BTreeSet<String>>,
@@ -87,6 +90,7 @@ impl Recipe {
             directory: repository.locate(&stack.directory),
             machine: Arc::new(RepositoryHost::new(Arc::clone(files), repository)),
             revision: None,
+            absent: Vec::new(),
             inputs: stack.inputs(&**files, repository, parsed, sources)?,
             sources: Arc::clone(sources),
         })
@@ -96,6 +100,7 @@ impl Recipe {
         let host = Arc::new(PlanHost {
             machine: Arc::clone(&self.machine),
             revision: self.revision.clone(),
+            absent: self.absent.clone(),
             directories: OnceLock::new(),
             looked_at: Mutex::default(),
         });
@@ -130,6 +135,7 @@ impl Side {
     /// They enter only the installed modules that fit both, or else all of a module would seem to come or go.
     pub(super) fn pair(
         recipes: [Option<Result<Recipe, Diagnostics>>; 2],
+        absent_submodules: &[String],
     ) -> [Result<Self, Diagnostics>; 2] {
         let mut installed = Vec::new();
         if let [Some(Ok(old)), Some(Ok(new))] = &recipes {
@@ -141,6 +147,7 @@ impl Side {
             let Some(mut recipe) = recipe.transpose()? else { return Ok(Self::default()) };
             recipe.inputs.installed.clone_from(&installed);
             recipe.inputs.purpose = Purpose::Comparison;
+            recipe.absent = absent_submodules.to_vec();
             Self::new(recipe)
         })
     }
@@ -252,6 +259,10 @@ impl Host for PlanHost {
             self.looked_at.lock().unwrap_or_else(PoisonError::into_inner).insert(path.to_owned());
         }
         is_allowed
+    }
+
+    fn is_unavailable(&self, path: &str) -> bool {
+        self.absent.iter().any(|it| self.resolved(path).starts_with(it))
     }
 
     fn is_repeatable(&self) -> bool {
