@@ -40,3 +40,27 @@ pub(super) fn has_named_value(line: &str, above: &str, names: &Names) -> bool {
         && words.map(|word| word.trim_matches(is_sign)).any(|it| !it.is_empty() && !is_exempt(it));
     is_setting || names.is_guessed_in(line)
 }
+
+/// Selects lines, each with those that continue it: by their indentation, in an open bracket, or after an operator.
+pub(crate) fn with_inner_lines(text: &str, is_selected: impl Fn(&str) -> bool) -> HashSet<&str> {
+    let mut lines = HashSet::new();
+    let mut outer_indent = None;
+    let mut brackets = 0_usize;
+    let mut goes_on = false;
+    for whole in text.lines().filter(|it| !it.trim().is_empty()) {
+        let line = whole.trim();
+        let indent = whole.len() - whole.trim_start().len() + usize::from(line.starts_with("- "));
+        if !goes_on && brackets == 0 && outer_indent.is_none_or(|outer| indent <= outer) {
+            outer_indent = is_selected(line).then_some(indent);
+        }
+        if outer_indent.is_some() {
+            brackets = (brackets + line.matches(['{', '[', '(']).count())
+                .saturating_sub(line.matches(['}', ']', ')']).count());
+            goes_on = line.ends_with(['|', '=', ':', '\\']) || line.ends_with("=>");
+            if line.contains(char::is_alphanumeric) {
+                lines.insert(line);
+            }
+        }
+    }
+    lines
+}

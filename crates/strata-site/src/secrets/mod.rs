@@ -18,7 +18,7 @@ pub(crate) mod filter;
 mod guess;
 mod inputs;
 mod kubernetes;
-mod lines;
+pub(crate) mod lines;
 mod marker;
 mod mask;
 pub(crate) mod messages;

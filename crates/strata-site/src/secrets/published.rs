@@ -13,16 +13,19 @@
 //! [`PublishingFilter`] first collects the hidden texts from both sides, here `orchid-one` and `tulip`. Then
 //! it hides the command, which contains the first, and Ann's token. Her shell stays visible.
 
+use std::cell::LazyCell;
+
 use hashbrown::HashSet;
 use strata_value::{Map, Value};
 
 use super::filter::Filter;
+use super::lines::with_inner_lines;
 use super::marker::OF_SECRET_INPUT;
-use super::texts::{is_distinctive, may_be_password, text_of};
+use super::texts::{TextSearch, is_distinctive, may_be_password, text_of};
 use super::words::is_exempt;
 use super::{InputMarker, Names};
 use crate::model::HostId;
-use crate::model::diff::{Change, Diff, Edit};
+use crate::model::diff::{Change, Diff, Edit, Excerpt, Kind};
 use crate::model::records::SENSITIVE;
 
 /// Prepares a diff for publishing. Add both of its sides, and then call [`Self::hide`].
@@ -77,6 +80,7 @@ impl<'n> PublishingFilter<'n> {
 
     /// Hides the secret names and the collected texts in a diff.
     pub fn hide(mut self, diff: &mut Diff) {
+        self.reduce_to_lines(diff);
         // An edit may have tokens for each host's own strings, and then equals no text of either side.
         let mut texts = Vec::new();
         for edit in diff.edits_mut() {
@@ -91,6 +95,23 @@ impl<'n> PublishingFilter<'n> {
         if self.filter.has_resources {
             let parts = self.parts_of_secrets(diff);
             self.filter.hide(diff, &parts);
+        }
+    }
+
+    /// Replaces a long string with its changed lines if only a guess would hide it, so that each line is judged alone.
+    fn reduce_to_lines(&self, diff: &mut Diff) {
+        let Some(names) = self.filter.names else { return };
+        let search = LazyCell::new(|| TextSearch::new(&self.hidden_texts));
+        for edit in diff.edits_mut().filter(|it| it.kind == Kind::Changed && !it.is_excerpt) {
+            let Some(texts) = edit.texts() else { continue };
+            // JSON is judged as data, in which one line may name the next.
+            let is_json = texts.iter().any(|it| it.starts_with(['[', '{']));
+            let is_guessed = texts.iter().any(|it| names.is_guessed_in(it));
+            if is_guessed && !is_json && !texts.iter().any(|it| search.finds(it)) {
+                edit.excerpt = without_guessed_blocks(texts, names);
+                edit.is_excerpt = true;
+                edit.take_lines();
+            }
         }
     }
 
@@ -141,6 +162,15 @@ impl<'n> PublishingFilter<'n> {
         });
         inputs
     }
+}
+
+/// Compares two texts, and hides each line with a guessed secret and those that continue it.
+fn without_guessed_blocks(texts: [&str; 2], names: &Names) -> Excerpt {
+    let is_guessed = |line: &str| names.is_guessed_in(&format!("{line} "));
+    let [old, new] = texts.map(|it| with_inner_lines(it, is_guessed));
+    let mut excerpt = Excerpt::of_strings(texts);
+    excerpt.hide(|line, _| old.contains(line.trim()) || new.contains(line.trim()));
+    excerpt
 }
 
 /// Lists the strings that an edit shows.

@@ -81,7 +81,7 @@ impl Edit {
     }
 
     /// Returns the values if they are strings, and one has a line break. A value that is not set is empty.
-    fn texts(&self) -> Option<[&str; 2]> {
+    pub(crate) fn texts(&self) -> Option<[&str; 2]> {
         let [old, new] = [&self.old, &self.new].map(|it| it.value()?.as_str());
         let texts = match self.kind {
             Kind::Changed => [old?, new?],

@@ -9,6 +9,7 @@ use crate::kinds::puppet::catalog::is_content;
 use crate::kinds::puppet::data_file::words;
 use crate::kinds::puppet::{Fleet, Site};
 use crate::model::marks::hidden_if;
+use crate::secrets::lines::with_inner_lines;
 use crate::secrets::texts::is_distinctive;
 use crate::secrets::{content, is_suspect_path, suggests_secret};
 
@@ -221,30 +222,6 @@ fn outside_open_resources(code: &str) -> Vec<&str> {
         let is_open = open.iter().any(|it| it.start <= start && start + line.len() <= it.end);
         if !is_open && line.contains(|c| !"{}[](),;".contains(c)) {
             lines.push(line);
-        }
-    }
-    lines
-}
-
-/// Selects lines, each with those that continue it: by their indentation, in an open bracket, or after an operator.
-fn with_inner_lines(text: &str, is_selected: impl Fn(&str) -> bool) -> HashSet<&str> {
-    let mut lines = HashSet::new();
-    let mut outer_indent = None;
-    let mut brackets = 0_usize;
-    let mut goes_on = false;
-    for whole in text.lines().filter(|it| !it.trim().is_empty()) {
-        let line = whole.trim();
-        let indent = whole.len() - whole.trim_start().len() + usize::from(line.starts_with("- "));
-        if !goes_on && brackets == 0 && outer_indent.is_none_or(|outer| indent <= outer) {
-            outer_indent = is_selected(line).then_some(indent);
-        }
-        if outer_indent.is_some() {
-            brackets = (brackets + line.matches(['{', '[', '(']).count())
-                .saturating_sub(line.matches(['}', ']', ')']).count());
-            goes_on = line.ends_with(['|', '=', ':', '\\']) || line.ends_with("=>");
-            if line.contains(char::is_alphanumeric) {
-                lines.insert(line);
-            }
         }
     }
     lines
