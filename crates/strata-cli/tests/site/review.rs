@@ -351,3 +351,104 @@ fn a_missing_module_may_use_the_name_of_a_source() {
     );
     site.says(4, "strata diff", "3 of 3 hosts change");
 }
+
+#[test]
+fn indented_and_repeated_lines_give_way_to_new_ones() {
+    needs!("git");
+    let site = site(
+        "$slots = lookup('app::slots') file { '/a': content => template('app/a.erb') }",
+        r"cat >modules/app/templates/a.erb <<'END'
+<% 40.times do |n| %><%= ' ' * @slots %>step <%= n %>
+<% end %><% 9.times do |n| %>part <%= n %>
+size <%= @slots %>
+<% end %>end
+last <%= @slots %>
+END",
+    );
+    let text = site.expect(4, "strata diff");
+    assert!(text.contains("+last 8") && text.contains("and 96 moved or repeated lines"), "{text}");
+    assert_eq!([" step", "+size 8"].map(|it| text.matches(it).count()), [0, 1], "{text}");
+    site.says(4, "strata diff --verbose", "+        step 39");
+}
+
+#[test]
+fn a_line_that_only_may_change_is_counted() {
+    needs!("git");
+    let site = site(
+        r#"$slots = lookup('app::slots') $made = generate('/bin/make', $slots)
+        file { '/a': content => "made ${made}\nb\nc\nd\nslots ${slots}\n" }"#,
+        "",
+    );
+    site.says(4, "strata diff", "+slots 8");
+    assert!(!site.expect(4, "strata diff").contains("made"));
+    site.says(4, "strata diff", "1 line that may change");
+    site.says(4, "strata diff --verbose", "~made");
+}
+
+#[test]
+fn an_edited_member_is_beside_its_old_text() {
+    needs!("git");
+    let site = site(
+        "",
+        r#"printf 'rules:\n- "rewrite /manuals/latest /manuals/v4 permanent"\n- "allow from the office network, port 4"\n' >data/common.yaml"#,
+    );
+    let text = crate::unwrapped(&site.expect(4, "strata diff"));
+    assert_eq!(text.matches("rules[]").count(), 2, "{text}");
+    assert!(text.contains(r#"port 4" → "allow"#) && !text.contains("loses"), "{text}");
+}
+
+#[test]
+fn a_later_group_has_only_the_further_changes_of_a_key() {
+    needs!("git");
+    let site = site(
+        "lookup('ids', merge => hash).each |$name, $id| { user { $name: uid => $id } }",
+        r"printf 'ids: {ann: 4}\n' >data/common.yaml; printf 'ids: {bob: 1}\n' >data/a.yaml
+        echo 'hierarchy: [{name: All, paths: [%{who}.yaml, common.yaml]}]' | sed 's/%{who}.yaml/\x27&\x27/' >>hiera.yaml",
+    );
+    let text = site.expect(4, "sed -i s/1/2/ data/a.yaml; strata diff");
+    assert_eq!(["ann  4 → 8", "bob  1 → 2"].map(|it| text.matches(it).count()), [1, 1], "{text}");
+}
+
+#[test]
+fn a_defined_type_comes_after_its_resources() {
+    needs!("git");
+    let site = site(
+        "define app::disk ($size) { mount { $name: pass => $size } } app::disk { '/a': size => lookup('app::slots') }",
+        "",
+    );
+    let text = site.expect(4, "strata diff");
+    assert!(
+        ["Mount[/a]", "App::Disk[/a]"].map(|it| text.find(it).expect(it)).is_sorted(),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_repaired_manifest_shows_its_new_resources() {
+    needs!("git");
+    let site = site("node web1 { include gone }", "rm -r facts");
+    let change =
+        r#"sed -i "s/include gone/package { 'gone': ensure => absent }/" manifests/site.pp"#;
+    site.says(4, &format!("{change}; strata diff"), "Package[gone]");
+}
+
+#[test]
+fn the_manual_shows_a_real_diff() {
+    needs!("git");
+    let site = site(
+        "lookup('accounts::all').each |$name| {
+           if $name in lookup('accounts::retired') { user { $name: ensure => absent } } else { user { $name: ensure => present } }
+         }
+         $jdk = lookup('build::jdk')
+         if $jdk > 17 { package { 'jdk-17': ensure => absent } }
+         if $jdk > 17 { package { \"jdk-${jdk}\": ensure => installed } }",
+        r#"rm facts/*; for n in 1 2 3; do echo "who: $n" >facts/build$n.yaml; done
+        echo 'accounts::all: [ann, bob, cem, dee]
+accounts::retired: []
+build::jdk: 17' >data/common.yaml"#,
+    );
+    let edit = r"sed -i 's/\[\]/[ann, bob, cem, dee]/; s/17/21/' data/common.yaml";
+    let text = site.expect(4, &format!("{edit}; strata diff"));
+    let page = site.run(r#"cat "$PROJECT/docs/diff.md""#);
+    assert!(page.contains(&format!("## Read a diff\n\n```text\n{text}```")), "{text}");
+}

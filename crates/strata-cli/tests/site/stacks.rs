@@ -446,4 +446,81 @@ fn a_lost_instance_does_not_hide_a_lost_protection() {
         &site.expect(4, "sed -i 's/2/1/; /lifecycle/d' one/main.tf; strata diff --module one"),
         "prevent_destroy",
     );
+    has(&site.expect(4, "strata diff"), "prevent_destroy");
+    let text = site.expect(4, "echo 'locals {}' >one/main.tf; strata diff --module one");
+    assert!(text.contains("DESTROYED") && !text.contains("lifecycle"), "{text}");
+}
+
+#[test]
+fn an_error_that_many_resources_lose_is_one_line() {
+    let Some(site) = stacks(
+        r#"put one/main.tf 'locals { size = [][0] }' 'resource "x_a" "a" { size = local.size }' 'resource "x_a" "b" { size = local.size }'"#,
+    ) else {
+        return;
+    };
+    let text = site.diff_after(4, r"sed -i 's/\[\]/[1]/' one/main.tf");
+    assert!(text.matches("failing: the collection is empty").count() == 1, "{text}");
+    has(&text, "in 2 x_a\n");
+}
+
+#[test]
+fn an_error_in_a_module_that_may_have_no_instance_is_a_doubt() {
+    let Some(site) = stacks(
+        r#"put one/main.tf 'variable "n" {}' 'module "m" {' 'source = "./m"' 'count = var.n' '}'
+        put one/m/main.tf 'variable "disk" { default = null }' 'resource "x_a" "a" { count = 1 }'"#,
+    ) else {
+        return;
+    };
+    let script = "sed -i 's/= 1/= var.disk.size/' one/m/main.tf; strata diff --fail-on errors";
+    site.says(0, script, "may start failing");
+}
+
+#[test]
+fn a_file_of_an_absent_submodule_is_unknown() {
+    let Some(site) = stacks(
+        r#"put one/main.tf 'resource "x_vm" "a" {' 'count = 1' 'boot = templatefile("../tools/boot.sh", {})' '}'"#,
+    ) else {
+        return;
+    };
+    site.run(
+        "mkdir tools; git update-index --add --cacheinfo 160000,$(git rev-parse HEAD),tools; commit",
+    );
+    let text = site.diff_after(4, "sed -i s/1/2/ one/main.tf");
+    has(&text, "+ x_vm.a[1]  boot: (known after apply)");
+    has(&text, "submodules that are not checked out");
+    has(&site.diff_after(4, "sed -i 's|tools/boot|boot|' one/main.tf"), "starts failing");
+}
+
+#[test]
+fn an_unread_module_and_an_open_move_are_named_as_such() {
+    let Some(site) = stacks(
+        r#"put one/main.tf 'resource "x_a" "a" {}' 'resource "x_a" "b" {}' 'module "far" { source = "acme/far/aws" }' 'data "x_list" "all" {}'"#,
+    ) else {
+        return;
+    };
+    has(
+        &site.diff_after(4, r#"sed -i '/far/d; /"b"/d' one/main.tf"#),
+        "destroys 1 resource and 1 module\n",
+    );
+    let change = r#"sed -i 's/"a" {}/"c" { count = length(data.x_list.all.ids) }/' one/main.tf
+        put one/moved.tf 'moved {' 'from = x_a.a' 'to = x_a.c[0]' '}'"#;
+    has(&site.diff_after(4, change), "? x_a.a  moved to x_a.c[0]");
+}
+
+#[test]
+fn a_guessed_secret_hides_only_its_own_lines_of_a_text() {
+    let Some(site) = stacks(
+        r#"put one/main.tf 'resource "x_vm" "a" { boot = file("boot.yaml") }' 'variable "pin" {' 'default = "tulip-9"' 'sensitive = true' '}' \
+            'resource "x_vm" "b" { boot = "${file("b.yaml")}${base64encode(var.pin)}" }'
+        put one/b.yaml 'token: orchid-c' 'count: 1'
+        put one/boot.yaml 'password: |' '  orchid-a' '  orchid-b' '  orchid-c' 'size: 1'"#,
+    ) else {
+        return;
+    };
+    for (change, wanted) in [("s/1/2/", "+size: 2"), ("s/-c/-d/", "~(sensitive)")] {
+        let text = site.diff_after(4, &format!("sed -i {change} one/*.yaml"));
+        has(&text, wanted);
+        has(&text, "x_vm.b  boot: (sensitive) changed");
+        assert!(!text.contains("orchid"), "{text}");
+    }
 }

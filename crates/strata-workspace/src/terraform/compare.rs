@@ -7,10 +7,11 @@
 //!
 //! If the workspace is open, the first two steps are taken again for an unknown one.
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use strata_diagnostics::{Diagnostics, SourceMap};
-use strata_site::diff::{Change, Kind, ResourceFate};
+use strata_site::diff::{Change, Kind, ResourceFate, Role};
 use strata_site::{Location, State};
 use strata_terraform::{
     Concern, ConcernKind, Doubt, Item, ItemKind, Mention, doubts, exact_numbers,
@@ -63,6 +64,8 @@ impl Comparer<'_> {
             add_from_other_workspaces(&mut found.remaining, remaining, doubt);
         }
         doubt_settings_without_instances(&mut found.changes, sides);
+        mark_settings_of_whole_blocks(&mut found.changes, sides);
+        fates::doubt_errors_of_unknown_instances(&mut found.changes);
         found
     }
 
@@ -310,6 +313,23 @@ pub(super) fn by_address(items: &[Item]) -> BTreeMap<&str, &Item> {
 fn fails_around(side: &BTreeMap<&str, &Item>, item: &Item) -> bool {
     let mut starts = item.address.match_indices(['[', '.']).map(|(at, _)| &item.address[..at]);
     starts.any(|start| side.get(start).is_some_and(|it| it.value.is_err()))
+}
+
+/// The `lifecycle` and the like of a resource are items of their own, which say nothing if all of it comes or goes.
+fn mark_settings_of_whole_blocks(changes: &mut [Change], sides: &[Side; 2]) {
+    let blocks = LazyCell::new(|| {
+        sides.each_ref().map(|side| {
+            let items = side.plan.items.iter().filter(|it| it.kind == ItemKind::Block);
+            items.map(|it| without_keys(&it.address)).collect::<BTreeSet<_>>()
+        })
+    });
+    for Change { edit, .. } in changes {
+        if let Some(block) = edit.block_of_setting().map(without_keys)
+            && blocks[0].contains(&block) != blocks[1].contains(&block)
+        {
+            edit.role = Role::Repeated;
+        }
+    }
 }
 
 /// Terraform still validates those.

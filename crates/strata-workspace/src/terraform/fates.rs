@@ -1,4 +1,4 @@
-//! Says what happens to the objects at an address that only one revision has.
+//! Says what happens to the objects at an address that only one revision has, or may have.
 
 use strata_site::diff::{Change, Kind, ResourceFate};
 use strata_terraform::Item;
@@ -14,13 +14,28 @@ pub(super) fn add(changes: &mut [Change], address: &str, old: &[Item], new: &Pla
         match edit.kind {
             Kind::Removed => match of_removed(address, new) {
                 Ok(fate) => edit.fate = Some(fate),
-                Err(doubt) => edit.doubt = Some(doubt.to_owned()),
+                Err(doubt) => {
+                    let destination = new.moves.destination(address);
+                    if destination != address {
+                        edit.fate = Some(ResourceFate::MovedTo(destination));
+                    }
+                    edit.doubt = Some(doubt.to_owned());
+                }
             },
             Kind::Added if new.moves.imports(address) => edit.fate = Some(ResourceFate::Imported),
             Kind::Added if old.iter().any(|it| may_be_same(&it.address, address)) => {
                 edit.doubt = Some(UNKNOWN_INSTANCES.to_owned());
             }
             _ => {}
+        }
+    }
+}
+
+/// An error in an instance that may not exist may never happen.
+pub(super) fn doubt_errors_of_unknown_instances(changes: &mut [Change]) {
+    for Change { edit, .. } in changes {
+        if edit.kind == Kind::Fails && edit.key.contains("[*]") {
+            edit.doubt.get_or_insert_with(|| UNKNOWN_INSTANCES.to_owned());
         }
     }
 }

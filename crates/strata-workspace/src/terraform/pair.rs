@@ -6,13 +6,15 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_files::path;
 use strata_site::State;
-use strata_site::diff::{Change, Diff, Evidence, Gap, Kind, Ledger, StackChanges, WHOLE_HOST};
+use strata_site::diff::{
+    Change, Diff, Evidence, Gap, Kind, Ledger, Role, StackChanges, WHOLE_HOST,
+};
 use strata_terraform::stacks::StackDefinition;
 use strata_terraform::{ParsedModules, has_module, locked_versions};
 use strata_value::Value;
 
 use super::account::{Account, AllStacks, Verdicts};
-use super::compare::{Comparer, Found, without_keys};
+use super::compare::{Comparer, Found};
 use super::hiding;
 use super::plan::{Recipe, Side};
 use super::site::StackSite;
@@ -209,7 +211,9 @@ fn sorted(all: impl Iterator<Item = Change>, verdicts: &Verdicts) -> StackChange
             changes.planned.push(change);
         }
     }
-    drop_settings_of_whole_blocks(&mut changes.planned);
+    changes
+        .planned
+        .retain(|it| it.edit.role != Role::Repeated || it.edit.block_of_setting().is_none());
     // People remove these blocks once they have had their effect.
     changes.planned.sort_by_key(|it| matches!(&*it.edit.key, "import" | "moved" | "removed"));
     // A local only passes a change on.
@@ -223,16 +227,4 @@ fn sorted(all: impl Iterator<Item = Change>, verdicts: &Verdicts) -> StackChange
         }
     }
     changes
-}
-
-/// The `lifecycle` and the like of a resource are items of their own, which say nothing if it comes or goes.
-fn drop_settings_of_whole_blocks(changes: &mut Vec<Change>) {
-    let is_whole = |it: &&Change| {
-        matches!(it.edit.kind, Kind::Added | Kind::Removed) && it.edit.path == it.edit.key
-    };
-    let whole = changes.iter().filter(is_whole);
-    let blocks: BTreeSet<_> = whole.map(|it| without_keys(&it.edit.key)).collect();
-    changes.retain(|it| {
-        it.edit.block_of_setting().is_none_or(|it| !blocks.contains(&without_keys(it)))
-    });
 }

@@ -43,6 +43,8 @@ pub struct Hunk {
     pub after: Vec<String>,
     /// The position of the change among the new lines of the first host.
     pub(crate) start: usize,
+    /// Whether both sides look the same, and an opaque piece leaves open if they are.
+    pub(crate) is_vague: bool,
 }
 
 impl Edit {
@@ -100,12 +102,16 @@ impl Excerpt {
         Self::between(contents_of(texts).each_ref()).0
     }
 
-    /// Keeps some hunks, by their position among the new lines.
-    pub(crate) fn retain(&mut self, is_wanted: impl Fn(usize) -> bool) {
+    /// Whether it has hunks, and none shows what changes.
+    pub(crate) fn is_vague(&self) -> bool {
+        !self.hunks.is_empty() && self.hunks.iter().all(|it| it.is_vague)
+    }
+
+    pub(crate) fn retain(&mut self, is_wanted: impl Fn(&Hunk) -> bool) {
         let mut has_previous = true;
         self.hunks.retain_mut(|hunk| {
             hunk.is_adjacent &= has_previous;
-            has_previous = is_wanted(hunk.start);
+            has_previous = is_wanted(hunk);
             has_previous
         });
     }
@@ -174,12 +180,16 @@ impl Excerpt {
             let is_adjacent = start == end;
             let next = steps.get(at + 1).map_or(new.len(), |it| it.new_range().start);
             end = next.min(range.end + unchanged);
+            let sides = [&old[step.old_range()], &new[range.clone()]];
+            let [shown_before, shown_after] = sides.map(|it| it.iter().map(|line| &line.shown));
             hunks.push(Hunk {
                 is_adjacent,
                 start: range.start,
+                is_vague: shown_before.eq(shown_after)
+                    && sides[1].iter().all(|it| it.doubt.is_some()),
                 before: context(new.get(start..range.start).unwrap_or_default()),
-                lost: changed(&old[step.old_range()], hides_lost),
-                gained: changed(&new[range.clone()], hides_gained),
+                lost: changed(sides[0], hides_lost),
+                gained: changed(sides[1], hides_gained),
                 after: context(new.get(range.end..end).unwrap_or_default()),
             });
         }
@@ -246,6 +256,7 @@ impl Excerpt {
         for (own, other) in self.hunks.iter_mut().zip(&other.hunks) {
             own.is_adjacent &= other.is_adjacent && has_same_end && own.before == other.before;
             has_same_end = own.after == other.after;
+            own.is_vague &= other.is_vague;
             let above = own.before.iter().rev().zip(other.before.iter().rev());
             let shared = above.take_while(|(a, b)| a == b).count();
             own.before.drain(..own.before.len() - shared);

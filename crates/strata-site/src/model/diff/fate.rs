@@ -10,7 +10,7 @@ pub enum ResourceFate {
     Destroyed,
     /// It stays, and had this address.
     MovedFrom(String),
-    /// It stays at this address, which is in a module that Strata has not read.
+    /// It goes to this address, in a module that Strata has not read. With a doubt, that address may not exist.
     MovedTo(String),
     /// A `removed` block takes it out of the state, and it stays.
     Forgotten,

@@ -130,6 +130,8 @@ pub struct Change {
     pub is_indirect: bool,
     /// Whether it is a new error of a typical host.
     pub(crate) may_break: bool,
+    /// Whether its resource is of a defined type whose own resources are known, and say more.
+    pub(crate) is_of_container: bool,
 }
 
 /// What the change of a resource does to a host by itself.
@@ -400,6 +402,7 @@ impl Change {
             is_of_blind_spot: false,
             is_indirect: false,
             may_break: false,
+            is_of_container: false,
             effect: Effect::Direct,
         }
     }

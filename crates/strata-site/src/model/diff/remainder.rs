@@ -51,6 +51,8 @@ impl Edit {
             state.value().is_some_and(|it| it.marks().is_empty() || !self.is_of_resource)
         };
         let has_values = is_shown(&self.old) || is_shown(&self.new) || self.has_lines();
-        self.kind == Kind::Changed && self.doubt.is_some() && !has_values
+        self.kind == Kind::Changed
+            && self.doubt.is_some()
+            && (!has_values || self.excerpt.is_vague())
     }
 }

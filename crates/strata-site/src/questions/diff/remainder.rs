@@ -160,7 +160,7 @@ pub(super) fn of_lines(
     let hidden = unevaluated::lines_to_hide(files.fleets, texts);
     let edit = &mut change.edit;
     edit.excerpt = Excerpt::of_strings(texts);
-    edit.excerpt.retain(is_wanted);
+    edit.excerpt.retain(|hunk| is_wanted(hunk.start));
     edit.excerpt.hide(|line, _| hidden.contains(line.trim()));
     edit.is_excerpt = !edit.excerpt.hunks.is_empty();
     edit.take_lines();

@@ -95,7 +95,7 @@ pub(crate) enum Weight {
     Change,
     Addition,
     Key,
-    /// A class, an output, a data source, or the order of resources.
+    /// A class, a defined type, an output, a data source, or the order of resources.
     Structure,
     /// It says that something may change, but not how.
     Vague,
@@ -185,6 +185,7 @@ impl Weight {
             _ if edit.is_vague() => Self::Vague,
             _ if !is_resource => Self::Key,
             _ if change.effect != Effect::Direct
+                || change.is_of_container
                 || edit.is_of_metaparameter()
                 || is_structure(&edit.key) =>
             {

@@ -57,6 +57,8 @@ struct Sides<'f> {
     has_other_files: bool,
     /// Those of the changed files, if revisions are compared.
     changed_names: Option<&'f Names>,
+    /// The changed files of code, as locations name them.
+    changed_code: Vec<&'f str>,
     reordered_keys: &'f [&'static str],
     missing: MissingModules,
     /// Whether the patterns of node definitions are in another order, so that a host may run another one.
@@ -184,6 +186,11 @@ impl<'f> Sides<'f> {
             has_other_code: files.is_none_or(|it| it.has_other_code),
             has_other_files: files.is_none_or(|it| it.has_other_files),
             changed_names: files.map(|it| &it.names),
+            changed_code: files
+                .iter()
+                .flat_map(|it| it.pending.values())
+                .map(|it| &*it.name)
+                .collect(),
             reordered_keys: files.map_or(&[], |it| &it.reordered_keys),
             missing: MissingModules::of(fleets),
             has_reordered_nodes: fleets[1].has_samples() && reach::has_reordered_nodes(fleets),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use hashbrown::HashSet;
+use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::{count, one_line};
 
 use super::folding::{arrange, by_module, by_type, folded, grouped};
@@ -21,10 +21,12 @@ struct Builder<'b> {
     options: &'b LayoutOptions<'b>,
     /// The paths that some sample loses, with their values.
     lost: HashSet<(&'b str, &'b State)>,
+    /// For each change of a key, the hosts that earlier blocks show it for.
+    shown: HashMap<*const Change, HashSet<HostId>>,
 }
 
 pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Tree> {
-    let mut builder = Builder { diff, options, lost: HashSet::new() };
+    let mut builder = Builder { diff, options, lost: HashSet::new(), shown: HashMap::new() };
     if diff.has_typical_hosts {
         let edits =
             diff.groups.iter().chain(&diff.no_effect).flat_map(|it| &it.changes).map(|it| &it.edit);
@@ -59,7 +61,7 @@ pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Tree> {
 }
 
 impl Builder<'_> {
-    fn tree(&self, sections: &[Section<'_>]) -> Tree {
+    fn tree(&mut self, sections: &[Section<'_>]) -> Tree {
         let options = self.options;
         let hosts = &sections[0].hosts;
         let entries = sections.iter().flat_map(|it| &it.entries);
@@ -83,8 +85,11 @@ impl Builder<'_> {
             if options.is_resource(edit) { edit.cause.as_ref() } else { Some(&edit.key) }
         });
         for (cause, items) in by_cause {
-            let (resources, keys): (Vec<_>, Vec<_>) =
+            let (resources, mut keys): (Vec<_>, Vec<_>) =
                 items.into_iter().partition(|it| options.is_resource(&it.change.edit));
+            if !options.is_whole() {
+                self.drop_shown(&mut keys, hosts);
+            }
             let resources = self.resources(resources, hosts);
             match cause {
                 Some(key) => nodes.extend(self.cause(key, &keys, resources)),
@@ -105,6 +110,22 @@ impl Builder<'_> {
             )));
         }
         Tree { heading: self.heading(&sections[0]), nodes }
+    }
+
+    /// Drops the changes of a key that the same hosts have in an earlier block, unless it has no others.
+    fn drop_shown(&mut self, changes: &mut Vec<Item<'_>>, hosts: &[HostId]) {
+        let mut new = Vec::new();
+        for item in &*changes {
+            let shown = self.shown.entry(std::ptr::from_ref(item.change)).or_default();
+            let before = shown.len();
+            shown.extend(hosts);
+            if shown.len() > before {
+                new.push(*item);
+            }
+        }
+        if !new.is_empty() {
+            *changes = new;
+        }
     }
 
     fn heading(&self, section: &Section<'_>) -> Block {
@@ -156,6 +177,10 @@ impl Builder<'_> {
             statements.push(self.statement(item, hosts));
         }
 
+        if !options.is_whole() {
+            statements.extend(self.recoveries(&mut items));
+        }
+
         let mut nodes = Vec::new();
         // Hidden titles all look the same, so a resource that comes or goes is alone.
         let by_resource = grouped(items, |it| {
@@ -185,6 +210,25 @@ impl Builder<'_> {
             nodes = by_module(folded(nodes, options.columns));
         }
         nodes.extend(statements);
+        nodes
+    }
+
+    /// Takes the resources that no longer have the same error, and returns one node for them all.
+    fn recoveries(&self, items: &mut Vec<Item<'_>>) -> Vec<Node> {
+        let recovered: Vec<_> =
+            items.extract_if(.., |it| it.change.edit.kind == Kind::Recovers).collect();
+        let mut nodes = Vec::new();
+        for (_, alike) in grouped(recovered, |it| it.change.edit.old.error().map(|it| &it.message))
+        {
+            if alike.len() == 1 {
+                items.extend(alike);
+                continue;
+            }
+            let mut node = self.options.describe(NodeKind::Statement, &alike[..1]);
+            let names = by_type(alike.iter().map(|it| it.change.edit.key.as_str()));
+            node.children.push(Node::aside(Detail::list("in ", names, 1)));
+            nodes.push(node);
+        }
         nodes
     }
 

@@ -125,11 +125,20 @@ fn summary(nodes: &[Node], is_rest: bool) -> Option<Node> {
     let mut items = Vec::new();
     match nodes.first()?.kind {
         NodeKind::Text => {
-            let changed = nodes.iter().filter(|it| matches!(it.sign, '-' | '+' | '~')).count();
-            if changed == 0 {
+            let kinds = [
+                ("-+~", &*format!("{more}changed line"), ""),
+                ("=", "moved or repeated line", ""),
+                ("?", "line", " that may change"),
+            ];
+            for (signs, noun, end) in kinds {
+                let lines = nodes.iter().filter(|it| signs.contains(it.sign)).count();
+                if lines > 0 {
+                    items.push(count(lines, noun) + end);
+                }
+            }
+            if items.is_empty() {
                 return None;
             }
-            items.push(count(changed, &format!("{more}changed line")));
         }
         NodeKind::Attribute => {
             let start = format!("{start}{}: ", count(nodes.len(), &format!("{more}change")));

@@ -88,20 +88,27 @@ impl LayoutOptions<'_> {
             if edit.attribute() == Some("ensure") { self.word(value) } else { self.text(value) }
         };
         match (edit.kind, edit.old.value(), edit.new.value()) {
-            (Kind::Fails, ..) => match edit.new.error() {
-                Some(error) if edit.is_of_resource() && !self.is_whole() => {
-                    Detail::words(&format!("starts failing: {}", error.message))
-                }
-                _ if edit.is_of_resource() => {
-                    Detail::words(&format!("starts failing: {}", failure(&edit.new)))
-                }
-                _ => Detail::words(&failure(&edit.new)),
-            },
+            (Kind::Fails, ..) if edit.is_of_resource() => {
+                let verb = if edit.doubt.is_some() { "may start" } else { "starts" };
+                let error = match edit.new.error() {
+                    Some(error) if !self.is_whole() => error.message.clone(),
+                    _ => failure(&edit.new),
+                };
+                Detail::words(&format!("{verb} failing: {error}"))
+            }
+            (Kind::Fails, ..) => Detail::words(&failure(&edit.new)),
             (Kind::StillFails, ..) => {
                 Detail::words(&format!("on both sides: {}", failure(&edit.new)))
             }
-            (Kind::Recovers, _, Some(new)) => self.value("no longer fails → ", new, ""),
-            (Kind::Recovers, ..) if edit.is_of_resource() => Detail::words("stops failing"),
+            (Kind::Recovers, _, Some(new)) if kind != NodeKind::Statement => {
+                self.value("no longer fails → ", new, "")
+            }
+            (Kind::Recovers, ..) if edit.is_of_resource() || kind == NodeKind::Statement => {
+                match edit.old.error().filter(|_| !self.is_whole()) {
+                    Some(error) => Detail::words(&format!("stops failing: {}", error.message)),
+                    None => Detail::words("stops failing"),
+                }
+            }
             (Kind::Recovers, ..) => Detail::words("no longer fails"),
             (Kind::Reordered, ..) => Detail::words("order changed"),
             (_, Some(old), Some(_)) if !old.marks().is_empty() => match edit.doubt {

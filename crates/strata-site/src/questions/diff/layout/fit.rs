@@ -4,7 +4,7 @@
 //! lines that has room, and is never shortened.
 
 use super::node::{Detail, Node, NodeKind};
-use super::shorten::{beside, without_end, without_middle};
+use super::shorten::{beside, shared_length, without_end, without_middle};
 use super::subjects::file_of;
 use super::{LayoutOptions, Line, Piece, Style, length, width};
 use crate::model::diff::outline::Weight;
@@ -65,7 +65,15 @@ impl<'n> Writer<'n> {
         });
         self.hanging_indent = indent + 2;
         let style = node.subjects.first().cloned().map_or(Style::Plain, Style::Name);
-        self.push(style.on(without_middle(&node.name, self.room())));
+        // A folded name may go on in the next lines.
+        let names = match node.subjects.len() {
+            0 | 1 => vec![node.name.as_str()],
+            _ => node.name.split_inclusive(", ").collect(),
+        };
+        for name in names {
+            self.make_room(length(name));
+            self.push(style.clone().on(without_middle(name, self.room())));
+        }
 
         // The name and its location matter most, so the rest moves down for them.
         let for_place = if node.place.is_empty() { 0 } else { width(&node.place) + 2 };
@@ -137,7 +145,10 @@ impl<'n> Writer<'n> {
                 .map_or(0, |end| end + "``;".len());
             rest = &rest[word.len()..];
             self.make_room(length(word.trim_end()).max(quoted));
-            self.push(style.clone().on(word));
+            // An address may be longer than a line.
+            let is_too_long = length(word.trim_end()) > self.room() && !word.contains('`');
+            let fitted = if is_too_long { &without_middle(word, self.room()) } else { word };
+            self.push(style.clone().on(fitted));
         }
     }
 
@@ -150,9 +161,10 @@ impl<'n> Writer<'n> {
         self.make_room(needed.min(2 * difference + 3 * MIN_ROOM));
         let half = self.room().saturating_sub(length(ARROW)) / 2;
         let shortest = length(old).min(length(new));
+        let longest = length(old).max(length(new));
         let [before, after] = if needed <= self.room() {
             whole
-        } else if difference + MIN_ROOM / 2 <= half {
+        } else if difference + MIN_ROOM <= half && 3 * longest <= 5 * half {
             sides(half)
         } else if shortest <= MIN_ROOM / 2 {
             sides((2 * half).saturating_sub(shortest))
@@ -326,7 +338,6 @@ fn natural_width(node: &Node) -> usize {
 
 /// Whether two lines share enough for a highlight to help.
 fn is_similar(text: &str, other: &str) -> bool {
-    let parts = beside(text, other, Style::Plain, length(text) + length(other));
-    let shared = length(parts[0].text.trim()) + length(&parts[2].text);
+    let shared = shared_length(text, other);
     shared >= MIN_ROOM || 4 * shared >= length(text.trim()).min(length(other.trim()))
 }

@@ -15,6 +15,9 @@ use crate::model::diff::subject::{block_of_setting, type_of, within_module};
 /// Fewer resources keep a line each, with their own locations.
 const MIN_FOLDED: usize = 4;
 
+/// So many folded resources are all named, in up to three lines. More get one line, which counts the rest.
+const MAX_NAMED: usize = 10;
+
 /// Groups items in the order of their first occurrence.
 pub(super) fn grouped<T, K: Clone + Eq + Hash>(
     items: impl IntoIterator<Item = T>,
@@ -32,24 +35,38 @@ pub(super) fn grouped<T, K: Clone + Eq + Hash>(
     groups
 }
 
+/// Joins the resources of one module, and then the copies of one resource in several modules.
 pub(super) fn folded(resources: Vec<Node>, columns: usize) -> Vec<Node> {
-    let mut nodes = Vec::new();
-    // The addresses of Terraform have no title, and tags or the like change alike in many types.
-    let type_to_keep = |it: &Node| {
-        let ty = type_of(&it.subjects[0]);
-        (it.children.is_empty()
+    let by_module = |node: &Node| {
+        let address = &node.subjects[0];
+        let ty = type_of(address);
+        // The addresses of Terraform have no title, and tags or the like change alike in many types.
+        let keeps_type = node.children.is_empty()
             || ty.starts_with(char::is_uppercase)
-            || it.weight <= Weight::Removal)
-            .then(|| ty.to_owned())
+            || node.weight <= Weight::Removal;
+        format!("{}{}", module_of(address), if keeps_type { ty } else { "" })
     };
-    for (_, mut alike) in grouped(resources, |it| (type_to_keep(it), it.wording())) {
+    let by_resource = |node: &Node| match node.subjects[..] {
+        [_] => within_module(&node.name).to_owned(),
+        _ => node.name.clone(),
+    };
+    fold(fold(resources, by_module, columns), by_resource, columns)
+}
+
+fn fold(resources: Vec<Node>, key_of: impl Fn(&Node) -> String, columns: usize) -> Vec<Node> {
+    let mut nodes = Vec::new();
+    for (_, mut alike) in grouped(resources, |it| (key_of(it), it.wording())) {
         if alike.len() < MIN_FOLDED {
             nodes.extend(alike);
             continue;
         }
-        // Attributes can go below the name, but other words belong after it.
-        let room = if alike[0].children.is_empty() { columns * 2 / 3 } else { columns * 7 / 8 };
-        let name = joined(&alike.iter().map(|it| it.name.as_str()).collect::<Vec<_>>(), room);
+        let names: Vec<_> = alike.iter().map(|it| it.name.as_str()).collect();
+        let mut name = joined(&names, usize::MAX);
+        if names.len() > MAX_NAMED || length(&name) > columns * 5 / 2 {
+            // Attributes can go below the name, but other words belong after it.
+            let room = if alike[0].children.is_empty() { columns * 2 / 3 } else { columns * 7 / 8 };
+            name = joined(&names, room);
+        }
         let subjects = alike.iter().flat_map(|it| it.subjects.clone()).collect();
         let cause = alike.iter().find_map(|it| it.cause.clone());
         nodes.push(Node { name, subjects, cause, ..alike.swap_remove(0) });

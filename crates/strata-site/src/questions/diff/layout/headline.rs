@@ -5,8 +5,10 @@ use std::collections::BTreeSet;
 use strata_diagnostics::{count, one_line};
 
 use super::LayoutOptions;
+use crate::model::diff::subject::type_of;
 use crate::model::diff::{
-    Change, Diff, Effect, Kind, Remainder, RemainderKind, Role, WHOLE_HOST, count_hosts,
+    Change, Diff, Effect, Kind, Remainder, RemainderKind, ResourceFate, Role, WHOLE_HOST,
+    count_hosts,
 };
 use crate::model::host_noun;
 
@@ -23,10 +25,7 @@ pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> String {
             hosts => parts.push(format!("{hosts} {word}")),
         }
     }
-    let destroyed = diff.destroyed();
-    if destroyed > 0 {
-        parts.push(format!("destroys {}", count(destroyed, "resource")));
-    }
+    parts.extend(destructions(diff));
     if !diff.unknown.is_empty() {
         parts.push(format!("{} may differ", count(diff.unknown.len(), "unknown value")));
     }
@@ -37,6 +36,27 @@ pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> String {
         ));
     }
     parts.join("; ")
+}
+
+/// A module that Strata has not read has any number of resources.
+fn destructions(diff: &Diff) -> Option<String> {
+    let mut modules = 0;
+    for group in diff.resources.iter().chain(&diff.groups) {
+        for Change { edit, .. } in &group.changes {
+            if edit.fate == Some(ResourceFate::Destroyed) && type_of(&edit.key) == "module" {
+                modules += group.hosts.len();
+            }
+        }
+    }
+    let words = match (diff.destroyed() - modules, modules) {
+        (0, 0) => return None,
+        (resources, 0) => count(resources, "resource"),
+        (0, _) => count(modules, "module"),
+        (resources, _) => {
+            format!("{} and {}", count(resources, "resource"), count(modules, "module"))
+        }
+    };
+    Some(format!("destroys {words}"))
 }
 
 fn of_hosts(diff: &Diff) -> String {
@@ -87,11 +107,17 @@ fn of_pair(diff: &Diff, names: [&str; 2], options: &LayoutOptions<'_>) -> String
         });
         wanted.map(|it| &it.edit.key).filter(|it| *it != WHOLE_HOST).collect::<BTreeSet<_>>().len()
     };
-    let text = format!("{} between {sides}", count(changes.len(), "difference"));
+    // A doubt without values may be one of a hundred that follow from a single line.
+    let shown = changes.iter().filter(|it| !it.edit.is_vague()).count();
+    let text = match shown {
+        0 => return format!("{old} and {new} may differ"),
+        _ => format!("{} between {sides}", count(shown, "difference")),
+    };
     match [subjects(false), subjects(true)] {
         [inputs @ (1..), resources @ (1..)] if options.are_peers => {
             format!("{text}: {} and {}", count(inputs, "input"), count(resources, "resource"))
         }
+        _ if shown < changes.len() => format!("{text}, and perhaps more"),
         _ => text,
     }
 }

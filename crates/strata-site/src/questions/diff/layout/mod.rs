@@ -2,6 +2,7 @@
 //!
 //! 1. `blocks` turns each section of the [outline](super::outline) into a tree of nodes. A key has its resources
 //!    below it, and a resource its attributes. `describe`, `values` and `rows` find the words.
+//!    `focus` leaves out the lines of a text that say nothing new.
 //! 2. `folding` joins the resources that change alike.
 //! 3. `cut` drops the least telling nodes of a long diff, and counts them.
 //! 4. `fit` breaks the nodes into lines, and `shorten` leaves out what two values share.
@@ -10,6 +11,7 @@ mod blocks;
 mod cut;
 mod describe;
 mod fit;
+mod focus;
 mod folding;
 mod headline;
 mod names;

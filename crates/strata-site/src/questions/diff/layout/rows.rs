@@ -1,8 +1,12 @@
 //! Turns the changed lines of a text into nodes, and says which of them a cut drops first.
 
+use std::cmp::Reverse;
+
 use super::LayoutOptions;
+use super::focus::Focus;
 use super::node::{Detail, NEVER, Node, NodeKind};
-use crate::model::diff::{Edit, Excerpt};
+use super::shorten::shared_length;
+use crate::model::diff::Edit;
 
 /// About the most changed lines of one text to show for each side.
 const MAX_ROWS: usize = 16;
@@ -14,7 +18,9 @@ impl LayoutOptions<'_> {
     /// Returns the changed lines of a text.
     pub(super) fn rows(&self, edit: &Edit) -> Vec<Node> {
         let excerpt = if self.is_whole() { edit.all_lines() } else { edit.lines() };
-        let mut rows = excerpt.as_ref().map(Excerpt::rows).unwrap_or_default();
+        let Some(excerpt) = excerpt else { return Vec::new() };
+        let Focus { mut rows, left_out } =
+            if self.is_whole() { Focus::on_all(&excerpt) } else { Focus::of(excerpt) };
         if !self.is_whole() {
             unindent(&mut rows);
         }
@@ -32,7 +38,7 @@ impl LayoutOptions<'_> {
                 _ => None,
             };
             for (position, (_, text)) in run.iter().enumerate() {
-                let other = other_side.and_then(|it| Some(it.get(position)?.1.clone()));
+                let other = other_side.and_then(|others| counterpart(text, position, others));
                 let text = if sign == '\\' { format!(" {text}") } else { text.clone() };
                 let turn = match sign {
                     // Lines that look the same on both sides must not push a visible change out of sight.
@@ -53,8 +59,24 @@ impl LayoutOptions<'_> {
             }
         }
         attach_context(&mut nodes);
+        for (sign, text) in left_out {
+            let row =
+                Node::new(NodeKind::Text, sign, String::new(), Detail::Row { text, other: None });
+            nodes.push(Node { turn: NEVER, ..row });
+        }
         nodes
     }
+}
+
+/// Finds the line that is most like `text` among those near its position on the other side.
+fn counterpart(text: &str, position: usize, others: &[(char, String)]) -> Option<String> {
+    const REACH: usize = 3;
+    let near =
+        others.iter().enumerate().take(position + REACH + 1).skip(position.saturating_sub(REACH));
+    let best = near.max_by_key(|(at, (_, other))| {
+        (shared_length(text, other), Reverse(at.abs_diff(position)))
+    });
+    best.map(|(_, (_, other))| other.clone())
 }
 
 /// Gives each unchanged line the turn of the changes next to it, and each gap that of the next line.

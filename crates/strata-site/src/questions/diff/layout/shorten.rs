@@ -26,17 +26,24 @@ pub(super) fn beside(text: &str, other: &str, style: Style, room: usize) -> Vec<
         [&own[..start], &own[start..own.len() - end], &own[own.len() - end..]]
             .map(String::from_iter);
 
-    // Both sides must lose the same parts, so the longer one decides.
+    // Both sides must have the same start, so the longer one decides.
     let longest = own.len().max(others.len()) - start - end;
     let for_middle = longest.min(room - (start + end).min(room / 3));
     let left = room - for_middle;
     let for_after = end.min((left / 4).max(left.saturating_sub(start)));
     let before = without_middle(&before, left - for_after);
+    let for_after = for_after + for_middle.saturating_sub(length(&middle));
     vec![
         Style::Plain.on(before),
         style.on(without_middle(&middle, for_middle)),
         Style::Plain.on(without_end(&after, for_after)),
     ]
+}
+
+/// Counts the characters that two texts have in common at their start and at their end.
+pub(super) fn shared_length(text: &str, other: &str) -> usize {
+    let parts = beside(text, other, Style::Plain, length(text) + length(other));
+    length(parts[0].text.trim()) + length(&parts[2].text)
 }
 
 /// Counts the equal characters, up to the start of the word that differs.

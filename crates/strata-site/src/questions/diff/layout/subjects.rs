@@ -5,9 +5,10 @@ use strata_diagnostics::one_line;
 
 use super::describe::is_of_member;
 use super::node::{Detail, NEVER, Node, NodeKind};
+use super::shorten::shared_length;
 use super::{Compared, LayoutOptions, Style, length};
 use crate::model::diff::outline::{Item, Weight};
-use crate::model::diff::{Refreshes, WHOLE_HOST};
+use crate::model::diff::{Kind, Refreshes, WHOLE_HOST};
 
 /// A longer start of several paths gets a line of its own.
 pub(super) const MAX_REPEATED: usize = 30;
@@ -15,8 +16,17 @@ pub(super) const MAX_REPEATED: usize = 30;
 /// The most changes of one key to show above its resources.
 const MAX_PARTS: usize = 8;
 
-/// A change, with the steps of its path after the key.
-type Part = (Vec<String>, Node);
+/// The members of a longer change of a list are not paired, which would take quadratic time.
+const MAX_PAIRED: usize = 40;
+
+/// A change within a key or a resource.
+struct Part {
+    /// Those of its path after the key.
+    steps: Vec<String>,
+    node: Node,
+    /// Whether a list gains it.
+    is_gain: bool,
+}
 
 impl LayoutOptions<'_> {
     /// `items` are the changes of one root key. If it `has_resources`, they are one node.
@@ -24,17 +34,17 @@ impl LayoutOptions<'_> {
         let key = &items[0].change.edit.key;
         let root = if key == WHOLE_HOST { "(all keys)".to_owned() } else { one_line(key) };
         let parts = self.parts(items, |_| NodeKind::Key);
-        let first = &parts[0].0;
+        let first = &parts[0].steps;
         let shared = (0..first.len())
-            .take_while(|at| parts.iter().all(|it| it.0.get(*at) == first.get(*at)))
+            .take_while(|at| parts.iter().all(|it| it.steps.get(*at) == first.get(*at)))
             .count();
         let start = root.clone() + &first[..shared].concat();
 
         let mut nodes = Vec::new();
         if parts.len() > 1 && (has_resources || length(&start) > MAX_REPEATED && !self.is_whole()) {
             let mut parts = self.parts(items, |_| NodeKind::Attribute);
-            for (steps, _) in &mut parts {
-                steps.drain(..shared);
+            for part in &mut parts {
+                part.steps.drain(..shared);
             }
             let mut node =
                 self.with_attributes(Node::new(NodeKind::Key, '~', start, Detail::NONE), parts);
@@ -47,11 +57,9 @@ impl LayoutOptions<'_> {
             }
             nodes.push(node);
         } else {
-            nodes.extend(
-                parts
-                    .into_iter()
-                    .map(|(steps, node)| Node { name: root.clone() + &steps.concat(), ..node }),
-            );
+            for Part { steps, node, .. } in parts {
+                nodes.push(Node { name: root.clone() + &steps.concat(), ..node });
+            }
         }
         for node in &mut nodes {
             node.subjects = vec![key.clone()];
@@ -71,11 +79,11 @@ impl LayoutOptions<'_> {
                 items,
                 |is_whole| if is_whole { NodeKind::Resource } else { NodeKind::Attribute },
             );
-        let is_head = |(_, it): &Part| {
+        let is_head = |Part { node: it, .. }: &Part| {
             it.kind == NodeKind::Resource && (parts.len() == 1 || it.weight != Weight::Vague)
         };
         let head = match parts.iter().position(is_head) {
-            Some(at) => parts.remove(at).1,
+            Some(at) => parts.remove(at).node,
             None => Node::new(NodeKind::Resource, '~', String::new(), Detail::NONE),
         };
         let mut node = self.with_attributes(
@@ -113,32 +121,61 @@ impl LayoutOptions<'_> {
         };
         let mut parts = Vec::new();
         for list in items.chunk_by(share_list) {
-            let mut steps = self.steps(&list[0].change.edit);
+            let steps = self.steps(&list[0].change.edit);
             let kind = kind_of(steps.is_empty() && !is_of_member(&list[0].change.edit));
-            let is_replacement = matches!(list, [lost, gained] if lost.change.edit.old.value().is_some() && gained.change.edit.new.value().is_some());
-            if is_replacement {
-                steps.push("[]".to_owned());
+            let mut rest = list.to_vec();
+            for pair in self.take_replacements(&mut rest) {
+                let steps = [&steps[..], &["[]".to_owned()]].concat();
+                parts.push(Part { steps, node: self.describe(kind, &pair), is_gain: false });
             }
-            for run in
-                list.chunk_by(|a, b| is_replacement || a.change.edit.kind == b.change.edit.kind)
-            {
-                parts.push((steps.clone(), self.describe(kind, run)));
+            for run in rest.chunk_by(|a, b| a.change.edit.kind == b.change.edit.kind) {
+                let is_gain = run[0].change.edit.kind == Kind::MemberAdded;
+                parts.push(Part { steps: steps.clone(), node: self.describe(kind, run), is_gain });
             }
         }
         parts
     }
 
+    /// Pairs lost and gained members of a list: the only two, or else long ones that differ little.
+    fn take_replacements<'d>(&self, members: &mut Vec<Item<'d>>) -> Vec<[Item<'d>; 2]> {
+        let old_text = |it: &Item<'_>| Some(self.text(it.change.edit.old.value()?));
+        let new_text = |it: &Item<'_>| Some(self.text(it.change.edit.new.value()?));
+        if let [lost, gained] = members[..]
+            && old_text(&lost).and(new_text(&gained)).is_some()
+        {
+            members.clear();
+            return vec![[lost, gained]];
+        }
+        let mut pairs = Vec::new();
+        if members.len() > MAX_PAIRED {
+            return pairs;
+        }
+        // The lost members come first. Going backwards keeps the positions of those that are left.
+        for from in (0..members.len()).rev() {
+            let Some(old) = old_text(&members[from]).filter(|it| length(it) > MAX_REPEATED) else {
+                continue;
+            };
+            let gained = (from + 1..members.len())
+                .filter_map(|to| Some((shared_length(&old, &new_text(&members[to])?), to)));
+            if let Some((_, to)) = gained.filter(|(shared, _)| 2 * shared > length(&old)).max() {
+                let gained = members.remove(to);
+                pairs.insert(0, [members.remove(from), gained]);
+            }
+        }
+        pairs
+    }
+
     fn with_attributes(&self, mut head: Node, mut parts: Vec<Part>) -> Node {
-        parts.sort_by_key(|(_, it)| it.weight);
+        parts.sort_by_key(|it| it.node.weight);
         if head.sign == '~'
             && head.detail == Detail::NONE
             && !parts.is_empty()
-            && parts.iter().all(|(_, it)| it.sign == '?')
+            && parts.iter().all(|it| it.node.sign == '?')
         {
             head.sign = '?';
         }
         let mut counts = HashMap::new();
-        for (steps, mut node) in parts {
+        for Part { steps, mut node, is_gain } in parts {
             head.weight = head.weight.min(node.weight);
             if !self.is_whole() {
                 if head.place.is_empty() {
@@ -150,8 +187,10 @@ impl LayoutOptions<'_> {
                 }
             }
             // Each first step gets lines before one has many. The changes of a key are causes, so they come faster.
+            // Gains have their own count, so that a cut does not show only what a list loses.
             let others = counts.len();
-            let count = counts.entry(steps.first().cloned()).or_insert(others);
+            let count = &mut counts.entry(steps.first().cloned()).or_insert([others; 2])
+                [usize::from(is_gain)];
             let turn = if head.kind == NodeKind::Key { *count / 3 } else { *count };
             *count += 1;
             let sign = if node.sign == '?' && head.sign != '?' { '?' } else { ' ' };

@@ -75,9 +75,10 @@ impl LayoutOptions<'_> {
             self.entries(format!("{path}.{step}").trim_start_matches('.'), inner)
         };
         if let Some(map) = value.as_map().filter(|it| !it.is_empty()) {
-            // Nested blocks would push the plain attributes out of sight.
+            // Nested blocks and unknown values would push the plain attributes out of sight.
             let mut entries: Vec<_> = map.iter().collect();
-            entries.sort_by_key(|it| it.value.depth() > 1);
+            let is_unknown = |it: &Value| it.as_str().and_then(addresses_in_placeholder).is_some();
+            entries.sort_by_key(|it| (it.value.depth() > 1, is_unknown(&it.value)));
             return entries.iter().flat_map(|it| below(Step::Key(it.key), &it.value)).collect();
         }
         match value.as_seq().filter(|_| value.depth() > 1) {

@@ -5,7 +5,8 @@ use strata_puppet::opaque;
 
 use super::{HostPair, NEW};
 use crate::kinds::puppet::catalog::Resource;
-use crate::model::diff::{Edit, Effect, MissingInput};
+use crate::model::diff::subject::type_of;
+use crate::model::diff::{Edit, Effect, MissingInput, Role};
 use crate::questions::diff::catalogs::subscriptions::add_refreshes;
 
 impl HostPair<'_> {
@@ -16,6 +17,7 @@ impl HostPair<'_> {
                 self.changes[at].effect.min(self.effect(&self.changes[at].edit));
         }
         self.mark_containers();
+        self.mark_defined_types();
         if self.changes.iter().any(|it| it.edit.doubt.is_some()) {
             let inputs = self.missing_inputs();
             for change in &mut self.changes {
@@ -63,6 +65,20 @@ impl HostPair<'_> {
             if is_of_class(&change.edit) && containers.contains(&change.edit.key) {
                 change.effect = Effect::Inert;
             }
+        }
+    }
+
+    fn mark_defined_types(&mut self) {
+        if self.changes.is_empty() {
+            return;
+        }
+        let mut types = HashSet::new();
+        for resources in self.catalogs.map(|it| &it.catalog.resources) {
+            types.extend(resources.iter().filter_map(|it| Some(resources[it.declared_by?].ty)));
+        }
+        types.remove("Class");
+        for change in self.changes.iter_mut().filter(|it| it.edit.role != Role::Assembled) {
+            change.is_of_container = types.contains(type_of(&change.edit.key));
         }
     }
 

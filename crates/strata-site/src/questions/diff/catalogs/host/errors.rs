@@ -17,6 +17,8 @@ use crate::model::diff::{Edit, Kind, WHOLE_HOST};
 use crate::model::state::is_among;
 use crate::model::{Assumption, HostId, State};
 
+const CUT_OFF: &str = "an error may have kept the old side from declaring it";
+
 /// What a change does to an error.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(in crate::questions::diff::catalogs) enum Trend {
@@ -99,7 +101,14 @@ impl HostPair<'_> {
         let Some((trend, error)) = changed(errors).next() else { return };
         // The error may have kept its side from declaring these.
         let cut_off = if trend == Trend::Starts { Kind::Removed } else { Kind::Added };
-        self.changes.retain(|it| it.edit.kind != cut_off || it.edit.path != it.edit.key);
+        self.changes.retain_mut(|change| {
+            if change.edit.kind != cut_off || change.edit.path != change.edit.key {
+                return true;
+            }
+            // A new one in a changed file may well be the point of the change.
+            change.edit.doubt.get_or_insert_with(|| CUT_OFF.to_owned());
+            change.new_locations.iter().any(|it| self.sides.changed_code.contains(&&*it.file))
+        });
         self.add_error(trend, error, trend == Trend::Starts);
     }
 
