@@ -1,5 +1,6 @@
 //! Draws the headings and the lines of a layout as text.
 
+use strata_site::HostId;
 use strata_site::diff::layout::{Block, Line, Piece, Style};
 
 use super::hosts;
@@ -11,15 +12,20 @@ pub(super) fn subject(block: &Block, brief: Brief<'_>) -> String {
     if block.hosts.is_empty() {
         return block.subject.clone();
     }
+    names(&block.hosts, brief, block.title.len() + 2)
+}
+
+/// Names some hosts in the rest of a line that has `used` columns.
+pub(super) fn names(hosts: &[HostId], brief: Brief<'_>, used: usize) -> String {
     // The first line says if the hosts are samples.
-    let names = block.hosts.iter().map(|host| brief.names[*host as usize]);
+    let names = hosts.iter().map(|host| brief.names[*host as usize]);
     let mut names: Vec<_> = names.map(strata_site::samples::label).collect();
-    // The name of a host says more than a role, and that more than a pattern or several variables.
-    names.sort_by_key(|it| (it.contains([' ', ',']), it.contains(['=', ':'])));
+    // A role stands for many hosts, so it leads. A pattern or several variables say least.
+    names.sort_by_key(|it| (it.contains([' ', ',']), !it.contains('='), it.contains(':')));
     if brief.is_verbose {
         one_line(&names.join(", "))
     } else {
-        hosts::shortened(&names, width().saturating_sub(block.title.len() + 2))
+        hosts::shortened(&names, width().saturating_sub(used))
     }
 }
 

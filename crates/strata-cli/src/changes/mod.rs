@@ -230,6 +230,9 @@ fn text(
 ) -> io::Result<()> {
     let color = global.colors(&io::stdout());
     writeln!(out, "{}", painted(&layout.headline, "1", color))?;
+    if !layout.hosts.is_empty() && !brief.is_verbose {
+        writeln!(out, "  {}", lines::names(&layout.hosts, brief, 2))?;
+    }
     if !layout.blocks.is_empty() {
         writeln!(out)?;
     }

@@ -452,3 +452,39 @@ build::jdk: 17' >data/common.yaml"#,
     let page = site.run(r#"cat "$PROJECT/docs/diff.md""#);
     assert!(page.contains(&format!("## Read a diff\n\n```text\n{text}```")), "{text}");
 }
+
+#[test]
+fn a_dropped_resource_says_if_it_was_absent() {
+    needs!("git");
+    let site = site("if lookup('app::slots') == 4 { user { ann: ensure => absent; bob: } }", "");
+    let text = site.expect(4, "strata diff");
+    assert!(text.contains("User[ann]  no longer managed; it was absent"), "{text}");
+    assert_eq!(text.matches("absent").count(), 1, "{text}");
+}
+
+#[test]
+fn a_long_first_group_hides_neither_its_new_lines_nor_the_other_hosts() {
+    needs!("git");
+    let site = site(
+        r#"$slots = lookup('app::slots')
+        if $who == 'c' { user { c: uid => $slots } }
+        else { file { '/a': content => Integer[1, 12].map |$n| { "${n} of ${slots}\n" }.join } }"#,
+        "",
+    );
+    let text = site.expect(4, "strata diff | head -n 15; exit 4");
+    assert!(
+        text.starts_with("3 of 3 hosts change\n  a, b, c\n") && text.contains("+1 of 8"),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_key_that_a_sample_gains_by_a_move_says_so() {
+    needs!("git");
+    let site = site(
+        "node web1 { user { a: uid => lookup('app::uid', default_value => 1) } }",
+        r#"rm -r facts; echo 'hierarchy: [{name: All, paths: ["%{clientcert}.yaml", common.yaml]}]' >>hiera.yaml; echo 'app::uid: 7' >data/db1.yaml"#,
+    );
+    let change = "cat data/db1.yaml >>data/common.yaml; echo '{}' >data/db1.yaml";
+    site.says(4, &format!("{change}; strata diff"), "moved here from data/db1.yaml");
+}

@@ -524,3 +524,36 @@ fn a_guessed_secret_hides_only_its_own_lines_of_a_text() {
         assert!(!text.contains("orchid"), "{text}");
     }
 }
+
+/// `tofu plan` accepts such a module.
+#[test]
+fn a_dynamic_block_without_repetitions_cannot_fail() {
+    let Some(site) = stacks(r#"put one/main.tf 'resource "x_a" "a" {' '}'"#) else { return };
+    for (members, status) in [("", 0), ("1", 4)] {
+        let block = format!(
+            r#"'dynamic "b" {{' 'for_each = [{members}]' 'content {{ c = local.gone }}' '}}'"#
+        );
+        let change = format!(r#"put one/main.tf 'resource "x_a" "a" {{' {block} '}}'"#);
+        site.expect(status, &format!("{PUT}\n{change}; strata diff --fail-on errors"));
+    }
+}
+
+#[test]
+fn a_block_without_a_name_goes_by_its_role() {
+    let Some(site) = stacks(
+        r#"put one/main.tf 'resource "x_a" "a" {' 'binding = [{ role = "reader", who = "ann" }, { role = "writer", who = "bob" }]' '}'"#,
+    ) else {
+        return;
+    };
+    has(&site.diff_after(4, "sed -i s/bob/cem/ one/main.tf"), "binding[writer].who");
+}
+
+#[test]
+fn a_default_that_destroys_something_is_named() {
+    let Some(site) = stacks(r#"put one/main.tf 'resource "x_a" "a" { count = 1 }'"#) else {
+        return;
+    };
+    let change =
+        r#"sed -i s/1/var.size/ one/main.tf; put one/size.tf 'variable "size" { default = 0 }'"#;
+    has(&site.diff_after(4, change), "(its default;");
+}

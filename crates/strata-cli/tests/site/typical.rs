@@ -89,7 +89,7 @@ fn roles_are_paired_by_variables_names_and_data() {
         ("data/nodes/dbus1.yaml", "b: 3"),
         ("data/nodes/oak.yaml", "role: db"),
     ]);
-    site.says(4, EDIT, "3 of 6 sample hosts change\n\n3 hosts  db7, oak, role=db\n");
+    site.says(4, EDIT, "3 of 6 sample hosts change\n\n3 hosts  role=db, db7, oak\n");
     site.says(0, "git checkout -q .; strata catalog", "role::mail  1 class");
 }
 

@@ -90,7 +90,10 @@ impl Edits<'_> {
                 _ if is_one_block => Value::NULL,
                 // A name that changes may be a secret on the other side.
                 Some(name) if members::name_of(&old[from]) == Some(name) => name.clone(),
-                _ => continue,
+                _ => match members::label_of(&old[from], new, to) {
+                    Some(label) => label.clone(),
+                    None => continue,
+                },
             };
             for edit in &mut self.all[first..] {
                 let steps_below = subject::steps(&edit.path[inner.len()..]).len();

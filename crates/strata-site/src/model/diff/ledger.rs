@@ -64,6 +64,7 @@ pub struct Differences {
     pub(crate) has_samples: bool,
     pub(crate) possible: BTreeMap<String, Vec<HostId>>,
     pub(crate) unknown: BTreeSet<String>,
+    pub(crate) moved_keys: BTreeMap<String, [String; 2]>,
     /// What the lookups of the changed keys have left out.
     pub(crate) gaps: Gaps,
     /// The values that the code of either side makes secret. The changes may still show them.
@@ -206,6 +207,7 @@ impl<'l> Ledger<'l> {
             gaps: found.gaps,
             unread: BTreeSet::new(),
             changed_files: self.paths.values().map(|it| it.name.clone()).collect(),
+            moved_keys: found.moved_keys,
             secret_inputs: SecretInputs::default(),
             certainty: Vec::new(),
             remainders: found.remainders,

@@ -17,6 +17,12 @@ use strata_value::{Key, Value};
 /// The entries that name a map, the most usual first.
 const NAMES: [&str; 7] = ["name", "Name", "id", "sid", "Sid", "title", "key"];
 
+/// These say which member a map is, but do not make two maps the same one.
+const LABELS: [&str; 5] = ["role", "type", "path", "host", "domain"];
+
+/// A longer string is not a name, but perhaps an SSH `key`.
+const MAX_LENGTH: usize = 60;
+
 /// With more pairs of unmatched members, only those at the same position are tried.
 const MAX_PAIRS: usize = 1024;
 
@@ -101,12 +107,27 @@ impl Matching {
     }
 }
 
-/// A long string is not a name, but perhaps an SSH `key`.
 pub(super) fn name_of(member: &Value) -> Option<&Value> {
-    const MAX_LENGTH: usize = 60;
     let map = member.as_map()?;
     let name = NAMES.iter().find_map(|it| map.get(Key::new(it)))?;
     (1..=MAX_LENGTH).contains(&name.as_str()?.len()).then_some(name)
+}
+
+/// For a map without a name, finds an unchanged entry such as `role` that tells it from the other members.
+pub(super) fn label_of<'v>(old: &Value, members: &'v [Value], at: usize) -> Option<&'v Value> {
+    if members.len() > MAX_PAIRS {
+        return None;
+    }
+    let label = members[at].as_map()?.iter().find(|entry| {
+        let is_label = entry.key.as_str().is_some_and(|it| LABELS.contains(&it));
+        let has_it =
+            |it: &Value| it.as_map().and_then(|it| it.get(entry.key)) == Some(&entry.value);
+        is_label
+            && entry.value.as_str().is_some_and(|it| it.len() <= MAX_LENGTH)
+            && has_it(old)
+            && members.iter().filter(|it| has_it(it)).count() == 1
+    });
+    label.map(|it| &it.value)
 }
 
 /// Returns the percentage of their entries or leaves on which two maps agree, if that is at least half.

@@ -70,6 +70,8 @@ pub struct Diff {
     pub remainders: Vec<Remainder>,
     /// The files that differ between two revisions, from the top of the repository.
     pub(crate) changed_files: BTreeSet<String>,
+    /// The root keys that leave one changed file and arrive in another with the same value, with the names of both.
+    pub(crate) moved_keys: BTreeMap<String, [String; 2]>,
     /// What its typical hosts assume: those with a change, or else all that the change may reach.
     pub(crate) assumptions: BTreeSet<Assumption>,
     /// Whether each sample is shown by a typical host.
@@ -132,6 +134,8 @@ pub struct Change {
     pub(crate) may_break: bool,
     /// Whether its resource is of a defined type whose own resources are known, and say more.
     pub(crate) is_of_container: bool,
+    /// Whether its resource leaves the catalog, and only removed something.
+    pub(crate) was_absent: bool,
 }
 
 /// What the change of a resource does to a host by itself.
@@ -403,6 +407,7 @@ impl Change {
             is_indirect: false,
             may_break: false,
             is_of_container: false,
+            was_absent: false,
             effect: Effect::Direct,
         }
     }

@@ -112,7 +112,7 @@ pub(crate) fn is_metaparameter(name: &str) -> bool {
     ORDERING.contains(&name) || METAPARAMETERS.contains(&name)
 }
 
-pub(super) fn is_absent(ensure: Option<&Value>) -> bool {
+pub(crate) fn is_absent(ensure: Option<&Value>) -> bool {
     matches!(ensure.and_then(Value::as_str), Some("absent" | "purged"))
 }
 

@@ -64,6 +64,7 @@ impl Tally {
         known.change.refreshes.merge(more.change.refreshes);
         known.change.effect = known.change.effect.max(more.change.effect);
         known.change.is_of_container &= more.change.is_of_container;
+        known.change.was_absent &= more.change.was_absent;
         known.change.missing_input =
             known.change.missing_input.take().max(more.change.missing_input);
         if more.rank < known.rank {

@@ -3,8 +3,9 @@
 //! No evaluation has said which of these lines and values are secrets, so [a guess](unevaluated) hides them, and the rule for
 //! publications holds in every format.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use hashbrown::HashMap;
 use strata_hiera::index::Reader;
 use strata_value::{Key, Map, Value};
 
@@ -101,6 +102,28 @@ pub(super) fn changed_keys(files: &TreeChanges<'_>, path: &str, name: &str) -> V
         old.get(key).zip(new.get(key)).is_some_and(|(a, b)| a == b && super::is_same_order(a, b))
     };
     keys_of_both(&old, &new).filter(|key| !is_same(*key)).collect()
+}
+
+/// Finds the root keys that leave one changed file and arrive in another with the same value.
+pub(super) fn moved_keys(files: &TreeChanges<'_>) -> BTreeMap<String, [String; 2]> {
+    let mut left = HashMap::new();
+    let mut arrived = Vec::new();
+    for (path, name) in &files.data {
+        let [old, new] = maps(files, path, name);
+        for entry in old.iter().filter(|it| new.get(it.key).is_none()) {
+            left.entry((entry.key, entry.value.clone())).or_insert(name);
+        }
+        for entry in new.iter().filter(|it| old.get(it.key).is_none()) {
+            arrived.push(((entry.key, entry.value.clone()), name));
+        }
+    }
+    let mut moved = BTreeMap::new();
+    for (entry, to) in arrived {
+        if let Some(from) = left.get(&entry) {
+            moved.entry(entry.0.to_string()).or_insert_with(|| [(*from).clone(), to.clone()]);
+        }
+    }
+    moved
 }
 
 fn of_data(

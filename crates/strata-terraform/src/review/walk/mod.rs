@@ -30,6 +30,7 @@ pub(super) fn review(run: Run<'_, '_>) -> Review {
         address: Address { block: String::new(), part: String::new() },
         place: Place::default(),
         presence: Presence::Certain,
+        is_skipped: false,
         instance: 0,
     });
     walk.review
@@ -51,6 +52,8 @@ struct Position<'c> {
     address: Address,
     place: Place<'c>,
     presence: Presence,
+    /// Whether it is in a `dynamic` block without repetitions. Terraform checks no reference there.
+    is_skipped: bool,
     /// Digests the keys and the nested blocks on the way here, which the address leaves out.
     instance: u64,
 }
@@ -225,6 +228,7 @@ impl<'c> Walk<'c, '_> {
                 address: at.address.clone(),
                 place: Place::within(node.frame, block, &instance.names),
                 presence: presence.max(at.presence),
+                is_skipped: false,
                 instance: digest::of((at.instance, instance.key.to_string())),
             };
             self.observe(&at, block.span, at.presence);
@@ -319,6 +323,7 @@ impl<'c> Walk<'c, '_> {
         let position = |value| Position {
             place: at.place.with_iterator(*name, value, for_each),
             presence: presence.max(at.presence),
+            is_skipped: at.is_skipped || presence == Presence::Absent,
             ..at.clone()
         };
         values.into_iter().map(position).collect()

@@ -168,7 +168,8 @@ impl<'c> Walk<'c, '_> {
         statement.is_open |= is_open && is_present;
         if let Err(errors) = &result {
             // Terraform checks references whatever the instances are.
-            let is_undeclared = errors.iter().all(|it| it.code == "module-undeclared");
+            let is_undeclared =
+                !at.is_skipped && errors.iter().all(|it| it.code == "module-undeclared");
             statement.fail(errors, is_value && (is_undeclared || at.presence == Presence::Certain));
         }
         result.ok()

@@ -94,6 +94,8 @@ pub(crate) enum Weight {
     Input,
     Change,
     Addition,
+    /// A change with values, but not a certain one.
+    Doubt,
     Key,
     /// A class, a defined type, an output, a data source, or the order of resources.
     Structure,
@@ -144,7 +146,7 @@ impl<'d> Section<'d> {
     /// Among the sections with resources, the number of hosts matters more than the kind of change, unless that is a removal.
     fn weight(&self) -> Weight {
         match self.entries.iter().map(Entry::weight).min() {
-            Some(Weight::Unmanaged | Weight::Addition) => Weight::Change,
+            Some(Weight::Unmanaged | Weight::Addition | Weight::Doubt) => Weight::Change,
             other => other.unwrap_or(Weight::Vague),
         }
     }
@@ -194,6 +196,7 @@ impl Weight {
             _ if edit.makes_absent() => Self::Removal,
             Kind::Removed if edit.is_one_sided() => Self::Unmanaged,
             Kind::Added if edit.is_one_sided() => Self::Addition,
+            _ if edit.doubt.is_some() => Self::Doubt,
             _ => Self::Change,
         }
     }

@@ -130,6 +130,10 @@ impl Fleet {
                 examples.add_remainders(&mut found, ledger);
             }
             private::add_gaps(files, &found, ledger);
+            // A sample may read only one of the two files, where a real host reads both.
+            if new.is_typical() && files.data.len() > 1 {
+                found.moved_keys = remainder::moved_keys(files);
+            }
             let idle = examples
                 .as_ref()
                 .filter(|_| !has_failure)

@@ -1,6 +1,7 @@
 //! Turns the sections of an outline into trees.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::{count, one_line};
@@ -11,7 +12,7 @@ use super::{Block, Compared, Extent, LayoutOptions, names, peers};
 use crate::model::diff::outline::{Item, Section, SharedDoubt, Weight};
 use crate::model::diff::{Change, Diff, Effect, Kind, Role, WHOLE_HOST};
 use crate::model::records::SENSITIVE;
-use crate::model::{HostId, State};
+use crate::model::{HostId, Location};
 
 /// If more resources follow from a key in which two hosts differ, they are only counted.
 const MAX_CONSEQUENCES: usize = 3;
@@ -19,21 +20,12 @@ const MAX_CONSEQUENCES: usize = 3;
 struct Builder<'b> {
     diff: &'b Diff,
     options: &'b LayoutOptions<'b>,
-    /// The paths that some sample loses, with their values.
-    lost: HashSet<(&'b str, &'b State)>,
     /// For each change of a key, the hosts that earlier blocks show it for.
     shown: HashMap<*const Change, HashSet<HostId>>,
 }
 
 pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Tree> {
-    let mut builder = Builder { diff, options, lost: HashSet::new(), shown: HashMap::new() };
-    if diff.has_typical_hosts {
-        let edits =
-            diff.groups.iter().chain(&diff.no_effect).flat_map(|it| &it.changes).map(|it| &it.edit);
-        builder.lost.extend(
-            edits.filter(|it| it.kind == Kind::Removed).map(|it| (it.path.as_str(), &it.old)),
-        );
-    }
+    let mut builder = Builder { diff, options, shown: HashMap::new() };
     if options.extent == Extent::Names && !(diff.groups.is_empty() && diff.resources.is_empty()) {
         return vec![Tree { heading: Block::default(), nodes: names::of(diff, options) }];
     }
@@ -153,12 +145,10 @@ impl Builder<'_> {
         } else {
             self.options.key(changes, !resources.is_empty())
         };
-        let is_moved = |Item { change, .. }: &Item<'_>| {
-            change.edit.kind == Kind::Added
-                && self.lost.contains(&(change.edit.path.as_str(), &change.edit.new))
-        };
-        if nodes[0].remark.is_empty() && changes.iter().any(is_moved) {
-            "(moved here, so real hosts may have it already)".clone_into(&mut nodes[0].remark);
+        if let [only] = changes
+            && nodes[0].remark.is_empty()
+        {
+            nodes[0].remark = one_line(&self.caveat(only.change).unwrap_or_default());
         }
         arrange(&mut resources);
         if self.options.are_peers && resources.len() > MAX_CONSEQUENCES {
@@ -168,6 +158,25 @@ impl Builder<'_> {
         }
         nodes[0].children.extend(resources);
         nodes
+    }
+
+    /// Says why a key that comes or goes may change less than it seems to.
+    fn caveat(&self, change: &Change) -> Option<String> {
+        let edit = Some(&change.edit).filter(|it| it.is_one_sided())?;
+        let is_new = edit.kind == Kind::Added;
+        if let Some([from, to]) = self.diff.moved_keys.get(&edit.key) {
+            return Some(if is_new {
+                format!("(moved here from {from}, so real hosts may have it already)")
+            } else {
+                format!("(moved to {to}, so real hosts may keep it)")
+            });
+        }
+        let is_in_code =
+            |it: &Location| Path::new(&it.file).extension().is_some_and(|it| it == "tf");
+        let is_default =
+            edit.key.starts_with("var.") && change.new_locations.iter().any(is_in_code);
+        (is_default && self.diff.destroyed() > 0)
+            .then(|| "(its default; if you set another value, the result may differ)".to_owned())
     }
 
     fn resources(&self, mut items: Vec<Item<'_>>, hosts: &[HostId]) -> Vec<Node> {

@@ -78,7 +78,7 @@ impl LayoutOptions<'_> {
     fn detail(&self, kind: NodeKind, change: &Change) -> Detail {
         let edit = &change.edit;
         if kind == NodeKind::Resource
-            && let Some(detail) = self.of_whole_resource(edit)
+            && let Some(detail) = self.of_whole_resource(change)
         {
             return detail;
         }
@@ -136,7 +136,8 @@ impl LayoutOptions<'_> {
     }
 
     /// Says what happens to a resource that comes, goes or moves.
-    fn of_whole_resource(&self, edit: &Edit) -> Option<Detail> {
+    fn of_whole_resource(&self, change: &Change) -> Option<Detail> {
+        let edit = &change.edit;
         let words = match (&edit.fate, edit.kind) {
             (Some(ResourceFate::MovedFrom(address)), _) => &format!("moved from {address}"),
             (Some(ResourceFate::MovedTo(address)), _) => &format!("moved to {address}"),
@@ -144,6 +145,9 @@ impl LayoutOptions<'_> {
             (Some(ResourceFate::Destroyed), _) => "DESTROYED",
             _ if type_of(&edit.key) == "output" => return None,
             (_, Kind::Added) => return Some(self.of_new_resource(edit)),
+            (_, Kind::Removed) if self.unmanages(edit) && change.was_absent => {
+                &format!("{UNMANAGED}; it was absent")
+            }
             (_, Kind::Removed) if self.unmanages(edit) => UNMANAGED,
             (_, Kind::Removed) if edit.doubt.is_some() && self.are_peers => "only in the first",
             (_, Kind::Removed) if edit.doubt.is_some() => "gone",

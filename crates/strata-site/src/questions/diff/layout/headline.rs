@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 
 use strata_diagnostics::{count, one_line};
 
-use super::LayoutOptions;
+use super::{Block, LayoutOptions};
 use crate::model::diff::subject::type_of;
 use crate::model::diff::{
     Change, Diff, Effect, Kind, Remainder, RemainderKind, ResourceFate, Role, WHOLE_HOST,
     count_hosts,
 };
-use crate::model::host_noun;
+use crate::model::{HostId, host_noun};
 
 pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> String {
     let mut parts =
@@ -36,6 +36,24 @@ pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> String {
         ));
     }
     parts.join("; ")
+}
+
+/// Lists the hosts that change, unless the headings on the first screen have them all.
+pub(super) fn hosts(diff: &Diff, blocks: &[Block]) -> Vec<HostId> {
+    const FIRST_SCREEN: usize = 16;
+    let mut named: BTreeSet<&HostId> = BTreeSet::new();
+    let mut lines = 0;
+    for block in blocks {
+        if lines < FIRST_SCREEN {
+            named.extend(&block.hosts);
+        }
+        lines += 1 + block.lines.len();
+    }
+    let mut all: BTreeSet<&HostId> = BTreeSet::new();
+    for block in blocks {
+        all.extend(block.hosts.iter().filter(|it| diff.certainty[**it as usize] == Some(true)));
+    }
+    if all.is_subset(&named) { Vec::new() } else { all.into_iter().copied().collect() }
 }
 
 /// A module that Strata has not read has any number of resources.

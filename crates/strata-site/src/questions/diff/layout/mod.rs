@@ -81,6 +81,8 @@ pub enum Extent {
 pub struct Layout {
     /// The answer in one line.
     pub headline: String,
+    /// The hosts that change, if the first screen of the blocks does not have them all.
+    pub hosts: Vec<HostId>,
     /// The worst first.
     pub blocks: Vec<Block>,
     /// What the blocks do not say.
@@ -195,9 +197,11 @@ impl Diff {
         let blocks = trees
             .into_iter()
             .map(|it| Block { lines: fit::lines(&it.nodes, options), ..it.heading });
+        let blocks: Vec<_> = blocks.collect();
         Layout {
             headline: headline::of(self, options),
-            blocks: blocks.collect(),
+            hosts: headline::hosts(self, &blocks),
+            blocks,
             notes: notes::of(self, options),
             is_cut,
         }

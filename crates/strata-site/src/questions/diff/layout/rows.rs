@@ -38,14 +38,20 @@ impl LayoutOptions<'_> {
                 _ => None,
             };
             for (position, (_, text)) in run.iter().enumerate() {
-                let other = other_side.and_then(|others| counterpart(text, position, others));
-                let text = if sign == '\\' { format!(" {text}") } else { text.clone() };
                 let turn = match sign {
                     // Lines that look the same on both sides must not push a visible change out of sight.
                     '~' if has_visible_change && invisible > MAX_INVISIBLE => NEVER,
+                    // The lines that replace them must come into sight.
+                    '-' if other_side.is_some() && position >= MAX_ROWS / 2 => NEVER,
                     '-' | '+' | '~' => start + position,
                     _ => NEVER,
                 };
+                let is_shown = turn < MAX_ROWS || self.is_whole();
+                let other = match other_side {
+                    Some(others) if is_shown => counterpart(text, position, others),
+                    _ => None,
+                };
+                let text = if sign == '\\' { format!(" {text}") } else { text.clone() };
                 let row =
                     Node::new(NodeKind::Text, sign, String::new(), Detail::Row { text, other });
                 nodes.push(Node { turn: if turn < MAX_ROWS { turn } else { NEVER }, ..row });

@@ -21,7 +21,7 @@ use super::{Sides, attributes, order, reach, served};
 use crate::kinds::puppet::Fleet;
 use crate::kinds::puppet::catalog::{HostCatalog, Resource, Unlogged, reason_of};
 use crate::model::diff::compare::keys_of_both;
-use crate::model::diff::subject::ORDERING;
+use crate::model::diff::subject::{ORDERING, is_absent};
 use crate::model::diff::{Change, Edit, Effect, Kind, WHOLE_HOST};
 use crate::model::{Assumption, HostId, Location, State};
 pub(super) use doubts::{Collector, collectors, doubt_of_host};
@@ -312,6 +312,9 @@ impl<'p> HostPair<'p> {
             _ => Edit::whole(&resource.reference(), kind, State::Missing, State::Missing),
         };
         self.push(resource, Edit { doubt, ..edit }, cause, self.place(side, resource.span));
+        if let Some(change) = self.changes.last_mut() {
+            change.was_absent = kind == Kind::Removed && is_absent(resource.parameter("ensure"));
+        }
     }
 
     fn add_attributes(&mut self, resources: [&Resource; 2]) {
