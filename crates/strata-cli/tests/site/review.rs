@@ -395,6 +395,13 @@ fn an_edited_member_is_beside_its_old_text() {
     let text = crate::unwrapped(&site.expect(4, "strata diff"));
     assert_eq!(text.matches("rules[]").count(), 2, "{text}");
     assert!(text.contains(r#"port 4" → "allow"#) && !text.contains("loses"), "{text}");
+    let rules = |a, b| {
+        format!(
+            "echo 'rules: [{{regular_expression_to_block: {a}}}, {{regular_expression_to_block: {b}}}]' >data/common.yaml"
+        )
+    };
+    site.run(&format!("{}; commit; {}", rules("ant", "bee"), rules("cat", "dog")));
+    assert!(!site.expect(4, "strata diff").contains('→'));
 }
 
 #[test]

@@ -7,6 +7,7 @@ use super::describe::is_of_member;
 use super::node::{Detail, NEVER, Node, NodeKind};
 use super::shorten::shared_length;
 use super::{Compared, LayoutOptions, Style, length};
+use crate::model::State;
 use crate::model::diff::outline::{Item, Weight};
 use crate::model::diff::{Kind, Refreshes, WHOLE_HOST};
 
@@ -138,8 +139,10 @@ impl LayoutOptions<'_> {
 
     /// Pairs lost and gained members of a list: the only two, or else long ones that differ little.
     fn take_replacements<'d>(&self, members: &mut Vec<Item<'d>>) -> Vec<[Item<'d>; 2]> {
-        let old_text = |it: &Item<'_>| Some(self.text(it.change.edit.old.value()?));
-        let new_text = |it: &Item<'_>| Some(self.text(it.change.edit.new.value()?));
+        // A member may be a map of one entry, whose key says nothing about likeness.
+        let leaf = |state: &State| Some(self.text(state.value()?.leaves().next()?.1));
+        let old_text = |it: &Item<'_>| leaf(&it.change.edit.old);
+        let new_text = |it: &Item<'_>| leaf(&it.change.edit.new);
         if let [lost, gained] = members[..]
             && old_text(&lost).and(new_text(&gained)).is_some()
         {
