@@ -475,12 +475,12 @@ fn a_long_first_group_hides_neither_its_new_lines_nor_the_other_hosts() {
     let site = site(
         r#"$slots = lookup('app::slots')
         if $who == 'c' { user { c: uid => $slots } }
-        else { file { '/a': content => Integer[1, 12].map |$n| { "${n} of ${slots}\n" }.join } }"#,
-        "",
+        elsif $who != 'd' { file { '/a': content => Integer[1, 12].map |$n| { "${n} of ${slots}\n" }.join } }"#,
+        "echo 'who: d' >facts/d.yaml",
     );
     let text = site.expect(4, "strata diff | head -n 15; exit 4");
     assert!(
-        text.starts_with("3 of 3 hosts change\n  a, b, c\n") && text.contains("+1 of 8"),
+        text.starts_with("3 of 4 hosts change\n  a, b, c\n") && text.contains("+1 of 8"),
         "{text}"
     );
 }

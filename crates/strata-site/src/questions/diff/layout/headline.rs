@@ -38,7 +38,7 @@ pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> String {
     parts.join("; ")
 }
 
-/// Lists the hosts that change, unless the headings on the first screen have them all.
+/// Lists the hosts that change, unless the headline or the headings on the first screen say who they are.
 pub(super) fn hosts(diff: &Diff, blocks: &[Block]) -> Vec<HostId> {
     const FIRST_SCREEN: usize = 16;
     let mut named: BTreeSet<&HostId> = BTreeSet::new();
@@ -53,7 +53,11 @@ pub(super) fn hosts(diff: &Diff, blocks: &[Block]) -> Vec<HostId> {
     for block in blocks {
         all.extend(block.hosts.iter().filter(|it| diff.certainty[**it as usize] == Some(true)));
     }
-    if all.is_subset(&named) { Vec::new() } else { all.into_iter().copied().collect() }
+    if all.len() == diff.hosts || all.is_subset(&named) {
+        Vec::new()
+    } else {
+        all.into_iter().copied().collect()
+    }
 }
 
 /// A module that Strata has not read has any number of resources.
