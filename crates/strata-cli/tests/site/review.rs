@@ -474,6 +474,7 @@ fn a_long_first_group_hides_neither_its_new_lines_nor_the_other_hosts() {
     needs!("git");
     let site = site(
         r#"$slots = lookup('app::slots')
+        group { all: }
         if $who == 'c' { user { c: uid => $slots } }
         elsif $who != 'd' { file { '/a': content => Integer[1, 12].map |$n| { "${n} of ${slots}\n" }.join } }"#,
         "echo 'who: d' >facts/d.yaml",
