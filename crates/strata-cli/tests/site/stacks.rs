@@ -557,3 +557,15 @@ fn a_default_that_destroys_something_is_named() {
         r#"sed -i s/1/var.size/ one/main.tf; put one/size.tf 'variable "size" { default = 0 }'"#;
     has(&site.diff_after(4, change), "(its default;");
 }
+
+#[test]
+fn a_move_does_not_hide_a_lost_protection() {
+    let Some(site) = stacks(
+        r#"put one/main.tf 'resource "x_db" "a" {' 'lifecycle { prevent_destroy = true }' '}'"#,
+    ) else {
+        return;
+    };
+    let change = r#"sed -i 's/"a"/"b"/; s/true/false/' one/main.tf
+        put one/moved.tf 'moved {' 'from = x_db.a' 'to = x_db.b' '}'"#;
+    has(&site.diff_after(4, change), "prevent_destroy");
+}

@@ -323,8 +323,16 @@ fn mark_settings_of_whole_blocks(changes: &mut [Change], sides: &[Side; 2]) {
             items.map(|it| without_keys(&it.address)).collect::<BTreeSet<_>>()
         })
     });
+    // A block that moves has its address on only one side too, but its settings still count.
+    let mut new_or_gone = BTreeSet::new();
+    for Change { edit, .. } in &*changes {
+        if matches!(edit.kind, Kind::Added | Kind::Removed) && edit.path == edit.key {
+            new_or_gone.insert(without_keys(&edit.key));
+        }
+    }
     for Change { edit, .. } in changes {
         if let Some(block) = edit.block_of_setting().map(without_keys)
+            && new_or_gone.contains(&block)
             && blocks[0].contains(&block) != blocks[1].contains(&block)
         {
             edit.role = Role::Repeated;
