@@ -51,14 +51,49 @@ impl Mode {
 /// Integers are exact at any size; a number with a point or an exponent is a float. An empty file is
 /// an error. Errors have the code `json-…` or `limit-…`.
 pub fn read(file: &SourceFile, mode: Mode, limits: &Limits) -> Result<Document, Diagnostics> {
-    let document = document(Source::new(file), mode, limits).map_err(|e| Diagnostics::from(*e))?;
-    if mode == Mode::Exact { document.without_warnings() } else { Ok(document) }
+    let is_exact = mode == Mode::Exact;
+    let document = document(Source::new(file), mode, is_exact, limits);
+    let document = document.map_err(|e| Diagnostics::from(*e))?;
+    if is_exact { document.without_warnings() } else { Ok(document) }
 }
 
-fn document(source: Source<'_>, mode: Mode, limits: &Limits) -> Result<Document, ReadError> {
+/// Like [`Mode::Lenient`], but gives the values that [`Flavor::Core`](crate::yaml::Flavor::Core) does.
+///
+/// Decimals are exact, and a file without a value is null.
+pub fn read_like_yaml(file: &SourceFile, limits: &Limits) -> Result<Document, Diagnostics> {
+    if is_blank(file.text()) {
+        let (warnings, comments) = Default::default();
+        return Ok(Document { value: Value::NULL, documents: 0, warnings, comments });
+    }
+    document(Source::new(file), Mode::Lenient, true, limits).map_err(|e| Diagnostics::from(*e))
+}
+
+/// Whether a text has only white space and comments.
+fn is_blank(text: &str) -> bool {
+    let mut rest = text.trim_start();
+    loop {
+        let after_comment = match (rest.strip_prefix("//"), rest.strip_prefix("/*")) {
+            (Some(line), _) => Some(line.split_once('\n').map_or("", |it| it.1)),
+            (_, Some(block)) => block.split_once("*/").map(|it| it.1),
+            _ => None,
+        };
+        match after_comment {
+            Some(after) => rest = after.trim_start(),
+            None => return rest.is_empty(),
+        }
+    }
+}
+
+fn document(
+    source: Source<'_>,
+    mode: Mode,
+    has_exact_decimals: bool,
+    limits: &Limits,
+) -> Result<Document, ReadError> {
     let mut builder = DocumentBuilder {
         source,
         mode,
+        has_exact_decimals,
         max_depth: limits.depth,
         budget: Budget::of(limits, source)?,
         maps: MapBuilder::new(DUPLICATE_KEY, source),
@@ -73,6 +108,7 @@ fn document(source: Source<'_>, mode: Mode, limits: &Limits) -> Result<Document,
 struct DocumentBuilder<'f> {
     source: Source<'f>,
     mode: Mode,
+    has_exact_decimals: bool,
     max_depth: u32,
     budget: Budget,
     maps: MapBuilder,
@@ -116,7 +152,7 @@ impl Builder for DocumentBuilder<'_> {
     fn number(&mut self, literal: &str, is_integer: bool, at: usize) -> Result<Value, ReadError> {
         let number = if is_integer {
             number::integer(literal, 10).ok_or(NumberLimit::Digits)
-        } else if self.mode == Mode::Exact {
+        } else if self.has_exact_decimals {
             number::decimal(literal)
         } else {
             Ok(Value::float(literal.parse().expect("every JSON number parses as an `f64`")))

@@ -132,7 +132,7 @@ impl<'s> Loader<'s> {
         let file = self.sources.add_private(name, decoded(layer, name, bytes)?);
         let content = if layer.is_encrypted {
             let data = data::read(&file).map_err(Failure::of_configuration)?;
-            let map = opaque::variables(&data.map)
+            let map = opaque::read_without_key(&data.map)
                 .ok_or_else(|| not_encrypted(layer, name, file.text()))?;
             self.rules(true).content(Data { map, ..data })
         } else {

@@ -23,6 +23,7 @@ pub use data::{check_facts, read_facts};
 pub use explanation::{ExplainedPath, Explanation};
 pub use inputs::{Inputs, Resolved};
 pub use inspector::{Inspector, LayerFile, LayerRule};
+pub use opaque::read_without_key;
 pub use strata_diagnostics::messages::LAYERS as PAGES;
 
 #[doc(hidden)]

@@ -16,8 +16,8 @@ const INTEGER: &str = "encrypted integer";
 const FLOAT: &str = "encrypted float";
 const BOOL: &str = "encrypted bool";
 
-/// Returns the variables of an encrypted file, or `None` if it lacks the metadata of `sops`.
-pub(super) fn variables(encrypted: &Map) -> Option<Map> {
+/// Returns the entries of a `sops` file, with a capsule for each encrypted value. Returns `None` if it lacks the metadata.
+pub fn read_without_key(encrypted: &Map) -> Option<Map> {
     encrypted.get(METADATA.into())?.as_map()?;
     let mut entries = encrypted.entries().to_vec();
     entries.retain(|entry| entry.key.as_str() != Some(METADATA));
