@@ -72,6 +72,10 @@ pub(crate) struct FactOptions {
 }
 
 impl FactOptions {
+    pub(crate) const fn is_given(&self) -> bool {
+        !self.fact.is_empty()
+    }
+
     pub(crate) fn over(&self, facts: Map) -> Result<Map, Diagnostics> {
         nested(&self.fact, facts)
     }

@@ -20,6 +20,7 @@ mod help;
 mod hosts;
 mod input;
 mod interrupt;
+mod layers;
 mod output;
 mod progress;
 mod remote;
@@ -84,6 +85,7 @@ enum Command {
     Lsp(commands::lsp::Args),
     Init(commands::init::Args),
     Fetch(Box<commands::fetch::Args>),
+    Merge(commands::merge::Args),
     Fmt(commands::fmt::Args),
     Convert(commands::convert::Args),
     Edit(commands::edit::Args),
@@ -141,6 +143,7 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
         | Command::Completions(_)
         | Command::Lsp(_)
         | Command::Man(_)
+        | Command::Merge(_)
         | Command::Version => Ok(Settings::default()),
         // These work on the real host, so a site's facts must not reach them.
         Command::Plan(_) | Command::Apply(_) | Command::DeployHost(_) | Command::Agent(_) => {
@@ -161,6 +164,7 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
     match command {
         Command::Init(_) => commands::init::run(global, report),
         Command::Fetch(args) => commands::fetch::run(&args, &site, global, report),
+        Command::Merge(args) => commands::merge::run(&args, global, report),
         Command::Fmt(args) => commands::fmt::run(&args, global, report),
         Command::Convert(args) => commands::convert::run(&args, global, report),
         Command::Edit(args) => commands::edit::run(&args, global, report),

@@ -37,7 +37,7 @@ pub(crate) struct TreeOptions {
     /// Treat a level as empty if Strata cannot run its function, such as `hiera_vault`; repeatable
     #[arg(long, value_name = "LEVEL", help_heading = "Tree")]
     assume_missing: Vec<String>,
-    /// The environment's name, `%{environment}`
+    /// The environment: `%{environment}` in Hiera, or one of plain settings
     #[arg(short = 'E', long, value_name = "NAME", help_heading = "Tree", add = candidates::environments())]
     environment: Option<String>,
     /// The rules to follow where implementations differ [default: hiera]
@@ -49,6 +49,9 @@ pub(crate) struct TreeOptions {
     /// Use only the Terraform stacks of a repository that has another kind of site too
     #[arg(long, help_heading = "Tree")]
     stacks: bool,
+    /// Likewise, use only its plain settings
+    #[arg(long, conflicts_with = "stacks", help_heading = "Tree")]
+    settings: bool,
     /// Puppet's setting: its hiera.yaml is the default global layer
     #[arg(long, value_name = "DIR", hide = true)]
     confdir: Option<PathBuf>,
@@ -83,6 +86,7 @@ impl TreeOptions {
         options.codedir = given.codedir;
         options.data_hierarchy = given.data_hierarchy;
         options.stacks = given.stacks;
+        options.kind = given.settings.then_some("settings");
         options.cache = crate::directories::cache().map(strata_fetch::Cache::new);
         options.dialect = given.dialect.map(|name| match name {
             DialectName::Hiera => Dialect::Hiera,

@@ -16,7 +16,7 @@ use crate::request::Request;
 use crate::sites::{SiteId, Sites};
 use crate::{
     Completions, Finding, Fix, Hint, Hover, Place, Rendering, SymbolKind, findings, hcl, puppet,
-    values,
+    settings, values,
 };
 
 /// The open files and their sites. Each path must be [real], and the questions are only about open files.
@@ -106,12 +106,10 @@ impl Analysis {
 
     /// Finds where the name at an offset is defined. From a parameter or a variable itself, it finds the data that sets it.
     pub fn definition(&mut self, path: &Path, offset: usize) -> Vec<Place> {
-        let places = self.ask(path, |request| {
-            if is_hcl(request) {
-                hcl::definition(request, offset)
-            } else {
-                puppet::definition(request, offset)
-            }
+        let places = self.ask(path, |request| match Names::of(request) {
+            Names::Hcl => hcl::definition(request, offset),
+            Names::Puppet => puppet::definition(request, offset),
+            Names::Settings => settings::definition(request, offset),
         });
         self.visit(path, places)
     }
@@ -123,9 +121,10 @@ impl Analysis {
         offset: usize,
         is_cancelled: &dyn Fn() -> bool,
     ) -> Vec<(Place, bool)> {
-        let mut all = self.ask(path, |request| {
-            let find = if is_hcl(request) { hcl::references } else { puppet::references };
-            find(request, offset, is_cancelled)
+        let mut all = self.ask(path, |request| match Names::of(request) {
+            Names::Hcl => hcl::references(request, offset, is_cancelled),
+            Names::Puppet => puppet::references(request, offset, is_cancelled),
+            Names::Settings => settings::references(request, offset),
         });
         all.sort_by(|(a, _), (b, _)| (&a.path, a.range.start).cmp(&(&b.path, b.range.start)));
         all.dedup_by(|(a, _), (b, _)| a.path == b.path && a.range.start == b.range.start);
@@ -135,12 +134,10 @@ impl Analysis {
 
     /// Describes the name at an offset.
     pub fn hover(&mut self, path: &Path, offset: usize) -> Option<Hover> {
-        let hover = self.ask(path, |request| {
-            if is_hcl(request) {
-                hcl::hover(request, offset)
-            } else {
-                puppet::hover(request, offset)
-            }
+        let hover = self.ask(path, |request| match Names::of(request) {
+            Names::Hcl => hcl::hover(request, offset),
+            Names::Puppet => puppet::hover(request, offset),
+            Names::Settings => settings::hover(request, offset),
         })?;
         let is_empty = hover.declaration.is_empty() && hover.documentation.is_empty();
         (!is_empty || !hover.values.is_empty()).then_some(hover)
@@ -148,9 +145,10 @@ impl Analysis {
 
     /// Lists the names that are valid at an offset.
     pub fn completions(&mut self, path: &Path, offset: usize) -> Completions {
-        let found = self.ask(path, |request| {
-            let find = if is_hcl(request) { hcl::completions } else { puppet::completions };
-            find(request, offset)
+        let found = self.ask(path, |request| match Names::of(request) {
+            Names::Hcl => hcl::completions(request, offset),
+            Names::Puppet => puppet::completions(request, offset),
+            Names::Settings => settings::completions(request, offset),
         });
         found.map(Completions::finish).unwrap_or_default()
     }
@@ -168,12 +166,10 @@ impl Analysis {
         let text = text.to_ascii_lowercase();
         let mut all = Vec::new();
         for path in by_site.values() {
-            all.extend(self.ask(path, |request| {
-                if is_hcl(request) {
-                    hcl::search(request, &text)
-                } else {
-                    puppet::search(request, &text)
-                }
+            all.extend(self.ask(path, |request| match Names::of(request) {
+                Names::Hcl => hcl::search(request, &text),
+                Names::Puppet => puppet::search(request, &text),
+                Names::Settings => Vec::new(),
             }));
         }
         all
@@ -249,9 +245,22 @@ impl Analysis {
     }
 }
 
-/// Whether the names in a file are those of HCL. The keys of a layer are its variables.
-fn is_hcl(request: &Request<'_>) -> bool {
-    request.kind.is_hcl() || request.project().is_some()
+/// Says whose names a file has. The keys of a project's layer are variables of HCL.
+enum Names {
+    Hcl,
+    Puppet,
+    Settings,
+}
+
+impl Names {
+    fn of(request: &Request<'_>) -> Self {
+        match request.workspace.and_then(Workspace::project) {
+            _ if request.kind.is_hcl() => Self::Hcl,
+            Some(Project::Settings(_)) => Self::Settings,
+            Some(_) => Self::Hcl,
+            None => Self::Puppet,
+        }
+    }
 }
 
 /// The file that lists the levels has no meaning in parts.

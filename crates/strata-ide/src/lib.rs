@@ -26,6 +26,7 @@ mod outline;
 mod puppet;
 mod repair;
 mod request;
+mod settings;
 mod sites;
 mod values;
 

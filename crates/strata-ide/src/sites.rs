@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
-use strata_diagnostics::Report;
+use strata_diagnostics::{Report, SourceMap};
 use strata_workspace::{Change, Options, Settings, Workspace, real};
 
 use crate::kind::FileKind;
@@ -41,6 +41,8 @@ enum Reading {
     /// Puppet code that has no hierarchy.
     Code,
     Stacks,
+    /// The site of this [kind](strata_workspace::TreeOptions::kind) that is beside the usual one.
+    Beside(&'static str),
 }
 
 impl Sites {
@@ -71,12 +73,24 @@ impl Sites {
         }
         let roots: Vec<_> = MARKERS.into_iter().filter_map(nearest).collect();
         for root in &roots {
+            if kind == FileKind::Data
+                && let Some(id) = self.open_beside(root, file)
+            {
+                return Some(id);
+            }
             if let Some(id) = self.open(root, Reading::Usual).filter(|id| self.takes(*id, kind)) {
                 return self.in_environment(id, root, file);
             }
         }
         let root = roots.first().filter(|_| matches!(kind, FileKind::Puppet(_)))?;
         self.open(root, Reading::Code).filter(|id| self.takes(*id, kind))
+    }
+
+    /// Opens the further site of a repository that has a file, if there is one.
+    fn open_beside(&mut self, root: &Path, file: &Path) -> Option<SiteId> {
+        let first = self.open(root, Reading::Usual).or_else(|| self.open(root, Reading::Stacks))?;
+        let kind = self.workspaces[first].kind_beside_for(file)?;
+        self.open(root, Reading::Beside(kind))
     }
 
     /// Takes note that an answer about a file of a site has led to another file.
@@ -121,7 +135,7 @@ impl Sites {
         let workspace = &self.workspaces[id];
         match kind {
             FileKind::Puppet(_) => workspace.project().is_none(),
-            FileKind::Hcl => workspace.project().is_some(),
+            FileKind::Hcl => workspace.project().is_some() && !workspace.has_own_hosts(),
             _ => true,
         }
     }
@@ -148,6 +162,7 @@ impl Sites {
             Reading::Environment(name) => options.tree.environment = Some(name.clone()),
             Reading::Code => options.tree.may_lack_hierarchy = true,
             Reading::Stacks => options.tree.stacks = true,
+            Reading::Beside(kind) => options.tree.kind = Some(kind),
         }
         let id = match Workspace::open(root, options) {
             Ok(workspace)
@@ -159,8 +174,10 @@ impl Sites {
             }
             Ok(_) => None,
             Err(report) => {
-                // Without a site file, it only says that the directory has no Terraform code yet.
-                if root.join(Settings::FILE_NAME).exists() {
+                // Otherwise it only says that the directory has no site of this kind yet.
+                let is_of_site_file =
+                    key.1 == Reading::Usual || Settings::load(root, &SourceMap::default()).is_err();
+                if is_of_site_file && root.join(Settings::FILE_NAME).exists() {
                     self.failures.insert(root.to_owned(), report);
                 }
                 None

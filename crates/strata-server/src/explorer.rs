@@ -116,6 +116,11 @@ impl Explorer {
         self.live.current().site.fleet.has_stacks()
     }
 
+    /// What to call one of the hosts.
+    pub fn noun(&self) -> &'static str {
+        self.live.current().site.fleet.noun()
+    }
+
     /// Whether the hosts are samples.
     pub fn has_samples(&self) -> bool {
         self.live.current().site.fleet.has_samples()

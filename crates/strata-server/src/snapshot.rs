@@ -86,14 +86,31 @@ impl Snapshot {
     }
 
     /// Names the readers of a file that none of the hosts reads. Others may exist.
-    pub(crate) fn no_readers(&self) -> &'static str {
+    pub(crate) fn no_readers(&self) -> String {
+        let noun = self.noun();
         if !self.has_facts() {
-            "unknown hosts"
+            format!("unknown {noun}s")
         } else if self.checkout.hosts.len() < self.checkout.all_hosts.len() {
-            "no selected host"
+            format!("no selected {noun}")
         } else {
-            "no host"
+            format!("no {noun}")
         }
+    }
+
+    /// What pages call a host.
+    pub(crate) fn noun(&self) -> &'static str {
+        self.fleet.plain_noun()
+    }
+
+    /// The same, at the start of a heading.
+    pub(crate) fn capital_noun(&self) -> String {
+        let (first, rest) = self.noun().split_at(1);
+        first.to_uppercase() + rest
+    }
+
+    /// Whether the environment of a host says more than its name does.
+    pub(crate) fn has_several_environments(&self) -> bool {
+        self.environments.len() > 1 && !self.fleet.has_own_hosts()
     }
 
     /// What a level searches.
@@ -129,7 +146,11 @@ impl Snapshot {
         let names = || self.host_names.iter().map(String::as_str);
         let with_domain = names().find(|full| is_short_for(name, full));
         let similar = with_domain.or_else(|| did_you_mean(name, names()));
-        Err(Problem::not_found("host", name, similar.map(|it| (it, Route::Host(it.to_owned())))))
+        Err(Problem::not_found(
+            self.noun(),
+            name,
+            similar.map(|it| (it, Route::Host(it.to_owned()))),
+        ))
     }
 
     /// Reads a root key, or a dotted key that digs into one.

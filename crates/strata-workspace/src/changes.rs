@@ -241,8 +241,8 @@ impl Workspace {
 
     /// Returns whether the hosts may differ now.
     fn forget_hosts(&mut self, reach: &Reach) -> bool {
-        // Any file may make a stack.
-        let reaches_all = reach.all_facts || reach.settings || self.has_stacks();
+        // Any file may make a stack or an environment.
+        let reaches_all = reach.all_facts || reach.settings || self.has_own_hosts();
         // A pipe cannot be read again, so its hosts stay.
         let is_pipe = self.options.facts.as_deref().is_some_and(is_stream);
         // Any file that comes or goes may name a sample.

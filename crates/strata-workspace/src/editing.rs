@@ -222,23 +222,17 @@ impl Workspace {
         errors.into_iter().collect()
     }
 
-    /// Of a Terraform repository, it has only the stacks that the path may concern.
+    /// Of stacks and environments, it has only those that the path may concern.
     fn whole_project(
         &self,
         project: &Project,
         identity: &str,
     ) -> Result<Arc<LayeredFleet>, Diagnostics> {
-        if let Project::Stacks(repository) = project {
-            let mut hosts: Arc<[_]> = self.stacks_of(repository, identity)?.into();
-            if hosts.is_empty()
-                && self.files().list(identity, Entries::Files).is_ok_and(|it| it.is_some())
-            {
-                // Any stack may call this module.
-                hosts = Arc::clone(&self.hosts()?.all);
-            }
-            return Ok(Arc::new(LayeredFleet::new(project, &self.reading(), &hosts)));
-        }
-        self.all_hosts_of(project)
+        let Some(kind) = self.options.tree.guessed_kind() else {
+            return self.all_hosts_of(project);
+        };
+        let hosts = kind.hosts_around(self, identity)?.into();
+        Ok(Arc::new(LayeredFleet::new(project, &self.reading(), &hosts)))
     }
 
     fn all_hosts_of(&self, project: &Project) -> Result<Arc<LayeredFleet>, Diagnostics> {
@@ -248,7 +242,7 @@ impl Workspace {
     }
 
     /// Lists the stacks whose root module is a directory, or that read a variable file.
-    fn stacks_of(
+    pub(crate) fn stacks_of(
         &self,
         repository: &Repository,
         identity: &str,

@@ -1,4 +1,5 @@
-//! Finds a site on the disk, opens it, and follows its changes. It is a Hiera tree, a layered manifest or a CCM document.
+//! Finds a site on the disk, opens it, and follows its changes. It is a Hiera tree, a layered manifest, a CCM document,
+//! a Terraform repository or plain settings.
 //!
 //! A [`Workspace`] takes the [`Options`] of a command, and adds the [`Settings`] of the site file. It reads
 //! the hosts and the files once, for any number of questions. It prints nothing and writes no file.
@@ -33,6 +34,7 @@ mod modules;
 mod moved;
 mod options;
 mod overlay;
+mod plain;
 mod project;
 mod repository;
 mod revisions;

@@ -9,9 +9,10 @@ use strata_site::Selection;
 use strata_site::layered::Project;
 use strata_value::Map;
 
+use crate::kinds::GUESSED_KINDS;
+use crate::plain::PlainSite;
 use crate::project::only_for_hiera;
 use crate::search::{Extent, Found, nothing_in, projects};
-use crate::terraform::Stack;
 use crate::terraform::site::StackSite;
 use crate::{Settings, layout};
 
@@ -53,6 +54,8 @@ pub struct TreeOptions {
     pub codedir: Option<PathBuf>,
     pub data_hierarchy: Option<PathBuf>,
     pub stacks: bool,
+    /// Selects a further site of the repository by its [kind](crate::Workspace::kind_name), as `--settings` does.
+    pub kind: Option<&'static str>,
     /// Whether Puppet code without any `hiera.yaml` is a site too. It has no data.
     pub may_lack_hierarchy: bool,
     /// What `strata fetch` has brought. Without it, only the checkout counts.
@@ -67,6 +70,8 @@ pub struct TreeOptions {
     pub(crate) project: Option<(Project, PathBuf)>,
     /// Is set if that project is a Terraform repository.
     pub(crate) stack_site: Option<StackSite>,
+    /// Is set if it is plain settings.
+    pub(crate) plain_site: Option<PlainSite>,
     /// The result of the search, if neither an option nor the site file names the tree.
     pub(crate) search: Option<Result<Found, Diagnostics>>,
 }
@@ -85,14 +90,13 @@ pub struct Select {
 
 impl Options {
     pub(crate) fn in_site(mut self, settings: &Settings) -> Result<Self, Diagnostics> {
-        let foreign = Stack::foreign_option(&self);
+        let given = self.clone();
         self.tree = self.tree.in_site(settings)?;
-        if self.tree.stack_site.is_some() {
-            let Some(name) = foreign else { return Ok(self) };
-            let error = Diagnostic::error("usage", format!("`{name}` does not apply to Terraform"));
-            return Err(error
-                .hint("select stacks with `--node`; `strata.toml` has their variable files")
-                .into());
+        if let Some(kind) = self.tree.guessed_kind() {
+            kind.check_options(&given)?;
+            // That of the site file is for the Hiera tree.
+            self.tree.environment = given.tree.environment;
+            return Ok(self);
         }
         if self.tree.project.is_some() {
             self.check_for_project()?;
@@ -133,6 +137,36 @@ impl Options {
         }
     }
 
+    /// Lists the options that a site with its [own hosts](crate::kinds::GuessedKind) has no use for.
+    pub(crate) fn for_facts_or_hiera(&self) -> impl Iterator<Item = &'static str> + use<> {
+        let tree = &self.tree;
+        let all = [
+            ("--facts", self.facts.is_some()),
+            ("--fact", !self.overrides.is_empty()),
+            ("--like", self.like.is_some()),
+            ("--classified", self.classified.is_some()),
+            ("--scope", self.scope.is_some()),
+            ("--config", tree.config.is_some()),
+            ("--global-config", tree.global_config.is_some()),
+            ("--environment", tree.environment.is_some()),
+            ("--environmentpath", tree.environmentpath.is_some()),
+            ("--modulepath", tree.modulepath.is_some()),
+            ("--basemodulepath", tree.basemodulepath.is_some()),
+            ("--datadir", tree.datadir.is_some()),
+            ("--assume-missing", !tree.assume_missing.is_empty()),
+            ("--dialect", tree.dialect.is_some()),
+            ("--confdir", tree.confdir.is_some()),
+            ("--codedir", tree.codedir.is_some()),
+            ("--data-hierarchy", tree.data_hierarchy.is_some()),
+        ];
+        all.into_iter().filter(|(_, is_given)| *is_given).map(|(name, _)| name)
+    }
+
+    /// Returns the options that only say how to read a site.
+    pub(crate) fn without_selection(&self) -> Self {
+        Self { select: Select::default(), like: None, ..self.clone() }
+    }
+
     /// Whether it names a site, an environment or hosts. The other options only say how to read a site.
     pub(crate) fn selects(&self) -> bool {
         let tree = &self.tree;
@@ -153,7 +187,9 @@ fn search(site: &Settings) -> Result<Option<Found>, Diagnostics> {
     let here = &site.directory;
     Found::search(here, Extent::Repository).or_else(|several| {
         let has_own_site = matches!(Found::search(here, Extent::Below), Ok(None))
-            && (StackSite::exists(site, false) || matches!(projects::below(here), Ok(Some(_))));
+            && (StackSite::exists(site, false)
+                || matches!(projects::below(here), Ok(Some(_)))
+                || PlainSite::find(site, None, usize::MAX).is_some());
         if has_own_site { Ok(None) } else { Err(several) }
     })
 }
@@ -161,14 +197,8 @@ fn search(site: &Settings) -> Result<Option<Found>, Diagnostics> {
 impl TreeOptions {
     /// Takes the options that the command line leaves unset from the site file.
     fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
-        if self.stacks {
-            if !StackSite::exists(site, false) {
-                let error = Diagnostic::error("usage", "there is no Terraform code here");
-                return Err(error
-                    .hint("run Strata at the top of the repository, or remove `--stacks`")
-                    .into());
-            }
-            return Ok(self.with_stacks(site));
+        if let Some(kind) = self.chosen_kind()? {
+            return kind.open(&self, site);
         }
         if let Some(manifest) = &self.data_hierarchy {
             self.project = Some(projects::of_manifest(manifest, site)?);
@@ -202,9 +232,8 @@ impl TreeOptions {
                     Ok(Found::of_code(&site.directory))
                 }
                 Some(search) => search,
-                None if StackSite::exists(site, false) => return Ok(self.with_stacks(site)),
-                None => match StackSite::module_above(site) {
-                    Some(above) => return Ok(self.with_stacks(&above)),
+                None => match GUESSED_KINDS.iter().find_map(|kind| kind.find(&self, site)) {
+                    Some(options) => return Ok(options),
                     None => Err(nothing_in(&site.directory)),
                 },
             };
@@ -217,13 +246,6 @@ impl TreeOptions {
             self.search = Some(Ok(found));
         }
         Ok(self)
-    }
-
-    fn with_stacks(mut self, settings: &Settings) -> Self {
-        let site = StackSite::around(settings);
-        self.project = Some((site.project(), StackSite::home(settings).to_owned()));
-        self.stack_site = Some(site);
-        self
     }
 
     fn names_tree(&self) -> bool {

@@ -202,7 +202,8 @@ impl Workspace {
         let [a, b] = names.map(|name| self.host_named(name, hosts));
         let pair = [a?, b?].into();
         if self.options.select.is_given() && !has_new_host {
-            let message = "`--between` with two hosts takes no `--node` or `--where`";
+            let message =
+                format!("`--between` with two {}s takes no `--node` or `--where`", self.noun());
             return Err(Diagnostic::error("usage", message).hint("remove the selection").into());
         }
         Ok(pair)
@@ -225,7 +226,10 @@ impl Workspace {
         let found = hosts.iter().filter(|host| Some(samples::label(host_name(host))) == label);
         found.min_by_key(|host| environment_of(host) != preferred).cloned().ok_or_else(|| {
             let names: Vec<_> = hosts.iter().map(host_name).collect();
-            let error = Selection::no_match(name, &names);
+            let error = Selection::default().with_noun(self.noun()).unmatched(name, &names);
+            if self.has_own_hosts() {
+                return error.into();
+            }
             error.note("`--between` takes two hosts or two environments").into()
         })
     }

@@ -1,5 +1,6 @@
 //! [`Workspace`], and the questions that need nothing but its hosts and trees.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::SystemTime;
@@ -61,8 +62,13 @@ impl Workspace {
 
     /// Like [`Self::open`], for a site file that was read already.
     pub fn with_settings(settings: Settings, options: Options) -> Result<Self, Diagnostics> {
-        let overlay = Arc::new(Overlay::default());
         let in_site = options.clone().in_site(&settings)?;
+        Ok(Self::with_options(settings, options, in_site))
+    }
+
+    /// `in_site` are the options with all that the site file and the search add.
+    pub(crate) fn with_options(settings: Settings, options: Options, in_site: Options) -> Self {
+        let overlay = Arc::new(Overlay::default());
         let modules = Modules::new(&in_site.tree);
         let mounts = modules.mounts(&*overlay);
         let workspace = Self {
@@ -93,12 +99,14 @@ impl Workspace {
             );
         }
         workspace.warn(modules.outdated(&workspace.options.tree, &*workspace.overlay));
-        Ok(workspace)
+        workspace
+            .warn(workspace.unmatched_environment().map(Diagnostics::from).unwrap_or_default());
+        workspace
     }
 
     /// Reads the options as those of a question about one host, as far as they allow that.
     pub fn prefer_one_host(&mut self) -> Result<(), Diagnostics> {
-        if self.has_stacks() {
+        if self.has_own_hosts() {
             if !self.options.select.is_given() && self.hosts()?.all.len() > 1 {
                 self.options.select.names.push("*".to_owned());
             }
@@ -179,8 +187,13 @@ impl Workspace {
         Repository::around(&self.home()?, &self.settings)
     }
 
-    /// Lists the environments that have a `hiera.yaml`, if there is a directory of them.
+    /// Lists the environments that have a `hiera.yaml`, if there is a directory of them, or those of plain settings.
     pub fn environments(&self) -> Vec<String> {
+        if self.has_own_hosts() {
+            let hosts = self.hosts().into_iter().flat_map(|it| it.all.iter());
+            let names: BTreeSet<_> = hosts.filter_map(|it| it.environment.clone()).collect();
+            return names.into_iter().collect();
+        }
         let base = self.options.tree.environments();
         base.map(|base| layout::trees_in(&base.slashed())).unwrap_or_default()
     }

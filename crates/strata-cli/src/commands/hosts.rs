@@ -20,7 +20,7 @@ use crate::terminal;
 /// List the hosts, with the facts that choose their levels
 ///
 /// Without facts, it lists the samples that stand in for the hosts. In a Terraform repository, it lists
-/// the stacks. Each name works with `--node`.
+/// the stacks, and for plain settings the environments with their files. Each name works with `--node`.
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// Output format
@@ -110,7 +110,7 @@ impl Table<'_> {
             let Some(value) = self.fleet.variable(host, variable) else { continue };
             let text = match (value.as_str(), value.as_seq()) {
                 (Some(text), _) => one_line(text),
-                (_, Some(files)) if self.fleet.has_stacks() => {
+                (_, Some(files)) if self.fleet.has_own_hosts() => {
                     one_line(&files.iter().filter_map(Value::as_str).collect::<Vec<_>>().join(","))
                 }
                 _ => brief.value(&value),
@@ -122,7 +122,9 @@ impl Table<'_> {
             }
         }
         let environment = format!("environment={}", one_line(self.environment(host)));
-        if self.environment(host) != DEFAULT_ENVIRONMENT && !facts.contains(&environment) {
+        let is_implied =
+            self.environment(host) == DEFAULT_ENVIRONMENT || self.fleet.has_own_hosts();
+        if !is_implied && !facts.contains(&environment) {
             facts.push(environment);
         }
         facts

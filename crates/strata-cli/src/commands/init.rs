@@ -17,9 +17,10 @@ use crate::tree::TreeOptions;
 
 /// Write a site file, so that other commands need no options
 ///
-/// Looks for a Hiera tree, a layered project, a CCM document or Terraform stacks in the working directory and
-/// below, and describes it and its facts in `strata.toml`. Also writes a first test for `strata test`, unless there are tests. It then says
-/// what is missing. An existing file is never overwritten.
+/// Looks for a Hiera tree, a layered project, a CCM document, Terraform stacks or plain settings in the working
+/// directory and below, and describes them in `strata.toml`. An empty directory gets a few settings to start from.
+/// Also writes a first test for `strata test`, unless there are tests. It then says what is missing. An existing
+/// file is never overwritten.
 #[derive(clap::Args)]
 pub(crate) struct Args;
 
@@ -35,6 +36,12 @@ pub(crate) fn run(global: Global, report: &Report) -> Result<Status, Failure> {
         Ok(Status::Success)
     };
     let here = Path::new("");
+    for (path, text) in Settings::first_files(here) {
+        let status = write(&path, text)?;
+        if status != Status::Success {
+            return Ok(status);
+        }
+    }
     let found = Settings::describe_draft(here)?;
     let mut status = write(Path::new(Settings::FILE_NAME), &Settings::draft(here)?)?;
     if status == Status::Success

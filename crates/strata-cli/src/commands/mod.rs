@@ -20,6 +20,7 @@ pub(crate) mod lint;
 pub(crate) mod lookup;
 pub(crate) mod lsp;
 pub(crate) mod man;
+pub(crate) mod merge;
 pub(crate) mod query;
 pub(crate) mod render;
 pub(crate) mod resolve;

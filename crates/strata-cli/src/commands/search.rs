@@ -16,7 +16,7 @@ use strata_workspace::{Settings, Workspace};
 use crate::fleet::FleetOptions;
 use crate::global::Global;
 use crate::output;
-use crate::output::brief::{Brief, aligned, count, first_of, host_noun, painted};
+use crate::output::brief::{Brief, aligned, count, first_of, painted};
 use crate::report::{Failure, Report, Status, one_line};
 use crate::terminal;
 
@@ -155,7 +155,7 @@ impl Matches<'_> {
         for (noun, total, lines) in [
             ("key", self.keys.len(), keys),
             ("value", self.values.len(), values),
-            (host_noun(false, self.fleet.has_stacks()), self.hosts.len(), hosts),
+            (self.fleet.plain_noun(), self.hosts.len(), hosts),
         ] {
             if total > 0 {
                 let _ = writeln!(text, "{}", painted(&count(total, noun), "1", color));

@@ -1,7 +1,6 @@
 //! `strata validate`: compiles without writing bundles.
 
 use std::fmt::Write as _;
-use std::path::Path;
 use std::sync::Arc;
 
 use clap::ValueEnum;
@@ -67,7 +66,9 @@ impl Args {
         let one = self.explains().then_some("--explain");
         let is_selected = self.host.is_selected();
         self.project.take_from(site);
-        self.host = self.host.in_site(site, one, |facts| !is_selected && is_fleet(facts))?;
+        if !self.host.has_only_given_facts(site)? {
+            self.host = self.host.in_site(site, one, |facts| !is_selected && is_fleet(facts))?;
+        }
         Ok(self)
     }
 
@@ -86,13 +87,13 @@ impl Args {
                 Ok(project) => project,
                 Err(failure) => return Ok(show(failure, report, sources)),
             };
-        match (&self.host.from.facts, &self.host.from.hosts) {
-            (Some(facts), _) => {
-                let done = self.validate(facts, &project, sources, global)?;
+        match &self.host.from.hosts {
+            None => {
+                let done = self.validate(&project, sources, global)?;
                 report.show(&project.warnings(), sources);
                 Ok(done.map_or_else(|failure| show(failure, report, sources), |()| Status::Success))
             }
-            (None, Some(directory)) => {
+            Some(directory) => {
                 let hosts = match self.host.all(directory, sources) {
                     Ok(hosts) => hosts,
                     Err(failure) => return Ok(show(failure, report, sources)),
@@ -102,19 +103,17 @@ impl Args {
                     batch.run(global, |host, facts| project.validate(&host.name, facts).map(drop));
                 Ok(outcome.report("validated", Vec::new(), report, sources))
             }
-            (None, None) => unreachable!("one of them is required"),
         }
     }
 
     /// The outer error is a failure to write the explanation.
     fn validate(
         &self,
-        facts: &Path,
         project: &ProjectCompiler<'_>,
         sources: &SourceMap,
         global: Global,
     ) -> Result<Result<(), manifest::Failure>, Failure> {
-        let facts = match self.host.one(facts, sources).and_then(|host| host.facts(sources)) {
+        let facts = match self.host.one(sources).and_then(|host| host.facts(sources)) {
             Ok(facts) => facts,
             Err(failure) => return Ok(Err(failure)),
         };

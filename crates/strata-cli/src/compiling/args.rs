@@ -18,7 +18,7 @@ use crate::{directories, interrupt};
 #[derive(clap::Args, Debug)]
 pub(crate) struct ProjectArgs {
     /// The root module: a directory of `*.hcl` and `*.hcl.json` files
-    #[arg(value_name = "DIR")]
+    #[arg(value_name = "DIR", default_value = ".")]
     pub(crate) directory: PathBuf,
     /// The manifest that lists the layers [default: that of the site file, if it is for DIR]
     #[arg(long, value_name = "FILE", help_heading = "Data")]
@@ -127,6 +127,15 @@ impl HostArgs {
         Ok(self)
     }
 
+    /// Whether `--fact` is all that there is to know about the only host.
+    pub(crate) fn has_only_given_facts(&self, site: &Settings) -> Result<bool, Diagnostics> {
+        let has_path = self.from.facts.is_some() || self.from.hosts.is_some();
+        Ok(!has_path
+            && self.given.is_given()
+            && !self.select().is_broad()
+            && site.find_facts()?.is_none())
+    }
+
     fn select(&self) -> Select {
         let mut select = self.select.plain();
         select.is_literal = self.is_literal;
@@ -144,7 +153,8 @@ impl HostArgs {
         Ok(finder)
     }
 
-    pub(crate) fn one(&self, facts: &Path, sources: &SourceMap) -> Result<ProjectHost, Failure> {
+    pub(crate) fn one(&self, sources: &SourceMap) -> Result<ProjectHost, Failure> {
+        let Some(facts) = &self.from.facts else { return Ok(self.finder()?.without_facts()) };
         self.finder()?.one(facts, self.single_host_option.unwrap_or("--facts"), sources)
     }
 

@@ -12,16 +12,16 @@ pub(super) const GROUPS: [(&str, &[&str]); 8] = [
     ("Set up a site", &["init", "fetch", "facts"]),
     ("Configure hosts", &["plan", "apply", "deploy", "publish", "agent", "status"]),
     ("Build bundles", &["validate", "compile", "bundle"]),
-    ("Work on files", &["fmt", "query", "edit", "convert", "lsp"]),
+    ("Work on files", &["merge", "fmt", "query", "edit", "convert", "lsp"]),
     ("Evaluate", &["eval", "console", "resolve", "render"]),
     ("Get help", &["explain", "man", "completions"]),
 ];
 
 const FIRST_STEPS: [(&str, &str); 4] = [
-    ("strata search port", "find keys, values and hosts"),
-    ("strata lookup KEY --hosts", "see who gets which value, and from where"),
+    ("strata init", "write a small site"),
+    ("strata merge config/default.yaml config/live.yaml", "merge some of its layers"),
+    ("strata lookup db.host --hosts", "see who gets which value"),
     ("strata lint", "find errors in the data"),
-    ("strata diff HEAD~1", "see what the last commit has changed"),
 ];
 
 const STATUSES: [(u8, &str); 5] = [
@@ -65,9 +65,9 @@ pub(super) fn added_to(strata: Command, length: Length) -> Command {
 
 fn first_steps() -> String {
     let mut text =
-        heading("First steps, in a Puppet repository (for layers, run `strata init` first):");
+        heading("First steps, in an empty directory (in a repository, try `strata hosts`):");
     for (command, purpose) in FIRST_STEPS {
-        let _ = writeln!(text, "  {LITERAL}{command:<27}{LITERAL:#}{purpose}");
+        let _ = writeln!(text, "  {LITERAL}{command:<51}{LITERAL:#}{purpose}");
     }
     text
 }

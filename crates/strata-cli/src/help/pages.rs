@@ -276,9 +276,9 @@ pub(super) const PAGES: &[Page] = &[
     Page {
         command: "strata validate",
         examples: &[
-            "strata validate .",
-            "strata validate . --node web1 --explain",
-            "strata validate . --facts facts --data-hierarchy layers/hierarchy.yaml",
+            "strata validate",
+            "strata validate --node web1 --explain",
+            "strata validate --facts facts --data-hierarchy layers/hierarchy.yaml",
         ],
         common: &["facts", "node", "data-hierarchy", "explain"],
         statuses: &[
@@ -290,9 +290,9 @@ pub(super) const PAGES: &[Page] = &[
     Page {
         command: "strata compile",
         examples: &[
-            "strata compile . --node web1 --out web1.bundle",
-            "strata compile . --out-dir bundles --replace",
-            "strata compile . --facts web1.json --data-hierarchy layers.yaml --out -",
+            "strata compile --node web1 --out web1.bundle",
+            "strata compile --out-dir bundles --replace",
+            "strata compile --facts web1.json --data-hierarchy layers.yaml --out -",
         ],
         common: &["facts", "node", "out", "out-dir"],
         statuses: &[
@@ -367,6 +367,17 @@ pub(super) const PAGES: &[Page] = &[
             UNREADABLE,
             (2, "A byte has changed, or the command line is wrong"),
         ],
+    },
+    Page {
+        command: "strata merge",
+        examples: &[
+            "strata merge default.yaml live.yaml",
+            "strata merge default.yaml live.yaml --blame",
+            "strata merge default.yaml live.yaml --format env",
+            "strata merge values.yaml secrets.yaml --reveal --format json",
+        ],
+        common: &["format", "blame", "reveal"],
+        statuses: &[SUCCESS, (1, "A file cannot be read or decrypted"), INVALID],
     },
     Page {
         command: "strata fmt",

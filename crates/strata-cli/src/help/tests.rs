@@ -100,6 +100,7 @@ const SHARED: &str = "\
 --any-host
 --assume-missing LEVEL
 --basemodulepath DIRS
+--blame
 --ca-file FILE
 --classified DIR
 --color WHEN
@@ -112,6 +113,7 @@ const SHARED: &str = "\
 --diff
 --directory -C DIR
 --env-facts
+--env-prefix PREFIX
 --environment -E NAME
 --environmentpath DIR
 --exclude GLOB
@@ -149,6 +151,7 @@ const SHARED: &str = "\
 --root DIR
 --scope -s FILE
 --set NAME=VALUE
+--settings
 --show-diff FILES
 --signers FILE
 --skip-unknown

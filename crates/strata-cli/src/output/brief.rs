@@ -2,7 +2,6 @@
 
 pub(crate) use strata_diagnostics::{count, first_of};
 use strata_site::diff::layout::shortened_pair;
-pub(crate) use strata_site::host_noun;
 use strata_site::records::{SENSITIVE, json};
 use strata_site::{HostId, Location, State};
 use strata_value::Value;

@@ -1,5 +1,6 @@
 //! Output formats.
 
+pub(crate) mod blame;
 pub(crate) mod brief;
 pub(crate) mod derivation;
 pub(crate) mod github;
@@ -7,6 +8,7 @@ mod json;
 pub(crate) mod junit;
 mod notation;
 pub(crate) mod place;
+pub(crate) mod shell;
 mod text;
 
 use std::io::{self, IsTerminal as _, Write as _};
@@ -60,7 +62,7 @@ pub(crate) fn value(value: &Value, format: Format, style: Style) -> Result<Strin
         Format::Json => json::write(value, style),
         Format::Yaml => Ok(strata_codec::yaml::write(value)),
         Format::Hcl => hcl(value),
-        Format::Env => text::env(value),
+        Format::Env => shell::of_root_keys(value),
         Format::Raw => text::raw(value),
         Format::Table => text::table(value),
     }?;

@@ -1,11 +1,9 @@
-//! The `raw`, `env` and `table` formats, which print strings without JSON quoting.
-
-use std::fmt::Write as _;
+//! The `raw` and `table` formats, which print strings without JSON quoting.
 
 use strata_diagnostics::Diagnostics;
 use strata_value::{Kind, Value, json};
 
-use super::{cannot, compact};
+use super::compact;
 
 pub(super) fn raw(value: &Value) -> Result<String, Diagnostics> {
     match value.as_str() {
@@ -13,32 +11,6 @@ pub(super) fn raw(value: &Value) -> Result<String, Diagnostics> {
         None if value.is_null() => Ok(String::new()),
         None => compact(value),
     }
-}
-
-/// Names are the keys in upper case, with `_` for anything but letters and digits. Collections
-/// become JSON.
-pub(super) fn env(value: &Value) -> Result<String, Diagnostics> {
-    let Some(map) = value.as_map() else {
-        return Err(cannot("variables", format!("it is {}, not a map", value.kind_phrase())));
-    };
-    let mut names: Vec<String> = Vec::with_capacity(map.len());
-    let mut out = String::new();
-    for entry in map {
-        let name = variable(&entry.key.to_string());
-        if names.contains(&name) {
-            return Err(cannot("variables", format!("two keys become `{name}`")));
-        }
-        let text = raw(&entry.value)?;
-        let _ = writeln!(out, "{name}='{}'", text.replace('\'', r"'\''"));
-        names.push(name);
-    }
-    Ok(out)
-}
-
-fn variable(key: &str) -> String {
-    let letter = |c: char| if c.is_ascii_alphanumeric() { c.to_ascii_uppercase() } else { '_' };
-    let name: String = key.chars().map(letter).collect();
-    if name.starts_with(|c: char| c.is_ascii_digit()) { format!("_{name}") } else { name }
 }
 
 pub(super) fn table(value: &Value) -> Result<String, Diagnostics> {

@@ -1,9 +1,9 @@
-//! Runs the examples in the README and in `docs`, and checks their links.
+//! Runs the examples in the README, in `docs` and in the tutorial of `examples/settings`, and checks their links.
 //!
 //! A `console` block has commands, each followed by its standard output and then its standard
 //! error. A last line `…` omits the rest. A page starts in a scratch directory with a copy of
 //! `examples`, and `cd DIR` holds for the rest of the page. The only other commands are `strata`, `git`,
-//! `cat FILE`, `mkdir [-p] DIR…` and `sed -i SCRIPT FILE`. For `strata diff`, the copy is committed.
+//! `cat FILE`, `mkdir [-p] DIR…`, `sed -i SCRIPT FILE` and `./SCRIPT`. For `strata diff`, the copy is committed.
 //!
 //! A block whose info string ends in a file name, as in ` ```yaml layers/common.yaml `, is written to that file.
 
@@ -19,12 +19,16 @@ use crate::{console, difference};
 
 pub(crate) fn trials() -> Vec<Trial> {
     let trial_of = |page: PathBuf| {
-        let name = page.file_name().unwrap_or_default().display();
+        let name = page.strip_prefix(root()).unwrap_or(&page);
+        let name = name.strip_prefix("docs").unwrap_or(name).display();
         trial(format!("manual: {name}"), move || {
             let text = fs::read_to_string(&page)?;
             check_links(&page, &text)?;
             if text.contains("\n$ strata diff") || text.contains("\n$ git ") {
                 needs!("git"; Ok(()));
+            }
+            if text.contains("\n$ ./start.py") {
+                needs!("python3"; Ok(()));
             }
             let current = with_current_output(&text)?;
             if current == text { Ok(()) } else { Err(difference(&text, &current).into()) }
@@ -41,7 +45,8 @@ pub(crate) fn update() -> Result<(), Failed> {
 }
 
 fn pages() -> Vec<PathBuf> {
-    let entries = [root(), root().join("docs")].map(|dir| fs::read_dir(dir).expect("a directory"));
+    let entries = ["", "docs", "examples/settings"]
+        .map(|dir| fs::read_dir(root().join(dir)).expect("a directory"));
     let paths = entries.into_iter().flatten().map(|entry| entry.expect("an entry").path());
     paths.filter(|path| path.extension().is_some_and(|extension| extension == "md")).collect()
 }
@@ -139,6 +144,16 @@ fn run(command: &str, directory: &mut PathBuf, scratch: &Path) -> Result<String,
                 .stdin(Stdio::null())
                 .output()?;
             Ok(String::from_utf8([output.stdout, output.stderr].concat())?)
+        }
+        [script, arguments @ ..] if script.starts_with("./") => {
+            let programs = Path::new(env!("CARGO_BIN_EXE_strata")).with_file_name("");
+            Ok(strata_testing::output_of(
+                strata_testing::command(inside(&directory.join(script), scratch)?)
+                    .args(arguments)
+                    .env("PATH", strata_testing::search_path(&[&programs]))
+                    .current_dir(directory),
+                "",
+            ))
         }
         _ => Err(format!("cannot run `{command}`").into()),
     }

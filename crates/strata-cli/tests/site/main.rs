@@ -21,6 +21,7 @@ mod output;
 mod refusals;
 mod review;
 mod secrets;
+mod settings;
 mod shared_modules;
 mod since;
 mod stacks;

@@ -72,8 +72,10 @@ pub(crate) fn document(edition: &Edition, address: Option<&Address>, page: &Page
 fn header(edition: &Edition, route: Option<&Route>) -> Markup {
     let section = route.and_then(section_of);
     // Each has its name, and the key that follows `g` in its shortcut.
+    let hosts = edition.site.capital_noun() + "s";
+    let find = FIND.replace("host", edition.site.noun());
     let sections = [
-        ("Hosts", "h", Route::Hosts),
+        (&*hosts, "h", Route::Hosts),
         ("Keys", "k", Route::Keys),
         ("Files", "f", Route::Files),
         ("Compare", "c", Route::CompareHosts),
@@ -98,7 +100,7 @@ fn header(edition: &Edition, route: Option<&Route>) -> Markup {
                 @if let Some(commit) = history.and_then(|it| it.commits.first()) { "@ " (commit.id) }
             }
             form #search role="search" action=(Route::Search) {
-                input name="q" aria-label=(FIND) placeholder=(FIND)
+                input name="q" aria-label=(find) placeholder=(find)
                     role="combobox" aria-expanded="false" aria-controls="matches" aria-autocomplete="list"
                     aria-keyshortcuts="/" autocomplete="off" autocapitalize="off" spellcheck="false";
                 @if let Some(host) = host { input type="hidden" name="host" value=(host); }

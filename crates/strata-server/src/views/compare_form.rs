@@ -11,12 +11,15 @@ use crate::html::{self, Page};
 pub(super) fn form(context: Context<'_>) -> Page {
     let site = context.site();
     let is_hosts = context.address.route == Route::CompareHosts;
+    let noun = site.noun();
+    let [one, another, two] =
+        [format!("One {noun}"), format!("Another {noun}"), format!("Two {noun}s")];
     let [old, new] = if is_hosts {
-        [("a", "One host"), ("b", "Another host")]
+        [("a", &*one), ("b", &*another)]
     } else {
         [("from", "From: HEAD"), ("to", "To: the working tree")]
     };
-    let mut tabs = vec![("Two hosts", Route::CompareHosts)];
+    let mut tabs = vec![(&*two, Route::CompareHosts)];
     // Outside a repository, that page has only an error.
     if site.checkout.repository.is_some() {
         tabs.push(("Two revisions", Route::CompareRevisions));

@@ -17,7 +17,7 @@ pub(super) fn tabs(context: Context<'_>) -> Markup {
         html! { a href=(address) aria-current=[is_current.then_some("page")] { (name) } }
     };
     html! {
-        @if environments.len() > 1 {
+        @if context.site().has_several_environments() {
             nav.tabs aria-label="Environments" {
                 (tab("all environments", ""))
                 @for name in environments {

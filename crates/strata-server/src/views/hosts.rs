@@ -9,7 +9,7 @@ use strata_workspace::hosts::age_in_words;
 use super::compare::Part;
 use super::facts::{fact, fact_name, host_fields};
 use super::paging::{ITEMS, Paging};
-use super::selection::{FIELDS, by_name_and_facts};
+use super::selection::{by_name_and_facts, filter};
 use super::{Context, View, environments};
 use crate::csv::{Cell, Table};
 use crate::html::{self, Page, count, thousands};
@@ -57,7 +57,9 @@ impl<'c> HostList<'c> {
     fn is_useful(&self, host: HostId, variable: &str) -> bool {
         let site = self.context.site();
         let Some(value) = site.fleet.variable(host, variable) else { return false };
-        value.as_seq().is_none() && value.as_str() != Some(site.name(host))
+        // The files of an environment are all that there is to say about it.
+        (value.as_seq().is_none() || site.fleet.has_own_hosts())
+            && value.as_str() != Some(site.name(host))
     }
 
     fn first_file(&self, host: HostId) -> Option<String> {
@@ -86,14 +88,14 @@ impl View for HostList<'_> {
         let site = context.site();
         let columns = self.columns();
         let has_samples = site.fleet.has_samples();
-        let has_environments = site.environments.len() > 1;
+        let has_environments = site.has_several_environments();
         let summary = html! {
             @if self.paging.total < site.host_names.len() { (thousands(self.paging.total)) " of " }
-            (count(site.host_names.len(), if site.fleet.has_samples() { "sample host" } else if site.fleet.has_stacks() { "stack" } else { "host" })) (criteria(context))
+            (count(site.host_names.len(), site.fleet.noun())) (criteria(context))
             @if let Some(age) = site.checkout.fetched.and_then(|it| it.elapsed().ok()) { ", fetched " (age_in_words(age)) " ago" }
             " · " a href=(Route::Keys) { (count(site.keys.len(), "key")) }
             " in " a href=(Route::Files) { (count(site.files.len(), "file")) }
-            " · " a href=(Route::NewHost) { "try a new host" }
+            @if !site.fleet.has_own_hosts() { " · " a href=(Route::NewHost) { "try a new host" } }
             " · " (context.csv_link())
         };
         let page = form(context, &summary);
@@ -103,7 +105,7 @@ impl View for HostList<'_> {
             @if !self.shown.is_empty() {
                 table.hosts {
                     thead { tr {
-                        th { "Host" }
+                        th { (site.capital_noun()) }
                         @if has_environments { th { "environment" } }
                         @for name in &columns { th { (fact_name(name)) } }
                         @if has_samples { th { "Most specific file" } th { "Keys" } }
@@ -153,10 +155,8 @@ impl View for HostList<'_> {
 }
 
 pub(super) fn form(context: Context<'_>, summary: &Markup) -> Page {
-    Page::new(
-        "Hosts",
-        html! { h1 { "Hosts" } p.sub { (summary) } (html::filter(context.address, &FIELDS)) },
-    )
+    let title = context.site().capital_noun() + "s";
+    Page::new(&title, html! { h1 { (title) } p.sub { (summary) } (filter(context)) })
 }
 
 /// The hosts that read `file`.

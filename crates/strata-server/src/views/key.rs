@@ -165,7 +165,7 @@ impl<'c> KeyView<'c> {
                 State::Value(_) => { (html::blame(site, &self.lines, colors)) (self.paging.links(self.context.address)) }
                 State::Failed(error) => (html::error(site, error)),
                 State::Missing => p.empty {
-                    "No level of this host has the key."
+                    "No level of this " (self.context.site().noun()) " has the key."
                     @if let Some(default) = self.parameter.as_ref().and_then(|it| it.default.as_ref()) {
                         " The class takes its default: " code { (default) }
                     }
@@ -289,11 +289,11 @@ impl View for KeyView<'_> {
             (self.lookups())
             // A key that only a broken file had has no page for the other hosts.
             @if site.host_names.len() > 1 && site.has_key(&self.root) {
-                h2 { "On other hosts" }
+                h2 { "On other " (site.noun()) "s" }
                 @match &self.rows {
                     Ok(rows) => {
                         (values::table(self.context, name, self.others().into_iter(), &self.state, Some(self.host), site.host_names.len()))
-                        p.more { a href=(all) { "Who gets which value" } span.soft { " · " (values::summary(rows)) } }
+                        p.more { a href=(all) { "Who gets which value" } span.soft { " · " (values::summary(rows, site.noun())) } }
                     }
                     Err(problem) => (html::problem(problem)),
                 }

@@ -121,7 +121,7 @@ impl View for FileList<'_> {
                         td.number {
                             @match file.readers().len() {
                                 0 => span.soft { (self.0.context.site().no_readers()) },
-                                hosts => a href=(Route::Hosts.with("file", file.path())) { (count(hosts, "host")) },
+                                hosts => a href=(Route::Hosts.with("file", file.path())) { (count(hosts, self.0.context.site().noun())) },
                             }
                         }
                     }

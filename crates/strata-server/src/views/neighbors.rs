@@ -51,9 +51,9 @@ pub(super) fn neighbors(site: &Snapshot, host: HostId, root: &str) -> Markup {
 
     let name = site.name(host);
     html! {
-        nav.neighbors aria-label="Keys of this host" {
+        nav.neighbors aria-label={ "Keys of this " (site.noun()) } {
             a href=(Route::Host(name.into())) {
-                span { "All keys of this host" } " " span.soft { (thousands(keys.len())) }
+                span { "All keys of this " (site.noun()) } " " span.soft { (thousands(keys.len())) }
             }
             @for group in shown.chunk_by(|a, b| a.class == b.class) {
                 @let class = group[0].class;

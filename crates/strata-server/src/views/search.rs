@@ -109,6 +109,7 @@ impl<'c> Search<'c> {
         // The sort is stable, so among equals, keys stay ahead of hosts and files.
         matches.sort_by_key(|it| it.rank);
         if is_wanted(Kind::NewHost)
+            && !site.fleet.has_own_hosts()
             && is_description(text)
             && new_host::parse(text).is_ok()
             && site.find_host(text).is_none()

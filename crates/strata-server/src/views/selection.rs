@@ -19,9 +19,6 @@ use crate::{Address, Route};
 /// The parameters of [`by_name_and_facts`].
 pub(super) const FILTERS: [&str; 3] = ["q", "node", "where"];
 
-pub(super) const FIELDS: [(&str, &str); 2] =
-    [("q", "Filter the hosts by name"), ("where", "Where, such as facts.role == \"web\"")];
-
 /// The most names to show for a set.
 const NAMED: usize = 3;
 
@@ -38,7 +35,7 @@ impl HostSet<'_> {
             @if let [host] = self.hosts {
                 a data-row href=(route(site.name(*host).to_owned())) { (site.name(*host)) }
             } @else {
-                a data-row href=(self.list) { (count(self.hosts.len(), "host")) }
+                a data-row href=(self.list) { (count(self.hosts.len(), site.noun())) }
             }
         }
     }
@@ -66,6 +63,18 @@ impl HostSet<'_> {
 
 pub(super) fn host_page(name: String) -> Address {
     Route::Host(name).into()
+}
+
+/// Returns the fields for [`by_name_and_facts`].
+pub(super) fn filter(context: Context<'_>) -> Markup {
+    let site = context.site();
+    let by_name = format!("Filter the {}s by name", site.noun());
+    let condition = if site.fleet.has_own_hosts() {
+        "Where, such as name endsWith \"live\""
+    } else {
+        "Where, such as facts.role == \"web\""
+    };
+    crate::html::filter(context.address, &[("q", &by_name), ("where", condition)])
 }
 
 /// Applies `q`, and `node` and `where` as the command line does. The hosts are in ascending order.

@@ -10,7 +10,7 @@ use strata_site::{Call, HostId, Parameter, Row, State};
 use strata_value::Value;
 
 use super::paging::Paging;
-use super::selection::{FIELDS, FILTERS, HostSet, by_name_and_facts};
+use super::selection::{FILTERS, HostSet, by_name_and_facts, filter};
 use super::{Context, View, history, parameter};
 use crate::Route;
 use crate::csv::{Cell, Table};
@@ -65,7 +65,7 @@ impl View for ValueList<'_> {
         let context = self.context;
         let rows = &self.rows[self.paging.range()];
         let summary = html! {
-            (summary(&self.rows))
+            (summary(&self.rows, context.site().noun()))
             @if let Some(nodes) = context.get("node") { ", among " code { (nodes) } }
             @if let Some(strategy) = context.get("merge") { ", merged " b { (strategy) } }
             @else if let Some(call) = &self.merging_call {
@@ -117,7 +117,7 @@ pub(super) fn form(context: Context<'_>, key: &str, summary: &Markup) -> Page {
     let main = html! {
         h1.mono { (html::wrapping(key)) }
         p.sub { (summary) }
-        (html::filter(context.address, &FIELDS))
+        (filter(context))
     };
     Page::new(key, main)
 }
@@ -145,7 +145,7 @@ pub(super) fn listed_once(context: Context<'_>, rows: Arc<[Row]>) -> Arc<[Row]> 
 }
 
 /// Says "2 values on 9 of 10 hosts; the lookup fails on 1".
-pub(super) fn summary(rows: &[Row]) -> String {
+pub(super) fn summary(rows: &[Row], noun: &str) -> String {
     let mut values = 0;
     let mut all = 0;
     let mut with_value = 0;
@@ -161,12 +161,8 @@ pub(super) fn summary(rows: &[Row]) -> String {
             State::Missing | State::Unknown => {}
         }
     }
-    let text = format!(
-        "{} on {} of {}",
-        count(values, "value"),
-        thousands(with_value),
-        count(all, "host")
-    );
+    let text =
+        format!("{} on {} of {}", count(values, "value"), thousands(with_value), count(all, noun));
     if failed == 0 { text } else { format!("{text}; the lookup fails on {}", thousands(failed)) }
 }
 
@@ -200,7 +196,7 @@ pub(super) fn table<'r>(
                         @if !is_own { (html::locations(Some(site), row.locations.iter().chain(error))) }
                     }
                     td {
-                        @if is_own { b { "this host" } }
+                        @if is_own { b { "this " (site.noun()) } }
                         @if is_own && row.hosts.len() > 1 {
                             " and " a data-row href=(set.list) { (thousands(row.hosts.len() - 1)) " more" }
                         } @else if !is_own {

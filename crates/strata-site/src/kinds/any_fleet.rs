@@ -17,7 +17,7 @@ use crate::model::{Error, HostId, Location, State, host_name};
 use crate::secrets::PublishingFilter;
 pub(crate) use sealed::{Asked, FleetKind, Merging};
 
-/// The hosts of a Hiera tree, of a layered project or of a CCM document, and what they get.
+/// The hosts of any kind of site, and what they get.
 ///
 /// Rows, tests and the explorer are written once, on top of this. All results have their secrets marked.
 /// Only this crate can implement it.
@@ -209,7 +209,17 @@ impl dyn AnyFleet + '_ {
 
     /// What to call one of the hosts.
     pub fn noun(&self) -> &'static str {
-        crate::model::host_noun(self.has_samples(), self.has_stacks())
+        if self.has_samples() { crate::model::host_noun(true, false) } else { self.plain_noun() }
+    }
+
+    /// Like [`Self::noun`], but a sample is simply a host.
+    pub fn plain_noun(&self) -> &'static str {
+        self.layered().map_or("host", LayeredFleet::noun)
+    }
+
+    /// Whether the files of the site define its hosts, as they do stacks and environments. Such hosts have no real facts.
+    pub fn has_own_hosts(&self) -> bool {
+        self.layered().is_some_and(|it| it.own_facts().is_some())
     }
 
     /// Whether hosts have resources besides their keys.

@@ -5,6 +5,7 @@ pub(crate) mod listing;
 pub mod project;
 pub(crate) mod puppet;
 mod rows;
+pub(crate) mod settings;
 mod stacks;
 
 pub use any_fleet::{AnyFile, AnyFleet, LevelName, LevelOfHost, Place};

@@ -45,6 +45,7 @@ pub fn label(name: &str) -> &str {
 pub(crate) fn affected<'n>(
     hosts: &[HostId],
     all: usize,
+    noun: &str,
     name: impl Fn(HostId) -> Option<&'n str>,
 ) -> Option<String> {
     const SHOWN: usize = 3;
@@ -53,9 +54,9 @@ pub(crate) fn affected<'n>(
     let subject = match hosts.len() {
         0 => return None,
         1 => names,
-        count if count == all => format!("all {count} hosts"),
-        count if count > SHOWN => format!("{count} hosts ({names}, …)"),
-        count => format!("{count} hosts ({names})"),
+        count if count == all => format!("all {count} {noun}s"),
+        count if count > SHOWN => format!("{count} {noun}s ({names}, …)"),
+        count => format!("{count} {noun}s ({names})"),
     };
     Some(format!("this affects {subject}"))
 }

@@ -185,7 +185,14 @@ impl Selection {
         } else if let Some(close) = did_you_mean(wanted, names.iter().copied()) {
             error.hint(format!("did you mean `{close}`?"))
         } else {
-            let example = names.first().copied().unwrap_or_default();
+            // The name of a stack or an environment may start with a directory.
+            let ends = names.iter().filter_map(|it| Some(it.rsplit_once(':')?.1));
+            let end = ends.clone().find(|it| *it == wanted).or_else(|| did_you_mean(wanted, ends));
+            let is_near = |name: &&&str| match end {
+                Some(end) => name.rsplit(':').next() == Some(end),
+                None => name.contains(wanted),
+            };
+            let example = names.iter().find(is_near).or(names.first()).copied().unwrap_or_default();
             error.hint(format!("write a whole name, such as `{example}`"))
         }
     }

@@ -43,8 +43,13 @@ pub struct ShownRows {
 impl Disclosure<'_> {
     /// Looks up a root key for the hosts that the open file may concern.
     pub fn values_of_key(&self, key: &str) -> ShownValues {
+        self.values_of_member(key, &[])
+    }
+
+    /// Like [`Self::values_of_key`], for the value at a path in it. If no host has that, it is the whole key.
+    pub fn values_of_member(&self, key: &str, members: &[&str]) -> ShownValues {
         let fleet = self.workspace.and_then(|it| it.fleet_around(self.open_file.as_ref()).ok());
-        fleet.map_or(ShownValues::None, |fleet| self.look_up(fleet, key, &[]))
+        fleet.map_or(ShownValues::None, |fleet| self.look_up(fleet, key, members))
     }
 
     /// With `members`, the values are those at that path, if the hosts have any.

@@ -21,6 +21,7 @@ mod stream;
 mod summary;
 #[cfg(test)]
 mod tests;
+mod unmatched;
 
 use std::io::ErrorKind;
 use std::path::Path;

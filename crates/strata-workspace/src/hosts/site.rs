@@ -58,6 +58,12 @@ impl Workspace {
         Ok(hosts.into_iter().filter_map(|host| host.name).collect())
     }
 
+    /// Whether one of the names is that of a host, as `--node` takes it.
+    pub(crate) fn has_some_host(&self, names: &[String]) -> bool {
+        let hosts = self.read_hosts_quietly(None).map(|it| it.0).unwrap_or_default();
+        names.iter().any(|name| full_name(name, hosts.iter().map(host_name)).is_some())
+    }
+
     /// Returns the one host that the options describe, and the warnings about its files.
     ///
     /// `option` is what needs a single host, for the error if several are selected. The host is never
@@ -113,7 +119,7 @@ impl Workspace {
         unlisted: Option<Sample>,
     ) -> Result<(Facts, Diagnostics), Diagnostics> {
         let mut warnings = Diagnostics::new();
-        if self.options.select.is_broad() || self.needs_all_hosts() || self.has_stacks() {
+        if self.options.select.is_broad() || self.needs_all_hosts() || self.has_own_hosts() {
             let host = Select::the_only(self.selected_hosts()?.to_vec(), option, self.noun())?;
             return Ok((host, warnings));
         }
@@ -137,7 +143,12 @@ impl Workspace {
                 let names: Vec<_> = names.iter().map(String::as_str).collect();
                 return Err(self.selection()?.unmatched(name, &names).into());
             } else {
-                warnings.extend(self.taken_literally(name));
+                match self.taken_literally(name) {
+                    Some(warning) => warnings.push(warning),
+                    // It is not about a file, so `--strict` leaves it a warning.
+                    None => self
+                        .warn(self.unmatched_node(name).map(Diagnostics::from).unwrap_or_default()),
+                }
                 match unlisted {
                     Some(sample) => return self.host_of_sample(sample, warnings),
                     None => Facts::default().with_name(name),
@@ -299,8 +310,8 @@ impl Workspace {
         &self,
         environment: Option<&str>,
     ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
-        if let Some(site) = &self.options.tree.stack_site {
-            let (hosts, notes) = self.stacks_as_hosts(site)?;
+        if let Some(kind) = self.options.tree.guessed_kind() {
+            let (hosts, notes) = kind.hosts(self)?;
             return self.in_order(hosts, None, notes);
         }
         let path = self.facts_path()?;
@@ -347,12 +358,8 @@ impl Workspace {
     }
 
     pub(crate) fn no_hosts(&self) -> Result<Diagnostic, Diagnostics> {
-        if self.has_stacks() {
-            let error = Diagnostic::error(
-                NO_FACTS,
-                "found no stack; Strata cannot read units of Terragrunt",
-            );
-            return Ok(error.hint("list the root modules as `[[stack]]` in `strata.toml`"));
+        if let Some(kind) = self.options.tree.guessed_kind() {
+            return Ok(kind.no_hosts());
         }
         Ok(Diagnostic::error(NO_FACTS, "there are no facts, and so no hosts")
             .hint(self.facts_hint()?))

@@ -1,12 +1,16 @@
 //! A repository is a list of sites, and each site is of one kind.
 //!
 //! A command asks each of [`Workspace::sites`] the same question, and the site's [`SiteKind`] answers it. A new kind
-//! implements that trait, and has an entry in [`KINDS`].
+//! implements that trait. One that needs no site file also implements [`GuessedKind`], and has an entry in [`GUESSED_KINDS`].
 
+mod guessed;
 mod hiera;
+mod literals;
 mod project;
+mod settings;
 mod stacks;
 
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report};
@@ -16,10 +20,8 @@ use strata_site::secrets::Audience;
 use strata_site::{AnyFleet, Selection};
 
 use crate::lint::{LintOptions, Linted, LintedSite};
-use crate::{Options, Settings, Workspace};
-
-/// The first that claims a site has it. Any other site is a Hiera tree.
-const KINDS: [&dyn SiteKind; 2] = [&stacks::Stacks, &project::Project];
+use crate::{Comparison, TreeOptions, Workspace};
+pub(crate) use guessed::{DEPTH_BESIDE_SITE, Draft, GUESSED_KINDS, GuessedKind};
 
 pub(crate) trait SiteKind {
     /// See [`Workspace::kind_name`].
@@ -34,16 +36,11 @@ pub(crate) trait SiteKind {
     }
 
     /// Whether the options of a site describe one of this kind.
-    fn claims(&self, site: &Workspace) -> bool;
+    fn claims(&self, tree: &TreeOptions) -> bool;
 
-    /// Opens the site of this kind that the repository has beside another one, unless an option is only for that.
-    fn open_beside(&self, _first: &Workspace) -> Option<Workspace> {
-        None
-    }
-
-    /// Returns the options for such a site, if all the names are those of its hosts.
-    fn options_for_names(&self, _first: &Workspace, _names: &[String]) -> Option<Options> {
-        None
+    /// Returns those of some real paths that a site may read. No other site is guessed from them.
+    fn reads(&self, _site: &Workspace, _paths: &[PathBuf]) -> Vec<PathBuf> {
+        Vec::new()
     }
 
     fn fleet(
@@ -67,23 +64,11 @@ pub(crate) trait SiteKind {
         let is_wanted = |key: &str| request.wants(key);
         let is_data_only = request.is_data_only || request.keys.is_some();
         let keys = is_data_only.then_some(&is_wanted as &dyn Fn(&str) -> bool);
-        let mut comparison = match request.between {
+        let comparison = match request.between {
             Some(names) => site.diff_between(names, keys),
             None => site.diff_revisions(request.revisions, request.is_staged, keys),
         }?;
-        if request.audience == Audience::Published {
-            comparison.prepare_for_publishing(&site.settings);
-        }
-        let names = match &comparison.pair {
-            Some([_, new]) => vec![new.clone()],
-            None => comparison.fleets[1].names().into_iter().map(str::to_owned).collect(),
-        };
-        Ok(SiteDiff {
-            pair: comparison.pair,
-            warnings: site.take_warnings(),
-            fleets: comparison.fleets.into(),
-            ..SiteDiff::new(self.name(), comparison.diff, names)
-        })
+        Ok(SiteDiff::of(comparison, site, request))
     }
 }
 
@@ -143,6 +128,26 @@ impl DiffRequest<'_> {
 }
 
 impl SiteDiff {
+    fn of(
+        mut comparison: Comparison<dyn AnyFleet>,
+        site: &Workspace,
+        request: &DiffRequest<'_>,
+    ) -> Self {
+        if request.audience == Audience::Published {
+            comparison.prepare_for_publishing(&site.settings);
+        }
+        let names = match &comparison.pair {
+            Some([_, new]) => vec![new.clone()],
+            None => comparison.fleets[1].names().into_iter().map(str::to_owned).collect(),
+        };
+        Self {
+            pair: comparison.pair,
+            warnings: site.take_warnings(),
+            fleets: comparison.fleets.into(),
+            ..Self::new(site.kind_name(), comparison.diff, names)
+        }
+    }
+
     const fn new(kind: &'static str, diff: Diff, names: Vec<String>) -> Self {
         Self {
             kind,
@@ -157,27 +162,7 @@ impl SiteDiff {
 }
 
 impl Workspace {
-    /// Opens the first site of a repository, or the one whose hosts have all these names.
-    pub fn with_hosts(
-        settings: Settings,
-        options: Options,
-        names: &[String],
-    ) -> Result<Self, Diagnostics> {
-        let first = Self::with_settings(settings, options)?;
-        match KINDS.iter().find_map(|kind| kind.options_for_names(&first, names)) {
-            Some(options) => Self::with_settings(first.settings, options),
-            None => Ok(first),
-        }
-    }
-
-    /// Lists this site, and then the others of its repository that the options do not rule out.
-    pub fn sites(self) -> Vec<Self> {
-        let mut sites: Vec<_> = KINDS.iter().filter_map(|kind| kind.open_beside(&self)).collect();
-        sites.insert(0, self);
-        sites
-    }
-
-    /// Returns `hiera`, `project` or `stacks`. For a further site, that is also its field in JSON and its option.
+    /// Returns `hiera`, `project`, `stacks` or `settings`. For a further site, that is also its field in JSON and its option.
     pub fn kind_name(&self) -> &'static str {
         self.kind().name()
     }
@@ -207,6 +192,11 @@ impl Workspace {
     }
 
     pub(crate) fn kind(&self) -> &'static dyn SiteKind {
-        KINDS.into_iter().find(|kind| kind.claims(self)).unwrap_or(&hiera::Hiera)
+        let tree = &self.options.tree;
+        match tree.guessed_kind() {
+            Some(kind) => kind,
+            None if project::Project.claims(tree) => &project::Project,
+            None => &hiera::Hiera,
+        }
     }
 }

@@ -1,5 +1,6 @@
 //! A layered manifest or a CCM document.
 
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
@@ -7,9 +8,9 @@ use strata_hiera::Facts;
 use strata_site::AnyFleet;
 use strata_site::layered;
 
-use super::SiteKind;
-use crate::Workspace;
+use super::{SiteKind, literals};
 use crate::lint::{LintOptions, Linted, LintedSite};
+use crate::{TreeOptions, Workspace, real};
 
 pub(super) struct Project;
 
@@ -22,8 +23,19 @@ impl SiteKind for Project {
         "the project"
     }
 
-    fn claims(&self, site: &Workspace) -> bool {
-        site.project().is_some()
+    fn claims(&self, tree: &TreeOptions) -> bool {
+        tree.project.is_some()
+    }
+
+    fn reads(&self, site: &Workspace, paths: &[PathBuf]) -> Vec<PathBuf> {
+        let project = files_of(site);
+        let mut own = vec![real(project.file())];
+        // Without hosts, a fleet still has all files that some level can name.
+        if let Ok(fleet) = site.layered_fleet(project, &Arc::default()) {
+            own.extend(fleet.files().into_iter().map(real));
+        }
+        let layers = paths.iter().filter(|path| own.contains(path)).cloned();
+        layers.chain(literals::named_in_modules(site, paths)).collect()
     }
 
     fn fleet(

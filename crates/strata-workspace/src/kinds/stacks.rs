@@ -3,18 +3,26 @@
 //! Their variable files are the layers of a project. Their diffs hide guessed secrets from any audience.
 
 use std::collections::BTreeSet;
+use std::path::PathBuf;
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap, first_of};
+use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap, count, first_of};
+use strata_files::Entries;
 use strata_hiera::Facts;
-use strata_site::AnyFleet;
 use strata_site::diff::Verdict;
+use strata_site::layered::LayeredFleet;
+use strata_site::{AnyFleet, host_name};
+use strata_terraform::stacks::StackDefinition;
 
 use super::project::Project;
-use super::{DiffRequest, SiteDiff, SiteKind};
+use super::{DiffRequest, Draft, GuessedKind, SiteDiff, SiteKind, literals};
+use crate::layout::disk;
 use crate::lint::{LintOptions, Linted, LintedSite};
-use crate::terraform::{Stack, StackComparison};
-use crate::{Options, Settings, Workspace};
+use crate::project::{Revisions, reading};
+use crate::settings::quoted;
+use crate::terraform::site::StackSite;
+use crate::terraform::{Chosen, Stack, StackComparison};
+use crate::{Comparison, Options, Settings, Sides, TreeOptions, Workspace};
 
 pub(super) struct Stacks;
 
@@ -31,8 +39,12 @@ impl SiteKind for Stacks {
         "stack"
     }
 
-    fn claims(&self, site: &Workspace) -> bool {
-        site.has_stacks()
+    fn claims(&self, tree: &TreeOptions) -> bool {
+        tree.stack_site.is_some()
+    }
+
+    fn reads(&self, site: &Workspace, paths: &[PathBuf]) -> Vec<PathBuf> {
+        literals::named_in_modules(site, paths)
     }
 
     fn fleet(
@@ -51,16 +63,6 @@ impl SiteKind for Stacks {
         Project.lint(site, options)
     }
 
-    fn open_beside(&self, first: &Workspace) -> Option<Workspace> {
-        first.stacks_beside()
-    }
-
-    fn options_for_names(&self, first: &Workspace, names: &[String]) -> Option<Options> {
-        let mut options = first.given.clone();
-        options.tree.stacks = true;
-        first.are_stacks_beside(names).then_some(options)
-    }
-
     fn compare(
         &self,
         site: &Workspace,
@@ -76,6 +78,124 @@ impl SiteKind for Stacks {
         let notes = comparison.notes.into_iter().collect();
         Ok(SiteDiff { notes, ..SiteDiff::new(self.name(), comparison.diff, names) })
     }
+}
+
+impl GuessedKind for Stacks {
+    fn open(&self, tree: &TreeOptions, settings: &Settings) -> Result<TreeOptions, Diagnostics> {
+        if !StackSite::exists(settings, false) {
+            let error = Diagnostic::error("usage", "there is no Terraform code here");
+            let hint = "run Strata at the top of the repository, or remove `--stacks`";
+            return Err(error.hint(hint).into());
+        }
+        Ok(with_stacks(tree, settings))
+    }
+
+    fn find(&self, tree: &TreeOptions, settings: &Settings) -> Option<TreeOptions> {
+        if StackSite::exists(settings, false) {
+            return Some(with_stacks(tree, settings));
+        }
+        StackSite::module_above(settings).map(|above| with_stacks(tree, &above))
+    }
+
+    fn open_beside(&self, first: &Workspace) -> Option<Workspace> {
+        first.stacks_beside()
+    }
+
+    fn open_for_names(
+        &self,
+        first: &Workspace,
+        names: &[String],
+    ) -> Option<Result<Workspace, Diagnostics>> {
+        let mut options = first.given.clone();
+        options.tree.stacks = true;
+        let open = || Workspace::with_settings(first.settings.clone(), options);
+        first.are_stacks_beside(names).then(open)
+    }
+
+    fn check_options(&self, given: &Options) -> Result<(), Diagnostics> {
+        let Some(name) = given.for_facts_or_hiera().next() else { return Ok(()) };
+        let error = Diagnostic::error("usage", format!("`{name}` does not apply to Terraform"));
+        Err(error
+            .hint("select stacks with `--node`; `strata.toml` has their variable files")
+            .into())
+    }
+
+    fn hosts(&self, site: &Workspace) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
+        site.stacks_as_hosts(site.stack_site()?)
+    }
+
+    fn no_hosts(&self) -> Diagnostic {
+        Diagnostic::error("site-no-facts", "found no stack; Strata cannot read units of Terragrunt")
+            .hint("list the root modules as `[[stack]]` in `strata.toml`")
+    }
+
+    fn hosts_around(&self, site: &Workspace, identity: &str) -> Result<Vec<Facts>, Diagnostics> {
+        let hosts = site.stacks_of(&site.stack_site()?.repository, identity)?;
+        let is_directory =
+            || site.files().list(identity, Entries::Files).is_ok_and(|it| it.is_some());
+        // Any stack may call a module that is not a root.
+        if hosts.is_empty() && is_directory() { Ok(site.hosts()?.all.to_vec()) } else { Ok(hosts) }
+    }
+
+    fn compare_revisions(
+        &self,
+        revisions: &Revisions,
+        sides: &Sides,
+        hosts: &Arc<[Facts]>,
+        _: Option<&dyn Fn(&str) -> bool>,
+    ) -> Result<Comparison<dyn AnyFleet>, Diagnostics> {
+        let Revisions { project, settings, outside, .. } = revisions;
+        let names: Vec<_> = hosts.iter().map(host_name).collect();
+        let site = StackSite::around(settings);
+        let diff = site.compare(sides, Chosen::Exactly(&names), &|_| true, &Arc::default())?.diff;
+        let fleet = |files| {
+            Arc::new(LayeredFleet::new(project, &reading(&files, outside, &Arc::default()), hosts))
+        };
+        let [old, new] = sides.files().map(fleet);
+        Ok(Comparison { diff, fleets: [old, new], pair: None })
+    }
+
+    fn draft(
+        &self,
+        settings: &Settings,
+        is_beside_site: bool,
+    ) -> Result<Option<Draft>, Diagnostics> {
+        if !StackSite::exists(settings, is_beside_site) {
+            return Ok(None);
+        }
+        let site = StackSite::around(settings);
+        let found = site.find(&disk(), &Arc::default(), &Arc::default())?.stacks;
+        let stacks: Vec<_> =
+            found.into_iter().map(|it| it.seen_from(&site.repository.scope)).collect();
+        let description = format!("{} of Terraform", count(stacks.len(), "stack"));
+        Ok((!stacks.is_empty()).then(|| Draft { description, tables: tables(&stacks) }))
+    }
+}
+
+fn with_stacks(tree: &TreeOptions, settings: &Settings) -> TreeOptions {
+    let site = StackSite::around(settings);
+    let project = Some((site.project(), StackSite::home(settings).to_owned()));
+    TreeOptions { project, stack_site: Some(site), ..tree.clone() }
+}
+
+fn tables(stacks: &[StackDefinition]) -> String {
+    let mut text = "
+# A stack is a root module of Terraform with the options that you plan it with.
+# The last of its `var-files` wins. Without a `workspace`, it stands for any."
+        .to_owned();
+    for StackDefinition { name, directory, var_files, vars, workspace, .. } in stacks {
+        let mut lines =
+            vec![format!("name = {}", quoted(name)), format!("directory = {}", quoted(directory))];
+        for (setting, list) in [("var-files", var_files), ("vars", vars)] {
+            if !list.is_empty() {
+                let list: Vec<_> = list.iter().map(|it| quoted(it)).collect();
+                lines.push(format!("{setting} = [{}]", list.join(", ")));
+            }
+        }
+        lines.extend(workspace.iter().map(|it| format!("workspace = {}", quoted(it))));
+        text.extend(["\n[[stack]]\n", &lines.join("\n"), "\n"]);
+    }
+    text
 }
 
 impl Stack {

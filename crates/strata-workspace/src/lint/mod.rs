@@ -73,6 +73,7 @@ pub struct LintedSite {
     sources: Arc<SourceMap>,
     hiera: Option<Site>,
     has_stacks: bool,
+    noun: &'static str,
 }
 
 impl Linted {
@@ -82,6 +83,7 @@ impl Linted {
             sources: Arc::clone(site.sources()),
             hiera: Some(site),
             has_stacks: false,
+            noun: "host",
         };
         Linted { site, report, older, hosts, config, repository, fixes }
     }
@@ -96,6 +98,11 @@ impl LintedSite {
     /// Whether it is a Terraform repository.
     pub const fn has_stacks(&self) -> bool {
         self.has_stacks
+    }
+
+    /// See [`Workspace::noun`].
+    pub const fn noun(&self) -> &'static str {
+        self.noun
     }
 
     /// See [`Site::has_ordinary_values`]. The layers of a project are never quoted.

@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_files::Files;
-use strata_site::layered::{LayeredFleet, Project};
+use strata_hiera::Facts;
+use strata_site::layered::{LayeredFleet, Project, files_of_environment};
 use strata_site::lint::Report;
 use strata_sources::{Revision, Version as GitVersion};
 
@@ -35,8 +36,15 @@ pub(crate) fn lint(
     let lint = |files: Arc<dyn Files>| -> (Report, Arc<SourceMap>) {
         let reading = reading(&files, &outside, &Arc::default());
         let refusals = Refusals { reading: &reading, of_listing: &of_listing };
-        let report_for = |hosts| {
-            let fleet = LayeredFleet::new(project, &reading, hosts);
+        // An older revision or the index may lack an environment of the working tree.
+        let is_there = |host: &&Facts| {
+            let is_of_settings = matches!(project, Project::Settings(_));
+            let own = files_of_environment(host).pop().filter(|_| is_of_settings);
+            own.is_none_or(|it| files.exists(it) || !workspace.files().exists(it))
+        };
+        let report_for = |hosts: &[Facts]| {
+            let hosts = hosts.iter().filter(is_there).cloned().collect();
+            let fleet = LayeredFleet::new(project, &reading, &hosts);
             if options.catalogs {
                 fleet.lint_for_run(&settings, &refusals)
             } else {
@@ -66,7 +74,12 @@ pub(crate) fn lint(
     };
     Ok(Linted {
         older: filter.apply(&mut report, &sources),
-        site: LintedSite { sources, hiera: None, has_stacks: workspace.has_stacks() },
+        site: LintedSite {
+            sources,
+            hiera: None,
+            has_stacks: workspace.has_stacks(),
+            noun: workspace.noun(),
+        },
         report,
         hosts: selected.as_ref().unwrap_or(&hosts).len(),
         config: Some(config),

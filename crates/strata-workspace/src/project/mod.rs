@@ -83,6 +83,7 @@ impl Workspace {
         Ok(Revisions {
             project: project.clone(),
             settings: self.settings.clone(),
+            tree: self.options.tree.clone(),
             host_files,
             outside: self.outside(),
             overrides: self.options.overrides.clone(),
@@ -142,7 +143,7 @@ pub(crate) fn reading(
 /// Returns the error for a command or an option that a project does not have.
 pub fn only_for_hiera(what: &str) -> Diagnostics {
     Diagnostic::error("usage", format!("{what} is only for a Hiera tree"))
-        .note("the site is a layered manifest, a CCM document or a Terraform repository")
+        .note("the site is a layered manifest, a CCM document, a Terraform repository or plain settings")
         .hint("remove it, or name a tree with `--config`")
         .into()
 }

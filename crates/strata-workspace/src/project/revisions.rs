@@ -8,9 +8,9 @@ use strata_files::path::PathExt as _;
 use strata_files::{Changes, Files};
 use strata_hiera::Facts;
 use strata_manifest::Failure;
+use strata_site::AnyFleet;
 use strata_site::diff::{Gap, Ledger};
 use strata_site::layered::{LayeredFleet, Project};
-use strata_site::{AnyFleet, host_name};
 use strata_sources::Version as GitVersion;
 use strata_value::Map;
 
@@ -19,15 +19,14 @@ use super::saved::{SavedFacts, with_notes};
 use super::{paths, reading};
 use crate::host_files::HostFiles;
 use crate::repository::real;
-use crate::terraform::Chosen;
-use crate::terraform::site::StackSite;
-use crate::{Comparison, Settings, Sides};
+use crate::{Comparison, Settings, Sides, TreeOptions};
 
 /// What a comparison of two revisions of a project needs.
 #[derive(Clone)]
 pub(crate) struct Revisions {
     pub project: Project,
     pub settings: Settings,
+    pub tree: TreeOptions,
     pub host_files: HostFiles,
     pub outside: Arc<Outside>,
     /// The facts of `--fact`.
@@ -44,20 +43,8 @@ impl Revisions {
         is_wanted: Option<&dyn Fn(&str) -> bool>,
     ) -> Result<Comparison<dyn AnyFleet>, Diagnostics> {
         let sides = Sides::of_versions(root, versions)?;
-        if let Project::Stacks(_) = self.project {
-            let site = StackSite::around(&self.settings);
-            let names: Vec<_> = hosts.iter().map(host_name).collect();
-            let diff =
-                site.compare(&sides, Chosen::Exactly(&names), &|_| true, &Arc::default())?.diff;
-            let fleet = |files| {
-                Arc::new(LayeredFleet::new(
-                    &self.project,
-                    &reading(&files, &self.outside, &Arc::default()),
-                    hosts,
-                ))
-            };
-            let [old, new] = sides.files().map(fleet);
-            return Ok(Comparison { diff, fleets: [old, new], pair: None });
+        if let Some(kind) = self.tree.guessed_kind() {
+            return kind.compare_revisions(self, &sides, hosts, is_wanted);
         }
         let files = sides.files();
         let saved = SavedFacts::of(&self.outside, &files, &sides.changes);

@@ -23,6 +23,9 @@ use candidates::Candidate;
 /// The most paths that a message lists.
 const MAX_LISTED: usize = 8;
 
+const FOR_PROJECT: &str =
+    "for a layered project, write a manifest and run `strata init`; `layers: []` is enough";
+
 /// Where to look.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Extent {
@@ -288,16 +291,32 @@ pub(crate) fn nothing_in(directory: &Path) -> Diagnostics {
             "pass the Puppet server's hiera.yaml with `--global-config FILE --datadir DIR`"
                 .to_owned()
         }
-        _ if directory.join("main.hcl").is_file() => {
-            "for a layered project, write a manifest and run `strata init`; `layers: []` is enough"
-                .to_owned()
-        }
+        _ if directory.join("main.hcl").is_file() => FOR_PROJECT.to_owned(),
         Some(above) => {
             format!("run Strata in `{0}`, or pass `--config {0}/hiera.yaml`", above.slashed())
         }
-        None => "pass the environment's hiera.yaml with `--config`".to_owned(),
+        None => "pass a hiera.yaml with `--config`, or merge any files with `strata merge FILE…`"
+            .to_owned(),
     };
-    Diagnostic::error("usage", "cannot find `hiera.yaml`").hint(hint).into()
+    no_site().hint(hint).into()
+}
+
+/// Like [`nothing_in`], for `strata init`, which has no options.
+pub(crate) fn nothing_to_describe(directory: &Path) -> Diagnostics {
+    let hint = match settings::find(directory, "hiera.yaml") {
+        _ if is_environment(directory) => {
+            "write `strata.toml` yourself, with the server's `global-config` and `datadir` under `[site]`".to_owned()
+        }
+        _ if directory.join("main.hcl").is_file() => FOR_PROJECT.to_owned(),
+        Some(above) => format!("run it in `{}`", above.slashed()),
+        None => "write `strata.toml` yourself, with `files = [\"base.yaml\", \"{environment}.yaml\"]` under `[[settings]]`".to_owned(),
+    };
+    no_site().hint(hint).into()
+}
+
+fn no_site() -> Diagnostic {
+    Diagnostic::error("usage", "cannot find `hiera.yaml`, or another kind of site")
+        .note("Strata also looks for Terraform code, and for the environments of a `values.yaml` or a `config/default.yaml`")
 }
 
 fn several(all: &[Candidate]) -> Diagnostics {

@@ -42,6 +42,20 @@ pub(crate) fn below(directory: &Path) -> Result<Option<Project>, Diagnostics> {
     Err(error.hint(hint).into())
 }
 
+/// Starts the paths of a project [`below`] a directory with that directory.
+pub(crate) fn seen_from_above(project: &Project, directory: &Path) -> Project {
+    let mut project = project.clone();
+    let paths = match &mut project {
+        Project::Manifest { configuration, manifest } => vec![configuration, manifest],
+        Project::Document { path, .. } => vec![path],
+        _ => Vec::new(),
+    };
+    for path in paths {
+        *path = join(&directory.slashed(), path);
+    }
+    project
+}
+
 /// Returns the error for a project that no site file names.
 pub(super) fn unnamed(project: &Project) -> Diagnostics {
     let file = listed([Path::new(project.file())]);

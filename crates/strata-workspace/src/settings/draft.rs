@@ -1,17 +1,26 @@
 //! Writes the first site file.
 
+use std::fs;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostics, count};
+use strata_diagnostics::Diagnostics;
 use strata_files::path::{PathExt as _, clean};
+use strata_site::diff::is_document;
 use strata_site::layered::Project;
-use strata_terraform::stacks::StackDefinition;
 
 use super::Settings;
-use crate::layout::disk;
-use crate::search::{Extent, Found, nothing_in, projects};
-use crate::terraform::site::StackSite;
+use crate::kinds::{Draft, GUESSED_KINDS};
+use crate::search::{Extent, Found, nothing_to_describe, projects};
+
+/// The paths and texts of the settings that an empty directory gets.
+const START: [(&str, &str); 3] = [
+    (
+        "config/default.yaml",
+        "# Every environment starts from these values.\ndb:\n  host: localhost\n  port: 5432\nworkers: 2\n",
+    ),
+    ("config/staging.yaml", "db:\n  host: db.staging.internal\n"),
+    ("config/live.yaml", "db:\n  host: db.internal\nworkers: 8\n"),
+];
 
 const HEAD: &str = "\
 # Strata reads this file when it runs in this directory or below it.
@@ -23,18 +32,30 @@ const HEAD: &str = "\
 impl Settings {
     /// Looks for a site and for facts in a directory, and returns the text of a site file for them.
     pub fn draft(directory: &Path) -> Result<String, Diagnostics> {
-        let Draft { main, stacks } = find(directory)?;
+        let Sites { main, guessed } = find(directory)?;
         let start = match main {
             Some(Main::Tree(found)) => found.site_file(directory),
             Some(Main::Project(project)) => site_file(&project, directory),
             None => format!("{}{}", HEAD.trim_end_matches("[site]\n"), common_settings("legacy_*")),
         };
-        Ok(start + &stack_tables(&stacks))
+        Ok(guessed.iter().fold(start, |text, it| text + &it.tables))
+    }
+
+    /// Returns the paths and texts of a first site, if a directory has only hidden files and documents such as a README.
+    pub fn first_files(directory: &Path) -> Vec<(PathBuf, &'static str)> {
+        let is_incidental = |entry: fs::DirEntry| {
+            entry.file_name().as_encoded_bytes().starts_with(b".") || is_document(&entry.path())
+        };
+        let entries = fs::read_dir(directory.join("."));
+        if !entries.is_ok_and(|mut all| all.all(|it| it.is_ok_and(is_incidental))) {
+            return Vec::new();
+        }
+        START.iter().map(|(path, text)| (directory.join(path), *text)).collect()
     }
 
     /// Says in a few words which site a [draft](Self::draft) names.
     pub fn describe_draft(directory: &Path) -> Result<String, Diagnostics> {
-        let Draft { main, stacks } = find(directory)?;
+        let Sites { main, guessed } = find(directory)?;
         let mut parts = Vec::from_iter(main.map(|main| match main {
             Main::Tree(found) => found.description(),
             Main::Project(Project::Manifest { configuration, manifest }) => {
@@ -42,20 +63,15 @@ impl Settings {
             }
             Main::Project(project) => format!("the CCM document `{}`", project.file()),
         }));
-        if !stacks.is_empty() {
-            parts.push(format!(
-                "{} of Terraform; correct them in the file",
-                count(stacks.len(), "stack")
-            ));
-        }
-        Ok(parts.join(", and "))
+        let advice = if guessed.is_empty() { "" } else { "; correct them in the file" };
+        parts.extend(guessed.into_iter().map(|it| it.description));
+        Ok(parts.join(", and ") + advice)
     }
 }
 
-struct Draft {
+struct Sites {
     main: Option<Main>,
-    /// Their paths start at the site file.
-    stacks: Vec<StackDefinition>,
+    guessed: Vec<Draft>,
 }
 
 enum Main {
@@ -64,48 +80,25 @@ enum Main {
 }
 
 /// A Hiera tree comes first, because its data may look like anything.
-fn find(directory: &Path) -> Result<Draft, Diagnostics> {
+fn find(directory: &Path) -> Result<Sites, Diagnostics> {
     let main = match Found::search(directory, Extent::Below) {
         Ok(Some(found)) => Some(Main::Tree(Box::new(found))),
         Ok(None) => projects::below(directory)?.map(Main::Project),
         Err(errors) => Some(projects::below(directory)?.map(Main::Project).ok_or(errors)?),
     };
-    let settings = Settings { directory: directory.to_owned(), ..Settings::default() };
-    let site = StackSite::around(&settings);
-    let mut stacks = Vec::new();
-    if StackSite::exists(&settings, main.is_some()) {
-        let found = site.find(&disk(), &Arc::default(), &Arc::default())?.stacks;
-        stacks.extend(found.into_iter().map(|it| it.seen_from(&site.repository.scope)));
+    let mut settings = Settings { directory: directory.to_owned(), ..Settings::default() };
+    if let Some(Main::Project(project)) = &main {
+        // No search finds a project, and the guesses must know which files it reads.
+        settings.project = Some(projects::seen_from_above(project, directory));
     }
-    if main.is_none() && stacks.is_empty() {
-        return Err(nothing_in(directory));
+    let mut guessed = Vec::new();
+    for kind in GUESSED_KINDS {
+        guessed.extend(kind.draft(&settings, main.is_some())?);
     }
-    Ok(Draft { main, stacks })
-}
-
-fn stack_tables(stacks: &[StackDefinition]) -> String {
-    let mut text = String::new();
-    if !stacks.is_empty() {
-        text.push_str(
-            "\n# A stack is a root module of Terraform with the options that you plan it with.\n",
-        );
-        text.push_str(
-            "# The last of its `var-files` wins. Without a `workspace`, it stands for any.",
-        );
+    if main.is_none() && guessed.is_empty() {
+        return Err(nothing_to_describe(directory));
     }
-    for StackDefinition { name, directory, var_files, vars, workspace, .. } in stacks {
-        let mut lines =
-            vec![format!("name = {}", quoted(name)), format!("directory = {}", quoted(directory))];
-        for (setting, list) in [("var-files", var_files), ("vars", vars)] {
-            if !list.is_empty() {
-                let list: Vec<_> = list.iter().map(|it| quoted(it)).collect();
-                lines.push(format!("{setting} = [{}]", list.join(", ")));
-            }
-        }
-        lines.extend(workspace.iter().map(|it| format!("workspace = {}", quoted(it))));
-        text.extend(["\n[[stack]]\n", &lines.join("\n"), "\n"]);
-    }
-    text
+    Ok(Sites { main, guessed })
 }
 
 /// The paths of the project are relative to `directory`.
@@ -200,6 +193,6 @@ fn setting(name: &str, value: Option<&str>, example: &str) -> String {
     }
 }
 
-fn quoted(value: &str) -> String {
+pub(crate) fn quoted(value: &str) -> String {
     format!("\"{}\"", value.replace('\\', r"\\").replace('"', "\\\""))
 }

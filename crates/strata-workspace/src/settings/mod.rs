@@ -15,6 +15,8 @@ use strata_site::{lint, secrets};
 use strata_terraform::stacks::StackDefinition;
 
 use crate::input;
+use crate::plain::EnvironmentTable;
+pub(crate) use draft::quoted;
 pub(crate) use groups::GroupSettings;
 #[cfg(unix)]
 pub(crate) use groups::StepSettings;
@@ -32,6 +34,8 @@ pub struct Settings {
     pub(crate) project: Option<Project>,
     /// Those of `[[stack]]`. Their paths start at the site file.
     pub(crate) stacks: Vec<StackDefinition>,
+    /// Those of `[[settings]]`.
+    pub(crate) environments: Vec<EnvironmentTable>,
     #[cfg_attr(not(unix), allow(dead_code, reason = "only Unix can deploy"))]
     pub(crate) groups: Vec<GroupSettings>,
     pub(crate) config: Option<PathBuf>,

@@ -15,6 +15,7 @@ use toml_span::value::Key;
 use toml_span::{ErrorKind, Span, Value};
 
 use super::Settings;
+use crate::plain::EnvironmentTable;
 
 const PROJECT_SETTINGS: [&str; 4] = ["data-hierarchy", "configuration", "document", "data-key"];
 
@@ -88,6 +89,7 @@ impl Reader<'_> {
         let mut puppetdb = Settings::default();
         let mut stacks = Vec::new();
         let mut groups = Vec::new();
+        let mut environments = Vec::new();
         for (key, value) in self.entries(root) {
             match &*key.name {
                 "site" => site = self.site(value),
@@ -96,14 +98,18 @@ impl Reader<'_> {
                 "puppetdb" => puppetdb = self.puppetdb(value),
                 "group" => groups = self.groups(value),
                 "stack" => stacks = self.stacks(value),
+                "settings" => {
+                    let tables = self.tables(value, "start each with `[[settings]]`");
+                    environments = tables.iter().filter_map(|it| self.environments(it)).collect();
+                }
                 _ => self.unknown_setting(
                     key,
-                    &["site", "lint", "secrets", "puppetdb", "group", "stack"],
+                    &["site", "lint", "secrets", "puppetdb", "group", "stack", "settings"],
                 ),
             }
         }
         let Settings { host_filter, more_facts, .. } = puppetdb;
-        Settings { stacks, groups, host_filter, more_facts, secret_names, ..site }
+        Settings { stacks, environments, groups, host_filter, more_facts, secret_names, ..site }
     }
 
     fn stacks(&mut self, value: &Value<'_>) -> Vec<StackDefinition> {
@@ -138,6 +144,20 @@ impl Reader<'_> {
         }
         stack.name = name.unwrap_or(&stack.directory).to_owned();
         stack
+    }
+
+    fn environments(&mut self, table: &Value<'_>) -> Option<EnvironmentTable> {
+        let mut name = None;
+        let mut files = Vec::new();
+        for (key, value) in self.entries(table) {
+            match &*key.name {
+                "name" => name = self.string(value),
+                "files" => files = self.owned_strings(value),
+                _ => self.unknown_setting(key, &["name", "files"]),
+            }
+        }
+        let read = EnvironmentTable::new(name, files);
+        read.map_err(|(message, hint)| self.error(table.span, message, hint)).ok()
     }
 
     fn puppetdb(&mut self, table: &Value<'_>) -> Settings {

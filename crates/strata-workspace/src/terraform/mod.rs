@@ -155,35 +155,12 @@ impl Stack {
             ("--where", options.select.condition.is_some()),
         ];
         let given = selection.into_iter().find(|(_, is_given)| *is_given).map(|(name, _)| name);
-        let Some(name) = given.or_else(|| Self::foreign_option(options)) else { return Ok(()) };
+        let Some(name) = given.or_else(|| options.for_facts_or_hiera().next()) else {
+            return Ok(());
+        };
         Err(Diagnostic::error("usage", format!("`{name}` does not apply to a Terraform module"))
             .hint("set values with `-var`, `-var-file` or `TF_WORKSPACE`, and select addresses with `--key`")
             .into())
-    }
-
-    /// Finds an option that is only for other kinds of site.
-    pub(crate) fn foreign_option(options: &Options) -> Option<&'static str> {
-        let tree = &options.tree;
-        let all = [
-            ("--facts", options.facts.is_some()),
-            ("--fact", !options.overrides.is_empty()),
-            ("--like", options.like.is_some()),
-            ("--classified", options.classified.is_some()),
-            ("--scope", options.scope.is_some()),
-            ("--config", tree.config.is_some()),
-            ("--global-config", tree.global_config.is_some()),
-            ("--environment", tree.environment.is_some()),
-            ("--environmentpath", tree.environmentpath.is_some()),
-            ("--modulepath", tree.modulepath.is_some()),
-            ("--basemodulepath", tree.basemodulepath.is_some()),
-            ("--datadir", tree.datadir.is_some()),
-            ("--assume-missing", !tree.assume_missing.is_empty()),
-            ("--dialect", tree.dialect.is_some()),
-            ("--confdir", tree.confdir.is_some()),
-            ("--codedir", tree.codedir.is_some()),
-            ("--data-hierarchy", tree.data_hierarchy.is_some()),
-        ];
-        all.into_iter().find(|(_, is_given)| *is_given).map(|(name, _)| name)
     }
 
     /// Without a `revision`, the files are those of the machine.
@@ -243,7 +220,7 @@ impl Workspace {
         between(recipes, names, &comparer, &self.settings)
     }
 
-    fn stack_site(&self) -> Result<&site::StackSite, Diagnostics> {
+    pub(crate) fn stack_site(&self) -> Result<&site::StackSite, Diagnostics> {
         let error = || Diagnostic::error("usage", "the site is not a Terraform repository").into();
         self.options.tree.stack_site.as_ref().ok_or_else(error)
     }

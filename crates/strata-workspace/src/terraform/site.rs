@@ -13,11 +13,9 @@ use strata_site::parallel;
 use strata_terraform::ParsedModules;
 use strata_terraform::stacks::{Listing, Repository, StackDefinition, Survey, below};
 
+use crate::kinds::DEPTH_BESIDE_SITE;
 use crate::repository::real;
 use crate::{Options, Settings, Sides, Workspace, settings};
-
-/// Beside another kind of site, the search for a first module goes only this deep, because every command makes it.
-const DEPTH_BESIDE_SITE: usize = 5;
 
 /// Where the stacks are.
 #[derive(Clone, Debug)]

@@ -70,9 +70,9 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         return Err(Failure::Usage(error.into()));
     }
     interrupt::catch()?;
-    let done = match (&args.host.from.facts, &args.out, &args.host.from.hosts, &args.out_dir) {
-        (Some(facts), Some(out), ..) => args.compile_one(facts, out, &sources, report),
-        (.., Some(directory), Some(out)) => {
+    let done = match (&args.out, &args.host.from.hosts, &args.out_dir) {
+        (Some(out), ..) => args.compile_one(out, &sources, report),
+        (_, Some(directory), Some(out)) => {
             args.compile_all(directory, out, &sources, global, report)
         }
         _ => unreachable!("the arguments require one of the two"),
@@ -85,6 +85,9 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
 impl Args {
     pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
         self.project.take_from(site);
+        if self.out.is_some() && self.host.has_only_given_facts(site)? {
+            return Ok(self);
+        }
         self.host = self.host.in_site(site, self.out.as_ref().map(|_| "--out"), |_| true)?;
         if self.out_dir.is_some() {
             self.host.from.hosts = self.host.from.hosts.or(self.host.from.facts.take());
@@ -94,13 +97,12 @@ impl Args {
 
     fn compile_one(
         &self,
-        facts: &Path,
         out: &Path,
         sources: &Arc<SourceMap>,
         report: &Report,
     ) -> Result<Status, manifest::Failure> {
         let project = self.project.open(&self.host, self.servers.options(), sources)?;
-        let host = self.host.one(facts, sources)?;
+        let host = self.host.one(sources)?;
         let bundle = compile(&project, &host, &host.facts(sources)?)?;
         report.show(&project.warnings(), sources);
         store::write_one(out, &bundle, self.replace).map(|()| Status::Success)

@@ -15,7 +15,7 @@ use crate::hosts::{NewHostOptions, SelectOptions, VariableOptions};
 use crate::output::Format;
 use crate::tree::TreeOptions;
 
-/// Look up keys in a Hiera tree, a layered project or a CCM document
+/// Look up keys for one host or environment, or for all
 ///
 /// With several keys, the first one found wins. A site file, `strata.toml`, names the data and the
 /// facts; `strata init` writes one. `--node NAME` also sets `trusted.certname`.
@@ -25,8 +25,10 @@ pub(crate) struct Args {
     /// Keys to look up; dots dig into a value, for example `profile::users.alice.uid`
     #[arg(value_name = "KEY", required_unless_present_any = ["all", "explain_options"], add = candidates::keys())]
     pub(crate) keys: Vec<String>,
-    /// Print every key of the host, each merged by its own options
-    #[arg(long, conflicts_with_all = ["keys", "default", "value_type", "merge", "explain_options"])]
+    /// Print every key of the host, each with its own merge
+    ///
+    /// `--merge` gives all of them another one.
+    #[arg(long, conflicts_with_all = ["keys", "default", "value_type", "explain_options"])]
     pub(crate) all: bool,
 
     #[command(flatten)]
@@ -158,8 +160,15 @@ impl Args {
     }
 
     pub(crate) fn workspace(&self, site: &Settings) -> Result<Workspace, Diagnostics> {
-        let mut workspace = Workspace::with_settings(site.clone(), self.plain()?)?;
-        if self.keys.iter().any(|it| it.starts_with("var.")) {
+        if self.all && self.follows_code() {
+            let error = Diagnostic::error("usage", "`--merge code` needs a key");
+            return Err(error.hint("name one instead of `--all`, or pass `--merge deep`").into());
+        }
+        let options = self.plain()?;
+        let names = options.select.names.clone();
+        let is_chosen = options.tree.kind.is_some();
+        let mut workspace = Workspace::with_hosts(site.clone(), options, &names)?;
+        if !is_chosen && self.keys.iter().any(|it| it.starts_with("var.")) {
             workspace = self.stacks_for_variable(&workspace).unwrap_or(workspace);
         }
         if let (Some(option), Some(_)) = (self.hiera_option(), workspace.project()) {

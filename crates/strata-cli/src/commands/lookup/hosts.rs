@@ -13,14 +13,15 @@ use strata_value::{Marks, Value};
 use strata_workspace::Workspace;
 
 use super::explain::Explainer;
-use super::{Args, NOT_FOUND_HINT, merge_in_code, variables};
+use super::{Args, NOT_FOUND_HINT, merge_in_code, not_found, variables};
 use crate::global::Global;
-use crate::output::brief::{Brief, aligned, count, first_of, host_noun, painted};
+use crate::output::brief::{Brief, aligned, count, first_of, painted};
 use crate::report::{Failure, Report, Status, one_line};
 use crate::{fleet, output, terminal};
 
 struct Table<'a> {
     args: &'a Args,
+    workspace: &'a Workspace,
     key: LookupKey,
     dialect: Dialect,
     merge: Option<Value>,
@@ -65,7 +66,7 @@ pub(super) fn run(
 }
 
 impl<'a> Table<'a> {
-    fn new(args: &'a Args, workspace: &Workspace) -> Result<Self, Diagnostics> {
+    fn new(args: &'a Args, workspace: &'a Workspace) -> Result<Self, Diagnostics> {
         let dialect = workspace.options().tree.dialect();
         let key = LookupKey::parse(&args.keys[0], dialect).map_err(|error| *error)?;
         let fleet = workspace.any_fleet()?;
@@ -77,7 +78,7 @@ impl<'a> Table<'a> {
                 *value = records::redacted_as(value, Marks::SENSITIVE, "(encrypted)");
             }
         }
-        Ok(Self { args, key, dialect, merge, fleet, rows })
+        Ok(Self { args, workspace, key, dialect, merge, fleet, rows })
     }
 
     /// The status is that of `lookup` for the worst row, but some hosts may lack the key.
@@ -110,12 +111,11 @@ impl<'a> Table<'a> {
             Some(close) => format!("did you mean `{}`?", one_line(close)),
             None => NOT_FOUND_HINT.to_owned(),
         };
-        let noun = host_noun(false, self.fleet.has_stacks());
-        Diagnostic::error(
-            "hiera-not-found",
-            format!("no {noun} has the key `{}`", self.key.as_str()),
-        )
-        .hint(hint)
+        let noun = self.fleet.plain_noun();
+        let message = format!("no {noun} has the key `{}`", self.key.as_str());
+        let error = Diagnostic::error("hiera-not-found", message).hint(hint);
+        let error = not_found::with_other_sites(error, self.workspace);
+        not_found::with_reasons(error, &*self.fleet, 0, &self.key, self.merge.as_ref())
     }
 
     fn text(&self, global: Global) -> String {
@@ -124,7 +124,7 @@ impl<'a> Table<'a> {
         let cells = |row: &Row| {
             let locations = brief.locations_of(&row.state, &row.locations);
             [
-                count(row.hosts.len(), host_noun(false, self.fleet.has_stacks())),
+                count(row.hosts.len(), self.fleet.plain_noun()),
                 brief.state(&row.state),
                 locations,
                 brief.hosts(&row.hosts),
@@ -132,11 +132,8 @@ impl<'a> Table<'a> {
         };
         let mut out = String::new();
         if self.fleet.has_samples() {
-            let _ = writeln!(
-                out,
-                "{}\n",
-                painted(&count(names.len(), host_noun(true, false)), "1", color)
-            );
+            let _ =
+                writeln!(out, "{}\n", painted(&count(names.len(), self.fleet.noun()), "1", color));
         }
         let lines = aligned(self.rows.iter().map(cells).collect());
         for (row, [count, state, locations, hosts]) in self.rows.iter().zip(lines) {

@@ -70,7 +70,7 @@ impl Subject for LayeredHost {
     fn keys(&self) -> Result<(Vec<LookupKey>, Vec<UnknownLevel>), Diagnostics> {
         // A host that fails may seem to have no keys.
         self.0.value(0, &LookupKey::root_only(""))?;
-        Ok((self.0.keys_of(0).into_iter().cloned().collect(), Vec::new()))
+        Ok((self.0.keys_to_print(0).into_iter().cloned().collect(), Vec::new()))
     }
 
     fn sibling_keys(&self, _: &LookupKey) -> Vec<LookupKey> {

@@ -1,30 +1,32 @@
-//! `strata lookup`: looks up keys in a Hiera 5 tree, a layered manifest or a CCM document.
+//! `strata lookup`: looks up keys in any kind of site.
 
 mod all;
 mod args;
-mod blame;
 mod explain;
 mod hiera;
 mod hosts;
 mod layered;
 mod merge_in_code;
 mod missing;
+mod not_found;
 pub(crate) mod open;
 mod options;
 mod subject;
 mod variables;
 mod vault;
 
+use std::io::Write as _;
 use std::mem::ManuallyDrop;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_hiera::{
-    DECRYPTED, Detail, Explanation, Kind, LookupKey, Query, Terms, UnknownLevel, code,
+    DECRYPTED, Detail, Explanation, Facts, Kind, LookupKey, Query, Terms, UnknownLevel, code,
 };
 use strata_site::AnyFleet;
+use strata_site::records::{SENSITIVE, redacted_as};
 use strata_site::search::similar_key;
-use strata_value::{Marks, Value};
-use strata_workspace::Settings;
+use strata_value::{Key, Marks, Value};
+use strata_workspace::{Settings, Workspace};
 
 pub(crate) use args::Args;
 use explain::Explainer;
@@ -34,6 +36,7 @@ use subject::Subject;
 
 use crate::global::Global;
 use crate::report::{Failure, Report, Status};
+use crate::terminal::{Lines, Screen};
 use crate::{output, terminal};
 
 pub(crate) fn run(
@@ -63,17 +66,21 @@ pub(crate) fn run(
     if warnings.has_errors() {
         return Ok(Status::Invalid);
     }
-    let command = |host: &dyn Subject, merge| Command { args, global, report, host }.run(merge);
+    let command = |host: &dyn Subject, merge| {
+        Command { args, global, report, workspace: &workspace, facts: &facts, host }.run(merge)
+    };
     let task = "reading the site";
     if workspace.project().is_some() {
-        match report.while_asking(&workspace, task, || LayeredHost::open(args, &workspace, facts)) {
+        match report
+            .while_asking(&workspace, task, || LayeredHost::open(args, &workspace, facts.clone()))
+        {
             Ok(host) => command(&host, None),
             Err(errors) => failed(errors),
         }
     } else {
         let open = || HieraSite::open(args, &workspace, &facts, global);
         match report.while_asking(&workspace, task, open) {
-            Ok(site) => command(&site.host(facts), site.merge.as_ref()),
+            Ok(site) => command(&site.host(facts.clone()), site.merge.as_ref()),
             Err(errors) => failed(errors),
         }
     }
@@ -83,6 +90,8 @@ struct Command<'a> {
     args: &'a Args,
     global: Global,
     report: &'a Report,
+    workspace: &'a Workspace,
+    facts: &'a Facts,
     host: &'a dyn Subject,
 }
 
@@ -141,7 +150,7 @@ impl Command<'_> {
         let Some(answer) = answer else {
             // A warning may explain why the key is missing.
             self.show(&self.warnings());
-            self.show(&not_found(self.host, &keys).into());
+            self.show(&self.not_found(&keys, query.merge).into());
             return Ok(Status::NotFound);
         };
         if self.args.strict() {
@@ -159,6 +168,35 @@ impl Command<'_> {
             self.print(&answer.value)?;
         }
         Ok(Status::Success)
+    }
+
+    fn not_found(&self, keys: &[&str], merge: Option<&Value>) -> Diagnostic {
+        let error = not_found::with_other_sites(missing_keys(self.host, keys), self.workspace);
+        let key = LookupKey::parse(keys[0], self.host.dialect()).ok();
+        let Some(key) = key.filter(not_found::may_have_reason) else { return error };
+        if let Some(fleet) = self.host.fleet() {
+            return not_found::with_reasons(error, fleet, 0, &key, merge);
+        }
+        match self.workspace.fleet_of_one(self.facts) {
+            Ok(fleet) => not_found::with_reasons(error, &fleet, 0, &key, merge),
+            Err(_) => error,
+        }
+    }
+
+    fn blame(&self, found: &[(LookupKey, Value)]) -> Result<(), Failure> {
+        if found.is_empty() {
+            return Ok(());
+        }
+        let revealed = if self.args.reveal { DECRYPTED | Marks::SENSITIVE } else { Marks::NONE };
+        let entry = |(key, value): &(LookupKey, Value)| {
+            let marked = self.host.with_secrets_marked(key, value);
+            (Key::new(key.as_str()), redacted_as(&marked, revealed, SENSITIVE))
+        };
+        let value = Value::map(found.iter().map(entry).collect::<strata_value::Map>());
+        let mut screen = Screen::new(self.global, Lines::Verbatim);
+        screen
+            .write_all(output::blame::text(&value, self.host.sources(), self.global).as_bytes())?;
+        Ok(screen.finish()?)
     }
 
     fn print(&self, value: &Value) -> Result<(), Failure> {
@@ -269,7 +307,7 @@ fn status_of_explanation(explanation: &Explanation) -> Status {
 const NOT_FOUND_HINT: &str =
     "add `--explain` to see which levels were searched, or find the key with `strata search`";
 
-fn not_found(host: &dyn Subject, keys: &[&str]) -> Diagnostic {
+fn missing_keys(host: &dyn Subject, keys: &[&str]) -> Diagnostic {
     let quoted: Vec<String> = keys.iter().map(|key| format!("`{key}`")).collect();
     let message = match quoted.as_slice() {
         [key] => format!("the key {key} was not found"),

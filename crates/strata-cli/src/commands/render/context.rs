@@ -4,21 +4,24 @@ use std::path::{Path, PathBuf};
 
 use strata_ccm::document::{Document, read_data_with_warnings};
 use strata_ccm::manifest::Inputs;
-use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_sources::Fetcher;
-use strata_value::{Map, Value};
+use strata_value::{Entry, Key, Kind, Map, Value};
 
 use super::world::STREAM;
 use super::{Outside, environ};
 use crate::commands::facts::FactArgs;
 use crate::commands::now;
-use crate::{input, remote};
+use crate::{layers, remote};
 
 #[derive(clap::Args, Debug)]
 pub(in crate::commands) struct ContextArgs {
-    /// A JSON or YAML file to merge over all other data
+    /// A JSON or YAML file to merge over all other data; repeatable, as the files of `strata merge`
     #[arg(long = "data-file", alias = "data", value_name = "FILE")]
-    data: Option<PathBuf>,
+    data: Vec<PathBuf>,
+    /// Only `render` has this option.
+    #[arg(skip)]
+    pub(super) reveal: bool,
     /// A document to resolve and merge over the manifest's data [env: `CCM_HIERA_DATA`]
     #[arg(long, value_name = "SOURCE")]
     hiera: Option<String>,
@@ -56,7 +59,7 @@ impl ContextArgs {
     /// Returns the first given option that only affects rendering.
     pub(in crate::commands) fn rendering_option(&self) -> Option<&'static str> {
         let own = [
-            ("--data-file", self.data.is_some()),
+            ("--data-file", !self.data.is_empty()),
             ("--hiera", self.hiera.is_some()),
             ("--fact", !self.fact.is_empty()),
             ("--read-env", self.read_env),
@@ -76,13 +79,31 @@ impl ContextArgs {
         let document = self.document(outside, sources, warnings)?;
         let (facts, more) = self.facts.load_merged(&self.fact, sources)?;
         warnings.extend(more);
-        let data = match &self.data {
-            Some(path) => Some(read_data_with_warnings(&*input::source(path, sources)?, warnings)?),
-            None => None,
-        };
+        let data = self.data(sources, warnings)?;
         let environ =
             if self.read_env { environ::with_file(warnings)? } else { environ::of_process() };
         Ok(Context { facts, data, document, environ, outside })
+    }
+
+    fn data(
+        &self,
+        sources: &SourceMap,
+        warnings: &mut Diagnostics,
+    ) -> Result<Option<Value>, Diagnostics> {
+        let files = layers::read(&self.data, sources)?;
+        let merged = match &files[..] {
+            [] => return Ok(None),
+            // CCM takes one file, so that keeps CCM's rules for scalars.
+            [file] if !file.text().contains("ENC[AES256_GCM,") => {
+                return read_data_with_warnings(file, warnings).map(Some);
+            }
+            _ => layers::merge(&files, self.reveal, warnings)?,
+        };
+        if merged.contains_marks() && !self.reveal {
+            let error = Diagnostic::error("settings-secret", "the data has encrypted values");
+            return Err(error.hint("to decrypt them, run `strata render` with `--reveal`").into());
+        }
+        Ok(Some(for_templates(&merged.unmark_deep().0)))
     }
 
     fn document(
@@ -99,6 +120,25 @@ impl ContextArgs {
         warnings.extend(document.warnings().clone());
         Ok(Some(document))
     }
+}
+
+/// The languages of CCM have only strings as keys, and only floats of 64 bits.
+fn for_templates(value: &Value) -> Value {
+    let entry = |entry: &Entry| Entry {
+        key: Key::new(&entry.key.to_string()),
+        value: for_templates(&entry.value),
+        ..*entry
+    };
+    let converted = match value.kind() {
+        Kind::Map(map) => Value::map(map.iter().map(entry).collect::<Vec<_>>()),
+        Kind::List(list) => Value::list(list.iter().map(for_templates).collect::<Vec<_>>()),
+        Kind::Big(_) => {
+            let float = value.number_text().and_then(|text| text.parse().ok());
+            float.map_or_else(|| value.clone(), Value::float)
+        }
+        _ => return value.clone(),
+    };
+    converted.at(value.origin())
 }
 
 impl Context<'_> {

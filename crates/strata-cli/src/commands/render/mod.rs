@@ -47,6 +47,9 @@ pub(crate) struct Args {
     /// expr]
     #[arg(long, value_enum)]
     engine: Option<Engine>,
+    /// Decrypt the sops files among those of `--data-file`
+    #[arg(long)]
+    reveal: bool,
     #[command(flatten)]
     context: ContextArgs,
 }
@@ -71,7 +74,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         Err(errors) => {
             report.show(&errors, &sources);
             // A failed read inside a template has a template error code, but is operational.
-            return Ok(match Status::of_errors(&errors, &["io", remote::FETCH]) {
+            return Ok(match Status::of_errors(&errors, &["io", "sops-decrypt", remote::FETCH]) {
                 Status::Invalid if has_failed => Status::Operational,
                 status => status,
             });
@@ -87,6 +90,7 @@ enum Rendering {
 
 impl Args {
     pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
+        self.context.reveal = self.reveal;
         self.context.facts = self.context.facts.in_site(site)?;
         Ok(self)
     }
@@ -98,6 +102,9 @@ impl Args {
         outside: &Outside,
         warnings: &mut Diagnostics,
     ) -> Result<Rendering, Diagnostics> {
+        if self.engine.is_none() {
+            template::refuse_puppet(&path)?;
+        }
         let manifest = self.manifest(&file, &path)?;
         let mut context = self.context.load(sources, outside, warnings)?;
         if let Some(manifest) = manifest {

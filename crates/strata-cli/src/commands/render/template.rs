@@ -78,6 +78,18 @@ impl Engine {
     }
 }
 
+/// Any engine would print such a template as it is.
+pub(super) fn refuse_puppet(path: &Path) -> Result<(), Diagnostics> {
+    let extension = path.extension().and_then(OsStr::to_str).map(str::to_ascii_lowercase);
+    if !matches!(extension.as_deref(), Some("erb" | "epp")) {
+        return Ok(());
+    }
+    Err(Diagnostic::error("template-engine", "`render` cannot run a template of Puppet")
+        .note("it needs the variables of the class that uses it")
+        .hint("`strata catalog --node HOST --file PATH` shows the file that it makes")
+        .into())
+}
+
 fn with_secret_strings(map: &Map) -> Map {
     fn marked(value: &Value) -> Value {
         match value.kind() {

@@ -26,7 +26,6 @@ use crate::remote;
 /// applies exactly what it has planned. It uses your `ssh` and the host's `sudo`, and copies itself to a
 /// host that lacks this version.
 #[derive(clap::Args, Debug)]
-#[command(mut_arg("directory", here))]
 #[expect(clippy::struct_excessive_bools, reason = "they are options")]
 pub(crate) struct DeployArgs {
     #[command(flatten)]
@@ -109,7 +108,6 @@ pub(crate) struct DeployHostArgs;
 /// With `--node` or `--where`, only those hosts move, and the others keep their bundles. Otherwise the
 /// release has exactly the hosts in the facts.
 #[derive(clap::Args, Debug)]
-#[command(mut_arg("directory", here))]
 pub(crate) struct PublishArgs {
     #[command(flatten)]
     project: ProjectArgs,
@@ -215,10 +213,6 @@ enum Format {
     Text,
     /// One object
     Json,
-}
-
-fn here(directory: clap::Arg) -> clap::Arg {
-    directory.required(false).default_value(".")
 }
 
 /// Returns the status for errors of this group of commands.

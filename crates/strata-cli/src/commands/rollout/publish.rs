@@ -106,7 +106,7 @@ impl PublishArgs {
         let project = self.project.open(&self.host, self.servers.options(), sources)?;
         let hosts = match (&self.host.from.hosts, &self.host.from.facts) {
             (Some(all), _) => self.host.all(all, sources)?,
-            (None, Some(one)) => vec![self.host.one(one, sources)?],
+            (None, Some(_)) => vec![self.host.one(sources)?],
             (None, None) => unreachable!("`in_site` has found facts"),
         };
         // After the store has failed once, the other hosts get that error. Otherwise each would wait in turn.

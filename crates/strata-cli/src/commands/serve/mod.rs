@@ -17,7 +17,7 @@ use strata_workspace::{Change, Checkout, Options, Settings, Watcher, Workspace};
 
 use crate::browser;
 use crate::fleet::FleetOptions;
-use crate::output::brief::{count, host_noun};
+use crate::output::brief::count;
 use crate::report::{Failure, Report, Status};
 use access::AccessOptions;
 use registry::Record;
@@ -67,10 +67,7 @@ pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
     if args.open {
         browser::warn_of_failure(browser::open(&url), report);
     }
-    let hosts = count(
-        server.explorer.hosts(),
-        host_noun(server.explorer.has_samples(), server.explorer.has_stacks()),
-    );
+    let hosts = count(server.explorer.hosts(), server.explorer.noun());
     let ready = Diagnostic::info("serve-ready", format!("serving {hosts}; press Ctrl-C to stop"));
     report.show(&ready.into(), &SourceMap::default());
     Ok(server.follow(Duration::MAX))

@@ -94,7 +94,8 @@ impl Args {
             all: tests.iter().zip(verdicts).collect(),
             hosts: tested.selected,
             has_samples: fleet.has_samples(),
-            has_stacks: fleet.has_stacks(),
+            noun: fleet.noun(),
+            plain_noun: fleet.plain_noun(),
             brief: Brief { names: &fleet.names(), is_verbose: global.verbose },
             repository,
         };

@@ -11,7 +11,7 @@ use strata_value::Value;
 use strata_workspace::Repository;
 
 use super::problem::{self, problems};
-use crate::output::brief::{Brief, count, host_noun, painted};
+use crate::output::brief::{Brief, count, painted};
 use crate::output::place::Place;
 use crate::output::{github, junit};
 use crate::report::one_line;
@@ -43,7 +43,10 @@ pub(super) struct Results<'a> {
     pub(super) unchecked: &'a strata_diagnostics::Diagnostics,
     pub(super) hosts: usize,
     pub(super) has_samples: bool,
-    pub(super) has_stacks: bool,
+    /// What to call a host.
+    pub(super) noun: &'static str,
+    /// The same, but a sample is simply a host.
+    pub(super) plain_noun: &'static str,
     pub(super) brief: Brief<'a>,
     pub(super) repository: &'a Repository,
 }
@@ -140,7 +143,7 @@ impl Results<'_> {
         format!(
             "ran {} for {}: {counts}\n",
             count(self.all.len(), "test"),
-            count(self.hosts, host_noun(self.has_samples, self.has_stacks))
+            count(self.hosts, self.noun)
         )
     }
 
@@ -156,7 +159,8 @@ impl Results<'_> {
     fn annotations(&self, test: &Test, verdict: &Verdict) -> String {
         let name = one_line(test.name());
         let annotation = |failure: &Failure| {
-            let message = format!("{name}: {}", problems(failure, self.brief).join("\n"));
+            let message =
+                format!("{name}: {}", problems(failure, self.brief, self.plain_noun).join("\n"));
             github::annotation("error", &name, Some(self.place(&failure.location)), &message)
         };
         verdict.failures.iter().map(annotation).collect()
@@ -165,9 +169,11 @@ impl Results<'_> {
     fn case(&self, test: &Test, verdict: &Verdict) -> junit::Case {
         let (outcome, place) = (Outcome::of(verdict), self.place(test.location()));
         let message = match (outcome, verdict.failures.first()) {
-            (_, Some(failure)) => Some(problems(failure, self.brief)[0].replace("\n  ", "; ")),
+            (_, Some(failure)) => {
+                Some(problems(failure, self.brief, self.plain_noun)[0].replace("\n  ", "; "))
+            }
             (Outcome::Unknown, _) => Some("a value is unknown".to_owned()),
-            (Outcome::Skipped, _) => Some("none of its hosts is selected".to_owned()),
+            (Outcome::Skipped, _) => Some(format!("none of its {}s is selected", self.plain_noun)),
             _ => None,
         };
         let problem = message.map(|message| junit::Problem {
@@ -197,7 +203,9 @@ impl Results<'_> {
     fn details(&self, verdict: &Verdict) -> String {
         let lines = verdict.failures.iter().flat_map(|failure| {
             let location = self.brief.locations([&failure.location]);
-            problems(failure, self.brief).into_iter().map(move |text| format!("{location}: {text}"))
+            problems(failure, self.brief, self.plain_noun)
+                .into_iter()
+                .map(move |text| format!("{location}: {text}"))
         });
         lines.collect::<Vec<_>>().join("\n")
     }

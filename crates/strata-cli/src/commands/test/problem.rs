@@ -13,16 +13,18 @@ use crate::report::one_line;
 const MAX_PROBLEMS: usize = 3;
 
 /// Returns a paragraph for each problem: its hosts, and indented lines that say what is wrong.
-pub(super) fn problems(failure: &Failure, brief: Brief<'_>) -> Vec<String> {
+pub(super) fn problems(failure: &Failure, brief: Brief<'_>, noun: &str) -> Vec<String> {
     let mut all = failure.problems.iter();
     let shown = all.by_ref().take(brief.at_most(MAX_PROBLEMS));
     let paragraph = |(problem, hosts): &(Problem, Vec<HostId>)| {
-        let lines = who(hosts, brief).into_iter().chain(lines(problem, brief));
+        let lines = who(hosts, brief).into_iter().chain(lines(problem, brief, noun));
         lines.map(|line| one_line(line.trim_end())).collect::<Vec<_>>().join("\n  ")
     };
     let mut paragraphs: Vec<_> = shown.map(paragraph).collect();
     let more = all.map(|(_, hosts)| hosts.len()).sum();
-    paragraphs.extend((more > 0).then(|| format!("{}, in other ways", count(more, "more host"))));
+    paragraphs.extend(
+        (more > 0).then(|| format!("{}, in other ways", count(more, &format!("more {noun}")))),
+    );
     paragraphs
 }
 
@@ -61,9 +63,9 @@ fn who(hosts: &[HostId], brief: Brief<'_>) -> Option<String> {
     Some(if hosts.len() == 1 { first } else { format!("{first} and {} more", hosts.len() - 1) })
 }
 
-fn lines(problem: &Problem, brief: Brief<'_>) -> Vec<String> {
+fn lines(problem: &Problem, brief: Brief<'_>, noun: &str) -> Vec<String> {
     match problem {
-        Problem::NoHost => vec!["no host matches `where`".to_owned()],
+        Problem::NoHost => vec![format!("no {noun} matches `where`")],
         Problem::Value { expected, actual } => {
             let wants_value = expected.value().is_some();
             let what = match (expected.value(), &actual.state) {

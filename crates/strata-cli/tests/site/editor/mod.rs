@@ -6,6 +6,7 @@ mod neovim;
 mod protocol;
 mod puppet;
 mod secrets;
+mod settings;
 
 use crate::Scratch;
 

@@ -8,7 +8,7 @@ use strata_hiera::{Explanation, Facts, Layer, LookupKey, Query};
 use strata_value::{Key, Origin, Value};
 
 use super::file::File;
-use super::{Choice, LayeredFleet, Stacks};
+use super::{Choice, LayeredFleet};
 use crate::kinds::any_fleet::{Asked, FleetKind, Merging};
 use crate::kinds::{AnyFile, AnyFleet, LevelName, LevelOfHost, Place};
 use crate::model::diff::Diff;
@@ -38,7 +38,7 @@ impl LayeredFleet {
         LevelName {
             name: &self.table.levels[level].template,
             layer: &Layer::Environment,
-            function: if self.has_variables() { "layer" } else { "section" },
+            function: if self.is_document() { "section" } else { "layer" },
             is_known: true,
         }
     }
@@ -123,6 +123,7 @@ impl AnyFleet for LayeredFleet {
                     vec![Place { name: layer.name.clone(), file, keys: layer.values.len() }]
                 }
                 Choice::Missing(name) => vec![Place { name: name.clone(), file: None, keys: 0 }],
+                Choice::NotSearched if self.is_of_settings() => continue,
                 Choice::Undefined | Choice::NotSearched => Vec::new(),
             };
             levels.push(LevelOfHost { level: self.level_name(level), places, is_open: false });
@@ -131,8 +132,8 @@ impl AnyFleet for LayeredFleet {
     }
 
     fn variables(&self) -> Vec<&str> {
-        if self.stacks().is_some() {
-            return Stacks::FACTS.into();
+        if let Some(facts) = self.own_facts() {
+            return facts.into();
         }
         let mut names = Vec::new();
         for name in self.table.levels.iter().rev().flat_map(|level| &level.variables) {

@@ -73,12 +73,15 @@ impl LayeredFleet {
     /// `values` must equal those of the host.
     pub(crate) fn compile_with(&self, host: HostId, values: &Map) -> Result<Compiled<'_>, Failure> {
         let Some(configuration) = self.configuration() else {
-            let (kind, hint) = match self.stacks() {
-                Some(_) => (
+            let (kind, hint) = match self.table.form {
+                Form::Stacks(_) => (
                     "a Terraform stack",
                     "`strata eval --expand DIR` shows the resources of a module",
                 ),
-                None => ("a CCM document", "`strata plan` shows the resources of a CCM manifest"),
+                Form::Settings { .. } => {
+                    ("an environment of plain settings", "`strata lookup --all` shows its values")
+                }
+                _ => ("a CCM document", "`strata plan` shows the resources of a CCM manifest"),
             };
             let error = Diagnostic::error("usage", format!("{kind} has no catalog"));
             return Err(Failure::of_configuration(error.hint(hint)));

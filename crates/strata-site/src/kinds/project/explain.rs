@@ -34,14 +34,23 @@ impl LayeredFleet {
             self.merged(root, &self.chain(host, key.root()), |_| false, &mut log);
             decisions.extend(log.iter().filter_map(|(path, it)| Some((key.below(path)?, *it))));
         }
+        let levels = if self.is_of_settings() {
+            self.reports_on_settings(host, key)
+        } else {
+            self.reports_on_part(host, key, deep_merge.is_some())
+        };
+        let strategy_source = match deep_merge {
+            Some(origin) if !self.is_of_settings() => {
+                StrategySource::LookupOptions { pattern: key.root().to_string(), origin }
+            }
+            _ => StrategySource::Default,
+        };
         Explanation {
             key: key.as_str().to_owned(),
-            levels: self.reports_on_part(host, key, deep_merge.is_some()),
+            levels,
             result,
-            strategy: if deep_merge.is_some() { "deep" } else { "first" },
-            strategy_source: deep_merge.map_or(StrategySource::Default, |origin| {
-                StrategySource::LookupOptions { pattern: key.root().to_string(), origin }
-            }),
+            strategy: if deep_merge.is_some() || self.is_of_settings() { "deep" } else { "first" },
+            strategy_source,
             convert_to: None,
             decisions,
             references: Vec::new(),
@@ -102,11 +111,11 @@ impl LayeredFleet {
                 Choice::Undefined => (None, Outcome::Undefined(level.variables.clone())),
                 Choice::NotSearched => (None, Outcome::NoMatch),
             };
-            reports.push(report(&level.template, level.origin, place, outcome));
+            reports.push(level_report(&level.template, level.origin, place, outcome));
         }
         if let Some(default) = self.key(key).and_then(|key| key.default.as_ref()) {
             let origin = default.origin();
-            reports.push(report("default", origin, None, outcome_of(origin, false)));
+            reports.push(level_report("default", origin, None, outcome_of(origin, false)));
         }
         reports
     }
@@ -170,7 +179,12 @@ impl LayeredFleet {
     }
 }
 
-fn report(template: &str, origin: Origin, place: Option<String>, outcome: Outcome) -> LevelReport {
+pub(crate) fn level_report(
+    template: &str,
+    origin: Origin,
+    place: Option<String>,
+    outcome: Outcome,
+) -> LevelReport {
     LevelReport {
         layer: Layer::Environment,
         root: ".".to_owned(),

@@ -83,9 +83,12 @@ impl AnyFile for File<'_> {
             let mut values =
                 chain.iter().rev().filter_map(|it| Some((it.layer, fleet.entry(*it, entry.key)?)));
             let Some((top, winner)) = values.next() else { continue };
+            // In plain settings every key is deep, but only maps merge.
+            let may_merge = !fleet.is_of_settings()
+                || entry.value.as_map().is_some() && winner.value.as_map().is_some();
             if fleet.result(*host).is_err() {
                 fate.failed += 1;
-            } else if is_deep && values.next().is_some() {
+            } else if is_deep && may_merge && values.next().is_some() {
                 fate.merged += 1;
             } else if top == layer {
                 fate.won += 1;

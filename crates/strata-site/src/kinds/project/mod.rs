@@ -1,4 +1,4 @@
-//! The hosts of a layered manifest or of a CCM document, and the stacks of a Terraform repository.
+//! The hosts of a layered manifest or of a CCM document, the stacks of a Terraform repository, and the environments of plain settings.
 //!
 //! All have the same shape. Facts choose one *layer* per level, which is a file or a section of the document,
 //! and the layers merge from the lowest up:
@@ -10,7 +10,7 @@
 //! common.yaml                 common.yaml       common.yaml
 //! ```
 //!
-//! `manifest`, `document` and `stacks` each fill in this table, and the values of each host. Those values come from the
+//! `manifest`, `document`, `stacks` and `settings` each fill in this table, and the values of each host. Those values come from the
 //! code that `compile` and `resolve` run, so they are the same. The table only says why, and who shares them.
 //!
 //! ```
@@ -61,8 +61,8 @@ use strata_terraform::ParsedModules;
 use strata_terraform::stacks::Repository;
 use strata_value::{Entry, Key, Map, Origin, Value};
 
-use super::stacks;
 pub(crate) use super::stacks::Stacks;
+use super::{settings, stacks};
 pub use crate::compat::ModuleRows;
 use crate::model::HostId;
 use crate::model::hosts::Column;
@@ -70,7 +70,9 @@ use crate::model::marks::has_leaf;
 use crate::secrets::scalar_text;
 pub(crate) use catalog::root_of;
 pub use catalog::{Compiled, CompiledResource, Derived};
+pub(crate) use explain::level_report;
 pub use open::{OpenProject, OutsideFiles, ProjectFiles};
+pub use settings::{files_of_environment, host_of_environment, merge_settings};
 pub use stacks::{host_of_stack, stack_of_host};
 pub(crate) use values::{Link, of_hcl};
 
@@ -94,6 +96,8 @@ pub enum Project {
     },
     /// A Terraform repository. Its hosts come from [`host_of_stack`].
     Stacks(Repository),
+    /// Plain settings in this directory and below it. Their hosts come from [`host_of_environment`].
+    Settings(String),
 }
 
 impl Project {
@@ -102,15 +106,17 @@ impl Project {
         match self {
             Self::Manifest { .. } | Self::Stacks(_) => Flavor::Strict,
             Self::Document { .. } => Flavor::Goccy,
+            Self::Settings(_) => Flavor::Core,
         }
     }
 
-    /// The manifest, the document, or the top directory of the stacks.
+    /// The manifest, the document, or the top directory of the stacks or the settings.
     pub fn file(&self) -> &str {
         match self {
             Self::Manifest { manifest: path, .. }
             | Self::Document { path, .. }
-            | Self::Stacks(Repository { top: path, .. }) => path,
+            | Self::Stacks(Repository { top: path, .. })
+            | Self::Settings(path) => path,
         }
     }
 }
@@ -201,6 +207,10 @@ pub(crate) enum Form {
         takes_first: bool,
     },
     Stacks(Box<Stacks>),
+    Settings {
+        /// For each layer, what its reader has noticed. Only `lint` shows that.
+        warnings: Vec<Diagnostics>,
+    },
 }
 
 pub(crate) struct Level {
@@ -238,13 +248,13 @@ pub(crate) enum Choice {
     Missing(String),
     /// The host lacks a fact of the level.
     Undefined,
-    /// A document stops at its first match, or a stack has fewer files than another.
+    /// A document stops at its first match, or a stack or an environment has fewer files than another.
     NotSearched,
 }
 
 pub(crate) struct RootKey {
     pub name: LookupKey,
-    /// Where `deep` is set for it. Otherwise the highest layer replaces the others.
+    /// Where `deep` is set for it, which is nowhere in plain settings. Otherwise the highest layer replaces the others.
     pub deep_merge: Option<Origin>,
     /// Whether it is a secret for any host.
     pub is_secret: bool,
@@ -267,6 +277,7 @@ impl LayeredFleet {
             }
             Project::Document { path, data_key } => document::read(path, data_key, reading, hosts),
             Project::Stacks(repository) => Ok(stacks::read(repository, reading, hosts)),
+            Project::Settings(_) => Ok(settings::read(reading, hosts)),
         };
         let mut table = table.unwrap_or_else(|errors| Table::broken(errors, hosts.len()));
 
@@ -337,6 +348,27 @@ impl LayeredFleet {
         matches!(self.table.form, Form::Manifest { .. })
     }
 
+    pub(crate) const fn noun(&self) -> &'static str {
+        match self.table.form {
+            Form::Stacks(_) => "stack",
+            Form::Settings { .. } => "environment",
+            _ => "host",
+        }
+    }
+
+    /// If its own files define its hosts, returns the variables that describe one.
+    pub(crate) const fn own_facts(&self) -> Option<&'static [&'static str]> {
+        match self.table.form {
+            Form::Stacks(_) => Some(&Stacks::FACTS),
+            Form::Settings { .. } => Some(&settings::FACTS),
+            _ => None,
+        }
+    }
+
+    pub(crate) const fn is_document(&self) -> bool {
+        matches!(self.table.form, Form::Document { .. })
+    }
+
     /// Whether its keys are the variables of HCL.
     pub(crate) const fn has_variables(&self) -> bool {
         matches!(self.table.form, Form::Manifest { .. } | Form::Stacks(_))
@@ -350,11 +382,7 @@ impl LayeredFleet {
     }
 
     pub(crate) const fn terms(&self) -> Terms {
-        if matches!(self.table.form, Form::Document { .. }) {
-            Terms::Document
-        } else {
-            Terms::Layers
-        }
+        if self.is_document() { Terms::Document } else { Terms::Layers }
     }
 
     pub(crate) fn result(&self, host: HostId) -> &Result<Map, Diagnostics> {

@@ -33,7 +33,12 @@ impl LayeredFleet {
         if self.has_catalogs() && (marks.is_empty() || self.chain(host, key.root()).is_empty()) {
             root = located(&root, self.key(key.root()).map_or(Origin::NONE, |it| it.declaration));
         }
-        let found = key.dig(&root, Dialect::Hiera).map_err(|error| Diagnostics::from(*error))?;
+        let found = match key.dig(&root, Dialect::Hiera) {
+            Ok(found) => found,
+            // No type says that the environments agree on where they have maps.
+            Err(_) if self.is_of_settings() => None,
+            Err(error) => return Err((*error).into()),
+        };
         Ok(found.map(|value| value.marked(marks)))
     }
 
@@ -75,6 +80,7 @@ impl LayeredFleet {
     pub(crate) fn as_data(&self, value: &Value) -> Value {
         match self.table.form {
             Form::Document { .. } => whole_numbers(&plain_data(value)),
+            Form::Settings { .. } => value.clone(),
             _ => of_hcl(value),
         }
     }
@@ -134,7 +140,7 @@ impl LayeredFleet {
         log: &mut impl Log,
     ) -> Option<Value> {
         let name = key.name.root();
-        let lists = if self.has_catalogs() { Lists::Replace } else { Lists::Append };
+        let lists = if self.is_document() { Lists::Append } else { Lists::Replace };
         let mut result = None;
         for link in chain {
             for (path, origin) in self.removals(*link, name) {

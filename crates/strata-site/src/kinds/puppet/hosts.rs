@@ -80,7 +80,7 @@ enum Reading {
 impl Hosts {
     /// Returns a note such as `this affects 3 hosts (a, b, c)`, if the hosts have names.
     pub(crate) fn affected(&self, hosts: &[HostId]) -> Option<String> {
-        affected(hosts, self.all.len(), |host| self[host].name.as_deref())
+        affected(hosts, self.all.len(), "host", |host| self[host].name.as_deref())
     }
 
     pub(crate) fn new(tree: &Tree, facts: &[&Facts], code: &LazyCode, assume: Assume) -> Self {

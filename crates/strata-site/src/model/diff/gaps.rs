@@ -82,6 +82,8 @@ pub enum Gap {
     FailingStack,
     /// Hosts whose facts only one side has, or that the working tree lacks.
     NewHost,
+    /// Changed files of a Helm chart that are not the values of an environment.
+    Chart,
 }
 
 /// The files, keys or modules of each kind of gap.
@@ -124,6 +126,7 @@ impl Gap {
             Self::UncalledModule => "uncalled-module",
             Self::FailingStack => "failing-stack",
             Self::NewHost => "new-host",
+            Self::Chart => "chart",
         }
     }
 
@@ -239,6 +242,10 @@ impl Gap {
             Self::NewHost => (
                 "the hosts that are new or gone",
                 "`strata catalog --node HOST` shows what a new one gets",
+            ),
+            Self::Chart => (
+                "changed files of charts, which Strata does not render",
+                "compare the output of `helm template`",
             ),
             Self::Unreached => ("changed lines that no sample runs", BY_HAND),
             Self::Skipped => ("to save time, the catalogs of", "choose some with `--node`"),

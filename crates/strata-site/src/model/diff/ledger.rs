@@ -202,6 +202,7 @@ impl<'l> Ledger<'l> {
             no_effect,
             has_samples: found.has_samples,
             has_stacks: false,
+            noun: "host",
             possible: found.possible,
             unknown: found.unknown,
             gaps: found.gaps,

@@ -68,6 +68,8 @@ pub struct Diff {
     pub unread: BTreeSet<String>,
     /// What no host shows of the change.
     pub remainders: Vec<Remainder>,
+    /// See [`Self::noun`].
+    pub(crate) noun: &'static str,
     /// The files that differ between two revisions, from the top of the repository.
     pub(crate) changed_files: BTreeSet<String>,
     /// The root keys that leave one changed file and arrive in another with the same value, with the names of both.
@@ -248,7 +250,7 @@ impl Diff {
 
     /// What people call its hosts.
     pub const fn noun(&self) -> &'static str {
-        if self.has_stacks { "stack" } else { "host" }
+        if self.has_stacks { "stack" } else { self.noun }
     }
 
     /// Says whether anything changes.
@@ -303,7 +305,11 @@ impl Diff {
             let noun = self.noun();
             let message =
                 format!("no {noun} reads {count} changed {files}: {}", listed(&self.unread));
-            let hint = "check the file names against the hierarchy or the code, and that the facts cover all hosts";
+            let hint = if noun == "environment" {
+                "`strata hosts` lists the files of each, and `strata.toml` can name others"
+            } else {
+                "check the file names against the hierarchy or the code, and that the facts cover all hosts"
+            };
             notes.push(Diagnostic::info("diff-unread", message).hint(hint));
         }
         notes

@@ -88,6 +88,7 @@ pub(super) fn check(
         finding.notes.extend(crate::model::hosts::affected(
             &Vec::from_iter(hosts),
             names.len(),
+            "host",
             name,
         ));
         if finding.severity != Severity::Error {

@@ -31,7 +31,7 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
 }
 
 /// The rule for a diagnostic of a reader, if one is more specific than `syntax`.
-fn rule_of(diagnostic: &Diagnostic) -> Option<Rule> {
+pub(super) fn rule_of(diagnostic: &Diagnostic) -> Option<Rule> {
     match diagnostic.code {
         "yaml-duplicate-key" | "json-duplicate-key" => Some(Rule::DuplicateKey),
         "yaml-documents" | "hocon-include" => Some(Rule::IgnoredData),

@@ -48,6 +48,7 @@ rules! {
     UnknownVariable, "lint-unknown-variable", Warning, "Code reads a variable that nothing sets";
     LegacyFact, "lint-legacy-fact", Warning, "A host reads a fact that agents of Puppet 8 do not send";
     Upgrade, "lint-upgrade", Error, "With `--upgrade`: Puppet 8 or its stdlib refuses some code";
+    MisspelledKey, "lint-misspelled-key", Warning, "A key of an environment is nearly one of the base's";
 }
 
 impl Rule {

@@ -97,6 +97,10 @@ impl Reader<'_> {
                     let message = "the resources of a CCM document cannot be tested";
                     self.error(setting.key_origin, message, "check its data with `expect`");
                 }
+                Some("resources") if matches!(self.project, Some(Project::Settings(_))) => {
+                    let message = "plain settings have no resources";
+                    self.error(setting.key_origin, message, "check their values with `expect`");
+                }
                 Some("classes") => checks.extend(self.classes(value)),
                 Some("resources") => checks.extend(self.resources(value)),
                 Some("compiles") if value.as_bool() == Some(true) => checks

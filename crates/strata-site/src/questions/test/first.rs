@@ -29,6 +29,17 @@ const HEAD_OF_LAYERS: &str = "\
 
 ";
 
+const HEAD_OF_SETTINGS: &str = "\
+# `strata test` checks these for every environment. A test may have:
+#
+#   where: environment == \"live\"   the environments; by default, all
+#   expect: {db.port: 5432}        exact values
+#   absent: [db.legacy]            keys that must not be set
+#   assert:                        Expr conditions
+#     - lookup(\"workers\") >= 2
+
+";
+
 const FOR_STACKS: &str = "\
 # `strata test` checks these for every stack. A test may have:
 #
@@ -56,15 +67,19 @@ pub fn first_of_any(fleet: Option<&dyn AnyFleet>) -> String {
     if fleet.is_some_and(<dyn AnyFleet>::has_stacks) {
         return FOR_STACKS.to_owned();
     }
+    let noun = fleet.map_or("host", <dyn AnyFleet>::plain_noun);
     let test = match fleet.and_then(first_shared_line) {
-        Some(line) => format!("- name: all hosts share this value\n  expect:\n    {line}"),
+        Some(line) => format!("- name: all {noun}s share this value\n  expect:\n    {line}"),
         None => WITHOUT_DATA.to_owned(),
     };
-    // Only Puppet has classes in the names of its keys.
-    if fleet.is_some_and(|fleet| fleet.layered().is_some()) {
-        return format!("{HEAD_OF_LAYERS}{test}");
+    match fleet.and_then(<dyn AnyFleet>::layered) {
+        None => format!("{HEAD}{test}"),
+        // Only Puppet has classes in the names of its keys.
+        Some(fleet) if fleet.is_of_settings() => {
+            HEAD_OF_SETTINGS.to_owned() + &test.replace("profile::", "")
+        }
+        Some(_) => format!("{HEAD_OF_LAYERS}{test}"),
     }
-    format!("{HEAD}{test}")
 }
 
 fn first_shared_line(fleet: &dyn AnyFleet) -> Option<String> {

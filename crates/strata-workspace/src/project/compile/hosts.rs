@@ -62,6 +62,12 @@ impl HostFinder {
         Select::the_one(selected(&self.select, hosts, sources)?, option).map_err(failure)
     }
 
+    /// Returns a host that has no other facts than the overrides.
+    pub fn without_facts(&self) -> ProjectHost {
+        let name = self.select.name().map(str::to_owned);
+        self.host(strata_facts::Host { name, ..strata_facts::Host::default() }, "--fact".as_ref())
+    }
+
     /// Returns the selected hosts of a directory or an inventory file.
     pub fn all(&self, from: &Path, sources: &SourceMap) -> Result<Vec<ProjectHost>, Failure> {
         selected(&self.select, self.listed(from, sources)?, sources)

@@ -214,7 +214,7 @@ impl Findings<'_> {
     fn summary(&self, result: &Linted<LintedSite>) -> String {
         let files = count(result.report.files, "data file");
         let partly = if self.notices.is_empty() { "" } else { "partly " };
-        let noun = if result.site.has_stacks() { "stack" } else { "host" };
+        let noun = result.site.noun();
         let checked = match result.hosts {
             0 => format!("{partly}checked {files} without facts"),
             hosts => format!("{partly}checked {files} for {}", count(hosts, noun)),

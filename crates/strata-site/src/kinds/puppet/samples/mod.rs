@@ -91,6 +91,14 @@ pub fn of_trees(trees: &[Tree]) -> Vec<Sample> {
     all.into_values().collect()
 }
 
+/// Whether a name matches a node definition other than `default`.
+pub fn has_node_definition(tree: &Tree, name: &str) -> bool {
+    let lazy_code = crate::kinds::puppet::code::LazyCode::of(tree);
+    let code = lazy_code.environment();
+    let node = code.node_of(Some(name)).and_then(|at| code.nodes().nth(at));
+    node.is_some_and(|node| *node != NodeMatch::Default)
+}
+
 /// Lists the facts that a name implies if Puppet has its default settings, as dotted names with their values.
 pub fn facts_of_name(name: &str) -> Vec<(&'static str, &str)> {
     let mut facts = Vec::new();

@@ -127,7 +127,7 @@ impl<'f> Side<'f> {
             Form::Manifest { file, .. } | Form::Document { file, .. } => {
                 Some(identity(file.name()))
             }
-            Form::Broken(_) | Form::Stacks(_) => None,
+            Form::Broken(_) | Form::Stacks(_) | Form::Settings { .. } => None,
         };
 
         // Resolving a path is slow, so only the files with a changed name are.

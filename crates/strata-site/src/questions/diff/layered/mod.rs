@@ -17,7 +17,7 @@ use crate::kinds::AnyFleet;
 use crate::kinds::project::{Form, LayeredFleet};
 use crate::model::diff::compare::keys_of_both;
 use crate::model::diff::tally::Tally;
-use crate::model::diff::{Diff, Edit, Gap, Groups, Ledger, WHOLE_HOST, fold};
+use crate::model::diff::{Diff, Edit, Gap, Groups, Kind, Ledger, WHOLE_HOST, fold};
 use crate::model::hosts::{Column, by_columns};
 use crate::model::marks::hidden_if;
 use crate::model::{HostId, State, parallel};
@@ -45,6 +45,8 @@ struct Sides<'f> {
     files: ChangedFiles,
     /// Whether `hosts` may give other results on the two sides.
     has_other_hosts: bool,
+    /// The environments that are [new](Kind::Added) or [retired](Kind::Removed).
+    one_sided: &'f [(HostId, Kind)],
     secret_inputs: SharedInputs,
 }
 
@@ -76,6 +78,19 @@ impl LayeredFleet {
         self.diff_files(new, files, ledger, is_wanted)
     }
 
+    /// Like [`Self::diff_in`], for plain settings. The caller has accounted for all files.
+    ///
+    /// `one_sided` lists the environments that are [new](Kind::Added) or [retired](Kind::Removed).
+    pub fn diff_environments(
+        &self,
+        new: &Self,
+        one_sided: &[(HostId, Kind)],
+        ledger: Ledger<'_>,
+        is_wanted: Option<&dyn Fn(&str) -> bool>,
+    ) -> Diff {
+        Sides { one_sided, ..Sides::new([self, new], None) }.diff(ledger, is_wanted)
+    }
+
     fn diff_files(
         &self,
         new: &Self,
@@ -83,7 +98,6 @@ impl LayeredFleet {
         mut ledger: Ledger<'_>,
         is_wanted: Wanted<'_>,
     ) -> Diff {
-        assert_eq!(self.hosts.len(), new.hosts.len());
         let resources = [self, new].map(|fleet| match &fleet.table.form {
             Form::Document { file, resources: Some(resources), .. } => {
                 Some((file.name(), resources))
@@ -95,48 +109,56 @@ impl LayeredFleet {
                 ledger.add_gap(Gap::CcmResources, name);
             }
         }
-        let names = (new as &dyn AnyFleet).names();
-        let secret_inputs = SharedInputs::default();
         let has_other_hosts = match (self.inventory(), new.inventory()) {
             (Some(old), Some(new)) => !Arc::ptr_eq(old, new) && old.hosts() != new.hosts(),
             _ => false,
         };
         files.has_other_than_layers |= has_other_hosts;
-        Sides { fleets: [self, new], pair: None, names, files, has_other_hosts, secret_inputs }
-            .diff(ledger, is_wanted)
+        Sides { files, has_other_hosts, ..Sides::new([self, new], None) }.diff(ledger, is_wanted)
     }
 
     /// Like [`Self::diff`], for two hosts. The result has one host, whose id is 0.
     pub fn diff_hosts(&self, hosts: [HostId; 2], is_wanted: Option<&dyn Fn(&str) -> bool>) -> Diff {
-        let names = vec![crate::model::host_name(&self.hosts[hosts[1] as usize])];
         // The facts differ too, so a changed key is not the only possible cause.
         let files = ChangedFiles { has_other_than_layers: true, ..ChangedFiles::default() };
-        let ledger = Ledger::of_hosts(&names);
-        let secret_inputs = SharedInputs::default();
-        Sides {
-            fleets: [self, self],
-            pair: Some(hosts),
-            names,
-            files,
-            has_other_hosts: false,
-            secret_inputs,
-        }
-        .diff(ledger, is_wanted)
+        let sides = Sides { files, ..Sides::new([self, self], Some(hosts)) };
+        sides.diff(Ledger::of_hosts(&sides.names), is_wanted)
     }
 }
 
-impl Sides<'_> {
+impl<'f> Sides<'f> {
+    fn new(fleets: [&'f LayeredFleet; 2], pair: Option<[HostId; 2]>) -> Self {
+        assert_eq!(fleets[0].hosts.len(), fleets[1].hosts.len());
+        let names = match pair {
+            Some([_, new]) => vec![crate::model::host_name(&fleets[1].hosts[new as usize])],
+            None => (fleets[1] as &dyn AnyFleet).names(),
+        };
+        Self {
+            fleets,
+            pair,
+            names,
+            files: ChangedFiles::default(),
+            has_other_hosts: false,
+            one_sided: &[],
+            secret_inputs: SharedInputs::default(),
+        }
+    }
+
     fn diff(&self, mut ledger: Ledger<'_>, is_wanted: Wanted<'_>) -> Diff {
         let sharing = self.groups(|fleet| fleet.table.result_of.clone());
         let groups = Groups::default();
-        let mut failures = Tally::default();
+        let mut of_whole_hosts = Tally::default();
         for hosts in sharing.iter().filter(|hosts| self.values(hosts[0]).is_none()) {
             let [old, new] = self.each(hosts[0], |fleet, host| {
                 fleet.failure(host).map_or(State::Missing, State::Failed)
             });
-            failures.add(hosts, vec![Edit::of_failure(WHOLE_HOST, old, new)], None);
+            of_whole_hosts.add(hosts, vec![Edit::of_failure(WHOLE_HOST, old, new)], None);
         }
-        groups.add(failures);
+        for (host, kind) in self.one_sided {
+            let edit = Edit::whole(WHOLE_HOST, *kind, State::Missing, State::Missing);
+            of_whole_hosts.add(&[*host], vec![edit], None);
+        }
+        groups.add(of_whole_hosts);
 
         let differing = parallel::map(&sharing, |hosts| self.differing_keys(hosts[0]));
         let keys: BTreeSet<_> = differing.iter().flatten().filter_map(|key| key.as_str()).collect();
@@ -163,7 +185,7 @@ impl Sides<'_> {
         }
         found.secret_inputs = self.secret_inputs.take();
         found.moved_secrets = hiding::moved_in_layers(self.fleets);
-        ledger.settle(found)
+        Diff { noun: self.fleets[1].noun(), ..ledger.settle(found) }
     }
 
     fn compare_key(&self, name: &str) -> Tally {
@@ -186,6 +208,10 @@ impl Sides<'_> {
             }
         }
         let new = self.fleets[1];
+        if new.is_of_settings() {
+            // No value is computed, so one that has the name of its environment only says so.
+            return tally;
+        }
         let strings = |host| {
             let string =
                 |name| Some((name, new.variable(self.hosts(host)[1], name)?.as_str()?.to_owned()));

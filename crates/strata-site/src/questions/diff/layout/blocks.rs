@@ -266,7 +266,7 @@ impl Builder<'_> {
             (_, Compared::Stacks) => {
                 "the stack is gone, and nothing destroys its resources".to_owned()
             }
-            _ => "retired host".to_owned(),
+            _ => format!("retired {}", self.diff.noun()),
         };
         let leaves = edit.declared.attributes.iter().flat_map(strata_value::Value::leaves);
         let classes: Vec<_> = leaves.filter_map(|(_, it)| it.as_str().map(str::to_owned)).collect();

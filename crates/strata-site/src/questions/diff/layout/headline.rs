@@ -17,10 +17,8 @@ pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> String {
         vec![options.pair.map_or_else(|| of_hosts(diff), |names| of_pair(diff, names, options))];
     for (kind, word) in [(Kind::Added, "new"), (Kind::Removed, "retired")] {
         let has_it = |it: &Change| it.edit.is_of_presence() && it.edit.kind == kind;
-        match count_hosts(
-            diff.hosts,
-            diff.resources.iter().filter(|it| it.changes.iter().any(has_it)),
-        ) {
+        let groups = diff.resources.iter().chain(&diff.groups);
+        match count_hosts(diff.hosts, groups.filter(|it| it.changes.iter().any(has_it))) {
             0 => {}
             hosts => parts.push(format!("{hosts} {word}")),
         }
@@ -83,7 +81,7 @@ fn destructions(diff: &Diff) -> Option<String> {
 
 fn of_hosts(diff: &Diff) -> String {
     let [certain, may_change] = diff.affected_hosts();
-    let noun = host_noun(diff.has_samples, diff.has_stacks);
+    let noun = if diff.has_samples { host_noun(true, false) } else { diff.noun() };
     let all = count(diff.hosts, noun);
     let may = if may_change > 0 { format!(", {may_change} may") } else { String::new() };
     match certain {

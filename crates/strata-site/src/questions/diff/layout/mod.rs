@@ -172,7 +172,7 @@ impl LayoutOptions<'_> {
 
     fn is_resource(&self, edit: &Edit) -> bool {
         match self.compared {
-            Compared::Sites => edit.is_of_resource(),
+            Compared::Sites => edit.is_of_resource() || edit.is_of_presence(),
             Compared::Bundles | Compared::Stacks => {
                 !edit.key.starts_with("var.") && !edit.key.starts_with("local.")
             }

@@ -32,17 +32,12 @@ pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Node> {
             remarks.push("absent".to_owned());
         }
         let name = match (key, kind) {
-            (WHOLE_HOST, Kind::Added) => "(new host)",
-            (WHOLE_HOST, Kind::Removed) => "(retired host)",
-            (WHOLE_HOST, _) => "(all keys)",
-            _ => key,
+            (WHOLE_HOST, Kind::Added) => format!("(new {})", diff.noun()),
+            (WHOLE_HOST, Kind::Removed) => format!("(retired {})", diff.noun()),
+            (WHOLE_HOST, _) => "(all keys)".to_owned(),
+            _ => one_line(key),
         };
-        nodes.push(Node::new(
-            NodeKind::Key,
-            sign,
-            one_line(name),
-            Detail::Words(remarks.join(", ")),
-        ));
+        nodes.push(Node::new(NodeKind::Key, sign, name, Detail::Words(remarks.join(", "))));
     }
     nodes
 }

@@ -31,7 +31,9 @@ pub(super) fn with_inputs_first(
 
 /// Lists the variables of the hierarchy in which two hosts differ.
 fn facts(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Node> {
-    let Some((fleet, hosts)) = options.facts else { return Vec::new() };
+    let Some((fleet, hosts)) = options.facts.filter(|(fleet, _)| !fleet.has_own_hosts()) else {
+        return Vec::new();
+    };
     let name = label(fleet.names()[hosts[0] as usize]);
     let mut nodes = Vec::new();
     for variable in fleet.variables() {

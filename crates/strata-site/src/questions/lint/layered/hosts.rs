@@ -82,7 +82,7 @@ impl LayeredFleet {
         for (mut finding, mut hosts) in all.into_values() {
             hosts.sort_unstable();
             hosts.dedup();
-            finding.notes.extend(affected(&hosts, self.hosts.len(), |it| {
+            finding.notes.extend(affected(&hosts, self.hosts.len(), self.noun(), |it| {
                 self.hosts[it as usize].name.as_deref()
             }));
             findings.push(finding);

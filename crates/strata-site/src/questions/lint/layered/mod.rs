@@ -1,7 +1,8 @@
-//! The rules for a layered manifest or a document.
+//! The rules for the kinds of site that are not a Hiera tree.
 
 mod dead;
 mod hosts;
+mod settings;
 mod stacks;
 
 use std::sync::Arc;
@@ -47,7 +48,10 @@ impl LayeredFleet {
                 findings.extend(self.unread(layer));
             }
         }
-        findings.extend(dead::check(self));
+        findings.extend(match &self.table.form {
+            Form::Settings { warnings } => settings::check(self, warnings),
+            _ => dead::check(self),
+        });
         if let Some(stacks) = self.stacks() {
             // People repeat a default on purpose, so that the environments read alike.
             findings.retain(|it| it.code != Rule::Redundant.code());

@@ -1,0 +1,122 @@
+//! Says where a key is although a lookup does not find it.
+
+use strata_diagnostics::{Diagnostic, did_you_mean, one_line};
+use strata_hiera::{Dialect, LookupKey, Outcome, Query, Segment};
+use strata_site::{AnyFleet, HostId};
+use strata_value::Value;
+use strata_workspace::Workspace;
+
+/// Whether [`with_reasons`] can add anything, which takes the Puppet code.
+pub(super) fn may_have_reason(key: &LookupKey) -> bool {
+    !key.segments().is_empty() || key.as_str().contains("::")
+}
+
+/// Adds the default of a class parameter, the place of a member that a merge drops, or the name of a similar one.
+pub(super) fn with_reasons(
+    error: Diagnostic,
+    fleet: &dyn AnyFleet,
+    host: HostId,
+    key: &LookupKey,
+    merge: Option<&Value>,
+) -> Diagnostic {
+    let root = key.root().to_string();
+    let explanation =
+        fleet.explain(host, &LookupKey::root_only(&root), &Query { merge, ..Query::default() });
+    if matches!(explanation.result, Ok(None)) {
+        let Some(parameter) = fleet.hiera().and_then(|it| it.parameter(host, &root)) else {
+            return error;
+        };
+        let (class, name) = root.rsplit_once("::").unwrap_or_default();
+        let subject =
+            format!("`${name}` is a parameter of the class `{class}`, at {}", parameter.location);
+        return match parameter.default {
+            Some(default) => {
+                error.note(format!("{subject}; its default is `{}`", short(&default))).hint(
+                    "Puppet uses that default, unless code declares the class with another value",
+                )
+            }
+            None => error
+                .note(format!("{subject}; it has no default"))
+                .hint("set the key for each host that includes the class"),
+        };
+    }
+
+    let lost = explanation.levels.iter().find_map(|level| {
+        let (Outcome::Shadowed(origin) | Outcome::Merged(origin)) = level.outcome else {
+            return None;
+        };
+        let (location, whole) = fleet.written(host, &root, origin)?;
+        let member = key.dig(&whole?, Dialect::Hiera).ok()??;
+        Some(fleet.locate(host, member.origin()).unwrap_or(location))
+    });
+    let Some(location) = lost else {
+        let whole = explanation.result.ok().flatten();
+        return match whole.and_then(|it| near_member(&it.value, key)) {
+            Some(hint) => error.hint(one_line(&hint)),
+            None => error,
+        };
+    };
+    let strategy = explanation.strategy;
+    let error = error.note(one_line(&format!(
+        "{location} has it, but the merge `{strategy}` drops it for a higher value of `{root}`"
+    )));
+    match (strategy, fleet.hiera()) {
+        ("deep", _) => error.hint(format!("look up `{root}` with `--explain` to see that value")),
+        (_, Some(_)) => {
+            error.hint("pass `--merge deep`; for Puppet, set that merge in `lookup_options`")
+        }
+        (_, None) => error.hint(format!("look up `{root}` with `--explain` to see the layers")),
+    }
+}
+
+/// Follows a key through `whole`, and suggests a name for the first member that is missing.
+fn near_member(whole: &Value, key: &LookupKey) -> Option<String> {
+    let mut value = whole;
+    for segment in key.segments() {
+        if !value.marks().is_empty() {
+            return None;
+        }
+        let name = match segment {
+            Segment::Name(name) => name,
+            Segment::Number(at) => {
+                value = value.as_seq()?.get(usize::try_from(*at).ok()?)?;
+                continue;
+            }
+        };
+        let map = value.as_map()?;
+        if let Some(member) = map.get(*name) {
+            value = member;
+            continue;
+        }
+        let names = || map.iter().filter_map(|entry| entry.key.as_str());
+        if let Some(dotted) = names().find(|it| it.contains('.') && key.as_str().contains(it)) {
+            return Some(format!("put a name with dots in quotes, as in `\"{dotted}\"`"));
+        }
+        let near = did_you_mean(name.as_str()?, names())?;
+        return Some(format!("did you mean `{near}` instead of `{name}`?"));
+    }
+    None
+}
+
+/// Names the further sites of the repository, which a lookup does not ask.
+pub(super) fn with_other_sites(mut error: Diagnostic, workspace: &Workspace) -> Diagnostic {
+    for site in workspace.sites_beside() {
+        error = error.note(format!(
+            "to ask {} of the repository, add `--{}`",
+            site.kind_title(),
+            site.kind_name()
+        ));
+    }
+    error
+}
+
+/// Puts code on one line, and cuts it if it is long.
+fn short(code: &str) -> String {
+    const MAX_CHARACTERS: usize = 80;
+    let line = code.split_whitespace().collect::<Vec<_>>().join(" ");
+    let line = one_line(if code.contains('\n') { &line } else { code });
+    match line.char_indices().nth(MAX_CHARACTERS) {
+        Some((end, _)) => format!("{}…", &line[..end]),
+        None => line,
+    }
+}

@@ -1,0 +1,110 @@
+//! `strata merge`: merges files of YAML and JSON, without any site.
+
+use std::io::Write as _;
+use std::mem::ManuallyDrop;
+use std::path::PathBuf;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, count};
+use strata_site::records::{SENSITIVE, redacted_as};
+use strata_site::secrets::content;
+use strata_value::{Marks, Value};
+
+use crate::global::Global;
+use crate::layers;
+use crate::output::{self, Format, blame, shell};
+use crate::report::{Failure, Report, Status};
+use crate::terminal::{Lines, Screen};
+
+/// Merge YAML and JSON files; later files win
+///
+/// Maps merge, and everything else replaces, including lists and `null`. Keys keep their order, and
+/// text is never interpolated. An empty file adds nothing.
+#[derive(clap::Args, Debug)]
+pub(crate) struct Args {
+    /// The files, lowest first; `-` is standard input
+    #[arg(value_name = "FILE", required = true)]
+    files: Vec<PathBuf>,
+    /// Output format; `env` gives each value of a nested map a variable, such as `DB_HOST`
+    #[arg(long, value_enum, default_value_t = Format::Yaml)]
+    format: Format,
+    /// With `--format env`: start each name with this, for example `APP_`
+    #[arg(long, value_name = "PREFIX")]
+    env_prefix: Option<String>,
+    /// Add the file and line that each value comes from
+    #[arg(long, conflicts_with = "format")]
+    blame: bool,
+    /// Decrypt sops files, and show their secrets
+    #[arg(long)]
+    reveal: bool,
+}
+
+pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
+    if args.env_prefix.is_some() && args.format != Format::Env {
+        let error = Diagnostic::error("usage", "`--env-prefix` requires `--format env`");
+        return Err(Failure::Usage(error.hint("add `--format env`").into()));
+    }
+    let sources = SourceMap::default();
+    let mut warnings = Diagnostics::new();
+    let result = args.text(&sources, global, &mut warnings);
+    report.list_files(global.verbose, &sources);
+    report.show(&warnings, &sources);
+    match result {
+        Ok(text) => {
+            let mut screen = Screen::new(global, Lines::Verbatim);
+            screen.write_all(text.as_bytes())?;
+            screen.finish()?;
+            Ok(Status::Success)
+        }
+        Err(errors) => {
+            report.show(&errors, &sources);
+            Ok(Status::of_errors(&errors, &layers::OPERATIONAL))
+        }
+    }
+}
+
+impl Args {
+    fn text(
+        &self,
+        sources: &SourceMap,
+        global: Global,
+        warnings: &mut Diagnostics,
+    ) -> Result<String, Diagnostics> {
+        let files = layers::read(&self.files, sources)?;
+        // Freeing large files takes time, and the program is about to end.
+        let merged = ManuallyDrop::new(layers::merge(&files, self.reveal, warnings)?);
+        let value = ManuallyDrop::new(self.without_secrets(&merged, warnings));
+        if self.blame {
+            return Ok(blame::text(&value, sources, global));
+        }
+        match self.format {
+            Format::Env => {
+                shell::assignments(&value, self.env_prefix.as_deref().unwrap_or_default(), warnings)
+            }
+            // Without the `---`, it can be a part of another file.
+            Format::Yaml => Ok(strata_codec::yaml::write(&value).split_off("--- ".len())),
+            format => output::value(&value, format, output::Style::of_stdout(global)),
+        }
+    }
+
+    fn without_secrets(&self, merged: &Value, warnings: &mut Diagnostics) -> Value {
+        if self.reveal {
+            return output::redacted(merged, Marks::SENSITIVE);
+        }
+        // People paste an explanation, so that hides private keys and the passwords in URLs too.
+        let marked = if self.blame { content::mark(merged) } else { merged.clone() };
+        if !marked.contains_marks() {
+            return marked;
+        }
+        let secrets = marked.leaves().filter(|(_, leaf)| leaf.contains_marks()).count();
+        let message = format!("a placeholder stands for {}", count(secrets, "secret"));
+        warnings.push(
+            Diagnostic::warning("settings-secret", message)
+                .hint("add `--reveal` to get the values"),
+        );
+        if self.blame {
+            redacted_as(&marked, Marks::NONE, SENSITIVE)
+        } else {
+            output::redacted(&marked, Marks::NONE)
+        }
+    }
+}

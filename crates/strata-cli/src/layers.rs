@@ -1,0 +1,43 @@
+//! Files on the command line as layers, for `merge` and for the data of `render`.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use strata_diagnostics::{Code, Diagnostics, SourceFile, SourceMap};
+use strata_files::DecryptSops;
+use strata_site::layered::merge_settings;
+use strata_value::Value;
+use strata_workspace::compile;
+
+use crate::{input, interrupt};
+
+/// The errors that do not blame the files.
+pub(crate) const OPERATIONAL: [Code; 2] = ["io", "sops-decrypt"];
+
+/// Reports all files that cannot be read.
+pub(crate) fn read(
+    paths: &[PathBuf],
+    sources: &SourceMap,
+) -> Result<Vec<Arc<SourceFile>>, Diagnostics> {
+    let mut files = Vec::new();
+    let mut errors = Diagnostics::new();
+    for path in paths {
+        match input::source(path, sources) {
+            Ok(file) => files.push(file),
+            Err(more) => errors.extend(more),
+        }
+    }
+    if errors.is_empty() { Ok(files) } else { Err(errors) }
+}
+
+/// The secrets in the result are marked. Only if it `decrypts` are they in plain text.
+pub(crate) fn merge(
+    files: &[Arc<SourceFile>],
+    decrypts: bool,
+    warnings: &mut Diagnostics,
+) -> Result<Value, Diagnostics> {
+    let sops = decrypts.then(|| compile::sops(interrupt::flag()));
+    let (merged, more) = merge_settings(files, sops.as_ref().map(|it| it as &dyn DecryptSops))?;
+    warnings.extend(more);
+    Ok(Value::map(merged))
+}

@@ -1,0 +1,200 @@
+//! Plain settings: files of YAML and JSON that merge with nothing to declare.
+//!
+//! Each environment is a host, and its fact `files` lists its layers, lowest first. Environments differ in how many
+//! they have, so there are as many levels as any of them needs.
+
+mod explain;
+mod file;
+mod merge;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostics, SourceFile, Span};
+use strata_files::DecryptSops;
+use strata_hiera::{Facts, LookupKey};
+use strata_value::{Entry, Key, Map, Origin, Value};
+
+use super::AnyFleet;
+use super::project::{Choice, Form, Layer, LayerId, LayeredFleet, Level, Reading, RootKey, Table};
+use crate::model::{HostId, parallel};
+pub(crate) use file::is_json;
+pub(crate) use merge::overlay;
+
+const FILES: &str = "files";
+
+/// The only fact of an environment, as [`crate::AnyFleet::variables`] has it.
+pub(crate) const FACTS: [&str; 1] = ["facts.files"];
+
+/// Merges files of settings, and returns the result with the warnings about them. Later files win.
+///
+/// The encrypted values of a `sops` file are marked as secrets. Without `sops`, they stay encrypted.
+///
+/// ```
+/// use strata_diagnostics::SourceMap;
+/// use strata_site::layered::merge_settings;
+///
+/// let sources = SourceMap::default();
+/// let base = sources.add("default.yaml", "db: {host: localhost, port: 5432}".into());
+/// let live = sources.add("live.json", r#"{"db": {"host": "db.internal"}}"#.into());
+///
+/// let (merged, _) = merge_settings(&[base, live], None).unwrap();
+/// let text = strata_codec::yaml::write(&strata_value::Value::map(merged));
+/// assert_eq!(text, "---\ndb:\n  host: db.internal\n  port: 5432\n");
+/// ```
+pub fn merge_settings(
+    files: &[Arc<SourceFile>],
+    sops: Option<&dyn DecryptSops>,
+) -> Result<(Map, Diagnostics), Diagnostics> {
+    const WORTH_A_THREAD: usize = 64 << 10;
+    let read = |file: &Arc<SourceFile>| file::read(file, sops);
+    let layers = if files.iter().any(|file| file.text().len() > WORTH_A_THREAD) {
+        parallel::map(files, read)
+    } else {
+        files.iter().map(read).collect()
+    };
+
+    let mut merged = Map::default();
+    let mut warnings = Diagnostics::new();
+    let mut errors = Diagnostics::new();
+    for layer in layers {
+        match layer {
+            Ok((values, more)) => {
+                merged = overlay(&merged, &values);
+                warnings.extend(more);
+            }
+            Err(more) => errors.extend(more),
+        }
+    }
+    if errors.is_empty() { Ok((merged, warnings)) } else { Err(errors) }
+}
+
+/// Returns an environment of [plain settings](super::project::Project::Settings) as a host. The last file wins.
+pub fn host_of_environment(name: &str, files: &[String]) -> Facts {
+    let files: Vec<_> = files.iter().map(Value::string).collect();
+    let mut host = Facts::from(Map::from_iter([(Key::new(FILES), Value::list(files))]));
+    // In `charts/api:live`, the directory only tells the environments of several bases apart.
+    host.environment = name.rsplit(':').next().map(str::to_owned);
+    host.with_name(name)
+}
+
+/// The reverse of [`host_of_environment`].
+pub fn files_of_environment(host: &Facts) -> Vec<&str> {
+    let files = host.values.get(Key::new(FILES)).and_then(Value::as_seq);
+    files.into_iter().flat_map(|all| all.iter().filter_map(Value::as_str)).collect()
+}
+
+pub(crate) fn read(reading: &Reading, hosts: &[Facts]) -> Table {
+    let mut ids: BTreeMap<&str, LayerId> = BTreeMap::new();
+    // Each file once, with the first level that has it.
+    let mut paths = Vec::new();
+    let mut chains: Vec<Vec<LayerId>> = Vec::new();
+    for host in hosts {
+        let mut chain = Vec::new();
+        for (level, path) in files_of_environment(host).into_iter().enumerate() {
+            chain.push(*ids.entry(path).or_insert_with(|| {
+                paths.push((path, level));
+                paths.len() - 1
+            }));
+        }
+        chains.push(chain);
+    }
+    let (layers, warnings): (Vec<_>, Vec<_>) =
+        parallel::map_cheap(&paths, |(path, level)| layer(path, *level, reading))
+            .into_iter()
+            .unzip();
+
+    let depth = chains.iter().map(Vec::len).max().unwrap_or(0);
+    let choices = |chain: &Vec<LayerId>| {
+        let mut choices: Vec<_> = chain.iter().copied().map(Choice::Read).collect();
+        choices.resize(depth, Choice::NotSearched);
+        choices
+    };
+    Table {
+        form: Form::Settings { warnings },
+        levels: (0..depth).map(level).collect(),
+        keys: keys(&layers),
+        choices: chains.iter().map(choices).collect(),
+        results: chains.iter().map(|chain| result(chain, &layers)).collect(),
+        result_of: (0..hosts.len() as u32).collect(),
+        layers,
+    }
+}
+
+/// Also returns the warnings about the file.
+fn layer(path: &str, level: usize, reading: &Reading) -> (Layer, Diagnostics) {
+    let mut layer = Layer {
+        name: path.to_owned(),
+        file: path.to_owned(),
+        source: None,
+        start: Span::NONE,
+        level,
+        values: Map::default(),
+        errors: Diagnostics::new(),
+        is_secret: reading.files.is_secret(path),
+    };
+    let read = || -> Result<_, Diagnostics> {
+        let source = reading.sources.add(path, file::text(path, &*reading.files)?);
+        Ok((file::read(&source, reading.sops.as_deref())?, source))
+    };
+    match read() {
+        Ok(((values, warnings), source)) => {
+            layer.values = with_text_keys(values);
+            layer.start = source.span(0..0);
+            layer.source = Some(source);
+            (layer, warnings)
+        }
+        Err(errors) => (Layer { errors, ..layer }, Diagnostics::new()),
+    }
+}
+
+/// A lookup names a root key by its text, as in `404.page`.
+fn with_text_keys(map: Map) -> Map {
+    if map.iter().all(|entry| entry.key.is_text()) {
+        return map;
+    }
+    let as_text = |entry: &Entry| Entry { key: Key::new(&entry.key.to_string()), ..entry.clone() };
+    Map::new(map.iter().map(as_text).collect())
+}
+
+fn level(number: usize) -> Level {
+    Level {
+        template: if number == 0 { "base" } else { "override" }.to_owned(),
+        origin: Origin::NONE,
+        variables: Vec::new(),
+        removals: Vec::new(),
+    }
+}
+
+fn keys(layers: &[Layer]) -> Vec<RootKey> {
+    let names: hashbrown::HashSet<_> =
+        layers.iter().flat_map(|layer| &layer.values).map(|entry| entry.key).collect();
+    let key = |name| RootKey { deep_merge: Some(Origin::NONE), ..RootKey::new(name) };
+    names.into_iter().map(key).collect()
+}
+
+fn result(chain: &[LayerId], layers: &[Layer]) -> Result<Map, Diagnostics> {
+    let mut merged = Map::default();
+    let mut errors = Diagnostics::new();
+    for layer in chain.iter().map(|id| &layers[*id]) {
+        merged = overlay(&merged, &layer.values);
+        errors.extend(layer.errors.clone());
+    }
+    if errors.is_empty() { Ok(merged) } else { Err(errors) }
+}
+
+impl LayeredFleet {
+    /// Like [`AnyFleet::keys_of`], but plain settings keep the order of their files.
+    pub fn keys_to_print(&self, host: HostId) -> Vec<&LookupKey> {
+        match self.result(host) {
+            Ok(values) if self.is_of_settings() => {
+                values.iter().filter_map(|entry| Some(&self.key(entry.key)?.name)).collect()
+            }
+            _ => self.keys_of(host),
+        }
+    }
+
+    pub(crate) const fn is_of_settings(&self) -> bool {
+        matches!(self.table.form, Form::Settings { .. })
+    }
+}

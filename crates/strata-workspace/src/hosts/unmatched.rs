@@ -1,0 +1,105 @@
+//! Warns of an `--environment` or a `--node` that nothing in a Hiera tree has.
+//!
+//! Hiera answers for any name. So without this, a misspelled one silently gets the defaults.
+
+use std::collections::BTreeSet;
+
+use strata_diagnostics::{Diagnostic, did_you_mean, one_line};
+use strata_hiera::Facts;
+use strata_site::samples::{self, Sample};
+use strata_site::{AnyFleet, DEFAULT_ENVIRONMENT};
+
+use super::{environment_of, samples_of};
+use crate::{TreeOptions, Workspace};
+
+impl Workspace {
+    /// Only the files of one tree can lack an environment. With a directory of environments, that is an error.
+    pub(crate) fn unmatched_environment(&self) -> Option<Diagnostic> {
+        let name =
+            self.given.tree.environment.as_deref().filter(|it| *it != DEFAULT_ENVIRONMENT)?;
+        if self.project().is_some() || self.options.tree.has_environments() {
+            return None;
+        }
+        let anywhere = TreeOptions { environment: None, ..self.options.tree.clone() };
+        let samples = samples_of(&[&self.version], &anywhere).ok()?;
+        let mut known: BTreeSet<_> =
+            samples.iter().filter_map(|it| it.host().environment).collect();
+        // If no file is for an environment, any name gives the right answer.
+        if known.is_empty() || known.contains(name) {
+            return None;
+        }
+        // A pipe can be read only once.
+        if !self.options.facts.as_deref().is_some_and(super::is_stream) {
+            let in_any = crate::Options {
+                tree: TreeOptions { environment: None, ..self.given.tree.clone() },
+                ..self.given.without_selection()
+            };
+            let hosts = Self::with_settings(self.settings.clone(), in_any)
+                .and_then(|it| it.read_hosts_quietly(None));
+            known.extend(hosts.iter().flat_map(|it| &it.0).map(|it| environment_of(it).to_owned()));
+        }
+        known.insert(DEFAULT_ENVIRONMENT.to_owned());
+        (!known.contains(name)).then(|| {
+            let message =
+                format!("no data file and no host has the environment `{}`", one_line(name));
+            with_nearest(message, name, &Vec::from_iter(known))
+        })
+    }
+
+    /// `name` is that of `--node`, and has neither facts nor a sample.
+    pub(super) fn unmatched_node(&self, name: &str) -> Option<Diagnostic> {
+        // With `--fact`, the user describes a new host.
+        if self.options.has_overrides() || self.options.classified.is_some() {
+            return None;
+        }
+        let (hosts, _) = self.read_hosts_quietly(None).ok()?;
+        let mut known: Vec<_> = hosts.into_iter().filter_map(|host| host.name).collect();
+        let samples = self.samples().ok()?;
+        known.extend(
+            samples
+                .iter()
+                .map(Sample::label)
+                .filter(|it| !it.contains(['=', ' ', ':']))
+                .map(String::from),
+        );
+        if known.is_empty() || self.project().is_none() && self.is_told_apart_by(name) {
+            return None;
+        }
+        let message =
+            format!("no facts, data file or node definition has the host `{}`", one_line(name));
+        Some(with_nearest(message, name, &known))
+    }
+
+    /// Whether a host gets a node definition or a data file by its name, or by a part of that.
+    fn is_told_apart_by(&self, name: &str) -> bool {
+        let Ok(tree) = self.version.tree(&self.options.tree, None) else { return true };
+        let files = |host: Facts| {
+            let fleet = self.version.builder.fleet_of_one(tree.twin().in_checkout(), host);
+            let levels = (&fleet as &dyn AnyFleet).levels(0).into_iter();
+            levels.flat_map(|it| it.places).filter_map(|it| it.file).collect::<Vec<_>>()
+        };
+        samples::has_node_definition(&tree, name)
+            || files(Facts::default().with_name(name)) != files(Facts::default())
+    }
+}
+
+fn with_nearest(message: String, name: &str, known: &[String]) -> Diagnostic {
+    const MAX_LISTED: usize = 5;
+    let names = || known.iter().map(String::as_str);
+    // `wbe1` is near `web1.example.com` too.
+    let by_start = || {
+        let start = did_you_mean(name, names().filter_map(|it| it.split('.').next()))?;
+        names().find(|it| it.split('.').next() == Some(start))
+    };
+    let nearest = did_you_mean(name, names())
+        .or_else(by_start)
+        .or_else(|| names().find(|it| it.starts_with(name)));
+    let hint = match nearest {
+        Some(nearest) => format!("did you mean `{}`?", one_line(nearest)),
+        None if known.len() <= MAX_LISTED => {
+            one_line(&format!("the site has `{}`", known.join("`, `")))
+        }
+        None => "`strata hosts` lists the names".to_owned(),
+    };
+    Diagnostic::warning("site-selection", message).hint(hint)
+}

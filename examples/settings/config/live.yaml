@@ -1,0 +1,5 @@
+db:
+  host: db.internal
+  timeout: 30
+workers: 16
+features: [search]
