@@ -67,6 +67,17 @@ def resolved(site: Path) -> Results:
     return results
 
 
+def merged(site: Path) -> Results:
+    """The application names its files itself, so it needs no guess."""
+    files = {
+        "config:live": ["config/default.yaml", "config/live.yaml"],
+        "config:test": ["config/default.yaml", "config/test.json"],
+        "chart:edge": ["chart/values.yaml", "values-edge.yaml"],
+    }
+    results = {name: attempt(site, "strata", "merge", *layers, "--format", "json") for name, layers in files.items()}
+    return {name: json.dumps(json.loads(it.stdout), sort_keys=True) for name, it in results.items() if it.stdout}
+
+
 def planned(site: Path) -> Results:
     variables = "-var-file=../values/live.tfvars"
     environment = {**os.environ, "TF_WORKSPACE": "live"}

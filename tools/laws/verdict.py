@@ -37,6 +37,8 @@ class Kind:
     options: tuple[str, ...] = ()
     # A directory that this kind leaves out of the site.
     without: str | None = None
+    # The hosts of a site without facts.
+    hosts: frozenset[str] = frozenset()
 
 
 BUNDLES = Kind("bundles", "layers", judges.compiled)
@@ -46,7 +48,14 @@ KINDS = [
     Kind("layers", "layers", judges.compiled),
     Kind("layers of a document", "document", judges.resolved),
     BUNDLES,
-    Kind("Terraform", "terraform", judges.planned, options=("-C", judges.STACK, "--allow-read", "..")),
+    Kind(
+        "Terraform",
+        "terraform",
+        judges.planned,
+        options=("-C", judges.STACK, "--allow-read", ".."),
+        hosts=frozenset({judges.STACK}),
+    ),
+    Kind("settings", "settings", judges.merged, hosts=frozenset({"config:live", "config:test", "chart:edge"})),
 ]
 
 
@@ -65,7 +74,7 @@ def original(kind: Kind, has_failing_host: bool) -> tuple[Path, judges.Results]:
     atexit.register(shutil.rmtree, scratch)
     site = scratch / "site"
     create(kind, has_failing_host, site)
-    hosts = {facts.stem for facts in site.glob("facts/*")} or {judges.STACK}
+    hosts = {facts.stem for facts in site.glob("facts/*")} or kind.hosts
     results = kind.judge(site)
     require(results.keys() == hosts, f"{kind.name}: the reference has results only for {list(results)}")
     return site, results

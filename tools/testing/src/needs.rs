@@ -73,6 +73,8 @@ const NEEDS: &[(&str, Versions, &str)] = &[
     ("tofu", Since("1.8"), "tofu --version"),
     ("user namespaces", Any, "unshare --map-root-user --net true"),
     ("xz", Since("5.2"), "xz --version"),
+    // Debian's `yq` is another program.
+    ("yq", Since("4.47"), "yq --version | grep mikefarah"),
     ("zip", Since("3.0"), "zip -v"),
     ("zsh", Since("5.8"), "zsh --version"),
     ("zstd", Since("1.4"), "zstd --version"),

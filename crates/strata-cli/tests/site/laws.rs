@@ -63,6 +63,11 @@ fn an_edit_of_yaml_changes_one_thing() {
 }
 
 #[test]
+fn settings_merge_as_in_yq() {
+    law(&["yq"], "settings.py", sample_or(15, 300));
+}
+
+#[test]
 #[ignore = "it is slow; see `.ci/run long`"]
 fn slow_an_agent_refuses_all_that_strata_says_it_would() {
     law(&["puppet", "puppet-modules"], "agent.rb", 20);
