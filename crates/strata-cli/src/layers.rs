@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use strata_diagnostics::{Code, Diagnostics, SourceFile, SourceMap};
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, SourceMap, count};
 use strata_files::DecryptSops;
 use strata_site::layered::merge_settings;
 use strata_value::Value;
@@ -40,4 +40,11 @@ pub(crate) fn merge(
     let (merged, more) = merge_settings(files, sops.as_ref().map(|it| it as &dyn DecryptSops))?;
     warnings.extend(more);
     Ok(Value::map(merged))
+}
+
+/// Warns that a result lacks its secrets, which a script would not notice.
+pub(crate) fn hidden_secrets(marked: &Value) -> Diagnostic {
+    let secrets = marked.leaves().filter(|(_, leaf)| leaf.contains_marks()).count();
+    let message = format!("a placeholder stands for {}", count(secrets, "secret"));
+    Diagnostic::warning("settings-secret", message).hint("add `--reveal` to get the values")
 }

@@ -93,7 +93,13 @@ impl Options {
         let given = self.clone();
         self.tree = self.tree.in_site(settings)?;
         if let Some(kind) = self.tree.guessed_kind() {
-            kind.check_options(&given)?;
+            if let Err(errors) = kind.check_options(&given) {
+                // An option that only a further site takes, such as `--environment`, selects that.
+                let mut others = GUESSED_KINDS.iter().filter(|it| it.check_options(&given).is_ok());
+                let other = others.find_map(|it| it.open(&given.tree, settings).ok());
+                self.tree =
+                    other.filter(|_| matches!(given.tree.chosen_kind(), Ok(None))).ok_or(errors)?;
+            }
             // That of the site file is for the Hiera tree.
             self.tree.environment = given.tree.environment;
             return Ok(self);

@@ -4,7 +4,7 @@ use std::io::Write as _;
 use std::mem::ManuallyDrop;
 use std::path::PathBuf;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, count};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_site::records::{SENSITIVE, redacted_as};
 use strata_site::secrets::content;
 use strata_value::{Marks, Value};
@@ -95,12 +95,7 @@ impl Args {
         if !marked.contains_marks() {
             return marked;
         }
-        let secrets = marked.leaves().filter(|(_, leaf)| leaf.contains_marks()).count();
-        let message = format!("a placeholder stands for {}", count(secrets, "secret"));
-        warnings.push(
-            Diagnostic::warning("settings-secret", message)
-                .hint("add `--reveal` to get the values"),
-        );
+        warnings.push(layers::hidden_secrets(&marked));
         if self.blame {
             redacted_as(&marked, Marks::NONE, SENSITIVE)
         } else {

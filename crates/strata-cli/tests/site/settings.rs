@@ -45,6 +45,29 @@ fn a_chart_is_not_compared() {
 }
 
 #[test]
+fn a_change_that_only_other_programs_see_gets_no_all_clear() {
+    let more = r#"printf 'on: "yes"\nmode: 644\ntag: 1.1\nratio: 0.5\n' >>config/default.yaml"#;
+    let Some(site) = settings(&[], more) else { return };
+    for (change, wanted) in [
+        (r#"sed -i 's/"yes"/yes/' config/default.yaml"#, "config/default.yaml:7"),
+        ("sed -i 's/644/0644/' config/default.yaml", "config/default.yaml:8"),
+        ("sed -i 's/1.1/1.10/' config/default.yaml", "config/default.yaml:9"),
+        ("echo 'module.exports = {}' >config/qa.js", "config/qa.js"),
+        ("mkdir envs; echo 'workers: 3' >envs/edge.yaml", "envs/edge.yaml"),
+    ] {
+        site.says(1, &format!("git restore .; git clean -fdq; {change}; strata diff"), wanted);
+    }
+    site.run("git clean -fdq; sed -i 's/0.5/0.50/' config/default.yaml; strata diff");
+}
+
+#[test]
+fn an_environment_selects_the_settings_beside_terraform() {
+    let Some(site) = settings(&[], r#"cp -R "$PROJECT/examples/stacks/shop" ."#) else { return };
+    site.says(0, "strata lookup workers --environment live", "16");
+    site.says(2, "strata lookup workers --environment live --stacks", "Terraform");
+}
+
+#[test]
 fn a_broken_file_fails_only_its_environment() {
     let Some(site) = settings(&[], "") else { return };
     site.run("echo 'workers: [' >>config/staging.yaml");
@@ -100,7 +123,8 @@ fn a_sops_file_has_declared_secrets() {
         strata diff --between staging live; true"
     ));
     assert!(!text.contains("orchid") && !text.contains("ENC[") && !text.contains("age1"), "{text}");
-    assert!(text.contains("warning[settings-secret]"), "{text}");
+    site.says(0, &format!("strata merge {files}"), "warning[settings-secret]");
+    site.says(0, "strata lookup db.motto --environment live", "warning[settings-secret]");
 
     site.says(1, &format!("strata merge {files} --reveal"), "cannot be decrypted");
     let revealed = |command: &str| site.run(&format!("SOPS_AGE_KEY_FILE=~/key {command} --reveal"));

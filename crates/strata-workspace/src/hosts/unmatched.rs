@@ -28,21 +28,30 @@ impl Workspace {
         if known.is_empty() || known.contains(name) {
             return None;
         }
+        let in_any = crate::Options {
+            tree: TreeOptions { environment: None, ..self.given.tree.clone() },
+            ..self.given.without_selection()
+        };
+        let in_any = Self::with_settings(self.settings.clone(), in_any).ok()?;
         // A pipe can be read only once.
         if !self.options.facts.as_deref().is_some_and(super::is_stream) {
-            let in_any = crate::Options {
-                tree: TreeOptions { environment: None, ..self.given.tree.clone() },
-                ..self.given.without_selection()
-            };
-            let hosts = Self::with_settings(self.settings.clone(), in_any)
-                .and_then(|it| it.read_hosts_quietly(None));
+            let hosts = in_any.read_hosts_quietly(None);
             known.extend(hosts.iter().flat_map(|it| &it.0).map(|it| environment_of(it).to_owned()));
         }
         known.insert(DEFAULT_ENVIRONMENT.to_owned());
         (!known.contains(name)).then(|| {
             let message =
                 format!("no data file and no host has the environment `{}`", one_line(name));
-            with_nearest(message, name, &Vec::from_iter(known))
+            let warning = with_nearest(message, name, &Vec::from_iter(known));
+            let has_it = |site: &Self| site.environments().iter().any(|it| it == name);
+            match in_any.sites_beside().into_iter().find(has_it) {
+                Some(site) => warning.hint(format!(
+                    "for that of {}, add `--{}`",
+                    site.kind_title(),
+                    site.kind_name()
+                )),
+                None => warning,
+            }
         })
     }
 
@@ -91,7 +100,10 @@ fn with_nearest(message: String, name: &str, known: &[String]) -> Diagnostic {
         let start = did_you_mean(name, names().filter_map(|it| it.split('.').next()))?;
         names().find(|it| it.split('.').next() == Some(start))
     };
-    let nearest = did_you_mean(name, names())
+    // The data may name a host by its `hostname`, which only its facts have.
+    let short = names().find(|it| name.split('.').next() == Some(it));
+    let nearest = short
+        .or_else(|| did_you_mean(name, names()))
         .or_else(by_start)
         .or_else(|| names().find(|it| it.starts_with(name)));
     let hint = match nearest {

@@ -255,6 +255,11 @@ impl Search<'_> {
     }
 }
 
+/// Lists none for a file that is missing.
+pub(super) fn root_keys(files: &dyn Files, file: &str) -> BTreeSet<String> {
+    Search { files, top: ".", bases: BTreeMap::new() }.keys(&[file.to_owned()])
+}
+
 /// Lists the root keys of a file. If it is broken, that is all that looks like one, so that the user gets to see its error.
 fn keys_of(source: &Arc<SourceFile>) -> BTreeSet<String> {
     if let Ok((values, _)) = merge_settings(std::slice::from_ref(source), None) {

@@ -3,6 +3,7 @@
 //! A new environment is compared with those of its files that were there before, which is usually its base. So the
 //! diff shows what it overrides. A retired one is only named.
 
+use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
@@ -15,10 +16,13 @@ use strata_site::diff::{Evidence, Gap, Kind, Ledger, is_document};
 use strata_site::layered::{LayeredFleet, Project, Reading, files_of_environment};
 use strata_site::{AnyFleet, host_name};
 
-use super::{PlainSite, is_data_file};
+use super::{PlainSite, guess, is_data_file};
 use crate::hosts::natural_order;
 use crate::repository::real;
 use crate::{Comparison, Settings, Sides};
+
+/// The other formats that node-config takes.
+const SCRIPTS: [&str; 7] = ["cjs", "hjson", "js", "json5", "mjs", "toml", "ts"];
 
 /// Says which environments to compare.
 #[derive(Clone, Copy)]
@@ -187,10 +191,13 @@ struct Account<'a> {
     changes: &'a Changes,
     /// Those of all environments, selected or not. A link counts both where it is and where it leads.
     layers: BTreeSet<String>,
+    /// The first file of each environment, by its path.
+    bases: BTreeSet<&'a str>,
+    keys_of_bases: OnceCell<BTreeSet<String>>,
 }
 
 impl<'a> Account<'a> {
-    fn new(pairs: &[Pair], files: &'a [Arc<dyn Files>; 2], changes: &'a Changes) -> Self {
+    fn new(pairs: &'a [Pair], files: &'a [Arc<dyn Files>; 2], changes: &'a Changes) -> Self {
         let mut layers = BTreeSet::new();
         for (side, files) in files.iter().enumerate() {
             let all: BTreeSet<_> = pairs.iter().flat_map(|it| &it.files[side]).flatten().collect();
@@ -200,7 +207,8 @@ impl<'a> Account<'a> {
                 layers.insert(files.identity(layer));
             }
         }
-        Self { files, changes, layers }
+        let bases = pairs.iter().filter_map(|it| files_of_environment(&it.host).first().copied());
+        Self { files, changes, layers, bases: bases.collect(), keys_of_bases: OnceCell::new() }
     }
 
     fn close_all(&self, site: &PlainSite, settings: &Settings, ledger: &mut Ledger<'_>) {
@@ -214,6 +222,11 @@ impl<'a> Account<'a> {
                 ledger.close(name, Evidence::NoInput);
             } else if self.is_in_chart(path, &top) {
                 ledger.leave_open(name, Gap::Chart);
+            } else if site.tables.is_empty()
+                && path.starts_with(&top)
+                && self.may_be_overlooked(name)
+            {
+                ledger.leave_open(name, Gap::OtherFile);
             } else if self.is_like_layer(name) {
                 ledger.close(name, Evidence::Unread);
             } else {
@@ -242,6 +255,27 @@ impl<'a> Account<'a> {
             path.ancestors().skip(1).take_while(|it| it.starts_with(&self.changes.root));
         above.any(|directory| {
             (directory.starts_with(top) || top.starts_with(directory)) && is_chart(directory)
+        })
+    }
+
+    /// Whether the guess may have missed a file: it sets a root key of a base, or is a script beside a `default` one.
+    fn may_be_overlooked(&self, file: &str) -> bool {
+        let name = Path::new(file).strip_prefix(&self.changes.root).unwrap_or(Path::new(file));
+        if name.iter().any(|it| it.as_encoded_bytes().starts_with(b".")) {
+            return false;
+        }
+        if !is_data_file(file) {
+            let start = path::join(path::parent(file), "default.");
+            let is_script = name.extension().is_some_and(|it| SCRIPTS.iter().any(|ext| it == *ext));
+            return is_script && self.layers.iter().any(|it| it.starts_with(&start));
+        }
+        let of_bases = self.keys_of_bases.get_or_init(|| {
+            self.bases.iter().flat_map(|it| guess::root_keys(&*self.files[1], it)).collect()
+        });
+        // Any document may have `name` or `version`, so most of its keys must fit.
+        self.files.iter().any(|files| {
+            let keys = guess::root_keys(&**files, file);
+            keys.intersection(of_bases).count() * 2 > keys.len()
         })
     }
 

@@ -295,7 +295,7 @@ pub(crate) fn nothing_in(directory: &Path) -> Diagnostics {
         Some(above) => {
             format!("run Strata in `{0}`, or pass `--config {0}/hiera.yaml`", above.slashed())
         }
-        None => "pass a hiera.yaml with `--config`, or merge any files with `strata merge FILE…`"
+        None => "pass a hiera.yaml with `--config`, list any files under `[[settings]]` in `strata.toml`, or run `strata merge FILE…`"
             .to_owned(),
     };
     no_site().hint(hint).into()

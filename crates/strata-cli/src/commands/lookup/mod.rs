@@ -23,6 +23,7 @@ use strata_hiera::{
     DECRYPTED, Detail, Explanation, Facts, Kind, LookupKey, Query, Terms, UnknownLevel, code,
 };
 use strata_site::AnyFleet;
+use strata_site::layered::Project;
 use strata_site::records::{SENSITIVE, redacted_as};
 use strata_site::search::similar_key;
 use strata_value::{Key, Marks, Value};
@@ -37,7 +38,7 @@ use subject::Subject;
 use crate::global::Global;
 use crate::report::{Failure, Report, Status};
 use crate::terminal::{Lines, Screen};
-use crate::{output, terminal};
+use crate::{layers, output, terminal};
 
 pub(crate) fn run(
     args: &Args,
@@ -201,7 +202,24 @@ impl Command<'_> {
 
     fn print(&self, value: &Value) -> Result<(), Failure> {
         let revealed = if self.args.reveal { DECRYPTED | Marks::SENSITIVE } else { DECRYPTED };
-        output::print(&output::redacted(value, revealed), self.args.format(), self.global)
+        let shown = output::redacted(value, revealed);
+        if !matches!(self.workspace.project(), Some(Project::Settings(_))) {
+            return output::print(&shown, self.args.format(), self.global);
+        }
+
+        // Plain settings read as they do in `merge`.
+        let mut warnings = Diagnostics::new();
+        if value.contains_marks() && !self.args.reveal {
+            warnings.push(layers::hidden_secrets(value));
+        }
+        if self.args.format() == output::Format::Env {
+            let text = output::shell::assignments(&shown, "", &mut warnings)?;
+            std::io::stdout().write_all(text.as_bytes())?;
+        } else {
+            output::print(&shown, self.args.format(), self.global)?;
+        }
+        self.show(&warnings);
+        Ok(())
     }
 
     fn explain(&self, query: &Query<'_>) -> Result<Status, Failure> {

@@ -34,6 +34,23 @@ pub(super) fn read(
     file: &SourceFile,
     sops: Option<&dyn DecryptSops>,
 ) -> Result<(Map, Diagnostics), Diagnostics> {
+    parse(file, sops).map_err(|errors| other_format(file).map_or(errors, Diagnostics::from))
+}
+
+/// The errors of the reader would advise how to turn such a file into YAML.
+fn other_format(file: &SourceFile) -> Option<Diagnostic> {
+    let (_, extension) = file.name().rsplit_once('.')?;
+    ["env", "hcl", "ini", "js", "properties", "tfvars", "toml"].contains(&extension).then(|| {
+        Diagnostic::error("settings-map", format!("cannot merge a `.{extension}` file"))
+            .at(file.span(0..0), "")
+            .hint("convert it to YAML or JSON")
+    })
+}
+
+fn parse(
+    file: &SourceFile,
+    sops: Option<&dyn DecryptSops>,
+) -> Result<(Map, Diagnostics), Diagnostics> {
     let document = if is_json(file) {
         json::read_like_yaml(file, &Limits::default())?
     } else {
@@ -57,6 +74,7 @@ pub(super) fn read(
             return Err(error.into());
         }
         warnings.extend(ignored_tags(file));
+        warnings.extend(super::spelling::lost_digits(file, &document.value));
     }
     Ok((values, warnings))
 }

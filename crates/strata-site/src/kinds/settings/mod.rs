@@ -6,6 +6,7 @@
 mod explain;
 mod file;
 mod merge;
+pub(crate) mod spelling;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -84,6 +84,8 @@ pub enum Gap {
     NewHost,
     /// Changed files of a Helm chart that are not the values of an environment.
     Chart,
+    /// Values of plain settings that are the same in YAML 1.2, but are written in another way.
+    Spelling,
 }
 
 /// The files, keys or modules of each kind of gap.
@@ -127,6 +129,7 @@ impl Gap {
             Self::FailingStack => "failing-stack",
             Self::NewHost => "new-host",
             Self::Chart => "chart",
+            Self::Spelling => "spelling",
         }
     }
 
@@ -246,6 +249,10 @@ impl Gap {
             Self::Chart => (
                 "changed files of charts, which Strata does not render",
                 "compare the output of `helm template`",
+            ),
+            Self::Spelling => (
+                "values whose new spelling Helm or another program may read differently",
+                "put strings in quotes; `strata lint` says more",
             ),
             Self::Unreached => ("changed lines that no sample runs", BY_HAND),
             Self::Skipped => ("to save time, the catalogs of", "choose some with `--node`"),

@@ -85,9 +85,22 @@ impl LayeredFleet {
         &self,
         new: &Self,
         one_sided: &[(HostId, Kind)],
-        ledger: Ledger<'_>,
+        mut ledger: Ledger<'_>,
         is_wanted: Option<&dyn Fn(&str) -> bool>,
     ) -> Diff {
+        let earlier: hashbrown::HashMap<_, _> =
+            self.table.layers.iter().map(|it| (&it.file, it)).collect();
+        for layer in &new.table.layers {
+            let Some(old) = earlier.get(&layer.file) else { continue };
+            for value in crate::kinds::settings::spelling::respelled([old, layer]) {
+                let place = value
+                    .origin()
+                    .address()
+                    .and_then(|it| crate::model::Location::at(it, new.source_map()));
+                ledger
+                    .add_gap(Gap::Spelling, place.map_or(layer.name.clone(), |it| it.to_string()));
+            }
+        }
         Sides { one_sided, ..Sides::new([self, new], None) }.diff(ledger, is_wanted)
     }
 

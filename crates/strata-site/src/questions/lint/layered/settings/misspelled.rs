@@ -27,7 +27,13 @@ fn is_near(one: &str, other: &str) -> bool {
     if one_letters == other_letters {
         return one_letters.len() > 1;
     }
-    let length = one_letters.len().max(other_letters.len());
+    // `app_key` and `api_key` are as far apart as `app` and `api`.
+    let [one_words, other_words] = [one, other].map(words);
+    let length = match difference(&one_words, &other_words) {
+        ([a], [b]) if a.trim_end_matches('s') == "http" && b.starts_with("http") => return false,
+        ([a], [b]) => a.len().max(b.len()),
+        _ => one_letters.len().max(other_letters.len()),
+    };
     let is_typo = match difference(&one_letters, &other_letters) {
         (a, b) if a.iter().chain(b).any(char::is_ascii_digit) => false,
         ([], [_]) | ([_], []) => length >= MIN_LENGTH,
@@ -36,7 +42,8 @@ fn is_near(one: &str, other: &str) -> bool {
         ([_], [_]) => length > MIN_LENGTH,
         _ => false,
     };
-    is_typo && single_letters(one) == single_letters(other)
+    let single_letters = |words: Vec<String>| words.into_iter().filter(|it| it.len() == 1);
+    is_typo && single_letters(one_words).eq(single_letters(other_words))
 }
 
 fn letters(name: &str) -> Vec<char> {
@@ -44,26 +51,29 @@ fn letters(name: &str) -> Vec<char> {
 }
 
 /// Removes what two names have in common at their start and at their end.
-fn difference<'n>(one: &'n [char], other: &'n [char]) -> (&'n [char], &'n [char]) {
+fn difference<'n, T: PartialEq>(one: &'n [T], other: &'n [T]) -> (&'n [T], &'n [T]) {
     let start = one.iter().zip(other).take_while(|(a, b)| a == b).count();
     let (one, other) = (&one[start..], &other[start..]);
     let end = one.iter().rev().zip(other.iter().rev()).take_while(|(a, b)| a == b).count();
     (&one[..one.len() - end], &other[..other.len() - end])
 }
 
-/// Lists the letters that are words of their own, as in `zone_b` and `zoneB`.
-fn single_letters(name: &str) -> Vec<char> {
-    let all: Vec<_> = name.chars().collect();
-    // Whether one word ends before this position.
-    let is_boundary = |at: usize| match (at.checked_sub(1).map(|at| all[at]), all.get(at)) {
-        (Some(before), Some(after)) if before.is_alphabetic() && after.is_alphabetic() => {
-            before.is_lowercase() && after.is_uppercase()
+/// Splits `zone_b` and `zoneB` into `zone` and `b`.
+fn words(name: &str) -> Vec<String> {
+    let mut spaced = String::new();
+    let mut is_after_lower_case = false;
+    for c in name.chars() {
+        if c.is_uppercase() && is_after_lower_case {
+            spaced.push(' ');
         }
-        _ => true,
-    };
-    let is_single =
-        |at: &usize| all[*at].is_alphabetic() && is_boundary(*at) && is_boundary(at + 1);
-    (0..all.len()).filter(is_single).map(|at| all[at]).collect()
+        is_after_lower_case = c.is_lowercase();
+        spaced.extend(c.to_lowercase());
+    }
+    spaced
+        .split(|c: char| !c.is_alphabetic())
+        .filter(|it| !it.is_empty())
+        .map(String::from)
+        .collect()
 }
 
 /// The places that show a key to be real although the base does not set it: its comments, and the templates of its chart.
@@ -121,6 +131,7 @@ mod tests {
             ("logLevel", "log_level"),
             ("Host", "host"),
             ("enabked", "enabled"),
+            ("replicaCout", "replicaCount"),
         ] {
             assert!(is_near(one, other), "{one}");
         }
@@ -136,6 +147,8 @@ mod tests {
             ("zone_a", "zone_b"),
             ("zoneA", "zoneB"),
             ("minReplicas", "maxReplicas"),
+            ("APP_KEY", "API_KEY"),
+            ("httpsPort", "httpPort"),
             ("x", "X"),
         ] {
             assert!(!is_near(one, other), "{one}");

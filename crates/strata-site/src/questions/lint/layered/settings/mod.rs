@@ -3,7 +3,7 @@
 mod misspelled;
 mod scalars;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use strata_codec::yaml::Outline;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity};
@@ -43,7 +43,8 @@ fn in_file(layer: &Layer, warnings: &Diagnostics) -> Vec<Diagnostic> {
     let Some(file) = &layer.source else { return Vec::new() };
     let outline = if is_json(file) { Outline::default() } else { Outline::new(file.text()) };
     let mut findings = scalars::check(file, &outline, layer.is_secret);
-    for warning in warnings {
+    let reported: BTreeSet<_> = findings.iter().map(|it| location(it).start).collect();
+    for warning in warnings.iter().filter(|it| !reported.contains(&location(it).start)) {
         let mut finding = rule_of(warning).unwrap_or(Rule::YamlSurprise).adopt(warning.clone());
         if warning.code == "yaml-tag" {
             // The program that reads the file probably knows the tag.
@@ -137,7 +138,11 @@ impl Overrides<'_> {
 
     fn check_new_key(&mut self, entry: &Entry, own: &Map, below: &Map) {
         let Some(meant) = misspelled::meant(entry.key, own, below) else { return };
-        if self.mentions.has(&entry.key.to_string()) {
+        // A slip in the name leaves the shape of the value alone.
+        let has_other_shape = is_scalar(&entry.value) != is_scalar(&meant.value)
+            && !meant.value.is_null()
+            && !entry.value.is_null();
+        if has_other_shape || self.mentions.has(&entry.key.to_string()) {
             return;
         }
         let finding = Rule::MisspelledKey
