@@ -4,6 +4,7 @@
 Each case changes any tracked files of a site in verdict-sites, in any way. If the reference then gives a host
 another result, the status is not 0, and the host is not listed only as having no effect. A commit to the README and
 to the comments of the code gives 0. Both hold beside a failing host and beside variables without values.
+Such a change is not clear either if the hierarchy is invalid on both sides, because then nothing is compared.
 
 Needs `strata`, git, Puppet and `tofu` on PATH. Give it no network.
 """
@@ -25,6 +26,7 @@ from mutations import add_comment, mutate
 
 SITES = Path(__file__).resolve().parent / "verdict-sites"
 FAILING_HOST = "vault1"
+INVALID_HIERARCHIES = ["version: 6\n", "version: 5\nhierarchy: [\n", "version: 5\nhierarchy: [{path: common.yaml}]\n"]
 
 
 @dataclass(frozen=True)
@@ -99,6 +101,20 @@ def diff_bundles(old: Path, new: Path) -> subprocess.CompletedProcess[str]:
     return attempt(new, "strata", "bundle", "diff", "--format", "json", str(old / "out"), "out")
 
 
+def check_without_hierarchy(rng: random.Random, kind: Kind, versions: list[Path], site: Path) -> None:
+    """Gives both versions of a site the same invalid hierarchy."""
+    text = rng.choice(INVALID_HIERARCHIES)
+    old, new = versions
+    shutil.copytree(old, site, symlinks=True, ignore=shutil.ignore_patterns(".git"))
+    (site / "hiera.yaml").write_text(text)
+    commit(site)
+    run(site, "git", "rm", "--quiet", "-r", ".")
+    shutil.copytree(new, site, symlinks=True, ignore=shutil.ignore_patterns(".git"), dirs_exist_ok=True)
+    (site / "hiera.yaml").write_text(text)
+    result = diff_revisions(rng, kind, site)
+    require(result.returncode != 0, f"{kind.name}: clear with the hierarchy {text!r}:\n{result.stdout}{result.stderr}")
+
+
 def hosts_without_effect(output: str) -> set[str]:
     """Lists the hosts that a diff names under "no effect" and nowhere else."""
     diff = json.loads(output or "{}")
@@ -128,6 +144,7 @@ def check_kind(rng: random.Random, kind: Kind, scratch: Path) -> str:
     require(result.returncode == 0, f"{kind.name}: comments are not clear:\n{result.stdout}{result.stderr}")
     commit(site)
 
+    shutil.copytree(site, scratch / "old", symlinks=True)
     chosen = rng.sample(files, rng.choice([1, 1, 1, 2]))
     others = [path for path in files if path not in chosen]
     change = ", ".join(f"{path.relative_to(site)}: {mutate(rng, path, others)}" for path in chosen)
@@ -140,6 +157,8 @@ def check_kind(rng: random.Random, kind: Kind, scratch: Path) -> str:
         return f"{kind.name}: same, {'clear' if result.returncode == 0 else 'flagged'}"
     require(result.returncode != 0, story)
     require(changed.isdisjoint(hosts_without_effect(result.stdout)), story)
+    if kind.site == "puppet" and site / "hiera.yaml" not in chosen:
+        check_without_hierarchy(rng, kind, [scratch / "old", site], scratch / "invalid")
     return f"{kind.name}: changed"
 
 

@@ -34,13 +34,17 @@ pub(crate) struct TreeOptions {
     /// Read the data from this directory instead of the `datadir` in hiera.yaml
     #[arg(long, value_name = "DIR", help_heading = "Tree")]
     datadir: Option<PathBuf>,
+    /// The main manifest, as for `puppet apply` [default: from environment.conf, or manifests]
+    #[arg(long, value_name = "PATH", help_heading = "Tree")]
+    manifest: Option<PathBuf>,
     /// Treat a level as empty if Strata cannot run its function, such as `hiera_vault`; repeatable
     #[arg(long, value_name = "LEVEL", help_heading = "Tree")]
     assume_missing: Vec<String>,
     /// The environment: `%{environment}` in Hiera, or one of plain settings
     #[arg(short = 'E', long, value_name = "NAME", help_heading = "Tree", add = candidates::environments())]
     environment: Option<String>,
-    /// The rules to follow where implementations differ [default: hiera]
+    /// The rules to follow where implementations differ
+    /// [default: with Puppet code, that of its agents and modules; otherwise hiera]
     #[arg(long, value_enum, help_heading = "Tree")]
     dialect: Option<DialectName>,
     /// Use a layered project instead, whose layers this file lists
@@ -80,6 +84,7 @@ impl TreeOptions {
         options.modulepath = given.modulepath;
         options.basemodulepath = given.basemodulepath;
         options.datadir = given.datadir;
+        options.manifest = given.manifest;
         options.assume_missing = given.assume_missing;
         options.environment = given.environment;
         options.confdir = given.confdir;

@@ -65,6 +65,7 @@ fn real_modules(directory: &Path) -> Result<(), Failed> {
         modulepath: None,
         hiera_config: None,
         environment: "production".to_owned(),
+        puppet8: false,
     };
     puppet::record_site(&options)?;
     let (suite, counts) = site::compare(&options)?;

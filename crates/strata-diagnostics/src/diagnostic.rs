@@ -153,6 +153,18 @@ impl Diagnostic {
         self
     }
 
+    /// Adds a sentence to the hint. With `None`, it does nothing.
+    #[must_use]
+    pub fn further_hint(self, more: Option<&str>) -> Self {
+        let hint = match (&self.hint, more) {
+            (_, None) => return self,
+            (None, Some(more)) => more.to_owned(),
+            (Some(hint), Some(more)) if hint.ends_with('?') => format!("{hint} {more}"),
+            (Some(hint), Some(more)) => format!("{hint}. {more}"),
+        };
+        self.hint(hint)
+    }
+
     /// Sets the suggested fix.
     #[must_use]
     pub fn fix(mut self, fix: Fix) -> Self {

@@ -70,7 +70,7 @@ impl UnknownFact {
             Cause::NotFetched => {
                 "run `strata fetch hosts`; if that does not help, add it to `facts` under `[puppetdb]`"
             }
-            Cause::Sample => "run `strata fetch hosts`, or set the fact with `--fact`",
+            Cause::Sample => "set the fact with `--fact`, or use real hosts",
         }
     }
 }

@@ -46,6 +46,8 @@ pub struct Tree {
     pub(crate) files: Arc<dyn Files>,
     store: Arc<Store>,
     pub(crate) dialect: Dialect,
+    dialect_reason: Option<Arc<str>>,
+    manifest_path: Option<String>,
     pub(crate) environment: Option<String>,
     pub(crate) functions: Functions,
     pub(crate) interpreter: Option<Arc<dyn Interpreter>>,
@@ -109,6 +111,8 @@ impl Tree {
             store: Arc::default(),
             functions: Functions::new(),
             dialect: Dialect::default(),
+            dialect_reason: None,
+            manifest_path: None,
             environment: None,
             interpreter: None,
             decrypt: None,
@@ -132,6 +136,22 @@ impl Tree {
     #[must_use]
     pub fn with_dialect(mut self, dialect: Dialect) -> Self {
         self.dialect = dialect;
+        self.dialect_reason = None;
+        self
+    }
+
+    /// Sets a dialect that the user has not chosen. An error that follows from it has the `reason` in its hint.
+    #[must_use]
+    pub fn with_guessed_dialect(mut self, dialect: Dialect, reason: &str) -> Self {
+        self.dialect = dialect;
+        self.dialect_reason = Some(reason.into());
+        self
+    }
+
+    /// Names the file or the directory of the main manifest, in place of `manifest` in `environment.conf`.
+    #[must_use]
+    pub fn with_manifest_path(mut self, path: impl Into<String>) -> Self {
+        self.manifest_path = Some(path.into());
         self
     }
 
@@ -161,6 +181,8 @@ impl Tree {
         Self {
             store,
             dialect: self.dialect,
+            dialect_reason: self.dialect_reason.clone(),
+            manifest_path: self.manifest_path.clone(),
             environment: self.environment.clone(),
             functions: self.functions.clone(),
             decrypt: self.decrypt.clone(),
@@ -258,6 +280,16 @@ impl Tree {
     /// The dialect of [`Self::host`].
     pub fn dialect(&self) -> Dialect {
         self.dialect
+    }
+
+    /// Why the dialect was [guessed](Self::with_guessed_dialect), if it was.
+    pub fn dialect_reason(&self) -> Option<&str> {
+        self.dialect_reason.as_deref()
+    }
+
+    /// The main manifest, if it is [named](Self::with_manifest_path).
+    pub fn manifest_path(&self) -> Option<&str> {
+        self.manifest_path.as_deref()
     }
 
     /// The name of the environment, if it is set.

@@ -33,6 +33,11 @@ pub trait Host {
         false
     }
 
+    /// Says what to write instead of a [legacy fact](Self::is_legacy_fact).
+    fn replacement_of_fact(&self, _name: Key) -> Option<String> {
+        None
+    }
+
     /// Returns a top-scope variable that no code sets, such as a fact, `facts`, `trusted` or `environment`.
     ///
     /// The caller only follows `path` into the value, so the maps on the way may lack their other entries.

@@ -67,6 +67,7 @@ pub use eval::hazards::Hazard;
 pub use flows::Inputs;
 pub use functions::clues;
 pub use functions::mentions::variables_set_by_ruby;
+pub use functions::replacement as replacement_of_function;
 pub use host::{BackendCall, BackendReply, Found, Host, Question, Variables};
 pub use names::{NameKind, UnknownName};
 pub use parsed::{ParsedFile, ParsedFiles};

@@ -41,8 +41,8 @@ pub mod secrets;
 
 pub use kinds::puppet::{
     Answer, Builder, Call, CodeIndex, CodePlace, Fate, File, Fleet, HostLevel, Parameter, Site,
-    catalog, merging_call, missing_modules, missing_modules_warning, module_directories, samples,
-    type_aliases,
+    catalog, has_code, is_own_module, merging_call, missing_modules, missing_modules_warning,
+    module_directories, samples, type_aliases,
 };
 pub use kinds::{AnyFile, AnyFleet, LevelName, LevelOfHost, Line, Place, project as layered};
 pub use model::{

@@ -7,7 +7,7 @@
 //! | the content of one manifest or template | that file, and the indexes in which its part differs |
 //! | any other file, several of code, or one that comes or goes | that file; the indexes are built again from the parsed files |
 //! | a directory, a link or the Puppetfile | all files, because any path may now lead elsewhere |
-//! | the site file | everything |
+//! | the site file, or what the dialect is guessed from | everything |
 //!
 //! [`Workspace::apply`] first adds up what all changes reach, and then forgets that much. For example, a
 //! saved `data/common.yaml` alone keeps the fleet and replaces one file in it. Together with a saved
@@ -97,6 +97,9 @@ impl Workspace {
         self.version.files = self.mounts.over(self.overlay.clone());
         for path in &paths {
             self.classify(path, &mut reach);
+        }
+        if reach.has_other_file || reach.all_files || reach.hosts || reach.all_facts {
+            reach.settings |= self.guess_dialect() != self.options.tree.guessed_dialect;
         }
         if is_typing {
             self.drop_old_texts(&reach.files);
@@ -311,6 +314,7 @@ impl Workspace {
         self.settings = settings;
         self.mounts = self.modules().mounts(&*self.overlay);
         self.version.files = self.mounts.over(self.overlay.clone());
+        self.options.tree.guessed_dialect = self.guess_dialect();
         Ok(())
     }
 }

@@ -244,7 +244,7 @@ impl Workspace {
     pub fn id(&self) -> Result<String, Diagnostics> {
         let options = &self.options.tree;
         let mut paths = vec![self.facts_path()?, self.home()?];
-        paths.extend(options.datadir.clone());
+        paths.extend(options.datadir.iter().chain(&options.manifest).cloned());
         paths.extend(self.project().into_iter().flat_map(project::paths));
         paths.extend(self.options.classified.iter().chain(&self.options.scope).cloned());
         // A directory of environments need not have the default one.

@@ -100,7 +100,8 @@ impl HostFiles {
 
 /// Returns the settings that say which Hiera tree the hosts read, and how.
 fn tree_of(site: &Settings) -> impl PartialEq {
-    let files = [&site.config, &site.global_config, &site.environmentpath, &site.datadir];
+    let files =
+        [&site.config, &site.global_config, &site.environmentpath, &site.datadir, &site.manifest];
     (files, [&site.environment, &site.modulepath, &site.basemodulepath], site.dialect)
 }
 

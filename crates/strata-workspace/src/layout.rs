@@ -35,8 +35,18 @@ pub(crate) fn open(
         .with_assumed_missing(
             options.assume_missing.iter().chain(&options.assume_missing_of_site).cloned(),
         );
+    if let (None, Some(guess)) = (options.dialect, &options.guessed_dialect) {
+        tree = tree.with_guessed_dialect(guess.dialect, &guess.reason());
+    }
     if let Some(name) = environment {
         tree = tree.with_environment(name);
+    }
+    if let Some(path) = &options.manifest {
+        if !path.exists() {
+            let error = Diagnostic::error("usage", format!("cannot find `{}`", path.slashed()));
+            return Err(error.hint("check `--manifest`").into());
+        }
+        tree = tree.with_manifest_path(text(path));
     }
     if let Some(directory) = &options.datadir {
         if !fixed_directory(&text(directory)).is_dir() {

@@ -21,6 +21,7 @@
 mod changes;
 mod checkout;
 mod compat;
+mod dialect;
 #[doc(hidden)]
 pub mod disclosure;
 mod editing;

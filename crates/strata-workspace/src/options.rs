@@ -9,10 +9,11 @@ use strata_site::Selection;
 use strata_site::layered::Project;
 use strata_value::Map;
 
+use crate::dialect::GuessedDialect;
 use crate::kinds::GUESSED_KINDS;
 use crate::plain::PlainSite;
 use crate::project::only_for_hiera;
-use crate::search::{Extent, Found, nothing_in, projects};
+use crate::search::{Extent, Found, code, nothing_in, projects};
 use crate::terraform::site::StackSite;
 use crate::{Settings, layout};
 
@@ -47,6 +48,7 @@ pub struct TreeOptions {
     pub modulepath: Option<String>,
     pub basemodulepath: Option<String>,
     pub datadir: Option<PathBuf>,
+    pub manifest: Option<PathBuf>,
     pub assume_missing: Vec<String>,
     pub environment: Option<String>,
     pub dialect: Option<Dialect>,
@@ -62,6 +64,8 @@ pub struct TreeOptions {
     pub cache: Option<Cache>,
     /// From the site file, which may name levels that only some revisions have.
     pub(crate) assume_missing_of_site: Vec<String>,
+    /// It counts unless `dialect` is set.
+    pub(crate) guessed_dialect: Option<GuessedDialect>,
     /// From the site file: the systems that samples run.
     pub(crate) systems: Vec<strata_site::samples::System>,
     /// Where the user works, and where a tree is by default.
@@ -130,6 +134,7 @@ impl Options {
         let options = [
             ("--environment", tree.environment.is_some()),
             ("--datadir", tree.datadir.is_some()),
+            ("--manifest", tree.manifest.is_some()),
             ("--modulepath", tree.modulepath.is_some()),
             ("--basemodulepath", tree.basemodulepath.is_some()),
             ("--assume-missing", !tree.assume_missing.is_empty()),
@@ -159,6 +164,7 @@ impl Options {
             ("--modulepath", tree.modulepath.is_some()),
             ("--basemodulepath", tree.basemodulepath.is_some()),
             ("--datadir", tree.datadir.is_some()),
+            ("--manifest", tree.manifest.is_some()),
             ("--assume-missing", !tree.assume_missing.is_empty()),
             ("--dialect", tree.dialect.is_some()),
             ("--confdir", tree.confdir.is_some()),
@@ -231,6 +237,9 @@ impl TreeOptions {
         self.modulepath = self.modulepath.or_else(|| site.modulepath.clone());
         self.basemodulepath = self.basemodulepath.or_else(|| site.basemodulepath.clone());
         self.dialect = self.dialect.or(site.dialect);
+        if self.manifest.is_none() {
+            self.manifest = site.existing("manifest", site.manifest.as_deref())?;
+        }
         self.directory.clone_from(&site.directory);
         if !self.names_tree() {
             let search = match search(site).transpose() {
@@ -238,9 +247,14 @@ impl TreeOptions {
                     Ok(Found::of_code(&site.directory))
                 }
                 Some(search) => search,
-                None => match GUESSED_KINDS.iter().find_map(|kind| kind.find(&self, site)) {
-                    Some(options) => return Ok(options),
-                    None => Err(nothing_in(&site.directory)),
+                None => match code::around(&site.directory, self.manifest.as_deref()) {
+                    Some(found) => Ok(found),
+                    None => match GUESSED_KINDS.iter().find_map(|kind| kind.find(&self, site)) {
+                        Some(options) => return Ok(options),
+                        None => {
+                            code::below(&site.directory).ok_or_else(|| nothing_in(&site.directory))
+                        }
+                    },
                 },
             };
             if let Ok(found) = &search {
@@ -265,9 +279,9 @@ impl TreeOptions {
         given.iter().any(|it| it.is_some())
     }
 
-    /// The chosen dialect, or the default one.
+    /// The chosen dialect. By default it is `hiera`, except in the options of a [`Workspace`](crate::Workspace) with Puppet code.
     pub fn dialect(&self) -> Dialect {
-        self.dialect.unwrap_or_default()
+        self.dialect.or(self.guessed_dialect.as_ref().map(|it| it.dialect)).unwrap_or_default()
     }
 
     /// Whether the tree is one of several environments, each with its own hosts.

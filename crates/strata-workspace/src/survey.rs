@@ -10,7 +10,7 @@ use crate::Workspace;
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Survey {
-    /// The number of samples, if the site has no hosts. A manifest or a document has none.
+    /// The number of samples, if the site lacks hosts. A manifest or a document has none, and a module needs no hosts.
     pub samples: Option<usize>,
     /// The modules that the Puppetfile lists, and that are neither installed nor fetched.
     pub missing_modules: BTreeSet<String>,
@@ -31,9 +31,13 @@ impl Workspace {
         }
         let fleet = self.fleet()?;
         Ok(Survey {
-            samples: fleet.has_samples().then(|| fleet.hosts().len()),
+            samples: (fleet.has_samples() && !fleet.is_of_module()).then(|| fleet.hosts().len()),
             missing_modules: fleet.trees().flat_map(strata_site::missing_modules).collect(),
-            missing_variables: fleet.missing_variables(),
+            missing_variables: if fleet.is_of_module() {
+                BTreeSet::new()
+            } else {
+                fleet.missing_variables()
+            },
         })
     }
 }

@@ -1,5 +1,6 @@
 //! [`Workspace`], and the questions that need nothing but its hosts and trees.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
@@ -7,7 +8,7 @@ use std::time::SystemTime;
 
 use strata_diagnostics::{Diagnostics, Report, SourceMap};
 use strata_files::path::PathExt as _;
-use strata_hiera::{Facts, Tree};
+use strata_hiera::{Dialect, Facts, Tree};
 use strata_site::layered::LayeredFleet;
 use strata_site::{Fleet, Site, host_name};
 
@@ -71,7 +72,7 @@ impl Workspace {
         let overlay = Arc::new(Overlay::default());
         let modules = Modules::new(&in_site.tree);
         let mounts = modules.mounts(&*overlay);
-        let workspace = Self {
+        let mut workspace = Self {
             options: in_site,
             given: options,
             settings,
@@ -90,6 +91,7 @@ impl Workspace {
             fetched: Mutex::default(),
             warnings: Mutex::default(),
         };
+        workspace.options.tree.guessed_dialect = workspace.guess_dialect();
         if let Some(Ok(found)) = &workspace.options.tree.search {
             workspace.warn(
                 found
@@ -261,7 +263,16 @@ impl Workspace {
 
     fn quiet_tree(&self, host: &Facts) -> Result<Tree, Diagnostics> {
         self.check_environment_of(host)?;
-        let mut tree = self.version.tree(&self.options.tree, host.environment.as_deref())?;
+        let mut options = Cow::Borrowed(&self.options.tree);
+        // Without facts, a variable is undefined that every real host has. That is no reason to fail.
+        if options.dialect.is_none()
+            && options.dialect() == Dialect::Puppet8
+            && self.lacks_facts()
+            && !host.is_sample()
+        {
+            options.to_mut().dialect = Some(Dialect::Puppet7);
+        }
+        let mut tree = self.version.tree(&options, host.environment.as_deref())?;
         // A host of a site must get what it gets in the fleet. Outside a checkout and without
         // any facts, a lookup takes `datadir` as Puppet does, and warns if it is missing.
         let has_facts =

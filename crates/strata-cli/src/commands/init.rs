@@ -43,15 +43,16 @@ pub(crate) fn run(global: Global, report: &Report) -> Result<Status, Failure> {
         }
     }
     let found = Settings::describe_draft(here)?;
-    let mut status = write(Path::new(Settings::FILE_NAME), &Settings::draft(here)?)?;
+    let mut options = Options::default();
+    options.tree = TreeOptions::default().plain();
+    let text = Settings::draft_with(here, options.clone())?;
+    let mut status = write(Path::new(Settings::FILE_NAME), &text)?;
     if status == Status::Success
         && let Some((path, text)) = Workspace::first_test(here)
     {
         status = write(&path, &text)?;
     }
     if status == Status::Success && !global.quiet {
-        let mut options = Options::default();
-        options.tree = TreeOptions::default().plain();
         // A broken site gets its site file too. Its errors are left to the commands that use it.
         let survey = Workspace::open(here, options).ok().and_then(|it| it.survey().ok());
         write!(io::stdout().lock(), "\nfound {found}\n{}", advice(survey.as_ref()))?;

@@ -132,6 +132,7 @@ const SHARED: &str = "\
 --include GLOB
 --like HOST
 --limit CHARACTERS
+--manifest PATH
 --message-format FORMAT
 --modulepath DIRS
 --nats-creds FILE

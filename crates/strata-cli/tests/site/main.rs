@@ -18,6 +18,7 @@ mod laws;
 mod layered;
 mod other_hosts;
 mod output;
+mod puppet8;
 mod refusals;
 mod review;
 mod secrets;

@@ -16,8 +16,8 @@ use strata_sources::Options;
 use crate::cache::{Header, Row};
 use crate::{Cache, Result};
 
-/// Asked for on any site, because they identify a host.
-const ALWAYS: [&str; 2] = ["clientcert", "environment"];
+/// Asked for on any site, because they identify a host, and tell the dialect.
+const ALWAYS: [&str; 3] = ["clientcert", "clientversion", "environment"];
 
 /// What to fetch.
 #[derive(Default)]

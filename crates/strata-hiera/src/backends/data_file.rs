@@ -103,6 +103,15 @@ impl DataFile {
         Some(diagnostic.at(span(document.value.origin()), label).hint(hint))
     }
 
+    /// Like [`Self::not_a_map`], and says so if a guessed dialect makes it an error.
+    pub fn not_a_map_in(&self, tree: &Tree, dialect: Dialect) -> Option<Diagnostic> {
+        let diagnostic = self.not_a_map(dialect)?;
+        if dialect.is_strict() && self.format == Some(Format::Yaml) {
+            return Some(diagnostic.further_hint(tree.dialect_reason()));
+        }
+        Some(diagnostic)
+    }
+
     /// The tokens of each entry of [`Self::map`].
     pub fn tokens(&self, tree: &Tree) -> Arc<[Tokens]> {
         let scan = || self.map.iter().map(|entry| tree.tokens(&entry.value)).collect();

@@ -80,7 +80,7 @@ impl Host<'_> {
         for warning in &file.warnings {
             self.warn(warning.code, || warning.clone());
         }
-        if let Some(diagnostic) = file.not_a_map(self.dialect) {
+        if let Some(diagnostic) = file.not_a_map_in(self.tree, self.dialect) {
             if diagnostic.severity == Severity::Error {
                 return Err(diagnostic.into());
             }

@@ -69,16 +69,8 @@ impl Host<'_> {
             overrides: run.overrides,
             defaults: run.defaults,
         };
-        let found = variables.follow(reference, self.dialect).map_err(|failure| match failure {
-            ReferenceError::Malformed(why) => self.not_a_variable(why, at, run),
-            ReferenceError::Dig { segment, error } => {
-                let message = format!(
-                    "cannot apply the segment `{segment}` of `{}` to {}",
-                    at.token, error.found
-                );
-                self.token_error(Kind::Dig, message, at, run).hint(error.help)
-            }
-        })?;
+        let found = variables.follow(reference, self.dialect);
+        let found = found.map_err(|failure| self.reference_error(failure, at, run))?;
         match found {
             Found::Value(value) => {
                 if self.is_in_session && run.in_location && value.all_marks().contains(UNKNOWN) {
@@ -96,6 +88,7 @@ impl Host<'_> {
                 Err(self
                     .token_error(Kind::UndefinedVariable, message, at, run)
                     .hint(self.variable_hint(reference))
+                    .further_hint(self.tree.dialect_reason())
                     .into())
             }
             Found::NoVariable | Found::NoSubKey => {
@@ -108,6 +101,25 @@ impl Host<'_> {
                 Ok(None)
             }
         }
+    }
+
+    fn reference_error(
+        &self,
+        failure: ReferenceError,
+        at: Occurrence<'_>,
+        run: &Invocation<'_>,
+    ) -> Diagnostic {
+        let error = match failure {
+            ReferenceError::Malformed(why) => self.not_a_variable(why, at, run),
+            ReferenceError::Dig { segment, error } => {
+                let message = format!(
+                    "cannot apply the segment `{segment}` of `{}` to {}",
+                    at.token, error.found
+                );
+                self.token_error(Kind::Dig, message, at, run).hint(error.help)
+            }
+        };
+        error.further_hint(self.tree.dialect_reason())
     }
 
     fn knows(&self, reference: &str, run: &Invocation<'_>) -> bool {

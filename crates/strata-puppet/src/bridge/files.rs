@@ -173,6 +173,11 @@ impl Session<'_, '_> {
                 return self.program_of(&file).map(Some);
             }
         }
+        if name == "puppet_x" {
+            // This file of Puppet only starts the namespace for the helpers of modules.
+            let text = "module PuppetX; end";
+            return Ok(crate::ruby::parse("puppet_x.rb", text, Language::Ruby, Origin::NONE).ok());
+        }
         if matches!(name.split('/').next(), Some("puppet" | "facter" | "hiera" | "semantic_puppet"))
         {
             return Ok(None);

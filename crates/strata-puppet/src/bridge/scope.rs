@@ -212,18 +212,20 @@ impl Session<'_, '_> {
         }
         match ruby.throw(Value::symbol("undefined_variable"), Value::NIL) {
             Err(caught @ Stop::Leap(_)) => Err(caught),
-            _ if self.evaluator.environment.layout.is_strict => {
+            _ if self.evaluator.environment.layout.is_strict && ruby.is_rescuing() => {
                 Err(ruby
                     .error_in_own_words(&ARGUMENT_ERROR, format!("unknown variable `{written}`")))
             }
             _ if ruby.is_rescuing() => Ok(Value::NIL),
             _ => {
+                let hint =
+                    self.evaluator.hint_for_unset(name, "set it, or test it with `scope.exist?`");
                 let error = || {
                     crate::eval::stop::Stop::error(
                         super::span_at(ruby.place()),
                         format!("unknown variable `{written}`"),
                     )
-                    .hint("set it, or test it with `scope.exist?`")
+                    .hint(hint)
                 };
                 let outcome = self.evaluator.refuse_if_strict(error);
                 self.unless_stopped(outcome).map(|()| Value::NIL)

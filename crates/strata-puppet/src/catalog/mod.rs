@@ -3,6 +3,7 @@
 mod compare;
 mod content;
 pub mod forms;
+mod import;
 
 use std::sync::Arc;
 
@@ -20,6 +21,7 @@ use crate::value::text::Text;
 use crate::value::{flattened, reference};
 pub use compare::differs;
 pub use content::{Content, Line};
+pub use import::Import;
 
 /// What a host gets. Values may be [opaque], `Sensitive`, or marked [`SECRET`](crate::SECRET).
 #[non_exhaustive]
@@ -101,7 +103,7 @@ pub struct Lookup {
 }
 
 /// A resource, a class, or an instance of a defined type.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 #[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Resource {
@@ -119,7 +121,7 @@ pub struct Resource {
     pub is_exported: bool,
     /// Whether this host gets it. That is false only for an exported one.
     pub is_collected: bool,
-    /// If it is exported, the tags by which other hosts may collect it.
+    /// If it is exported, the tags by which other hosts may collect it. A null may be any tag.
     pub(crate) exported_tags: Vec<Value>,
     /// For a class, the references of those that `contain` it, sorted.
     pub contained_in: Vec<Value>,
@@ -145,10 +147,18 @@ pub struct Gap {
     pub is_exported: bool,
     /// The type that it collects then.
     pub collects: Option<&'static str>,
+    /// Which resources of that type it takes.
+    pub import: Option<Import>,
     /// The call or the declaration.
     pub span: Span,
     /// The position of the class or the instance that has the place.
     pub inside: Option<usize>,
+}
+
+impl Gap {
+    pub(crate) const fn new(cause: Value, span: Span) -> Self {
+        Self { cause, is_exported: false, collects: None, import: None, span, inside: None }
+    }
 }
 
 /// A place that may read any key or file, or run any code, such as a lookup of an opaque name.
@@ -229,7 +239,7 @@ impl Catalog {
     /// Notes that any code may run at a place, and declare anything. `cause` is an opaque value.
     pub fn add_unseen_code(&mut self, cause: Value, span: Span) {
         self.blind_spots.push(BlindSpot::new(cause.clone(), Range::Code, span));
-        self.gaps.push(Gap { cause, is_exported: false, collects: None, span, inside: None });
+        self.gaps.push(Gap::new(cause, span));
     }
 
     /// Lists the opaque values that must have another type than in an old catalog, each with that type's place.

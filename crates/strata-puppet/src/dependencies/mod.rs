@@ -13,6 +13,8 @@
 mod of_module;
 mod puppetfile;
 
+pub use of_module::needs_puppet_8;
+
 /// The file of a control repository.
 pub const PUPPETFILE: &str = "Puppetfile";
 const FIXTURES: &str = ".fixtures.yml";

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use strata_codec::yaml::Flavor;
 use strata_codec::{Limits, json, yaml};
 use strata_diagnostics::SourceFile;
+use strata_puppet_types::{Version, VersionRange};
 use strata_value::{Key, Origin, Value};
 
 use super::{
@@ -49,6 +50,25 @@ pub(super) fn metadata(text: &str) -> Dependencies {
         reader.add(name, source, dependency.origin());
     }
     reader.found
+}
+
+/// Whether the `requirements` in a `metadata.json` allow Puppet 8 or `OpenVox` 8, and no release of version 7.
+pub fn needs_puppet_8(metadata: &str) -> bool {
+    // Each command asks this of each module, so it parses only that list.
+    let list = || {
+        let (_, rest) = metadata.split_once("\"requirements\"")?;
+        strata_value::json::parse(rest.get(rest.find('[')?..=rest.find(']')?)?).ok()
+    };
+    let Some(list) = list() else { return false };
+    let mut ranges = Vec::new();
+    for entry in list.as_seq().into_iter().flatten() {
+        if matches!(text_of(entry, "name"), Some("puppet" | "openvox")) {
+            let text = text_of(entry, "version_requirement").unwrap_or("*");
+            ranges.extend(VersionRange::parse(text));
+        }
+    }
+    let allows = |major| ranges.iter().any(|it| it.includes(&Version::stable(major, 999, 0)));
+    allows(8) && !allows(7)
 }
 
 fn repository(entry: &Value) -> Result<Source, &'static str> {

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use hashbrown::HashSet;
 use strata_diagnostics::Diagnostic;
 use strata_files::{Entries, escape_glob, path};
 use strata_value::Key;
@@ -159,9 +160,15 @@ impl Environment {
     pub(crate) fn module_directories(&self) -> &[String] {
         self.module_directories.get_or_init(|| {
             let mut all = Vec::new();
+            let mut seen = HashSet::new();
             for base in &self.layout.module_path {
                 let names = self.files.list(base, Entries::All).ok().flatten().unwrap_or_default();
-                all.extend(names.iter().map(|name| path::join(base, name)));
+                for name in names {
+                    let directory = path::join(base, &name);
+                    if seen.insert(name) {
+                        all.push(directory);
+                    }
+                }
             }
             all
         })

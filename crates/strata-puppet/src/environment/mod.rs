@@ -59,6 +59,8 @@ pub struct Layout {
     pub stdlib_version: Option<(u32, u32)>,
     /// Whether to be as strict as Puppet 8, where an unknown variable is an error.
     pub is_strict: bool,
+    /// Why it is, unless the user has said so. The hint of each error that only Puppet 8 gives ends with this.
+    pub reason_for_strictness: Option<String>,
     /// The error with which Puppet refuses the whole environment. Every catalog fails with it.
     pub refusal: Option<Diagnostic>,
     /// The names and values of the settings that may make a host fail, and that only a server can try.
@@ -81,7 +83,7 @@ pub struct Environment {
     token: Arc<()>,
     pub(crate) reader: Reader,
     main: Arc<OnceLock<Loaded<MainManifest>>>,
-    /// The directories of all modules, also of those that an earlier one hides.
+    /// The directories of all modules, without those that an earlier one hides.
     module_directories: Arc<OnceLock<Vec<String>>>,
     /// The directory of each module, by its name.
     modules: Searches<Option<Arc<str>>>,

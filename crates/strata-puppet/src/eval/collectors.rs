@@ -12,7 +12,7 @@ use super::resources::{NAMES, ResourceId};
 use super::scopes::ScopeId;
 use super::stop::{Outcome, Stop};
 use crate::ast::{Collector, Expr, Form, Operator};
-use crate::catalog::Gap;
+use crate::catalog::{Gap, Import};
 use crate::opaque;
 use crate::value::compare::{self, equals};
 use crate::value::text::Text;
@@ -46,7 +46,8 @@ enum Wanted {
     Named(Vec<Value>),
 }
 
-pub(super) enum Query {
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Query {
     All(Vec<Query>),
     Any(Vec<Query>),
     Has(Key, Value),
@@ -93,6 +94,11 @@ impl Evaluator<'_> {
                 cause,
                 is_exported: true,
                 collects: ty.name.as_str(),
+                import: ty.name.as_str().map(|ty| Import {
+                    ty,
+                    query: query.clone(),
+                    is_certain: true,
+                }),
                 span,
                 inside: None,
             });

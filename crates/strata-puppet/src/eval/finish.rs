@@ -123,6 +123,9 @@ impl Evaluator<'_> {
             if !self.is_certain(condition) {
                 let condition = self.conditions.identity(condition, &mut identities);
                 gap.cause = opaque::derived("condition", &[&gap.cause, &condition]);
+                if let Some(import) = &mut gap.import {
+                    import.is_certain = false;
+                }
             }
             gaps.push(Gap { inside: positions[inside], ..gap });
         }

@@ -19,6 +19,8 @@ use crate::ruby::nodes::{literal, word};
 pub enum Hazard {
     /// It reads this [legacy fact](crate::Host::is_legacy_fact).
     LegacyFact(Key, Span),
+    /// It first reads this legacy fact as a variable, in code that is certain to run. So it fails without the fact.
+    NeededFact(Key),
     /// Ruby lists all variables, and with them all legacy facts.
     AllVariables(Span),
     /// Puppet 8 fails with this error. The flag says whether the code is certain to run.
@@ -61,8 +63,10 @@ impl Hazards {
 impl Evaluator<'_> {
     /// For something that only Puppet 7 lets pass.
     pub(crate) fn refuse_if_strict(&self, error: impl FnOnce() -> Stop) -> Outcome<()> {
-        if self.environment.layout.is_strict {
-            return Err(error());
+        let layout = &self.environment.layout;
+        if layout.is_strict {
+            let reason = layout.reason_for_strictness.as_deref();
+            return Err(error().with(|it| it.further_hint(reason)));
         }
         if let Some(hazards) = &self.hazards {
             let is_certain = self.conditions.holds_given(self.conditions.current, ALWAYS);
@@ -81,6 +85,23 @@ impl Evaluator<'_> {
         if self.host.is_legacy_fact(fact) {
             hazards.borrow_mut().unplaced.push(fact);
         }
+    }
+
+    /// Like [`Self::place_facts`], after an expression such as `$::fqdn` or `$facts['fqdn']`.
+    #[inline]
+    pub(super) fn place_variable(&self, variable: &Variable, span: Span) {
+        let Some(hazards) = &self.hazards else { return };
+        let hazards = &mut *hazards.borrow_mut();
+        // An earlier read may be a test that guards this one.
+        let is_earlier =
+            |it: &Hazard| matches!(it, Hazard::LegacyFact(name, _) if *name == variable.name);
+        if hazards.unplaced.contains(&variable.name)
+            && !hazards.all.iter().any(is_earlier)
+            && self.conditions.holds_given(self.conditions.current, ALWAYS)
+        {
+            hazards.add(Hazard::NeededFact(variable.name));
+        }
+        hazards.place(span, |_| None);
     }
 
     pub(crate) fn note_all_variables(&self) {

@@ -267,7 +267,7 @@ impl<'e> Evaluator<'e> {
 
     /// Notes a place that may declare resources which the catalog lacks.
     pub(crate) fn add_gap(&mut self, cause: Value, span: Span) {
-        self.push_gap(Gap { cause, is_exported: false, collects: None, span, inside: None });
+        self.push_gap(Gap::new(cause, span));
     }
 
     /// Notes a place that may read any key.

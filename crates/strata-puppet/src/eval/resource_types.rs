@@ -76,6 +76,18 @@ const fn named(name: &'static str, attributes: &'static str) -> CoreType {
     CoreType { name, namevar: "name", identity: &["name"], attributes, keys: OnceLock::new() }
 }
 
+const fn package(attributes: &'static str) -> CoreType {
+    let identity = &["command", "name", "provider"];
+    CoreType { name: "package", namevar: "name", identity, attributes, keys: OnceLock::new() }
+}
+
+/// Only `OpenVox` 8 has the first one.
+const PACKAGE_ATTRIBUTES: &str = "environment adminfile allow_virtual allowcdrom category command configfiles \
+    description enable_only ensure flavor install_only install_options instance mark package_settings platform \
+    provider reinstall_on_refresh responsefile root source status uninstall_options vendor";
+
+static PACKAGE_OF_OPENVOX: CoreType = package(PACKAGE_ATTRIBUTES);
+
 pub(super) static STAGE: CoreType = named("stage", "");
 
 static CORE: [CoreType; 10] = [
@@ -104,15 +116,7 @@ static CORE: [CoreType; 10] = [
             members provider system",
     ),
     named("notify", "message withpath"),
-    CoreType {
-        name: "package",
-        namevar: "name",
-        identity: &["command", "name", "provider"],
-        attributes: "adminfile allow_virtual allowcdrom category command configfiles description \
-            enable_only ensure flavor install_only install_options instance mark package_settings platform \
-            provider reinstall_on_refresh responsefile root source status uninstall_options vendor",
-        keys: OnceLock::new(),
-    },
+    package(PACKAGE_ATTRIBUTES.split_at("environment ".len()).1),
     named("resources", "purge unless_system_user unless_uid"),
     named("schedule", "period periodmatch range repeat weekday"),
     named(
@@ -195,6 +199,9 @@ impl Environment {
     }
 
     fn find_type(&self, name: &str, reads: &mut Reads) -> Loaded<Option<TypeKind>> {
+        if name == "package" && self.layout.is_strict {
+            return Ok(Some(TypeKind::Core(&PACKAGE_OF_OPENVOX)));
+        }
         if let Some(core) = CORE.iter().chain([&STAGE, &TIDY]).find(|core| core.name == name) {
             return Ok(Some(TypeKind::Core(core)));
         }

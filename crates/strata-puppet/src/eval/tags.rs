@@ -145,6 +145,12 @@ impl Evaluator<'_> {
                 tags.push(resource.title.clone());
             }
             tags.extend(resource.tags.iter().map(Tag::to_value));
+            let has_doubt = resource.others.is_some()
+                || resource.tags.iter().any(|it| matches!(it, Tag::Possible(_)))
+                || resource.other_declarers.iter().any(|it| it.scope != resource.scope);
+            if has_doubt {
+                tags.push(Value::NULL);
+            }
             id = self.scopes.all[resource.scope].resource;
         }
         tags.extend(self.resources[MAIN].tags.iter().map(Tag::to_value));

@@ -53,7 +53,7 @@ impl Evaluator<'_> {
         }
         self.forget_facts();
         let found = self.find_variable(variable);
-        self.place_facts(span);
+        self.place_variable(variable, span);
         if let Some(value) = found {
             return Ok(value);
         }
@@ -63,11 +63,20 @@ impl Evaluator<'_> {
                     Place::Class(class) => format!("{class}::{}", variable.name),
                     Place::Nearest | Place::Top => variable.name.to_string(),
                 };
-                Stop::error(span, format!("unknown variable `{name}`"))
-                    .hint("set it in every branch, or read it with `getvar`")
+                let usual = "set it in every branch, or read it with `getvar`";
+                let hint = self.hint_for_unset(Key::new(&name), usual);
+                Stop::error(span, format!("unknown variable `{name}`")).hint(hint)
             })?;
         }
         Ok(Value::NULL)
+    }
+
+    /// For a legacy fact, the `usual` hint would turn the error into a silently wrong catalog.
+    pub(crate) fn hint_for_unset(&self, name: Key, usual: &str) -> String {
+        match self.host.replacement_of_fact(name) {
+            Some(advice) => format!("agents of Puppet 8 do not send this legacy fact; {advice}"),
+            None => usual.to_owned(),
+        }
     }
 
     /// Returns `None` if the variable is certain to be unset.

@@ -54,7 +54,7 @@ pub(crate) use effect::{Effect, FileUse, LookupForm, template_arguments};
 use mentions::Mentions;
 pub(crate) use numbers::version_order;
 use ruby::Script;
-pub(crate) use stdlib::removed::replacement;
+pub use stdlib::removed::replacement;
 
 #[derive(Clone)]
 pub(crate) enum Callee {

@@ -61,7 +61,15 @@ impl Vm<'_> {
         let subject = subject.map(|it| self.eval(it, frame)).transpose()?;
         for arm in arms {
             for node in arm.values.chunks(1) {
-                for value in self.eval_list(node, frame)? {
+                let values = match (self.eval_list(node, frame), subject) {
+                    // Nothing here can make a time, so no known value is one.
+                    (Err(_), Some(subject)) if names_class_of_times(&node[0]) => {
+                        self.reading(|| self.type_of(subject)).0?;
+                        continue;
+                    }
+                    (values, _) => values?,
+                };
+                for value in values {
                     let fits = match subject {
                         Some(subject) => self.reading(|| self.fits(value, subject)).0?,
                         None => self.is_true(value)?,
@@ -198,4 +206,9 @@ impl Vm<'_> {
         }
         Ok(None)
     }
+}
+
+fn names_class_of_times(node: &Node) -> bool {
+    let Kind::Constant { parent: None, name, .. } = node.kind else { return false };
+    matches!(name.as_str(), Some("Date" | "DateTime" | "Time"))
 }

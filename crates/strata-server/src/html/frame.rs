@@ -13,6 +13,8 @@ const NO_FACTS: &str = "This site has no facts, so pages show only what a host w
 const SAMPLES: &str = "This site has no facts, so its hosts are samples. \
     To see the real ones, run `strata fetch hosts`.";
 
+const OF_MODULE: &str = "This is a module, so its hosts are samples.";
+
 const FIND: &str = "Find a key, value, host or file";
 
 const SHORTCUTS: [(&str, &str); 12] = [
@@ -55,7 +57,7 @@ pub(crate) fn document(edition: &Edition, address: Option<&Address>, page: &Page
                             }
                         }
                         @if !edition.site.has_facts() {
-                            p.sub { (prose(if edition.site.fleet.has_samples() { SAMPLES } else { NO_FACTS })) }
+                            p.sub { (prose(without_facts(&*edition.site.fleet))) }
                         }
                         (page.main)
                     }
@@ -138,5 +140,13 @@ fn shortcuts() -> Markup {
             }
             form method="dialog" { button { "Close" } }
         }
+    }
+}
+
+fn without_facts(fleet: &dyn strata_site::AnyFleet) -> &'static str {
+    match fleet.hiera() {
+        Some(fleet) if fleet.is_of_module() => OF_MODULE,
+        _ if fleet.has_samples() => SAMPLES,
+        _ => NO_FACTS,
     }
 }

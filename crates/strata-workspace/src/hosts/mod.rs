@@ -6,6 +6,7 @@
 //!          large JSON
 //! ```
 
+mod agents;
 mod classifier;
 mod directory;
 mod fetched;

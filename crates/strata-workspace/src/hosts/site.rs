@@ -438,10 +438,17 @@ impl Workspace {
     fn facts_hint(&self) -> Result<String, Diagnostics> {
         let how = match self.project() {
             Some(_) => "save `strata facts`",
+            None if self.is_own_module() => "save `facter --json`",
             None => "run `strata fetch hosts`, or save `facter --json`",
         };
         let directory = layout::beside_tree(&self.options.tree, "facts")?;
         Ok(format!("{how} of each host as `{}/HOST.json`", directory.slashed()))
+    }
+
+    /// Whether the site is a Puppet module in its own repository, which has no hosts to fetch.
+    pub fn is_own_module(&self) -> bool {
+        let tree = self.version.tree(&self.options.tree, None);
+        tree.is_ok_and(|it| strata_site::is_own_module(&it))
     }
 
     fn flavor(&self) -> Flavor {

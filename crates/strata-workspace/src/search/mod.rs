@@ -5,6 +5,7 @@
 //! are. `strata init` writes the same result into a site file.
 
 mod candidates;
+pub(crate) mod code;
 mod parts;
 pub(crate) mod projects;
 
@@ -42,6 +43,7 @@ pub(crate) struct Found {
     pub environmentpath: Option<PathBuf>,
     pub environment: Option<String>,
     pub datadir: Option<PathBuf>,
+    pub manifest: Option<PathBuf>,
     pub modulepath: Vec<String>,
     /// Whether the files are in a git repository, and so not where a server has them.
     pub is_checkout: bool,
@@ -52,8 +54,10 @@ pub(crate) struct Found {
     /// The hierarchies that were passed over.
     others: Vec<PathBuf>,
     is_for_tests: bool,
-    /// Whether an option has named the hierarchy.
+    /// Whether the user has named the hierarchy, or the main manifest of code without one.
     is_named: bool,
+    /// The directory of the code, if it has no hierarchy.
+    only_code: Option<PathBuf>,
 }
 
 impl Found {
@@ -112,6 +116,7 @@ impl Found {
         options.environmentpath.clone_from(&self.environmentpath);
         options.environment = options.environment.take().or_else(|| self.environment.clone());
         options.datadir = options.datadir.take().or_else(|| self.datadir.clone());
+        options.manifest = options.manifest.take().or_else(|| self.manifest.clone());
         if options.modulepath.is_none()
             && options.basemodulepath.is_none()
             && !self.modulepath.is_empty()
@@ -147,7 +152,8 @@ impl Found {
     /// Says in one line what is used, unless that is simply `hiera.yaml` in `directory`.
     pub(crate) fn note(&self, directory: &Path) -> Option<Diagnostic> {
         let is_plain = self.config.as_ref().is_some_and(|it| *it == directory.join("hiera.yaml"));
-        if is_plain && self.datadir.is_none() && self.more_modules.is_empty() {
+        let is_expected = if self.only_code.is_some() { self.is_named } else { is_plain };
+        if is_expected && self.datadir.is_none() && self.more_modules.is_empty() {
             return None;
         }
         let advice = if self.is_named { "" } else { "; `strata init` saves this" };
@@ -157,7 +163,12 @@ impl Found {
 
     /// For example "`puppet/hiera.yaml`, with the modules in `vendor`".
     pub(crate) fn description(&self) -> String {
-        let mut text = listed(self.main_path());
+        let mut text = match &self.only_code {
+            Some(root) => {
+                format!("the Puppet code in {}, which has no `hiera.yaml`", listed([&**root]))
+            }
+            None => listed(self.main_path()),
+        };
         if self.is_for_tests {
             text.push_str(", which is probably for tests");
         } else if self.global_config.is_some() && self.environmentpath.is_none() {
@@ -174,6 +185,11 @@ impl Found {
             parts.push(format!("modules in {}", listed(self.more_modules.iter().map(Path::new))));
         }
         if parts.is_empty() { text } else { format!("{text}, with {}", parts.join(" and ")) }
+    }
+
+    /// Returns the main manifest for a site file, which needs it only if there is no hierarchy.
+    pub(crate) fn main_manifest(&self) -> Option<PathBuf> {
+        self.manifest.clone().or_else(|| Some(self.only_code.as_ref()?.join("manifests")))
     }
 
     fn main_path(&self) -> Option<&Path> {

@@ -5,12 +5,15 @@ use std::path::{Path, PathBuf};
 
 use strata_diagnostics::Diagnostics;
 use strata_files::path::{PathExt as _, clean};
+use strata_hiera::Dialect;
 use strata_site::diff::is_document;
 use strata_site::layered::Project;
 
 use super::Settings;
+use crate::dialect::GuessedDialect;
 use crate::kinds::{Draft, GUESSED_KINDS};
-use crate::search::{Extent, Found, nothing_to_describe, projects};
+use crate::search::{Extent, Found, code, nothing_to_describe, projects};
+use crate::{Options, Workspace};
 
 /// The paths and texts of the settings that an empty directory gets.
 const START: [(&str, &str); 3] = [
@@ -32,9 +35,22 @@ const HEAD: &str = "\
 impl Settings {
     /// Looks for a site and for facts in a directory, and returns the text of a site file for them.
     pub fn draft(directory: &Path) -> Result<String, Diagnostics> {
+        Self::draft_with(directory, Options::default())
+    }
+
+    /// Like [`Self::draft`]. With the cache of the `options`, fetched hosts and modules decide the dialect too.
+    pub fn draft_with(directory: &Path, mut options: Options) -> Result<String, Diagnostics> {
         let Sites { main, guessed } = find(directory)?;
         let start = match main {
-            Some(Main::Tree(found)) => found.site_file(directory),
+            Some(Main::Tree(found)) => {
+                directory.clone_into(&mut options.tree.directory);
+                found.add_to(&mut options.tree);
+                options.tree.search = Some(Ok((*found).clone()));
+                let facts = facts_in(directory).map(|it| directory.join(it));
+                let settings = Self { directory: directory.to_owned(), facts, ..Self::default() };
+                let site = Workspace::with_options(settings, options.clone(), options);
+                found.site_file(directory, site.options.tree.guessed_dialect.as_ref())
+            }
             Some(Main::Project(project)) => site_file(&project, directory),
             None => format!("{}{}", HEAD.trim_end_matches("[site]\n"), common_settings("legacy_*")),
         };
@@ -81,9 +97,12 @@ enum Main {
 
 /// A Hiera tree comes first, because its data may look like anything.
 fn find(directory: &Path) -> Result<Sites, Diagnostics> {
-    let main = match Found::search(directory, Extent::Below) {
+    let mut main = match Found::search(directory, Extent::Below) {
         Ok(Some(found)) => Some(Main::Tree(Box::new(found))),
-        Ok(None) => projects::below(directory)?.map(Main::Project),
+        Ok(None) => match code::in_directory(directory) {
+            Some(found) => Some(Main::Tree(Box::new(found))),
+            None => projects::below(directory)?.map(Main::Project),
+        },
         Err(errors) => Some(projects::below(directory)?.map(Main::Project).ok_or(errors)?),
     };
     let mut settings = Settings { directory: directory.to_owned(), ..Settings::default() };
@@ -96,7 +115,8 @@ fn find(directory: &Path) -> Result<Sites, Diagnostics> {
         guessed.extend(kind.draft(&settings, main.is_some())?);
     }
     if main.is_none() && guessed.is_empty() {
-        return Err(nothing_to_describe(directory));
+        let found = code::below(directory).ok_or_else(|| nothing_to_describe(directory))?;
+        main = Some(Main::Tree(Box::new(found)));
     }
     Ok(Sites { main, guessed })
 }
@@ -115,9 +135,13 @@ fn site_file(project: &Project, directory: &Path) -> String {
     format!("{HEAD}{site}\n\n{}\n{}", facts(directory), common_settings("legacy_*"))
 }
 
-fn facts(directory: &Path) -> String {
+fn facts_in(directory: &Path) -> Option<&'static str> {
     let names = ["facts", "facts.json", "facts.yaml", "facts.yml"];
-    let line = setting("facts", names.into_iter().find(|it| directory.join(it).exists()), "facts");
+    names.into_iter().find(|it| directory.join(it).exists())
+}
+
+fn facts(directory: &Path) -> String {
+    let line = setting("facts", facts_in(directory), "facts");
     format!(
         "# A facts file, or a directory with one file per host. Choose a host with --node.\n{line}\n"
     )
@@ -142,7 +166,7 @@ fn common_settings(example_key: &str) -> String {
 }
 
 impl Found {
-    fn site_file(&self, directory: &Path) -> String {
+    fn site_file(&self, directory: &Path, guess: Option<&GuessedDialect>) -> String {
         let relative = |path: &Path| clean(&path.strip_prefix(directory).unwrap_or(path).slashed());
         let path = |name, path: &Option<PathBuf>, example| {
             setting(name, path.as_deref().map(relative).as_deref(), example)
@@ -158,6 +182,14 @@ impl Found {
             r#"# modulepath = ["site", "modules"]"#.to_owned()
         } else {
             format!("modulepath = [{}]", modules.join(", "))
+        };
+        let manifest = path("manifest", &self.main_manifest(), "site.pp");
+        let dialect = match guess {
+            Some(GuessedDialect { dialect, cause }) => {
+                let name = if *dialect == Dialect::Puppet8 { "puppet" } else { "puppet7" };
+                format!("# This one was chosen because {cause}.\ndialect = \"{name}\"")
+            }
+            None => setting("dialect", None, "puppet"),
         };
         let facts = facts(directory);
         let common = common_settings("icinga::*");
@@ -176,9 +208,12 @@ impl Found {
 # Where modules are. The default comes from environment.conf, or is "modules".
 {modulepath}
 
+# The main manifest. The default comes from environment.conf, or is "manifests".
+{manifest}
+
 {facts}
-# The rules to follow where implementations differ: "hiera" (default), "puppet" or "puppet7".
-# dialect = "puppet"
+# The rules to follow: "puppet" for Puppet 8 and OpenVox, "puppet7", or "hiera".
+{dialect}
 
 {common}"#
         )

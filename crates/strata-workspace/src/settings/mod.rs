@@ -43,6 +43,7 @@ pub struct Settings {
     pub(crate) environmentpath: Option<PathBuf>,
     pub(crate) environment: Option<String>,
     pub(crate) datadir: Option<PathBuf>,
+    pub(crate) manifest: Option<PathBuf>,
     pub(crate) modulepath: Option<String>,
     pub(crate) basemodulepath: Option<String>,
     pub(crate) facts: Option<PathBuf>,

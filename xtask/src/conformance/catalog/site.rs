@@ -35,6 +35,9 @@ pub struct Options {
     /// The value of `$environment`
     #[arg(long, default_value = "production")]
     pub environment: String,
+    /// Follow Puppet 8 instead of Puppet 7
+    #[arg(long)]
+    pub puppet8: bool,
 }
 
 /// Returns a case for each host.
@@ -54,7 +57,8 @@ pub fn compare(options: &Options) -> Result<(Suite, Counts), String> {
     let files = Arc::new(Disk::unconfined());
     let tree =
         tree(&options.site, options.modulepath.clone(), options.hiera_config.clone(), files)?;
-    let tree = tree.with_dialect(Dialect::Puppet7).with_environment(&options.environment);
+    let dialect = if options.puppet8 { Dialect::Puppet8 } else { Dialect::Puppet7 };
+    let tree = tree.with_dialect(dialect).with_environment(&options.environment);
     let builder = Builder::default();
     for file in names {
         let name = file.trim_end_matches(".json");

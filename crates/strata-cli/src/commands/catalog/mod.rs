@@ -137,11 +137,9 @@ fn open(workspace: &Workspace) -> Result<(Arc<dyn AnyFleet>, Diagnostics), Diagn
             "site-no-facts",
             "the host is a sample, so it has typical facts, and custom ones are opaque",
         );
-        warnings.push(
-            note.hint(
-                "run `strata fetch hosts`, or pass the output of `puppet facts` with `--facts`",
-            ),
-        );
+        let fetch = if workspace.is_own_module() { "" } else { "run `strata fetch hosts`, or " };
+        warnings
+            .push(note.hint(format!("{fetch}pass the output of `puppet facts` with `--facts`")));
     } else if host.trusted_variable().is_none() && host.values.is_empty() {
         let error = Diagnostic::error("usage", "a catalog needs a host");
         return Err(error.hint("pass `--node NAME`, or `--facts FILE`").into());

@@ -118,9 +118,9 @@ fn unfinished(tests: &[&Test], fleet: &dyn AnyFleet) -> Diagnostic {
     let mut note = fleet::unknown(message, &[fleet]);
     if fleet.hiera().is_some_and(|it| it.has_samples() && it.unknown_level_flags().is_empty()) {
         note.notes = vec!["no sample has the variables that decide it".to_owned()];
-        note.hint = Some(
-            "run `strata fetch hosts`, or describe a host with `--node` and `--fact`".to_owned(),
-        );
+        let is_of_module = fleet.hiera().is_some_and(strata_site::Fleet::is_of_module);
+        let fetch = if is_of_module { "" } else { "run `strata fetch hosts`, or " };
+        note.hint = Some(format!("{fetch}describe a host with `--node` and `--fact`"));
     } else if tests.iter().all(|test| test.keys().next().is_none()) {
         note.notes = vec!["the result depends on an opaque value".to_owned()];
         note.hint = Some("`strata catalog --node HOST` shows it".to_owned());

@@ -76,7 +76,7 @@ fn it_asks_for_the_facts_that_the_site_reads() {
     let request = server.request();
     assert!(request.starts_with("POST /pdb/query/v4/inventory "), "{request}");
     assert!(request.contains("gzip"), "{request}");
-    let facts = r#""facts.AppTier","facts.clientcert","facts.environment","facts.os","facts.role","facts.workers"]"#;
+    let facts = r#""facts.AppTier","facts.clientcert","facts.clientversion","facts.environment","facts.os","facts.role","facts.workers"]"#;
     assert!(request.contains(&format!(r#""trusted",{facts}"#)), "{request}");
 
     site.says(0, "strata lookup port --node db1.example.com", "2");

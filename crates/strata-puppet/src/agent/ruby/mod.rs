@@ -18,7 +18,7 @@ use super::{Run, values};
 use crate::catalog::Resource;
 use crate::environment::Reads;
 use crate::environment::types::TypeInfo;
-use crate::ruby::types::{features_of, sets_other_attributes, shares_constant};
+use crate::ruby::types::{features_of, namevar_of, sets_other_attributes, shares_constant};
 use crate::{Environment, Language, ParsedFile, SECRET, opaque};
 use interpreter::Interpreter;
 
@@ -29,6 +29,8 @@ pub(crate) struct RubyType {
     /// In lower case.
     name: String,
     file: Arc<ParsedFile>,
+    /// The attribute that the title stands for, unless patterns take the title apart.
+    namevar: Option<Key>,
     /// Those that all its providers have.
     features: Vec<Key>,
     providers_with_constants: Vec<Arc<Program>>,
@@ -92,6 +94,7 @@ impl Environment {
             }
             Some(Arc::new(RubyType {
                 name,
+                namevar: namevar_of(&file),
                 features,
                 providers_with_constants: sharing
                     .filter_map(|it| it.program(Language::Ruby).ok())
@@ -197,7 +200,7 @@ impl Run<'_> {
                 continue;
             }
             self.check_metaparameters(at, &schema.attributes);
-            self.check_data_types(at, schema);
+            self.check_data_types(at, ty, schema);
             if has_usual_providers {
                 self.check_provider(at, "");
             }
@@ -248,11 +251,14 @@ impl Run<'_> {
         (!resource.has_opaque_attributes).then(|| Map::from_iter(all))
     }
 
-    fn check_data_types(&mut self, at: usize, schema: &Schema) {
+    fn check_data_types(&mut self, at: usize, owner: &RubyType, schema: &Schema) {
         let resource = self.index.all[at];
         for (name, ty) in &schema.data_types {
-            let value = resource.parameters.get(*name).filter(|it| !it.contains_marks());
-            if value.is_some_and(|it| ty.test(it) == Some(false)) {
+            let value = match name.as_str() {
+                Some(text) if owner.namevar == Some(*name) => super::namevar_of(resource, text),
+                _ => resource.parameters.get(*name),
+            };
+            if value.is_some_and(|it| !it.contains_marks() && ty.test(it) == Some(false)) {
                 self.refuse(at, name.as_str(), &format!("is refused: `{name}` must be {}", ty.ty));
             }
         }

@@ -1,7 +1,7 @@
 //! What to write instead of the functions that stdlib 9 has removed.
 
-/// Returns the help for a removed function. Those that Puppet has itself, such as `join`, need none.
-pub(crate) fn replacement(name: &str) -> Option<&'static str> {
+/// Returns the help for a function that stdlib 9 has removed. Those that Puppet has itself, such as `join`, need none.
+pub fn replacement(name: &str) -> Option<&'static str> {
     Some(match name {
         "dig44" => "use `dig` or `get` instead",
         "has_key" => "use `$key in $hash` instead",

@@ -147,7 +147,7 @@ impl DataFile {
 
     fn fill(&mut self, tree: &Tree, stored: &index::DataFile) -> Result<(), Diagnostics> {
         stored.document().map_err(Clone::clone)?;
-        if let Some(diagnostic) = stored.not_a_map(tree.dialect()) {
+        if let Some(diagnostic) = stored.not_a_map_in(tree, tree.dialect()) {
             if diagnostic.severity == Severity::Error {
                 return Err(diagnostic.into());
             }

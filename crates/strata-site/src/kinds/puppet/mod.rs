@@ -17,7 +17,7 @@ pub(crate) mod variables_in_use;
 
 pub use builder::Builder;
 pub use code::puppetfile::{missing_modules, missing_modules_warning};
-pub use code::{CodeIndex, CodePlace, module_directories};
+pub use code::{CodeIndex, CodePlace, has_code, is_own_module, module_directories};
 pub use fleet::{Call, Fate, File, Fleet, HostLevel, Parameter, merging_call};
 pub use site::{Answer, Site};
 

@@ -12,6 +12,9 @@ const MAX_NAMED: usize = 5;
 /// How to get the modules that a tree lacks.
 pub(crate) const INSTALL: &str = "run `strata fetch modules`, or set `--modulepath`";
 
+/// How to learn more about a change to a module.
+pub(super) const IN_A_SITE: &str = "run `strata diff` in a site that uses it";
+
 /// Something that may change hosts, but that a diff did not compare.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
@@ -86,6 +89,8 @@ pub enum Gap {
     Chart,
     /// Values of plain settings that are the same in YAML 1.2, but are written in another way.
     Spelling,
+    /// Changed files that may be data, where `hiera.yaml` is invalid on both sides.
+    Hierarchy,
 }
 
 /// The files, keys or modules of each kind of gap.
@@ -130,6 +135,7 @@ impl Gap {
             Self::NewHost => "new-host",
             Self::Chart => "chart",
             Self::Spelling => "spelling",
+            Self::Hierarchy => "invalid-hierarchy",
         }
     }
 
@@ -196,7 +202,7 @@ impl Gap {
             ),
             Self::OtherUses => (
                 "what the module does with other parameters, or through its other classes",
-                "run `strata diff` in a site that uses it",
+                IN_A_SITE,
             ),
             Self::Layout => (
                 "changed places of data or modules",
@@ -253,6 +259,10 @@ impl Gap {
             Self::Spelling => (
                 "values whose new spelling Helm or another program may read differently",
                 "put strings in quotes; `strata lint` says more",
+            ),
+            Self::Hierarchy => (
+                "changed files that may be data, because `hiera.yaml` is invalid on both sides",
+                "`strata lint` shows the error",
             ),
             Self::Unreached => ("changed lines that no sample runs", BY_HAND),
             Self::Skipped => ("to save time, the catalogs of", "choose some with `--node`"),

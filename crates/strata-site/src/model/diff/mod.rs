@@ -56,6 +56,8 @@ pub struct Diff {
     pub no_effect: Vec<Group>,
     /// Whether the hosts are [samples](crate::samples).
     pub has_samples: bool,
+    /// Whether they are those of a module in its own repository, which has no hosts to fetch.
+    pub(crate) is_of_module: bool,
     /// Whether they are the stacks of a Terraform repository.
     pub has_stacks: bool,
     /// For each key, the samples for which it changes only if their unknown variables choose other files or strings.
@@ -297,7 +299,10 @@ impl Diff {
             .gaps
             .iter()
             .filter(|it| *it.0 != Gap::Unreached)
-            .map(|(gap, items)| gap.note(items))
+            .map(|(gap, items)| match gap {
+                Gap::Untypical if self.is_of_module => gap.note(items).hint(gaps::IN_A_SITE),
+                _ => gap.note(items),
+            })
             .collect();
         if !self.unread.is_empty() {
             let count = self.unread.len();

@@ -76,6 +76,16 @@ impl<'s> Side<'s> {
         self.homes[1..].iter().any(|module| Path::new(path).starts_with(&module.identity))
     }
 
+    /// Whether a layer that could have a file has an invalid `hiera.yaml`.
+    pub(super) fn lacks_hierarchy_for(&self, path: &str) -> bool {
+        self.site.hierarchy.invalid_layers.iter().any(|layer| {
+            let has_path = |config: &String| {
+                Path::new(config).parent().is_some_and(|it| Path::new(path).starts_with(it))
+            };
+            !layer.is_module() || self.configs.iter().any(|(it, own)| own == layer && has_path(it))
+        })
+    }
+
     /// Whether a file has this name at the top of the environment.
     pub(super) fn is_own(&self, path: &str, name: &str) -> bool {
         path == self.site.tree.files().identity(&format!("{}/{name}", self.homes[0].name))

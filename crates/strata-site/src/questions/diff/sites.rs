@@ -163,6 +163,7 @@ impl Fleet {
         }
         found.moved_secrets = hiding::moved_in_trees([self, new]);
         found.has_samples = new.has_samples();
+        found.is_of_module = new.is_of_module();
         found
     }
 
@@ -248,6 +249,7 @@ impl Fleet {
             omissions.add_to(&mut found, key);
         }
         found.has_samples = self.has_samples();
+        found.is_of_module = self.is_of_module();
         found
     }
 

@@ -9,6 +9,8 @@
 //! | `manifests/site.pp` | code | the catalogs, or that only its comments differ |
 //! | `README.md` | for people | its name, unless a catalog reads it |
 //! | `conf/motd` | *foreign*: no tree knows it | that no path in the code or the data leads to it |
+//!
+//! Only a valid `hiera.yaml` can say that a file is not data. Without one on either side, nothing closes such a file.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -158,6 +160,9 @@ impl<'t> TreeChanges<'t> {
             if sides.iter().any(is_of_hiera) && self.is_misread_differently(path) {
                 ledger.leave_open(path, Gap::ByteOrderMark);
             }
+            if sides.iter().all(|side| self.may_be_unknown_data(side, path)) {
+                ledger.leave_open(path, Gap::Hierarchy);
+            }
         }
         self.add_readers(parts, &sides, paths);
         if !self.hierarchies.is_empty() {
@@ -211,6 +216,14 @@ impl<'t> TreeChanges<'t> {
         } else {
             self.foreign.insert(path, side.inside_home(path, self.changes));
         }
+    }
+
+    /// Whether a file may be the data of a layer whose `hiera.yaml` is invalid.
+    fn may_be_unknown_data(&self, side: &Side<'_>, path: &str) -> bool {
+        side.lacks_hierarchy_for(path)
+            && (is_data(path) || self.foreign.contains_key(path))
+            && !side.configs.contains_key(path)
+            && !side.is_incidental(path, self.changes)
     }
 
     // Each of the next functions returns whether the path is of its kind.

@@ -1,4 +1,4 @@
-//! The rules that evaluate each host: `failing-host`, and `unused-key` for the keys that no catalog asks for.
+//! The rules that evaluate each host: `failing-host`, those about [resources], and `unused-key` for the keys that no catalog asks for.
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -8,11 +8,13 @@ use strata_diagnostics::{Diagnostic, Severity, Span, count};
 use strata_hiera::Dialect;
 
 use super::upgrade::{self, Impact};
-use super::{Report, Rule, Settings, keys, location, span};
+use super::{Report, Rule, Settings, keys, location, resources, span};
+use crate::kinds::puppet::catalog::exports::{self, Trade};
 use crate::kinds::puppet::catalog::reason_of;
 use crate::kinds::puppet::code::CLASSES;
 use crate::kinds::puppet::{Fleet, Site};
 use crate::model::diff::listed;
+use crate::model::hosts::affected;
 use crate::model::state::is_among;
 use crate::model::{Assumption, HostId, parallel};
 
@@ -21,8 +23,10 @@ const HOSTS_AT_ONCE: usize = 256;
 /// What the catalogs of some hosts have shown.
 #[derive(Default)]
 pub(super) struct Survey {
-    /// By the place and the message. One that rests on the assumptions of a sample is a warning.
-    failures: BTreeMap<(Span, String), (Diagnostic, BTreeSet<HostId>)>,
+    /// One that rests on the assumptions of a sample is a warning.
+    failures: Findings,
+    warnings: Findings,
+    trades: Vec<(HostId, Trade)>,
     legacy_facts: Vec<(HostId, Impact)>,
     keys: HashSet<&'static str>,
     /// A place that may read any key, with the reason.
@@ -34,6 +38,35 @@ pub(super) struct Survey {
     assumptions: BTreeSet<Assumption>,
 }
 
+/// Each finding with its hosts, by its place and its message.
+#[derive(Default)]
+struct Findings(BTreeMap<(Span, String), (Diagnostic, BTreeSet<HostId>)>);
+
+impl Findings {
+    fn add(&mut self, finding: Diagnostic, hosts: impl IntoIterator<Item = HostId>) {
+        let severity = finding.severity;
+        let identity = (location(&finding), finding.message.clone());
+        let (first, all) = self.0.entry(identity).or_insert((finding, BTreeSet::new()));
+        first.severity = first.severity.min(severity);
+        all.extend(hosts);
+    }
+
+    fn append(&mut self, other: Self) {
+        for (finding, hosts) in other.0.into_values() {
+            self.add(finding, hosts);
+        }
+    }
+
+    /// Each gets a note that names its hosts.
+    fn with_hosts(self, names: &[&str]) -> impl Iterator<Item = Diagnostic> {
+        self.0.into_values().map(|(mut finding, hosts)| {
+            let name = |host: HostId| Some(names[host as usize]);
+            finding.notes.extend(affected(&Vec::from_iter(hosts), names.len(), "host", name));
+            finding
+        })
+    }
+}
+
 pub(super) fn survey(fleet: &Fleet) -> Survey {
     fleet.prepare_typical_catalogs();
     let hosts: Vec<_> = (0..fleet.hosts().len() as HostId).collect();
@@ -43,6 +76,11 @@ pub(super) fn survey(fleet: &Fleet) -> Survey {
         for one in parallel::map_deep(hosts, |host| Survey::of_host(fleet, *host)) {
             all.append(one);
         }
+    }
+    let trades = std::mem::take(&mut all.trades);
+    let trades: Vec<_> = trades.iter().map(|(host, trade)| (*host, trade)).collect();
+    for (host, error) in exports::duplicates(&trades, &fleet.names()) {
+        all.failures.add(error, [host]);
     }
     all
 }
@@ -59,7 +97,7 @@ pub(super) fn check(
     if !fleet.hosts().is_empty() && !fleet.has_samples() {
         all.check_keys(site, report);
     }
-    add_limits(&all.missing_modules, &all.assumptions, report);
+    add_limits(fleet, &all.missing_modules, &all.assumptions, report);
     // For real hosts, the note on the keys says so.
     if fleet.has_samples() && all.empty_catalogs > 0 {
         let message =
@@ -78,19 +116,13 @@ pub(super) fn check(
     }
     let names = fleet.names();
     upgrade::add_findings(site, &names, all.legacy_facts, report);
+    report.findings.extend(all.warnings.with_hosts(&names));
     if settings.ignore.contains(&Rule::FailingHost) {
         return;
     }
-    for (error, hosts) in all.failures.into_values() {
+    for error in all.failures.with_hosts(&names) {
         let mut finding = Diagnostic { severity: error.severity, ..Rule::FailingHost.adopt(error) };
         take_over(site, &mut finding, &mut report.findings);
-        let name = |host: HostId| Some(names[host as usize]);
-        finding.notes.extend(crate::model::hosts::affected(
-            &Vec::from_iter(hosts),
-            names.len(),
-            "host",
-            name,
-        ));
         if finding.severity != Severity::Error {
             finding.notes.push(
                 "a real host may not fail, because the samples rest on assumptions".to_owned(),
@@ -113,12 +145,16 @@ fn take_over(site: &Site, failure: &mut Diagnostic, findings: &mut Vec<Diagnosti
     };
     for other in findings.extract_if(.., is_same) {
         failure.severity = failure.severity.min(other.severity);
-        failure.hint = other.hint.or(failure.hint.take());
+        // The reason for the dialect alone says less than the hint of the host.
+        if other.hint.as_deref() != site.tree.dialect_reason() {
+            failure.hint = other.hint.or(failure.hint.take());
+        }
     }
 }
 
 /// Says what the catalogs lack, and what they assume.
 pub(super) fn add_limits(
+    fleet: &Fleet,
     missing_modules: &BTreeSet<String>,
     assumptions: &BTreeSet<Assumption>,
     report: &mut Report,
@@ -133,10 +169,11 @@ pub(super) fn add_limits(
     assumptions.remove(&Assumption::NoErrors);
     if !assumptions.is_empty() {
         let message = format!("the samples assume {}", Assumption::summary(&assumptions));
-        report.notices.push(
-            Diagnostic::info("puppet-unchecked", message)
-                .hint("run `strata fetch hosts` to check the real ones"),
-        );
+        let mut notice = Diagnostic::info("puppet-unchecked", message);
+        if !fleet.is_of_module() {
+            notice = notice.hint("run `strata fetch hosts` to check the real ones");
+        }
+        report.notices.push(notice);
     }
 }
 
@@ -154,9 +191,7 @@ impl Survey {
             }
         }
         for error in errors {
-            survey
-                .failures
-                .insert((location(&error), error.message.clone()), (error, [host].into()));
+            survey.failures.add(error, [host]);
         }
         survey
     }
@@ -172,7 +207,9 @@ impl Survey {
                 );
             }
         };
-        if fleet.tree(host).dialect() == Dialect::Puppet8 && !fleet.has_samples() {
+        let is_whole = compiled.catalog.tolerated_errors.is_empty()
+            && (fleet.is_typical() || !fleet.has_samples());
+        if fleet.tree(host).dialect() == Dialect::Puppet8 && is_whole {
             self.legacy_facts.extend(
                 upgrade::absent_facts(fleet, host, &compiled).into_iter().map(|it| (host, it)),
             );
@@ -180,6 +217,12 @@ impl Survey {
         let run = fleet.check_run(host, &compiled);
         self.keys.extend(compiled.root_keys());
         let catalog = compiled.catalog;
+        for warning in resources::check(&catalog) {
+            self.warnings.add(warning, [host]);
+        }
+        if !fleet.has_samples() {
+            self.trades.push((host, Trade::of(&catalog)));
+        }
         let widest = catalog.blind_spots.iter().max_by_key(|it| it.range);
         self.blind_spot = widest.map(|it| (it.span, reason_of(&it.cause)));
         self.empty_catalogs = usize::from(catalog.resources.is_empty() && catalog.gaps.is_empty());
@@ -190,12 +233,9 @@ impl Survey {
     }
 
     fn append(&mut self, other: Self) {
-        for (identity, (error, hosts)) in other.failures {
-            let severity = error.severity;
-            let (first, all) = self.failures.entry(identity).or_insert((error, BTreeSet::new()));
-            first.severity = first.severity.min(severity);
-            all.extend(hosts);
-        }
+        self.failures.append(other.failures);
+        self.warnings.append(other.warnings);
+        self.trades.extend(other.trades);
         self.legacy_facts.extend(other.legacy_facts);
         self.keys.extend(other.keys);
         self.blind_spot = self.blind_spot.take().or(other.blind_spot);

@@ -22,7 +22,7 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
         findings.extend(document.warnings.iter().map(|warning| of_warning(site, file, warning)));
         findings.extend(document.later_data(&file.text).map(later_data));
         if !decrypted.contains(name) && file.text.text().contains(ENCRYPTED) {
-            findings.extend(not_decrypted(file));
+            findings.extend(not_decrypted(site, file));
         }
         if matches!(file.reader, Some(Reader::Yaml | Reader::Eyaml)) {
             findings.extend(surprise::check(site, file, decrypted.contains(name)));
@@ -126,7 +126,12 @@ fn later_data((start, data): (Span, Span)) -> Diagnostic {
     finding.label(data, "no host gets this").hint("remove the `---` to combine the documents")
 }
 
-fn not_decrypted(file: &DataFile) -> Vec<Diagnostic> {
+/// The label of each finding is at its level, so that they can be [joined](super::join_variables).
+fn not_decrypted(site: &Site, file: &DataFile) -> Vec<Diagnostic> {
+    let hierarchy = &site.hierarchy;
+    let id = hierarchy.files.iter().position(|it| std::ptr::eq(it, file));
+    let level = id.and_then(|id| hierarchy.levels[hierarchy.named_by[id]].paths().next());
+    let level = level.map_or(Span::NONE, |(_, span)| span);
     let mut findings = Vec::new();
     // An alias repeats a string, which is reported once.
     let mut seen = HashSet::new();
@@ -136,6 +141,7 @@ fn not_decrypted(file: &DataFile) -> Vec<Diagnostic> {
                 let finding = Rule::IgnoredData
                     .finding(format!("`{key}` is encrypted, but its level does not decrypt"))
                     .at(span(value.origin()), "hosts get the ciphertext")
+                    .label(level, "its level")
                     .hint("move it to a level with `lookup_key: eyaml_lookup_key`, or set that for this level in hiera.yaml");
                 findings.push(finding.path(key));
             }

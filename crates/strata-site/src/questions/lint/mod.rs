@@ -25,6 +25,7 @@ mod options;
 mod ordinary;
 mod overlap;
 mod plaintext;
+mod resources;
 mod rule;
 mod strings;
 mod surprise;
@@ -260,5 +261,8 @@ fn location(finding: &Diagnostic) -> Span {
 
 /// Whether a finding comes from the evaluation of hosts.
 fn is_about_hosts(finding: &Diagnostic) -> bool {
-    matches!(Rule::named(finding.code), Some(Rule::FailingHost | Rule::LegacyFact | Rule::Upgrade))
+    matches!(
+        Rule::named(finding.code),
+        Some(Rule::FailingHost | Rule::LegacyFact | Rule::Upgrade | Rule::SensitiveInString)
+    )
 }

@@ -9,12 +9,13 @@ use crate::kinds::puppet::{Site, legacy_facts};
 use crate::model::parallel;
 
 /// The server and the agent add these to the facts.
-const BUILT_IN: [&str; 9] = [
+const BUILT_IN: [&str; 10] = [
     "clientcert",
     "clientnoop",
     "clientversion",
     "environment",
     "puppetversion",
+    "serverimplementation",
     "serverip",
     "serverip6",
     "servername",
@@ -68,7 +69,9 @@ fn finding(
         }
         NameKind::Variable if may_be_of_host(site, &name) => return None,
         NameKind::Variable | NameKind::ClassVariable => {
-            if !code.environment().layout().is_strict {
+            if code.environment().layout().is_strict {
+                error = error.further_hint(site.tree.dialect_reason());
+            } else {
                 error.severity = Severity::Warning;
                 error = error.note("Puppet 7 takes it as undef, and Puppet 8 fails");
             }

@@ -8,7 +8,7 @@
 //! The user sees the first, with the note "also, nothing reads `port`".
 
 use hashbrown::HashMap;
-use strata_diagnostics::Diagnostic;
+use strata_diagnostics::{Diagnostic, Span, count};
 
 use super::{Rule, location};
 use crate::kinds::puppet::Site;
@@ -57,10 +57,12 @@ pub(super) fn join(site: &Site, mut findings: Vec<Diagnostic>) -> Vec<Joined> {
     all
 }
 
-/// Makes one finding of all those about one undefined variable. It stays at the first place, and lists the others.
+/// Makes one finding of all those about one undefined variable, or about one level that does not decrypt.
+/// It stays at the first place.
 ///
 /// Call it last, so that each filter and each `allow` comment has seen its own place.
 pub fn join_variables(findings: &mut Vec<Diagnostic>) {
+    join_ciphertexts(findings);
     let mut firsts: HashMap<(String, Option<String>), usize> = HashMap::new();
     let mut counts: Vec<usize> = Vec::new();
     for finding in std::mem::take(findings) {
@@ -86,8 +88,28 @@ pub fn join_variables(findings: &mut Vec<Diagnostic>) {
         first.notes.extend(new_notes);
         first.severity = first.severity.min(finding.severity);
     }
-    for (finding, count) in findings.iter_mut().zip(counts).filter(|(_, count)| *count > 1) {
-        finding.notes.push(format!("{count} tokens use it"));
+    for (finding, tokens) in findings.iter_mut().zip(counts).filter(|(_, tokens)| *tokens > 1) {
+        finding.notes.push(format!("{tokens} tokens use it"));
+    }
+}
+
+fn join_ciphertexts(findings: &mut Vec<Diagnostic>) {
+    // For each level, the position of its first finding and the number of the others.
+    let mut levels: HashMap<Span, (usize, usize)> = HashMap::new();
+    for finding in std::mem::take(findings) {
+        if let [level] = &finding.labels[..]
+            && finding.code == Rule::IgnoredData.code()
+        {
+            let (first, others) = levels.entry(level.span).or_insert((findings.len(), 0));
+            if *first < findings.len() {
+                *others += 1;
+                continue;
+            }
+        }
+        findings.push(finding);
+    }
+    for (first, others) in levels.into_values().filter(|(_, others)| *others > 0) {
+        findings[first].notes.push(format!("the level has {}", count(others, "more such value")));
     }
 }
 

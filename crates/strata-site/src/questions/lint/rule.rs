@@ -49,6 +49,8 @@ rules! {
     LegacyFact, "lint-legacy-fact", Warning, "A host reads a fact that agents of Puppet 8 do not send";
     Upgrade, "lint-upgrade", Error, "With `--upgrade`: Puppet 8 or its stdlib refuses some code";
     MisspelledKey, "lint-misspelled-key", Warning, "A key of an environment is nearly one of the base's";
+    SensitiveInString, "lint-sensitive-in-string", Warning, "With `--catalogs`: a resource gets a placeholder instead of a secret";
+    StrayFragment, "lint-stray-fragment", Warning, "With `--catalogs`: a host has a fragment without its `concat`";
 }
 
 impl Rule {

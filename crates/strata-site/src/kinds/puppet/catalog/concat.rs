@@ -130,9 +130,17 @@ pub(crate) fn belongs(fragment: &Resource, file: &Resource) -> Option<bool> {
     answer
 }
 
+/// Whether a collected resource of this type may bring a `concat` with it.
+pub(crate) fn may_declare_file(ty: &str) -> bool {
+    !is_plain(ty) && ty != FRAGMENT && ty != "Concat::Fragment"
+}
+
+fn is_plain(ty: &str) -> bool {
+    PLAIN_TYPES.contains(&ty) || ty.starts_with("Nagios_")
+}
+
 /// Says why any file of a host may have fragments that its catalog lacks.
 pub(super) fn unseen_fragments(host: &HostCatalog) -> Option<String> {
-    let is_plain = |ty: &str| PLAIN_TYPES.contains(&ty) || ty.starts_with("Nagios_");
     let gap = host.catalog.gaps.iter().find(|gap| !gap.collects.is_some_and(is_plain))?;
     Some(match gap.collects {
         Some(ty) => format!("it may have more fragments: the host collects `{ty}` from others"),

@@ -94,8 +94,11 @@ impl Site {
 
 impl Data {
     pub(crate) fn new(tree: &Tree) -> Self {
-        let dialect = if tree.dialect().is_puppet() { tree.dialect() } else { Dialect::Puppet7 };
-        let tree = tree.twin().with_dialect(dialect).with_decrypt(Arc::new(Ciphertext));
+        let mut tree = tree.twin().with_decrypt(Arc::new(Ciphertext));
+        if tree.dialect() != Dialect::Puppet8 {
+            // No dialect is more lenient with code, so an error does not follow from a guess.
+            tree = tree.with_dialect(Dialect::Puppet7);
+        }
         let (global, _) = tree.levels(&Layer::Global).unwrap_or_default();
         Self {
             missing_modules: crate::kinds::puppet::missing_modules(&tree),

@@ -14,6 +14,9 @@ use crate::model::marks::{has_leaf, replace_leaves};
 /// The variables that describe the server, besides its environment.
 const OF_SERVER: [&str; 3] = ["servername", "serverip", "serverversion"];
 
+/// The first needs an address of IPv6, and the second `OpenVox`.
+const OF_SOME_SERVERS: [&str; 2] = ["serverip6", "serverimplementation"];
+
 /// Every agent sends these, but `facter` alone does not print them.
 const OF_AGENT: [&str; 3] = ["clientversion", "clientnoop", "puppetversion"];
 
@@ -101,7 +104,7 @@ impl HostFacts {
         match (text, given) {
             ("trusted", Some(given)) => Some(of_certificate(&given)),
             ("server_facts", given) => Some(self.server_facts(given.as_ref())),
-            (_, None) if OF_SERVER.contains(&text) || text == "serverip6" => {
+            (_, None) if OF_SERVER.contains(&text) || OF_SOME_SERVERS.contains(&text) => {
                 Some(opaque::string("it describes the Puppet server", &[&name.to_value()]))
             }
             (_, None) if !self.scope.knows(&dotted(name, path)) => {

@@ -6,6 +6,7 @@ mod backends;
 pub(crate) mod concat;
 mod data;
 mod explain;
+pub(crate) mod exports;
 mod facts;
 mod finished;
 mod lines;
@@ -185,7 +186,11 @@ impl Fleet {
             })
         };
         let Some(result) = result else {
-            let plain: Run<'_> = &|environment, target| Some(environment.compile(target));
+            let preview = target.facts.preview;
+            let plain: Run<'_> = &|environment, target| {
+                target.facts.preview.clone_from(&preview);
+                Some(environment.compile(target))
+            };
             return self.evaluate_once(host, plain, doubts, target.data.secret_inputs);
         };
         let mut catalog = result.map_err(|errors| self.with_tokens_hidden(errors))?;
@@ -244,6 +249,7 @@ pub(crate) fn environment(tree: &Tree, parsed: Arc<ParsedFiles>) -> Environment 
     // A module does not list what its dependencies need.
     layout.may_lack_modules = layout.own_module.is_some() || code::puppetfile::is_computed(tree);
     layout.is_strict = tree.dialect() == Dialect::Puppet8;
+    layout.reason_for_strictness = tree.dialect_reason().map(str::to_owned);
     Environment::with_parsed_files(layout, tree.shared_files(), parsed)
 }
 
@@ -273,11 +279,15 @@ impl strata_puppet::Host for Target<'_> {
     }
 
     fn notes_hazards(&self) -> bool {
-        self.facts.preview.is_some()
+        self.facts.preview.as_ref().is_some_and(|it| it.notes_hazards)
     }
 
     fn is_legacy_fact(&self, name: Key) -> bool {
         name.as_str().is_some_and(crate::kinds::puppet::legacy_facts::is_legacy)
+    }
+
+    fn replacement_of_fact(&self, name: Key) -> Option<String> {
+        crate::kinds::puppet::legacy_facts::advice(name.as_str()?)
     }
 
     fn variable(&self, name: Key, path: &[Key]) -> Option<Value> {

@@ -30,6 +30,7 @@ pub(super) struct Preview {
     withheld: Withheld,
     /// The variables that a classifier, `--scope` or the main manifest sets. They are not facts.
     variables: Vec<Key>,
+    pub notes_hazards: bool,
 }
 
 impl Fleet {
@@ -41,14 +42,37 @@ impl Fleet {
         host: HostId,
         withheld: Withheld,
     ) -> Result<HostCatalog, Diagnostics> {
+        self.preview_with(host, withheld, true)
+    }
+
+    /// Like [`Self::preview`], but faster, because hosts can share work if nothing notes their hazards.
+    pub(crate) fn quick_preview(
+        &self,
+        host: HostId,
+        withheld: Withheld,
+    ) -> Result<HostCatalog, Diagnostics> {
+        self.preview_with(host, withheld, false)
+    }
+
+    fn preview_with(
+        &self,
+        host: HostId,
+        withheld: Withheld,
+        notes_hazards: bool,
+    ) -> Result<HostCatalog, Diagnostics> {
         let facts = &self.facts[host as usize];
         let code = &self.place(host).0.site.code;
         let of_code = legacy_facts::names().filter(|it| code.sets_variable(&format!("::{it}")));
         let given = facts.parameters().iter().chain(facts.variables()).map(|it| it.key);
-        let preview = Preview { withheld, variables: given.chain(of_code.map(Key::new)).collect() };
+        let variables = given.chain(of_code.map(Key::new)).collect();
+        let preview = Preview { withheld, variables, notes_hazards };
         self.evaluate(host, &|environment, target| {
             target.facts.preview = Some(preview.clone());
-            Some(environment.compile(target))
+            if notes_hazards {
+                Some(environment.compile(target))
+            } else {
+                environment.compile_with_replays(target)
+            }
         })
     }
 }

@@ -89,7 +89,7 @@ impl Layout {
                 finder.modules.own.clone_from(&own.name);
                 modules.push(own);
             }
-            None => finder.environment(&root),
+            None => finder.environment(&root, tree.manifest_path()),
         }
         let overlooked = finder.overlooked(&root, &modules);
         let mut roots = Vec::new();
@@ -307,10 +307,11 @@ impl<'a> Finder<'a> {
         Some(Place { path: root.to_owned(), name: Some(name), ..Place::default() })
     }
 
-    fn environment(&mut self, root: &str) {
+    /// `named` is the main manifest that the user has named.
+    fn environment(&mut self, root: &str, named: Option<&str>) {
         let text = self.text(&join(root, "environment.conf"));
-        let manifest = settings::manifest(&text);
-        let path = join(root, manifest.unwrap_or("manifests"));
+        let manifest = settings::manifest(&text).filter(|_| named.is_none());
+        let path = named.map_or_else(|| join(root, manifest.unwrap_or("manifests")), clean);
         let main = Place { path, directory: "manifests", ..Place::default() };
         if !self.files.exists(&main.path) {
             // Only the default one may be missing.
@@ -429,8 +430,23 @@ pub(crate) fn empty_modules(tree: &Tree) -> impl Iterator<Item = String> {
         .map(|(name, _)| name)
 }
 
-/// Returns the file or the directory that `environment.conf` names, or else the default one.
+/// Whether a tree is that of a module in its own repository. Such a tree has no real hosts.
+pub fn is_own_module(tree: &Tree) -> bool {
+    own_module(tree.files(), &tree.layout().environment_directory(tree.files())).is_some()
+}
+
+/// Whether a tree has a main manifest, or a module with manifests.
+pub fn has_code(tree: &Tree) -> bool {
+    let files = tree.files();
+    files.exists(&main_manifest_path(tree, &tree.layout().environment_directory(files)))
+        || module_directories(tree).values().any(|module| has_manifests(files, module))
+}
+
+/// Returns the file or the directory that the user or `environment.conf` names, or else the default one.
 pub(crate) fn main_manifest_path(tree: &Tree, root: &str) -> String {
+    if let Some(named) = tree.manifest_path() {
+        return clean(named);
+    }
     let text = Finder::new(tree.files()).text(&join(root, "environment.conf"));
     join(root, settings::manifest(&text).unwrap_or("manifests"))
 }

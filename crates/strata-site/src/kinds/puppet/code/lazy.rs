@@ -143,9 +143,12 @@ impl LazyCode {
             let Ok(Some(parsed)) = self.file(&file.place.path, u64::MAX) else { continue };
             let Ok(written) = parsed.signatures(Language::Manifest) else { continue };
             for declaration in &written.declarations {
-                if let [Part::Literal(start), Part::Variable(variable)] = declaration.class.parts()
-                {
-                    all.push((start.clone(), variable.clone()));
+                match declaration.class.parts() {
+                    [Part::Literal(start), Part::Variable(name)] => {
+                        all.push((start.clone(), name.clone()));
+                    }
+                    [Part::Variable(name)] => all.push((String::new(), name.clone())),
+                    _ => {}
                 }
             }
         }

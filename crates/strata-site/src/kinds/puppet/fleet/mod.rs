@@ -120,6 +120,11 @@ impl Fleet {
         self.parts.iter().any(|part| part.site.hosts.are_samples)
     }
 
+    /// Whether the hosts are the samples of a module in its own repository. There are no real ones to fetch then.
+    pub fn is_of_module(&self) -> bool {
+        self.has_samples() && self.trees().any(super::is_own_module)
+    }
+
     /// Lists the [names](host_name) of the hosts.
     pub fn names(&self) -> Vec<&str> {
         self.facts.iter().map(host_name).collect()

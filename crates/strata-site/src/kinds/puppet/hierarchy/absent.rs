@@ -14,7 +14,7 @@ use strata_hiera::Tree;
 use strata_hiera::index::{AnyHost, Level, Place, Section};
 
 use super::{LevelId, SourceId};
-use crate::kinds::puppet::Site;
+use crate::kinds::puppet::{Site, is_own_module};
 
 const PRIVATE: [&str; 5] = ["secret", "secure", "private", "credential", "vault"];
 
@@ -73,6 +73,10 @@ pub(crate) fn absent(tree: &Tree, level: &Level) -> Vec<Absent> {
     let is_datadir_used = level.paths().any(|(path, _)| !is_absolute(path));
     // A `datadir` without a location is the default one, which nobody asked for.
     if !span.is_none() && is_datadir_used && is_empty(tree, fixed) {
+        // The template of a module has a `hiera.yaml`, whether or not it will have data.
+        if is_own_module(tree) {
+            return Vec::new();
+        }
         return vec![Absent { path: fixed.to_owned(), span, position: None }];
     }
 

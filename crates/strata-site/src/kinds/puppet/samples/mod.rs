@@ -310,9 +310,10 @@ fn of_roles<'a>(
 /// Onceover's fact sets lack the site's own facts, and a real name.
 fn of_fact_sets(tree: &Tree, directory: &str) -> Vec<Sample> {
     let mut samples = Vec::new();
-    for (label, facts) in onceover::fact_sets(tree, directory) {
+    for (label, set) in onceover::fact_sets(tree, directory) {
         let mut sample = Sample { label, needs_suffix: true, ..Sample::default() };
-        for entry in &facts {
+        sample.add_facts("", &set.trusted);
+        for entry in &set.facts {
             sample.facts.set_at(&[entry.key], entry.value.clone());
         }
         samples.push(sample);

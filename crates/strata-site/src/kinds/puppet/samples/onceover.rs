@@ -6,31 +6,59 @@ use strata_diagnostics::SourceFile;
 use strata_files::{escape_glob, path};
 use strata_hiera::index::Reader;
 use strata_hiera::{Facts, Tree};
-use strata_value::{Key, Map, Value};
+use strata_value::{Key, Map, Value, json};
 
-use super::known::value_at;
+use super::known::{steps, value_at, with_value};
 
 const MAX_BYTES: u64 = 4 << 20;
 
 /// Groups may contain each other.
 const MAX_DEPTH: usize = 4;
 
-/// Returns the fact sets by their names, without their certificates.
+/// A file in `spec/factsets`, without its certname.
+pub(super) struct FactSet {
+    pub facts: Map,
+    /// It has `trusted.extensions` and `trusted.external`, if the file does.
+    pub trusted: Map,
+}
+
+/// Returns the fact sets by their names.
 ///
 /// One that cannot be read is left out, and the other samples cover its hosts.
-pub(super) fn fact_sets(tree: &Tree, directory: &str) -> BTreeMap<String, Map> {
+pub(super) fn fact_sets(tree: &Tree, directory: &str) -> BTreeMap<String, FactSet> {
     let pattern = path::join(&escape_glob(directory), "spec/factsets/*.json");
     let mut all = BTreeMap::new();
     for path in tree.files().glob(&pattern).unwrap_or_default() {
-        let Some(Ok(facts)) = read(tree, &path).map(|it| Facts::parse(&it)) else { continue };
+        let Some(text) = read(tree, &path) else { continue };
+        let Ok(facts) = Facts::parse(&text) else { continue };
         let name = path.rsplit('/').next().unwrap_or_default().trim_end_matches(".json");
         let entries = facts
             .values
             .iter()
             .filter(|it| !matches!(it.key.as_str(), Some("clientcert" | "trusted")));
-        all.insert(name.to_owned(), Map::new(entries.cloned().collect()));
+        let trusted = trusted_in(&text, &facts.values);
+        all.insert(
+            name.to_owned(),
+            FactSet { facts: Map::new(entries.cloned().collect()), trusted },
+        );
     }
     all
+}
+
+/// Beside `values`, the key `trusted` has only the extensions. Among them, it is the whole variable.
+fn trusted_in(text: &str, facts: &Map) -> Map {
+    let document = json::parse(text).unwrap_or(Value::NULL);
+    let beside = document.as_map().filter(|it| value_at(it, "values").is_some());
+    let mut trusted = Map::default();
+    for (key, name) in [("trusted", "trusted.extensions"), ("trusted_external", "trusted.external")]
+    {
+        if let Some(value) = beside.and_then(|it| value_at(it, key)).or(value_at(facts, name))
+            && value.as_map().is_some_and(|it| !it.is_empty())
+        {
+            trusted = with_value(&trusted, &steps(name), value.clone());
+        }
+    }
+    trusted
 }
 
 /// Lists each of `classes` with each fact set that the `test_matrix` of `onceover.yaml` pairs it with.

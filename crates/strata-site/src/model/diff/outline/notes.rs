@@ -56,10 +56,11 @@ impl Diff {
             assumptions.remove(&Assumption::NoErrors);
         }
         if !assumptions.is_empty() {
-            let text = format!(
-                "Samples assume {}, so real hosts may differ. Run `strata fetch hosts` for exact answers.",
-                Assumption::summary(&assumptions)
-            );
+            let summary = Assumption::summary(&assumptions);
+            let mut text = format!("Samples assume {summary}, so real hosts may differ.");
+            if !self.is_of_module {
+                text.push_str(" Run `strata fetch hosts` for exact answers.");
+            }
             notes.push(Note::new(Topic::Samples, text));
         } else if !self.possible.is_empty() {
             let samples: BTreeSet<_> = self.possible.values().flatten().collect();

@@ -117,7 +117,7 @@ pub(super) fn close_pending(
             ledger.close(path, Evidence::Compared);
         } else if !is_covered {
             ledger.leave_open(path, file.gap);
-        } else if is_own_module(fleets[1]) {
+        } else if fleets[1].is_of_module() {
             ledger.leave_open(path, Gap::OtherUses);
         } else if is_read || reads.is_partial {
             // A host that may read more than its catalog lists has a doubt, or is open itself.
@@ -126,12 +126,6 @@ pub(super) fn close_pending(
             ledger.close(path, Evidence::Unread);
         }
     }
-}
-
-/// Whether the hosts are the samples of a module's own repository. They declare only its main class.
-pub(super) fn is_own_module(fleet: &Fleet) -> bool {
-    let mut layouts = fleet.parts.iter().map(|part| part.site.code.environment().layout());
-    fleet.has_samples() && layouts.any(|layout| layout.own_module.is_some())
 }
 
 /// Whether the `lookup_options` of any file differ.

@@ -12,6 +12,7 @@ pub(super) mod attributes;
 mod beside;
 mod causes;
 mod coverage;
+mod exports;
 mod host;
 mod missing;
 mod order;
@@ -144,7 +145,7 @@ impl Fleet {
             };
             remainder::add_texts(files, &idle, &readers_of, ledger, &mut found);
         }
-        if coverage::is_own_module(new) && has_other_options(fleets) {
+        if new.is_of_module() && has_other_options(fleets) {
             ledger.add_gap(Gap::OtherUses, "lookup_options");
         }
         beside::add_gaps(fleets, ledger);
@@ -248,7 +249,7 @@ impl<'f> Sides<'f> {
             }
             return Extent::KeysOnly;
         }
-        if coverage::is_own_module(self.fleets[1]) {
+        if self.fleets[1].is_of_module() {
             // Another class of the module may read a key that has no effect on the samples.
             for key in changed_keys.idle_everywhere(&outcomes) {
                 ledger.add_gap(Gap::OtherUses, key);
@@ -333,42 +334,6 @@ impl<'f> Sides<'f> {
         unexplained
             .resolve(|id| HostPair::compare(self, hosts[&id], &changed_keys.of(id), true).1, tally);
         outcomes.into_iter().collect()
-    }
-
-    /// If an exported resource changes, so may each host that collects its type.
-    fn add_collectors(
-        &self,
-        tally: &mut Tally,
-        outcomes: &BTreeMap<HostId, HostOutcome>,
-        ledger: &mut Ledger<'_>,
-    ) {
-        let compared = || outcomes.values().filter_map(HostOutcome::compared);
-        let exported: HashSet<_> = compared().flat_map(|it| &it.changed_exports).copied().collect();
-        if exported.is_empty() {
-            return;
-        }
-        let fleet = self.fleets[1];
-        let hosts: Vec<_> = (0..fleet.hosts().len() as HostId).collect();
-        let skips_others =
-            self.examples.is_some_and(|it| !it.has_room_for(hosts.len() - outcomes.len()));
-        let collectors = parallel::map_deep(&hosts, |id| match outcomes.get(id) {
-            Some(HostOutcome::NoCatalog) => Some(Vec::new()),
-            Some(outcome) => outcome.compared().map(|it| it.collectors.clone()),
-            None if skips_others => Some(Vec::new()),
-            None => fleet.catalog(*id).ok().map(|it| host::collectors(&it)),
-        });
-        for (id, collectors) in hosts.into_iter().zip(collectors) {
-            if skips_others && !outcomes.contains_key(&id) {
-                ledger.leave_host_open(id, Gap::Skipped);
-            } else if collectors.is_none() {
-                ledger.leave_host_open(id, Gap::Failing);
-            }
-            for collector in collectors.into_iter().flatten() {
-                if exported.contains(collector.ty) {
-                    tally.merge(Tallied::new(vec![id], collector.into_change(), usize::MAX));
-                }
-            }
-        }
     }
 }
 

@@ -9,6 +9,7 @@ use crate::model::diff::Diff;
 use crate::model::diff::outline::{Note, Topic};
 
 const OF_SAMPLES: &str = "Real hosts may differ; run `strata fetch hosts`.";
+const OF_MODULE: &str = "Real hosts may differ.";
 
 pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Note> {
     let mut notes = diff.closing_notes();
@@ -18,7 +19,8 @@ pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Note> {
     if !options.is_whole() {
         let has_assumptions = notes.extract_if(.., |it| it.topic == Topic::Samples).count() > 0;
         if has_assumptions || diff.has_samples && !(diff.is_empty() && diff.remainders.is_empty()) {
-            notes.push(Note::new(Topic::Samples, OF_SAMPLES.to_owned()));
+            let text = if diff.is_of_module { OF_MODULE } else { OF_SAMPLES };
+            notes.push(Note::new(Topic::Samples, text.to_owned()));
         }
         return notes;
     }

@@ -3,10 +3,14 @@
 //! Take a host that reads `%{osfamily}` in a level and `$::fqdn` in a class:
 //!
 //! 1. It is evaluated as in Puppet 7. That lists both facts, and all that strict mode would refuse.
-//! 2. It is evaluated again without each fact. Without `osfamily` it loses a package, and without `fqdn` it fails.
-//! 3. It is evaluated as in Puppet 8, with and without legacy facts, for whatever those causes do not explain.
+//! 2. It is evaluated as in Puppet 8, without legacy facts. If nothing changes, that is all.
+//! 3. It is evaluated as in Puppet 8 with them, for the errors that have other causes.
+//! 4. It is evaluated without `osfamily`, and loses a package. Without `fqdn` it is certain to fail, so that needs no run.
+//!
+//! A [`search`] of the text then finds the causes in code that no host runs.
 
 mod effect;
+mod search;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,20 +23,29 @@ use super::{Report, Rule, location};
 use crate::kinds::puppet::catalog::{Catalog, HostCatalog, Withheld};
 use crate::kinds::puppet::{Fleet, Site, legacy_facts};
 use crate::model::state::is_among;
-use crate::model::{Assumption, HostId, parallel};
+use crate::model::{Assumption, HostId, Location, parallel};
 use effect::Effect;
+use search::Removals;
 
 /// The most places, and the most distinct effects, that one finding shows.
 const MAX_SHOWN: usize = 6;
 
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 enum Cause {
     LegacyFact(String),
     /// A message, and its help.
     Other(String, Option<String>),
 }
 
+impl Cause {
+    fn removed_function(name: &str, advice: &str) -> Self {
+        let message = format!("stdlib 9, the first for Puppet 8, has no function `{name}`");
+        Self::Other(message, Some(advice.to_owned()))
+    }
+}
+
 /// One cause on one host.
+#[derive(Clone)]
 pub(super) struct Impact {
     cause: Cause,
     places: Vec<Span>,
@@ -43,6 +56,8 @@ pub(super) struct Impact {
 struct HostPreview {
     has_catalog_today: bool,
     impacts: Vec<Impact>,
+    /// The places with a cause that only older versions of Puppet run.
+    outgrown: Vec<Span>,
     missing_modules: Vec<String>,
     assumptions: BTreeSet<Assumption>,
 }
@@ -62,20 +77,26 @@ pub(super) fn check(site: &Site, fleets: [&Fleet; 2], report: &mut Report) {
     let mut verdicts: BTreeMap<_, Vec<_>> = BTreeMap::new();
     let mut missing_modules = BTreeSet::new();
     let mut assumptions = BTreeSet::new();
+    let mut outgrown = BTreeSet::new();
     let in_tokens = tokens(site).map(|(fact, _)| fact).collect();
-    let previews = parallel::map_deep(&hosts, |it| preview(fleets, *it, &in_tokens));
+    let removals = search::removals(site);
+    let previews = parallel::map_deep(&hosts, |it| preview(fleets, *it, &in_tokens, &removals));
     for (host, preview) in hosts.iter().zip(previews) {
         verdicts.entry(verdict(&preview)).or_default().push(names[*host as usize]);
         all.extend(preview.impacts.into_iter().map(|it| (*host, it)));
+        outgrown.extend(preview.outgrown);
         missing_modules.extend(preview.missing_modules);
         assumptions.extend(preview.assumptions);
     }
-    add_findings(site, &names, all, report);
+    let outgrown: BTreeSet<_> = outgrown.iter().map(|it| line_of(site, *it)).collect();
+    let mut mentions = search::own_code(site, &removals);
+    mentions.retain(|(_, place)| !outgrown.contains(&line_of(site, *place)));
+    add_causes(site, &names, all, mentions, report);
     report.catalogs = Some(hosts.len());
     for ((_, verdict), names) in verdicts {
         report.hosts_by_verdict.push((verdict, names.into_iter().map(str::to_owned).collect()));
     }
-    super::catalogs::add_limits(&missing_modules, &assumptions, report);
+    super::catalogs::add_limits(fleets[0], &missing_modules, &assumptions, report);
 }
 
 /// Returns its rank and its words.
@@ -92,7 +113,12 @@ fn verdict(preview: &HostPreview) -> (u8, &'static str) {
     }
 }
 
-fn preview([old, new]: [&Fleet; 2], host: HostId, in_tokens: &BTreeSet<&str>) -> HostPreview {
+fn preview(
+    [old, new]: [&Fleet; 2],
+    host: HostId,
+    in_tokens: &BTreeSet<&str>,
+    removals: &Removals,
+) -> HostPreview {
     let mut today = match old.preview(host, Withheld::AsToday) {
         Ok(today) => today,
         Err(errors) => {
@@ -101,60 +127,107 @@ fn preview([old, new]: [&Fleet; 2], host: HostId, in_tokens: &BTreeSet<&str>) ->
         }
     };
     let mut impacts = Vec::new();
+    let mut outgrown = Vec::new();
     // Skip the branches for older versions of Puppet, which will not run after the upgrade.
     if today.reads_version_of_puppet() {
         let upgraded = old.preview(host, Withheld::None);
         let cause = Cause::Other("code tests the version of Puppet".to_owned(), None);
         let effect = Effect::between(&today.catalog, &upgraded);
         impacts.push(Impact { cause, places: Vec::new(), effect });
-        today = upgraded.unwrap_or(today);
+        if let Ok(upgraded) = upgraded {
+            let earlier = std::mem::replace(&mut today, upgraded).catalog.hazards;
+            for hazard in earlier.iter().filter(|it| !today.catalog.hazards.contains(it)) {
+                if let Hazard::LegacyFact(_, place) | Hazard::RemovedFunction(.., place) = hazard {
+                    outgrown.push(*place);
+                }
+            }
+        }
     }
     impacts.extend(of_hazards(&today.catalog));
-    let strict = new.preview(host, Withheld::None);
-    let errors: Vec<_> = match &strict {
-        Ok(strict) => new_errors(&today.catalog, &strict.catalog).take(1).collect(),
-        Err(errors) => errors.iter().take(1).collect(),
-    };
-    for error in &errors {
-        if !impacts
-            .iter()
-            .any(|it| it.places.contains(&location(error)) && it.effect == Effect::Fails(None))
-        {
-            impacts.push(of_error(error, Effect::Fails(None)));
-        }
-    }
-    // Only Puppet 8 refuses a token without its fact, so it is the better judge if it gets that far.
-    let (judge, base) = match &strict {
-        Ok(strict) if errors.is_empty() => (new, strict),
-        _ => (old, &today),
-    };
-    // Code that lists all variables reads a hundred facts. One last evaluation covers those that nothing names.
-    let listings = listings_in(&today.catalog);
-    for fact in legacy_facts_of(&today) {
-        if listings.is_empty()
-            || in_tokens.contains(fact)
-            || !places_of(&today.catalog, Key::new(fact)).is_empty()
-        {
-            impacts.push(of_fact(judge, host, base, fact));
-        }
-    }
-
-    let worst = impacts.iter().map(|it| it.effect.clone()).min().unwrap_or(Effect::Nothing);
-    if !matches!(worst, Effect::Fails(_)) {
-        let effect = Effect::between(&today.catalog, &new.preview(host, Withheld::All));
-        if effect < worst && std::mem::discriminant(&effect) != std::mem::discriminant(&worst) {
-            let hint = "look for code that takes `$facts` or all variables as a whole, or falls back from one legacy fact to another";
-            let cause =
-                Cause::Other("Puppet 8 gives another result".to_owned(), Some(hint.to_owned()));
-            impacts.push(Impact { cause, places: listings, effect });
-        }
-    }
+    impacts.extend(removals.of_files(&today.catalog.files));
+    let trial = Trial { fleets: [old, new], host, today: &today, in_tokens };
+    trial.add_impacts(&mut impacts);
     HostPreview {
         has_catalog_today: !today.catalog.resources.is_empty()
             || impacts.iter().any(|it| it.effect != Effect::Nothing),
         impacts,
+        outgrown,
         missing_modules: today.catalog.missing_modules,
         assumptions: today.assumptions,
+    }
+}
+
+/// One host, which compiles today.
+struct Trial<'t> {
+    fleets: [&'t Fleet; 2],
+    host: HostId,
+    today: &'t HostCatalog,
+    /// The facts that levels and data read.
+    in_tokens: &'t BTreeSet<&'t str>,
+}
+
+impl Trial<'_> {
+    fn add_impacts(&self, impacts: &mut Vec<Impact>) {
+        let Self { fleets: [old, new], host, today, .. } = *self;
+        let facts = self.named_facts();
+        let upgraded = new.quick_preview(host, Withheld::All);
+        let outcome = Effect::between(&today.catalog, &upgraded);
+        if outcome == Effect::Nothing {
+            impacts.extend(facts.iter().map(|it| of_fact(today, it, Effect::Nothing)));
+            return;
+        }
+
+        let has_legacy_facts = !legacy_facts_of(today).is_empty();
+        let strict =
+            if has_legacy_facts { new.quick_preview(host, Withheld::None) } else { upgraded };
+        let error = match &strict {
+            Ok(strict) => new_errors(&today.catalog, &strict.catalog).next(),
+            Err(errors) => errors.iter().next(),
+        };
+        if let Some(error) = error {
+            let is_known = |it: &Impact| {
+                it.places.contains(&location(error)) && it.effect == Effect::Fails(None)
+            };
+            if !impacts.iter().any(is_known) {
+                impacts.push(of_error(error, Effect::Fails(None)));
+            }
+        }
+        for fact in facts {
+            let key = Key::new(fact);
+            let withheld = Withheld::One(key);
+            let is_needed = today.catalog.hazards.contains(&Hazard::NeededFact(key));
+            let effect = match &strict {
+                _ if is_needed && !self.in_tokens.contains(fact) => {
+                    Effect::Fails(Some(format!("unknown variable `{fact}`")))
+                }
+                // Only Puppet 8 refuses a token without its fact, so it is the better judge if it gets that far.
+                Ok(strict) if error.is_none() => {
+                    Effect::between(&strict.catalog, &new.quick_preview(host, withheld))
+                }
+                _ => Effect::between(&today.catalog, &old.preview(host, withheld)),
+            };
+            impacts.push(of_fact(today, fact, effect));
+        }
+
+        let worst = impacts.iter().map(|it| &it.effect).min().unwrap_or(&Effect::Nothing);
+        if outcome < *worst && std::mem::discriminant(&outcome) != std::mem::discriminant(worst) {
+            let hint = "look for code that takes `$facts` or all variables as a whole, or falls back from one legacy fact to another";
+            let cause =
+                Cause::Other("Puppet 8 gives another result".to_owned(), Some(hint.to_owned()));
+            impacts.push(Impact { cause, places: listings_in(&today.catalog), effect: outcome });
+        }
+    }
+
+    /// Code that lists all variables reads a hundred legacy facts. This leaves out those that nothing names.
+    fn named_facts(&self) -> BTreeSet<&str> {
+        let catalog = &self.today.catalog;
+        let mut facts = legacy_facts_of(self.today);
+        if !listings_in(catalog).is_empty() {
+            facts.retain(|it| {
+                self.in_tokens.contains(it) || !places_of(catalog, Key::new(it)).is_empty()
+            });
+        }
+        facts
     }
 }
 
@@ -167,8 +240,7 @@ fn of_hazards(catalog: &Catalog) -> Vec<Impact> {
     let mut impacts = Vec::new();
     for hazard in &catalog.hazards {
         if let Hazard::RemovedFunction(name, advice, place) = hazard {
-            let message = format!("stdlib 9, the first for Puppet 8, has no function `{name}`");
-            let cause = Cause::Other(message, Some((*advice).to_owned()));
+            let cause = Cause::removed_function(&name.to_string(), advice);
             impacts.push(Impact { cause, places: vec![*place], effect: Effect::Later });
         }
     }
@@ -223,10 +295,8 @@ fn places_of(catalog: &Catalog, fact: Key) -> Vec<Span> {
     places.collect()
 }
 
-fn of_fact(fleet: &Fleet, host: HostId, base: &HostCatalog, fact: &str) -> Impact {
-    let key = Key::new(fact);
-    let places = places_of(&base.catalog, key);
-    let effect = Effect::between(&base.catalog, &fleet.preview(host, Withheld::One(key)));
+fn of_fact(base: &HostCatalog, fact: &str, effect: Effect) -> Impact {
+    let places = places_of(&base.catalog, Key::new(fact));
     Impact { cause: Cause::LegacyFact(fact.to_owned()), places, effect }
 }
 
@@ -239,14 +309,32 @@ pub(super) fn absent_facts(fleet: &Fleet, host: HostId, compiled: &HostCatalog) 
         return Vec::new();
     }
     let Ok(base) = fleet.preview(host, Withheld::None) else { return Vec::new() };
-    let impacts = facts.into_iter().map(|it| of_fact(fleet, host, &base, it));
-    impacts.filter(|it| it.effect != Effect::Nothing).collect()
+    let mut impacts = Vec::new();
+    for fact in facts {
+        let without = fleet.quick_preview(host, Withheld::One(Key::new(fact)));
+        let effect = Effect::between(&base.catalog, &without);
+        if effect != Effect::Nothing {
+            impacts.push(of_fact(&base, fact, effect));
+        }
+    }
+    impacts
 }
 
 pub(super) fn add_findings(
     site: &Site,
     names: &[&str],
     impacts: Vec<(HostId, Impact)>,
+    report: &mut Report,
+) {
+    add_causes(site, names, impacts, Vec::new(), report);
+}
+
+/// `mentions` are the places that the search has found, whether or not a host runs them.
+fn add_causes(
+    site: &Site,
+    names: &[&str],
+    impacts: Vec<(HostId, Impact)>,
+    mentions: Vec<(Cause, Span)>,
     report: &mut Report,
 ) {
     let mut causes: BTreeMap<_, (BTreeSet<Span>, BTreeMap<HostId, Effect>)> = BTreeMap::new();
@@ -256,7 +344,19 @@ pub(super) fn add_findings(
         let worst = effects.entry(host).or_insert(Effect::Nothing);
         *worst = effect.min(worst.clone());
     }
+    let mut tried = BTreeSet::new();
+    for (cause, (places, _)) in &causes {
+        tried.extend(places.iter().map(|it| (cause.clone(), line_of(site, *it))));
+    }
+    let mut untried = BTreeSet::new();
+    for (cause, place) in mentions {
+        if !tried.contains(&(cause.clone(), line_of(site, place))) {
+            untried.insert(cause.clone());
+            causes.entry(cause).or_default().0.insert(place);
+        }
+    }
     for (cause, (mut places, effects)) in causes {
+        let is_untried = untried.contains(&cause);
         let mut finding = match cause {
             Cause::LegacyFact(fact) => {
                 places.extend(tokens(site).filter(|(name, _)| *name == fact).map(|(_, span)| span));
@@ -271,12 +371,21 @@ pub(super) fn add_findings(
         finding.severity = match effects.values().min() {
             Some(Effect::Fails(_)) => Severity::Error,
             Some(Effect::Nothing) if places.is_empty() => continue,
-            Some(Effect::Nothing) => Severity::Note,
+            Some(Effect::Nothing) if !is_untried => Severity::Note,
             _ => Severity::Warning,
         };
         add_effects(&mut finding, names, effects);
+        if is_untried {
+            let part = if places.len() == 1 { "this" } else { "all of these lines" };
+            finding.notes.push(format!("no host runs {part}, so the effect there is unknown"));
+        }
         report.findings.push(with_places(site, finding, places));
     }
+}
+
+/// Returns the file's name and the line. A search and an evaluation give one place different spans.
+fn line_of(site: &Site, span: Span) -> Option<Location> {
+    Location::at(span.start, site.sources())
 }
 
 /// Lists the facts that the tokens of levels and of data read, each with its location.

@@ -3,19 +3,22 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use strata_hiera::Dialect;
 use strata_hiera::index::Level;
 use strata_puppet::catalog::forms;
 use strata_value::{Key, Map, Value};
 
+use super::machine::Agent;
 use super::names::HostNames;
 use super::{System, TypicalHost, machine, votes};
-use crate::kinds::puppet::Site;
-use crate::kinds::puppet::samples::known::value_at;
+use crate::kinds::puppet::samples::known::{merged, value_at};
+use crate::kinds::puppet::samples::onceover::FactSet;
 use crate::kinds::puppet::samples::paths::{self, Assignment};
 use crate::kinds::puppet::samples::roles::{self, Role};
 use crate::kinds::puppet::samples::{
     FULL_NAMES, SHORT_NAMES, is_environment, is_of_name, onceover,
 };
+use crate::kinds::puppet::{Site, legacy_facts};
 use crate::model::host_name;
 use crate::model::hosts::short_name;
 
@@ -30,13 +33,16 @@ pub(super) struct Conventions<'s> {
     pub choices: BTreeMap<String, BTreeSet<String>>,
     /// The start and the variable of each class name that the main manifest computes.
     pub computed_classes: Vec<(String, String)>,
+    /// Whether it declares a class whose whole name is in one variable.
+    pub has_class_in_variable: bool,
     /// The variables from which the main manifest makes the name of a role class.
     pub role_variables: BTreeSet<String>,
     /// The variables that the main manifest sets. No host brings them.
     pub unset: Arc<BTreeSet<String>>,
     /// Onceover's classes, each with the name of a fact set or a system.
     pub matrix: Vec<(String, String)>,
-    fact_sets: BTreeMap<String, Map>,
+    pub agent: Agent,
+    fact_sets: BTreeMap<String, FactSet>,
     /// The likeliest comes first.
     systems: Vec<System>,
     machines: Mutex<BTreeMap<Option<System>, Map>>,
@@ -76,7 +82,8 @@ impl<'s> Conventions<'s> {
         });
         systems.splice(..0, named_systems.iter().cloned());
 
-        let computed_classes = newest.code.computed_classes();
+        let (whole_names, computed_classes): (Vec<_>, Vec<_>) =
+            newest.code.computed_classes().into_iter().partition(|(start, _)| start.is_empty());
         let globals = versions.iter().flat_map(|it| it.global_variables());
         Self {
             names: HostNames::new(&versions, &host_names),
@@ -84,6 +91,8 @@ impl<'s> Conventions<'s> {
             choices: choices(newest, &files),
             role_variables: role_variables(&computed_classes, &roles),
             computed_classes,
+            has_class_in_variable: !whole_names.is_empty(),
+            agent: agent_of(&sites),
             unset: Arc::new(globals.map(|it| it.to_string()).collect()),
             machines: Mutex::default(),
             fact_sets,
@@ -104,18 +113,22 @@ impl<'s> Conventions<'s> {
 
         let own = self.fact_sets.get_key_value(crate::model::hosts::label(host_name(&host.sample)));
         let paired = tested.iter().find_map(|it| self.fact_sets.get_key_value(*it));
-        let usual = self.fact_sets.iter().find(|(_, facts)| {
-            is_free && tested.is_empty() && host.system.as_ref().is_some_and(|it| runs(facts, it))
+        let usual = self.fact_sets.iter().find(|(_, set)| {
+            is_free && tested.is_empty() && host.system.as_ref().is_some_and(|it| runs(set, it))
         });
-        if let Some((name, facts)) = own.or(paired).or(usual) {
+        if let Some((_, set)) = own.or(paired) {
+            // The certificate of any other set would give the host a foreign role.
+            host.facts = merged(&set.trusted, &host.facts);
+        }
+        if let Some((name, set)) = own.or(paired).or(usual) {
             host.machine_name = format!("the facts of `{name}`");
-            host.machine = facts.clone();
+            host.machine = set.facts.clone();
             return;
         }
         let system = host.system.as_ref();
         let mut machines = self.machines.lock().unwrap_or_else(PoisonError::into_inner);
-        let facts = machines.entry(system.cloned()).or_insert_with(|| machine::facts_of(system));
-        host.machine = facts.clone();
+        let make = || machine::facts_of(system, self.agent);
+        host.machine = machines.entry(system.cloned()).or_insert_with(make).clone();
         host.machine_name = system.map_or("a typical machine".to_owned(), System::to_string);
     }
 
@@ -147,6 +160,24 @@ impl<'s> Conventions<'s> {
             .text("os.release.full")
             .and_then(|it| System::parse(&format!("{} {it}", system.name)));
         Some(of_full.unwrap_or(system).with_release(host.text("os.release.major")))
+    }
+
+    /// Returns the value with which a variable gives a host a role: `web`, or `role::web` for `include $role`.
+    pub(super) fn value_for<'r>(
+        &self,
+        host: &TypicalHost,
+        variable: &str,
+        role: &'r Role,
+    ) -> &'r str {
+        if !self.has_class_in_variable {
+            return &role.name;
+        }
+        let mut trial = host.clone();
+        self.assume(&mut trial, variable, &role.name);
+        let (classes, _) = self.sites[0].first_classes(&trial.facts(self.sites[0]));
+        let classes = class_names(&classes);
+        let is_whole_name = classes.contains(&role.name) && !classes.contains(&role.class);
+        if is_whole_name { &role.class } else { &role.name }
     }
 
     /// Lists the known classes that the main manifest declares for a host.
@@ -187,8 +218,28 @@ fn names_host(variable: &str) -> bool {
     FULL_NAMES.iter().chain(&SHORT_NAMES).any(|it| *it == short_name(variable))
 }
 
-fn runs(facts: &Map, system: &System) -> bool {
-    value_at(facts, "os.name").and_then(Value::as_str) == Some(system.name)
+/// The preview of an upgrade has both dialects, and starts from the hosts of Puppet 7.
+fn agent_of(sites: &[&Site]) -> Agent {
+    let has_dialect = |dialect| sites.iter().any(|it| it.tree.dialect() == dialect);
+    if has_dialect(Dialect::Puppet7) {
+        return Agent::Puppet7;
+    }
+    // If a path has a legacy fact, either the guess is wrong, or the site has asked for such facts.
+    let is_contradicted = sites.iter().any(|site| {
+        let levels = site.hierarchy.levels.iter().filter(|it| !it.layer().is_module());
+        let mut variables = levels.flat_map(|it| &it.tokens().variables);
+        site.tree.dialect_reason().is_some()
+            && variables.any(|it| legacy_facts::is_legacy(short_name(&it.name)))
+    });
+    if has_dialect(Dialect::Puppet8) && !is_contradicted {
+        Agent::Puppet8
+    } else {
+        Agent::Puppet8WithLegacyFacts
+    }
+}
+
+fn runs(set: &FactSet, system: &System) -> bool {
+    value_at(&set.facts, "os.name").and_then(Value::as_str) == Some(system.name)
 }
 
 /// Whether a data file lists classes.
@@ -201,7 +252,7 @@ fn choices(
     site: &Site,
     files: &BTreeMap<String, Vec<Assignment>>,
 ) -> BTreeMap<String, BTreeSet<String>> {
-    let of_machine = machine::facts_of(System::all().next().as_ref());
+    let of_machine = machine::facts_of(System::all().next().as_ref(), Agent::Puppet7);
     let mut values: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
     let mut telling = BTreeSet::new();
     for (path, assignments) in files {

@@ -7,12 +7,36 @@ use strata_hiera::{FactSource, Facts, UnknownFact};
 use strata_value::{Key, Map, Value};
 
 use super::System;
-use crate::kinds::puppet::legacy_facts::OF_MACHINE;
+use crate::kinds::puppet::legacy_facts::{OF_MACHINE, is_legacy};
 use crate::kinds::puppet::samples::known::{merged, steps, value_at, with_value};
 
 /// A test makes sure that the file parses.
 static MACHINES: LazyLock<Map> =
     LazyLock::new(|| Facts::parse(include_str!("machines.yaml")).unwrap_or_default().values);
+
+/// The agent of a typical host.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum Agent {
+    Puppet7,
+    Puppet8,
+    /// With the setting `include_legacy_facts`.
+    #[default]
+    Puppet8WithLegacyFacts,
+}
+
+impl Agent {
+    /// Leaves out the facts that it does not send.
+    pub(super) fn sent(self, facts: Map) -> Map {
+        if self != Self::Puppet8 {
+            return facts;
+        }
+        Map::new(facts.iter().filter(|it| !self.withholds(it.key)).cloned().collect())
+    }
+
+    fn withholds(self, fact: Key) -> bool {
+        self == Self::Puppet8 && fact.as_str().is_some_and(is_legacy)
+    }
+}
 
 /// All facts of a typical host. A custom fact that it lacks is unknown.
 pub(super) struct TypicalFacts {
@@ -21,6 +45,7 @@ pub(super) struct TypicalFacts {
     pub machine: Map,
     /// The dotted names of what is taken to be unset.
     pub unset: Arc<BTreeSet<String>>,
+    pub agent: Agent,
 }
 
 impl TypicalFacts {
@@ -43,6 +68,7 @@ impl FactSource for TypicalFacts {
         let value = self.values.get(name);
         let is_known = self.machine.get(name).is_some() && !self.lacks_device(name, path)
             || value.is_some_and(|it| has_path(it, path))
+            || self.agent.withholds(name)
             || (0..=path.len()).any(|end| {
                 self.unset.contains(&crate::kinds::puppet::catalog::dotted(name, &path[..end]))
             });
@@ -71,9 +97,12 @@ fn has_path(value: &Value, path: &[Key]) -> bool {
 }
 
 /// Returns the facts of a machine. Without a system, they are those that all systems share.
-pub(super) fn facts_of(system: Option<&System>) -> Map {
+pub(super) fn facts_of(system: Option<&System>, agent: Agent) -> Map {
     let section = |name| MACHINES.get(Key::new(name)).and_then(Value::as_map).cloned();
     let mut facts = section("any").unwrap_or_default();
+    if agent == Agent::Puppet7 {
+        facts = merged(&facts, &section("puppet7").unwrap_or_default());
+    }
     if let Some(system) = system {
         for more in [system.kernel(), system.family()].into_iter().filter_map(section) {
             facts = merged(&facts, &more);
@@ -155,7 +184,7 @@ mod tests {
     #[test]
     fn each_system_has_the_facts_that_modules_expect() {
         for system in System::all() {
-            let facts = facts_of(Some(&system));
+            let facts = facts_of(Some(&system), Agent::Puppet7);
             let primary = value_at(&facts, "networking.primary").unwrap().as_str().unwrap();
             let address = format!("ipaddress_{primary}");
             for name in ["osfamily", "architecture", "kernelversion", "processorcount", &address] {

@@ -39,6 +39,12 @@ any:
   system_uptime: {days: 10, hours: 240, seconds: 864000, uptime: 10 days}
   load_averages: {1m: 0.1, 5m: 0.1, 15m: 0.1}
 
+# These replace the above in a site of Puppet 7.
+puppet7:
+  aio_agent_version: 7.34.0
+  clientversion: 7.34.0
+  puppetversion: 7.34.0
+
 Linux:
   kernelrelease: 6.1.0
   kernelversion: 6.1.0

@@ -27,7 +27,7 @@ use crate::kinds::puppet::{Fleet, Site};
 pub use crate::model::Assumption;
 use crate::model::{HostId, parallel};
 use conventions::Conventions;
-use machine::TypicalFacts;
+use machine::{Agent, TypicalFacts};
 pub use system::System;
 
 #[derive(Clone, Default)]
@@ -43,6 +43,7 @@ pub(crate) struct TypicalHost {
     pub system: Option<System>,
     machine_name: String,
     machine: Map,
+    agent: Agent,
     /// Those of the sample, and those that it is paired with.
     facts: Map,
     variables: Map,
@@ -209,7 +210,7 @@ impl TypicalHost {
         (self.has_free_system() && self.system.as_ref() != Some(system)).then(|| Self {
             system: Some(system.clone()),
             machine_name: system.to_string(),
-            machine: machine::facts_of(Some(system)),
+            machine: machine::facts_of(Some(system), self.agent),
             ..self.clone()
         })
     }
@@ -236,7 +237,7 @@ impl TypicalHost {
         for (fact, text) in facts_of_name(&self.name) {
             of_name = with_value(&of_name, &steps(fact), Value::string(text));
         }
-        let values = merged(&self.machine, &merged(&of_name, &self.facts));
+        let values = self.agent.sent(merged(&self.machine, &merged(&of_name, &self.facts)));
         let mut classes = self.sample.classes().clone();
         for class in self.classes.iter().filter(|it| site.code.may_define(it)) {
             if classes.get(Key::new(class)).is_none() {
@@ -254,7 +255,8 @@ impl TypicalHost {
             host = host.with_node(self.node.as_deref().unwrap_or("default"));
         }
         let machine = self.machine.clone();
-        let source = TypicalFacts { values, machine, unset: Arc::clone(&self.unset) };
+        let unset = Arc::clone(&self.unset);
+        let source = TypicalFacts { values, machine, unset, agent: self.agent };
         // The source of a sample is not read at once, so this cannot fail.
         host.with_source(Arc::new(source)).unwrap_or_default()
     }

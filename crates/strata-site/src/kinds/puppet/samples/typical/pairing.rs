@@ -33,6 +33,7 @@ impl Conventions<'_> {
             facts,
             variables: sample.variables().clone(),
             unset: Arc::clone(&self.unset),
+            agent: self.agent,
             ..TypicalHost::default()
         };
         let data = self.own_data(id);
@@ -212,12 +213,17 @@ impl Conventions<'_> {
         let role = class.map(|it| it.name.as_str()).or(role);
         for (variable, values) in &self.choices {
             let value = match role {
-                Some(role) if roles::is_variable(variable) => values
-                    .iter()
-                    .find(|it| is_same_name(it, role))
-                    .or(class.map(|it| &it.name).filter(|_| host.node.is_none())),
+                Some(role) if roles::is_variable(variable) => {
+                    let of_file = values.iter().find(|it| is_same_name(it, role));
+                    let class =
+                        class.filter(|_| host.node.is_none() && host.text(variable).is_none());
+                    of_file
+                        .map(String::as_str)
+                        .or_else(|| Some(self.value_for(host, variable, class?)))
+                }
+                _ if roles::is_variable(variable) => None,
                 _ if lacks_classes || code.may_set(Key::new(short_name(variable))) => {
-                    longest_in(&host.name, values.iter()).filter(|_| !roles::is_variable(variable))
+                    longest_in(&host.name, values.iter()).map(String::as_str)
                 }
                 _ => None,
             };
@@ -233,7 +239,7 @@ impl Conventions<'_> {
     }
 
     /// Sets a variable, unless the host has it, or the main manifest computes it from the name alone.
-    fn assume(&self, host: &mut TypicalHost, variable: &str, text: &str) {
+    pub(super) fn assume(&self, host: &mut TypicalHost, variable: &str, text: &str) {
         let site = self.sites[0];
         let code = site.code.environment();
         let path = steps(short_name(variable));
@@ -277,7 +283,7 @@ impl Conventions<'_> {
         if let Some(role) = role {
             let (_, unknown) = self.sites[0].first_classes(&host.facts(self.sites[0]));
             for variable in unknown.iter().filter(|it| roles::is_variable(it)) {
-                self.assume(host, variable, &role.name);
+                self.assume(host, variable, self.value_for(host, variable, role));
             }
         }
         let mut revealed = host.clone();

@@ -10,16 +10,9 @@ use strata_value::{Key, Value};
 
 use super::{HostPair, NEW, OLD, Place, change};
 use crate::kinds::puppet::catalog::{HostCatalog, reason_of};
+use crate::model::State;
 use crate::model::diff::{Change, Edit, Kind, WHOLE_HOST};
-use crate::model::{Location, State};
 use crate::questions::diff::catalogs::reach;
-
-/// A place that collects the exported resources of a type.
-#[derive(Clone)]
-pub(crate) struct Collector {
-    pub ty: &'static str,
-    location: Option<Location>,
-}
 
 impl HostPair<'_> {
     /// Adds all but the blind spots.
@@ -211,21 +204,4 @@ fn may_name(start: &str, root: &str) -> bool {
 pub(crate) fn doubt_of_host(doubt: String, cause: Option<&str>) -> Change {
     let edit = Edit::whole(WHOLE_HOST, Kind::Changed, State::Missing, State::Missing);
     change(Edit { doubt: Some(doubt), ..edit }, cause, (NEW, None))
-}
-
-pub(crate) fn collectors(catalog: &HostCatalog) -> Vec<Collector> {
-    let mut collectors = Vec::new();
-    for gap in &catalog.catalog.gaps {
-        let location = || Location::at(gap.span.start, &catalog.sources);
-        collectors.extend(gap.collects.map(|ty| Collector { ty, location: location() }));
-    }
-    collectors
-}
-
-impl Collector {
-    pub(crate) fn into_change(self) -> Change {
-        let edit = Edit::whole(WHOLE_HOST, Kind::Changed, State::Missing, State::Missing);
-        let doubt = format!("it collects `{}`, and an exported one changes", self.ty);
-        change(Edit { doubt: Some(doubt), ..edit }, None, (NEW, self.location))
-    }
 }

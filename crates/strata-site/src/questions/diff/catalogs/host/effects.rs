@@ -97,6 +97,9 @@ impl HostPair<'_> {
             for module in &self.layout(side).missing_modules {
                 inputs.insert(opaque::not_installed(module), MissingInput::Module(module.clone()));
             }
+            if self.layout(side).own_module.is_some() {
+                continue;
+            }
             for (reason, name) in &catalog.unknown_facts {
                 inputs.insert(reason.clone(), MissingInput::Fact(name.clone()));
             }

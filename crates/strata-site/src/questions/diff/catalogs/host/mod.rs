@@ -19,15 +19,16 @@ use super::causes::Causes;
 use super::missing::MissingModules;
 use super::{Sides, attributes, order, reach, served};
 use crate::kinds::puppet::Fleet;
+use crate::kinds::puppet::catalog::exports::Trade;
 use crate::kinds::puppet::catalog::{HostCatalog, Resource, Unlogged, reason_of};
 use crate::model::diff::compare::keys_of_both;
 use crate::model::diff::subject::{ORDERING, is_absent};
 use crate::model::diff::{Change, Edit, Effect, Kind, WHOLE_HOST};
 use crate::model::{Assumption, HostId, Location, State};
-pub(super) use doubts::{Collector, collectors, doubt_of_host};
+pub(super) use doubts::doubt_of_host;
 
 const OLD: usize = 0;
-const NEW: usize = 1;
+pub(super) const NEW: usize = 1;
 
 /// What the catalogs of a host say about its changed keys.
 pub(super) enum HostOutcome {
@@ -48,9 +49,12 @@ pub(super) struct Compared {
     pub undecided_keys: BTreeSet<String>,
     /// The missing modules that may read a changed key which has no effect otherwise.
     pub missing_readers: BTreeSet<String>,
-    /// The types of its exported resources that change.
-    pub changed_exports: HashSet<&'static str>,
-    pub collectors: Vec<Collector>,
+    /// Its exported resources that change, as each side has them.
+    pub changed_exports: Vec<Resource>,
+    /// That of the new side.
+    pub trade: Box<Trade>,
+    /// See [`Trade::risks_more_than`].
+    pub risks_duplicates: bool,
     /// Of a typical host, the changed root keys that change a resource or may, and what its catalogs rest on.
     pub effective_keys: HashSet<String>,
     pub assumptions: BTreeSet<Assumption>,
@@ -62,7 +66,7 @@ pub(super) struct HostPair<'p> {
     catalogs: [&'p HostCatalog; 2],
     causes: Causes<'p>,
     changes: Vec<Change>,
-    changed_exports: HashSet<&'static str>,
+    changed_exports: Vec<Resource>,
     /// The changed files that its resources get.
     served: Vec<String>,
 }
@@ -173,7 +177,7 @@ impl<'p> HostPair<'p> {
             catalogs,
             causes: Causes::new(&read_keys, is_all, is_explained),
             changes: Vec::new(),
-            changed_exports: HashSet::new(),
+            changed_exports: Vec::new(),
             served: Vec::new(),
         };
         pair.add_resources();
@@ -200,11 +204,14 @@ impl<'p> HostPair<'p> {
         if sides.has_other_code {
             sides.reads().add(served, catalogs);
         }
+        let trade = Trade::of(&catalogs[NEW].catalog);
         let mut compared = Compared {
             has_effective_key: !keys.is_empty(),
             undecided_keys: causes.undecided_keys(),
             changed_exports,
-            collectors: collectors(catalogs[NEW]),
+            risks_duplicates: !trade.imports.is_empty()
+                && trade.risks_more_than(&Trade::of(&catalogs[OLD].catalog)),
+            trade: Box::new(trade),
             ..Compared::default()
         };
         if sides.are_typical() {
@@ -275,6 +282,11 @@ impl<'p> HostPair<'p> {
             if has_files && resource.ty != "Class" && !declarers.contains(&at) {
                 self.add_files([earlier, resource]);
             }
+            if self.changes.len() > first || !earlier.exports_same_tags(resource) {
+                // A collector may stop taking it.
+                self.note_export(earlier);
+                self.note_export(resource);
+            }
             if self.changes.len() > first {
                 self.mark_moot(first, [earlier, resource], declarers.contains(&at));
             }
@@ -333,9 +345,6 @@ impl<'p> HostPair<'p> {
                     &(side, location),
                 );
             }
-        }
-        if !old.exports_same_tags(new) {
-            self.changed_exports.insert(new.ty);
         }
         let facets: [(&str, Facet); 3] = [
             ("exported", |it| it.is_exported.then_some(Value::bool(true))),
@@ -453,10 +462,14 @@ impl<'p> HostPair<'p> {
     }
 
     fn push(&mut self, resource: &Resource, edit: Edit, cause: Option<&str>, place: Place) {
-        if resource.is_exported {
-            self.changed_exports.insert(resource.ty);
-        }
+        self.note_export(resource);
         self.changes.push(change(edit, cause, place));
+    }
+
+    fn note_export(&mut self, resource: &Resource) {
+        if resource.is_exported {
+            self.changed_exports.push(resource.clone());
+        }
     }
 }
 
@@ -466,7 +479,7 @@ type Facet = fn(&Resource) -> Option<Value>;
 /// A side, and a line of its code.
 type Place = (usize, Option<Location>);
 
-fn change(edit: Edit, cause: Option<&str>, (side, location): Place) -> Change {
+pub(super) fn change(edit: Edit, cause: Option<&str>, (side, location): Place) -> Change {
     let mut locations = [BTreeSet::new(), BTreeSet::new()];
     locations[side].extend(location);
     let [old_locations, new_locations] = locations;
