@@ -210,6 +210,8 @@ pub(crate) struct Manifest {
     pub definitions: Vec<Arc<Definition>>,
     /// The name of each type alias, as written, and the text of its type.
     pub aliases: Vec<(String, String)>,
+    /// The first hash that has a literal key twice. Puppet 8 refuses the whole file for that.
+    pub repeated_key: Option<Span>,
 }
 
 impl Expr {

@@ -128,6 +128,9 @@ impl Environment {
                     {
                         checker.add_refusal(*error);
                     }
+                    if let Err(error) = self.check_strictly(&manifest) {
+                        checker.add_refusal(*error);
+                    }
                     checker.check_manifest(&manifest);
                 }
                 Err(error) if crate::read(file.source(), language).is_ok() => {

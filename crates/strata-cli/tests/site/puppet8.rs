@@ -45,6 +45,16 @@ fn a_module_tells_the_version_if_it_rules_out_puppet_7() {
 }
 
 #[test]
+fn puppet_8_refuses_a_repeated_key_in_code_that_does_not_run() {
+    needs!("git");
+    let code = ("manifests/site.pp", "if false { notice({'a' => 1, $b => 2, 'a' => 3}) }");
+    let site = site(&[code, ("facts/web1.yaml", "kernel: Linux")]);
+    site.run(LINT);
+    site.says(4, "strata lint --dialect puppet", "has a key twice");
+    site.says(2, "strata catalog --node web1 --dialect puppet", "has a key twice");
+}
+
+#[test]
 fn a_diff_shows_one_value_for_the_key_and_the_resource() {
     needs!("git");
     let site = site(&[

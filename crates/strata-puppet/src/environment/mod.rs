@@ -271,7 +271,19 @@ impl Environment {
         module: Option<Key>,
         reads: &mut Reads,
     ) -> Loaded<Option<Arc<Manifest>>> {
-        self.text_file(path, reads)?.map(|file| file.manifest(module)).transpose()
+        let Some(file) = self.text_file(path, reads)? else { return Ok(None) };
+        let manifest = file.manifest(module)?;
+        self.check_strictly(&manifest)?;
+        Ok(Some(manifest))
+    }
+
+    /// Fails if Puppet 8 is to load a file that only Puppet 7 accepts.
+    pub(crate) fn check_strictly(&self, manifest: &Manifest) -> Loaded<()> {
+        let Some(hash) = manifest.repeated_key.filter(|_| self.layout.is_strict) else {
+            return Ok(());
+        };
+        let reason = self.layout.reason_for_strictness.as_deref();
+        Err(lower::repeated_key(hash).further_hint(reason).into())
     }
 
     /// Parses an EPP template. `name` tells it from all others.

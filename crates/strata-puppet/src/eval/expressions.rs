@@ -188,11 +188,8 @@ impl Evaluator<'_> {
         }
         let hash = value::hash(entries);
         let is_short = matches!(view(&hash), View::Hash(map) if map.len() < pairs.len());
-        let is_literal = || pairs.iter().all(|(key, _)| matches!(key.kind, Form::Literal(_)));
-        if is_short && is_literal() {
-            self.refuse_if_strict(|| {
-                Stop::error(span, "the hash has a key twice").hint("remove the first one")
-            })?;
+        if is_short && crate::lower::constants::repeats_key(pairs) {
+            self.refuse_if_strict(|| Stop::Error(crate::lower::repeated_key(span).into()))?;
         }
         bounded(hash.at(Origin::at(span.start)), span)
     }

@@ -27,6 +27,13 @@ pub(super) fn hash(pairs: Vec<(Expr, Expr)>, span: Span) -> Form {
     made.unwrap_or(Form::Hash(pairs))
 }
 
+pub(crate) fn repeats_key(pairs: &[(Expr, Expr)]) -> bool {
+    let keys: Vec<_> =
+        pairs.iter().filter_map(|(key, _)| Some((literal(key)?, Value::NULL))).collect();
+    let count = keys.len();
+    count > 1 && value::hash(keys).as_map().is_some_and(|it| it.len() < count)
+}
+
 fn literal(expr: &Expr) -> Option<Value> {
     if let Form::Literal(value) = &expr.kind { Some(value.clone()) } else { None }
 }

@@ -1,8 +1,10 @@
 //! Turns the syntax tree into the [form that runs](crate::ast).
 
-mod constants;
+pub(crate) mod constants;
 mod definitions;
 mod refusals;
+
+pub(crate) use refusals::repeated_key;
 
 use std::sync::OnceLock;
 
@@ -114,7 +116,11 @@ impl Lowering<'_> {
             Kind::List => constants::array(self.all(&node.children), span),
             Kind::Hash => {
                 let pairs = node.pairs().map(|(key, it)| (self.expr(key), self.expr(it)));
-                constants::hash(pairs.collect(), span)
+                let hash = constants::hash(pairs.collect(), span);
+                if matches!(&hash, Form::Hash(pairs) if constants::repeats_key(pairs)) {
+                    self.manifest.repeated_key.get_or_insert(span);
+                }
+                hash
             }
             Kind::Parentheses => return self.operand(node),
             Kind::Type => written_type(node.name()),

@@ -1,6 +1,6 @@
 //! Words the errors that Puppet finds in a file before it runs any of it.
 
-use strata_diagnostics::Diagnostic;
+use strata_diagnostics::{Diagnostic, Span};
 
 use crate::Refusal;
 
@@ -26,4 +26,9 @@ pub(super) fn error(refusal: &Refusal) -> Diagnostic {
     Diagnostic::error("puppet-syntax", message)
         .at(refusal.span, "")
         .note(format!("Puppet reports this as {}", refusal.issue))
+}
+
+pub(crate) fn repeated_key(hash: Span) -> Diagnostic {
+    let error = Diagnostic::error("puppet-error", "the hash has a key twice");
+    error.at(hash, "").hint("remove the first one")
 }
