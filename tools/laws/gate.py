@@ -4,6 +4,7 @@
 Each case makes one edit from mistakes.py in the site of real modules, and checks one affected host in three ways:
 rspec-puppet's `compile.with_all_deps`, `strata lint --catalogs` and `strata diff --fail-on errors`.
 Needs `strata` and git on PATH, ruby-rspec-puppet, and the packages in real-modules/README.md.
+With `--puppet8`, RUBYLIB must lead to that version, as in the stage `puppet8`. Strata gets no option for it.
 Puppet refuses an `exec` for another user unless it runs as root, so use `unshare --map-root-user --net`.
 """
 
@@ -22,7 +23,8 @@ from pathlib import Path
 
 from cases import Broken, attempt, commit, require, run, write
 from catalog_diff import SITE
-from mistakes import BEYOND_RSPEC, HARMLESS, MISTAKES, Edit
+from mistakes import PUPPET_7, PUPPET_8, Edit, Edits
+from puppet8 import upgrade
 
 JUDGE = Path(__file__).resolve().with_name("rspec_puppet.rb")
 NEW_ERRORS_STATUS = 4
@@ -86,26 +88,27 @@ def judge(site: Path, rspec: RspecPuppet, edit: Edit) -> Verdicts:
         return {"rspec-puppet": rspec.check(edit.host), "lint": lint(site, facts), "diff": diff(site, facts)}
 
 
-def require_law(name: str, verdicts: Verdicts) -> None:
+def require_law(name: str, verdicts: Verdicts, edits: Edits) -> None:
     complaints = {check: complaint for check, complaint in verdicts.items() if complaint}
-    if name not in MISTAKES and name not in BEYOND_RSPEC:
+    if not edits.is_mistake(name):
         require(not complaints, f"false error: {complaints}")
     elif failure := verdicts["rspec-puppet"]:
         silent = [check for check in verdicts if check not in complaints]
         require(not silent, f"missed by {' and '.join(silent)}: {failure.splitlines()[0]}")
     else:
         # A judge that passes everything would otherwise satisfy the law.
-        require(name in BEYOND_RSPEC, "rspec-puppet does not catch it")
+        require(name in edits.beyond_rspec, "rspec-puppet does not catch it")
 
 
-def choose(options: argparse.Namespace) -> dict[str, Edit]:
+def choose(options: argparse.Namespace, known: Edits) -> dict[str, Edit]:
     """Returns the cases, starting with the untouched site for each host that they use."""
-    edits = HARMLESS | MISTAKES | BEYOND_RSPEC
+    edits = known.harmless | known.mistakes | known.beyond_rspec
     if options.only:
         edits = {name: edit for name, edit in edits.items() if options.only in name}
     elif options.count is not None:
         rng = random.Random(options.seed)
-        names = [rng.choice(list(HARMLESS)), *rng.sample(list(MISTAKES), min(options.count, len(MISTAKES)))]
+        mistakes = list(known.mistakes)
+        names = [rng.choice(list(known.harmless)), *rng.sample(mistakes, min(options.count, len(mistakes)))]
         edits = {name: edits[name] for name in names}
     return {f"untouched {edit.host}": Edit(host=edit.host) for edit in edits.values()} | edits
 
@@ -123,14 +126,19 @@ def main(scratch: Path) -> None:
         default=scratch / "verdicts",
         help="save and reuse rspec-puppet's verdicts; empty it after upgrading Puppet or a module",
     )
+    parser.add_argument("--puppet8", type=Path, metavar="MODULES", help="upgrade the site to these modules first")
     parser.add_argument("--verbose", action="store_true", help="print each verdict")
     options = parser.parse_args()
-    cases = choose(options)
+    edits = PUPPET_8 if options.puppet8 else PUPPET_7
+    cases = choose(options, edits)
     if not cases:
         parser.error(f"no case has `{options.only}` in its name")
 
     site = scratch / "site"
-    shutil.copytree(SITE, site)
+    if options.puppet8:
+        upgrade(site, options.puppet8)
+    else:
+        shutil.copytree(SITE, site)
     commit(site)
     if error := lint(site, "facts"):
         sys.exit(f"false error in the untouched site: {error}")
@@ -143,10 +151,10 @@ def main(scratch: Path) -> None:
             verdicts = judge(site, rspec, edit)
             if options.verbose:
                 print(f"{name}: {json.dumps(verdicts)}", flush=True)
-            if name in MISTAKES | BEYOND_RSPEC:
+            if edits.is_mistake(name):
                 counts["mistakes"] += 1
                 counts.update(f"caught by {check}" for check in verdicts if verdicts[check])
-            require_law(name, verdicts)
+            require_law(name, verdicts, edits)
         except Broken as broken:
             failures += 1
             print(f"FAILED {name}: {broken}", file=sys.stderr)

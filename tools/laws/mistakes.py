@@ -24,6 +24,18 @@ class Edit:
     host: str = DEBIAN
 
 
+@dataclass(frozen=True)
+class Edits:
+    """Those for one version of Puppet."""
+
+    mistakes: dict[str, Edit]
+    beyond_rspec: dict[str, Edit]
+    harmless: dict[str, Edit]
+
+    def is_mistake(self, name: str) -> bool:
+        return name in self.mistakes or name in self.beyond_rspec
+
+
 def profile(name: str, old: str, new: str, host: str = DEBIAN) -> Edit:
     return Edit(f"site/profile/manifests/{name}.pp", old, new, host)
 
@@ -195,3 +207,46 @@ HARMLESS = {
     ),
     "rule that logs": add("firewall { '998 log': proto => 'all', jump => 'LOG', log_prefix => 'dropped ' }"),
 }
+
+PUPPET_7 = Edits(MISTAKES, BEYOND_RSPEC, HARMLESS)
+
+# Puppet 7 only warns of these, or has what they need.
+STRICT = {
+    "misspelled variable": BEYOND_RSPEC["misspelled variable"],
+    "variable of another branch": add("if $facts['is_virtual'] { $kind = 'guest' }", "$label = [$kind, $size]"),
+    "variable that its class lacks": add("notify { 'servers': message => $ntp::server }"),
+    "legacy fact": add("if $::osfamily == 'Debian' { package { 'jq': } }"),
+    # rspec-puppet adds `fqdn`, `hostname` and `domain` by itself.
+    "legacy fact in a string": add('notify { "This is ${operatingsystem}": }'),
+    "legacy fact in data": Edit(COMMON, "ntp1.%{::datacenter}.example.com", "%{::ipaddress}"),
+    "misspelled variable in data": Edit(COMMON, "ntp1.%{::datacenter}", "ntp1.%{::data_center}"),
+    "misspelled variable in EPP": Edit(EPP, "<%= $command", "<%= $comand"),
+    "misspelled variable of a scope in ERB": Edit(ERB, "@role", "scope['::roel']"),
+    "string in a sum": add("$next = $facts['os']['release']['major'] + 1"),
+    "repeated key in a branch for another system": add(
+        "if $facts['kernel'] == 'windows' { $limits = { 'a' => $packages, 'a' => 2 } }"
+    ),
+    "data file with a list": Edit("data/datacenters/ams.yaml", "profile::network:", "-"),
+    "function that stdlib has removed": add("validate_array($packages)"),
+    "function that stdlib has deprecated": add("validate_legacy(Array, 'validate_array', $packages)"),
+    "type that stdlib has removed": profile("allow", "Boolean $public", "Stdlib::Compat::Bool $public"),
+    "attribute that a module has removed": profile("allow", "jump => ", "action => "),
+}
+
+# The current `firewall` has no `action`.
+OF_OLD_FIREWALL = ["unlisted firewall action", "firewall action as a jump", "both action and jump"]
+# It leaves these to its provider.
+LEFT_TO_PROVIDER = {
+    name: MISTAKES[name]
+    for name in ["network with a bad prefix", "network with three parts", "port without a protocol"]
+}
+
+PUPPET_8 = Edits(
+    {name: edit for name, edit in MISTAKES.items() if name not in [*OF_OLD_FIREWALL, *LEFT_TO_PROVIDER]} | STRICT,
+    {name: edit for name, edit in BEYOND_RSPEC.items() if name not in STRICT} | LEFT_TO_PROVIDER,
+    HARMLESS
+    | {
+        "legacy fact with a fallback": add("$family = pick($facts['osfamily'], $facts['os']['family'])"),
+        "unset variable through getvar": add("$size = getvar('size', 1)"),
+    },
+)
