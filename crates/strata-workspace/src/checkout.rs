@@ -209,6 +209,7 @@ impl Checkout {
         };
         let open = |[old, new]: [&Version; 2]| Ok([side(old)?, side(new)?]);
         let revisions = TreeRevisions {
+            is_selection: false,
             module_path: &module_path,
             modules: &self.modules,
             options: self.options.as_ref(),

@@ -147,6 +147,7 @@ impl Workspace {
             modules: &self.modules(),
             options: Some(&self.options.tree),
             host_files: &self.host_files()?,
+            is_selection: hosts.len() < site.all.len(),
             open: &|versions| open(versions).map_err(unlocated),
         };
         let mut comparison =
@@ -264,6 +265,8 @@ pub(crate) struct TreeRevisions<'r> {
     pub modules: &'r Modules,
     pub options: Option<&'r TreeOptions>,
     pub host_files: &'r HostFiles,
+    /// Whether the site has further hosts.
+    pub is_selection: bool,
     /// Gives both versions their hosts.
     pub open: &'r OpenBoth<'r>,
 }
@@ -283,6 +286,9 @@ impl TreeRevisions<'_> {
         let fleets = (self.open)([&old, &new])?;
 
         let mut ledger = Ledger::of_changes(&changes, &fleets[1].names());
+        if self.is_selection {
+            ledger.leave_out_hosts();
+        }
         self.host_files.account([&*old.files, &*new.files], &changes, &mut ledger);
         if let Some(options) = self.options {
             for trees in fleets[0].trees().zip(fleets[1].trees()) {

@@ -254,3 +254,23 @@ fn a_helper_of_a_module_may_test_for_a_time() {
     site.says(0, "strata catalog --node web1", "Notify[80]");
     site.says(0, "strata catalog --node web1", "`facts.rack` is unknown");
 }
+
+#[test]
+fn a_selected_collector_may_change_through_the_other_hosts() {
+    needs!("git");
+    let code = "node a { @@file { '/a': content => 'one' } }\nnode b { File <<| |>> }";
+    let hosts = [("facts/a.yaml", "kernel: Linux"), ("facts/b.yaml", "kernel: Linux")];
+    let site = site(&[("manifests/site.pp", code), hosts[0], hosts[1]]);
+    site.run("echo text >README.md && git add -A && strata diff HEAD --node b");
+    site.run("sed -i s/one/two/ manifests/site.pp");
+    site.says(4, "strata diff HEAD --node b", "also from hosts that are not selected");
+}
+
+#[test]
+fn a_manifest_at_the_top_keeps_its_keys() {
+    needs!("git");
+    let data = ("data/common.yaml", "motto: hello\n");
+    let site = site(&[CLASS, data, ("site.pp", "notify { lookup('motto'): }")]);
+    site.says(0, "strata catalog --node any", "Notify[hello]");
+    site.run("mv site.pp laptop.pp && strata lint --fix && grep -q motto data/common.yaml");
+}

@@ -112,6 +112,10 @@ impl Filter<'_> {
 
     /// Adds the texts of the leaves that are marked, or are under a secret name.
     pub(crate) fn collect(&self, place: &Place, value: &Value, texts: &mut Vec<String>) {
+        // Its names are those of keys, and `convert_to: Sensitive` is no password.
+        if place.path == "lookup_options" {
+            return;
+        }
         if !value.marks().is_empty() {
             let (plain, _) = value.unmark_deep();
             for text in plain.leaves().filter_map(|(_, leaf)| text_of(leaf)) {

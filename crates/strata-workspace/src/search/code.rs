@@ -58,6 +58,11 @@ fn is_site(directory: &Path) -> bool {
         && !directory.join("hieradata").is_dir()
 }
 
+/// Whether `puppet apply` may get a file in a directory.
+pub(super) fn has_manifests(directory: &Path) -> bool {
+    has_file(directory, &["pp"]) && !real(directory).ends_with("manifests")
+}
+
 fn has_file(directory: &Path, extensions: &[&str]) -> bool {
     names_in(directory)
         .any(|name| name.rsplit_once('.').is_some_and(|it| extensions.contains(&it.1)))

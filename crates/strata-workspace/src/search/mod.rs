@@ -311,6 +311,7 @@ pub(crate) fn nothing_in(directory: &Path) -> Diagnostics {
         Some(above) => {
             format!("run Strata in `{0}`, or pass `--config {0}/hiera.yaml`", above.slashed())
         }
+        None if code::has_manifests(directory) => "name the main manifest with `--manifest`".to_owned(),
         None => "pass a hiera.yaml with `--config`, list any files under `[[settings]]` in `strata.toml`, or run `strata merge FILE…`"
             .to_owned(),
     };

@@ -216,7 +216,7 @@ impl Command<'_> {
                 "catalog-empty",
                 format!("no code declares anything for `{name}`"),
             );
-            let hint = "check `manifests` or the `manifest` of `environment.conf`, or pass a node classifier's output with `--classified`";
+            let hint = "name the main manifest with `--manifest`, or pass a node classifier's output with `--classified`";
             return catalog.resources.is_empty().then(|| warning.hint(hint));
         };
         // A whole catalog lists its gaps.

@@ -32,7 +32,7 @@ pub(super) fn with_reasons(
         return match parameter.default {
             Some(default) => {
                 error.note(format!("{subject}; its default is `{}`", short(&default))).hint(
-                    "Puppet uses that default, unless code declares the class with another value",
+                    "Puppet uses the default of the parameter, unless code declares the class with another value",
                 )
             }
             None => error

@@ -39,6 +39,7 @@ pub struct Ledger<'l> {
     hosts: Vec<HostEntry<'l>>,
     /// The gaps that are neither a changed path nor a host.
     gaps: Gaps,
+    is_selection: bool,
 }
 
 /// Why a changed path needs no further look. If a path has several reasons, the last one here wins.
@@ -135,7 +136,18 @@ impl<'l> Ledger<'l> {
     /// Opens the ledger of two states that are not revisions, such as two hosts or two bundles.
     pub fn of_hosts(hosts: &[&'l str]) -> Self {
         let hosts = hosts.iter().map(|name| HostEntry { name, ..HostEntry::default() });
-        Self { changes: None, paths: BTreeMap::new(), hosts: hosts.collect(), gaps: Gaps::new() }
+        let (paths, gaps) = Default::default();
+        Self { changes: None, paths, hosts: hosts.collect(), gaps, is_selection: false }
+    }
+
+    /// Says that the site has further hosts, whose exported resources the change may reach.
+    pub const fn leave_out_hosts(&mut self) {
+        self.is_selection = true;
+    }
+
+    /// Whether hosts that are not compared may change.
+    pub(crate) fn others_may_change(&self) -> bool {
+        self.is_selection && !self.has_same_inputs()
     }
 
     /// Lists the changed paths about which nothing has been said yet.

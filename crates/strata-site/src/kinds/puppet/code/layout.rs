@@ -320,6 +320,18 @@ impl<'a> Finder<'a> {
                     Diagnostic::error("io", format!("cannot find the main manifest `{path}`"));
                 self.listing.errors.push(error.hint("check `manifest` in environment.conf"));
             }
+            // `puppet apply` may get any manifest at the top, so the keys that those read are in use.
+            let entries = self.list(root).unwrap_or_default();
+            for file in
+                entries.iter().filter(|it| it.rsplit_once('.').is_some_and(|it| it.1 == "pp"))
+            {
+                let language = Some(Language::Manifest);
+                self.listing.places.push(Place {
+                    path: join(root, file),
+                    language,
+                    ..main.clone()
+                });
+            }
         } else if self.list(&main.path).is_some() {
             self.walk(main);
         } else {
@@ -442,13 +454,18 @@ pub fn has_code(tree: &Tree) -> bool {
         || module_directories(tree).values().any(|module| has_manifests(files, module))
 }
 
-/// Returns the file or the directory that the user or `environment.conf` names, or else the default one.
+/// Returns the file or the directory that the user or `environment.conf` names, or else `manifests` or `site.pp`.
 pub(crate) fn main_manifest_path(tree: &Tree, root: &str) -> String {
     if let Some(named) = tree.manifest_path() {
         return clean(named);
     }
     let text = Finder::new(tree.files()).text(&join(root, "environment.conf"));
-    join(root, settings::manifest(&text).unwrap_or("manifests"))
+    let [usual, for_apply] = ["manifests", "site.pp"].map(|it| join(root, it));
+    match settings::manifest(&text) {
+        Some(named) => join(root, named),
+        None if !tree.files().exists(&usual) && tree.files().exists(&for_apply) => for_apply,
+        None => usual,
+    }
 }
 
 /// Shows that most modules are installed, at a fraction of the cost of a listing.

@@ -24,7 +24,8 @@ impl Sides<'_> {
         let changed: Vec<_> = compared().flat_map(|it| &it.changed_exports).collect();
         let fleet = self.fleets[NEW];
         let has_risk = !fleet.has_samples() && compared().any(|it| it.risks_duplicates);
-        if changed.is_empty() && !has_risk {
+        let lacks_exporters = !fleet.has_samples() && ledger.others_may_change();
+        if changed.is_empty() && !has_risk && !lacks_exporters {
             return;
         }
 
@@ -60,13 +61,17 @@ impl Sides<'_> {
                 continue;
             }
             for (import, span) in &trade.imports {
-                if changed.iter().any(|export| import.takes(export) != Some(false)) {
-                    let doubt = format!("it collects `{}`, and an exported one changes", import.ty);
-                    let edit =
-                        Edit::whole(WHOLE_HOST, Kind::Changed, State::Missing, State::Missing);
-                    let place = (NEW, Location::at(span.start, sources));
-                    add(change(Edit { doubt: Some(doubt), ..edit }, None, place));
-                }
+                let reason = if changed.iter().any(|export| import.takes(export) != Some(false)) {
+                    "and an exported one changes"
+                } else if lacks_exporters {
+                    "also from hosts that are not selected"
+                } else {
+                    continue;
+                };
+                let doubt = Some(format!("it collects `{}`, {reason}", import.ty));
+                let edit = Edit::whole(WHOLE_HOST, Kind::Changed, State::Missing, State::Missing);
+                let place = (NEW, Location::at(span.start, sources));
+                add(change(Edit { doubt, ..edit }, None, place));
             }
         }
     }
