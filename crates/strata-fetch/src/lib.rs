@@ -1,4 +1,4 @@
-//! Fetches the hosts and the modules of a Puppet site into a [`Cache`], which all other commands read.
+//! Fetches the hosts and the modules of a Puppet site, or those of Terraform stacks, into a [`Cache`], which all other commands read.
 //! It also reads [`vault`], whose secrets go to no cache.
 //!
 //! A checkout is not trusted. It names modules and a filter for hosts, but never a command to run, or a

@@ -77,7 +77,7 @@ pub(crate) fn settings_in(command: &str) -> Vec<Setting> {
 
 /// Picks the settings from a command line. As in Go's `flag`, an option has one dash or two, and its
 /// argument follows `=` or is the next word.
-fn settings(words: Vec<String>) -> Option<Vec<Setting>> {
+pub(crate) fn settings(words: Vec<String>) -> Option<Vec<Setting>> {
     let mut settings = Vec::new();
     let mut words = words.into_iter();
     while let Some(word) = words.next() {

@@ -12,6 +12,7 @@ use crate::expression::Reference;
 use crate::links::{Link, part_of};
 use crate::resolve::Object;
 use crate::state::{Node, Place, View};
+use crate::traces::Trace;
 use crate::{Expression, Module, digest};
 
 /// Something that only a plan, or a value from the user, would make known.
@@ -130,6 +131,19 @@ impl Origins {
         }
         Self { identity: search.hasher.finish(), ..search.found }
     }
+
+    /// Returns those of a variable that no call sets.
+    pub(crate) fn of_variable(view: View<'_>, node: Node, path: &[Step], span: Span) -> Self {
+        let mut trace = view.configuration.trace_of(node, path).unwrap_or_default();
+        if trace.causes.is_empty() {
+            trace.causes.push(Cause::of_unset(view.state.address(node), span));
+        }
+        Self::of_trace(trace)
+    }
+
+    pub(crate) fn of_trace(Trace { identity, causes }: Trace) -> Self {
+        Self { causes, identity, ..Self::default() }
+    }
 }
 
 impl<'c> Search<'c> {
@@ -171,9 +185,13 @@ impl<'c> Search<'c> {
         if !value.contains_unknown() || !self.visited.insert((node, path.clone())) {
             return;
         }
-        match state.definition(configuration, node) {
-            Some((place, expression)) => self.queue.push_back((place, expression, path)),
-            None => self.add(Cause::of_unset(state.address(node), span)),
+        if let Some((place, expression)) = state.definition(configuration, node) {
+            return self.queue.push_back((place, expression, path));
+        }
+        let Origins { causes, identity, .. } = Origins::of_variable(self.view, node, &path, span);
+        identity.hash(&mut self.hasher);
+        for cause in causes {
+            self.add(cause);
         }
     }
 
@@ -211,7 +229,7 @@ impl Cause {
         Self { source: Source::Variable, address, span }
     }
 
-    fn of_reference(source: Source, reference: &Reference) -> Self {
+    pub(crate) fn of_reference(source: Source, reference: &Reference) -> Self {
         let mut path = Path::ROOT;
         path.push(Step::Key(reference.root));
         for step in &reference.steps {

@@ -6,13 +6,17 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_eval::Scope;
 use strata_files::path;
-use strata_value::{Key, Map, Type, Value};
+use strata_value::{Key, Map, Step, Type, Value};
 
 use crate::declarations::{Declarations, has_module, names};
 use crate::early::{self, Variables};
 use crate::inputs::{Assignments, Setting, WorkspaceChoice};
 use crate::limits::MAX_MODULES;
-use crate::{EPHEMERAL, Host, Inputs, Purpose, VariableFile};
+use crate::links::part_of;
+use crate::state::{Kind, Node};
+use crate::terragrunt::Handover;
+use crate::traces::{Trace, Traces};
+use crate::{EPHEMERAL, Host, Inputs, Purpose, RemoteCall, RemoteSource, VariableFile};
 
 #[derive(Debug)]
 pub(crate) struct Configuration {
@@ -28,6 +32,9 @@ pub(crate) struct Configuration {
     /// The absolute path of the root module.
     pub(crate) home: String,
     pub(crate) has_chosen_workspace: bool,
+    pub(crate) unit: Option<Arc<Handover>>,
+    pub(crate) traces: Traces,
+    pub(crate) remote_calls: Vec<RemoteCall>,
 }
 
 /// The files of one directory.
@@ -40,7 +47,7 @@ pub(crate) struct Declared {
     pub(crate) errors: Diagnostics,
     /// For each call of a local module that exists, its position among the modules.
     pub(crate) children: BTreeMap<String, usize>,
-    /// Those of the calls whose modules are not local, but installed.
+    /// Those of the calls whose modules are not local, but installed or fetched.
     pub(crate) installed: BTreeSet<String>,
     /// The constant names, and all resources as unknown values.
     pub(crate) names: Map,
@@ -63,14 +70,16 @@ impl Configuration {
             None if inputs.is_any_workspace => Value::unknown_of(Type::String),
             None => Value::string("default"),
         };
-        let loader = Loader { host, base: directory, inputs, workspace, sources };
+        let unit = inputs.unit.clone();
+        let remote_calls = unit.iter().filter_map(|it| it.call.clone()).collect();
+        let mut loader = Loader { host, base: directory, inputs, workspace, sources, remote_calls };
         let root = loader.read(".");
         if !root.errors.is_empty() {
             return Err(root.errors);
         }
         let declared = &root.declarations.variables;
         let entries = names(host.files(), directory)?;
-        let Assignments { settings, messages, files, .. } =
+        let Assignments { settings, messages, files, traces, .. } =
             Assignments::read(declared, host, (directory, &entries), inputs, sources);
         if messages.has_errors() {
             return Err(messages);
@@ -96,7 +105,18 @@ impl Configuration {
             purpose: inputs.purpose,
             home: path::join(&host.working_directory(), &host.files().identity(directory)),
             has_chosen_workspace: chosen.is_some(),
+            unit,
+            traces,
+            remote_calls: loader.remote_calls,
         })
+    }
+
+    /// Returns the trace of the part of a root module's variable that was set to an unknown value.
+    pub(crate) fn trace_of(&self, node: Node, path: &[Step]) -> Option<Trace> {
+        let all = self.settings.get(node.text());
+        let all = all.filter(|_| node.frame == 0 && node.kind == Kind::Variable)?;
+        let part = part_of(&all.last()?.assigned.as_ref().ok()?.value, path).0;
+        part.contains_unknown().then(|| self.traces.of(&part))
     }
 }
 
@@ -108,11 +128,12 @@ struct Loader<'l> {
     inputs: &'l Inputs,
     workspace: Value,
     sources: &'l SourceMap,
+    remote_calls: Vec<RemoteCall>,
 }
 
 impl Loader<'_> {
     /// Reads the modules that `root` calls, and theirs in turn.
-    fn with_children(&self, root: Declared, variables: &Variables) -> Vec<Declared> {
+    fn with_children(&mut self, root: Declared, variables: &Variables) -> Vec<Declared> {
         let mut modules = vec![root];
         let mut positions = BTreeMap::from([(".".to_owned(), 0)]);
         let mut at = 0;
@@ -142,24 +163,39 @@ impl Loader<'_> {
         modules
     }
 
-    fn directory_of(&self, parent: &Declared, call: &str, source: &str) -> Option<String> {
+    fn directory_of(&mut self, parent: &Declared, call: &str, source: &str) -> Option<String> {
         if early::is_local(source) {
             return Some(path::join(&parent.directory, source));
         }
         // Without any, the blocks need not be read.
-        self.inputs.installed.first()?;
+        if self.inputs.installed.is_empty() && self.inputs.overlay.is_none() {
+            return None;
+        }
         let block = parent.declarations.blocks().by_address.get(&format!("module.{call}"))?;
         let version = block.body.argument(Key::new("version"));
         let version = version.map(|it| it.evaluate(&Scope::new())).transpose().ok()?;
         let constraint = version.as_ref().and_then(Value::as_str);
         let installed = self.inputs.installed.iter().find(|it| it.serves(call, source, constraint));
-        installed.map(|it| it.directory.clone())
+        if let Some(installed) = installed {
+            return Some(installed.directory.clone());
+        }
+        let overlay = self.inputs.overlay.as_ref()?;
+        let mut call = RemoteCall {
+            place: path::join(&parent.directory, &format!(".terraform/modules/{call}")),
+            source: RemoteSource::new(source, constraint.unwrap_or_default()),
+            read: None,
+        };
+        let is_wanted = !self.inputs.opaque.contains(&call.place);
+        let directory = is_wanted.then(|| overlay.mount(self.base, &mut call)).flatten();
+        self.remote_calls.push(call);
+        directory
     }
 
     fn read(&self, directory: &str) -> Declared {
-        let Self { host, base, inputs, workspace, sources } = self;
+        let Self { host, base, inputs, workspace, sources, .. } = self;
         let full = if directory == "." { (*base).to_owned() } else { path::join(base, directory) };
-        let (declarations, errors) = inputs.parsed.get(host.files(), &full, sources);
+        let key = inputs.overlay.as_ref().map_or_else(|| full.clone(), |it| it.key_of(&full));
+        let (declarations, errors) = inputs.parsed.get_by_key(&key, host.files(), &full, sources);
         let mut start = host.working_directory();
         if inputs.starts_in_root {
             start = path::join(&start, base);

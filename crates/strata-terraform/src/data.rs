@@ -6,11 +6,14 @@ use strata_diagnostics::{Diagnostics, SourceFile, Span, did_you_mean};
 use strata_eval::Scope;
 use strata_value::{Entry, Key, Map, Marks, Origin, Step, Type, Value};
 
-use crate::Module;
+use crate::causes::Origins;
 use crate::explain::assignments;
 use crate::located::{located, origin, span_in};
 use crate::run::Run;
 use crate::state::{Kind, Node};
+use crate::unknown::described;
+use crate::variable::Variable;
+use crate::{Module, replace_unknown};
 
 /// The result of [`Module::data`]. It holds secrets in plain text, so it has no `Debug`.
 #[non_exhaustive]
@@ -31,7 +34,7 @@ pub struct Data {
 pub struct VariableFile {
     /// Its text.
     pub source: Arc<SourceFile>,
-    /// One of [`Self::KINDS`].
+    /// One of [`Self::KINDS`], [`Self::INPUTS`] or [`Self::CODE`].
     pub kind: &'static str,
     /// As they are written, also for names that the module does not declare.
     pub values: Map,
@@ -40,6 +43,12 @@ pub struct VariableFile {
 impl VariableFile {
     /// The kinds of file, the lowest first.
     pub const KINDS: [&str; 4] = ["default", "terraform.tfvars", "*.auto.tfvars", "-var-file"];
+
+    /// The kind of a file with values of Terragrunt's `inputs`. It is between the first two of [`Self::KINDS`].
+    pub const INPUTS: &str = "inputs";
+
+    /// The kind of a file with locals or the arguments of calls. Their names are `local.NAME` and `module.CALL.NAME`.
+    pub const CODE: &str = "code";
 }
 
 /// A variable of the root module.
@@ -72,14 +81,20 @@ impl Module {
     /// Evaluates and validates the variables, with the functions of `scope`.
     pub fn data(&mut self, scope: &Scope<'_>) -> Data {
         let mut files = self.defaults();
-        files.extend(self.configuration.variable_files.iter().cloned());
+        let traces = &self.configuration.traces;
+        for mut file in self.configuration.variable_files.iter().cloned() {
+            file.values = file.values.map_values(|_, it| traces.with_placeholders(&it.value));
+            files.push(file);
+        }
         let declared = &self.configuration.modules[0].declarations.variables;
         let mut run = Run::new(&self.configuration, &mut self.state, scope);
         let mut variables = Vec::new();
         let mut values = Vec::new();
         let mut errors = Diagnostics::new();
         let mut dropped = Vec::new();
-        for (name, variable) in declared {
+        let undeclared = Variable::new(Span::NONE);
+        for name in self.configuration.variables.keys() {
+            let variable = declared.get(name).unwrap_or(&undeclared);
             let name = Key::new(name);
             let is_secret = !variable.marks.is_empty();
             variables.push(DeclaredVariable { name, origin: origin(variable.span), is_secret });
@@ -96,6 +111,11 @@ impl Module {
                     let written = winner.value.unwrap_or(Value::NULL);
                     let (plain, marks) = value.unmark();
                     let plain = located(&plain, &|path| span_in(&written, path, winner.span));
+                    let plain = replace_unknown(&plain, &mut |path, unknown| {
+                        let causes =
+                            Origins::of_variable(run.view(), node, path, winner.span).causes;
+                        Value::string(described(&causes)).at(unknown.origin())
+                    });
                     let marks = if marks.is_empty() { marks } else { Marks::SENSITIVE };
                     values.push((name, plain.marked(marks)));
                 }

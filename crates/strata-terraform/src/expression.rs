@@ -157,6 +157,11 @@ impl Expression {
         Span::new(start, start + part.range.len() as u32)
     }
 
+    pub(crate) fn source_of(&self, reference: &Reference) -> &str {
+        let start = self.parts.range.start;
+        &self.source[reference.range.start - start..reference.range.end - start]
+    }
+
     /// Returns the text that follows a reference, such as `[each.key].id`.
     pub(crate) fn source_after(&self, reference: &Reference) -> &str {
         self.source.get(reference.range.end - self.parts.range.start..).unwrap_or_default()

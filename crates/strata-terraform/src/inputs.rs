@@ -1,17 +1,25 @@
 //! The values of variables (Terraform, "Variable definition precedence").
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span, did_you_mean};
-use strata_files::path;
+use strata_files::{Files, path};
 use strata_syntax::{Parsed, ast, schema};
 use strata_value::{Entry, Key, Map, Value};
 
-use crate::declarations::{diagnostics, source, with_body};
+use crate::declarations::{diagnostics, with_body};
 use crate::located::origin;
+use crate::overlay::Overlay;
+use crate::passed::{input_files, passed};
+use crate::terragrunt::{Argument, Handover};
+use crate::traces::{Trace, Traces};
 use crate::variable::{Assigned, Variable, constant};
-use crate::{Host, InstalledModule, ParsedModules, VariableFile, arguments};
+use crate::variable_files::variable_file;
+use crate::{
+    FetchedPackages, Host, InstalledModule, ParsedModules, VariableFile, arguments, digest,
+    encrypted,
+};
 
 /// What the caller adds to the module's own files and the environment.
 #[derive(Clone, Debug, Default)]
@@ -30,9 +38,25 @@ pub struct Inputs {
     pub installed: Vec<InstalledModule>,
     /// What the [items](crate::Module::items) are for.
     pub purpose: Purpose,
+    /// The [places](crate::RemoteCall::place) of the fetched modules that no call may enter.
+    pub opaque: BTreeSet<String>,
+    /// The files of the host, if they have fetched modules or those of a unit.
+    pub(crate) overlay: Option<Arc<Overlay>>,
+    pub(crate) unit: Option<Arc<Handover>>,
     pub(crate) workspace: WorkspaceChoice,
     /// Whether `path.cwd` is the directory of the root module, wherever the user is.
     pub(crate) starts_in_root: bool,
+}
+
+impl Inputs {
+    /// Lets calls enter fetched modules. The host must have the returned files instead of `files`.
+    pub fn enter_fetched(
+        &mut self,
+        files: Arc<dyn Files>,
+        fetched: Arc<dyn FetchedPackages>,
+    ) -> Arc<dyn Files> {
+        self.overlay.insert(Arc::new(Overlay::new(files, Some(fetched)))).clone()
+    }
 }
 
 /// Decides the form of [items](crate::Module::items).
@@ -66,21 +90,15 @@ pub enum Input {
     Variable(String, Arc<SourceFile>),
 }
 
-/// Lists the names that a file of variables sets. Returns `None` if it is not valid as one.
-pub fn assigned_names(name: &str, text: &str) -> Option<Vec<String>> {
-    let names = with_body(&SourceFile::new(name, text), |body| {
-        let (attributes, errors) = body.just_attributes();
-        errors.is_empty().then(|| attributes.iter().map(|it| it.name.to_string()).collect())
-    });
-    names.ok()?
-}
-
 pub(crate) struct Assignments<'m> {
     variables: &'m BTreeMap<String, Variable>,
     /// For each variable, the places that set it. The last one wins.
     pub(crate) settings: BTreeMap<String, Vec<Setting>>,
     pub(crate) messages: Diagnostics,
     pub(crate) files: Vec<VariableFile>,
+    pub(crate) traces: Traces,
+    /// Whether code that Strata has not read may declare further variables.
+    takes_any: bool,
 }
 
 /// One place that sets a variable of the root module.
@@ -102,12 +120,22 @@ impl<'m> Assignments<'m> {
         inputs: &Inputs,
         sources: &SourceMap,
     ) -> Self {
+        let unit = inputs.unit.as_deref();
         let mut all = Self {
             variables,
             settings: BTreeMap::new(),
             messages: Diagnostics::new(),
             files: Vec::new(),
+            traces: unit.map(|it| it.traces.clone()).unwrap_or_default(),
+            takes_any: unit.is_some_and(|it| it.has_unread_code),
         };
+        if let Some(unit) = unit {
+            if let Some(unknown) = &unit.other_inputs {
+                all.cover(None, "inputs", unknown);
+            }
+            all.pass(&unit.inputs, "inputs");
+            all.files = input_files(unit, sources);
+        }
         for (name, variable) in variables {
             let key = format!("TF_VAR_{name}");
             if let Some(text) = host.environment(&key) {
@@ -115,13 +143,16 @@ impl<'m> Assignments<'m> {
                 all.set_text(name, "environment", variable, &file);
             }
         }
+        if let Some(unit) = unit {
+            all.pass(&unit.environment, "env_vars");
+        }
         let is_main =
             |name: &&String| matches!(&***name, "terraform.tfvars" | "terraform.tfvars.json");
         let is_auto = |name: &&String| {
             [".auto.tfvars", ".auto.tfvars.json"].iter().any(|it| name.ends_with(it))
         };
         for name in names.iter().filter(is_main).chain(names.iter().filter(is_auto)) {
-            match source(host.files(), &path::join(directory, name), sources) {
+            match variable_file(host.files(), &path::join(directory, name), sources) {
                 Ok(file) => {
                     let kind = if is_main(&name) { "terraform.tfvars" } else { "*.auto.tfvars" };
                     all.file(&file, kind, &inputs.given);
@@ -130,14 +161,17 @@ impl<'m> Assignments<'m> {
             }
         }
         let from_environment = arguments::inputs(host, directory, sources, &mut all.messages);
-        for option in from_environment.iter().chain(&inputs.options) {
-            match option {
-                Input::File(file) => all.file(file, "-var-file", &inputs.given),
-                Input::Variable(name, file) => match variables.get(name) {
-                    Some(variable) => all.set_text(name, "-var", variable, file),
-                    None => all.messages.push(all.undeclared(Diagnostic::error, name)),
-                },
+        for option in &from_environment {
+            all.option(option, &inputs.given);
+        }
+        for argument in unit.iter().flat_map(|it| &it.arguments) {
+            match argument {
+                Argument::Known(option) => all.option(option, &inputs.given),
+                Argument::Unknown(name, value) => all.cover(name.as_deref(), "-var", value),
             }
+        }
+        for option in &inputs.options {
+            all.option(option, &inputs.given);
         }
         let (var, others): (Vec<_>, _) =
             inputs.given.iter().partition(|it| it.key == Key::new("var"));
@@ -149,6 +183,51 @@ impl<'m> Assignments<'m> {
             all.set(&entry.key.to_string(), Setting { kind: "--var or --scope", span, assigned });
         }
         all
+    }
+
+    fn option(&mut self, option: &Input, given: &Map) {
+        match option {
+            Input::File(file) => self.file(file, "-var-file", given),
+            Input::Variable(name, file) => match self.variables.get(name) {
+                Some(variable) => self.set_text(name, "-var", variable, file),
+                None if self.takes_any => {
+                    self.pass(
+                        &Map::from_iter([(Key::new(name), Value::text(file.text()))]),
+                        "-var",
+                    );
+                }
+                None => self.messages.push(self.undeclared(Diagnostic::error, name)),
+            },
+        }
+    }
+
+    /// Sets the variables as Terragrunt does. Terraform ignores those that the module lacks.
+    fn pass(&mut self, values: &Map, kind: &'static str) {
+        for Entry { key, value, .. } in values {
+            let variable = self.variables.get(key.as_str().unwrap_or_default());
+            if variable.is_some() || self.takes_any {
+                let span = value.origin().address().map_or(Span::NONE, Span::at);
+                let assigned = passed(value, variable, &mut self.traces);
+                self.set(&key.to_string(), Setting { kind, span, assigned });
+            }
+        }
+    }
+
+    /// Lets an unknown value stand over one variable, or else over all. It may as well leave the value below it.
+    fn cover(&mut self, only: Option<&str>, kind: &'static str, unknown: &Value) {
+        let all = self.variables.keys().chain(self.settings.keys()).map(String::as_str);
+        let mut names: BTreeSet<_> = all.chain(only).map(str::to_owned).collect();
+        names.retain(|name| only.is_none_or(|it| it == name));
+        for name in names {
+            let last = self.settings.get(&name).and_then(|it| it.last()?.assigned.as_ref().ok());
+            let below = last.or_else(|| self.variables.get(&name)?.default.as_ref());
+            let value = match below {
+                Some(below) => self.traces.joined(&[&below.value, unknown]),
+                None => Value::dynamic().at(unknown.origin()),
+            };
+            let span = unknown.origin().address().map_or(Span::NONE, Span::at);
+            self.set(&name, Setting { kind, span, assigned: Ok(Assigned { value, span }) });
+        }
     }
 
     fn set(&mut self, name: &str, setting: Setting) {
@@ -168,6 +247,16 @@ impl<'m> Assignments<'m> {
 
     fn file(&mut self, file: &Arc<SourceFile>, kind: &'static str, given: &Map) {
         file.hide_values();
+        if encrypted::is_stand_in(file.text()) {
+            let trace = Trace { identity: digest::of(file.text()), causes: Vec::new() };
+            let unknown = self.traces.attach(Value::dynamic(), origin(file.span(0..0)), trace);
+            self.cover(None, kind, &unknown);
+            let message = format!("`{}` is encrypted, so the variables are unknown", file.name());
+            let hint = "to see their values, decrypt it";
+            self.messages.push(Diagnostic::warning("module-variable", message).hint(hint));
+            let values = Map::default();
+            return self.files.push(VariableFile { source: Arc::clone(file), kind, values });
+        }
         let mut entries = Vec::new();
         let read = with_body(file, |body| {
             let (attributes, errors) = body.just_attributes();
@@ -181,7 +270,7 @@ impl<'m> Assignments<'m> {
                     let key_origin = origin(file.span(attribute.name_range.clone()));
                     entries.push(Entry { key: Key::new(name), key_origin, value: value.clone() });
                 }
-                if self.variables.contains_key(name) {
+                if self.variables.contains_key(name) || self.takes_any {
                     self.set(name, Setting { kind, span: file.span(expression.range()), assigned });
                 } else if given.get(Key::new(name)).is_none() {
                     let warning = self.undeclared(Diagnostic::warning, name);
@@ -204,7 +293,10 @@ impl<'m> Assignments<'m> {
 }
 
 /// Reads a value from the command line or the environment.
-fn of_text(variable: &Variable, file: &Arc<SourceFile>) -> Result<Assigned, Diagnostics> {
+pub(crate) fn of_text(
+    variable: &Variable,
+    file: &Arc<SourceFile>,
+) -> Result<Assigned, Diagnostics> {
     let span = file.span(0..file.text().len());
     if variable.takes_text() {
         return Ok(Assigned { value: Value::text(file.text()), span });

@@ -56,7 +56,7 @@ impl InstalledModule {
     pub(crate) fn serves(&self, call: &str, source: &str, constraint: Option<&str>) -> bool {
         self.call == call
             && self.source == short_source(source)
-            && constraint.is_none_or(|all| all.split(',').all(|it| allows(it, &self.version)))
+            && constraint.is_none_or(|it| allows_all(it, &self.version))
     }
 }
 
@@ -83,6 +83,10 @@ fn short_source(mut source: &str) -> String {
     source.replace(".git", "")
 }
 
+pub(crate) fn allows_all(constraint: &str, version: &str) -> bool {
+    constraint.split(',').all(|it| allows(it, version))
+}
+
 /// Tests one condition (Terraform, "Version constraints"). A prerelease fits only its own name.
 fn allows(condition: &str, version: &str) -> bool {
     let condition = condition.trim();
@@ -106,7 +110,7 @@ fn allows(condition: &str, version: &str) -> bool {
     }
 }
 
-fn numbers(version: &str) -> Option<Vec<u64>> {
+pub(crate) fn numbers(version: &str) -> Option<Vec<u64>> {
     version.split('.').map(|it| it.parse().ok()).collect()
 }
 

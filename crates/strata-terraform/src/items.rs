@@ -10,10 +10,13 @@ use crate::blocks::{Block, Body, Nested};
 use crate::causes::{Origins, Visit};
 use crate::explain::{assignments, declaration};
 use crate::instances::{Instance, InstanceKey, collected, iterator};
+use crate::links::part_of;
 use crate::located::{located, origin, span_in};
 use crate::run::Run;
 use crate::state::{Kind, Node, Place};
-use crate::{Cause, Expression, Module, Purpose, placeholder, replace_unknown, unset_placeholder};
+use crate::terragrunt::Handover;
+use crate::unknown::described;
+use crate::{Cause, Expression, Module, Purpose, replace_unknown};
 
 /// A value of a module, or one instance of a block.
 #[derive(Clone, Debug)]
@@ -70,9 +73,7 @@ impl Item {
     /// Returns its value, with a string in place of each unknown value that names the causes.
     pub fn with_placeholders(&self) -> Result<Value, &Diagnostics> {
         Ok(replace_unknown(self.value.as_ref()?, &mut |path, unknown| {
-            let causes = self.causes(path);
-            let text = unset_placeholder(causes).unwrap_or_else(|| placeholder(causes));
-            Value::string(text).at(unknown.origin())
+            Value::string(described(self.causes(path))).at(unknown.origin())
         }))
     }
 
@@ -112,6 +113,9 @@ impl Module {
         run.alter = alter;
         let mut items = Vec::new();
         items.extend(configuration.variables.keys().map(|name| run.named(Kind::Variable, name)));
+        if let Some(unit) = &configuration.unit {
+            items.extend(of_unit(unit, &items));
+        }
         items.extend(declared.locals.keys().map(|name| run.named(Kind::Local, name)));
         run.add_blocks(0, &mut items);
         items.extend(declared.outputs.keys().map(|name| run.named(Kind::Output, name)));
@@ -183,6 +187,38 @@ impl Module {
     }
 }
 
+/// Returns the settings of a unit of Terragrunt. If code that was not read may use its variables, they are a
+/// block too, like the arguments of a call that is not entered.
+fn of_unit(unit: &Handover, variables: &[Item]) -> Vec<Item> {
+    let block =
+        |name: &str, value| Item::new(name.to_owned(), ItemKind::Block, Span::NONE, Ok(value));
+    let whole = &unit.settings;
+    let mut settings =
+        block("terragrunt", located(whole, &|path| span_in(whole, path, Span::NONE)));
+    for path in unknown_paths(whole) {
+        let trace = unit.traces.of(&part_of(whole, &path).0);
+        settings.unknowns.push((path, Origins::of_trace(trace)));
+    }
+    if !unit.has_unread_code {
+        return vec![settings];
+    }
+    let mut values = Vec::new();
+    let mut unknowns = Vec::new();
+    for variable in variables {
+        let name = Key::new(variable.address.trim_start_matches("var."));
+        values.extend(variable.value.iter().map(|it| (name, it.clone())));
+        for (path, origins) in &variable.unknowns {
+            unknowns.push(([&[Step::Key(name)], &path[..]].concat(), origins.clone()));
+        }
+    }
+    if let Some(others) = &unit.other_inputs {
+        let name = Key::new("*");
+        values.push((name, Value::dynamic().at(others.origin())));
+        unknowns.push((vec![Step::Key(name)], Origins::of_trace(unit.traces.of(others))));
+    }
+    vec![settings, Item { unknowns, ..block("inputs", Value::object(Map::from_iter(values))) }]
+}
+
 /// An expression in a block, with its result and the path to that.
 pub(crate) struct Written<'c> {
     pub(crate) path: Vec<Step>,
@@ -225,12 +261,10 @@ impl<'c> Run<'c, '_> {
         });
         let mut item = Item::new(self.state.address(node), ItemKind::Value, span, value);
         for path in item.value.as_ref().map(unknown_paths).unwrap_or_default() {
-            let start =
-                definition.clone().map(|(place, expression)| (place, expression, path.clone()));
-            let mut origins = Origins::of(view, start);
-            if definition.is_none() {
-                origins.causes.push(Cause::of_unset(item.address.clone(), span));
-            }
+            let origins = match definition.clone() {
+                Some((place, expression)) => Origins::of(view, [(place, expression, path.clone())]),
+                None => Origins::of_variable(view, node, &path, span),
+            };
             item.unknowns.push((path, origins));
         }
         item

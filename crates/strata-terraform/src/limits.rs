@@ -24,5 +24,8 @@ pub const MAX_UNZIPPED: u64 = 64 << 20;
 /// The cost of `bcrypt`. Each step doubles the time, and this one takes seconds.
 pub const MAX_BCRYPT_COST: i64 = 16;
 
+/// The depth to which files of Terragrunt may read each other.
+pub const MAX_READ_CONFIGS: usize = 16;
+
 /// The directories of a repository that the search for stacks enters.
 pub const MAX_DIRECTORIES: usize = 200_000;

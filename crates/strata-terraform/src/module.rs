@@ -11,7 +11,7 @@ use crate::configuration::{Configuration, object};
 use crate::resolve::Target;
 use crate::run::Run;
 use crate::state::{Kind, Node, Place, State, View};
-use crate::{Expression, Host, Inputs};
+use crate::{Expression, Host, Inputs, RemoteCall, VariableFile};
 
 /// A root module with values for its variables, and the local modules that it calls.
 #[derive(Debug)]
@@ -47,10 +47,17 @@ impl Module {
             .collect()
     }
 
+    /// Lists the calls of modules that it could fetch, if its inputs let it enter any.
+    pub fn remote_calls(&self) -> &[RemoteCall] {
+        &self.configuration.remote_calls
+    }
+
     /// Lists the files of code and of variables that it was loaded from.
     pub fn files(&self) -> Vec<String> {
         let code = self.configuration.modules.iter().flat_map(|it| &it.declarations.paths);
-        let data = self.configuration.variable_files.iter().map(|it| it.source.name().to_owned());
+        let data = self.configuration.variable_files.iter();
+        let data = data.filter(|it| it.kind != VariableFile::INPUTS);
+        let data = data.map(|it| it.source.name().to_owned());
         code.cloned().chain(data).collect()
     }
 

@@ -7,12 +7,17 @@ use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_files::Files;
 
 use crate::declarations::Declarations;
+use crate::terragrunt::ParsedUnits;
 
 type Parsed = (Arc<Declarations>, Diagnostics);
 
 /// The modules of one version of the files. All its users must share one [`SourceMap`].
 #[derive(Debug, Default)]
-pub struct ParsedModules(Mutex<HashMap<String, Arc<OnceLock<Parsed>>>>);
+pub struct ParsedModules {
+    /// By their directories, or by the [key](crate::overlay::Overlay::key_of) of their files.
+    modules: Mutex<HashMap<String, Arc<OnceLock<Parsed>>>>,
+    pub(crate) terragrunt: ParsedUnits,
+}
 
 impl ParsedModules {
     /// Reads a directory now, so that the caller can spread the work over threads.
@@ -23,27 +28,42 @@ impl ParsedModules {
     /// Shares a directory with another version, in which its files are the same.
     pub fn share(&self, directory: &str, other: &Self) {
         let slot = other.slot(directory);
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).insert(directory.to_owned(), slot);
+        self.modules
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .insert(directory.to_owned(), slot);
     }
 
     /// Returns the modules of the next version, in which some directories have changed.
     #[must_use]
     pub fn without(&self, has_changed: impl Fn(&str) -> bool) -> Self {
-        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        all.retain(|directory, slot| slot.get().is_some() && !has_changed(directory));
-        Self(Mutex::new(all))
+        let mut all = self.modules.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        all.retain(|directory, slot| {
+            slot.get().is_some() && !directory.contains('\0') && !has_changed(directory)
+        });
+        Self { modules: Mutex::new(all), terragrunt: ParsedUnits::default() }
     }
 
     pub(crate) fn get(&self, files: &dyn Files, directory: &str, sources: &SourceMap) -> Parsed {
+        self.get_by_key(directory, files, directory, sources)
+    }
+
+    pub(crate) fn get_by_key(
+        &self,
+        key: &str,
+        files: &dyn Files,
+        directory: &str,
+        sources: &SourceMap,
+    ) -> Parsed {
         let read = || {
             let (declarations, errors) = Declarations::read(files, directory, sources);
             (Arc::new(declarations), errors)
         };
-        self.slot(directory).get_or_init(read).clone()
+        self.slot(key).get_or_init(read).clone()
     }
 
     fn slot(&self, directory: &str) -> Arc<OnceLock<Parsed>> {
-        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut all = self.modules.lock().unwrap_or_else(PoisonError::into_inner);
         Arc::clone(all.entry(directory.to_owned()).or_default())
     }
 }

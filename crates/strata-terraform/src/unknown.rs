@@ -51,6 +51,11 @@ pub fn unset_placeholder(causes: &[Cause]) -> Option<String> {
     is_unset.then(|| format!("(no value: set {})", names.join(", ")))
 }
 
+/// Returns the placeholder that fits the causes.
+pub(crate) fn described(causes: &[Cause]) -> String {
+    unset_placeholder(causes).unwrap_or_else(|| placeholder(causes))
+}
+
 /// For example `(known after apply: resource aws_instance.web.id)`. Terraform's console has the same
 /// words before the colon.
 pub fn placeholder(causes: &[Cause]) -> String {

@@ -12,6 +12,7 @@ mod manifest;
 mod process;
 mod puppet;
 mod site;
+mod terragrunt;
 
 mod vectors;
 
@@ -105,6 +106,7 @@ const SUITES: &[(&str, Runner)] = &[
     ("hcl/types", hcl::types::run),
     ("hcl/dynamic", hcl::schema::run),
     ("hcl/specsuite", hcl::specsuite::run),
+    ("terragrunt", terragrunt::run),
     ("ccm/templates", ccm::templates::run),
     ("ccm/gjson", ccm::gjson::run),
     ("ccm/manifest", ccm::manifest::run),

@@ -27,6 +27,7 @@ mod shared_modules;
 mod since;
 mod stacks;
 mod start;
+mod terragrunt;
 mod typical;
 
 use std::env;

@@ -4,7 +4,8 @@ use crate::Scratch;
 use crate::layered::SERVE;
 
 /// `put FILE TEXT…` writes a line for each text.
-const PUT: &str = r#"put() { mkdir -p "$(dirname "$1")"; f=$1; shift; printf '%s\n' "$@" >"$f"; }"#;
+pub(crate) const PUT: &str =
+    r#"put() { mkdir -p "$(dirname "$1")"; f=$1; shift; printf '%s\n' "$@" >"$f"; }"#;
 
 /// Commits `examples/stacks` after the script `setup`.
 fn stacks(setup: &str) -> Option<Scratch> {
@@ -18,14 +19,14 @@ fn stacks(setup: &str) -> Option<Scratch> {
 impl Scratch {
     /// Runs a script and then `strata diff`, and undoes the change.
     #[track_caller]
-    fn diff_after(&self, status: i32, change: &str) -> String {
+    pub(crate) fn diff_after(&self, status: i32, change: &str) -> String {
         let text = self.expect(status, &format!("{PUT}\n{change}\nstrata diff"));
         self.run("git add -A; git reset -q --hard");
         text
     }
 
     #[track_caller]
-    fn to_plan_after(&self, change: &str) -> Vec<String> {
+    pub(crate) fn to_plan_after(&self, change: &str) -> Vec<String> {
         let text = self.run(&format!("{PUT}\n{change}\nstrata diff --to-plan --quiet"));
         self.run("git add -A; git reset -q --hard");
         text.lines().filter_map(|it| Some(it.rsplit_once("  # ")?.1.to_owned())).collect()
@@ -33,7 +34,7 @@ impl Scratch {
 }
 
 #[track_caller]
-fn has(text: &str, wanted: &str) {
+pub(crate) fn has(text: &str, wanted: &str) {
     assert!(text.contains(wanted), "no `{wanted}` in\n{text}");
 }
 
@@ -243,16 +244,11 @@ fn a_file_reaches_the_stacks_that_may_read_it() {
 
 #[test]
 fn what_was_not_compared_is_named() {
-    let Some(site) = stacks(
-        r#"put units/terragrunt.hcl '# shared'; put modules/queue/main.tf 'resource "aws_sqs_queue" "a" {}'
-        put units/queue/terragrunt.hcl 'terraform { source = "../../modules//queue" }'
-        put units/other/terragrunt.hcl 'inputs = { a = 1 }'"#,
-    ) else {
+    let Some(site) = stacks(r#"put modules/queue/main.tf 'resource "aws_sqs_queue" "a" {}'"#)
+    else {
         return;
     };
-    has(&site.diff_after(1, "sed -i s/1/2/ units/other/*"), "Terragrunt: `units/other`;");
     let text = site.diff_after(1, r#"sed -i 's/"a"/"b"/' modules/queue/main.tf"#);
-    has(&text, "Terragrunt: `units/queue`;");
     has(&text, "no stack here calls: `modules/queue`");
     has(&site.diff_after(4, "rm -r dns/test"), "the stack is gone");
     site.run(r#"echo 'output "broken" { value = { a = 1 }[var.size] }' >>shop/main.tf; commit"#);

@@ -1,7 +1,7 @@
 //! The cache, a stored format. The name of each directory has the version of its content.
 //!
 //! ```text
-//! modules-1/trees/ID     the files of a module; ID is the SHA-256 of its archive, or its commit
+//! modules-1/trees/ID     the files of a module; ID is a SHA-256 of its archive, or its commit
 //! modules-1/sources/KEY  JSON: the tree that a source had at the last fetch
 //! hosts-1/KEY            the hosts of one checkout
 //! ```

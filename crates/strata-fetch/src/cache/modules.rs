@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 use strata_puppet::dependencies::{Reference, Release, Source};
+use strata_terraform::Package;
 use tempfile::TempDir;
 
 use super::{Cache, checkout, create_private, key, replace};
@@ -34,6 +35,9 @@ struct Record {
     tree: String,
     version: String,
     pinned: bool,
+    /// For a release in a registry of Terraform, the part of the tree that it is.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    directory: Option<String>,
 }
 
 impl Cache {
@@ -49,10 +53,19 @@ impl Cache {
 
     /// Finds the module from a source. `home` is the directory of the file that lists it.
     pub fn module(&self, source: &Source, home: &Path) -> Option<CachedModule> {
-        let bytes = fs::read(self.record_path(source, home)?).ok()?;
-        let Record { tree, version, pinned } = serde_json::from_slice(&bytes).ok()?;
-        let directory = self.tree(&tree)?;
-        Some(CachedModule { directory, version, is_pinned: pinned })
+        Some(self.read_record(&self.record_path(source, home)?)?.0)
+    }
+
+    /// Finds a package of Terraform, and the directory in its files at which it starts.
+    pub fn package(&self, package: &Package) -> Option<(CachedModule, String)> {
+        self.read_record(&self.package_path(package))
+    }
+
+    fn read_record(&self, path: &Path) -> Option<(CachedModule, String)> {
+        let Record { tree, version, pinned, directory } =
+            serde_json::from_slice(&fs::read(path).ok()?).ok()?;
+        let module = CachedModule { directory: self.tree(&tree)?, version, is_pinned: pinned };
+        Some((module, directory.unwrap_or_else(|| ".".to_owned())))
     }
 
     /// Returns the directory with the files of a commit or an archive, if the cache has it.
@@ -87,12 +100,44 @@ impl Cache {
         version: &str,
         is_pinned: bool,
     ) -> Result<CachedModule> {
+        let (tree, version) = (tree.to_owned(), version.to_owned());
+        let record = Record { tree, version, pinned: is_pinned, directory: None };
+        self.write_record(self.record_path(source, home), record)
+    }
+
+    /// Likewise for a package, which is a directory in its tree.
+    pub(crate) fn add_package(
+        &self,
+        package: &Package,
+        (tree, directory): (&str, &str),
+        version: &str,
+        is_pinned: bool,
+    ) -> Result<CachedModule> {
+        let (tree, version) = (tree.to_owned(), version.to_owned());
         let record =
-            Record { tree: tree.to_owned(), version: version.to_owned(), pinned: is_pinned };
-        if let Some(path) = self.record_path(source, home) {
+            Record { tree, version, pinned: is_pinned, directory: Some(directory.to_owned()) };
+        self.write_record(Some(self.package_path(package)), record)
+    }
+
+    fn write_record(&self, path: Option<PathBuf>, record: Record) -> Result<CachedModule> {
+        if let Some(path) = path {
             replace(&path, &serde_json::to_vec(&record).expect("it has only strings"))?;
         }
-        Ok(CachedModule { directory: self.trees().join(tree), version: record.version, is_pinned })
+        let Record { tree, version, pinned, .. } = record;
+        Ok(CachedModule { directory: self.trees().join(tree), version, is_pinned: pinned })
+    }
+
+    fn package_path(&self, package: &Package) -> PathBuf {
+        self.records().join(match package {
+            Package::Git { url, reference } => {
+                key(&["terraform-git", url, reference.as_deref().unwrap_or_default()])
+            }
+            Package::Registry { host, name, constraint } => {
+                key(&["terraform-registry", host, name, constraint])
+            }
+            Package::Archive { url, format } => key(&["terraform-archive", url, format]),
+            _ => key(&["terraform-other"]),
+        })
     }
 
     /// Removes what killed fetches have left. The next fetch tries again if this fails.

@@ -4,8 +4,9 @@ use std::fs::{self, OpenOptions};
 use std::io::{self, Read};
 use std::path::{Component, Path, PathBuf};
 
-use flate2::read::MultiGzDecoder;
-use strata_diagnostics::one_line;
+use flate2::read::{DeflateDecoder, MultiGzDecoder};
+use rawzip::{CompressionMethod, ZipArchive};
+use strata_diagnostics::{Diagnostic, one_line};
 use tar::{Entry, EntryType};
 
 use crate::{Result, failure};
@@ -16,17 +17,67 @@ const MAX_UNPACKED_BYTES: u64 = 1 << 30;
 /// Returns the module's directory in `target`. As in r10k, it is that of the topmost `metadata.json`.
 pub(super) fn unpack(bytes: &[u8], target: &Path) -> Result<PathBuf> {
     let target = target.join("files");
-    let root = unpack_all(bytes, &target).map_err(|error| {
-        let help = match error.kind() {
-            io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => "free some disk space",
-            _ => "tell the author of the module",
-        };
-        failure(format!("cannot unpack its archive: {}", one_line(&error.to_string())), help)
-    })?;
-    Ok(target.join(root))
+    let root = untar(bytes, &target).and_then(|roots| {
+        let root = roots.into_iter().min_by_key(|it| it.as_os_str().len());
+        root.ok_or_else(|| io::Error::other("it has no `metadata.json`"))
+    });
+    Ok(target.join(root.map_err(|error| cannot_unpack(&error))?))
 }
 
-fn unpack_all(bytes: &[u8], target: &Path) -> io::Result<PathBuf> {
+/// Returns the directory in `target` that has all files of the archive.
+pub(super) fn unpack_whole(bytes: &[u8], format: &str, target: &Path) -> Result<PathBuf> {
+    let target = target.join("files");
+    let unpacked = fs::create_dir(&target).and_then(|()| match format {
+        "zip" => unzip(bytes, &target),
+        "tar.gz" | "tgz" => untar(bytes, &target).map(drop),
+        _ => Err(io::Error::other("Strata reads only `zip` and `tar.gz`")),
+    });
+    unpacked.map(|()| target).map_err(|error| cannot_unpack(&error))
+}
+
+fn cannot_unpack(error: &io::Error) -> Box<Diagnostic> {
+    let help = match error.kind() {
+        io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => "free some disk space",
+        _ => "tell the author of the module",
+    };
+    failure(format!("cannot unpack its archive: {}", one_line(&error.to_string())), help)
+}
+
+fn check_size(count: usize, size: u64) -> io::Result<()> {
+    if count < MAX_ENTRIES && size <= MAX_UNPACKED_BYTES {
+        return Ok(());
+    }
+    Err(io::Error::other(format!(
+        "it has more than {MAX_ENTRIES} files or {MAX_UNPACKED_BYTES} bytes"
+    )))
+}
+
+/// A symbolic link becomes a file with the name of its target, as it does for Terraform.
+fn unzip(bytes: &[u8], target: &Path) -> io::Result<()> {
+    let archive = ZipArchive::from_slice(bytes).map_err(io::Error::other)?;
+    let mut size = 0;
+    for (count, record) in archive.entries().enumerate() {
+        let record = record.map_err(io::Error::other)?;
+        let name = String::from_utf8_lossy(record.file_path().as_ref()).replace('\\', "/");
+        let path = target.join(inside(Path::new(&name))?);
+        if name.ends_with('/') {
+            fs::create_dir_all(path)?;
+        } else {
+            let entry = archive.get_entry(record.wayfinder()).map_err(io::Error::other)?;
+            let content: &mut dyn Read = match record.compression_method() {
+                CompressionMethod::DEFLATE => &mut DeflateDecoder::new(entry.data()),
+                _ => &mut entry.data(),
+            };
+            let mut content = entry.verifying_reader(content).take(MAX_UNPACKED_BYTES + 1 - size);
+            size += io::copy(&mut content, &mut fs::File::create(with_parent(path)?)?)?;
+        }
+        check_size(count, size)?;
+    }
+    Ok(())
+}
+
+/// Returns the directories that have a `metadata.json`.
+fn untar(bytes: &[u8], target: &Path) -> io::Result<Vec<PathBuf>> {
     let mut archive = tar::Archive::new(MultiGzDecoder::new(bytes).take(2 * MAX_UNPACKED_BYTES));
     let mut roots = Vec::new();
     let mut size = 0_u64;
@@ -42,10 +93,7 @@ fn unpack_all(bytes: &[u8], target: &Path) -> io::Result<PathBuf> {
             .as_ref()
             .map_or(Ok(entry.size()), |it| Ok::<_, io::Error>(it.metadata()?.len()))?;
         size = size.saturating_add(own_size);
-        if count == MAX_ENTRIES || size > MAX_UNPACKED_BYTES {
-            let why = format!("it has more than {MAX_ENTRIES} files or {MAX_UNPACKED_BYTES} bytes");
-            return Err(io::Error::other(why));
-        }
+        check_size(count, size)?;
         match (entry.header().entry_type(), original) {
             (EntryType::Directory, _) => fs::create_dir_all(target.join(&path))?,
             (EntryType::Regular | EntryType::Continuous, _) => {
@@ -63,8 +111,7 @@ fn unpack_all(bytes: &[u8], target: &Path) -> io::Result<PathBuf> {
             }
         }
     }
-    let root = roots.into_iter().min_by_key(|it| it.as_os_str().len());
-    root.ok_or_else(|| io::Error::other("it has no `metadata.json`"))
+    Ok(roots)
 }
 
 fn inside(path: &Path) -> io::Result<PathBuf> {

@@ -1,16 +1,20 @@
-//! Fetches modules from a Forge and from git.
+//! Fetches modules from a Forge, from a registry of Terraform, and from git.
 
 mod archive;
 mod forge;
 mod git;
 mod pin;
+mod registry;
+mod terraform;
 
+use std::collections::BTreeMap;
 use std::path::Path;
 
 pub use git::{dependencies_at, file_at, usual_revisions};
 pub use pin::GitRepository;
 use strata_puppet::dependencies::{Module, Source};
 use strata_sources::Options;
+pub use terraform::fetch_packages;
 
 use crate::{Cache, CachedModule, Result, failure, plain, workers};
 
@@ -24,6 +28,8 @@ pub struct Servers {
     pub forge: Option<String>,
     /// The `Authorization` header for that Forge. No other gets it.
     pub forge_authorization: Option<String>,
+    /// The tokens for registries of Terraform, by their hosts in lower case.
+    pub registry_tokens: BTreeMap<String, String>,
 }
 
 /// A module that is now in the cache.

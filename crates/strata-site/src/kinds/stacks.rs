@@ -9,7 +9,7 @@ use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_eval::{Functions, Scope};
 use strata_hiera::Facts;
-use strata_terraform::stacks::{Repository, RepositoryHost, StackDefinition};
+use strata_terraform::stacks::{Checkout, OpenStack, Repository, StackDefinition};
 use strata_terraform::{Data, DroppedMember, Item, Module, VariableFile, altered_functions};
 use strata_value::{Key, Map, Origin, Value};
 
@@ -20,6 +20,13 @@ const DIRECTORY: &str = "directory";
 const VAR_FILES: &str = "var_files";
 const VARS: &str = "vars";
 const WORKSPACE: &str = "workspace";
+const ENVIRONMENT: &str = "env";
+
+/// The lowest first.
+const KINDS: [&str; 6] = {
+    let [default, main, automatic, option] = VariableFile::KINDS;
+    [default, VariableFile::INPUTS, main, automatic, option, VariableFile::CODE]
+};
 
 /// What only stacks have.
 pub(crate) struct Stacks {
@@ -31,7 +38,7 @@ pub(crate) struct Stacks {
     pub dropped: Vec<Vec<DroppedMember>>,
 }
 
-/// Returns a stack as a host, whose facts are `directory`, `var_files`, `vars` and `workspace`. Their paths start at the
+/// Returns a stack as a host, whose facts are `directory`, `var_files`, `vars`, `workspace` and `env`. Their paths start at the
 /// scope of the repository.
 pub fn host_of_stack(stack: &StackDefinition, repository: &Repository) -> Facts {
     let stack = stack.clone().seen_from(&repository.scope);
@@ -43,6 +50,10 @@ pub fn host_of_stack(stack: &StackDefinition, repository: &Repository) -> Facts 
         }
     }
     facts.extend(stack.workspace.iter().map(|it| (Key::new(WORKSPACE), Value::string(it))));
+    if !stack.environment.is_empty() {
+        let all = stack.environment.iter().map(|(name, it)| (Key::new(name), Value::string(it)));
+        facts.push((Key::new(ENVIRONMENT), Value::map(all.collect::<Map>())));
+    }
     Facts::from(Map::from_iter(facts)).with_name(&stack.name)
 }
 
@@ -57,7 +68,23 @@ pub fn stack_of_host(host: &Facts, repository: &Repository) -> StackDefinition {
         list.extend(all.into_iter().flat_map(|all| all.iter().filter_map(text)));
     }
     stack.workspace = fact(WORKSPACE).and_then(text);
+    let variables = fact(ENVIRONMENT).and_then(Value::as_map).into_iter().flatten();
+    stack
+        .environment
+        .extend(variables.filter_map(|it| Some((it.key.to_string(), text(&it.value)?))));
     stack.seen_from_top(&repository.scope)
+}
+
+/// Rewrites an address as a key, if it differs.
+pub(crate) fn key_for(address: &str) -> Option<String> {
+    let names = match address.split_once('.')? {
+        ("var", name) => return Some(name.to_owned()),
+        ("local", _) => 2,
+        ("module", _) => 3,
+        _ => return None,
+    };
+    let end = address.match_indices('.').nth(names - 1).map_or(address.len(), |(at, _)| at);
+    Some(format!("'{}'{}", &address[..end], &address[end..]))
 }
 
 pub(crate) fn read(repository: &Repository, reading: &Reading, hosts: &[Facts]) -> Table {
@@ -67,7 +94,7 @@ pub(crate) fn read(repository: &Repository, reading: &Reading, hosts: &[Facts]) 
         declared: Vec::new(),
         dropped: Vec::new(),
     };
-    let all = parallel::map(hosts, |host| stacks.evaluate(host, Module::data));
+    let all = parallel::map(hosts, |host| stacks.evaluate(host, Module::data_with_code));
     let levels = levels(&all);
     let mut layers = Vec::new();
     let mut ids = HashMap::new();
@@ -80,7 +107,10 @@ pub(crate) fn read(repository: &Repository, reading: &Reading, hosts: &[Facts]) 
         for file in data.iter().flat_map(|it| &it.files) {
             let level =
                 free + levels[free..].partition_point(|it| rank(&it.template) < rank(file.kind));
-            let id = *ids.entry(file.source.name().to_owned()).or_insert_with(|| {
+            // A file of Terragrunt, or one with locals, can give each stack other values.
+            let identity =
+                (file.source.name().to_owned(), file.kind, Value::object(file.values.clone()));
+            let id = *ids.entry(identity).or_insert_with(|| {
                 layers.push(layer(file, level, reading));
                 layers.len() - 1
             });
@@ -112,12 +142,12 @@ pub(crate) fn read(repository: &Repository, reading: &Reading, hosts: &[Facts]) 
 }
 
 fn rank(kind: &str) -> Option<usize> {
-    VariableFile::KINDS.iter().position(|it| *it == kind)
+    KINDS.iter().position(|it| *it == kind)
 }
 
 fn levels(all: &[Result<Data, Diagnostics>]) -> Vec<Level> {
     let mut levels = Vec::new();
-    for kind in VariableFile::KINDS {
+    for kind in KINDS {
         let counts =
             all.iter().flatten().map(|data| data.files.iter().filter(|it| it.kind == kind).count());
         for _ in 0..counts.max().unwrap_or(0) {
@@ -150,6 +180,17 @@ impl Stacks {
     /// The names of the facts of a stack, as [`crate::AnyFleet::variables`] has them.
     pub(crate) const FACTS: [&str; 3] = ["facts.directory", "facts.workspace", "facts.var_files"];
 
+    pub(crate) const fn are_listed(&self) -> bool {
+        !self.repository.has_guessed_stacks
+    }
+
+    pub(crate) fn checkout(&self) -> Checkout {
+        let Reading { files, sources, modules, fetched, .. } = &self.reading;
+        let mut checkout = Checkout::new(files, &self.repository, modules, sources);
+        checkout.fetched.clone_from(fetched);
+        checkout
+    }
+
     pub(crate) fn evaluate<T>(
         &self,
         host: &Facts,
@@ -165,18 +206,17 @@ impl Stacks {
         alter: impl FnOnce(&mut Functions),
         ask: impl FnOnce(&mut Module, &Scope<'_>) -> T,
     ) -> Result<T, Diagnostics> {
-        let Reading { files, sources, modules, .. } = &self.reading;
+        let checkout = self.checkout();
         let stack = stack_of_host(host, &self.repository);
-        let inputs = stack.inputs(&**files, &self.repository, modules, sources)?;
-        let machine = Arc::new(RepositoryHost::new(Arc::clone(files), &self.repository));
-        let directory = self.repository.locate(&stack.directory);
-        if !strata_terraform::has_module(&**files, &directory) {
+        if !checkout.has(&stack) {
+            let directory = self.repository.locate(&stack.directory);
             let message = format!("there is no Terraform module in `{directory}`");
             let error = Diagnostic::error("site-setting", message);
             return Err(error.hint("correct the `directory` of the stack in `strata.toml`").into());
         }
-        let mut module = Module::load(&*machine, &directory, &inputs, sources)?;
-        let functions = altered_functions(machine, &directory, Arc::clone(sources), alter);
+        let OpenStack { host, directory, inputs, .. } = checkout.open(&stack)?;
+        let mut module = Module::load(&*host, &directory, &inputs, &checkout.sources)?;
+        let functions = altered_functions(host, &directory, checkout.sources, alter);
         Ok(ask(&mut module, &Scope::new().with_functions(&functions).keeping_marks()))
     }
 }
@@ -197,8 +237,9 @@ impl LayeredFleet {
         declared.is_none_or(|all| all.contains(&key))
     }
 
-    /// Whether a layer has the defaults of a root module.
-    pub(crate) fn has_defaults(&self, layer: &Layer) -> bool {
-        self.stacks().is_some() && self.table.levels[layer.level].template == VariableFile::KINDS[0]
+    /// Whether a layer of a stack is code: the defaults or the locals of a module, or the inputs of a unit.
+    pub(crate) fn is_code(&self, layer: &Layer) -> bool {
+        let kind = &*self.table.levels[layer.level].template;
+        self.stacks().is_some() && !VariableFile::KINDS[1..].contains(&kind)
     }
 }

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use hyper::body::Bytes;
 use percent_encoding::{CONTROLS, percent_encode};
 use reqwest::StatusCode;
-use reqwest::header::{self, HeaderName};
+use reqwest::header::{self, HeaderMap, HeaderName};
 use url::Url;
 
 use super::body;
@@ -20,6 +20,7 @@ use crate::runtime::Runtime;
 pub struct HttpResponse {
     status: u16,
     redirected_to: Option<String>,
+    headers: HeaderMap,
     body: Box<dyn Read + Send>,
 }
 
@@ -31,6 +32,7 @@ impl HttpResponse {
         Ok(Self {
             status: response.status().as_u16(),
             redirected_to: target.map(|url| url.origin().ascii_serialization()),
+            headers: response.inner.headers().clone(),
             body: body::decoded(response)?,
         })
     }
@@ -38,6 +40,11 @@ impl HttpResponse {
     /// Returns the HTTP status.
     pub fn status(&self) -> u16 {
         self.status
+    }
+
+    /// Returns the first header with a name, if it is text.
+    pub fn header(&self, name: &str) -> Option<&str> {
+        self.headers.get(name)?.to_str().ok()
     }
 
     /// For a redirect, returns the scheme, host and port of its target. The rest may have a secret.

@@ -6,13 +6,14 @@ mod impure;
 mod pure;
 mod template;
 
-use std::sync::{Arc, Mutex, Weak};
+use std::sync::{Arc, LazyLock, Mutex, Weak};
 
-use strata_diagnostics::SourceMap;
+use strata_diagnostics::{SourceFile, SourceMap};
 use strata_eval::{Accepts, Custom, Function, FunctionError, Functions, OwnedParameter, Scope};
-use strata_value::{Key, Type, Value};
+use strata_syntax::Parsed;
+use strata_value::{Key, Map, Type, Value};
 
-use crate::Host;
+use crate::{Expression, Host};
 
 /// Returns every function of Terraform and OpenTofu, for the module in `directory`.
 ///
@@ -108,6 +109,17 @@ fn parameter((name, ty, description): &Described) -> OwnedParameter {
 /// A string argument, whose type was checked before the call.
 fn text(arguments: &[Value], at: usize) -> &str {
     arguments.get(at).and_then(Value::as_str).unwrap_or_default()
+}
+
+/// Writes a value as `jsonencode` does. The result is unknown if that fails.
+pub(crate) fn json_text(value: &Value) -> Value {
+    static CALL: LazyLock<Expression> = LazyLock::new(|| {
+        let parsed = Parsed::expression(SourceFile::new("", "jsonencode(value)"));
+        Expression::of_tree(&parsed, parsed.file())
+    });
+    let scope = Scope::new().with_functions(strata_eval::functions::terraform());
+    let scope = scope.with_variables(Map::from_iter([(Key::new("value"), value.clone())]));
+    CALL.evaluate(&scope).unwrap_or_else(|_| Value::dynamic())
 }
 
 /// Whether a function belongs to a provider that would have to run.

@@ -1,5 +1,7 @@
 //! The paths that a module names, and the files that they can stand for.
 
+use std::fmt;
+
 use strata_files::path;
 
 use super::spellings::ANY;
@@ -30,6 +32,12 @@ pub enum MentionKind {
     Module,
 }
 
+impl fmt::Debug for Mention {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Mention").field("kind", &self.kind).finish_non_exhaustive()
+    }
+}
+
 impl Mention {
     /// Whether it can stand for a file in the repository at `top`. Both paths are absolute.
     pub fn covers(&self, file: &str, top: &str) -> bool {
@@ -48,6 +56,12 @@ impl Mention {
     /// Whether no part of it is unknown.
     pub fn is_exact(&self) -> bool {
         !self.pattern.contains(ANY)
+    }
+
+    /// The pattern is absolute, or starts with an unknown part.
+    pub(crate) fn of_pattern(kind: MentionKind, pattern: &str) -> Self {
+        let is_vague = pattern.ends_with(ANY);
+        Self { kind, is_vague, pattern: pattern.to_owned(), is_written_absolute: false }
     }
 
     pub(super) fn new(kind: MentionKind, written: &str, configuration: &Configuration) -> Self {

@@ -31,6 +31,7 @@ use crate::run::Run;
 use crate::{Module, digest};
 pub(crate) use form::{Malformed, of_module as malformed_blocks};
 pub use mentions::{Mention, MentionKind};
+pub(crate) use spellings::ANY;
 
 /// All that decides the plan of a module. It holds secrets in plain text, so it has no `Debug`.
 #[derive(Default)]

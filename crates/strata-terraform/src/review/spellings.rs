@@ -17,7 +17,7 @@ use crate::run::Run;
 use crate::state::{Node, Place};
 
 /// No path has this character.
-pub(super) const ANY: char = '\0';
+pub(crate) const ANY: char = '\0';
 
 /// The depth of expressions and references, beyond which a part is unknown.
 const MAX_DEPTH: usize = 48;

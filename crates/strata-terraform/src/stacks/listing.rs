@@ -6,6 +6,9 @@ use strata_files::{Entries, Files, path};
 use super::Repository;
 use crate::declarations::{names, stem, unreadable};
 use crate::limits::MAX_DIRECTORIES;
+use crate::terragrunt::UNIT_FILE;
+
+const STACK_FILE: &str = "terragrunt.stack.hcl";
 
 /// These hold the files of other people. A module there counts only through its calls.
 const SKIPPED: [&str; 3] = ["node_modules", "site-packages", "vendor"];
@@ -18,6 +21,8 @@ pub struct Listing {
     pub modules: Vec<String>,
     /// The directories with `terragrunt.hcl`.
     pub terragrunt_units: Vec<String>,
+    /// Those with `terragrunt.stack.hcl`, from which Terragrunt generates further units.
+    pub(super) terragrunt_stacks: Vec<String>,
     /// All `.tfvars` and `.tfvars.json` files.
     pub(super) variable_files: Vec<String>,
 }
@@ -61,7 +66,7 @@ impl Listing {
 
     /// Whether a file with this name makes its directory a module or a unit.
     pub fn is_code(name: &str) -> bool {
-        stem(name).is_some() || name == "terragrunt.hcl"
+        stem(name).is_some() || name == UNIT_FILE || name == STACK_FILE
     }
 
     fn add(&mut self, directory: &str, names: &[String]) {
@@ -69,8 +74,10 @@ impl Listing {
             self.modules.push(directory.to_owned());
         }
         for name in names {
-            if name == "terragrunt.hcl" {
+            if name == UNIT_FILE {
                 self.terragrunt_units.push(directory.to_owned());
+            } else if name == STACK_FILE {
+                self.terragrunt_stacks.push(directory.to_owned());
             } else if name.ends_with(".tfvars") || name.ends_with(".tfvars.json") {
                 self.variable_files.push(path::join(directory, name));
             }

@@ -7,18 +7,23 @@
 //! app/env/test.tfvars       the stack app:test
 //! dns/main.tf               no module calls it: the stack dns
 //! modules/net/main.tf       app calls it: no stack
+//! live/db/terragrunt.hcl    a unit of Terragrunt: the stack live/db
 //! ```
 //!
 //! A [`Listing`] has the files, and a [`Survey`] what they declare. `variants` pairs root modules with variable
 //! files, `workspaces` reads the names of workspaces from the code, and `atlantis` takes the word of its file.
+//! `units` finds those of Terragrunt. A [`Checkout`] opens a stack of either kind.
 
 mod atlantis;
 mod listing;
+mod open;
 mod repository;
 mod survey;
+mod units;
 mod variants;
 mod workspaces;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostics, SourceMap};
@@ -26,11 +31,12 @@ use strata_files::{Files, path};
 use strata_value::{Key, Map, Value};
 
 pub use listing::Listing;
+pub use open::{Checkout, OpenStack};
 pub use repository::{Repository, RepositoryHost, below, from_directory};
 pub use survey::{Reach, Survey};
 
-use crate::declarations::source;
 use crate::inputs::WorkspaceChoice;
+use crate::variable_files::variable_file;
 use crate::{Input, Inputs, ParsedModules};
 
 /// The file that lists the projects of Atlantis, at the top of a repository.
@@ -42,7 +48,7 @@ pub const ATLANTIS_FILE: &str = "atlantis.yaml";
 pub struct StackDefinition {
     /// For example `envs/live`, or `app:live` if the root module has several.
     pub name: String,
-    /// That of the root module.
+    /// That of the root module, or of the unit of Terragrunt.
     pub directory: String,
     /// Those for `-var-file`. The last one wins.
     pub var_files: Vec<String>,
@@ -50,6 +56,8 @@ pub struct StackDefinition {
     pub vars: Vec<String>,
     /// `None` stands for any.
     pub workspace: Option<String>,
+    /// The environment variables that are known, for `get_env` and as `TF_VAR_…`.
+    pub environment: BTreeMap<String, String>,
 }
 
 impl StackDefinition {
@@ -62,6 +70,7 @@ impl StackDefinition {
             var_files: Vec::new(),
             vars: Vec::new(),
             workspace: None,
+            environment: BTreeMap::new(),
         }
     }
 
@@ -78,7 +87,11 @@ impl StackDefinition {
         inputs.workspace =
             self.workspace.clone().map_or(WorkspaceChoice::None, WorkspaceChoice::Named);
         for file in &self.var_files {
-            inputs.options.push(Input::File(source(files, &repository.locate(file), sources)?));
+            inputs.options.push(Input::File(variable_file(
+                files,
+                &repository.locate(file),
+                sources,
+            )?));
         }
         let mut unknown = Vec::new();
         for assignment in &self.vars {

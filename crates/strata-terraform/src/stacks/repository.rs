@@ -1,5 +1,6 @@
 //! Where a repository is, and what a stack may read in it.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use strata_files::{Files, path};
@@ -14,23 +15,31 @@ pub struct Repository {
     pub top: String,
     /// The directory of the site file or the user, from the top. Only the stacks below it count.
     pub scope: String,
+    /// Whether its stacks are a guess, because no site file lists them.
+    pub has_guessed_stacks: bool,
     /// The working directory from the top, if it is inside.
     here: Option<String>,
 }
 
-/// A machine that has only a repository. It has no environment, so its results are the same for everybody.
+/// A machine that has only a repository. It has only the environment of a stack, so its results are the same for everybody.
 pub struct RepositoryHost {
     files: Arc<dyn Files>,
     working_directory: String,
     /// Absolute, and without links.
-    top: String,
+    pub(crate) top: String,
+    pub(super) environment: BTreeMap<String, String>,
 }
 
 impl Repository {
     /// `top` starts at the working directory. `scope` and `here`, which is the working directory, start at the top.
     pub fn new(top: &str, scope: &str, here: Option<&str>) -> Self {
         let clean = |it: &str| path::join(".", it);
-        Self { top: clean(top), scope: clean(scope), here: here.map(clean) }
+        Self {
+            top: clean(top),
+            scope: clean(scope),
+            has_guessed_stacks: false,
+            here: here.map(clean),
+        }
     }
 
     /// Returns the shortest way from the working directory to a path that starts at the top.
@@ -52,7 +61,7 @@ impl RepositoryHost {
     pub fn new(files: Arc<dyn Files>, repository: &Repository) -> Self {
         let working_directory = path::join("/", &files.identity("."));
         let top = path::join(&working_directory, &files.identity(&repository.top));
-        Self { files, working_directory, top }
+        Self { files, working_directory, top, environment: BTreeMap::new() }
     }
 }
 
@@ -68,6 +77,10 @@ impl Host for RepositoryHost {
 
     fn working_directory(&self) -> String {
         self.working_directory.clone()
+    }
+
+    fn environment(&self, name: &str) -> Option<String> {
+        self.environment.get(name).cloned()
     }
 
     fn is_repeatable(&self) -> bool {

@@ -8,9 +8,10 @@ use strata_eval::Scope;
 use strata_files::{Files, path};
 
 use super::variants::{self, DataFile};
-use super::{Listing, Repository, StackDefinition, atlantis, below, workspaces};
+use super::{Checkout, Listing, Repository, StackDefinition, atlantis, below, workspaces};
 use crate::declarations::Declarations;
-use crate::{ParsedModules, early};
+use crate::terragrunt::Guess;
+use crate::{Mention, ParsedModules, early};
 
 /// A root module below one of these is for the readers or the tests of the repository.
 const ILLUSTRATIONS: [&str; 8] =
@@ -25,6 +26,7 @@ pub struct Survey<'s> {
     pub(super) sources: &'s Arc<SourceMap>,
     pub(super) modules: BTreeMap<&'s str, SurveyedModule>,
     pub(super) data_files: Vec<DataFile<'s>>,
+    pub(super) checkout: Checkout,
 }
 
 pub(super) struct SurveyedModule {
@@ -43,6 +45,10 @@ pub(super) struct SurveyedModule {
 pub struct Reach {
     /// Those of its root module and its local modules.
     pub directories: BTreeSet<String>,
+    /// The files and directories that Terragrunt reads or looks for.
+    pub files: BTreeSet<String>,
+    /// See [`Footprint::unseen`](crate::Footprint::unseen).
+    pub unseen: BTreeSet<Mention>,
     /// Whether it may name a path outside them, as with `..`.
     pub may_leave: bool,
     /// Whether it may call a function that reads files, which may name further ones.
@@ -78,13 +84,15 @@ impl<'s> Survey<'s> {
             sources,
             modules,
             data_files: data_files.collect(),
+            checkout: Checkout::new(files, repository, parsed, sources),
         }
     }
 
     /// Guesses the stacks, or takes them from `atlantis.yaml`. The flag says whether that file had any.
     pub fn stacks(&self) -> Result<(Vec<StackDefinition>, bool), Diagnostics> {
         let projects = atlantis::projects(self)?;
-        let mut roots = self.roots();
+        let units = self.units();
+        let mut roots = self.roots(&units);
         roots.extend(projects.iter().map(|it| it.directory.as_str()));
         let mut stacks = Vec::new();
         for (root, guessed) in variants::of_roots(self, &roots) {
@@ -95,13 +103,20 @@ impl<'s> Survey<'s> {
                 stacks.extend(atlantis::completed(&own, &guessed));
             }
         }
+        stacks.extend(units);
+        stacks.sort_by(|one, other| one.directory.cmp(&other.directory));
         Ok((stacks, !projects.is_empty()))
     }
 
     /// Says what a stack can read.
     pub fn reach(&self, stack: &StackDefinition) -> Reach {
         let mut reach = Reach::default();
-        let mut pending = vec![&stack.directory];
+        let starts = if self.listing.terragrunt_units.contains(&stack.directory) {
+            self.reach_of_unit(stack, &mut reach)
+        } else {
+            vec![stack.directory.clone()]
+        };
+        let mut pending: Vec<_> = starts.iter().collect();
         while let Some(directory) = pending.pop() {
             if !reach.directories.insert(directory.clone()) {
                 continue;
@@ -124,8 +139,37 @@ impl<'s> Survey<'s> {
         reach
     }
 
+    /// Lists the variables of the module in a directory, each with whether it has a default.
+    pub fn variables(&self, directory: &str) -> impl Iterator<Item = (&str, bool)> {
+        let all = self.modules.get(directory).into_iter().flat_map(|it| &it.declared.variables);
+        all.map(|(name, it)| (name.as_str(), it.default.is_some()))
+    }
+
+    /// Lists the files of a stack that set variables, each with their names.
+    pub fn assignments(
+        &self,
+        stack: &StackDefinition,
+    ) -> impl Iterator<Item = (&str, &BTreeSet<String>)> {
+        let is_own = |it: &&DataFile<'_>| {
+            it.is_automatic() && path::parent(it.path) == stack.directory
+                || stack.var_files.iter().any(|own| own == it.path)
+        };
+        self.data_files
+            .iter()
+            .filter(is_own)
+            .map(|it| (it.path, &it.names))
+            .collect::<Vec<_>>()
+            .into_iter()
+    }
+
+    /// Whether the module in a directory says where its state is.
+    pub fn has_backend(&self, directory: &str) -> bool {
+        self.modules.get(directory).is_some_and(|it| it.declared.has_backend)
+    }
+
     /// A module with a backend is a root. So is one that no other calls, unless it lies among shared modules.
-    fn roots(&self) -> BTreeSet<&'s str> {
+    /// The module of a unit is none.
+    fn roots(&self, units: &[StackDefinition]) -> BTreeSet<&'s str> {
         let has_name = |directory: &str, names: &[&str]| {
             self.repository
                 .own_part(directory)
@@ -137,19 +181,22 @@ impl<'s> Survey<'s> {
         };
         let real = self.modules.iter().filter(|(directory, _)| !is_illustration(directory));
         let called: BTreeSet<_> = real.flat_map(|(_, it)| &it.calls).map(String::as_str).collect();
-        let units = &self.listing.terragrunt_units;
+        let mut of_units = self.listing.terragrunt_units.clone();
+        of_units.extend(units.iter().filter_map(|it| self.module_of(it, Guess::Defaults)));
+        let has_terragrunt = !of_units.is_empty() || !self.generated_units().is_empty();
         let mut likely = BTreeSet::new();
         let mut others = BTreeSet::new();
         for (&directory, module) in &self.modules {
             let Declarations { has_backend, has_provider, .. } = *module.declared;
-            if units.iter().any(|it| it == directory) || called.contains(directory) && !has_backend
+            if of_units.iter().any(|it| it == directory)
+                || called.contains(directory) && !has_backend
             {
                 continue;
             }
             let is_shared =
                 directory.split('/').any(|it| it.ends_with("modules") || it == "module");
             let has_data = self.data_files.iter().any(|it| below(directory, it.path).is_some());
-            let is_configured = has_backend || has_provider && units.is_empty() || has_data;
+            let is_configured = has_backend || has_provider && !has_terragrunt || has_data;
             if is_illustration(directory)
                 || is_shared && !is_configured
                 || !module.declares_anything()
@@ -160,7 +207,7 @@ impl<'s> Survey<'s> {
             }
         }
         // A library has only modules and examples.
-        if likely.is_empty() && units.is_empty() { others } else { likely }
+        if likely.is_empty() && !has_terragrunt { others } else { likely }
     }
 }
 

@@ -58,7 +58,7 @@ const OF_BACKENDS: [&str; 5] = ["bucket", "container_name", "key", "path", "pref
 
 pub(super) struct DataFile<'s> {
     pub path: &'s str,
-    names: BTreeSet<String>,
+    pub names: BTreeSet<String>,
     pub may_leave: bool,
 }
 
@@ -84,8 +84,16 @@ impl<'s> DataFile<'s> {
         name.trim_end_matches(".json").trim_end_matches(".tfvars")
     }
 
-    fn is_automatic(&self) -> bool {
+    pub(super) fn is_automatic(&self) -> bool {
         self.name() == "terraform" || self.name().rsplit('.').next() == Some("auto")
+    }
+
+    /// Whether people may pass it with `-var-file`.
+    fn is_passed(&self, survey: &Survey<'_>) -> bool {
+        let directory = path::parent(self.path);
+        let is_loaded = self.is_automatic() && survey.modules.contains_key(directory);
+        let mut names = survey.repository.own_part(directory).split('/');
+        !is_loaded && !self.has_word(&UNUSED) && !names.any(|it| UNUSED.contains(&it))
     }
 
     fn has_word(&self, words: &[&str]) -> bool {
@@ -142,9 +150,33 @@ pub(super) fn of_roots<'r>(
                 it.names_root(root) || it.has_word(&COMMON) || below(root, it.path).is_some()
             });
         }
+        add_needed(survey, root, roots, &mut own);
         all.push((*root, stacks_of(survey, root, &own)));
     }
     all
+}
+
+/// Gives a root the nearest files that set a variable which it needs, and gets from no file yet.
+fn add_needed<'f>(
+    survey: &'f Survey<'f>,
+    root: &str,
+    roots: &BTreeSet<&str>,
+    own: &mut Vec<&'f DataFile<'f>>,
+) {
+    let is_loaded = |it: &&DataFile<'_>| it.is_automatic() && path::parent(it.path) == root;
+    let is_of_other = |file: &DataFile<'_>| {
+        roots.iter().any(|it| below(it, file.path).is_some() && below(it, root).is_none())
+    };
+    for (name, _) in survey.variables(root).filter(|(_, has_default)| !has_default) {
+        let mut present = own.iter().copied().chain(survey.data_files.iter().filter(is_loaded));
+        if present.any(|it| it.names.contains(name)) {
+            continue;
+        }
+        let mut setting: Vec<_> = survey.data_files.iter().collect();
+        setting.retain(|it| it.names.contains(name) && it.is_passed(survey) && !is_of_other(it));
+        keep_best(&mut setting, |it| nearness(root, it));
+        own.extend(setting);
+    }
 }
 
 /// A stack that lacks a file would miss its changes, so in doubt a file goes with more root modules.
@@ -154,10 +186,7 @@ fn roots_of<'r>(
     roots: &BTreeSet<&'r str>,
 ) -> Vec<&'r str> {
     let directory = path::parent(file.path);
-    let is_loaded = file.is_automatic() && survey.modules.contains_key(directory);
-    let is_among_unused =
-        survey.repository.own_part(directory).split('/').any(|it| UNUSED.contains(&it));
-    if is_loaded || file.has_word(&UNUSED) || is_among_unused {
+    if !file.is_passed(survey) {
         return Vec::new();
     }
     let fits = |root: &&str| {
@@ -186,18 +215,34 @@ fn roots_of<'r>(
             return fitting;
         }
     }
-    keep_best(&mut fitting, |root| {
-        root.split('/').zip(directory.split('/')).take_while(|(a, b)| a == b).count()
-    });
-    keep_best(&mut fitting, |root| {
-        usize::from(below(root, file.path).is_some() || file.names_root(root))
-    });
-    fitting
+    // A variable that the nearest roots would ignore is for a further root.
+    let mut chosen = Vec::new();
+    let mut open: BTreeSet<_> = file.names.iter().map(String::as_str).collect();
+    while !fitting.is_empty() {
+        let mut best = fitting.clone();
+        keep_best(&mut best, |root| nearness(root, file));
+        keep_best(&mut best, |root| {
+            usize::from(below(root, file.path).is_some() || file.names_root(root))
+        });
+        for (name, _) in best.iter().flat_map(|root| survey.variables(root)) {
+            open.remove(name);
+        }
+        fitting.retain(|root| {
+            !best.contains(root) && survey.variables(root).any(|(name, _)| open.contains(name))
+        });
+        chosen.extend(best);
+    }
+    chosen
 }
 
-fn keep_best(roots: &mut Vec<&str>, score: impl Fn(&str) -> usize) {
-    let best = roots.iter().map(|it| score(it)).max();
-    roots.retain(|it| Some(score(it)) == best);
+/// Counts the names that the paths start with alike.
+fn nearness(root: &str, file: &DataFile<'_>) -> usize {
+    root.split('/').zip(path::parent(file.path).split('/')).take_while(|(a, b)| a == b).count()
+}
+
+fn keep_best<T: Copy>(all: &mut Vec<T>, score: impl Fn(T) -> usize) {
+    let best = all.iter().map(|it| score(*it)).max();
+    all.retain(|it| Some(score(*it)) == best);
 }
 
 fn stacks_of(survey: &Survey<'_>, root: &str, files: &[&DataFile<'_>]) -> Vec<StackDefinition> {

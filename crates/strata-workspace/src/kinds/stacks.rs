@@ -125,8 +125,11 @@ impl GuessedKind for Stacks {
     }
 
     fn no_hosts(&self) -> Diagnostic {
-        Diagnostic::error("site-no-facts", "found no stack; Strata cannot read units of Terragrunt")
-            .hint("list the root modules as `[[stack]]` in `strata.toml`")
+        Diagnostic::error(
+            "site-no-facts",
+            "found no stack; Strata cannot read `terragrunt.stack.hcl`",
+        )
+        .hint("list the root modules as `[[stack]]` in `strata.toml`")
     }
 
     fn hosts_around(&self, site: &Workspace, identity: &str) -> Result<Vec<Facts>, Diagnostics> {
@@ -146,7 +149,7 @@ impl GuessedKind for Stacks {
     ) -> Result<Comparison<dyn AnyFleet>, Diagnostics> {
         let Revisions { project, settings, outside, .. } = revisions;
         let names: Vec<_> = hosts.iter().map(host_name).collect();
-        let site = StackSite::around(settings);
+        let site = StackSite { cache: outside.cache.clone(), ..StackSite::around(settings) };
         let diff = site.compare(sides, Chosen::Exactly(&names), &|_| true, &Arc::default())?.diff;
         let fleet = |files| {
             Arc::new(LayeredFleet::new(project, &reading(&files, outside, &Arc::default()), hosts))
@@ -173,14 +176,14 @@ impl GuessedKind for Stacks {
 }
 
 fn with_stacks(tree: &TreeOptions, settings: &Settings) -> TreeOptions {
-    let site = StackSite::around(settings);
+    let site = StackSite { cache: tree.cache.clone(), ..StackSite::around(settings) };
     let project = Some((site.project(), StackSite::home(settings).to_owned()));
     TreeOptions { project, stack_site: Some(site), ..tree.clone() }
 }
 
 fn tables(stacks: &[StackDefinition]) -> String {
     let mut text = "
-# A stack is a root module of Terraform with the options that you plan it with.
+# A stack is a root module of Terraform or a unit of Terragrunt, with the options that you plan it with.
 # The last of its `var-files` wins. Without a `workspace`, it stands for any."
         .to_owned();
     for StackDefinition { name, directory, var_files, vars, workspace, .. } in stacks {

@@ -17,6 +17,7 @@ use strata_hiera::Facts;
 use strata_site::AnyFleet;
 use strata_site::layered::{LayeredFleet, Project, Reading};
 
+use crate::terraform::InCache;
 use crate::{Options, Settings, Workspace};
 pub use lock::{LockUpdate, ModuleLocker};
 use outside::Outside;
@@ -136,6 +137,7 @@ pub(crate) fn reading(
 ) -> Reading {
     let mut reading = Reading::new(Arc::clone(files), Arc::clone(sources));
     reading.now = *START;
+    reading.fetched = InCache::of(outside.cache.as_ref());
     reading.outside = Some(outside.clone());
     reading
 }

@@ -20,7 +20,7 @@ use crate::{Settings, real, settings};
 
 #[derive(Default)]
 pub(crate) struct Outside {
-    cache: Option<Cache>,
+    pub cache: Option<Cache>,
     /// The argument of `--facts`. It counts only if it has more than one host.
     given_facts: Option<PathBuf>,
     site_facts: Option<PathBuf>,

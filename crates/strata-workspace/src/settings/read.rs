@@ -139,8 +139,16 @@ impl Reader<'_> {
                 "var-files" => stack.var_files = self.owned_strings(value),
                 "vars" => stack.vars = self.owned_strings(value),
                 "workspace" => stack.workspace = self.string(value).map(str::to_owned),
-                _ => self
-                    .unknown_setting(key, &["name", "directory", "var-files", "vars", "workspace"]),
+                "env" => {
+                    for (name, value) in self.entries(value) {
+                        let value = self.string(value).unwrap_or_default();
+                        stack.environment.insert(name.name.to_string(), value.to_owned());
+                    }
+                }
+                _ => self.unknown_setting(
+                    key,
+                    &["name", "directory", "var-files", "vars", "workspace", "env"],
+                ),
             }
         }
         stack.name = name.unwrap_or(&stack.directory).to_owned();

@@ -16,7 +16,7 @@ use strata_terraform::{
 };
 
 use super::plan::{Plan, Side};
-use crate::Sides;
+use crate::{Settings, Sides};
 
 /// The number of paths to one file that are tried. A link to a directory above itself gives endless ones.
 const MAX_ALIASES: usize = 1000;
@@ -42,6 +42,15 @@ pub(super) struct Account<'a> {
 pub(super) struct AllStacks {
     pub roots: BTreeSet<PathBuf>,
     pub var_files: BTreeSet<PathBuf>,
+    /// The directory of the tests of the site.
+    pub tests: PathBuf,
+}
+
+impl AllStacks {
+    fn has_test(&self, path: &Path) -> bool {
+        path.starts_with(&self.tests)
+            && path.extension().is_some_and(|it| it == "yaml" || it == "yml")
+    }
 }
 
 /// What one stack says about the changed files.
@@ -191,7 +200,8 @@ impl<'a> Account<'a> {
         if self.may_set_variables(file) {
             return Err(Gap::VariableFile);
         }
-        if file.aliases.iter().all(|it| self.is_incidental(it)) {
+        let is_test = |path: &PathBuf| self.neighbors.is_some_and(|it| it.has_test(path));
+        if file.aliases.iter().all(|it| self.is_incidental(it) || is_test(it)) {
             return Ok(Evidence::NoInput);
         }
         let is_inside = file.aliases.iter().any(|it| self.is_inside(it));
@@ -241,7 +251,7 @@ impl<'a> Account<'a> {
     }
 
     fn differs_only_in_comments(&self, file: &Changed<'_>) -> bool {
-        file.has_suffix(&[".tf", ".tofu", ".tfvars"])
+        file.has_suffix(&[".tf", ".tofu", ".tfvars", ".hcl"])
             && matches!(self.texts(file), [Some(old), Some(new)] if is_same_code(&old, &new))
     }
 
@@ -295,7 +305,13 @@ impl<'a> Account<'a> {
     fn module_around<'p>(&self, path: &'p Path) -> Option<&'p Path> {
         let mut directories =
             path.ancestors().skip(1).take_while(|it| it.starts_with(&self.changes.root));
-        directories.find(|it| self.files.iter().any(|files| has_module(&**files, &it.slashed())))
+        directories.find(|directory| {
+            let unit = directory.join("terragrunt.hcl");
+            let has_code = |files: &Arc<dyn Files>| {
+                has_module(&**files, &directory.slashed()) || files.exists(&unit.slashed())
+            };
+            self.files.iter().any(has_code)
+        })
     }
 
     /// A hidden directory that has one of the modules is no sign of another tool.
@@ -353,7 +369,7 @@ impl Verdicts {
     }
 
     pub(super) fn has_only_variable_files(&self) -> bool {
-        self.compared().all(|file| VARIABLES.iter().any(|it| file.path.ends_with(it)))
+        self.compared().all(|file| is_variable_file(&file.path))
     }
 
     /// Lists the changed files that a function has read.
@@ -410,7 +426,14 @@ pub(super) fn is_incidental(path: &Path) -> bool {
             && name != ".terraform"
             && name != ".terraform.lock.hcl"
     });
-    is_hidden || is_document(path) || path.extension().is_some_and(|it| it == "md")
+    is_hidden
+        || is_document(path)
+        || path.ends_with(Settings::FILE_NAME)
+        || path.extension().is_some_and(|it| it == "md")
+}
+
+pub(super) fn is_variable_file(path: &str) -> bool {
+    VARIABLES.iter().any(|it| path.ends_with(it))
 }
 
 /// Whether a file has code or variables, by its name.

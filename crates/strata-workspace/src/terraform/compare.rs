@@ -60,6 +60,9 @@ impl Comparer<'_> {
             } else {
                 "it depends on the workspace; set `TF_WORKSPACE`"
             };
+            if self.has_site {
+                doubt_unconfirmed(&mut found.changes, &changes, doubt);
+            }
             add_from_other_workspaces(&mut found.changes, changes, doubt);
             add_from_other_workspaces(&mut found.remaining, remaining, doubt);
         }
@@ -272,6 +275,21 @@ fn drop_renamed_references(
                 change.edit.new = State::Missing;
                 change.edit.doubt = Some("it refers to a resource that moves".to_owned());
             }
+        }
+    }
+}
+
+/// A stack without a workspace need not be in `default`. So a change there is certain only if any other has it too.
+fn doubt_unconfirmed(changes: &mut [Change], in_any: &[Change], doubt: &str) {
+    let certain = in_any.iter().map(|it| &it.edit).filter(|it| it.doubt.is_none());
+    let certain: BTreeMap<_, _> = certain.map(|it| (&it.path, it)).collect();
+    for Change { edit, .. } in changes.iter_mut().filter(|it| it.edit.doubt.is_none()) {
+        let other =
+            certain.get(&edit.path).filter(|it| it.kind == edit.kind && it.fate == edit.fate);
+        // A resource that comes or goes in any workspace may have other arguments in each.
+        if other.is_none_or(|it| edit.kind == Kind::Changed && it.new != edit.new) {
+            edit.doubt = Some(doubt.to_owned());
+            edit.fate.take_if(|it| *it == ResourceFate::Destroyed);
         }
     }
 }

@@ -3,24 +3,29 @@
 //! `plan` evaluates each side, and `compare` finds the differences. `account` tells the ledger what each
 //! changed file is to the module, and `hiding` removes the secrets. `fates` and `illustrate` add to the differences.
 //!
-//! `site` finds the stacks of a repository. `revisions` compares them all, each as a `pair`.
+//! `site` finds the stacks of a repository. `revisions` compares them all, each as a `pair`. `unseen` adds the
+//! doubts that no pair shows, and `rest` judges the files that none has read. `fetched` gives them remote modules.
 
 mod account;
 mod compare;
 mod continuity;
 mod fates;
+mod fetched;
 mod hiding;
 mod illustrate;
 mod pair;
 mod plan;
+mod rest;
 mod revisions;
 pub(crate) mod site;
+mod unseen;
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_fetch::Cache;
 use strata_files::Files;
 use strata_files::path::PathExt as _;
 use strata_site::diff::{Diff, Differences, Ledger};
@@ -30,9 +35,14 @@ use strata_value::Map;
 use crate::{Options, Settings, Sides, Workspace, input};
 use account::Account;
 use compare::{Comparer, Found};
+pub(crate) use fetched::InCache;
+use fetched::ModuleNotes;
 use plan::{Recipe, Side};
 pub(crate) use revisions::Chosen;
 pub use revisions::StacksComparison;
+
+/// The code of a note that says what a result rests on.
+const ASSUMED: &str = "diff-assumed";
 
 /// A root module with the options that set its variables.
 #[derive(Clone)]
@@ -40,6 +50,7 @@ pub struct Stack {
     directory: PathBuf,
     variables: Vec<VariableOption>,
     machine: Arc<dyn Host>,
+    cache: Option<Cache>,
     pub(crate) sources: Arc<SourceMap>,
 }
 
@@ -80,7 +91,13 @@ impl Stack {
         machine: Arc<dyn Host>,
         sources: Arc<SourceMap>,
     ) -> Self {
-        Self { directory: directory.to_owned(), variables, machine, sources }
+        Self { directory: directory.to_owned(), variables, machine, cache: None, sources }
+    }
+
+    /// Lets a diff of revisions enter the modules that were fetched.
+    #[must_use]
+    pub fn with_cache(self, cache: Option<Cache>) -> Self {
+        Self { cache, ..self }
     }
 
     /// Evaluates all values and instances, and returns them with the warnings. All expressions see the names in `given`.
@@ -174,10 +191,15 @@ impl Stack {
                 _ => option.read(&self.sources)?,
             });
         }
+        let revision = revision.map(|files| match InCache::of(self.cache.as_ref()) {
+            Some(fetched) => inputs.enter_fetched(Arc::clone(files), fetched),
+            None => Arc::clone(files),
+        });
         Ok(Recipe {
+            stack: None,
             directory: self.directory.slashed().into_owned(),
             machine: Arc::clone(&self.machine),
-            revision: revision.cloned(),
+            revision,
             absent: Vec::new(),
             inputs,
             sources: Arc::clone(&self.sources),
@@ -206,14 +228,14 @@ impl Workspace {
     ) -> Result<StackComparison, Diagnostics> {
         let site = self.stack_site()?;
         let files = &self.version.files;
-        let all = site.find(files, &Arc::default(), self.sources())?.stacks;
-        let parsed = Arc::default();
+        let checkout = site.checkout(files, &Arc::default(), self.sources());
+        let all = site.find(files, &checkout.parsed, self.sources())?.stacks;
         let recipes = names.map(|name| {
             let Some(stack) = all.iter().find(|it| it.name == name.trim_end_matches('/')) else {
                 let known: Vec<_> = all.iter().map(|it| it.name.as_str()).collect();
                 return Err(self.selection()?.unmatched(name, &known).into());
             };
-            Recipe::of_stack(stack, &site.repository, files, &parsed, self.sources())
+            Recipe::of_stack(stack, &checkout)
         });
         let comparer =
             Comparer { is_changed: None, is_wanted, sources: self.sources(), has_site: true };
@@ -278,6 +300,9 @@ fn settle(
         ledger.settle(Differences::of_pair(changes, found.failing.keys().cloned().collect()));
     hiding::hide(&mut diff, sides, settings);
     let mut messages = sides[1].plan.warnings.clone();
+    if !diff.is_empty() {
+        messages.extend(ModuleNotes::of(sides.each_ref().map(|it| &*it.plan.calls)).diagnostics());
+    }
     for error in diff.unknown.iter().filter_map(|address| found.failing.get(address)).flatten() {
         messages.push_once(error.clone());
     }

@@ -1,23 +1,26 @@
 //! Compares the two revisions of one stack of a repository.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostics, SourceMap};
-use strata_files::path;
+use strata_diagnostics::{Diagnostics, SourceMap, first_of};
+use strata_files::path::{self, PathExt as _};
 use strata_site::State;
 use strata_site::diff::{
     Change, Diff, Evidence, Gap, Kind, Ledger, Role, StackChanges, WHOLE_HOST,
 };
-use strata_terraform::stacks::StackDefinition;
-use strata_terraform::{ParsedModules, has_module, locked_versions};
+use strata_terraform::locked_versions;
+use strata_terraform::stacks::{Checkout, StackDefinition, below};
 use strata_value::Value;
 
-use super::account::{Account, AllStacks, Verdicts};
+use super::account::{Account, AllStacks, Verdicts, aliases};
 use super::compare::{Comparer, Found};
+use super::fetched::ModuleNotes;
 use super::hiding;
 use super::plan::{Recipe, Side};
 use super::site::StackSite;
+use super::unseen::unseen_read;
 use crate::Sides;
 
 const LOCK_FILE: &str = ".terraform.lock.hcl";
@@ -26,7 +29,7 @@ const LOCK_FILE: &str = ".terraform.lock.hcl";
 pub(super) struct Revised<'r> {
     pub site: &'r StackSite,
     pub revisions: &'r Sides,
-    pub parsed: &'r [Arc<ParsedModules>; 2],
+    pub checkouts: &'r [Checkout; 2],
     pub all: AllStacks,
     pub is_wanted: &'r (dyn Fn(&str) -> bool + Sync),
     pub sources: &'r Arc<SourceMap>,
@@ -41,19 +44,41 @@ pub(super) struct Pair<'p> {
 #[derive(Default)]
 pub(super) struct Outcome {
     pub changes: StackChanges,
+    pub modules: ModuleNotes,
     verdicts: Verdicts,
+    /// Whether the stack has outputs that Strata has not read.
+    has_unread_code: bool,
 }
 
 impl Outcome {
     /// Puts each stack without a difference in doubt, if a changed file may reach it in a way that Strata cannot see.
     pub(super) fn add_doubts(all: &mut [Self]) {
         let read = all.iter().flat_map(|it| it.verdicts.read_by_functions()).cloned().collect();
-        for Self { changes, verdicts } in all {
-            verdicts.leave_to_others(&read);
-            if let Some(reason) = verdicts.doubt().filter(|_| changes.planned.is_empty()) {
-                changes.planned.push(Change::doubtful(WHOLE_HOST, WHOLE_HOST, &reason, None));
+        for outcome in all {
+            outcome.verdicts.leave_to_others(&read);
+            if let Some(reason) = outcome.verdicts.doubt() {
+                outcome.add_doubt(&reason);
             }
         }
+    }
+
+    /// Whether the stack changes, or may.
+    pub(super) fn changes(&self) -> bool {
+        !self.changes.planned.is_empty()
+    }
+
+    /// Puts the whole stack in doubt, unless it needs a plan anyway.
+    pub(super) fn add_doubt(&mut self, reason: &str) {
+        if !self.changes() {
+            self.changes.planned.push(Change::doubtful(WHOLE_HOST, WHOLE_HOST, reason, None));
+        }
+    }
+
+    /// Without a name, any change counts.
+    pub(super) fn may_change_output(&self, name: Option<&str>) -> bool {
+        let is_about = |key: &str| name.is_none_or(|it| key.strip_prefix("output.") == Some(it));
+        let mut keys = self.changes.planned.iter().map(|it| &*it.edit.key);
+        keys.any(|it| it == WHOLE_HOST || is_about(it) || self.has_unread_code)
     }
 
     pub(super) fn enter(self, ledger: &mut Ledger<'_>) -> StackChanges {
@@ -87,17 +112,39 @@ impl Pair<'_> {
                 return Outcome::of_whole(kind, failed(&errors), State::Missing);
             }
             [Err(_), Err(errors)] => {
-                let reason = format!("it loads on neither side: {}", message_of(&errors));
                 let mut outcome = Outcome::default();
-                outcome
-                    .changes
-                    .planned
-                    .push(Change::doubtful(WHOLE_HOST, WHOLE_HOST, &reason, None));
+                outcome.add_doubt(&format!("it loads on neither side: {}", message_of(&errors)));
                 return outcome;
             }
         };
+        let mut outcome = self.compare_sides(&sides, exists);
+        if !outcome.changes() {
+            self.add_other_environments(&mut outcome, &sides, exists);
+        }
+        outcome
+    }
 
-        let account = Account::new(&sides, revisions).among(&self.revised.all);
+    /// A default of `get_env` is an assumption. Without it, a unit may take a branch that has changed.
+    fn add_other_environments(&self, outcome: &mut Outcome, sides: &[Side; 2], exists: [bool; 2]) {
+        let Some(others) = Side::in_any_environment(sides) else { return };
+        let assumed = sides.iter().flat_map(|it| &it.plan.unit).flat_map(|it| &it.assumed);
+        let names = first_of(&assumed.cloned().collect::<BTreeSet<_>>());
+        let reason = format!("it depends on {names}; give the stack an `env` in `strata.toml`");
+        let [Ok(old), Ok(new)] = others else { return outcome.add_doubt(&reason) };
+        let Outcome { changes, verdicts, .. } = self.compare_sides(&[old, new], exists);
+        outcome.verdicts.files.extend(verdicts.files);
+        for mut change in changes.planned {
+            if change.edit.key != WHOLE_HOST {
+                change.edit.doubt = Some(reason.clone());
+            }
+            change.edit.fate = None;
+            outcome.changes.planned.push(change);
+        }
+    }
+
+    fn compare_sides(&self, sides: &[Side; 2], exists: [bool; 2]) -> Outcome {
+        let Revised { revisions, sources, .. } = self.revised;
+        let account = Account::new(sides, revisions).among(&self.revised.all);
         let is_changed = account.changed_reads();
         let comparer = Comparer {
             is_changed: Some(&is_changed),
@@ -105,7 +152,10 @@ impl Pair<'_> {
             sources,
             has_site: true,
         };
-        let Found { mut changes, remaining, failing, .. } = comparer.sides(&sides);
+        let Found { mut changes, remaining, failing, .. } = comparer.sides(sides);
+        let has_unread_code = sides.iter().any(|it| it.plan.has_unread_code);
+        // The block `inputs` has the same.
+        changes.retain(|it| !(has_unread_code && is_input(it)));
 
         let mut verdicts = account.verdicts(!changes.is_empty());
         changes.extend(self.providers(&mut verdicts));
@@ -115,14 +165,15 @@ impl Pair<'_> {
         if let Some(errors) = failing.values().next().filter(|_| verdicts.has_compared()) {
             if changes.iter().all(is_input) {
                 let reason = format!("a value fails on both sides: {}", message_of(errors));
-                let location = failed(errors).error().and_then(|it| it.location.clone());
+                let location =
+                    State::failed(errors, sources).error().and_then(|it| it.location.clone());
                 changes.push(Change::doubtful(WHOLE_HOST, WHOLE_HOST, &reason, location));
             }
             verdicts.gaps.extend(self.stacks[1].map(|it| (Gap::FailingStack, it.name.clone())));
         }
 
         let mut diff = Diff::of_changes(changes);
-        hiding::hide(&mut diff, &sides, &self.revised.site.settings);
+        hiding::hide(&mut diff, sides, &self.revised.site.settings);
         let mut changes = sorted(diff.groups.into_iter().flat_map(|it| it.changes), &verdicts);
         if !exists[0] && exists[1] {
             // Everything is new, and the resources say what that is.
@@ -132,20 +183,35 @@ impl Pair<'_> {
                 .retain(|it| it.edit.kind == Kind::Fails || is_resource(&it.edit.key, &sides[1]));
             changes.planned.insert(0, Change::of_host(Kind::Added, State::Missing, State::Missing));
         }
-        Outcome { changes, verdicts }
+        let modules = ModuleNotes::of(sides.each_ref().map(|it| &*it.plan.calls));
+        let mut outcome = Outcome { changes, modules, verdicts, has_unread_code };
+        if let Some(path) = self.unseen_change(sides) {
+            outcome.add_doubt(&format!("it may read `{path}`, with a result that is unknown"));
+        }
+        outcome
+    }
+
+    /// Finds a changed file that a unit may read, and names it from the top.
+    fn unseen_change(&self, sides: &[Side; 2]) -> Option<&str> {
+        let changes = &self.revised.revisions.changes;
+        let units = || sides.iter().filter_map(|it| it.plan.unit.as_ref());
+        let path = changes.changed.iter().find(|path| {
+            units().any(|unit| {
+                aliases(Path::new(path), changes)
+                    .iter()
+                    .any(|it| unseen_read(&unit.unseen, &it.slashed(), &changes.root))
+            }) && !self.revised.differs_only_in_comments(path)
+        })?;
+        Some(below(&changes.root, path).unwrap_or(path))
     }
 
     /// Returns `None` if the side does not have the stack.
     fn recipe(&self, side: usize) -> Option<Result<Recipe, Diagnostics>> {
-        let Revised { site, revisions, parsed, sources, .. } = self.revised;
-        let stack = self.stacks[side]?;
-        let files = &revisions.files()[side];
+        let (stack, checkout) = (self.stacks[side]?, &self.revised.checkouts[side]);
         // The site file may be newer than the revision.
-        let lacks_file = |file: &String| !files.exists(&site.repository.locate(file));
-        let is_absent = !has_module(&**files, &site.repository.locate(&stack.directory))
-            || side == 0 && stack.var_files.iter().any(lacks_file);
-        (!is_absent)
-            .then(|| Recipe::of_stack(stack, &site.repository, files, &parsed[side], sources))
+        let lacks_file = |file: &String| !checkout.files.exists(&checkout.repository.locate(file));
+        let is_absent = !checkout.has(stack) || side == 0 && stack.var_files.iter().any(lacks_file);
+        (!is_absent).then(|| Recipe::of_stack(stack, checkout))
     }
 
     /// Compares the versions in the lock file. Its other content only verifies the downloads.
@@ -192,7 +258,7 @@ fn as_planned(mut change: Change) -> Change {
 }
 
 fn is_resource(address: &str, side: &Side) -> bool {
-    side.plan.items.iter().any(|it| it.address == address && it.has_objects)
+    address == "inputs" || side.plan.items.iter().any(|it| it.address == address && it.has_objects)
 }
 
 fn message_of(errors: &Diagnostics) -> &str {

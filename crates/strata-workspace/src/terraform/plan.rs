@@ -9,10 +9,10 @@ use strata_eval::{Functions, Scope};
 use strata_files::Files;
 use strata_files::path;
 use strata_site::secrets::InputMarker;
-use strata_terraform::stacks::{Repository, RepositoryHost, StackDefinition};
+use strata_terraform::stacks::{Checkout, OpenStack, StackDefinition};
 use strata_terraform::{
-    Host, Inputs, InstalledModule, Item, ItemKind, Module, Moves, ParsedModules, Purpose, Review,
-    altered_functions, has_module,
+    Footprint, Host, Inputs, InstalledModule, Item, ItemKind, Module, Moves, Purpose, RemoteCall,
+    Review, altered_functions, has_module,
 };
 use strata_value::Value;
 
@@ -34,6 +34,8 @@ pub(super) struct Side {
 /// All that it takes to load one state of a stack.
 #[derive(Clone)]
 pub(super) struct Recipe {
+    /// What it was made from, if it is one of the stacks of a repository.
+    pub stack: Option<OpenStack>,
     pub directory: String,
     pub machine: Arc<dyn Host>,
     /// Without it, the files are those of the machine.
@@ -59,6 +61,10 @@ pub(super) struct Plan {
     pub loaded: BTreeSet<PathBuf>,
     /// The files and directories that functions have looked at.
     pub looked_at: BTreeSet<PathBuf>,
+    pub calls: Vec<RemoteCall>,
+    /// What Terragrunt has read, if it is a unit.
+    pub unit: Option<Footprint>,
+    pub has_unread_code: bool,
 }
 
 /// A module that is ready to be evaluated.
@@ -81,19 +87,55 @@ struct PlanHost {
 impl Recipe {
     pub(super) fn of_stack(
         stack: &StackDefinition,
-        repository: &Repository,
-        files: &Arc<dyn Files>,
-        parsed: &Arc<ParsedModules>,
-        sources: &Arc<SourceMap>,
+        checkout: &Checkout,
     ) -> Result<Self, Diagnostics> {
+        let stack = checkout.open(stack)?;
         Ok(Self {
-            directory: repository.locate(&stack.directory),
-            machine: Arc::new(RepositoryHost::new(Arc::clone(files), repository)),
+            directory: stack.directory.clone(),
+            machine: Arc::clone(&stack.host),
             revision: None,
             absent: Vec::new(),
-            inputs: stack.inputs(&**files, repository, parsed, sources)?,
-            sources: Arc::clone(sources),
+            inputs: stack.inputs.clone(),
+            sources: Arc::clone(&checkout.sources),
+            stack: Some(stack),
         })
+    }
+
+    /// Returns the same for the stack as `open` makes it.
+    fn reopened(
+        &self,
+        open: impl FnOnce(&OpenStack) -> Result<OpenStack, Diagnostics>,
+    ) -> Result<Self, Diagnostics> {
+        let Some(stack) = self.stack.as_ref().map(open).transpose()? else {
+            return Ok(self.clone());
+        };
+        let mut inputs = stack.inputs.clone();
+        inputs.installed.clone_from(&self.inputs.installed);
+        inputs.purpose = self.inputs.purpose;
+        let (directory, machine) = (stack.directory.clone(), Arc::clone(&stack.host));
+        Ok(Self { stack: Some(stack), directory, machine, inputs, ..self.clone() })
+    }
+
+    pub(super) fn remote_calls(&self) -> Vec<RemoteCall> {
+        self.load().map(|it| it.module.remote_calls().to_vec()).unwrap_or_default()
+    }
+
+    /// Lists the places of the modules that it cannot enter.
+    fn unread_modules(&self) -> BTreeSet<String> {
+        let calls = self.remote_calls().into_iter().filter(|it| it.read.is_none());
+        calls.map(|it| it.place).chain(self.inputs.opaque.iter().cloned()).collect()
+    }
+
+    fn plan(&self) -> Result<Plan, Diagnostics> {
+        let mut plan = self.load()?.into_plan();
+        plan.has_unread_code = self.stack.as_ref().is_some_and(OpenStack::has_unread_code);
+        plan.unit = self.stack.as_ref().and_then(|it| it.unit.clone());
+        if let Some(unit) = &plan.unit {
+            plan.directories.insert(unit.directory.clone().into());
+            plan.loaded.extend(unit.loaded.iter().map(PathBuf::from));
+            plan.looked_at.extend(unit.looked_at.difference(&unit.loaded).map(PathBuf::from));
+        }
+        Ok(plan)
     }
 
     pub(super) fn load(&self) -> Result<Loaded, Diagnostics> {
@@ -105,7 +147,8 @@ impl Recipe {
             looked_at: Mutex::default(),
         });
         let name = &self.directory;
-        if !has_module(host.files(), name) {
+        let is_unit = self.stack.as_ref().is_some_and(|it| it.unit.is_some());
+        if !is_unit && !has_module(host.files(), name) {
             return Err(no_module(name));
         }
         let module = Module::load(&*host, name, &self.inputs, &self.sources)?;
@@ -132,9 +175,9 @@ impl Recipe {
 impl Side {
     /// Evaluates both sides. One without a recipe is empty.
     ///
-    /// They enter only the installed modules that fit both, or else all of a module would seem to come or go.
+    /// They enter only the installed or fetched modules that both have, or else all of a module would seem to come or go.
     pub(super) fn pair(
-        recipes: [Option<Result<Recipe, Diagnostics>>; 2],
+        mut recipes: [Option<Result<Recipe, Diagnostics>>; 2],
         absent_submodules: &[String],
     ) -> [Result<Self, Diagnostics>; 2] {
         let mut installed = Vec::new();
@@ -143,21 +186,45 @@ impl Side {
             installed = new.matching_modules();
             installed.retain(|it| of_old.iter().any(|other| other.directory == it.directory));
         }
-        recipes.map(|recipe| {
-            let Some(mut recipe) = recipe.transpose()? else { return Ok(Self::default()) };
+        for recipe in recipes.iter_mut().flatten().flatten() {
             recipe.inputs.installed.clone_from(&installed);
             recipe.inputs.purpose = Purpose::Comparison;
             recipe.absent = absent_submodules.to_vec();
+        }
+        Self::alike(recipes)
+    }
+
+    /// Evaluates both sides again without the defaults of `get_env`. Returns `None` if they took none.
+    pub(super) fn in_any_environment(sides: &[Self; 2]) -> Option<[Result<Self, Diagnostics>; 2]> {
+        let units = || sides.iter().filter_map(|it| it.plan.unit.as_ref());
+        units().find(|it| !it.assumed.is_empty())?;
+        let recipes = sides.each_ref().map(|it| it.recipe.as_ref());
+        Some(Self::alike(recipes.map(|it| Some(it?.reopened(OpenStack::in_any_environment)))))
+    }
+
+    fn alike(recipes: [Option<Result<Recipe, Diagnostics>>; 2]) -> [Result<Self, Diagnostics>; 2] {
+        let unread =
+            recipes.each_ref().map(|it| it.iter().flatten().map(Recipe::unread_modules).next());
+        let opaque = match &unread {
+            [Some(old), Some(new)] if old != new => Some(old | new),
+            _ => None,
+        };
+        recipes.map(|recipe| {
+            let Some(mut recipe) = recipe.transpose()? else { return Ok(Self::default()) };
+            if let Some(opaque) = &opaque {
+                recipe = recipe.reopened(|it| it.without_modules(opaque.clone()))?;
+                recipe.inputs.opaque.clone_from(opaque);
+            }
             Self::new(recipe)
         })
     }
 
     fn new(mut recipe: Recipe) -> Result<Self, Diagnostics> {
-        let plan = recipe.load()?.into_plan();
+        let plan = recipe.plan()?;
         let mut in_any_workspace = None;
         if plan.review.has_open_workspace {
             recipe.inputs.is_any_workspace = true;
-            in_any_workspace = Some(recipe.load()?.into_plan());
+            in_any_workspace = Some(recipe.plan()?);
             recipe.inputs.is_any_workspace = false;
         }
         Ok(Self { plan, in_any_workspace, recipe: Some(recipe), sketched: OnceLock::new() })
@@ -220,6 +287,9 @@ impl Loaded {
             directories: self.host.absolute(&directories),
             loaded: self.host.absolute(&self.module.files()),
             looked_at: self.host.absolute(&*looked_at),
+            calls: self.module.remote_calls().to_vec(),
+            unit: None,
+            has_unread_code: false,
         }
     }
 }

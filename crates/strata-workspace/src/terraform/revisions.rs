@@ -5,24 +5,26 @@
 //! The files that no stack has read are judged last.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostics, SourceMap};
-use strata_files::Files;
-use strata_files::path::{self, PathExt as _};
-use strata_site::diff::{Diff, Evidence, Gap, Ledger};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, first_of};
+use strata_files::{Files, path};
+use strata_site::diff::{Diff, Gap, Ledger};
 use strata_site::layered::host_of_stack;
 use strata_site::parallel;
 use strata_terraform::stacks::{
-    ATLANTIS_FILE, Listing, Reach, Repository, StackDefinition, Survey, below,
+    ATLANTIS_FILE, Listing, Repository, StackDefinition, Survey, below,
 };
-use strata_terraform::{ParsedModules, is_same_code};
+use strata_terraform::{Footprint, ParsedModules};
 
-use super::account::{AllStacks, aliases, is_incidental, is_of_terraform};
+use super::ASSUMED;
+use super::account::AllStacks;
 use super::continuity::carry_over;
+use super::fetched::ModuleNotes;
 use super::pair::{Outcome, Pair, Revised};
+use super::rest::{ChangedPaths, Rest};
 use super::site::{FoundStacks, StackSite};
+use super::unseen::{ChangedValues, follow_outputs};
 use crate::{Select, Sides};
 
 /// The differences between two revisions of a Terraform repository.
@@ -35,6 +37,10 @@ pub struct StacksComparison {
     pub stacks: Vec<StackDefinition>,
     /// The positions of those that exist on the new side, and that change or may.
     pub to_plan: Vec<usize>,
+    /// The positions of the units of Terragrunt.
+    pub units: Vec<usize>,
+    /// The changed files and directories that may need a plan, and for which Strata cannot name a stack.
+    pub unplanned: BTreeSet<String>,
     /// The paths of the stacks start at its top.
     pub repository: Repository,
     /// Says what was guessed.
@@ -51,13 +57,10 @@ pub(crate) enum Chosen<'c> {
 
 /// A stack as each side defines it.
 #[derive(Clone, Copy)]
-struct Paired<'p> {
-    name: &'p str,
-    stacks: [Option<&'p StackDefinition>; 2],
+pub(super) struct Paired<'p> {
+    pub name: &'p str,
+    pub stacks: [Option<&'p StackDefinition>; 2],
 }
-
-/// The changed files, each by all its paths from the top.
-struct ChangedPaths<'c>(Vec<(&'c str, Vec<String>)>);
 
 impl StackSite {
     pub(crate) fn compare(
@@ -86,32 +89,37 @@ impl StackSite {
             carry_over(new, old, &*files[0], &self.repository, has_files);
             carry_over(old, new, &*files[1], &self.repository, |_| true);
         }
-        let all = paired(&found);
-
-        let mut reached = BTreeSet::new();
-        let mut open = BTreeSet::new();
-        for Paired { name, stacks } in &all {
-            for (stack, survey) in
-                stacks.iter().zip(&surveys).filter_map(|(it, survey)| Some(((*it)?, survey)))
-            {
-                let reach = survey.reach(stack);
-                if stacks[0] != stacks[1] || changed.may_reach(stack, &reach) {
-                    open.insert(*name);
-                }
-                reached.extend(reach.directories);
-            }
+        let mut notes = Diagnostics::new();
+        notes.extend(found[1].note.clone());
+        if matches!(chosen, Chosen::By(_)) {
+            notes.extend(self.add_missing(&mut found, &surveys, &listings[1], &changed)?);
         }
+        let all = paired(&found);
+        let checkouts = [0, 1].map(|at| self.checkout(&files[at], &parsed[at], sources));
         let revised = Revised {
             site: self,
             revisions,
-            parsed: &parsed,
-            all: paths_of(&found, &revisions.changes.root),
+            checkouts: &checkouts,
+            all: self.paths_of(&found, &revisions.changes.root),
             is_wanted,
             sources,
         };
+        let mut rest = Rest {
+            revised: &revised,
+            listings: &listings,
+            directories: BTreeSet::new(),
+            files: BTreeSet::new(),
+            generating: surveys.iter().flat_map(Survey::generated_units).cloned().collect(),
+            is_partial: matches!(chosen, Chosen::By(select) if select.is_given()),
+        };
+        let open = reached(&all, &surveys, &changed, &mut rest);
         let selected = chosen.among(&all, &self.repository, sources)?;
-        let mut outcomes = parallel::map_deep(&selected, |Paired { name, stacks }| {
-            if open.contains(name) {
+        let units: Vec<_> = all.iter().map(|it| it.footprint(&surveys[1])).collect();
+        let mut outcomes = parallel::map_deep(&all, |Paired { name, stacks }| {
+            // A unit that is not selected may have an output for one that is.
+            let is_needed = selected.iter().any(|it| it.name == *name)
+                || stacks[1].is_some_and(|it| checkouts[1].is_unit(it));
+            if is_needed && open.contains(name) {
                 Pair { revised: &revised, stacks: *stacks }.compare()
             } else {
                 Outcome::default()
@@ -119,11 +127,30 @@ impl StackSite {
         });
         revisions.check()?;
         Outcome::add_doubts(&mut outcomes);
+        let mut explained = BTreeSet::new();
+        if found[1].note.is_some() {
+            let stacks = found.each_ref().map(|it| &*it.stacks);
+            for file in ChangedValues::among(changed.all(), &revised, &surveys, stacks) {
+                if file.add_doubts(&all, &units, &surveys[1], &mut outcomes) {
+                    explained.insert(file.path);
+                }
+            }
+        }
+        follow_outputs(&all, &units, &mut outcomes);
+        let mut by_name: BTreeMap<_, _> = all.iter().map(|it| it.name).zip(outcomes).collect();
+        let outcomes: Vec<_> =
+            selected.iter().map(|it| by_name.remove(it.name).unwrap_or_default()).collect();
 
-        let needs_plan = |at: &usize| {
-            selected[*at].stacks[1].is_some() && !outcomes[*at].changes.planned.is_empty()
+        let positions = |test: &dyn Fn(&StackDefinition, &Outcome) -> bool| -> Vec<usize> {
+            let fits =
+                |at: &usize| selected[*at].stacks[1].is_some_and(|it| test(it, &outcomes[*at]));
+            (0..selected.len()).filter(fits).collect()
         };
-        let to_plan = (0..selected.len()).filter(needs_plan).collect();
+        let to_plan = positions(&|_, outcome| outcome.changes());
+        let of_terragrunt = positions(&|stack, _| checkouts[1].is_unit(stack));
+        let changing =
+            to_plan.iter().map(|at| (selected[*at].footprint(&surveys[1]), &outcomes[*at]));
+        notes.extend(assumptions(changing));
         let names: Vec<_> = selected.iter().map(|it| it.name).collect();
         let mut ledger = Ledger::of_changes(&revisions.changes, &names);
         if let Chosen::Exactly(names) = chosen {
@@ -131,17 +158,71 @@ impl StackSite {
                 ledger.add_gap(Gap::OtherHost, *name);
             }
         }
-        let is_partial = matches!(chosen, Chosen::By(select) if select.is_given());
-        let rest = Rest { site: self, files: &files, listings: &listings, reached, is_partial };
-        rest.enter(&changed, &revised, &mut ledger);
+        let unplanned = &rest.enter(&changed, &mut ledger) - &explained;
         let of_stacks = outcomes.into_iter().map(|it| it.enter(&mut ledger)).collect();
         Ok(StacksComparison {
             diff: ledger.settle_stacks(of_stacks),
             stacks: selected.iter().map(Paired::newest).collect(),
             to_plan,
+            units: of_terragrunt,
+            unplanned,
             repository: self.repository.clone(),
-            notes: found[1].note.clone().map(Diagnostics::from).unwrap_or_default(),
+            notes,
         })
+    }
+
+    /// Adds the stacks that the change may reach, and that the site file or the guess has left out.
+    fn add_missing(
+        &self,
+        found: &mut [FoundStacks; 2],
+        surveys: &[Survey<'_>; 2],
+        listing: &Listing,
+        changed: &ChangedPaths<'_>,
+    ) -> Result<Option<Diagnostic>, Diagnostics> {
+        let (known, survey) = (&found[1].stacks, &surveys[1]);
+        let is_listed = found[1].note.is_none();
+        let mut others = if is_listed { self.guessed(survey)?.stacks } else { Vec::new() };
+        let is_new_file = |file: &String| {
+            changed.all().any(|it| it == file)
+                && known.iter().all(|it| !it.var_files.contains(file))
+        };
+        others.retain(|other| {
+            if known.iter().any(|it| it.directory == other.directory) {
+                return other.var_files.iter().any(is_new_file);
+            }
+            changed.touches(other, &survey.reach(other))
+        });
+        // The guess takes a module among examples or tests for no root, even with a backend.
+        for directory in listing.modules.iter().filter(|it| changed.has_file_in(it)) {
+            let mut stacks = known.iter().chain(&others);
+            if survey.has_backend(directory)
+                && below(&self.repository.scope, directory).is_some()
+                && stacks.all(|it| !survey.reach(it).directories.contains(directory))
+            {
+                let mut stack = StackDefinition::new(directory);
+                stack.name_from(&self.repository.scope);
+                others.push(stack);
+            }
+        }
+        others.retain(|other| known.iter().all(|it| it.name != other.name));
+        let names: BTreeSet<_> = others.iter().map(|it| it.name.clone()).collect();
+        for FoundStacks { stacks, .. } in found {
+            stacks.extend(others.iter().cloned());
+        }
+        Ok((is_listed && !names.is_empty()).then(|| {
+            let message = format!("`strata.toml` lacks {}, so this is a guess", first_of(&names));
+            Diagnostic::info(ASSUMED, message).hint("add a `[[stack]]` for each")
+        }))
+    }
+
+    fn paths_of(&self, found: &[FoundStacks; 2], top: &str) -> AllStacks {
+        let tests = path::join(top, &path::join(&self.repository.scope, "tests")).into();
+        let mut all = AllStacks { tests, ..AllStacks::default() };
+        for stack in found.iter().flat_map(|it| &it.stacks) {
+            all.roots.insert(path::join(top, &stack.directory).into());
+            all.var_files.extend(stack.var_files.iter().map(|it| path::join(top, it).into()));
+        }
+        all
     }
 
     /// Whether each side has no stack but the directory of the site itself.
@@ -167,13 +248,53 @@ impl StackSite {
     }
 }
 
-fn paths_of(found: &[FoundStacks; 2], top: &str) -> AllStacks {
-    let mut all = AllStacks::default();
-    for stack in found.iter().flat_map(|it| &it.stacks) {
-        all.roots.insert(path::join(top, &stack.directory).into());
-        all.var_files.extend(stack.var_files.iter().map(|it| path::join(top, it).into()));
+/// Names the stacks that the change may reach, and tells `rest` what any stack reads.
+fn reached<'p>(
+    all: &[Paired<'p>],
+    surveys: &[Survey<'_>; 2],
+    changed: &ChangedPaths<'_>,
+    rest: &mut Rest<'_>,
+) -> BTreeSet<&'p str> {
+    let reaches =
+        parallel::map_deep(all, |it| [0, 1].map(|at| Some(surveys[at].reach(it.stacks[at]?))));
+    let mut open = BTreeSet::new();
+    for (Paired { name, stacks }, reaches) in all.iter().zip(reaches) {
+        for (stack, reach) in stacks.iter().zip(reaches).filter_map(|(it, reach)| it.zip(reach)) {
+            if stacks[0] != stacks[1] || changed.may_reach(stack, &reach) {
+                open.insert(*name);
+            }
+            rest.directories.extend(reach.directories);
+            rest.files.extend(reach.files);
+        }
     }
-    all
+    open
+}
+
+/// States what the results of the stacks that change rest on.
+fn assumptions<'o>(
+    changing: impl Iterator<Item = (Option<Footprint>, &'o Outcome)>,
+) -> Vec<Diagnostic> {
+    let mut modules = ModuleNotes::default();
+    let mut variables = BTreeSet::new();
+    let mut has_assumed_source = false;
+    for (unit, outcome) in changing {
+        modules.add(&outcome.modules);
+        has_assumed_source |= unit.as_ref().is_some_and(|it| it.has_assumed_source);
+        variables.extend(unit.into_iter().flat_map(|it| it.assumed));
+    }
+    let mut assumed = Vec::new();
+    if !variables.is_empty() {
+        assumed.push(format!("the default of `get_env` for {}", first_of(&variables)));
+    }
+    if has_assumed_source {
+        assumed.push("the local module where an unknown condition chooses the `source`".to_owned());
+    }
+    let mut notes = modules.diagnostics();
+    if !assumed.is_empty() {
+        let note = Diagnostic::info(ASSUMED, format!("assumed {}", assumed.join(", and ")));
+        notes.push(note.hint("to set variables, give each `[[stack]]` in `strata.toml` an `env`"));
+    }
+    notes
 }
 
 fn paired(found: &[FoundStacks; 2]) -> Vec<Paired<'_>> {
@@ -190,6 +311,10 @@ fn paired(found: &[FoundStacks; 2]) -> Vec<Paired<'_>> {
 }
 
 impl Paired<'_> {
+    fn footprint(&self, survey: &Survey<'_>) -> Option<Footprint> {
+        survey.footprint(self.stacks[1]?)
+    }
+
     fn newest(&self) -> StackDefinition {
         self.stacks[1]
             .or(self.stacks[0])
@@ -226,139 +351,5 @@ impl<'c> Chosen<'c> {
             }
             Self::By(_) => Ok(all.to_vec()),
         }
-    }
-}
-
-impl<'c> ChangedPaths<'c> {
-    fn of(revisions: &'c Sides) -> Self {
-        let changes = &revisions.changes;
-        let from_top =
-            |path: &Path| Some(path.strip_prefix(&changes.root).ok()?.slashed().into_owned());
-        let with_aliases = |path: &'c String| {
-            let all = aliases(Path::new(path), changes);
-            (path.as_str(), all.iter().filter_map(|it| from_top(it)).collect())
-        };
-        Self(changes.changed.iter().map(with_aliases).collect())
-    }
-
-    fn all(&self) -> impl Iterator<Item = &str> {
-        self.0.iter().flat_map(|(_, aliases)| aliases).map(String::as_str)
-    }
-
-    fn has_file_in(&self, directory: &str) -> bool {
-        self.all().any(|it| path::parent(it) == directory)
-    }
-
-    fn may_reach(&self, stack: &StackDefinition, reach: &Reach) -> bool {
-        // A changed link or submodule may be above a directory.
-        let is_related = |one: &str, other: &str| below(one, other).or(below(other, one)).is_some();
-        self.all().any(|path| {
-            let is_for_people = is_incidental(Path::new(path));
-            reach.may_leave
-                || reach.reads_files && !is_for_people && !is_of_terraform(path)
-                || reach.directories.iter().chain(&stack.var_files).any(|it| is_related(it, path))
-        })
-    }
-}
-
-/// Judges the changed files apart from the stacks that read them.
-struct Rest<'r> {
-    site: &'r StackSite,
-    files: &'r [Arc<dyn Files>; 2],
-    listings: &'r [Listing; 2],
-    /// The directories of the modules that some stack has.
-    reached: BTreeSet<String>,
-    /// Whether only some stacks are selected.
-    is_partial: bool,
-}
-
-impl Rest<'_> {
-    fn enter(&self, changed: &ChangedPaths<'_>, revised: &Revised<'_>, ledger: &mut Ledger<'_>) {
-        for (identity, aliases) in &changed.0 {
-            ledger.close(identity, Evidence::NoInput);
-            let Some(path) = aliases.first().filter(|_| !self.is_partial) else { continue };
-            if revised.revisions.changes.absent.iter().any(|it| it == identity) {
-                ledger.leave_open(identity, Gap::Submodule);
-            }
-            if is_incidental(Path::new(path)) || self.differs_only_in_comments(identity) {
-                continue;
-            }
-            let is_of_root =
-                Path::new(identity).parent().is_some_and(|it| revised.all.roots.contains(it));
-            for unit in self.units_of(path, is_of_root) {
-                ledger.add_gap(Gap::Terragrunt, unit);
-            }
-            let directory = path::parent(path);
-            let is_read = aliases.iter().any(|it| self.reached.contains(path::parent(it)));
-            if is_read
-                || below(&self.site.repository.scope, path).is_none()
-                || self.is_unit(directory)
-            {
-                continue;
-            }
-            if self.listings.iter().any(|it| it.modules.iter().any(|module| module == directory)) {
-                ledger.add_gap(Gap::UncalledModule, directory);
-            } else if is_of_terraform(path) && !revised.all.var_files.contains(Path::new(identity))
-            {
-                ledger.leave_open(identity, Gap::VariableFile);
-            }
-        }
-    }
-
-    /// A `terragrunt.hcl` above others has only what they share.
-    fn units(&self) -> impl Iterator<Item = &String> {
-        let all = || self.listings.iter().flat_map(|it| &it.terragrunt_units);
-        all().filter(move |unit| all().all(|it| it == *unit || below(unit, it).is_none()))
-    }
-
-    fn is_unit(&self, directory: &str) -> bool {
-        self.units().any(|it| it == directory)
-    }
-
-    /// A file in a unit is for it, and one above units for those. Any other may be the source of the units that name it.
-    fn units_of(&self, path: &str, is_of_root: bool) -> Vec<&String> {
-        let directory = path::parent(path);
-        let mut units: Vec<_> = self.units().filter(|it| below(directory, it).is_some()).collect();
-        if units.is_empty() {
-            units.extend(
-                self.units().filter(|it| below(it, directory).is_some()).max_by_key(|it| it.len()),
-            );
-        }
-        let is_shared =
-            is_of_terraform(path) || Path::new(path).extension().is_some_and(|it| it == "hcl");
-        // A stack may just have the name of some unit's module.
-        if units.is_empty() {
-            let name_count = if is_of_root { 2 } else { 1 };
-            units.extend(self.units().filter(|it| self.names_part_of(it, directory, name_count)));
-        }
-        if units.is_empty() && is_shared && !self.reached.contains(directory) {
-            units.extend(self.units());
-        }
-        units.retain(|it| below(&self.site.repository.scope, it).is_some());
-        units
-    }
-
-    /// Whether the file of a unit has the last names of a directory, or of a module above it.
-    fn names_part_of(&self, unit: &str, directory: &str, name_count: usize) -> bool {
-        let file = self.site.repository.locate(&path::join(unit, "terragrunt.hcl"));
-        let Ok(Some(bytes)) = self.files[1].read(&file, u64::MAX) else { return false };
-        let text = String::from_utf8_lossy(&bytes);
-        let modules = self.listings[1].modules.iter().map(String::as_str);
-        let mut around = modules.filter(|it| below(it, directory).is_some()).chain([directory]);
-        around.any(|it| {
-            let mut names = it.rsplit('/').take(name_count);
-            names.all(|name| text.split(['/', '"', '?']).any(|word| word == name))
-        })
-    }
-
-    fn differs_only_in_comments(&self, path: &str) -> bool {
-        let is_hcl = Path::new(path)
-            .extension()
-            .is_some_and(|it| ["tf", "tofu", "tfvars", "hcl"].iter().any(|known| it == *known));
-        let text = |files: &Arc<dyn Files>| {
-            String::from_utf8(files.read(path, u64::MAX).ok()??.into_vec()).ok()
-        };
-        is_hcl
-            && matches!(self.files.each_ref().map(text), [Some(old), Some(new)] if is_same_code(&old, &new))
     }
 }

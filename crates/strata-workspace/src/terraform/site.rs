@@ -5,14 +5,16 @@ use std::path::Path;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, count};
+use strata_fetch::Cache;
 use strata_files::path::{self, PathExt as _};
 use strata_files::{Changes, Files};
 use strata_hiera::Facts;
 use strata_site::layered::{Project, host_of_stack};
 use strata_site::parallel;
 use strata_terraform::ParsedModules;
-use strata_terraform::stacks::{Listing, Repository, StackDefinition, Survey, below};
+use strata_terraform::stacks::{Checkout, Listing, Repository, StackDefinition, Survey, below};
 
+use super::InCache;
 use crate::kinds::DEPTH_BESIDE_SITE;
 use crate::repository::real;
 use crate::{Options, Settings, Sides, Workspace, settings};
@@ -22,6 +24,8 @@ use crate::{Options, Settings, Sides, Workspace, settings};
 pub(crate) struct StackSite {
     pub repository: Repository,
     pub settings: Settings,
+    /// It has the modules that were fetched.
+    pub cache: Option<Cache>,
 }
 
 /// The stacks of one version of the files.
@@ -40,8 +44,9 @@ impl StackSite {
         };
         let scope = from_top(home).unwrap_or_default();
         let here = from_top(Path::new("."));
-        let repository = Repository::new(&top.slashed(), &scope, here.as_deref());
-        Self { repository, settings: settings.clone() }
+        let mut repository = Repository::new(&top.slashed(), &scope, here.as_deref());
+        repository.has_guessed_stacks = settings.stacks.is_empty();
+        Self { repository, settings: settings.clone(), cache: None }
     }
 
     pub(crate) fn home(settings: &Settings) -> &Path {
@@ -71,7 +76,18 @@ impl StackSite {
         Project::Stacks(self.repository.clone())
     }
 
-    /// Reads the listed modules on all cores.
+    pub(super) fn checkout(
+        &self,
+        files: &Arc<dyn Files>,
+        parsed: &Arc<ParsedModules>,
+        sources: &Arc<SourceMap>,
+    ) -> Checkout {
+        let mut checkout = Checkout::new(files, &self.repository, parsed, sources);
+        checkout.fetched = InCache::of(self.cache.as_ref());
+        checkout
+    }
+
+    /// Reads the listed modules and units on all cores.
     pub(super) fn survey<'s>(
         &'s self,
         files: &'s Arc<dyn Files>,
@@ -81,6 +97,10 @@ impl StackSite {
     ) -> Survey<'s> {
         parallel::map(&listing.modules, |directory| {
             parsed.preload(&**files, &self.repository.locate(directory), sources);
+        });
+        let checkout = Checkout::new(files, &self.repository, parsed, sources);
+        parallel::map_deep(&listing.terragrunt_units, |directory| {
+            checkout.render(&StackDefinition::new(directory)).is_ok()
         });
         Survey::new(files, &self.repository, listing, parsed, sources)
     }
@@ -199,6 +219,7 @@ impl Workspace {
         if self.given.tree.stacks
             || !self.settings.stacks.is_empty()
             || !strata_terraform::has_module(&*self.version.files, &here)
+            || self.version.files.exists(&path::join(&here, "terragrunt.hcl"))
         {
             return false;
         }

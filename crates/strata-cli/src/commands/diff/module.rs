@@ -32,7 +32,9 @@ pub(super) fn is_meant(args: &Args, site: Option<&Workspace>) -> bool {
 
 pub(super) fn open(args: &Args, sources: &Arc<SourceMap>) -> Result<Stack, Diagnostics> {
     Stack::check_options(&args.fleet.plain()?)?;
-    args.module_options.stack(args.module.as_deref().unwrap_or(Path::new(".")), sources)
+    let stack =
+        args.module_options.stack(args.module.as_deref().unwrap_or(Path::new(".")), sources)?;
+    Ok(stack.with_cache(args.fleet.plain()?.tree.cache))
 }
 
 fn has_terraform_variables() -> bool {

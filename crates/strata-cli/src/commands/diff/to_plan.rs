@@ -2,10 +2,10 @@
 
 use std::fmt::Write as _;
 
-use strata_diagnostics::SourceMap;
+use strata_diagnostics::{Diagnostic, SourceMap, first_of};
 use strata_site::records::{list as list_of, record};
 use strata_terraform::stacks::{Repository, StackDefinition, from_directory};
-use strata_value::Value;
+use strata_value::{Key, Map, Value};
 
 use strata_workspace::{Settings, Workspace};
 
@@ -29,10 +29,17 @@ pub(super) fn list(
         Ok(comparison) => comparison,
         Err(errors) => return Ok(report.errors(&errors, workspace.sources())),
     };
-    let stacks = comparison
-        .to_plan
-        .iter()
-        .map(|at| Plan::of(&comparison.stacks[*at], &comparison.repository));
+    let stacks = comparison.to_plan.iter().map(|at| {
+        Plan::of(&comparison.stacks[*at], &comparison.repository, comparison.units.contains(at))
+    });
+    if !comparison.unplanned.is_empty() {
+        let names = first_of(&comparison.unplanned);
+        let message = format!("cannot name the stacks that {names} may change");
+        let hint = "list them as `[[stack]]` in `strata.toml`, or plan them by other means";
+        let error = Diagnostic::error("diff-not-compared", message).hint(hint);
+        report.show(&error.into(), workspace.sources());
+        return Ok(Status::Operational);
+    }
     if args.format.is_json() {
         output::print(&list_of(stacks.map(|it| it.record())), output::Format::Json, global)?;
     } else {
@@ -55,13 +62,16 @@ struct Plan<'p> {
     directory: String,
     /// From the root module, where `tofu` looks for them.
     var_files: Vec<String>,
+    /// `tofu` or `terragrunt`.
+    tool: &'static str,
 }
 
 impl<'p> Plan<'p> {
-    fn of(stack: &'p StackDefinition, repository: &Repository) -> Self {
+    fn of(stack: &'p StackDefinition, repository: &Repository, is_unit: bool) -> Self {
         let var_files =
             stack.var_files.iter().map(|it| from_directory(&stack.directory, it)).collect();
-        Self { stack, directory: repository.locate(&stack.directory), var_files }
+        let tool = if is_unit { "terragrunt" } else { "tofu" };
+        Self { stack, directory: repository.locate(&stack.directory), var_files, tool }
     }
 
     /// Returns the options of `tofu plan`, quoted for a shell.
@@ -77,17 +87,27 @@ impl<'p> Plan<'p> {
         let start = if self.directory.starts_with('-') { "./" } else { "" };
         let mut words = vec![format!("cd {start}{} &&", quoted(&self.directory))];
         words.extend(self.stack.workspace.iter().map(|it| format!("TF_WORKSPACE={}", quoted(it))));
-        words.push(format!("tofu plan {}", self.options()));
+        if !self.stack.environment.is_empty() {
+            // Unlike a shell, `env` takes any name.
+            words.push("env --".to_owned());
+            let all = self.stack.environment.iter();
+            words.extend(all.map(|(name, value)| format!("{}={}", quoted(name), quoted(value))));
+        }
+        words.push(format!("{} plan {}", self.tool, self.options()));
         format!("({})  # {}", words.join(" ").trim_end(), self.stack.name)
     }
 
     fn record(&self) -> Value {
+        let environment = self.stack.environment.iter();
+        let environment = environment.map(|(name, it)| (Key::new(name), Value::string(it)));
         record([
             ("name", Value::string(&self.stack.name)),
             ("directory", Value::string(&self.directory)),
             ("workspace", self.stack.workspace.as_ref().map_or(Value::NULL, Value::string)),
             ("var_files", list_of(self.var_files.iter().map(Value::string))),
             ("options", Value::string(self.options())),
+            ("tool", Value::text(self.tool)),
+            ("env", Value::object(environment.collect::<Map>())),
         ])
     }
 }

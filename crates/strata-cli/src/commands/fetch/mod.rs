@@ -3,6 +3,7 @@
 mod hosts;
 mod modules;
 mod project;
+mod stacks;
 
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
@@ -23,6 +24,9 @@ use crate::{directories, interrupt};
 /// Modules come from the Forge and from git, as the Puppetfile says. Hosts come from PuppetDB, with the
 /// settings of `puppet query`. Both go to a private cache outside the checkout, which all other commands
 /// read. If a fetch fails, the cache keeps what it had.
+///
+/// In a Terraform repository, it fetches the modules that the stacks call from git or a registry, so that
+/// `strata diff` can show what an upgrade does.
 ///
 /// In a layered project, it fetches the modules with a `git::` source, and pins their commits in `strata.lock`.
 #[derive(clap::Args, Debug)]
@@ -48,7 +52,7 @@ pub(crate) struct Args {
 enum Part {
     /// The facts that the site reads, and the output of a node classifier.
     Hosts,
-    /// The modules of the Puppetfile, of `.fixtures.yml`, of `metadata.json` or of a layered project.
+    /// The modules of the Puppetfile, of `.fixtures.yml`, of `metadata.json`, of Terraform stacks or of a layered project.
     Modules,
 }
 
@@ -81,17 +85,25 @@ pub(crate) fn run(
     // If this fails, a signal may leave a harmless temporary file in the cache.
     let _ = interrupt::finish_files();
     let context = Context { args, site, cache, global, report };
-    if let Some(root_module) = project::root_module(site) {
+    let own_stacks = context.own_stacks();
+    if let Some(root_module) = project::root_module(site).filter(|_| own_stacks.is_none()) {
         return project::fetch(&context, &root_module);
     }
     if args.modules.update {
         let error = Diagnostic::error("usage", "`--update` is only for a layered project");
         return Err(Diagnostics::from(error.hint("change the versions in the Puppetfile")).into());
     }
+    if let Some(stacks) = own_stacks {
+        return stacks::fetch(&context, &stacks, true);
+    }
     let mut endings = Vec::new();
     // The modules come first, because their code says which facts to ask for.
     if args.part != Some(Part::Hosts) {
         endings.push(modules::fetch(&context)?);
+        let beside = context.workspace().ok().and_then(|it| it.stacks_beside());
+        if let Some(stacks) = beside.filter(|_| args.out.is_none()) {
+            endings.push(Ending::Done(stacks::fetch(&context, &stacks, false)?));
+        }
     }
     if args.part != Some(Part::Modules) {
         endings.push(hosts::fetch(&context)?);
@@ -119,6 +131,13 @@ pub(crate) fn run(
 }
 
 impl Context<'_> {
+    /// Opens the site if it is a Terraform repository.
+    fn own_stacks(&self) -> Option<Workspace> {
+        let mut options = Options::default();
+        options.tree = self.args.tree.plain();
+        Workspace::with_settings(self.site.clone(), options).ok().filter(Workspace::has_stacks)
+    }
+
     fn workspace(&self) -> Result<Workspace, Diagnostics> {
         let mut options = Options::default();
         options.tree = self.args.tree.plain();

@@ -168,7 +168,7 @@ impl Args {
         let names = options.select.names.clone();
         let is_chosen = options.tree.kind.is_some();
         let mut workspace = Workspace::with_hosts(site.clone(), options, &names)?;
-        if !is_chosen && self.keys.iter().any(|it| it.starts_with("var.")) {
+        if !is_chosen && self.keys.iter().any(|it| is_address(it)) {
             workspace = self.stacks_for_variable(&workspace).unwrap_or(workspace);
         }
         if let (Some(option), Some(_)) = (self.hiera_option(), workspace.project()) {
@@ -274,4 +274,9 @@ impl Args {
         let map: Map = options.into_iter().map(|(name, v)| (Key::new(name), v)).collect();
         Ok(Some(Value::map(map)))
     }
+}
+
+/// Whether a key is written as Terraform does.
+fn is_address(key: &str) -> bool {
+    matches!(key.split_once('.'), Some(("var" | "local" | "module", _)))
 }

@@ -57,8 +57,8 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span};
 use strata_files::{DecryptSops, Files};
 use strata_hiera::{Dialect, Facts, LookupKey, Terms};
 use strata_manifest::Configuration;
-use strata_terraform::ParsedModules;
 use strata_terraform::stacks::Repository;
+use strata_terraform::{FetchedPackages, ParsedModules};
 use strata_value::{Entry, Key, Map, Origin, Value};
 
 pub(crate) use super::stacks::Stacks;
@@ -139,6 +139,8 @@ pub struct Reading {
     pub outside: Option<Arc<dyn OutsideFiles>>,
     /// The Terraform modules that were read from `files` into `sources` before.
     pub modules: Arc<ParsedModules>,
+    /// The Terraform modules that were fetched.
+    pub fetched: Option<Arc<dyn FetchedPackages>>,
 }
 
 impl Reading {
@@ -153,6 +155,7 @@ impl Reading {
             now: None,
             outside: None,
             modules,
+            fetched: None,
         }
     }
 }
@@ -374,10 +377,10 @@ impl LayeredFleet {
         matches!(self.table.form, Form::Manifest { .. } | Form::Stacks(_))
     }
 
-    /// Takes `var.zone` as `zone` in a stack.
+    /// In a stack, `var.zone` is `zone`, and the root key of `local.tags.team` is `local.tags`.
     pub(crate) fn own_key<'k>(&self, key: &'k LookupKey) -> Cow<'k, LookupKey> {
-        let name = key.as_str().strip_prefix("var.").filter(|_| self.stacks().is_some());
-        let parsed = name.and_then(|it| LookupKey::parse(it, Dialect::Hiera).ok());
+        let text = self.stacks().and_then(|_| stacks::key_for(key.as_str()));
+        let parsed = text.and_then(|it| LookupKey::parse(&it, Dialect::Hiera).ok());
         parsed.map_or(Cow::Borrowed(key), Cow::Owned)
     }
 

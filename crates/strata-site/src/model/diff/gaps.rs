@@ -77,7 +77,7 @@ pub enum Gap {
     PrivateData,
     /// Levels of eyaml with other options, such as the path of a key.
     Decryption,
-    /// The units of Terragrunt that a change may reach.
+    /// The directories of Terragrunt that a change may reach, and that are no stack.
     Terragrunt,
     /// Changed Terraform modules that no stack calls.
     UncalledModule,
@@ -239,7 +239,10 @@ impl Gap {
                 "changed options for the decryption of levels",
                 "check that the server has their keys, and that those fit the values",
             ),
-            Self::Terragrunt => ("units of Terragrunt", "plan them with `terragrunt plan`"),
+            Self::Terragrunt => (
+                "Terragrunt in a form that Strata does not read, such as `terragrunt.stack.hcl`",
+                "plan it with Terragrunt",
+            ),
             Self::UncalledModule => (
                 "changed modules that no stack here calls",
                 "compare one with `--module DIR`, or add it to `strata.toml` as a stack",

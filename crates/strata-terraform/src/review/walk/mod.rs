@@ -130,6 +130,9 @@ impl<'c> Walk<'c, '_> {
             let is_missing = definition.is_none() && variable.default.is_none();
             statement.fail(errors, is_missing || at.presence == Presence::Certain);
         }
+        if let Some(trace) = self.run.configuration.trace_of(node, &[]) {
+            statement.observe(trace.identity);
+        }
         // Only a variable that is declared as ephemeral takes such a value.
         if result.as_ref().is_ok_and(|it| it.unmark_deep().1.contains(EPHEMERAL)) {
             statement.observe(variable.marks);

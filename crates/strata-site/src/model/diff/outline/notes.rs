@@ -113,6 +113,7 @@ impl From<Diagnostic> for Note {
         let topic = match diagnostic.code {
             "site-no-facts" => Topic::Samples,
             "diff-not-compared" | strata_hiera::UnknownLevel::CODE => Topic::Omission,
+            "diff-assumed" => Topic::Warning,
             "diff-unread" => Topic::NoEffect,
             "hiera-datadir" => Topic::Background,
             _ if diagnostic.severity == Severity::Note => Topic::Background,

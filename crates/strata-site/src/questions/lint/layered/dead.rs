@@ -84,7 +84,7 @@ fn of_key(fleet: &LayeredFleet, key: &RootKey, hosts: &[HostId]) -> Vec<(LayerId
     let mut findings = Vec::new();
     for (layer, (_, chains)) in uses {
         let own = &fleet.table.layers[layer];
-        let Some(entry) = own.values.entry(name).filter(|_| !fleet.has_defaults(own)) else {
+        let Some(entry) = own.values.entry(name).filter(|_| !fleet.is_code(own)) else {
             continue;
         };
         let Some((rule, others)) = trials.verdict(layer, &entry.value, &chains) else { continue };

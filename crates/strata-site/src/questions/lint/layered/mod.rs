@@ -55,6 +55,8 @@ impl LayeredFleet {
         if let Some(stacks) = self.stacks() {
             // People repeat a default on purpose, so that the environments read alike.
             findings.retain(|it| it.code != Rule::Redundant.code());
+            // A file that the guess puts above another may be an alternative to it.
+            findings.retain(|it| stacks.are_listed() || it.code != Rule::NeverWins.code());
             findings.extend(stacks::check(self, stacks));
         }
         findings.retain(|finding| !settings.ignore.iter().any(|rule| rule.code() == finding.code));

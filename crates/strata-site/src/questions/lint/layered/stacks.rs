@@ -1,12 +1,16 @@
 //! Finds the values in variable files that Terraform ignores.
 //!
 //! Root modules often share a file, and each takes its own part. So a value counts only if all of them ignore it.
+//! If the stacks are a guess, any module may be among those.
 
-use std::collections::BTreeMap;
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet};
 
 use strata_diagnostics::{Diagnostic, did_you_mean};
-use strata_terraform::DroppedMember;
+use strata_terraform::stacks::{Checkout, Listing, Survey};
+use strata_terraform::{DroppedMember, repeated_keys};
 
+use crate::kinds::AnyFleet as _;
 use crate::kinds::project::{LayeredFleet, Stacks, name_of};
 use crate::kinds::puppet::data_file::span;
 use crate::model::{HostId, Location};
@@ -15,24 +19,66 @@ use crate::questions::lint::Rule;
 pub(super) fn check(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
     let mut findings = undeclared(fleet, stacks);
     findings.extend(dropped(fleet, stacks));
+    findings.extend(repeated(fleet));
     findings
+}
+
+fn repeated(fleet: &LayeredFleet) -> Vec<Diagnostic> {
+    let mut findings = Vec::new();
+    let first_layers = fleet.by_file.values().map(|all| &fleet.table.layers[all[0]]);
+    for source in first_layers.filter(|it| !fleet.is_code(it)).filter_map(|it| it.source.as_ref()) {
+        for (variable, [lost, winner]) in repeated_keys(source) {
+            let mut finding = Rule::DuplicateKey
+                .finding(format!("`var.{variable}` has a key twice"))
+                .at(lost, "Terraform drops this value")
+                .label(winner, "this one replaces it")
+                .path(variable.to_string())
+                .hint("remove or rename one of them");
+            finding.hide_source |= fleet.is_secret_key(variable);
+            findings.push(finding);
+        }
+    }
+    findings
+}
+
+/// Lists the variables of all modules of the repository.
+fn all_variables(stacks: &Stacks) -> BTreeSet<String> {
+    let Checkout { files, repository, parsed, sources, .. } = &stacks.checkout();
+    let listing = Listing::read(&**files, repository).unwrap_or_default();
+    let survey = Survey::new(files, repository, &listing, parsed, sources);
+    let all = listing.modules.iter().flat_map(|it| survey.variables(it));
+    all.map(|(name, _)| name.to_owned()).collect()
 }
 
 fn undeclared(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
     let mut findings = Vec::new();
+    let elsewhere = LazyCell::new(|| all_variables(stacks));
     for (layer, readers) in fleet.table.layers.iter().zip(&fleet.readers) {
+        // Units get inputs that are meant for others. Only those in their own files are surely for them.
+        let is_input = fleet.is_code(layer);
+        let mut of_file = fleet.by_file[&layer.file].iter().flat_map(|it| &fleet.readers[*it]);
+        let is_own = layer.file.ends_with("terragrunt.hcl") && of_file.all(|it| *it == readers[0]);
+        if is_input && !is_own {
+            continue;
+        }
         for entry in &layer.values {
             if readers.iter().any(|host| fleet.declares(*host, entry.key)) {
                 continue;
             }
             let name = name_of(entry);
+            if !is_input && !stacks.are_listed() && elsewhere.contains(name) {
+                continue;
+            }
             let declared =
                 readers.iter().filter_map(|host| stacks.declared[*host as usize].as_ref());
             let unset = declared.flatten().filter(|key| layer.values.get(**key).is_none());
             let mut unset: Vec<_> = unset.filter_map(|key| key.as_str()).collect();
+            // Those are locals, and the arguments of calls.
+            unset.retain(|it| !it.contains('.'));
             unset.sort_unstable();
             let hint = match did_you_mean(name, unset) {
                 Some(close) => format!("did you mean `{close}`?"),
+                None if is_input => continue,
                 None => format!("remove it, or declare it with `variable \"{name}\" {{}}`"),
             };
             let message = format!("no stack that reads this file has a variable `{name}`");
@@ -57,8 +103,16 @@ fn dropped(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
     let mut findings = Vec::new();
     for ((place, name), (member, hosts)) in by_place {
         let layers = fleet.by_file.get(&place.file).into_iter().flatten();
-        let mut readers = layers.flat_map(|layer| &fleet.readers[*layer]);
-        if readers.any(|host| fleet.declares(*host, member.variable) && !hosts.contains(host)) {
+        let mut readers: Vec<_> =
+            layers.flat_map(|layer| &fleet.readers[*layer]).copied().collect();
+        if !stacks.are_listed() {
+            let root = |host: HostId| fleet.variable(host, Stacks::FACTS[0]);
+            readers.extend(fleet.all_hosts().into_iter().filter(|it| root(*it) != root(hosts[0])));
+        }
+        if readers
+            .iter()
+            .any(|host| fleet.declares(*host, member.variable) && !hosts.contains(host))
+        {
             continue;
         }
         let variable = member.variable;

@@ -1,0 +1,130 @@
+//! Fetches the packages that Terraform modules come in: commits, archives, and the releases of a registry.
+
+use std::path::Path;
+
+use sha2::{Digest as _, Sha256};
+use strata_diagnostics::{one_line, redact};
+use strata_files::path;
+use strata_sources::{Address, Download, DownloadError};
+use strata_terraform::Package;
+
+use super::git::{Remote, Target};
+use super::{Fetched, Resolved, Servers, archive, registry};
+use crate::{Cache, Result, failure, hex, workers};
+
+/// For an answer or an archive, in bytes.
+pub(super) const MAX_DOWNLOAD_BYTES: u64 = 256 << 20;
+
+/// Fetches packages side by side. Git runs in `home`. The results have the order of the packages.
+pub fn fetch_packages(
+    packages: &[Package],
+    home: &Path,
+    cache: &Cache,
+    servers: &Servers,
+) -> Vec<Result<Fetched>> {
+    cache.remove_abandoned();
+    workers::map(packages, |package| {
+        Job { home, cache, servers }.run(package).map_err(|mut error| {
+            error.message =
+                format!("cannot fetch `{}`: {}", one_line(&package.to_string()), error.message);
+            error
+        })
+    })
+}
+
+#[derive(Clone, Copy)]
+struct Job<'j> {
+    home: &'j Path,
+    cache: &'j Cache,
+    servers: &'j Servers,
+}
+
+impl Job<'_> {
+    fn run(self, package: &Package) -> Result<Fetched> {
+        let old = match self.cache.package(package) {
+            Some((module, _)) if module.is_pinned => return Ok(Fetched { module, is_new: false }),
+            old => old.map(|(module, _)| module.directory),
+        };
+        let (resolved, directory) = match package {
+            Package::Registry { .. } => {
+                let release = registry::find(package, self.servers)?;
+                let tree = self.files(&release.source.package)?.tree;
+                let directory = self.expanded(&tree, &release.source.directory)?;
+                (
+                    Resolved { tree, version: release.version, is_pinned: release.is_pinned },
+                    directory,
+                )
+            }
+            _ => (self.files(package)?, ".".to_owned()),
+        };
+        let Resolved { tree, version, is_pinned } = resolved;
+        let module = self.cache.add_package(package, (&tree, &directory), &version, is_pinned)?;
+        Ok(Fetched { is_new: old.as_ref() != Some(&module.directory), module })
+    }
+
+    fn files(self, package: &Package) -> Result<Resolved> {
+        match package {
+            Package::Git { url, reference } => {
+                self.commit(url, reference.as_deref().unwrap_or("HEAD"))
+            }
+            Package::Archive { url, format } => self.archive(url, format),
+            _ => Err(failure(
+                "Strata fetches only from git, from a registry, and archives from the web",
+                "`tofu init` installs it, and a diff then reads that copy if both sides fit it",
+            )),
+        }
+    }
+
+    fn commit(self, url: &str, name: &str) -> Result<Resolved> {
+        let remote = Remote::new(url, self.home, self.cache, self.servers);
+        if let Some(target) = Target::of(name, &remote.references()?)
+            && let Some(commit) = remote.install(&target)?
+        {
+            let version = if target.is_pinned && name.len() < 40 { name } else { &commit[..7] };
+            return Ok(Resolved {
+                version: version.to_owned(),
+                tree: commit,
+                is_pinned: target.is_pinned,
+            });
+        }
+        let message = format!("the repository has no `{}`", one_line(name));
+        Err(failure(message, "check the name of the tag, the branch or the commit"))
+    }
+
+    /// The file at an address may change, so it is never pinned.
+    fn archive(self, url: &str, format: &str) -> Result<Resolved> {
+        let bytes = download(url)?.read(MAX_DOWNLOAD_BYTES, &self.servers.http);
+        let bytes = bytes.map_err(|error| failed(url, &error))?;
+        let tree = hex(&Sha256::digest([b"whole\0", &bytes[..]].concat()));
+        if self.cache.tree(&tree).is_none() {
+            let scratch = self.cache.scratch()?;
+            self.cache.add_tree(&tree, &archive::unpack_whole(&bytes, format, scratch.path())?)?;
+        }
+        Ok(Resolved { version: tree[..7].to_owned(), tree, is_pinned: false })
+    }
+
+    /// A registry may name the only directory of an archive as `*`.
+    fn expanded(self, tree: &str, directory: &str) -> Result<String> {
+        let Some(rest) = directory.strip_prefix('*') else { return Ok(directory.to_owned()) };
+        let entries = self.cache.tree(tree).and_then(|it| it.read_dir().ok()).into_iter().flatten();
+        match &entries.flatten().collect::<Vec<_>>()[..] {
+            [only] => Ok(path::clean(&format!("{}{rest}", only.file_name().to_string_lossy()))),
+            _ => Err(failure("its archive has more than one directory", "tell the registry")),
+        }
+    }
+}
+
+pub(super) fn download(url: &str) -> Result<Download> {
+    match Address::parse(url) {
+        Ok(Address::Http(address)) => Ok(Download::new(address)),
+        _ => Err(failure(format!("`{}` is not a web address", shown(url)), "check the `source`")),
+    }
+}
+
+pub(super) fn failed(url: &str, error: &DownloadError) -> Box<strata_diagnostics::Diagnostic> {
+    failure(format!("`{}`: {}", shown(url), error.message()), error.help())
+}
+
+pub(super) fn shown(url: &str) -> String {
+    one_line(&redact(url))
+}

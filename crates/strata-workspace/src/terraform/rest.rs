@@ -1,0 +1,138 @@
+//! Judges the changed files of a Terraform repository apart from the stacks that read them.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::sync::Arc;
+
+use strata_files::Files;
+use strata_files::path::{self, PathExt as _};
+use strata_site::diff::{Evidence, Gap, Ledger};
+use strata_terraform::is_same_code;
+use strata_terraform::stacks::{Listing, Reach, StackDefinition, below};
+
+use super::account::{aliases, is_incidental, is_of_terraform};
+use super::pair::Revised;
+use super::unseen::unseen_read;
+use crate::Sides;
+
+/// The changed files, each by all its paths from the top.
+pub(super) struct ChangedPaths<'c> {
+    files: Vec<(&'c str, Vec<String>)>,
+    top: &'c str,
+}
+
+impl<'c> ChangedPaths<'c> {
+    pub(super) fn of(revisions: &'c Sides) -> Self {
+        let changes = &revisions.changes;
+        let from_top =
+            |path: &Path| Some(path.strip_prefix(&changes.root).ok()?.slashed().into_owned());
+        let with_aliases = |path: &'c String| {
+            let all = aliases(Path::new(path), changes);
+            (path.as_str(), all.iter().filter_map(|it| from_top(it)).collect())
+        };
+        Self { files: changes.changed.iter().map(with_aliases).collect(), top: &changes.root }
+    }
+
+    pub(super) fn all(&self) -> impl Iterator<Item = &str> {
+        self.files.iter().flat_map(|(_, aliases)| aliases).map(String::as_str)
+    }
+
+    pub(super) fn has_file_in(&self, directory: &str) -> bool {
+        self.all().any(|it| path::parent(it) == directory)
+    }
+
+    pub(super) fn may_reach(&self, stack: &StackDefinition, reach: &Reach) -> bool {
+        let is_data = |path: &str| {
+            !is_incidental(Path::new(path)) && !is_of_terraform(path) && !is_of_terragrunt(path)
+        };
+        let is_unseen = |path| unseen_read(&reach.unseen, &path::join(self.top, path), self.top);
+        self.all().any(|it| reach.may_leave || reach.reads_files && is_data(it) || is_unseen(it))
+            || self.touches(stack, reach)
+    }
+
+    /// Whether a changed file is one of a stack, or in one of its directories.
+    pub(super) fn touches(&self, stack: &StackDefinition, reach: &Reach) -> bool {
+        // A changed link or submodule may be above a directory.
+        let is_related = |one: &str, other: &str| below(one, other).or(below(other, one)).is_some();
+        let mut own = reach.directories.iter().chain(&reach.files).chain(&stack.var_files);
+        own.any(|it| self.all().any(|path| is_related(it, path)))
+    }
+}
+
+pub(super) struct Rest<'r> {
+    pub revised: &'r Revised<'r>,
+    pub listings: &'r [Listing; 2],
+    /// The directories of the modules that some stack has.
+    pub directories: BTreeSet<String>,
+    /// The files that some unit reads.
+    pub files: BTreeSet<String>,
+    /// The directories with `terragrunt.stack.hcl`.
+    pub generating: BTreeSet<String>,
+    /// Whether only some stacks are selected.
+    pub is_partial: bool,
+}
+
+impl Rest<'_> {
+    /// Returns the files and directories that may need a plan, and that belong to no stack.
+    pub(super) fn enter(
+        &self,
+        changed: &ChangedPaths<'_>,
+        ledger: &mut Ledger<'_>,
+    ) -> BTreeSet<String> {
+        let Revised { site, revisions, all, .. } = self.revised;
+        let is_in_scope = |path: &str| below(&site.repository.scope, path).is_some();
+        let mut unplanned = BTreeSet::new();
+        for (identity, aliases) in &changed.files {
+            ledger.close(identity, Evidence::NoInput);
+            let Some(path) = aliases.first().filter(|_| !self.is_partial) else { continue };
+            if revisions.changes.absent.iter().any(|it| it == identity) {
+                ledger.leave_open(identity, Gap::Submodule);
+            }
+            if is_incidental(Path::new(path)) || self.revised.differs_only_in_comments(identity) {
+                continue;
+            }
+            for directory in self.generating.iter().filter(|it| is_in_scope(it)) {
+                ledger.add_gap(Gap::Terragrunt, directory);
+                unplanned.insert(directory.clone());
+            }
+            let directory = path::parent(path);
+            let is_read = aliases
+                .iter()
+                .any(|it| self.directories.contains(path::parent(it)) || self.files.contains(it));
+            if is_read || !is_in_scope(path) {
+                continue;
+            }
+            if is_of_terragrunt(path) {
+                ledger.add_gap(Gap::Terragrunt, directory);
+                unplanned.insert(directory.to_owned());
+            } else if self.files.contains(directory) {
+                // The unit in that directory has judged it.
+            } else if self.listings.iter().any(|it| it.modules.iter().any(|it| it == directory)) {
+                ledger.add_gap(Gap::UncalledModule, directory);
+            } else if is_of_terraform(path) && !all.var_files.contains(Path::new(identity)) {
+                ledger.leave_open(identity, Gap::VariableFile);
+                unplanned.insert(path.clone());
+            }
+        }
+        unplanned
+    }
+}
+
+impl Revised<'_> {
+    pub(super) fn differs_only_in_comments(&self, path: &str) -> bool {
+        let is_hcl = Path::new(path)
+            .extension()
+            .is_some_and(|it| ["tf", "tofu", "tfvars", "hcl"].iter().any(|known| it == *known));
+        let text = |files: Arc<dyn Files>| {
+            String::from_utf8(files.read(path, u64::MAX).ok()??.into_vec()).ok()
+        };
+        is_hcl
+            && matches!(self.revisions.files().map(text), [Some(old), Some(new)] if is_same_code(&old, &new))
+    }
+}
+
+/// Whether a file makes its directory a unit, or generates some.
+fn is_of_terragrunt(path: &str) -> bool {
+    let name = path.rsplit('/').next().unwrap_or(path);
+    name.starts_with("terragrunt.") && name.contains(".hcl")
+}
