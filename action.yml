@@ -1,8 +1,8 @@
-name: Strata for Puppet
-description: Show what a change does to each host, and fail if it adds an error
+name: Strata for Puppet and Terraform
+description: Show what a change does to each host or stack, and fail if it adds an error
 inputs:
   directory:
-    description: The directory of the site, with its Puppetfile
+    description: The directory of the site, with its Puppetfile or its stacks
     default: .
   facts:
     description: The facts of the hosts, as for `--facts`; relative to `directory`

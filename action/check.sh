@@ -35,6 +35,9 @@ fetch() {
         strata fetch modules --locked --revision HEAD || return
         # A change that repairs the Puppetfile must be able to pass. The report says what was not compared.
         [ -z "$base" ] || strata fetch modules --locked --revision "$base" || warn 'cannot fetch all modules of the base'
+    elif [ -n "$(terraform_sources)" ]; then
+        # The job may lack the credentials for a private module. The report then compares the arguments of its calls.
+        strata fetch modules --revision "${base:-HEAD}" || warn 'cannot fetch all Terraform modules'
     fi
     if [ -n "${STRATA_PUPPETDB_URL:-}" ] && [ -z "${STRATA_CI_FACTS:-}" ]; then
         strata fetch hosts

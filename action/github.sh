@@ -31,7 +31,7 @@ prepare() {
     fi
     echo "$programs" >>"$GITHUB_PATH"
 
-    pins=$(git ls-files --stage Puppetfile .fixtures.yml metadata.json strata.lock '*/strata.lock')
+    pins=$(git ls-files --stage Puppetfile .fixtures.yml metadata.json strata.lock '*/strata.lock' && terraform_sources)
     if [ -n "$pins" ]; then
         output modules-key "strata-modules-$(sha256 <<<"$pins")"
         # The directory above this one also has the facts, which can be private.

@@ -1,7 +1,9 @@
 # Save as .github/workflows/plan.yaml. It comments on a pull request with what changes in which stacks, and then plans
-# only those. The first job needs no credentials.
+# only those. The first job needs no credentials. Make `planned` the required check.
 name: Plan
-on: pull_request
+on:
+  pull_request:
+  merge_group:
 permissions:
   contents: read
 jobs:
@@ -11,7 +13,7 @@ jobs:
       contents: read
       pull-requests: write
     outputs:
-      stacks: ${{ steps.list.outputs.stacks }}
+      batches: ${{ steps.list.outputs.batches }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -21,32 +23,49 @@ jobs:
       - id: list
         env:
           BASE: ${{ steps.strata.outputs.base }}
+        # A matrix has at most 256 jobs. With more stacks, each job gets several.
         run: |
           stacks=$(strata diff "$BASE" --to-plan --format json)
-          echo "stacks=$stacks" | tee -a "$GITHUB_OUTPUT"
+          batches=$(jq -c '(length / 256 | ceil) as $size | [range(0; length; $size) as $at | {stacks: .[$at:$at + $size]}]' <<<"$stacks")
+          echo "batches=$batches" | tee -a "$GITHUB_OUTPUT"
 
   plan:
     needs: strata
     # An empty matrix is an error.
-    if: needs.strata.outputs.stacks != '[]'
-    name: ${{ matrix.stack.name }}
+    if: needs.strata.outputs.batches != '[]'
+    name: ${{ join(matrix.batch.stacks.*.name, ', ') }}
     runs-on: ubuntu-latest
     strategy:
       fail-fast: false
       matrix:
-        stack: ${{ fromJSON(needs.strata.outputs.stacks) }}
-    defaults:
-      run:
-        working-directory: ${{ matrix.stack.directory }}
-    # The names come from the pull request. In `run`, they would be code.
-    env:
-      TF_WORKSPACE: ${{ matrix.stack.workspace }}
-      TF_CLI_ARGS_plan: ${{ matrix.stack.options }}
+        batch: ${{ fromJSON(needs.strata.outputs.batches) }}
     steps:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
       - uses: opentofu/setup-opentofu@v1
-      # Add the step that signs in to your cloud here.
-      - run: tofu init -input=false
-      - run: tofu plan -input=false
+      # Add the steps that sign in to your cloud here, and one that installs Terragrunt if you have units.
+      - name: Plan
+        # The names come from the pull request. In `run`, they would be code.
+        env:
+          STACKS: ${{ toJSON(matrix.batch.stacks) }}
+        run: |
+          status=0
+          readarray -t stacks < <(jq -c '.[]' <<<"$STACKS")
+          for stack in "${stacks[@]}"; do
+            readarray -t -d '' tool < <(jq -j '
+              "--chdir=\(.directory)", "--", "TF_WORKSPACE=\(.workspace // "")", "TF_CLI_ARGS_plan=\(.options)",
+              (.env | to_entries[] | "\(.key)=\(.value)"), .tool | ., "\u0000"' <<<"$stack")
+            env "${tool[@]}" init -input=false && env "${tool[@]}" plan -input=false || status=1
+          done
+          exit "$status"
+
+  # The names of the other jobs vary, and GitHub takes a skipped job as passed.
+  planned:
+    needs: [strata, plan]
+    if: always()
+    runs-on: ubuntu-latest
+    steps:
+      - if: contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled')
+        run: exit 1
+      - run: echo 'All stacks that may change have a plan.'

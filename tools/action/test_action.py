@@ -66,6 +66,16 @@ class GitHub(Scenario):
         self.assertIn("-var-file=test.tfvars", log)
         self.assertNotIn("-var-file=live.tfvars", log)
 
+    def test_a_merge_queue_gets_batches_for_more_stacks_than_a_matrix_holds(self) -> None:
+        self.git("rm", "-r", ".")
+        code = 'variable "size" {}\nresource "terraform_data" "a" { input = var.size }\n'
+        self.base = self.commit({"app/main.tf": code, **{f"app/s{at}.tfvars": "size = 1\n" for at in range(257)}})
+        self.commit({"app/main.tf": code.replace('"a"', '"b"')})
+        event = {"merge_group": {"base_sha": self.base}}
+        log = self.github(0, "merge_group", event, example="github-terraform.yaml")
+        self.assertIn("-var-file=s256.tfvars", log)
+        self.assertEqual(next(it for it in log.splitlines() if "batches=[" in it).count("stacks"), 129)
+
     def test_only_its_own_comment_changes(self) -> None:
         self.service.comments = [Comment(PERSON, MARKER), *[Comment(BOT, "Coverage")] * 120, Comment(BOT, MARKER)]
         self.commit(CHANGE)
