@@ -49,13 +49,13 @@ pub struct Inputs {
 }
 
 impl Inputs {
-    /// Lets calls enter fetched modules. The host must have the returned files instead of `files`.
+    /// Lets calls enter fetched modules, and lists the remote ones. The host must have the returned files instead of `files`.
     pub fn enter_fetched(
         &mut self,
         files: Arc<dyn Files>,
-        fetched: Arc<dyn FetchedPackages>,
+        fetched: Option<Arc<dyn FetchedPackages>>,
     ) -> Arc<dyn Files> {
-        self.overlay.insert(Arc::new(Overlay::new(files, Some(fetched)))).clone()
+        self.overlay.insert(Arc::new(Overlay::new(files, fetched))).clone()
     }
 }
 

@@ -7,7 +7,7 @@ use strata_eval::Scope;
 use strata_files::path;
 use strata_value::{Key, Map, Value};
 
-use crate::configuration::{Configuration, object};
+use crate::configuration::{Configuration, Declared, object};
 use crate::resolve::Target;
 use crate::run::Run;
 use crate::state::{Kind, Node, Place, State, View};
@@ -45,6 +45,15 @@ impl Module {
             .iter()
             .map(|it| path::join(&self.directory, &it.directory))
             .collect()
+    }
+
+    /// Lists the names of the sensitive variables, for each of its [directories](Self::directories).
+    pub fn secret_variables(&self) -> Vec<Vec<String>> {
+        let of_module = |module: &Declared| {
+            let all = module.declarations.variables.iter();
+            all.filter(|(_, it)| !it.marks.is_empty()).map(|(name, _)| name.clone()).collect()
+        };
+        self.configuration.modules.iter().map(of_module).collect()
     }
 
     /// Lists the calls of modules that it could fetch, if its inputs let it enter any.

@@ -78,6 +78,39 @@ fn a_default_of_get_env_clears_no_other_branch() {
 }
 
 #[test]
+fn a_file_may_fit_a_path_with_an_unknown_part() {
+    needs!("git");
+    let site = units(
+        r#"put live/eu.tfvars 'size = 3'
+        unit live/web 'inputs = jsondecode(read_tfvars_file("../${get_env("ZONE")}.tfvars"))'
+        unit live/job 'inputs = jsondecode(read_tfvars_file("${get_terragrunt_dir()}/../${get_env("ZONE")}.tfvars"))'"#,
+    );
+    assert_eq!(site.to_plan_after("sed -i s/3/4/ live/eu.tfvars"), ["live/job", "live/web"]);
+}
+
+#[test]
+fn a_secret_of_one_module_is_hidden_for_one_that_was_not_fetched() {
+    needs!("git");
+    let site = units(r#"unit live/net 'terraform { source = "git::file:///missing?ref=v1" }'"#);
+    let text = site.diff_after(4, "sed -i s/orchid/tulip/ live/stage.yaml")
+        + &site.expect(4, "strata diff --between live/net test/db");
+    has(&text, "2 of 3 stacks change");
+    assert!(!text.contains("orchid") && !text.contains("tulip"), "{text}");
+}
+
+#[test]
+fn a_removed_unit_needs_no_plan_but_its_dependents_do() {
+    needs!("git");
+    let site = units(r#"unit live/web 'dependency "db" { config_path = "../db" }'"#);
+    assert_eq!(site.to_plan_after("rm -r live/db"), ["live/web"]);
+    site.run("strata init; commit");
+    assert_eq!(site.to_plan_after("rm -r live/db"), ["live/web"]);
+    let text = site
+        .diff_after(4, r#"echo 'output "a" { value = pathexpand("~/a") }' >>modules/app/main.tf"#);
+    assert!(!text.contains("fail"), "{text}");
+}
+
+#[test]
 fn a_list_of_plans_that_may_lack_one_is_an_error() {
     needs!("git");
     let site = units(r#"put more/terragrunt.stack.hcl 'unit "a" { source = "../units/a" }'"#);
@@ -122,8 +155,10 @@ fn an_upgrade_shows_what_changes_in_a_module_from_git() {
         put unit/terragrunt.hcl "terraform { source = \"git::file://$HOME/parts//app?ref=v1\" }" 'inputs = { size = 1 }'"#,
     );
     site.run("strata fetch modules; sed -i s/=v1/=next/ root/main.tf unit/terragrunt.hcl");
-    let text = site.expect(4, "strata diff");
+    let text =
+        site.expect(4, r#"sed -i 's/size = 1/&\npin = "orchid-77"/' root/main.tf; strata diff"#);
     assert!(text.contains("strata fetch modules") && !text.contains("terraform_data"), "{text}");
+    assert!(!text.contains("orchid"), "{text}");
     site.says(0, "strata fetch modules", "next: got ");
     let text = site.expect(4, "mv ~/parts ~/gone; strata diff");
     has(&text, "+ module.app.terraform_data.rule");
@@ -136,7 +171,7 @@ fn an_upgrade_shows_what_changes_in_a_module_from_git() {
 fn lint_advises_a_removal_only_for_listed_stacks() {
     needs!("git");
     let site = repository(
-        r#"mv modules/app app; put app/env/common.tfvars 'size = 1'; put app/env/live.tfvars 'size = 2'"#,
+        "mv modules/app app; put app/env/common.tfvars 'size = 1'; put app/env/live.tfvars 'size = 2'",
     );
     assert_eq!(site.run("strata lint --quiet"), "");
     has(&site.run("strata init; strata lint || true"), "lint-never-wins");

@@ -19,8 +19,8 @@ const HARMLESS_ENDINGS: [&str; 5] =
     ["bypass", "proxypass", "fastcgipass", "uwsgipass", "servertoken"];
 
 /// A key is a secret, unless one of these comes before it. Then it is public, or no key in this sense.
-const HARMLESS_KEYS: &str = "apt authorized cache foreign gpg hash host hot mon partition pgp primary pub \
-    public range registry repo routing sort ssh sshpub";
+const HARMLESS_KEYS: &str = "apt authorized cache foreign gpg hash host hot mon non partition pgp primary pub \
+    public range registry repo routing sort ssh sshpub tag";
 
 /// Last words that make a name describe a secret.
 const DESCRIPTIONS: &str = "age algorithm auth authentication backend class cmd command complexity \

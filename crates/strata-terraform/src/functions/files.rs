@@ -53,8 +53,12 @@ impl Context {
                 "`~` cannot stand for another user's directory",
             ));
         }
-        let home =
-            self.host.home().ok_or_else(|| FunctionError::new("the home directory is unknown"))?;
+        let home = match self.host.home() {
+            Some(home) => home,
+            // Like the time, it differs between those who plan.
+            None if self.host.is_repeatable() => return Err(unavailable()),
+            None => return Err(FunctionError::new("the home directory is unknown")),
+        };
         Ok(path::clean(&format!("{home}/{rest}")))
     }
 

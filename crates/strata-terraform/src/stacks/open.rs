@@ -147,12 +147,14 @@ impl OpenStack {
         })?;
         let is_wanted = !self.inputs.opaque.contains(PLACE_OF_SOURCE);
         let mut call = None;
-        let mut is_missing = false;
+        let mut missing = Vec::new();
         let module = match &unit.module {
             ModuleOfUnit::Local(directory) => {
                 let inside = below(top, directory).map(|it| repository.locate(it));
                 let found = inside.filter(|it| *it == self.directory || has_module(&**files, it));
-                is_missing = found.is_none();
+                if found.is_none() {
+                    missing.push(directory.clone());
+                }
                 found.filter(|it| is_wanted || *it == self.directory)
             }
             ModuleOfUnit::Remote(source) => {
@@ -174,10 +176,16 @@ impl OpenStack {
         if lacks_module {
             self.inputs.opaque.insert(PLACE_OF_SOURCE.to_owned());
         }
-        if is_missing {
+        let is_absent = |path: &String| {
+            below(top, path).is_some_and(|it| !files.exists(&repository.locate(it)))
+        };
+        missing.extend(unit.dependency_files().into_iter().filter(is_absent));
+        // Terragrunt would fail, unless a submodule or a script brings them.
+        if !missing.is_empty() {
+            let paths = missing.iter().map(|it| Value::text(below(top, it).unwrap_or(it)));
+            let note = (Key::new("missing"), Value::tuple(paths.collect::<Vec<_>>()));
             let settings = handover.settings.as_map().into_iter().flatten();
             let settings = settings.map(|it| (it.key, it.value.clone()));
-            let note = (Key::new("source_is_missing"), Value::bool(true));
             handover.settings = Value::object(settings.chain([note]).collect::<Map>());
         }
         let mut footprint = unit.footprint.clone();

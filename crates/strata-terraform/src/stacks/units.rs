@@ -53,7 +53,7 @@ impl Survey<'_> {
         for guess in [Guess::Defaults, Guess::Nothing] {
             let unit = self.checkout.unit(stack, guess);
             let footprint = &unit.footprint;
-            let named = unit.paths_in_inputs(&top);
+            let named = [unit.paths_in_inputs(&top), unit.dependency_files()].concat();
             let read = footprint.loaded.iter().chain(&footprint.looked_at).chain(&named);
             reach.files.extend(read.filter_map(|it| below(&top, it)).map(|it| path::join(".", it)));
             reach.unseen.extend(footprint.unseen.iter().cloned());

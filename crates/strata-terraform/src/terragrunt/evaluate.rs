@@ -16,7 +16,7 @@ use super::frame::Frame;
 use super::functions::Place;
 use super::merge::{Members, Merger, Strategy, span_of};
 use super::session::Session;
-use super::{member, text_at};
+use super::{member, resolved, text_at};
 use crate::configuration::object;
 use crate::traces::Trace;
 use crate::{Cause, Source};
@@ -111,7 +111,7 @@ pub(super) fn dependency_paths<'s>(
     let blocks = settings.get(Key::new("dependency")).and_then(Value::as_map);
     let mut all = Vec::new();
     for entry in blocks.into_iter().flatten().filter(|it| !is_disabled(&it.value)) {
-        let path = text_at(&entry.value, "config_path").map(|it| path::join(start, it));
+        let path = text_at(&entry.value, "config_path").map(|it| resolved(start, it));
         all.extend(path.map(|it| (entry.key, &entry.value, it)));
     }
     all
@@ -152,7 +152,7 @@ impl Include {
             .ok_or_else(|| invalid("the include has no `path`", "name a file"))?;
         let mut include = Self {
             name: block.label.map(|it| it.to_string()).unwrap_or_default(),
-            path: path.as_str().map_or(path.clone(), |it| Value::string(path::join(directory, it))),
+            path: path.as_str().map_or(path.clone(), |it| Value::string(resolved(directory, it))),
             frame: None,
             is_exposed: member(&settings, "expose").and_then(Value::as_bool) == Some(true),
             strategy,

@@ -211,7 +211,10 @@ pub(super) fn pattern_of(value: &Value) -> Option<String> {
     let plain = value.unmark().0;
     match plain.kind() {
         Kind::Unknown(it) => {
-            Some(format!("{}{ANY}", it.refinements.string_prefix.as_deref().unwrap_or_default()))
+            let start = it.refinements.string_prefix.as_deref().unwrap_or_default();
+            // The known start of `"../${name}"` may lack its last character.
+            let slash = if matches!(start.rsplit('/').next(), Some("." | "..")) { "/" } else { "" };
+            Some(format!("{start}{slash}{ANY}"))
         }
         _ => plain.as_str().map(str::to_owned),
     }

@@ -10,7 +10,7 @@ use strata_value::{Type, Value, convert};
 use super::code::READ_CONFIG;
 use super::result::Event;
 use super::session::Session;
-use super::{Guess, UNIT_FILE, evaluate};
+use super::{Guess, UNIT_FILE, evaluate, resolved};
 use crate::installed::allows_all;
 use crate::limits::MAX_READ_CONFIGS;
 use crate::stacks::{below, from_directory};
@@ -167,7 +167,7 @@ impl Place {
         let mut directory = self.directory.as_str();
         while below(self.top(), directory).is_some_and(|it| !it.is_empty()) {
             directory = path::parent(directory);
-            let path = path::join(directory, &name);
+            let path = resolved(directory, &name);
             // A revision does not have that one.
             if name == ".git" && directory == self.top() || self.session.exists(&path) {
                 return Ok(Value::text(&path));
@@ -199,12 +199,12 @@ impl Place {
 
     fn read_config(&self, arguments: &[Value]) -> Outcome {
         let session = &self.session;
-        let mut path = path::join(&self.directory, &text(arguments, 0)?);
+        let mut path = resolved(&self.directory, &text(arguments, 0)?);
         if session.is_unavailable(&path) {
             return Ok(self.unknown(Event::Unknown(READ_CONFIG)));
         }
-        if session.exists(&path::join(&path, UNIT_FILE)) {
-            path = path::join(&path, UNIT_FILE);
+        if session.exists(&resolved(&path, UNIT_FILE)) {
+            path = resolved(&path, UNIT_FILE);
         }
         if let Some(default) = arguments.get(1).filter(|_| !session.exists(&path)) {
             return Ok(default.clone());
@@ -239,7 +239,7 @@ impl Place {
 
     fn read_variables(&self, arguments: &[Value]) -> Outcome {
         let session = &self.session;
-        let path = path::join(&self.directory, &text(arguments, 0)?);
+        let path = resolved(&self.directory, &text(arguments, 0)?);
         if session.is_unavailable(&path) {
             return Ok(self.unknown(Event::Unknown("read_tfvars_file")));
         }

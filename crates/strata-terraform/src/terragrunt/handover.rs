@@ -14,7 +14,7 @@ use super::file::error;
 use super::frame::pattern_of;
 use super::merge::span_of;
 use super::session::Session;
-use super::{Unit, member, text_at};
+use super::{Unit, member, resolved, text_at};
 use crate::arguments::{self, Setting};
 use crate::declarations::stem;
 use crate::review::ANY;
@@ -81,7 +81,7 @@ impl Unit {
             let block = block.unmark_deep().0;
             let text = |name| text_at(&block, name).unwrap_or_default();
             let path = path::clean(text("path"));
-            let old = files.read(&path::join(module, &path), u64::MAX).ok().flatten();
+            let old = files.read(&resolved(module, &path), u64::MAX).ok().flatten();
             let is_own = |old: &[u8]| {
                 String::from_utf8_lossy(old).lines().next().is_some_and(|it| it.contains(SIGNATURE))
             };
@@ -114,7 +114,7 @@ impl Unit {
         for Written { setting, is_optional, list } in options(config) {
             arguments.push(match &setting {
                 Setting::File(name) if !name.contains(ANY) => {
-                    let path = path::join(module, name);
+                    let path = resolved(module, name);
                     if is_optional && !files.exists(&path) {
                         continue;
                     }
@@ -188,7 +188,7 @@ pub(super) fn note_files(config: &Config, session: &Session) {
                 session.may_read_unseen(MentionKind::Function, &session.unit, &name);
             }
             Setting::File(name) => {
-                session.notes().footprint.looked_at.insert(path::join(&session.unit, &name));
+                session.notes().footprint.looked_at.insert(resolved(&session.unit, &name));
             }
             Setting::Variable(_) => {}
         }

@@ -94,7 +94,7 @@ impl Unit {
         checkout.parsed.terragrunt.unit(key, || {
             let machine = RepositoryHost::new(Arc::clone(&checkout.files), &checkout.repository);
             Self::evaluate(&Arc::new(Session {
-                unit: path::join(&machine.top, directory),
+                unit: resolved(&machine.top, directory),
                 checkout: checkout.clone(),
                 machine,
                 environment: environment.clone(),
@@ -105,7 +105,7 @@ impl Unit {
     }
 
     fn evaluate(session: &Arc<Session>) -> Self {
-        let path = path::join(&session.unit, UNIT_FILE);
+        let path = resolved(&session.unit, UNIT_FILE);
         let (file, config) = (session.file(&path), evaluate::config(session, &path));
         let config = config.and_then(|it| handover::check(&it).map(|()| it));
         let mut module = ModuleOfUnit::Unknown;
@@ -129,7 +129,7 @@ impl Unit {
         for input in inputs.map(|it| it.value.unmark_deep().0) {
             let texts = input.leaves().filter_map(|(_, leaf)| leaf.as_str());
             let is_path = |it: &&str| it.starts_with(top) || it.contains("./") && !it.contains(' ');
-            paths.extend(texts.filter(is_path).map(|it| path::join(&self.footprint.directory, it)));
+            paths.extend(texts.filter(is_path).map(|it| resolved(&self.footprint.directory, it)));
         }
         paths
     }
@@ -157,6 +157,13 @@ impl Unit {
         Ok(())
     }
 
+    /// Lists the files of the units that it depends on.
+    pub(crate) fn dependency_files(&self) -> Vec<String> {
+        let is_file = |path: &str| path.rsplit('/').next().is_some_and(|it| it.contains(".hcl"));
+        let all = self.dependencies().into_iter().map(|(_, path)| path);
+        all.map(|it| if is_file(&it) { it } else { resolved(&it, UNIT_FILE) }).collect()
+    }
+
     fn dependencies(&self) -> Vec<(strata_diagnostics::Span, String)> {
         let Ok(config) = &self.config else { return Vec::new() };
         let all = evaluate::dependency_paths(&config.settings, &self.footprint.directory);
@@ -178,7 +185,7 @@ impl Unit {
 fn module_of(config: &Config, session: &Session) -> ModuleOfUnit {
     let of_text = |text: &str| match RemoteSource::of_unit(text) {
         Some(remote) => ModuleOfUnit::Remote(remote),
-        None => ModuleOfUnit::Local(path::join(&session.unit, text)),
+        None => ModuleOfUnit::Local(resolved(&session.unit, text)),
     };
     let anything = [ANY.to_string()];
     let patterns = match config.source().map(|it| it.unmark().0) {
@@ -201,6 +208,11 @@ fn module_of(config: &Config, session: &Session) -> ModuleOfUnit {
         }
     }
     chosen
+}
+
+/// Unlike [`path::join`], this also cleans an absolute path, such as `"${get_terragrunt_dir()}/../a.hcl"`.
+fn resolved(start: &str, path: &str) -> String {
+    path::clean(&path::join(start, path))
 }
 
 fn member<'v>(value: &'v Value, name: &str) -> Option<&'v Value> {

@@ -11,14 +11,11 @@ use strata_value::Value;
 
 use super::file::File;
 use super::result::Event;
-use super::{Footprint, Guess};
+use super::{Footprint, Guess, resolved};
 use crate::review::ANY;
 use crate::stacks::{Checkout, RepositoryHost, below};
 use crate::traces::Traces;
 use crate::{Host, Mention, MentionKind, digest};
-
-/// It is outside of all repositories, so its files are unknown.
-const HOME: &str = "/~";
 
 pub(super) struct Session {
     pub checkout: Checkout,
@@ -46,8 +43,9 @@ impl Session {
 
     /// Returns the path that the user would write.
     pub(super) fn local(&self, path: &str) -> String {
-        let inside = below(&self.machine.top, path);
-        inside.map_or_else(|| path.to_owned(), |it| self.checkout.repository.locate(it))
+        let path = path::clean(path);
+        let inside = below(&self.machine.top, &path);
+        inside.map_or_else(|| path.clone(), |it| self.checkout.repository.locate(it))
     }
 
     pub(super) fn file(&self, path: &str) -> Result<Arc<File>, Diagnostics> {
@@ -61,7 +59,7 @@ impl Session {
         let pattern = match pattern.rsplit_once("..") {
             Some((before, after)) if before.contains(ANY) => format!("{ANY}{after}"),
             _ if pattern.starts_with(ANY) => pattern.to_owned(),
-            _ => path::join(start, pattern),
+            _ => resolved(start, pattern),
         };
         self.notes().footprint.unseen.insert(Mention::of_pattern(kind, &pattern));
     }
@@ -77,7 +75,7 @@ impl Session {
     }
 
     fn look_at(&self, path: &str) -> String {
-        self.notes().footprint.looked_at.insert(path.to_owned());
+        self.notes().footprint.looked_at.insert(path::clean(path));
         self.local(path)
     }
 }
@@ -117,10 +115,6 @@ impl Host for Session {
 
     fn is_unavailable(&self, path: &str) -> bool {
         !self.machine.may_read(&self.local(path))
-    }
-
-    fn home(&self) -> Option<String> {
-        Some(HOME.to_owned())
     }
 
     fn is_repeatable(&self) -> bool {

@@ -8,18 +8,41 @@ use std::convert::Infallible;
 use strata_site::State;
 use strata_site::diff::{Diff, Edit};
 use strata_site::secrets::{PublishingFilter, has_kubernetes_data, secrets_with_sources};
+use strata_terraform::stacks::{Checkout, StackDefinition};
 use strata_value::{Key, Map, Marks, Path, Value};
 
-use super::plan::{Plan, Side};
+use super::compare::without_keys;
+use super::plan::{Plan, Recipe, Side};
 use crate::Settings;
 
-pub(super) fn hide(diff: &mut Diff, sides: &[Side; 2], settings: &Settings) {
+/// Gives the result of [`secret_inputs_of`], which takes time.
+pub(super) type SecretInputs<'s> = dyn Fn() -> BTreeSet<String> + Sync + 's;
+
+/// Lists the variables that the module of any stack declares sensitive. Units often share their inputs.
+pub(super) fn secret_inputs_of(
+    stacks: &[StackDefinition],
+    checkout: &Checkout,
+) -> BTreeSet<String> {
+    let modules = stacks.iter().filter_map(|it| Recipe::of_stack(it, checkout).ok()?.load().ok());
+    modules.flat_map(|it| it.module.secret_variables().swap_remove(0)).collect()
+}
+
+pub(super) fn hide(
+    diff: &mut Diff,
+    sides: &[Side; 2],
+    settings: &Settings,
+    of_others: &SecretInputs<'_>,
+) {
     if diff.is_empty() {
         return;
     }
     let mut filter = PublishingFilter::new(settings.secret_names());
     let mut add =
         |key: &str, value: Value| filter.add_resources(&Map::from_iter([(Key::new(key), value)]));
+    let mut secret_names = &sides[0].secret_variables | &sides[1].secret_variables;
+    if sides.iter().any(|it| it.plan.has_unread_code) {
+        secret_names.extend(of_others());
+    }
     for plan in sides.iter().flat_map(Side::plans) {
         for item in &plan.items {
             if let Some(written) = &item.written {
@@ -27,8 +50,8 @@ pub(super) fn hide(diff: &mut Diff, sides: &[Side; 2], settings: &Settings) {
             }
             if let Ok(value) = &item.value {
                 add(&item.address, value.clone());
-
                 add("sensitive", secrets_in(&item.address, value));
+                add("sensitive", secret_arguments(&item.address, value, &secret_names));
             }
         }
         for (name, value) in &plan.review.arguments {
@@ -62,6 +85,14 @@ pub(super) fn hide(diff: &mut Diff, sides: &[Side; 2], settings: &Settings) {
         hide_numbers(&mut edit.old, &secret);
         hide_numbers(&mut edit.new, &secret);
     }
+}
+
+/// Lists those arguments of a module that was not read which another copy of it, or another module, declares secret.
+fn secret_arguments(address: &str, arguments: &Value, names: &BTreeSet<String>) -> Value {
+    let is_call = address == "inputs" || without_keys(address).rsplit('.').nth(1) == Some("module");
+    let all = arguments.as_map().filter(|_| is_call).into_iter().flatten();
+    let secret = all.filter(|it| it.key.as_str().is_some_and(|name| names.contains(name)));
+    Value::tuple(secret.map(|it| it.value.clone()).collect::<Vec<_>>()).marked(Marks::SENSITIVE)
 }
 
 /// The `key` of a backend is the path of the state.

@@ -37,6 +37,7 @@ use account::Account;
 use compare::{Comparer, Found};
 pub(crate) use fetched::InCache;
 use fetched::ModuleNotes;
+use hiding::{SecretInputs, secret_inputs_of};
 use plan::{Recipe, Side};
 pub(crate) use revisions::Chosen;
 pub use revisions::StacksComparison;
@@ -122,7 +123,7 @@ impl Stack {
         });
         let comparer =
             Comparer { is_changed: None, is_wanted, sources: &self.sources, has_site: false };
-        between(recipes, files, &comparer, settings)
+        between(recipes, files, &comparer, settings, &BTreeSet::new)
     }
 
     /// Compares the wanted addresses in two revisions. `arguments` are as for git-diff(1).
@@ -161,7 +162,7 @@ impl Stack {
         Ok(StackComparison {
             changed_code: verdicts.changed_code(),
             other_modules: account.other_modules(),
-            ..settle(ledger, found, &sides, revisions.names.clone(), settings)
+            ..settle(ledger, found, &sides, revisions.names.clone(), settings, &BTreeSet::new)
         })
     }
 
@@ -191,10 +192,8 @@ impl Stack {
                 _ => option.read(&self.sources)?,
             });
         }
-        let revision = revision.map(|files| match InCache::of(self.cache.as_ref()) {
-            Some(fetched) => inputs.enter_fetched(Arc::clone(files), fetched),
-            None => Arc::clone(files),
-        });
+        let fetched = InCache::of(self.cache.as_ref());
+        let revision = revision.map(|files| inputs.enter_fetched(Arc::clone(files), fetched));
         Ok(Recipe {
             stack: None,
             directory: self.directory.slashed().into_owned(),
@@ -239,7 +238,7 @@ impl Workspace {
         });
         let comparer =
             Comparer { is_changed: None, is_wanted, sources: self.sources(), has_site: true };
-        between(recipes, names, &comparer, &self.settings)
+        between(recipes, names, &comparer, &self.settings, &|| secret_inputs_of(&all, &checkout))
     }
 
     pub(crate) fn stack_site(&self) -> Result<&site::StackSite, Diagnostics> {
@@ -253,11 +252,19 @@ fn between(
     names: [&str; 2],
     comparer: &Comparer<'_>,
     settings: &Settings,
+    secret_inputs: &SecretInputs<'_>,
 ) -> Result<StackComparison, Diagnostics> {
     let [old, new] = Side::pair(recipes.map(Some), &[]);
     let sides = [old?, new?];
     let found = comparer.sides(&sides);
-    Ok(settle(Ledger::of_hosts(&[names[1]]), found, &sides, names.map(str::to_owned), settings))
+    Ok(settle(
+        Ledger::of_hosts(&[names[1]]),
+        found,
+        &sides,
+        names.map(str::to_owned),
+        settings,
+        secret_inputs,
+    ))
 }
 
 impl VariableOption {
@@ -293,12 +300,13 @@ fn settle(
     sides: &[Side; 2],
     names: [String; 2],
     settings: &Settings,
+    secret_inputs: &SecretInputs<'_>,
 ) -> StackComparison {
     ledger.close_host(0);
     let changes = if found.changes.is_empty() { found.remaining } else { found.changes };
     let mut diff =
         ledger.settle(Differences::of_pair(changes, found.failing.keys().cloned().collect()));
-    hiding::hide(&mut diff, sides, settings);
+    hiding::hide(&mut diff, sides, settings, secret_inputs);
     let mut messages = sides[1].plan.warnings.clone();
     if !diff.is_empty() {
         messages.extend(ModuleNotes::of(sides.each_ref().map(|it| &*it.plan.calls)).diagnostics());

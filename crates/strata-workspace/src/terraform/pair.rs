@@ -32,6 +32,7 @@ pub(super) struct Revised<'r> {
     pub checkouts: &'r [Checkout; 2],
     pub all: AllStacks,
     pub is_wanted: &'r (dyn Fn(&str) -> bool + Sync),
+    pub secret_inputs: &'r hiding::SecretInputs<'r>,
     pub sources: &'r Arc<SourceMap>,
 }
 
@@ -46,8 +47,8 @@ pub(super) struct Outcome {
     pub changes: StackChanges,
     pub modules: ModuleNotes,
     verdicts: Verdicts,
-    /// Whether the stack has outputs that Strata has not read.
-    has_unread_code: bool,
+    /// If the stack has code that Strata has not read, the addresses of the outputs that it has read.
+    known_outputs: Option<BTreeSet<String>>,
 }
 
 impl Outcome {
@@ -76,9 +77,14 @@ impl Outcome {
 
     /// Without a name, any change counts.
     pub(super) fn may_change_output(&self, name: Option<&str>) -> bool {
-        let is_about = |key: &str| name.is_none_or(|it| key.strip_prefix("output.") == Some(it));
-        let mut keys = self.changes.planned.iter().map(|it| &*it.edit.key);
-        keys.any(|it| it == WHOLE_HOST || is_about(it) || self.has_unread_code)
+        let Some(address) = name.map(|it| format!("output.{it}")) else { return self.changes() };
+        let reaches_it = |key: &str| match &self.known_outputs {
+            // These two stand for the code that was not read, on which any output may depend.
+            Some(_) if matches!(key, "inputs" | "terragrunt") => true,
+            Some(known) if !known.contains(&address) => true,
+            _ => key == WHOLE_HOST || key == address,
+        };
+        self.changes.planned.iter().any(|it| reaches_it(&it.edit.key))
     }
 
     pub(super) fn enter(self, ledger: &mut Ledger<'_>) -> StackChanges {
@@ -173,7 +179,7 @@ impl Pair<'_> {
         }
 
         let mut diff = Diff::of_changes(changes);
-        hiding::hide(&mut diff, sides, &self.revised.site.settings);
+        hiding::hide(&mut diff, sides, &self.revised.site.settings, self.revised.secret_inputs);
         let mut changes = sorted(diff.groups.into_iter().flat_map(|it| it.changes), &verdicts);
         if !exists[0] && exists[1] {
             // Everything is new, and the resources say what that is.
@@ -184,7 +190,9 @@ impl Pair<'_> {
             changes.planned.insert(0, Change::of_host(Kind::Added, State::Missing, State::Missing));
         }
         let modules = ModuleNotes::of(sides.each_ref().map(|it| &*it.plan.calls));
-        let mut outcome = Outcome { changes, modules, verdicts, has_unread_code };
+        let outputs = sides[1].plan.items.iter().filter(|it| it.address.starts_with("output."));
+        let known_outputs = has_unread_code.then(|| outputs.map(|it| it.address.clone()).collect());
+        let mut outcome = Outcome { changes, modules, verdicts, known_outputs };
         if let Some(path) = self.unseen_change(sides) {
             outcome.add_doubt(&format!("it may read `{path}`, with a result that is unknown"));
         }

@@ -26,6 +26,8 @@ pub(super) struct Side {
     pub plan: Plan,
     /// With an unknown workspace, if the code uses it and the user has not chosen one.
     pub in_any_workspace: Option<Plan>,
+    /// The names of the sensitive variables in its modules, if it leaves out one of these for the sake of the other side.
+    pub secret_variables: BTreeSet<String>,
     recipe: Option<Recipe>,
     /// The [sketch](Self::sketch), once a comparison has needed it.
     pub sketched: OnceLock<Vec<Item>>,
@@ -211,11 +213,14 @@ impl Side {
         };
         recipes.map(|recipe| {
             let Some(mut recipe) = recipe.transpose()? else { return Ok(Self::default()) };
-            if let Some(opaque) = &opaque {
-                recipe = recipe.reopened(|it| it.without_modules(opaque.clone()))?;
-                recipe.inputs.opaque.clone_from(opaque);
-            }
-            Self::new(recipe)
+            let Some(opaque) = &opaque else { return Self::new(recipe) };
+            let secrets = recipe.load()?.module.secret_variables();
+            recipe = recipe.reopened(|it| it.without_modules(opaque.clone()))?;
+            recipe.inputs.opaque.clone_from(opaque);
+            Ok(Self {
+                secret_variables: secrets.into_iter().flatten().collect(),
+                ..Self::new(recipe)?
+            })
         })
     }
 
@@ -227,7 +232,7 @@ impl Side {
             in_any_workspace = Some(recipe.plan()?);
             recipe.inputs.is_any_workspace = false;
         }
-        Ok(Self { plan, in_any_workspace, recipe: Some(recipe), sketched: OnceLock::new() })
+        Ok(Self { plan, in_any_workspace, recipe: Some(recipe), ..Self::default() })
     }
 
     pub(super) fn plans(&self) -> impl Iterator<Item = &Plan> {

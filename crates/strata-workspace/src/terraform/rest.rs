@@ -7,8 +7,8 @@ use std::sync::Arc;
 use strata_files::Files;
 use strata_files::path::{self, PathExt as _};
 use strata_site::diff::{Evidence, Gap, Ledger};
-use strata_terraform::is_same_code;
 use strata_terraform::stacks::{Listing, Reach, StackDefinition, below};
+use strata_terraform::{Mention, is_same_code};
 
 use super::account::{aliases, is_incidental, is_of_terraform};
 use super::pair::Revised;
@@ -66,6 +66,8 @@ pub(super) struct Rest<'r> {
     pub directories: BTreeSet<String>,
     /// The files that some unit reads.
     pub files: BTreeSet<String>,
+    /// What some unit may read. A change there puts that one in doubt.
+    pub unseen: BTreeSet<Mention>,
     /// The directories with `terragrunt.stack.hcl`.
     pub generating: BTreeSet<String>,
     /// Whether only some stacks are selected.
@@ -109,7 +111,10 @@ impl Rest<'_> {
                 // The unit in that directory has judged it.
             } else if self.listings.iter().any(|it| it.modules.iter().any(|it| it == directory)) {
                 ledger.add_gap(Gap::UncalledModule, directory);
-            } else if is_of_terraform(path) && !all.var_files.contains(Path::new(identity)) {
+            } else if is_of_terraform(path)
+                && !all.var_files.contains(Path::new(identity))
+                && !unseen_read(&self.unseen, identity, changed.top)
+            {
                 ledger.leave_open(identity, Gap::VariableFile);
                 unplanned.insert(path.clone());
             }

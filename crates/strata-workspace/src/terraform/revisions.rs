@@ -5,7 +5,7 @@
 //! The files that no stack has read are judged last.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, first_of};
 use strata_files::{Files, path};
@@ -21,6 +21,7 @@ use super::ASSUMED;
 use super::account::AllStacks;
 use super::continuity::carry_over;
 use super::fetched::ModuleNotes;
+use super::hiding::secret_inputs_of;
 use super::pair::{Outcome, Pair, Revised};
 use super::rest::{ChangedPaths, Rest};
 use super::site::{FoundStacks, StackSite};
@@ -79,16 +80,7 @@ impl StackSite {
             parsed[0].share(&self.repository.locate(directory), &parsed[1]);
         }
         let surveys = [0, 1].map(|at| self.survey(&files[at], &listings[at], &parsed[at], sources));
-        let [old, new] = [0, 1].map(|at| self.stacks_in(&*files[at], &surveys[at]));
-        let mut found = [old?, new?];
-        if found[1].note.is_some() && changed.all().all(|it| it != ATLANTIS_FILE) {
-            let [old, new] = found.each_mut().map(|it| &mut it.stacks);
-            // A new workspace or root is a new stack, but a file that is repaired is not.
-            let has_files =
-                |it: &StackDefinition| !it.var_files.is_empty() && it.workspace.is_none();
-            carry_over(new, old, &*files[0], &self.repository, has_files);
-            carry_over(old, new, &*files[1], &self.repository, |_| true);
-        }
+        let mut found = self.stacks_of_both(&files, &surveys, &changed)?;
         let mut notes = Diagnostics::new();
         notes.extend(found[1].note.clone());
         if matches!(chosen, Chosen::By(_)) {
@@ -96,7 +88,13 @@ impl StackSite {
         }
         let all = paired(&found);
         let checkouts = [0, 1].map(|at| self.checkout(&files[at], &parsed[at], sources));
+        let secret_inputs = OnceLock::new();
         let revised = Revised {
+            secret_inputs: &|| {
+                secret_inputs
+                    .get_or_init(|| secret_inputs_of(&found[1].stacks, &checkouts[1]))
+                    .clone()
+            },
             site: self,
             revisions,
             checkouts: &checkouts,
@@ -109,6 +107,7 @@ impl StackSite {
             listings: &listings,
             directories: BTreeSet::new(),
             files: BTreeSet::new(),
+            unseen: BTreeSet::new(),
             generating: surveys.iter().flat_map(Survey::generated_units).cloned().collect(),
             is_partial: matches!(chosen, Chosen::By(select) if select.is_given()),
         };
@@ -146,7 +145,7 @@ impl StackSite {
                 |at: &usize| selected[*at].stacks[1].is_some_and(|it| test(it, &outcomes[*at]));
             (0..selected.len()).filter(fits).collect()
         };
-        let to_plan = positions(&|_, outcome| outcome.changes());
+        let to_plan = positions(&|stack, outcome| outcome.changes() && checkouts[1].has(stack));
         let of_terragrunt = positions(&|stack, _| checkouts[1].is_unit(stack));
         let changing =
             to_plan.iter().map(|at| (selected[*at].footprint(&surveys[1]), &outcomes[*at]));
@@ -169,6 +168,25 @@ impl StackSite {
             repository: self.repository.clone(),
             notes,
         })
+    }
+
+    fn stacks_of_both(
+        &self,
+        files: &[Arc<dyn Files>; 2],
+        surveys: &[Survey<'_>; 2],
+        changed: &ChangedPaths<'_>,
+    ) -> Result<[FoundStacks; 2], Diagnostics> {
+        let [old, new] = [0, 1].map(|at| self.stacks_in(&*files[at], &surveys[at]));
+        let mut found = [old?, new?];
+        if found[1].note.is_some() && changed.all().all(|it| it != ATLANTIS_FILE) {
+            let [old, new] = found.each_mut().map(|it| &mut it.stacks);
+            // A new workspace or root is a new stack, but a file that is repaired is not.
+            let has_files =
+                |it: &StackDefinition| !it.var_files.is_empty() && it.workspace.is_none();
+            carry_over(new, old, &*files[0], &self.repository, has_files);
+            carry_over(old, new, &*files[1], &self.repository, |_| true);
+        }
+        Ok(found)
     }
 
     /// Adds the stacks that the change may reach, and that the site file or the guess has left out.
@@ -265,6 +283,7 @@ fn reached<'p>(
             }
             rest.directories.extend(reach.directories);
             rest.files.extend(reach.files);
+            rest.unseen.extend(reach.unseen);
         }
     }
     open
