@@ -4,18 +4,24 @@
 Each case generates a repository, and applies all its stacks with OpenTofu. Then it tries some commits, each alone,
 and plans every stack. Strata gets no option and no site file, so it must also find the stacks and their options.
 
-Needs `strata`, git and `tofu` on PATH. Give it no network.
+Some repositories have layouts that Strata cannot guess. There it must name the directory of each stack that changes.
+Others are trees of Terragrunt. Each commit to those is applied unit by unit, so a changed output reaches its readers.
+
+Needs `strata`, git, `tofu` and `terragrunt` on PATH. Give it no network.
 """
 
 import json
 import os
 import random
+import shutil
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
+import irregular
+import units
 from cases import check, commit, require, run
 from repositories import Stack, edit, generate
 
@@ -57,7 +63,10 @@ def named_by_strata(top: Path) -> set[Stack]:
 
 def law(rng: random.Random, scratch: Path) -> list[str]:
     top = scratch / "repository"
-    stacks = generate(rng, top, 6)
+    kind = rng.choices(["usual", "irregular", "units"], [5, 3, 2])[0]
+    if kind == "units":
+        return law_of_units(rng, top, scratch)
+    stacks = generate(rng, top, 6) if kind == "usual" else irregular.generate(rng, top)
     files = sorted(path for path in top.rglob("*") if path.is_file() and path.name != "atlantis.yaml")
     shared = [file for file in files if "modules" in file.parts or file.name == "common.tfvars"]
     commit(top)
@@ -73,6 +82,11 @@ def law(rng: random.Random, scratch: Path) -> list[str]:
                 stack for stack, differs in zip(stacks, pool.map(Tofu.has_changes, tofus), strict=True) if differs
             }
             named = named_by_strata(top)
+            if kind == "irregular":
+                missed = {it.directory for it in changed} - {it.directory for it in named}
+                require(not missed, f"{story}; Strata misses {missed}")
+                events += ["changed in an irregular layout"] * len(changed)
+                continue
             require(changed <= named, f"{story}; Strata misses {changed - named}")
             require(named <= set(stacks), f"{story}; nobody plans {named - set(stacks)}")
             events += ["changed"] * len(changed)
@@ -80,7 +94,29 @@ def law(rng: random.Random, scratch: Path) -> list[str]:
     return events
 
 
+def law_of_units(rng: random.Random, top: Path, scratch: Path) -> list[str]:
+    planned = units.generate(rng, top, 2, 2, has_dependencies=True)
+    files = sorted(path for path in top.rglob("*") if path.is_file())
+    commit(top)
+    states = scratch / "states"
+    for unit in planned:
+        units.bring_up_to_date(top, states, unit)
+        require(not units.bring_up_to_date(top, states, unit), f"{unit} does not settle")
+    shutil.copytree(states, scratch / "first")
+    events = []
+    for _ in range(COMMITS_PER_CASE):
+        run(top, "git", "checkout", "--quiet", ".")
+        shutil.copytree(scratch / "first", states, dirs_exist_ok=True)
+        file = rng.choice(files)
+        story = f"{file.relative_to(top)}: {edit(rng, file)}"
+        named = {it.directory for it in named_by_strata(top)}
+        changed = {it.directory for it in planned if units.bring_up_to_date(top, states, it)}
+        require(changed <= named, f"{story}; Strata misses {changed - named}")
+        events += ["changed unit"] * len(changed) + ["spared unit"] * (len(planned) - len(named))
+    return events
+
+
 if __name__ == "__main__":
-    counts = check(law, ["changed", "spared"])
-    if counts["needless"] >= MOST_NEEDLESS * (counts["needless"] + counts["spared"]):
+    counts = check(law, ["changed", "spared", "changed in an irregular layout", "changed unit", "spared unit"])
+    if counts["needless"] > MOST_NEEDLESS * (counts["needless"] + counts["spared"]):
         sys.exit("Strata names too many stacks that do not change")
