@@ -1,5 +1,6 @@
 """A bucket in memory whose answers a test can change, and the services that give out credentials."""
 
+import base64
 import hashlib
 import json
 import re
@@ -48,7 +49,7 @@ def keys(name: str) -> dict[str, str]:
 
 
 class AwsMock:
-    """It checks no signatures."""
+    """It checks no signatures. Like a bucket with Object Lock, it requires a checksum."""
 
     def __init__(self, tls: ssl.SSLContext | None = None) -> None:
         self.objects: dict[str, bytes] = {}
@@ -102,6 +103,8 @@ class AwsMock:
         stored = self.objects.get(key)
         tag = "none" if stored is None else f'"{hashlib.md5(stored).hexdigest()}"'
         if request.method == "PUT":
+            if base64.b64decode(request.headers.get("Content-MD5", "")) != hashlib.md5(request.body).digest():
+                return error(400, "InvalidRequest")
             if request.headers.get("If-Match", tag) != tag or (stored and "If-None-Match" in request.headers):
                 return error(412, "PreconditionFailed")
             self.objects[key] = request.body

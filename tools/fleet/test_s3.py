@@ -5,6 +5,7 @@ import itertools
 import json
 import ssl
 import threading
+from urllib.parse import urljoin
 
 from aws_mock import EXPIRATION, HANG_UP, Answer, AwsMock, Request, error, keys
 from lab import AWS, Lab, Result
@@ -225,6 +226,8 @@ def test_credentials(lab: Lab) -> None:
         role_arn = {ROLE}/ops
         credential_source = EcsContainer
         [profile empty]
+        [profile half]
+        aws_access_key_id = ann
         [profile loop]
         role_arn = {ROLE}/ops
         source_profile = loop
@@ -277,9 +280,13 @@ def test_credentials(lab: Lab) -> None:
         "no-source": "needs exactly one of",
         "broken": "`credential_process` failed",
         "typo": "`typo`: it does not exist",
+        "half": "no `aws_secret_access_key`",
     }.items():
         lab.env["AWS_PROFILE"] = profile
         status(lab).exits(1).says(problem)
+    lab.env |= {"AWS_PROFILE": "default", "AWS_ACCESS_KEY_ID": "lab"}
+    status(lab).exits(1).says("`AWS_SECRET_ACCESS_KEY` is not")
+    lab.env["AWS_ACCESS_KEY_ID"] = ""
 
     write_profiles(lab, "[default]\nsso_start_url=start\nsso_region=us-east-1\nsso_account_id=1\nsso_role_name=ops\n")
     token = lab.work / f"home/.aws/sso/cache/{hashlib.sha1(b'start').hexdigest()}.json"
@@ -329,6 +336,23 @@ def test_endpoints_and_certificates(lab: Lab) -> None:
     status(lab, "--ca-file", "ca.pem").exits(4)
     lab.env["AWS_PROFILE"] = "typo"
     status(lab).exits(2).says("[services locl]")
+
+
+def test_addressing_styles(lab: Lab) -> None:
+    """The mock is the proxy, so no name needs to resolve. The addresses are those that botocore 1.43 takes."""
+    mock = AwsMock()
+    mock.quirk = lambda _: error(403, "AccessDenied")
+    lab.env["http_proxy"] = mock.url
+    for style, endpoint, start in [
+        ("auto", "http://s3.test", "http://s3.test/fleet/prod/"),
+        ("path", "http://s3.test", "http://s3.test/fleet/prod/"),
+        ("virtual", "http://s3.test:81/", "http://fleet.s3.test:81/prod/"),
+        ("virtual", mock.url, f"{mock.url}/fleet/prod/"),
+    ]:
+        write_profiles(lab, f"[default]\ns3 =\n  addressing_style = {style}\n")
+        lab.env["AWS_ENDPOINT_URL"] = endpoint
+        status(lab).exits(1).says("AccessDenied")
+        assert urljoin(mock.url, mock.requests[-1].path).startswith(start)
 
 
 def test_seaweedfs(lab: Lab) -> None:

@@ -53,7 +53,7 @@ struct CredentialSearch<'a> {
 
 impl CredentialSearch<'_> {
     fn run(&self) -> Result<Credential, S3Failure> {
-        if let Some(credential) = in_variables() {
+        if let Some(credential) = in_variables()? {
             return Ok(credential);
         }
         if let Some(credential) = self.of_profile(&self.session.settings.profile, &[])? {
@@ -75,7 +75,7 @@ impl CredentialSearch<'_> {
         };
 
         // A source's keys win over its role. That lets a profile be its own source.
-        let lends_keys = is_source && in_section(&profile).is_some();
+        let lends_keys = is_source && profile.get("aws_access_key_id").is_some();
         if let Some(arn) = profile.get("role_arn")
             && profile.get("web_identity_token_file").is_none()
             && !lends_keys
@@ -106,7 +106,7 @@ impl CredentialSearch<'_> {
         if profile.get("sso_account_id").or(profile.get("sso_role_name")).is_some() {
             return self.session.ask(&self.sso.clone().with_profile(name));
         }
-        if let Some(credential) = self.profiles.in_credentials(name).and_then(in_section) {
+        if let Some(credential) = in_section(name, self.profiles.in_credentials(name))? {
             return Ok(Some(credential));
         }
         if let Some(command) = profile.get("credential_process") {
@@ -114,7 +114,7 @@ impl CredentialSearch<'_> {
             let problem = "its `credential_process` failed, or printed no credentials";
             return answer.map_err(|_| S3Failure::profile(name, problem));
         }
-        Ok(self.profiles.in_config(name).and_then(in_section))
+        in_section(name, self.profiles.in_config(name))
     }
 
     /// Returns the credentials with which to assume the role of a profile.
@@ -131,7 +131,7 @@ impl CredentialSearch<'_> {
         let found = match (profile.get("source_profile"), profile.get("credential_source")) {
             (Some(source), None) => self.of_profile(source, &[chain, &[name]].concat())?,
             (None, Some(source)) => match source.to_lowercase().as_str() {
-                "environment" => in_variables(),
+                "environment" => in_variables()?,
                 "ecscontainer" => self.session.ask(&ECSCredentialProvider::default())?,
                 "ec2instancemetadata" => self.session.ask(&IMDSv2CredentialProvider::default())?,
                 _ => {
@@ -150,19 +150,24 @@ impl CredentialSearch<'_> {
     }
 }
 
-fn in_variables() -> Option<Credential> {
-    keys(|key| variable(&key.to_uppercase()))
+fn in_variables() -> Result<Option<Credential>, S3Failure> {
+    keys(|key| variable(&key.to_uppercase()), S3Failure::NoSecretKey)
 }
 
-fn in_section(section: &Section) -> Option<Credential> {
-    keys(|key| section.get(key).map(str::to_owned))
+fn in_section(profile: &str, section: Option<&Section>) -> Result<Option<Credential>, S3Failure> {
+    let problem = "it has `aws_access_key_id`, but no `aws_secret_access_key` beside it";
+    keys(|key| section?.get(key).map(str::to_owned), S3Failure::profile(profile, problem))
 }
 
-fn keys(get: impl Fn(&str) -> Option<String>) -> Option<Credential> {
-    Some(Credential {
-        access_key_id: get("aws_access_key_id")?,
-        secret_access_key: get("aws_secret_access_key")?,
+fn keys(
+    get: impl Fn(&str) -> Option<String>,
+    without_secret: S3Failure,
+) -> Result<Option<Credential>, S3Failure> {
+    let Some(access_key_id) = get("aws_access_key_id") else { return Ok(None) };
+    Ok(Some(Credential {
+        access_key_id,
+        secret_access_key: get("aws_secret_access_key").ok_or(without_secret)?,
         session_token: get("aws_session_token").or_else(|| get("aws_security_token")),
         expires_in: None,
-    })
+    }))
 }

@@ -43,6 +43,8 @@ pub enum S3Failure {
     },
     /// The server cannot keep two writers apart, for this reason.
     NoConditionalWrites(&'static str),
+    /// The environment has the id of a key, but not its secret.
+    NoSecretKey,
 }
 
 /// The other elements can quote the key and the signed request.
@@ -107,6 +109,10 @@ impl S3Failure {
             Self::NoCredentials => (
                 "cannot find valid AWS credentials".to_owned(),
                 "set `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`, or `AWS_PROFILE`; with single sign-on, log in again",
+            ),
+            Self::NoSecretKey => (
+                "`AWS_ACCESS_KEY_ID` is set, but `AWS_SECRET_ACCESS_KEY` is not".to_owned(),
+                "set both, or neither to use a profile",
             ),
             Self::Profile { name, problem } => (
                 format!("cannot use the AWS profile `{name}`: {problem}"),

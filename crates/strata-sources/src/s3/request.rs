@@ -2,9 +2,11 @@
 
 use std::sync::PoisonError;
 
+use base64ct::{Base64, Encoding as _};
 use hyper::body::Bytes;
 use hyper::header::{CONTENT_LENGTH, HeaderName};
 use hyper::http::{Method, Request, Response, StatusCode};
+use md5::{Digest as _, Md5};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 
 use super::failure::ErrorBody;
@@ -58,6 +60,11 @@ impl<'a> BucketRequest<'a> {
         let mut request = Request::builder().method(&self.method).uri(url);
         if let Some((name, value)) = &self.condition {
             request = request.header(name, *value);
+        }
+        // A bucket with Object Lock refuses an object without a checksum. Every server knows this one.
+        if self.method == Method::PUT {
+            request =
+                request.header("content-md5", Base64::encode_string(&Md5::digest(&self.body)));
         }
         // S3 requires a length, and hyper leaves it out if it is zero.
         if self.method == Method::PUT && self.body.is_empty() {

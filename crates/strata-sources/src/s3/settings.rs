@@ -29,6 +29,8 @@ pub(super) struct Settings {
     pub attempts: u32,
     s3_endpoint: Option<String>,
     sts_endpoint: Option<String>,
+    /// Whether the bucket is part of the host's name, if it can be.
+    is_virtual: bool,
 }
 
 impl Settings {
@@ -54,11 +56,22 @@ impl Settings {
         }
         let region = variable("AWS_REGION").or_else(|| variable("AWS_DEFAULT_REGION"));
         let ca_bundle = setting(&profile, "ca_bundle");
+        let s3_endpoint = endpoint("s3")?;
+        let is_virtual = match profile.nested("s3", "addressing_style").unwrap_or("auto") {
+            "auto" => s3_endpoint.is_none(),
+            "virtual" => true,
+            "path" => false,
+            _ => {
+                let problem = "`addressing_style` must be `auto`, `virtual` or `path`";
+                return Err(S3Failure::profile(&name, problem));
+            }
+        };
         Ok(Self {
             region: region.or_else(|| profile.get("region").map(str::to_owned)),
             ca_bundle: ca_bundle.map(|path| context.expand_home_dir(&path).unwrap_or(path).into()),
             attempts,
-            s3_endpoint: endpoint("s3")?,
+            s3_endpoint,
+            is_virtual,
             sts_endpoint: endpoint("sts")?,
             profile: name,
         })
@@ -66,12 +79,15 @@ impl Settings {
 
     /// It has no final `/`.
     pub(super) fn bucket_url(&self, bucket: &str, region: &str) -> String {
-        let domain = domain(region);
-        match &self.s3_endpoint {
-            Some(endpoint) => format!("{}/{bucket}", endpoint.trim_end_matches('/')),
-            // Amazon's certificates do not cover a name with more dots.
-            None if bucket.contains('.') => format!("https://s3.{region}.{domain}/{bucket}"),
-            None => format!("https://{bucket}.s3.{region}.{domain}"),
+        let endpoint = match &self.s3_endpoint {
+            Some(endpoint) => endpoint.trim_end_matches('/').to_owned(),
+            None => format!("https://s3.{region}.{}", domain(region)),
+        };
+        match endpoint.split_once("://") {
+            Some((scheme, rest)) if self.is_virtual && can_be_in_host(bucket, &endpoint) => {
+                format!("{scheme}://{bucket}.{rest}")
+            }
+            _ => format!("{endpoint}/{bucket}"),
         }
     }
 
@@ -117,6 +133,18 @@ fn configured_endpoint(
         url = services.nested(service, "endpoint_url");
     }
     Ok(url.or(profile.get("endpoint_url")).map(str::to_owned))
+}
+
+/// A certificate does not cover a name with more dots, and an IP address has no names below it.
+fn can_be_in_host(bucket: &str, endpoint: &str) -> bool {
+    let Ok(url) = url::Url::parse(endpoint) else { return false };
+    let is_allowed = |it: char| {
+        it.is_ascii_lowercase()
+            || it.is_ascii_digit()
+            || it == '-'
+            || it == '.' && url.scheme() == "http"
+    };
+    url.domain().is_some() && bucket.len() >= 3 && bucket.chars().all(is_allowed)
 }
 
 fn domain(region: &str) -> &'static str {
