@@ -14,6 +14,8 @@ pub(crate) struct Change {
     pub(crate) also: Vec<String>,
     /// Whether it changes only bookkeeping, so that subscribers need no refresh.
     pub(crate) is_bookkeeping: bool,
+    /// Whether it only renews a cache. The resource then counts as desired, and no later one depends on the steps.
+    pub(crate) is_upkeep: bool,
     /// Set if the change is complete only after a reboot.
     pub(crate) reboot: Option<Reboot>,
     pub(crate) steps: Vec<Box<dyn Step>>,
@@ -31,6 +33,7 @@ impl Change {
             diff: None,
             also: Vec::new(),
             is_bookkeeping: false,
+            is_upkeep: false,
             reboot: None,
             steps: Vec::new(),
         }

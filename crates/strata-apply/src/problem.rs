@@ -43,6 +43,11 @@ impl Problem {
         Self { kind: ProblemKind::Unknown, ..Self::new(message) }
     }
 
+    /// In a plan, an earlier resource may still remove the cause. Which one would be a guess.
+    pub(crate) fn for_now(self) -> Self {
+        Self::unknown(format!("for now: {}", self.message))
+    }
+
     pub(crate) fn help(self, help: impl Into<String>) -> Self {
         Self { help: Some(help.into()), ..self }
     }

@@ -51,10 +51,11 @@ impl Pending {
         })
     }
 
-    /// Fails as unknown after any resource with unlisted effects, saying that it "may `effect`".
+    /// Fails as unknown after any resource with unlisted effects, saying that one "may `effect`".
     pub(crate) fn require_no_opaque(&self, effect: &str) -> Result<()> {
-        self.opaque
-            .as_ref()
-            .map_or(Ok(()), |id| Err(Problem::unknown(format!("{id} may {effect}"))))
+        match self.opaque {
+            Some(_) => Err(Problem::unknown(format!("an earlier resource may {effect}"))),
+            None => Ok(()),
+        }
     }
 }

@@ -175,7 +175,10 @@ impl<'r> Turn<'r> {
             self.event.actions = mem::take(&mut change.actions);
             self.event.diff = change.diff.take();
             self.make(&change)?;
-            (self.event.outcome, self.event.changed) = (change.outcome, true);
+            if !change.is_upkeep {
+                self.event.outcome = change.outcome;
+                self.event.changed = true;
+            }
             if !self.host.is_plan()
                 && desired.converges()
                 && let Some(rest) = self.would_change(desired, None)?
@@ -216,7 +219,7 @@ impl<'r> Turn<'r> {
     /// Records the refreshes that a change causes, then performs or assumes its steps.
     fn make(&mut self, change: &Change) -> Result<()> {
         let steps = &change.steps;
-        let refreshes = if change.is_bookkeeping {
+        let refreshes = if change.is_bookkeeping || change.is_upkeep {
             BTreeSet::new()
         } else {
             self.subscriptions.consequences(self.index, &change.also)
@@ -227,7 +230,9 @@ impl<'r> Turn<'r> {
             for step in steps {
                 step.assume(self.host);
             }
-            self.host.pending.change = Some(self.resource.id.clone());
+            if !change.is_upkeep {
+                self.host.pending.change = Some(self.resource.id.clone());
+            }
             return Ok(());
         }
         for (name, _) in &refreshes {
@@ -275,9 +280,10 @@ impl<'r> Turn<'r> {
 
     fn report(&mut self, problem: Problem) {
         let pending = &self.host.pending;
-        let reason = match (problem.kind, pending.package.as_ref().or(pending.opaque.as_ref())) {
-            (ProblemKind::Unknown, _) if self.host.is_plan() => problem.message,
-            (ProblemKind::Host, Some(id)) => format!("{}, but {id} may fix that", problem.message),
+        let may_be_fixed = pending.package.is_some() || pending.opaque.is_some();
+        let reason = match problem.kind {
+            ProblemKind::Unknown if self.host.is_plan() => problem.message,
+            ProblemKind::Host if may_be_fixed => problem.for_now().message,
             _ => {
                 self.record.failure = Some(self.resource.id.clone());
                 self.host.note_output(problem.output);

@@ -6,6 +6,7 @@ use super::Desired;
 use super::line::{Editor, Part, anchors, single_line};
 use crate::properties::Properties;
 
+#[derive(Clone)]
 pub(crate) struct Block {
     /// The comments before and after its lines.
     pub(crate) markers: [String; 2],

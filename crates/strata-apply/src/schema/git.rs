@@ -25,6 +25,7 @@ pub(crate) struct Checkout {
     pub(crate) login: Option<[Text; 2]>,
     pub(crate) environment: Vec<(String, String)>,
     pub(crate) force: bool,
+    pub(crate) has_submodules: bool,
     pub(crate) timeout: Duration,
 }
 
@@ -63,6 +64,7 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
         user: read_user(p),
         environment: read_environment(p),
         force: p.flag("force"),
+        has_submodules: p.bool("submodules").unwrap_or(true),
         timeout: p.duration("timeout").unwrap_or(DEFAULT_TIMEOUT),
     })
 }
@@ -113,7 +115,7 @@ impl Declared for Checkout {
             ..Claims::default()
         };
         claims
-            .needing([Thing::Package("git".to_owned())])
+            .needing(["git", "git-lfs"].map(|it| Thing::Package(it.to_owned())))
             .needing(self.user.clone().map(|name| Thing::Account(Database::Users, name)))
             .needing([Thing::Mount(path.clone()), Thing::Path(path.clone())])
     }

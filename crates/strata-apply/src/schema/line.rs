@@ -11,6 +11,7 @@ use super::command::Command;
 use crate::properties::Properties;
 
 /// A `line`, an `ini_setting` or a `block`.
+#[derive(Clone)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent properties")]
 pub(crate) struct Editor {
     pub(crate) path: PathBuf,
@@ -22,12 +23,14 @@ pub(crate) struct Editor {
     pub(crate) in_place: bool,
 }
 
+#[derive(Clone)]
 pub(crate) enum Part {
     Line(Line),
     Setting(Setting),
     Block(Block),
 }
 
+#[derive(Clone)]
 pub(crate) struct Line {
     /// `None` only for a removal by `pattern`.
     pub(crate) text: Option<String>,
@@ -36,6 +39,7 @@ pub(crate) struct Line {
     pub(crate) before: Option<Regex>,
 }
 
+#[derive(Clone)]
 pub(crate) struct Setting {
     pub(crate) section: Option<String>,
     pub(crate) name: String,

@@ -13,6 +13,7 @@ use crate::host::{Entry, FileKind, Host};
 use crate::problem::{Context as _, Problem, Result};
 use crate::schema::download::{DownloadedFile, Remote};
 use crate::secret::{Secrets, Text};
+use crate::types::declared_edits::{self, Edit};
 
 /// Hiding a shorter header value, such as `1`, would garble the output of every program.
 const MIN_SECRET_BYTES: usize = 3;
@@ -33,6 +34,7 @@ impl Desired for DownloadedFile {
 
     fn prepare(&self, host: &mut Host) -> Result<()> {
         self.remote.add_secrets(&mut host.secrets);
+        declared_edits::declare(host, &self.file.path, Edit::Whole);
         self.file.prepare(host)
     }
 

@@ -101,8 +101,8 @@ impl Exec {
             if host.is_plan() && !host.options.guards {
                 return Err(Problem::unknown(format!("`{name}` was not run")));
             }
-            if let Some(id) = &host.pending.change {
-                return Err(Problem::unknown(format!("`{name}` may depend on {id}")));
+            if host.pending.change.is_some() {
+                return Err(Problem::unknown(format!("`{name}` decides at its turn")));
             }
             let guard = self.as_user(host, guard)?;
             let output = host.run(&guard).map_err(|problem| Problem {

@@ -1,6 +1,7 @@
 //! The resource types.
 
 mod archive;
+mod declared_edits;
 pub(crate) mod directory;
 mod download;
 mod exec;

@@ -9,6 +9,7 @@ use crate::change::Change;
 use crate::host::{FileKind, Host};
 use crate::problem::Result;
 use crate::schema::path::{Absent, Symlink};
+use crate::types::declared_edits::{self, Edit};
 
 impl Desired for Symlink {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
@@ -37,6 +38,11 @@ impl Desired for Symlink {
         };
         path::require_parent(host, &entry)?;
         Ok(change.step(PathStep::Link { path: entry.path, target: target.into() }))
+    }
+
+    fn prepare(&self, host: &mut Host) -> Result<()> {
+        declared_edits::declare(host, &self.path, Edit::Whole);
+        Ok(())
     }
 
     fn paths(&self) -> Vec<PathBuf> {

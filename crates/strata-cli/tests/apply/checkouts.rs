@@ -9,7 +9,7 @@ use crate::harness::Host;
 
 /// `/origin` has the tags `v1` and `v2`. Its script `release` makes another.
 fn with_origin() -> Option<Host> {
-    let host = Host::system_with("git")?;
+    let host = Host::system_with("git-lfs")?;
     host.script(
         "/release",
         "set -e; cd /origin; echo $1 >file; git add -A; git commit -qm $1; git tag -am $1 v$1",
@@ -52,7 +52,7 @@ fn a_checkout_follows_tags_branches_and_commits() {
     converge(&host, &app(&format!("ref = {:?}; user = \"app\"", first.trim())));
     declare(&host, &app(r#"ref = "v1"; user = "app""#));
     host.plan().exits(0);
-    fails(&host, &app(r#"ref = "v2"; user = "app""#), "cannot ask `/origin` for `v2`");
+    fails(&host, &app(r#"ref = "v5"; user = "app""#), "cannot ask `/origin` for `v5`");
     fails(&host, &app(r#"ref = "v1""#), "belongs to app");
     assert_eq!(version(), "1\n");
 }
@@ -95,6 +95,93 @@ fn a_clone_of_a_user_is_taken_as_it_is() {
     host.plan().exits(0);
     // No branch has that commit, but the remote has its tag.
     converge(&host, &app(r#"ref = "v2""#));
+}
+
+/// Its `v3` has a file in Git LFS, and a submodule with another inside. One tag is outside all branches.
+fn with_parts() -> Option<Host> {
+    let host = with_origin()?;
+    host.sh("set -e; git config --system protocol.file.allow always
+        git init -qb main /inner; cd /inner; echo 1 >file; git add -A; git commit -qm 1
+        git init -qb main /part; cd /part; echo 1 >file; git submodule -q add ../inner; git add -A; git commit -qm 1
+        cd /origin; git submodule -q add ../part; git lfs track '*.png'; echo picture >logo.png; /release 3
+        git tag aside $(git commit-tree -m aside HEAD^{tree})");
+    Some(host)
+}
+
+#[track_caller]
+fn equals_a_clone(host: &Host, name: &str) {
+    host.sh(&format!(
+        "rm -rf /clone; git clone -q --recursive --branch {name} /origin /clone 2>&1"
+    ));
+    host.sh("diff -r -x .git /clone /srv/t/www/app");
+    let state = "git describe; git tag; git branch -r | grep -v HEAD; git submodule status --recursive | cut -d '(' -f 1; git status --short";
+    assert_eq!(
+        host.sh(&format!("cd /srv/t/www/app; {state}")),
+        host.sh(&format!("cd /clone; {state}"))
+    );
+}
+
+#[test]
+fn a_checkout_equals_a_recursive_clone() {
+    let Some(host) = with_parts() else { return };
+    // The first try fails after it has written some files.
+    host.sh("git -C origin branch release; mv origin/.git/lfs/objects objects");
+    declare(&host, &app(r#"ref = "release""#));
+    host.apply().exits(1).says("cannot check out");
+    host.sh("mkdir -p origin/.git/lfs/objects; cp -R objects/. origin/.git/lfs/objects");
+    converge(&host, &app(r#"ref = "release""#));
+    assert_eq!(host.read("/srv/t/www/app/logo.png"), "picture\n");
+    equals_a_clone(&host, "release");
+
+    host.sh("set -e; cd /part; echo 2 >file; git commit -qam 2
+        cd /origin; git -C part pull -q; echo other >logo.png; /release 4; git branch -m release release/2; git branch -f release/2");
+    host.write("/srv/t/www/app/part/inner/file", "mine\n");
+    fails(&host, &app(r#"ref = "release/2""#), "local changes in `part/inner/file`");
+    host.sh("cd srv/t/www/app/part; git -C inner checkout -q .; touch built");
+    let run = host.apply().exits(0);
+    assert!(!run.to_string().contains("untracked"), "{run}");
+    host.sh("rm srv/t/www/app/part/built");
+    equals_a_clone(&host, "release/2");
+
+    host.sh("cd srv/t/www/app/part; git commit -q --allow-empty -m mine");
+    fails(&host, &app(r#"ref = "v4""#), "commits that were not pushed");
+    converge(&host, &app(r#"ref = "v3"; submodules = false"#));
+    assert_eq!(host.sh("git -C srv/t/www/app/part log -1 --format=%s"), "mine\n");
+}
+
+#[test]
+fn declared_edits_are_no_local_changes() {
+    let Some(host) = with_origin() else { return };
+    let settings = "/srv/t/www/app/settings";
+    let release = |number: u32| {
+        let files =
+            format!("printf 'debug = true\\nsize = {number}\\n' >settings; echo {number} >motd");
+        host.sh(&format!("cd origin; {files}; /release {number}"));
+        format!(
+            r#"{}
+            line debug: path = "{settings}"; line = "debug = false"; match = "^debug"
+            file motd: path = "/srv/t/www/app/motd"; content = "ours""#,
+            app(&format!("ref = \"v{number}\""))
+        )
+    };
+    for number in [3, 4] {
+        declare(&host, &release(number));
+        host.apply().exits(0);
+        assert!(!host.plan().exits(0).to_string().contains("warning"));
+    }
+    assert_eq!(host.read(settings), "debug = false\nsize = 4\n");
+
+    // They stay if git refuses for another reason.
+    host.sh("echo theirs >origin/new; echo mine >srv/t/www/app/new");
+    let next = release(5);
+    declare(&host, &next);
+    host.apply().exits(1);
+    assert_eq!(host.read(settings), "debug = false\nsize = 4\n");
+
+    host.sh(&format!("rm srv/t/www/app/new; echo 'mine = 1' >>{settings}"));
+    fails(&host, &next, "it has local changes in `settings`");
+    host.sh(&format!("sed -i /mine/d {settings}"));
+    host.apply().exits(0);
 }
 
 #[test]

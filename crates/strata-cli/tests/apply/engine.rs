@@ -226,7 +226,7 @@ fn a_plan_admits_what_a_command_may_change() {
         resource "file" "apart" { path = "/srv/t/apart" }
         resource "file" "orphan" { path = "/srv/t/new/a" }"#;
     host.hcl(&[resources, RELOAD].concat());
-    let plan = host.plan().exits(4).says("`onlyif` may depend on exec.build");
+    let plan = host.plan().exits(4).says("`onlyif` decides at its turn");
     assert_eq!(plan.ids("unknown"), ["exec.guarded", "file.conf", "exec.reload", "file.orphan"]);
     let only = ["plan", "source", "--only", "exec.guarded", "--no-guards"];
     host.strata(&only[..4]).exits(0);

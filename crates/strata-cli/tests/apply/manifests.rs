@@ -104,7 +104,7 @@ fn a_file_is_unknown_after_a_command() {
         &host,
         &["exec: {name: build}", r#"file: {name: /a, OWN, content: "${ file('/etc/group') }"}"#],
     );
-    assert_eq!(host.plan().says("exec#build may change").ids("unknown"), ["file#/a"]);
+    assert_eq!(host.plan().says("may change `/etc/group`").ids("unknown"), ["file#/a"]);
 }
 
 #[test]

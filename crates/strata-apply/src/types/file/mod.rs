@@ -11,6 +11,7 @@ use crate::change::Change;
 use crate::host::{Attributes, Entry, FileKind, Host};
 use crate::problem::Result;
 use crate::schema::path::{Content, File, Source};
+use crate::types::declared_edits::{self, Edit};
 
 use write::Write;
 
@@ -65,6 +66,9 @@ impl Desired for File {
     }
 
     fn prepare(&self, host: &mut Host) -> Result<()> {
+        let edit =
+            if self.source.is_some() && self.replaces { Edit::Whole } else { Edit::Attributes };
+        declared_edits::declare(host, &self.path, edit);
         if self.access.mode.is_some_and(|mode| mode & 0o444 != 0o444) {
             host.declare_private(&self.path);
         }

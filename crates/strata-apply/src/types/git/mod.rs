@@ -4,7 +4,9 @@
 //! repository in its place, and is then updated like any other. So a run that is killed between two commands
 //! leaves a state from which the next one goes on.
 
+mod local_work;
 mod repository;
+mod submodules;
 mod update;
 
 use std::path::PathBuf;
@@ -17,7 +19,8 @@ use crate::host::{Attributes, Entry, Host};
 use crate::problem::{Problem, ProblemKind, Result};
 use crate::schema::account::Database;
 use crate::schema::git::Checkout;
-use repository::{Git, Wanted};
+use local_work::LocalWork;
+use repository::{Git, WANTED, Wanted};
 use update::Update;
 
 const FORCE: &str = "save them elsewhere, or set `force = true` to discard them";
@@ -55,6 +58,11 @@ impl Desired for Checkout {
     fn paths(&self) -> Vec<PathBuf> {
         vec![self.path.clone()]
     }
+
+    /// This tells a checkout around it that the submodule here has a resource of its own.
+    fn paths_on(&self, _: &mut Host) -> Result<Vec<PathBuf>> {
+        Ok(vec![self.path.join(".git")])
+    }
 }
 
 impl Checkout {
@@ -88,7 +96,8 @@ impl Checkout {
         directory: &Entry,
         wanted: Wanted,
     ) -> Result<Change> {
-        if directory.exists() {
+        // The files may be those of a first checkout that has failed.
+        if directory.exists() && git.commit(host, WANTED)?.is_none() {
             let is_expected =
                 |it: &Entry| [".git", "lost+found"].iter().any(|name| it.path.ends_with(name));
             if !host.files.list(&directory.path)?.iter().all(is_expected) {
@@ -114,24 +123,17 @@ impl Checkout {
         present: &Present,
         wanted: Wanted,
     ) -> Result<Change> {
-        let moves = present.commit != wanted.commit;
-        let status = git.status(host)?;
-        let mut local = Vec::new();
-        if let Some(first) = status.changed.first() {
-            let others = status.changed.len() - 1;
-            let more = if others > 0 { format!(" and {others} more") } else { String::new() };
-            local.push(format!("local changes in `{first}`{more}"));
-        }
-        if moves && git.is_own(host, &present.commit)? {
-            local.push("commits that were not pushed".to_owned());
-        }
-        let local = Some(local.join(", and ")).filter(|it| !it.is_empty());
-
+        let leaves = Some(&*present.commit).filter(|it| *it != wanted.commit);
+        let work = LocalWork::of(&git, host, leaves)?;
         let mut change = Change::new(Outcome::Changed);
-        if moves {
-            change = change.action(format!("{:.7} -> {wanted}", present.commit));
+        if let Some(commit) = leaves {
+            change = change.action(format!("{commit:.7} -> {wanted}"));
         }
-        match &local {
+        for path in &work.stale_submodules {
+            change = change.action(format!("checks out the submodule `{path}`"));
+        }
+        let moves = !change.actions.is_empty();
+        match work.description() {
             Some(local) if self.force => change = change.action(format!("discards {local}")),
             Some(local) if moves => return Err(Problem::new(format!("it has {local}")).help(FORCE)),
             Some(local) => {
@@ -139,7 +141,7 @@ impl Checkout {
             }
             None => {}
         }
-        if moves && status.has_untracked {
+        if moves && work.has_untracked && host.is_plan() {
             let effect = if self.force { "it replaces" } else { "the update stops at" };
             host.note(format!("{effect} an untracked file, if the commit has one of that name"));
         }
@@ -167,10 +169,8 @@ impl Checkout {
 
 /// An earlier resource may bring the key, the address or the repository itself.
 fn unless_pending(host: &Host, problem: Problem) -> Problem {
-    match &host.pending.change {
-        Some(id) if problem.kind == ProblemKind::Host => {
-            Problem::unknown(format!("{}, but {id} may fix that", problem.message))
-        }
-        _ => problem,
+    if host.pending.change.is_some() && problem.kind == ProblemKind::Host {
+        return problem.for_now();
     }
+    problem
 }

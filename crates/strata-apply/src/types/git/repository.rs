@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use super::Present;
 use crate::host::{Host, Output};
@@ -15,12 +15,16 @@ use crate::secret::Text;
 const HELPER: &str = r#"!f() { printf 'username=%s\npassword=%s\n' "$STRATA_GIT_USERNAME" "$STRATA_GIT_PASSWORD"; }; f"#;
 
 /// The commits that Strata has checked out are not the user's own, even if their branch was rewritten since.
-pub(super) const KNOWN_REFERENCES: &str = "refs/strata";
+const KNOWN_REFERENCES: &str = "--glob=refs/strata/*";
+pub(super) const PREVIOUS: &str = "refs/strata/previous";
+/// It is set before the first file is written.
+pub(super) const WANTED: &str = "refs/strata/wanted";
 
-/// The program, set up for one checkout.
+/// The program, set up for one checkout or one of its submodules.
 #[derive(Clone)]
 pub(super) struct Git {
     pub checkout: Checkout,
+    pub directory: PathBuf,
     command: Command,
 }
 
@@ -32,26 +36,17 @@ pub(super) struct Wanted {
     pub name: Option<String>,
 }
 
-pub(super) struct Status {
-    /// The tracked files that differ from the commit.
-    pub changed: Vec<String>,
-    pub has_untracked: bool,
-}
-
 /// By address and `ref`. A branch may move during a run, which must still come to an end.
 #[derive(Clone, Default)]
 struct Answers(BTreeMap<[String; 2], Wanted>);
 
 impl Git {
     pub(super) fn new(checkout: &Checkout, host: &mut Host) -> Result<Self> {
-        let above = checkout.path.parent().unwrap_or(Path::new("/")).to_string_lossy();
         let mut command = Command::system("git")
             .args(["-c", "gc.autoDetach=false", "-c", "maintenance.autoDetach=false"])
             .env("GIT_TERMINAL_PROMPT", "0")
             // Otherwise `git status` refreshes the index.
-            .env("GIT_OPTIONAL_LOCKS", "0")
-            // Git must not take a repository around the directory for this one.
-            .env("GIT_CEILING_DIRECTORIES", &above);
+            .env("GIT_OPTIONAL_LOCKS", "0");
         // That gives it the clean environment of an `exec`, without the `GIT_DIR` of a hook.
         command.written = Some(Text::new("git", false));
         command.timeout = Some(checkout.timeout);
@@ -73,13 +68,19 @@ impl Git {
             command = host.command_as(user, command)?;
         }
         host.locate(&command).map_err(|problem| problem.help("declare the package `git`"))?;
-        Ok(Self { checkout: checkout.clone(), command })
+        Ok(Self { checkout: checkout.clone(), directory: checkout.path.clone(), command })
+    }
+
+    pub(super) fn of_submodule(&self, path: &str) -> Self {
+        Self { directory: self.directory.join(path), ..self.clone() }
     }
 
     /// Prepares a command in the checkout.
     pub(super) fn inside(&self, arguments: &[&str]) -> Command {
-        let path = self.checkout.path.to_string_lossy();
-        self.command.clone().args(["-C", &path]).args(arguments.iter().copied())
+        let above = self.directory.parent().unwrap_or(Path::new("/")).to_string_lossy();
+        // Git must not take a repository around the directory for this one.
+        let command = self.command.clone().env("GIT_CEILING_DIRECTORIES", &above);
+        command.args(["-C", &self.directory.to_string_lossy()]).args(arguments.iter().copied())
     }
 
     /// Returns `None` if the repository has no commit yet, or was not even made whole.
@@ -97,41 +98,17 @@ impl Git {
         Ok(line(host.query(&self.inside(&["rev-parse", "--quiet", "--verify", &name]))?))
     }
 
-    pub(super) fn status(&self, host: &Host) -> Result<Status> {
-        let arguments = [
-            "status",
-            "--porcelain",
-            "-z",
-            "--no-renames",
-            "--untracked-files=normal",
-            "--ignored",
-        ];
-        let output = host.query(&self.inside(&arguments))?.success()?;
-        let mut status = Status { changed: Vec::new(), has_untracked: false };
-        for entry in output.text.split_terminator('\0') {
-            match entry.split_at_checked("XY ".len()) {
-                Some(("?? " | "!! ", _)) => status.has_untracked = true,
-                Some((_, path)) => status.changed.push(path.to_owned()),
-                None => {}
-            }
-        }
-        Ok(status)
-    }
-
     /// Whether the present commit came from no remote.
     pub(super) fn is_own(&self, host: &Host, commit: &str) -> Result<bool> {
-        let known = format!("--glob={KNOWN_REFERENCES}/*");
-        let arguments = ["rev-list", "--max-count=1", commit, "--not", "--remotes", &known];
+        let arguments =
+            ["rev-list", "--max-count=1", commit, "--not", "--remotes", KNOWN_REFERENCES];
         if host.query(&self.inside(&arguments))?.success()?.text.is_empty() {
             return Ok(false);
         }
         // A clone of a tag may have no branch. A local tag proves nothing, because it may be the user's own.
-        let tags = host.run(&self.command.clone().args([
-            "ls-remote",
-            "--tags",
-            "--",
-            &self.checkout.url,
-        ]))?;
+        let is_top = self.directory == self.checkout.path;
+        let remote = if is_top { &self.checkout.url } else { "origin" };
+        let tags = host.run(&self.inside(&["ls-remote", "--tags", "--", remote]))?;
         Ok(!tags.text.lines().any(|line| line.starts_with(commit)))
     }
 
@@ -180,6 +157,11 @@ impl Git {
         Err(Problem::new(format!("`{url}` has no `{reference}`"))
             .help("name a tag, a branch, or the full id of a commit"))
     }
+}
+
+/// Keeps git from reading a path as a pattern (gitglossary(7), "pathspec").
+pub(super) fn literal(path: &str) -> String {
+    format!(":(literal){path}")
 }
 
 /// Returns the answer of a command that fails if there is none.

@@ -82,6 +82,7 @@ impl Block {
         } else {
             found.first().copied()
         };
+        let position = position.map(|at| outside_blocks(lines, at, self.after.is_some()));
         let at = position.unwrap_or(lines.len());
         if let (None, Some(header)) = (position, self.enclosing_block(lines, ssh, at)) {
             let message =
@@ -102,6 +103,20 @@ impl Block {
             _ => None,
         }
     }
+}
+
+/// Moves the place for a new line to after or before the markers around it, because their owner would remove that line.
+pub(super) fn outside_blocks(lines: &Lines, at: usize, goes_after: bool) -> usize {
+    for begin in 0..at {
+        let line = str::from_utf8(lines.get(begin)).unwrap_or_default();
+        let Some((comment, name)) = line.trim().split_once(" BEGIN ") else { continue };
+        let marker = format!("{comment} END {name}");
+        let end = (begin..lines.len()).find(|it| lines.get(*it).trim_ascii() == marker.as_bytes());
+        if let Some(end) = end.filter(|end| *end >= at) {
+            return if goes_after { end + 1 } else { begin };
+        }
+    }
+    at
 }
 
 /// Returns the header that applies at a position.

@@ -12,6 +12,7 @@ mod whole_line;
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
+use super::declared_edits::{self, Edit};
 use super::{Desired, Refresh};
 use crate::change::Change;
 use crate::host::Host;
@@ -64,6 +65,7 @@ impl Desired for Editor {
     }
 
     fn prepare(&self, host: &mut Host) -> Result<()> {
+        declared_edits::declare(host, &self.path, Edit::Part(Box::new(self.clone())));
         if self.is_secret {
             declare_secret(host, &self.path);
         }
@@ -138,6 +140,29 @@ impl Remarks {
             self.actions.push(format!("removes {lines} lines"));
         }
     }
+}
+
+/// Whether some editors give a file the same lines as they would give its `original`.
+pub(super) fn have_same_result(
+    host: &mut Host,
+    editors: &[Editor],
+    path: &Path,
+    original: &[u8],
+) -> Result<bool> {
+    let present = TextFile::open(host, path)?;
+    let mut earlier = TextFile::open(host, path)?;
+    earlier.lines = Lines::parse(original);
+    let mut edited = |mut file: TextFile| -> Result<Vec<Vec<u8>>> {
+        for editor in editors {
+            editor.edit(host, &mut file)?;
+        }
+        // The order of added lines depends on when each was declared.
+        let mut lines: Vec<_> =
+            (0..file.lines.len()).map(|at| file.lines.get(at).to_vec()).collect();
+        lines.sort_unstable();
+        Ok(lines)
+    };
+    Ok(edited(present)? == edited(earlier)?)
 }
 
 /// Returns the action for lines that go besides the resource's own, if there are any.

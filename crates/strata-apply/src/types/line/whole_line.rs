@@ -20,6 +20,7 @@ use regex::Regex;
 use super::blocks::{self, Scope, Ssh};
 use super::dialect::Dialect;
 use super::lines::indentation;
+use super::marked::outside_blocks;
 use super::{Lines, Remarks};
 use crate::problem::{Problem, Result};
 use crate::schema::line::Line;
@@ -93,7 +94,8 @@ impl<'e> LineEdit<'e> {
 
     fn insert(&mut self, declared: &[String]) -> Result<()> {
         let text = self.text();
-        let position = self.position();
+        let goes_after = self.line.after.is_some();
+        let position = self.position().map(|at| outside_blocks(self.lines, at, goes_after));
         if let Some(ssh) = self.ssh
             && position.is_none()
             && self.is_plain()

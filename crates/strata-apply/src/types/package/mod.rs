@@ -61,17 +61,19 @@ fn key(name: &str) -> String {
 impl Desired for Package {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
         let manager = self.register(host, true)?;
-        let doubt = state::doubt(host, manager);
+        let is_in_doubt = state::is_in_doubt(host, manager);
         let change = self.compare(host, manager).map_err(manager::hide_credentials);
-        let Some(cause) = doubt else { return change.map(|(change, _)| change) };
+        if !is_in_doubt {
+            return change.map(|(change, _)| change);
+        }
         let (change, has_transaction) = change.map_err(|problem| match problem.kind {
             ProblemKind::Unknown => problem,
-            _ => Problem::unknown(format!("{}, but {cause} may fix that", problem.message)),
+            _ => problem.for_now(),
         })?;
         if has_transaction {
-            host.note(format!("{cause} may alter this transaction"));
+            host.note("an earlier change may alter this transaction");
         } else if self.ensure == Ensure::Latest {
-            return Err(Problem::unknown(format!("{cause} may bring a newer version")));
+            return Err(Problem::unknown("there may be a newer version by then"));
         }
         Ok(change)
     }

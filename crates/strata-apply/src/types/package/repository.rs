@@ -20,7 +20,7 @@ const HEADER: &str = "# Managed by Strata. Changes will be overwritten.\n";
 impl Desired for Repository {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
         let provider = find_provider(host, self.provider)?;
-        let change = match &self.ensure {
+        let mut change = match &self.ensure {
             Ensure::IndexOnly => Change::new(Outcome::Changed),
             Ensure::Present(definition) => self.define(host, self.format(provider)?, definition)?,
             // Both package managers ignore the index of a repository that is not listed.
@@ -43,6 +43,7 @@ impl Desired for Repository {
         } else {
             return Ok(Change::none());
         };
+        change.is_upkeep = !has_changed && !is_owed;
         let update = Update { manager, repository: self.name.clone(), needs_all: is_stale };
         Ok(change.action(action).step(update))
     }

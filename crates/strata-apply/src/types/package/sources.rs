@@ -44,7 +44,7 @@ pub(super) fn require_unique_id(host: &Host, name: &str) -> Result<()> {
 /// Fails if apt cannot read its sources as they are, for example after a package added its own.
 pub(super) fn require_readable(host: &mut Host) -> Result<()> {
     // apt would not see planned changes, nor another user's private files.
-    let can_tell = state::doubt(host, &apt::Apt).is_none() && rustix::process::geteuid().is_root();
+    let can_tell = !state::is_in_doubt(host, &apt::Apt) && rustix::process::geteuid().is_root();
     if can_tell && host.caches.get::<ReadableAt>().0 != Some(host.generation) {
         apt::read_sources(host, None).map_err(hide_credentials)?;
         host.caches.get::<ReadableAt>().0 = Some(host.generation);

@@ -127,16 +127,13 @@ pub(super) fn latest(host: &mut Host, manager: &dyn Manager, name: &str) -> Resu
     Ok(answers(host, manager, |state| &mut state.latest, Manager::latest)?.get(name).cloned())
 }
 
-/// Names an earlier part of the plan that may change the package manager's answers.
-pub(super) fn doubt(host: &mut Host, manager: &dyn Manager) -> Option<String> {
+/// Whether an earlier part of the plan may change the package manager's answers.
+pub(super) fn is_in_doubt(host: &mut Host, manager: &dyn Manager) -> bool {
     if host.pending.opaque != host.caches.get::<Packages>().simulated {
         host.caches.get::<Packages>().opaque.clone_from(&host.pending.opaque);
     }
-    host.caches.get::<Packages>().opaque.as_deref().map(str::to_owned).or_else(|| {
-        let mut directories = manager.configuration().iter().map(Path::new);
-        let path = directories.find_map(|directory| host.files.planned_in(directory).last())?;
-        Some(format!("the change to `{}`", path.display()))
-    })
+    let is_planned = |it: &&str| host.files.planned_in(Path::new(it)).next().is_some();
+    manager.configuration().iter().any(is_planned) || host.caches.get::<Packages>().opaque.is_some()
 }
 
 fn answers<'h, 'm, T>(

@@ -8,6 +8,7 @@ use crate::change::Change;
 use crate::host::{Entry, Host, disk};
 use crate::problem::{Problem, Result};
 use crate::schema::path::Absent;
+use crate::types::declared_edits::{self, Edit};
 use crate::types::{Desired, Refresh};
 
 impl Absent {
@@ -46,6 +47,11 @@ impl Desired for Absent {
             change = change.action("with its contents");
         }
         Ok(change.step(PathStep::Remove { path: entry.path, with_contents: self.force }))
+    }
+
+    fn prepare(&self, host: &mut Host) -> Result<()> {
+        declared_edits::declare(host, &self.path, Edit::Whole);
+        Ok(())
     }
 
     fn paths(&self) -> Vec<PathBuf> {

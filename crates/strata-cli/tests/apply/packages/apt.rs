@@ -129,7 +129,7 @@ fn only_the_source_updates_the_index() {
     );
     assert_eq!(host.plan().ids("unknown"), ["package.demo"]);
     host.apply().exits(0);
-    host.plan().says("exec.update may bring a newer version");
+    host.plan().says("there may be a newer version");
 }
 
 #[test]

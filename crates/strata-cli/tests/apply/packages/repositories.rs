@@ -72,13 +72,22 @@ fn apt_checks_the_signature() {
 fn an_old_or_deleted_index_is_updated() {
     let Some(host) = Host::system() else { return };
     let source = repository("max_age = \"1h\"");
-    converge(&host, &source).says("to meet `max_age`");
-    host.sh("touch -d '50 minutes ago' /var/lib/strata/index-apt-get.updated");
-    host.plan().exits(0);
-    host.sh("touch -d '70 minutes ago' /var/lib/strata/index-apt-get.updated");
-    converge(&host, &source);
+    host.hcl(&source);
+    host.apply().exits(0).says("to meet `max_age`");
+    for (minutes, is_renewed) in [(50, false), (70, true)] {
+        host.sh(&format!("touch -d '{minutes} minutes ago' /var/lib/strata/index-apt-get.updated"));
+        // Its age is no drift.
+        host.plan().exits(0);
+        host.apply().exits(0);
+        assert_eq!(
+            !host.sh("find /var/lib/strata -name '*.updated' -mmin -9").is_empty(),
+            is_renewed
+        );
+    }
     host.sh("rm /var/lib/apt/lists/*Packages");
-    converge(&host.image(), &with_package("max_age = \"1h\""));
+    let image = host.image();
+    image.hcl(&with_package("max_age = \"1h\""));
+    image.apply().exits(0);
     assert!(host.exists("/usr/share/demo"));
 }
 

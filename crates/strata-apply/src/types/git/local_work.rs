@@ -1,0 +1,108 @@
+//! Finds what an update of a checkout would lose.
+
+use std::path::Path;
+
+use super::repository::Git;
+use crate::host::Host;
+use crate::problem::Result;
+use crate::types::declared_edits;
+
+/// The state of a checkout and its submodules. The paths start at the checkout.
+#[derive(Default)]
+pub(super) struct LocalWork {
+    /// The tracked files that differ from their commit, other than by the edits of the configuration.
+    changed: Vec<String>,
+    has_own_commits: bool,
+    pub has_untracked: bool,
+    /// The submodules that are missing, or at another commit.
+    pub stale_submodules: Vec<String>,
+}
+
+/// How the files of one repository differ from its commit.
+#[derive(Default)]
+pub(super) struct Status {
+    changed: Vec<String>,
+    /// The files whose only edits are those of other resources, which make them again after an update.
+    pub declared: Vec<String>,
+    has_untracked: bool,
+}
+
+impl LocalWork {
+    /// `leaves` is the present commit, if the checkout is to get another.
+    pub(super) fn of(git: &Git, host: &mut Host, leaves: Option<&str>) -> Result<Self> {
+        let mut work = Self::default();
+        if let Some(commit) = leaves {
+            work.has_own_commits = git.is_own(host, commit)?;
+        }
+        work.add(git, host, "")?;
+        Ok(work)
+    }
+
+    /// Returns `None` if there is nothing to lose.
+    pub(super) fn description(&self) -> Option<String> {
+        let mut parts = Vec::new();
+        if let Some((first, others)) = self.changed.split_first() {
+            let more = if others.is_empty() {
+                String::new()
+            } else {
+                format!(" and {} more", others.len())
+            };
+            parts.push(format!("local changes in `{first}`{more}"));
+        }
+        if self.has_own_commits {
+            parts.push("commits that were not pushed".to_owned());
+        }
+        Some(parts.join(", and ")).filter(|it| !it.is_empty())
+    }
+
+    /// The length of a path bounds the recursion.
+    fn add(&mut self, git: &Git, host: &mut Host, prefix: &str) -> Result<()> {
+        let status = Status::of(git, host)?;
+        self.changed.extend(status.changed.iter().map(|it| format!("{prefix}{it}")));
+        self.has_untracked |= status.has_untracked;
+        for submodule in git.submodules(host)? {
+            let path = format!("{prefix}{}", submodule.path);
+            let Some(present) = submodule.present(host)? else {
+                self.stale_submodules.push(path);
+                continue;
+            };
+            self.add(&submodule.git, host, &format!("{path}/"))?;
+            if present != submodule.commit {
+                self.has_own_commits |= submodule.git.is_own(host, &present)?;
+                self.stale_submodules.push(path);
+            }
+        }
+        Ok(())
+    }
+}
+
+impl Status {
+    pub(super) fn of(git: &Git, host: &mut Host) -> Result<Self> {
+        let options = ["--no-renames", "--untracked-files=normal", "--ignored"];
+        let command = git.inside(&["status", "--porcelain", "-z", "--ignore-submodules=all"]);
+        let output = host.query(&command.args(options))?.success()?;
+        let top = host.files.target(&git.directory)?.path;
+        let mut status = Self::default();
+        for entry in output.text.split_terminator('\0') {
+            match entry.split_at_checked("XY ".len()) {
+                Some(("?? " | "!! ", _)) => status.has_untracked = true,
+                // Only a person stages a change.
+                Some((code, path))
+                    if code.starts_with(' ') && is_declared(git, host, &top, path)? =>
+                {
+                    status.declared.push(path.to_owned());
+                }
+                Some((_, path)) => status.changed.push(path.to_owned()),
+                None => {}
+            }
+        }
+        Ok(status)
+    }
+}
+
+fn is_declared(git: &Git, host: &mut Host, top: &Path, path: &str) -> Result<bool> {
+    declared_edits::explain(host, &top.join(path), |host| {
+        let command = git.inside(&["cat-file", "--filters", &format!("HEAD:{path}")]);
+        Ok(host.query(&command)?.success()?.text)
+    })
+}
