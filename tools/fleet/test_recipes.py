@@ -4,6 +4,7 @@ import json
 import shutil
 import socket
 import urllib.request
+import zipfile
 from typing import Any
 
 from lab import REPOSITORY, SECRET, Host, Lab, Result, soon
@@ -47,6 +48,18 @@ def page(host: Host) -> str | None:
         return None
 
 
+def write_wheel(host: Host, version: str) -> None:
+    files = {
+        "shop.py": f"VERSION = '{version}'",
+        f"shop-{version}.dist-info/METADATA": f"Metadata-Version: 2.1\nName: shop\nVersion: {version}\n",
+        f"shop-{version}.dist-info/WHEEL": "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n",
+        f"shop-{version}.dist-info/RECORD": "",
+    }
+    with zipfile.ZipFile(host.path(f"/srv/shop-{version}-py3-none-any.whl"), "w") as wheel:
+        for name, text in files.items():
+            wheel.writestr(name, text)
+
+
 def test_cron_a_firewall_and_a_container(lab: Lab) -> None:
     host = lab.host("web1", layers=["recipes", "systemd"])
     with server(host) as system:
@@ -80,3 +93,30 @@ def test_cron_a_firewall_and_a_container(lab: Lab) -> None:
 
         date = soon("the job of cron", lambda: system.sh("cat /var/tmp/heartbeat || true"))
         assert len(date) == len("2000-01-01")
+
+
+def test_a_database_a_virtualenv_and_a_migration(lab: Lab) -> None:
+    host = lab.host("web1", layers=["stack", "systemd"])
+    with server(host) as system:
+        system.sh("apt-get update")
+        for password in f"it's {SECRET}", f"$other\\{SECRET}":
+            deploy(lab, "postgresql", name="my shop", password=password).exits(0)
+            host.write("/root/password", password)
+            login = "PGPASSWORD=$(cat /root/password) psql -h 127.0.0.1 -U 'my shop' -Atc 'select current_database()'"
+            assert system.sh(login) == "my shop"
+
+        write_wheel(host, "1.0")
+        write_wheel(host, "2.0")
+        for version, status in ("1.0", 0), ("3.0", 1), ("3.0", 1), ("2.0", 0):
+            deploy(lab, "virtualenv", requirements=f"--no-index\n--find-links /srv\nshop=={version}\n").exits(status)
+        assert system.sh("/opt/app/venv/bin/python -c 'import shop; print(shop.VERSION)'") == "2.0"
+
+        host.with_facts()
+        shutil.copytree(REPOSITORY / "examples/recipes/migration", lab.site, dirs_exist_ok=True)
+        system.sh("runuser -u postgres createdb shop")
+        lab.strata("deploy", "--yes").exits(0)
+        (lab.site / "migrations/002.sql").write_text("alter table orders add note text; select nonsense;")
+        lab.strata("deploy", "--yes").exits(1).says("nonsense")
+        (lab.site / "migrations/002.sql").write_text("alter table orders add note text;")
+        lab.strata("deploy", "--yes").exits(0)
+        assert system.sh("runuser -u postgres -- psql shop -Atc 'select count(note) from orders'") == "0"

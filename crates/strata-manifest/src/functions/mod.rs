@@ -1,4 +1,4 @@
-//! Functions that read a module's files.
+//! The functions that only a layered project has. Most of them read a module's files.
 
 mod asset;
 mod cache;
@@ -6,6 +6,7 @@ mod file;
 mod file_set;
 pub(crate) mod hosts;
 mod path;
+mod shell;
 mod template_file;
 
 use std::sync::Arc;
@@ -22,6 +23,7 @@ pub(crate) fn shared(cache: &Arc<FileCache>, directory: &str) -> Functions {
     functions.insert("file", Function::Custom(Arc::new(file::text(cache, directory))));
     functions.insert("fileexists", Function::Custom(Arc::new(file_set::exists(cache, directory))));
     functions.insert("fileset", Function::Custom(Arc::new(file_set::set(cache, directory))));
+    functions.insert("shellquote", Function::Custom(Arc::new(shell::quote())));
     for (name, encode) in file::encoders() {
         let function = file::computed(cache, directory, name, encode);
         functions.insert(&format!("file{name}"), Function::Custom(Arc::new(function)));

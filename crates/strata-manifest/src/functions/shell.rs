@@ -1,0 +1,27 @@
+//! `shellquote`, which makes any string one word of a command (POSIX, "Single-Quotes").
+
+use strata_eval::{Accepts, Custom, FunctionError, OwnedParameter};
+use strata_value::{Type, Value};
+
+pub(super) fn quote() -> Custom {
+    let word = OwnedParameter {
+        name: "word".to_owned(),
+        description: "The string, which may have any character but NUL.".to_owned(),
+        ty: Type::String,
+        accepts: Accepts::default(),
+    };
+    Custom {
+        description: "Quotes a string as one word for a shell, or for the `command` of an `exec`."
+            .to_owned(),
+        parameters: vec![word],
+        variadic: None,
+        result: Box::new(|_| Ok(Type::String)),
+        body: Box::new(|arguments| {
+            let word = arguments[0].as_str().unwrap_or_default();
+            if word.contains('\0') {
+                return Err(FunctionError::argument(0, "no command can have a NUL character"));
+            }
+            Ok(Value::string(format!("'{}'", word.replace('\'', r"'\''"))))
+        }),
+    }
+}
