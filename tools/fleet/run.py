@@ -30,6 +30,7 @@ import test_recipes
 import test_release
 import test_s3
 import test_sequences
+import test_tiers
 import test_upgrade
 from lab import NAMESPACES, Lab
 
@@ -56,7 +57,7 @@ TESTS: dict[str, Callable[[Lab], None]] = {
     for name, function in vars(module).items()
     if name.startswith(("test_", "slow_test_"))
 }
-TESTS = test_sequences.TESTS | TESTS | test_upgrade.TESTS | test_mixed.TESTS
+TESTS = test_sequences.TESTS | test_tiers.TESTS | TESTS | test_upgrade.TESTS | test_mixed.TESTS
 # Each command and each kind of store once, and what the last release has left on hosts and in stores.
 SAMPLE = [
     "test_release.test_a_directory_behind_a_web_server",

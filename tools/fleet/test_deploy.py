@@ -61,7 +61,9 @@ def test_the_manual_configures_three_fresh_hosts(lab: Lab) -> None:
 
     # A terminal would echo the answer.
     output = lab.run("sh", "-c", f"{command} 2>&1", stdin="y\n").exits(0).out
-    assert output.replace("[y/N] ", "[y/N] y\n") == shown, output
+    # The manual shows a terminal, which has no line for each turn.
+    output, turns = re.subn(r"web\d: (started|changed)\n", "", output)
+    assert turns == 6 and output.replace("[y/N] ", "[y/N] y\n") == shown, output
     for host in hosts:
         assert host.read("/srv/hello/index.html") == "Hello, world!\n"
         status = host.sh("/usr/local/lib/strata/strata status")

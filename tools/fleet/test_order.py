@@ -1,6 +1,7 @@
 """The groups of `strata deploy`, and their steps."""
 
 import json
+import os
 import subprocess
 
 from lab import Host, Lab, soon
@@ -74,10 +75,59 @@ def test_a_host_without_a_group_or_a_connection_can_stop_all(lab: Lab) -> None:
     balancer, first, second = cluster(lab)
     lab.strata("deploy", "--yes", "--node", "web*", "--node", "db1").exits(2).says("`db1` is in no group")
     second.path("/etc/sudoers.d/admin").unlink()
-    lab.strata("deploy", "--yes", "--stop-if-unreachable").exits(1).says("2 not started")
+    lab.strata("deploy", "--yes", "--stop-if-unreachable", "--batch", "100%").exits(1).says("2 not started")
     assert (take_log(balancer), first.version()) == ("", None)
-    lab.strata("deploy", "--yes").exits(1).says("2 changed, 1 unreachable")
+    for selection in [], ["--node", "web1"]:
+        lab.strata("deploy", "--yes", *selection).exits(1).says("all other hosts of its group are down: `web2`")
+    assert (take_log(balancer), first.version()) == ("", None)
+    result = lab.strata("deploy", "--yes", "--batch", "100%").exits(1)
+    result.says("2 changed, 1 unreachable", "--ask-sudo-password", "web1: started\nweb1: changed\n")
 
     site = lab.site / "strata.toml"
     site.write_text(site.read_text().replace('on = "balancer"', 'on = "balancers"'))
     lab.strata("deploy", "--yes").exits(2).says("there is no group `balancers`")
+
+
+def test_a_step_runs_once_and_its_failure_stops_the_group(lab: Lab) -> None:
+    balancer, first, second = cluster(lab)
+    step = '{ on = "balancer", once = true, run = "echo migrate $STRATA_HOST >>/srv/log; test ! -e /srv/unfit" },'
+    site = lab.site / "strata.toml"
+    site.write_text(site.read_text().replace("after = [", f"after = [{step}").replace("batch = 1", 'batch = "100%"'))
+    balancer.write("/srv/unfit", "")
+    lab.strata("deploy", "--max-failures", "9", stdin="y\n").exits(1).says("after, once for the group, on lb1")
+    assert (take_log(balancer), second.version()) == ("drain web1, migrate web1", None)
+    balancer.path("/srv/unfit").unlink()
+    lab.strata("deploy", "--yes").exits(0)
+    assert take_log(balancer) == "drain web1, migrate web1, enable web1, drain web2, enable web2, update lb1"
+
+
+def test_a_host_that_owes_refreshes_stays_drained(lab: Lab) -> None:
+    balancer, first, second = cluster(lab)
+    reloads = """
+        resource "exec" "reload" {
+          for_each    = toset(["a", "b"])
+          command     = "true"
+          refreshonly = true
+          subscribe   = [resource.file.version]
+        }
+    """
+    lab.configure(1, reloads)
+    result = lab.strata("deploy", "--yes", "--only", "file.*").exits(1)
+    result.says('exec.reload["a"], exec.reload["b"] are owed a refresh', "stays drained")
+    assert (take_log(balancer), second.version()) == ("drain web1", None)
+    lab.strata("deploy", "--yes").exits(0)
+
+
+def test_an_old_package_index_drains_nothing(lab: Lab) -> None:
+    balancer, first, _ = cluster(lab)
+    for host in lab.hosts:
+        host.write("/etc/apt/sources.list", "")
+    guarded = 'resource "exec" "a" {\ncommand = "false"\nunless = "true"\ndepends_on = [resource.repository.index]\n}'
+    lab.configure(1, f'resource "repository" "index" {{ max_age = "1d" }}\n{guarded}')
+    lab.strata("deploy", "--yes").exits(0)
+    take_log(balancer)
+    stamp = first.path("/var/lib/strata/index-apt-get.updated")
+    os.utime(stamp, (0, 0))
+    lab.strata("deploy", "--plan").exits(0)
+    lab.strata("deploy", "--yes").exits(0).says("3 as desired")
+    assert take_log(balancer) == "" and stamp.stat().st_mtime > 0

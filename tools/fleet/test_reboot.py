@@ -26,6 +26,14 @@ resource "exec" "restless" {{
 }}
 """
 
+SLOW_UNIT = """
+[Unit]
+DefaultDependencies=no
+[Service]
+Type=oneshot
+ExecStart=sh -c 'until [ -e /srv/started ]; do sleep 0.1; done'
+"""
+
 
 def configure(lab: Lab, version: int, settings: str = "", is_restless: bool = False) -> None:
     text = CONFIGURATION.format(version=version, settings=settings, is_restless=str(is_restless).lower())
@@ -54,8 +62,13 @@ def test_deploy_reboots_once_and_goes_on(lab: Lab) -> None:
         log = lab.jobs[-1]
         assert boots_seen(host) == []
 
+    host.write("/etc/systemd/system/slow.service", SLOW_UNIT)
+    host.write("/etc/systemd/system/systemd-journald.service.d/slow.conf", "[Unit]\nWants=slow.service\n")
     with booted(host) as system:
         system.start_sshd()
+        soon("two logins", lambda: system.sh("journalctl").count("Accepted publickey") > 1)
+        assert boots_seen(host) == [], "it runs before the units have started"
+        host.write("/srv/started", "")
         assert deploy.wait() == 0, log.log()
         assert "rebooted" in log.log() and "warning" not in log.log(), log.log()
         assert boots_seen(host) == [system.boot_id]

@@ -10,6 +10,11 @@ pub struct Batch {
 }
 
 impl Batch {
+    /// Whether it asks for all hosts at once, however many there are.
+    pub(super) const fn is_all(self) -> bool {
+        self.is_percent && self.number == 100
+    }
+
     /// A share is rounded down, but a batch has at least one host.
     pub(super) fn of(self, hosts: usize) -> usize {
         if self.is_percent { (hosts * self.number / 100).max(1) } else { self.number }

@@ -63,12 +63,20 @@ pub(super) fn trouble(state: &HostState) -> Option<String> {
         if let Some(cause) = state.last_runs()?.iter().flat_map(Record::failures).next() {
             return Ok(Some(format!("the last run failed: {cause}")));
         }
-        if let Some((id, _)) = state.directory().owed()?.first() {
-            return Ok(Some(format!("{id} is owed a refresh")));
+        if let Some(debts) = debts(state)? {
+            return Ok(Some(debts));
         }
         Ok(state.doubts_since_record()?.into_iter().next())
     };
     read().unwrap_or_else(|errors| Some(format!("the last run is unknown: {}", summary(&errors))))
+}
+
+/// Names all resources that are owed a refresh.
+fn debts(state: &HostState) -> Result<Option<String>> {
+    let mut ids: Vec<_> = state.directory().owed()?.into_iter().map(|(id, _)| id).collect();
+    ids.dedup();
+    let verb = if ids.len() == 1 { "is" } else { "are" };
+    Ok((!ids.is_empty()).then(|| format!("{} {verb} owed a refresh", ids.join(", "))))
 }
 
 impl<'r> HostRun<'r> {
@@ -151,6 +159,7 @@ impl<'r> HostRun<'r> {
         } else if record.failures().is_empty() {
             ending = self.with_trouble(ending, trouble(self.state));
         }
+        ending.owes_refreshes = !self.is_whole() && debts(self.state)?.is_some();
         // The deployment answers a request for a reboot, so that needs no warning.
         if ending.reboots.is_empty() {
             ending.notes.extend(record.notes);

@@ -21,6 +21,11 @@ impl LocalMark {
         Self::of(&format!("{host}\ndrained"), options)
     }
 
+    /// Likewise for a host that was unreachable.
+    pub(super) fn of_outage(host: &str, options: &DeployOptions) -> Self {
+        Self::of(&format!("{host}\ndown"), options)
+    }
+
     fn of(subject: &str, options: &DeployOptions) -> Self {
         let name = crate::sha256(format!("{}\n{subject}", options.site).as_bytes());
         Self(options.state.as_ref().map(|directory| directory.join(name)))

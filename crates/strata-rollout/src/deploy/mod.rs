@@ -15,7 +15,8 @@
 //! before any changes. The second applies, and the third shows that the user can still log in.
 //!
 //! Each plan has a fingerprint. If the user has approved a plan, the host plans again under its lock, and
-//! applies no changes that have another fingerprint.
+//! applies no changes that have another fingerprint. Apart from that, approval changes nothing: `turns` gives every
+//! host its run, `order` has the steps around that, and `pool` keeps one host of each group in service.
 
 mod batches;
 mod cipher;
@@ -25,6 +26,7 @@ mod local_mark;
 mod machine;
 mod managed;
 mod order;
+mod pool;
 mod program;
 mod protocol;
 mod reboot;
@@ -32,6 +34,7 @@ mod ssh;
 mod step;
 mod sudo;
 mod target;
+mod turns;
 mod visit;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -46,10 +49,10 @@ use strata_value::Map;
 pub use batches::Batch;
 pub use host::serve;
 pub use machine::MachineIdentity;
+use order::SingleSteps;
 pub use order::{GroupStep, HostGroup};
 use program::Programs;
 pub use sudo::SudoPassword;
-use target::Risk;
 pub use target::{Failure, Stage, Target};
 
 use crate::{Result, workers};
@@ -98,12 +101,17 @@ pub struct DeployOptions {
 /// Makes the catalog of a host from its name and the facts that it reports. It reports its errors itself.
 pub type Compile<'c> = dyn Fn(&str, Map) -> Option<Catalog> + Sync + 'c;
 
+/// Hears of a host when its turn starts, at [`Stage::Planned`], and when that ends. The flag is set at the end.
+pub type Watch<'c> = dyn Fn(&Target, bool) + Sync + 'c;
+
 /// Plans or applies on many hosts.
 pub struct Deployment<'c> {
     options: DeployOptions,
     programs: Programs,
     compile: &'c Compile<'c>,
+    watch: Option<&'c Watch<'c>>,
     visited: AtomicUsize,
+    single_steps: Mutex<SingleSteps>,
     /// The names that have led to each machine.
     machines: Mutex<BTreeMap<RunningMachine, BTreeSet<String>>>,
 }
@@ -142,9 +150,17 @@ impl<'c> Deployment<'c> {
             programs: Programs::new(&options.programs)?,
             options,
             compile,
+            watch: None,
             visited: AtomicUsize::new(0),
+            single_steps: Mutex::default(),
             machines: Mutex::default(),
         })
+    }
+
+    /// Lets a function follow [`Self::apply`].
+    #[must_use]
+    pub fn watched_by(self, watch: &'c Watch<'c>) -> Self {
+        Self { watch: Some(watch), ..self }
     }
 
     /// How many hosts the running call has finished.
@@ -175,79 +191,7 @@ impl<'c> Deployment<'c> {
 
     /// Whether so many hosts have failed already that [`Self::apply`] would start none.
     pub fn is_stopped(&self, targets: &[Target]) -> bool {
-        self.is_too_many(self.failures(targets))
-    }
-
-    /// Applies to the hosts that [are due](Target::is_due). One with a plan gets exactly the changes of that.
-    ///
-    /// If a plan [is outdated](Target::is_outdated), this returns at the end of the batch, and leaves the
-    /// rest due. Show the new plan, and call it again.
-    pub fn apply(&self, targets: &mut [Target]) {
-        self.survey(targets);
-        for target in &mut *targets {
-            target.is_outdated = false;
-        }
-        if !self.is_stopped(targets) {
-            self.replan_idle_hosts(targets);
-        }
-        self.visited.store(0, Ordering::Relaxed);
-        let failures = AtomicUsize::new(self.failures(targets));
-        let mut is_outdated = targets.iter().any(|target| target.is_outdated);
-        for mut batch in self.batches(targets) {
-            workers::for_each(&mut batch, self.options.jobs, |target| {
-                if self.is_interrupted() || self.is_too_many(failures.load(Ordering::Relaxed)) {
-                    target.spare();
-                } else if !is_outdated {
-                    self.visit(target, Stage::Applied);
-                    self.visited.fetch_add(1, Ordering::Relaxed);
-                    failures.fetch_add(self.counts_as_failed(target).into(), Ordering::Relaxed);
-                }
-                if !target.is_due() {
-                    target.compiled = None;
-                }
-            });
-            is_outdated |= batch.iter().any(|target| target.is_outdated);
-        }
-    }
-
-    /// Splits the hosts that are due. In each group, broken ones go first, so that they either recover or stop the rest.
-    fn batches<'t>(&self, targets: &'t mut [Target]) -> Vec<Vec<&'t mut Target>> {
-        let mut groups: BTreeMap<_, BTreeMap<_, Vec<_>>> = BTreeMap::new();
-        for target in targets.iter_mut().filter(|target| target.is_due()) {
-            let risk =
-                if self.options.max_failures.is_some() { target.risk() } else { Risk::Healthy };
-            groups
-                .entry(self.group_of(&target.name))
-                .or_default()
-                .entry(risk)
-                .or_default()
-                .push(target);
-        }
-        let mut batches = Vec::new();
-        for (group, by_risk) in groups {
-            let due = by_risk.values().map(Vec::len).sum();
-            let batch = self.options.batch.or_else(|| self.options.groups[group?].batch);
-            let size = batch.map_or(usize::MAX, |batch| batch.of(due));
-            for alike in by_risk.into_values() {
-                let mut alike = alike.into_iter().peekable();
-                while alike.peek().is_some() {
-                    batches.push(alike.by_ref().take(size).collect());
-                }
-            }
-        }
-        batches
-    }
-
-    /// A host that was as desired may have changed or broken while the user read the plan.
-    fn replan_idle_hosts(&self, targets: &mut [Target]) {
-        workers::for_each(targets, self.options.jobs, |target| {
-            let is_idle =
-                target.stage == Stage::Planned && !target.is_due() && !target.has_failed();
-            if is_idle && !self.is_interrupted() {
-                self.visit(target, Stage::Planned);
-                target.is_outdated = target.is_due();
-            }
-        });
+        self.must_stop(self.failures(targets))
     }
 
     fn survey_where(&self, targets: &mut [Target], is_wanted: fn(&Target) -> bool) {
@@ -278,7 +222,7 @@ impl<'c> Deployment<'c> {
             self.apply_with_steps(target)
         };
         target.failure = result.err();
-        self.remember_drain(target);
+        self.remember_service(target);
         // An outdated plan is replaced with a new one.
         if target.stage == Stage::Planned {
             self.plan_steps(target);
@@ -294,8 +238,9 @@ impl<'c> Deployment<'c> {
         is_unreachable && self.options.counts_unreachable || target.counts_against_the_change()
     }
 
-    fn is_too_many(&self, failures: usize) -> bool {
+    fn must_stop(&self, failures: usize) -> bool {
         self.options.max_failures.is_some_and(|most| failures > most)
+            || self.single_steps().has_failed
     }
 
     fn is_interrupted(&self) -> bool {

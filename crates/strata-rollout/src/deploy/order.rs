@@ -7,9 +7,9 @@
 //! The *mark* is a file on the host. It makes the host due until a deployment has come to the end, so the one after
 //! a kill enables a host that has no changes left.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+use std::sync::{MutexGuard, PoisonError};
 
-use super::local_mark::LocalMark;
 use super::protocol::{Answer, Request};
 use super::ssh::Sharing;
 use super::{Batch, Deployment, Failure, Stage, Target};
@@ -36,11 +36,34 @@ pub struct GroupStep {
     pub command: String,
     /// The hosts that run it, one after the other. Without any, it is the host whose turn it is.
     pub hosts: Vec<String>,
+    /// Whether it runs only for the first host of its group. If it fails, the deployment stops.
+    pub is_once: bool,
 }
+
+/// What has become of the steps that [run once](GroupStep::is_once).
+#[derive(Default)]
+pub(super) struct SingleSteps {
+    /// Each by the position of its group, and its own among [`HostGroup::steps`].
+    done: BTreeSet<(usize, usize)>,
+    pub has_failed: bool,
+}
+
+const BEFORE: &str = "before";
+const AFTER: &str = "after";
 
 impl HostGroup {
     pub(super) fn has_steps(&self) -> bool {
-        !self.before.is_empty() || !self.after.is_empty()
+        self.steps().next().is_some()
+    }
+
+    /// Whether its steps may take a host out of service.
+    pub(super) fn drains(&self) -> bool {
+        self.steps().any(|(_, step)| !step.is_once)
+    }
+
+    fn steps(&self) -> impl Iterator<Item = (&'static str, &GroupStep)> {
+        let before = self.before.iter().map(|step| (BEFORE, step));
+        before.chain(self.after.iter().map(|step| (AFTER, step)))
     }
 }
 
@@ -62,103 +85,93 @@ impl Deployment<'_> {
             target.trouble.get_or_insert_with(|| "its last deployment did not finish".to_owned());
         }
         let Some(group) = group.filter(|_| target.takes_steps) else { return };
-        for (when, steps) in [("before", &group.before), ("after", &group.after)] {
-            for GroupStep { command, hosts } in steps {
-                let place = if hosts.is_empty() {
-                    String::new()
-                } else {
-                    format!(", on {}", hosts.join(", "))
-                };
-                target.steps.push(format!("{when}{place}: {command}"));
-            }
+        for (when, GroupStep { command, hosts, is_once }) in group.steps() {
+            let once = if *is_once { ", once for the group" } else { "" };
+            let place =
+                if hosts.is_empty() { String::new() } else { format!(", on {}", hosts.join(", ")) };
+            target.steps.push(format!("{when}{once}{place}: {command}"));
         }
     }
 
-    pub(super) fn remember_drain(&self, target: &mut Target) {
-        let mark = LocalMark::of_drain(&target.name, &self.options);
-        if target.is_drained {
-            if let Err(error) = mark.set() {
-                target.note(&format!("a deployment without it will not know of this: {error}"));
-            }
-        } else if target.failure.is_none() {
-            mark.clear(&mut target.notes);
-        }
+    /// Whether a host must not change unless its plan has said so, because it gets no steps otherwise.
+    pub(super) fn skips_steps(&self, target: &Target) -> bool {
+        let group = self.group_of(&target.name).map(|at| &self.options.groups[at]);
+        !target.takes_steps && group.is_some_and(HostGroup::has_steps)
     }
 
-    /// Warns of the hosts that stay drained, and refuses to drain the last one of their group.
-    pub(super) fn guard_groups(&self, targets: &mut [Target]) {
-        for group in self.options.groups.iter().filter(|group| group.has_steps()) {
-            let selected: BTreeMap<_, _> = targets.iter().map(|it| (&it.name, it)).collect();
-            let stays_drained = |name: &&String| match selected.get(name) {
-                Some(target) if target.failure.is_none() => {
-                    target.is_drained && !target.takes_steps
-                }
-                _ => LocalMark::of_drain(name, &self.options).is_set(),
-            };
-            let drained = group.hosts.iter().filter(stays_drained);
-            let drained: Vec<_> = drained.map(|name| format!("`{name}`")).collect();
-            if drained.is_empty() {
-                continue;
-            }
-            let names = drained.join(", ");
-            for target in targets.iter_mut().filter(|it| group.hosts.contains(&it.name)) {
-                if !target.takes_steps || target.is_drained || target.failure.is_some() {
-                    continue;
-                }
-                if drained.len() + 1 < group.hosts.len() {
-                    target.note(&format!("still drained in its group: {names}"));
-                } else {
-                    target.forget_events();
-                    target.failure = Some(Failure::Refused(format!(
-                        "all other hosts of its group are drained: {names}\n\
-                         help: deploy to one of those first, without `--only`"
-                    )));
-                }
-            }
-        }
+    pub(super) fn single_steps(&self) -> MutexGuard<'_, SingleSteps> {
+        self.single_steps.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(super) fn awaits_single_step(&self, group: usize) -> bool {
+        let mut steps = self.options.groups[group].steps().enumerate();
+        steps
+            .any(|(at, (_, step))| step.is_once && !self.single_steps().done.contains(&(group, at)))
     }
 
     pub(super) fn apply_with_steps(&self, target: &mut Target) -> Result<(), Failure> {
         if !target.takes_steps {
             return self.apply_to_host(target);
         }
-        let without_steps = HostGroup::default();
-        let group =
-            self.group_of(&target.name).map_or(&without_steps, |at| &self.options.groups[at]);
         let was_drained = target.is_drained;
+        // A deployment that was killed may have rebooted it.
+        if was_drained {
+            self.wait_until_started(target)?;
+        }
         self.ask(&target.name, &Request::Mark(true))?;
         target.is_drained = true;
-        self.take_steps("before", &group.before, &target.name)?;
+        self.take_steps(BEFORE, target)?;
         self.apply_to_host(target)?;
         // With an outdated plan or a signal, there was no run, and the host is as fit as it was.
         let is_fit =
             if target.stage == Stage::Applied { !target.has_failed() } else { !was_drained };
-        if is_fit {
-            self.take_steps("after", &group.after, &target.name)?;
-            self.ask(&target.name, &Request::Mark(false))
-                .map_err(|it| unfinished("removing its mark", &it))?;
-            target.is_drained = false;
-            if was_drained {
-                target.note("it was drained, and has had the steps `after` now");
+        if !is_fit {
+            return Ok(());
+        }
+        if target.stage == Stage::Applied && target.owes_refreshes {
+            return Err(Failure::Unfinished(
+                "it is not ready while refreshes are owed\nhelp: deploy to it without `--only`"
+                    .into(),
+            ));
+        }
+        self.take_steps(AFTER, target)?;
+        self.ask(&target.name, &Request::Mark(false))
+            .map_err(|it| unfinished("removing its mark", &it))?;
+        target.is_drained = false;
+        if was_drained {
+            target.note("it was drained, and has had the steps `after` now");
+        }
+        Ok(())
+    }
+
+    fn take_steps(&self, when: &str, target: &Target) -> Result<(), Failure> {
+        let Some(group) = self.group_of(&target.name) else { return Ok(()) };
+        let steps = self.options.groups[group].steps().enumerate();
+        for (at, (_, step)) in steps.filter(|(_, (own, _))| *own == when) {
+            if !step.is_once {
+                self.take_step(when, step, &target.name)?;
+            } else if target.stage == Stage::Applied && self.single_steps().done.insert((group, at))
+            {
+                let result = self.take_step(when, step, &target.name);
+                self.single_steps().has_failed |= result.is_err();
+                result?;
             }
         }
         Ok(())
     }
 
-    fn take_steps(&self, when: &str, steps: &[GroupStep], host: &str) -> Result<(), Failure> {
+    fn take_step(&self, when: &str, step: &GroupStep, host: &str) -> Result<(), Failure> {
+        let request = Request::Step { command: step.command.clone(), host: host.to_owned() };
         let itself = [host.to_owned()];
-        for GroupStep { command, hosts } in steps {
-            let request = Request::Step { command: command.clone(), host: host.to_owned() };
-            for runner in if hosts.is_empty() { &itself[..] } else { hosts } {
-                let subject = format!("a step `{when}` on `{runner}`");
-                self.ask(runner, &request).map_err(|it| unfinished(&subject, &it))?;
-            }
+        for runner in if step.hosts.is_empty() { &itself[..] } else { &step.hosts } {
+            let subject = format!("a step `{when}` on `{runner}`");
+            self.ask(runner, &request).map_err(|it| unfinished(&subject, &it))?;
         }
         Ok(())
     }
 
     /// Sends one request over a connection of its own.
-    fn ask(&self, host: &str, request: &Request) -> Result<(), Failure> {
+    pub(super) fn ask(&self, host: &str, request: &Request) -> Result<(), Failure> {
         let mut target = Target::new(host.to_owned());
         let (mut session, hello) =
             self.open(&mut target, Sharing::AsConfigured).map_err(Failure::Unreachable)?;

@@ -82,6 +82,9 @@ pub(super) struct Ending {
     /// What the run has asked for.
     #[serde(default)]
     pub reboots: Vec<RebootRequest>,
+    /// Whether a part of a run has left refreshes for a later one.
+    #[serde(default)]
+    pub owes_refreshes: bool,
 }
 
 #[derive(Serialize, Deserialize)]

@@ -15,6 +15,16 @@ use super::{Deployment, Failure, MachineIdentity, Target};
 
 const POLL: Duration = Duration::from_secs(1);
 
+/// Fails while the service manager starts the units of a boot. Only a health check judges those that have failed.
+const HAS_STARTED: &str = "[ ! -e /run/openrc/rc.starting ] && if [ -d /run/systemd/system ]; then
+    case $(systemctl is-system-running) in initializing | starting) exit 1 ;; esac
+fi";
+
+/// That of a `reboot` by default.
+const START_TIMEOUT: Duration = Duration::from_secs(600);
+
+const STARTING: &str = "it is still starting its units";
+
 impl Deployment<'_> {
     /// Returns the ending of the last run.
     pub(super) fn reboot_as_asked(
@@ -49,7 +59,23 @@ impl Deployment<'_> {
         Ok(ending)
     }
 
-    /// Returns a session in the next boot.
+    /// Waits for the units of a host that may have just booted.
+    pub(super) fn wait_until_started(&self, target: &Target) -> Result<(), Failure> {
+        let start = Instant::now();
+        loop {
+            match self.ask(&target.name, &has_started()) {
+                Err(Failure::Refused(_))
+                    if start.elapsed() < START_TIMEOUT && !self.is_interrupted() =>
+                {
+                    thread::sleep(POLL);
+                }
+                Err(Failure::Refused(_)) => return Err(Failure::Unfinished(STARTING.to_owned())),
+                result => return result,
+            }
+        }
+    }
+
+    /// Returns a session in the next boot, once that has started its units.
     fn reboot(
         &self,
         target: &mut Target,
@@ -79,9 +105,14 @@ impl Deployment<'_> {
         loop {
             thread::sleep(POLL);
             let trouble = match self.open(target, Sharing::Never) {
-                Ok((session, hello)) if hello.boot != before.boot => {
+                Ok((mut session, hello)) if hello.boot != before.boot => {
                     hello.machine.require_same(machine).map_err(Failure::WrongMachine)?;
-                    return Ok(session);
+                    let answer = session.send(&has_started(), &[]).and_then(|()| session.receive());
+                    match answer {
+                        Ok(Answer::Done(_)) => return Ok(session),
+                        Ok(_) => STARTING.to_owned(),
+                        Err(why) => why,
+                    }
                 }
                 Ok(_) => "it is still in the same boot".to_owned(),
                 Err(why) => why,
@@ -99,4 +130,8 @@ impl Deployment<'_> {
             }
         }
     }
+}
+
+fn has_started() -> Request {
+    Request::Step { command: HAS_STARTED.to_owned(), host: String::new() }
 }

@@ -101,6 +101,18 @@ impl Route<'_> {
 impl Session {
     /// Starts the program on a host, after copying it there if need be.
     pub(super) fn open(route: &Route<'_>, programs: &Programs) -> Result<(Self, Hello), String> {
+        Self::greet(route, programs).map_err(|why| {
+            // All failures of `sudo` have the same status, and its words depend on the locale.
+            if route.options.sudo_password.is_none() && why.contains("sudo:") {
+                return format!(
+                    "{why}\nhelp: if `sudo` needs a password, pass `--ask-sudo-password`"
+                );
+            }
+            why
+        })
+    }
+
+    fn greet(route: &Route<'_>, programs: &Programs) -> Result<(Self, Hello), String> {
         let own_copy = format!("{DIRECTORY}/strata");
         let mut greeting = Self::start(route, &format!("$(command -v strata) {own_copy}"))?;
         // Pass over an earlier build on the `PATH`, and then over an earlier copy.

@@ -32,6 +32,8 @@ pub struct Target {
     /// Whether steps before a run have begun, and those after it have not ended.
     pub is_drained: bool,
     pub(super) takes_steps: bool,
+    /// Whether its run with `--only` has left some.
+    pub(super) owes_refreshes: bool,
     pub(super) outdated_plans: usize,
     pub(super) seems_unhealthy: bool,
     /// Whether the user sees its plan, and so nothing else may be applied.
@@ -58,13 +60,15 @@ impl Compiled {
 }
 
 /// How likely a host is to fail, most likely first.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Risk {
     BrokenWithoutChanges,
     Broken,
     /// Its last run went well, but its plan or a health check fails.
     Doubtful,
     Healthy,
+    /// It has no changes, so only those of other hosts can break it.
+    Idle,
 }
 
 /// How far a [`Target`] has come.
@@ -126,6 +130,7 @@ impl Target {
             steps: Vec::new(),
             is_drained: false,
             takes_steps: false,
+            owes_refreshes: false,
             outdated_plans: 0,
             seems_unhealthy: false,
             is_reviewed: false,
@@ -145,7 +150,7 @@ impl Target {
         self.events.iter().any(Event::may_change)
     }
 
-    /// Whether [`Deployment::apply`](super::Deployment::apply) has work here.
+    /// Whether it is a reason to call [`Deployment::apply`](super::Deployment::apply). That also checks the others.
     pub fn is_due(&self) -> bool {
         match self.stage {
             Stage::Waiting => true,
@@ -158,17 +163,17 @@ impl Target {
         }
     }
 
+    /// Whether it is still to get its run. Even without changes, that shows whether those of other hosts have broken it.
+    pub(super) fn has_turn(&self) -> bool {
+        self.stage == Stage::Planned && self.failure.is_none()
+    }
+
+    /// A failure in a plan does not count, because the changes of an earlier group may be the cure.
     pub(super) fn counts_against_the_change(&self) -> bool {
         match self.failure {
             Some(Failure::Paused(_)) => false,
             Some(Failure::Unreachable(_)) => self.trouble.is_some(),
-            // The user has seen this in the plan, and agreed to go on without the host.
-            Some(Failure::NotCompiled | Failure::WrongMachine(_))
-                if self.is_reviewed && self.stage == Stage::Planned =>
-            {
-                self.trouble.is_some()
-            }
-            _ => self.has_failed() && !self.is_due(),
+            _ => self.has_failed() && !self.has_turn(),
         }
     }
 
@@ -179,6 +184,8 @@ impl Target {
             Risk::Broken
         } else if self.has_failed() || self.seems_unhealthy {
             Risk::Doubtful
+        } else if self.plan.is_some() && !self.has_changes() {
+            Risk::Idle
         } else {
             Risk::Healthy
         }

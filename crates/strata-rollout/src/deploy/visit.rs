@@ -191,11 +191,12 @@ impl Deployment<'_> {
             .map_err(|it| Failure::Refused(it.to_string()))?;
         let encrypted = session.encrypt(&bundle.bytes).map_err(Failure::Refused)?;
         drop(bundle);
+        let is_bound = target.is_reviewed || self.skips_steps(target);
         let request = RunRequest {
             is_plan,
             diffs: if target.is_reviewed { self.options.diffs } else { Diffs::None },
             bytes: encrypted.len() as u64,
-            approved: if target.is_reviewed { target.plan.clone() } else { None },
+            approved: if is_bound { target.plan.clone() } else { None },
             always_checks_health: self.options.max_failures.is_some(),
             only,
         };
@@ -210,6 +211,7 @@ impl Deployment<'_> {
                     for note in &ending.notes {
                         target.note(note);
                     }
+                    target.owes_refreshes = ending.owes_refreshes;
                     // After a reboot, there is a second run.
                     target.unmanaged.extend_from_slice(&ending.unmanaged);
                     let signal = || Failure::Unfinished("a signal has ended the run".to_owned());
@@ -231,9 +233,10 @@ fn take_new_plan(target: &mut Target, ending: Ending) -> Result<(), Failure> {
     target.outdated_plans += 1;
     if target.outdated_plans == MAX_OUTDATED_PLANS {
         target.forget_events();
-        let message =
-            "the host changes after each plan\nhelp: stop what changes it, or pass `--yes`";
-        return Err(Failure::Refused(message.to_owned()));
+        let other_way = if target.is_reviewed { ", or pass `--yes`" } else { "" };
+        return Err(Failure::Refused(format!(
+            "the host changes after each plan\nhelp: stop what changes it{other_way}"
+        )));
     }
     target.stage = Stage::Planned;
     target.is_outdated = true;

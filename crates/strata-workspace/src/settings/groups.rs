@@ -21,6 +21,7 @@ pub(crate) struct StepSettings {
     pub command: String,
     /// The name of the group whose hosts run it.
     pub group: Option<String>,
+    pub is_once: bool,
 }
 
 impl Reader<'_> {
@@ -71,7 +72,11 @@ impl Reader<'_> {
                 match &*key.name {
                     "run" => self.string(value).unwrap_or_default().clone_into(&mut step.command),
                     "on" => step.group = self.name_of_group(value, names),
-                    _ => self.unknown_setting(key, &["run", "on"]),
+                    "once" => match value.as_bool() {
+                        Some(is_once) => step.is_once = is_once,
+                        None => self.error(value.span, "expected a boolean", "write `once = true`"),
+                    },
+                    _ => self.unknown_setting(key, &["run", "on", "once"]),
                 }
             }
             steps.push(step);

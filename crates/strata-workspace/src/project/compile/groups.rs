@@ -73,6 +73,7 @@ fn with_steps(
     let step = |settings: &StepSettings| -> Result<_, Diagnostics> {
         let mut step = GroupStep::default();
         step.command.clone_from(&settings.command);
+        step.is_once = settings.is_once;
         let Some(name) = &settings.group else { return Ok(step) };
         let runners = all.iter().zip(members).find(|(it, _)| it.name == *name);
         step.hosts.extend(runners.into_iter().flat_map(|(_, hosts)| hosts.iter().cloned()));

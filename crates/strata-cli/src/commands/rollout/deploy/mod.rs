@@ -82,7 +82,10 @@ pub(crate) fn run(
     };
     options.sudo_password = args.sudo.password()?;
     let compile = |name: &str, facts| compiler.compile(name, facts);
-    let deployment = Deployment::new(options, &compile)?;
+    let mut deployment = Deployment::new(options, &compile)?;
+    if print::wants_log(global) {
+        deployment = deployment.watched_by(&print::log);
+    }
     let mut targets: Vec<_> = hosts.iter().map(|host| Target::new(host.name.clone())).collect();
 
     // Nothing has changed yet, so a signal may end the program.
@@ -101,14 +104,11 @@ pub(crate) fn run(
             error.hint("`strata catalog --node NAME` lists the ids").into(),
         ));
     }
-    if args.yes {
-        apply(&deployment, &mut targets, report)?;
-        print::results(targets.iter(), Mode::Apply, global)?;
-    } else {
+    if !args.yes {
         print::results(targets.iter(), Mode::Plan, global)?;
-        if !args.plan {
-            ask_and_apply(&deployment, &mut targets, global, report)?;
-        }
+    }
+    if !args.plan {
+        roll_out(&deployment, &mut targets, !args.yes, global, report)?;
     }
     Ok(match of_compiling {
         Status::Success
@@ -121,14 +121,15 @@ pub(crate) fn run(
     })
 }
 
-/// Asks again whenever a host has changed since its plan.
-fn ask_and_apply(
+/// With `asks`, it asks first, and again whenever a host has changed since its plan.
+fn roll_out(
     deployment: &Deployment<'_>,
     targets: &mut [Target],
+    asks: bool,
     global: Global,
     report: &Report,
 ) -> Result<(), Failure> {
-    let has_applied = |targets: &[Target]| targets.iter().any(|it| it.stage == Stage::Applied);
+    let mut has_results = false;
     while due(targets) > 0 {
         if deployment.is_stopped(targets) {
             say(
@@ -136,25 +137,25 @@ fn ask_and_apply(
             );
             break;
         }
-        if !is_confirmed(due(targets), has_applied(targets))? {
+        if asks && !is_confirmed(due(targets), has_results)? {
             break;
         }
-        apply(deployment, targets, report)?;
-        if due(targets) == 0 {
-            return print::results(targets.iter(), Mode::Apply, global);
+        interrupt::catch()?;
+        let waiting =
+            targets.iter().filter(|it| it.stage == Stage::Planned && it.failure.is_none());
+        let progress = progress("applying", waiting.count(), deployment);
+        report.during(progress, || deployment.apply(targets));
+        let has_news =
+            |it: &Target| it.stage == Stage::Applied && (it.has_changes() || it.has_failed());
+        has_results |= due(targets) == 0 || targets.iter().any(has_news);
+        if asks && due(targets) > 0 {
+            let open = targets.iter().filter(|target| target.is_due() || target.has_failed());
+            print::results(open, Mode::Plan, global)?;
         }
-        let open = targets.iter().filter(|target| target.is_due() || target.has_failed());
-        print::results(open, Mode::Plan, global)?;
     }
-    if has_applied(targets) {
+    if has_results || !asks {
         print::results(targets.iter(), Mode::Apply, global)?;
     }
-    Ok(())
-}
-
-fn apply(deployment: &Deployment<'_>, targets: &mut [Target], report: &Report) -> io::Result<()> {
-    interrupt::catch()?;
-    report.during(progress("applying", due(targets), deployment), || deployment.apply(targets));
     Ok(())
 }
 

@@ -1,11 +1,13 @@
 //! Prints a plan or its results, with each change once.
 
+use std::io::{self, IsTerminal as _};
+
 use strata_apply::{Mode, Outcome};
 use strata_rollout::deploy::{Failure, Stage, Target};
 
 use crate::commands::apply::lines::{self, Line, RED, YELLOW};
 use crate::commands::rollout::groups::{self, Items};
-use crate::global::Global;
+use crate::global::{Global, MessageFormat};
 use crate::output::print_result;
 use crate::report::{self, Status};
 
@@ -26,9 +28,25 @@ pub(super) fn results<'t>(
     written.map(drop)
 }
 
+/// A terminal has a line of progress instead.
+pub(super) fn wants_log(global: Global) -> bool {
+    !global.quiet && global.message_format != MessageFormat::Json && !io::stderr().is_terminal()
+}
+
+/// Prints a line when the turn of a host starts or ends.
+pub(super) fn log(target: &Target, has_ended: bool) {
+    let word = match (has_ended, target.is_outdated) {
+        (false, _) => "started",
+        (true, true) => "its plan is outdated",
+        (true, false) => word_for(target, Mode::Apply),
+    };
+    super::say(&format!("{}: {word}\n", lines::shown("", &target.name, false)));
+}
+
 fn items(target: &Target, mode: Mode, global: Global) -> Vec<Vec<Line>> {
     if mode == Mode::Apply && target.is_due() {
-        return vec![vec![(YELLOW, "  not started: its changes remain".to_owned())]];
+        let detail = if target.has_changes() { ": its changes remain" } else { "" };
+        return vec![vec![(YELLOW, format!("  not started{detail}"))]];
     }
     let events =
         target.events.iter().filter(|event| !global.quiet || event.outcome == Outcome::Failed);
@@ -77,9 +95,17 @@ fn items(target: &Target, mode: Mode, global: Global) -> Vec<Vec<Line>> {
 }
 
 fn summary(targets: &[&Target], mode: Mode) -> String {
-    let [changed, failed] =
-        if mode == Mode::Plan { ["to change", "failing"] } else { ["changed", "failed"] };
-    let word_for = |target: &Target| match &target.failure {
+    let [changed, failed] = words_of(mode);
+    let words =
+        [changed, "to run again", failed, "unreachable", "paused", "not started", "as desired"];
+    groups::summary(
+        &words.map(|word| (targets.iter().filter(|it| word_for(it, mode) == word).count(), word)),
+    )
+}
+
+fn word_for(target: &Target, mode: Mode) -> &'static str {
+    let [changed, failed] = words_of(mode);
+    match &target.failure {
         Some(Failure::Unreachable(_)) => "unreachable",
         Some(Failure::Paused(_)) => "paused",
         _ if mode == Mode::Apply && target.is_due() => "not started",
@@ -88,10 +114,9 @@ fn summary(targets: &[&Target], mode: Mode) -> String {
         _ if target.has_changes() => changed,
         _ if target.is_due() => "to run again",
         _ => "as desired",
-    };
-    let words =
-        [changed, "to run again", failed, "unreachable", "paused", "not started", "as desired"];
-    groups::summary(
-        &words.map(|word| (targets.iter().filter(|it| word_for(it) == word).count(), word)),
-    )
+    }
+}
+
+fn words_of(mode: Mode) -> [&'static str; 2] {
+    if mode == Mode::Plan { ["to change", "failing"] } else { ["changed", "failed"] }
 }
