@@ -71,7 +71,7 @@ class GitHub(Scenario):
         code = 'variable "size" {}\nresource "terraform_data" "a" { input = var.size }\n'
         self.base = self.commit({"app/main.tf": code, **{f"app/s{at}.tfvars": "size = 1\n" for at in range(257)}})
         self.commit({"app/main.tf": code.replace('"a"', '"b"')})
-        event = {"merge_group": {"base_sha": self.base}}
+        event: dict[str, object] = {"merge_group": {"base_sha": self.base}}
         log = self.github(0, "merge_group", event, example="github-terraform.yaml")
         self.assertIn("-var-file=s256.tfvars", log)
         self.assertEqual(next(it for it in log.splitlines() if "batches=[" in it).count("stacks"), 129)

@@ -26,6 +26,9 @@ pub(crate) struct Overlay {
     generated: OnceLock<BTreeMap<String, String>>,
 }
 
+/// `Inputs` has promised this. The files are only read, and each change to the rest is one insertion.
+impl std::panic::RefUnwindSafe for Overlay {}
+
 #[derive(Clone)]
 struct Mount {
     files: Arc<dyn Files>,
