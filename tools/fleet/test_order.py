@@ -77,8 +77,8 @@ def test_a_host_without_a_group_or_a_connection_can_stop_all(lab: Lab) -> None:
     second.path("/etc/sudoers.d/admin").unlink()
     lab.strata("deploy", "--yes", "--stop-if-unreachable", "--batch", "100%").exits(1).says("2 not started")
     assert (take_log(balancer), first.version()) == ("", None)
-    for selection in [], ["--node", "web1"]:
-        lab.strata("deploy", "--yes", *selection).exits(1).says("all other hosts of its group are down: `web2`")
+    lab.strata("deploy", "--yes").exits(1).says("all other hosts of its group are down: `web2`")
+    lab.strata("deploy", "--yes", "--node", "web1").exits(1).says("are out of service, as last seen: `web2`")
     assert (take_log(balancer), first.version()) == ("", None)
     result = lab.strata("deploy", "--yes", "--batch", "100%").exits(1)
     result.says("2 changed, 1 unreachable", "--ask-sudo-password", "web1: started\nweb1: changed\n")
@@ -86,6 +86,27 @@ def test_a_host_without_a_group_or_a_connection_can_stop_all(lab: Lab) -> None:
     site = lab.site / "strata.toml"
     site.write_text(site.read_text().replace('on = "balancer"', 'on = "balancers"'))
     lab.strata("deploy", "--yes").exits(2).says("there is no group `balancers`")
+
+
+def test_a_paused_or_failing_host_does_not_count_as_serving(lab: Lab) -> None:
+    balancer, _, second = cluster(lab)
+    checked = """
+        resource "file" "a" {
+          path    = "/srv/a"
+          content = ""
+          health_check { command = "sh -c '! test -e /srv/sick || exit 2'" }
+        }
+    """
+    lab.configure(1, checked)
+    lab.strata("deploy", "--yes").exits(0)
+    take_log(balancer)
+    second.write("/srv/sick", "")
+    lab.strata("deploy", "--plan").exits(1)
+    lab.configure(2, checked)
+    lab.strata("deploy", "--yes", "--node", "web1").exits(1).says("as last seen: `web2`")
+    second.strata("agent", "--pause", "broken").exits(0)
+    lab.strata("deploy", "--yes").exits(1).says("all other hosts of its group are paused: `web2`")
+    assert take_log(balancer) == ""
 
 
 def test_a_step_runs_once_and_its_failure_stops_the_group(lab: Lab) -> None:

@@ -14,8 +14,8 @@ resource "package" "podman" {}
 
 # The old container serves during the download.
 resource "exec" "pull" {
-  command    = "podman pull --quiet ${var.image}"
-  unless     = "podman image exists ${var.image}"
+  command    = "podman pull --quiet ${shellquote(var.image)}"
+  unless     = "podman image exists ${shellquote(var.image)}"
   depends_on = [resource.package.podman]
 }
 

@@ -137,14 +137,17 @@ fn a_checkout_equals_a_recursive_clone() {
         cd /origin; git -C part pull -q; echo other >logo.png; /release 4; git branch -m release release/2; git branch -f release/2");
     host.write("/srv/t/www/app/part/inner/file", "mine\n");
     fails(&host, &app(r#"ref = "release/2""#), "local changes in `part/inner/file`");
-    host.sh("cd srv/t/www/app/part; git -C inner checkout -q .; touch built");
+    host.sh("cd srv/t/www/app/part; git -C inner checkout -q .; touch built; mv /part /away");
+    host.apply().exits(1).says("cannot fetch the submodule `part`");
+    assert_eq!(host.read("/srv/t/www/app/file"), "3\n");
+    host.sh("mv /away /part");
     let run = host.apply().exits(0);
     assert!(!run.to_string().contains("untracked"), "{run}");
     host.sh("rm srv/t/www/app/part/built");
     equals_a_clone(&host, "release/2");
 
     host.sh("cd srv/t/www/app/part; git commit -q --allow-empty -m mine");
-    fails(&host, &app(r#"ref = "v4""#), "commits that were not pushed");
+    fails(&host, &app(r#"ref = "v4""#), "commits that were not pushed in `part`");
     converge(&host, &app(r#"ref = "v3"; submodules = false"#));
     assert_eq!(host.sh("git -C srv/t/www/app/part log -1 --format=%s"), "mine\n");
 }
@@ -181,7 +184,15 @@ fn declared_edits_are_no_local_changes() {
     host.sh(&format!("rm srv/t/www/app/new; echo 'mine = 1' >>{settings}"));
     fails(&host, &next, "it has local changes in `settings`");
     host.sh(&format!("sed -i /mine/d {settings}"));
+    let own = r#"file own: path = "/srv/t/www/app/own"; content = "ours""#;
+    declare(&host, &format!("{next}\n{own}"));
     host.apply().exits(0);
+
+    // The origin may start to track such a file.
+    host.sh("echo theirs >origin/own");
+    declare(&host, &format!("{}\n{own}", release(6)));
+    host.apply().exits(0);
+    assert_eq!(host.read("/srv/t/www/app/own"), "ours");
 }
 
 #[test]

@@ -21,7 +21,7 @@ impl LocalMark {
         Self::of(&format!("{host}\ndrained"), options)
     }
 
-    /// Likewise for a host that was unreachable.
+    /// Likewise for a host that was unreachable, paused or failing.
     pub(super) fn of_outage(host: &str, options: &DeployOptions) -> Self {
         Self::of(&format!("{host}\ndown"), options)
     }

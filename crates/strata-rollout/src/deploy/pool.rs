@@ -1,11 +1,12 @@
 //! Keeps one host of each group in service.
 //!
-//! A host is *out* if it is drained, down, or has failed in its turn. Say a group has three hosts and batches of two.
-//! If one is down, the other two go one by one. If two are, the third is refused.
+//! A host is *out* if it is drained, down, paused, or has failed in its turn. Say a group has three hosts and batches
+//! of two. If one is down, the other two go one by one. If two are, the third is refused.
 
 use std::collections::BTreeMap;
 
 use super::local_mark::LocalMark;
+use super::target::Risk;
 use super::{Batch, Deployment, Failure, Stage, Target};
 
 /// The hosts of a group that are out, each with why.
@@ -13,15 +14,20 @@ struct Outages<'d>(BTreeMap<&'d str, &'static str>);
 
 const DRAINED: &str = "drained";
 const DOWN: &str = "down";
+const PAUSED: &str = "paused";
+const WAS_OUT: &str = "out of service, as last seen";
 
 impl Deployment<'_> {
     /// A deployment that does not select this host cannot ask it.
     pub(super) fn remember_service(&self, target: &mut Target) {
         let group = self.group_of(&target.name).map(|at| &self.options.groups[at]);
-        let is_down = is_down(target) && group.is_some_and(super::HostGroup::drains);
+        // Its turn would tell, but the user may not go on after the plan.
+        let is_in_doubt = target.has_turn() && target.risk() < Risk::Healthy;
+        let is_out = (outage(target).is_some() || is_in_doubt)
+            && group.is_some_and(super::HostGroup::drains);
         let marks = [
             (LocalMark::of_drain(&target.name, &self.options), target.is_drained),
-            (LocalMark::of_outage(&target.name, &self.options), is_down),
+            (LocalMark::of_outage(&target.name, &self.options), is_out),
         ];
         for (mark, is_set) in marks {
             if is_set {
@@ -93,13 +99,12 @@ impl Deployment<'_> {
         for name in &self.options.groups[group].hosts {
             let why = match selected.get(name) {
                 Some(target) if returns(target) => continue,
-                Some(target) if target.is_drained => DRAINED,
-                Some(target) if is_down(target) => DOWN,
-                None if LocalMark::of_drain(name, &self.options).is_set() => DRAINED,
-                None if LocalMark::of_outage(name, &self.options).is_set() => DOWN,
-                _ => continue,
+                Some(target) if target.is_drained => Some(DRAINED),
+                Some(target) => outage(target),
+                None if LocalMark::of_drain(name, &self.options).is_set() => Some(DRAINED),
+                None => LocalMark::of_outage(name, &self.options).is_set().then_some(WAS_OUT),
             };
-            all.insert(name.as_str(), why);
+            all.extend(why.map(|why| (name.as_str(), why)));
         }
         Outages(all)
     }
@@ -107,7 +112,9 @@ impl Deployment<'_> {
 
 impl Outages<'_> {
     fn why(&self) -> String {
-        let found = [DRAINED, DOWN].into_iter().filter(|why| self.0.values().any(|it| it == why));
+        let found = [DRAINED, DOWN, PAUSED, WAS_OUT]
+            .into_iter()
+            .filter(|why| self.0.values().any(|it| it == why));
         found.collect::<Vec<_>>().join(" or ")
     }
 
@@ -119,7 +126,7 @@ impl Outages<'_> {
         target.forget_events();
         target.failure = Some(Failure::Refused(format!(
             "all other hosts of its group are {}: {}\n\
-             help: deploy to one of those first, without `--only`; to drain this one anyway, pass `--batch 100%`",
+             help: bring one back with a whole deployment first; to drain this one anyway, pass `--batch 100%`",
             self.why(),
             self.names()
         )));
@@ -130,11 +137,13 @@ fn needs_drain(target: &Target) -> bool {
     target.has_turn() && target.takes_steps && !target.is_drained
 }
 
-/// A host that is paused, or that does not compile, still serves.
-fn is_down(target: &Target) -> bool {
+/// A host that does not compile still serves. Nobody checks the health of a paused one, so it may not.
+fn outage(target: &Target) -> Option<&'static str> {
     match target.failure {
-        Some(Failure::Unreachable(_) | Failure::LockedOut(_) | Failure::WrongMachine(_)) => true,
-        Some(Failure::Paused(_)) => false,
-        _ => target.stage == Stage::Applied && target.has_failed(),
+        Some(Failure::Unreachable(_) | Failure::LockedOut(_) | Failure::WrongMachine(_)) => {
+            Some(DOWN)
+        }
+        Some(Failure::Paused(_)) => Some(PAUSED),
+        _ => (target.stage == Stage::Applied && target.has_failed()).then_some(DOWN),
     }
 }

@@ -72,6 +72,10 @@ impl Write {
             _ if is_secret => change = change.action("content (sensitive)"),
             _ if !old.exists() && self.content.bytes.is_empty() => change = change.action("empty"),
             Diffs::None => change = change.action("content"),
+            // An earlier resource decides who can read it.
+            _ if !is_shown && host.pending.require_known(&old.path).is_err() => {
+                change = change.action("content");
+            }
             _ if !is_shown => change = change.action("content (not world-readable)"),
             _ => {
                 let before =

@@ -12,7 +12,8 @@ use crate::types::declared_edits;
 pub(super) struct LocalWork {
     /// The tracked files that differ from their commit, other than by the edits of the configuration.
     changed: Vec<String>,
-    has_own_commits: bool,
+    /// Those of the repositories with commits that were not pushed. The checkout's own is empty.
+    unpushed: Vec<String>,
     pub has_untracked: bool,
     /// The submodules that are missing, or at another commit.
     pub stale_submodules: Vec<String>,
@@ -31,8 +32,10 @@ impl LocalWork {
     /// `leaves` is the present commit, if the checkout is to get another.
     pub(super) fn of(git: &Git, host: &mut Host, leaves: Option<&str>) -> Result<Self> {
         let mut work = Self::default();
-        if let Some(commit) = leaves {
-            work.has_own_commits = git.is_own(host, commit)?;
+        if let Some(commit) = leaves
+            && git.is_own(host, commit)?
+        {
+            work.unpushed.push(String::new());
         }
         work.add(git, host, "")?;
         Ok(work)
@@ -49,8 +52,9 @@ impl LocalWork {
             };
             parts.push(format!("local changes in `{first}`{more}"));
         }
-        if self.has_own_commits {
-            parts.push("commits that were not pushed".to_owned());
+        if let Some(path) = self.unpushed.first() {
+            let place = if path.is_empty() { String::new() } else { format!(" in `{path}`") };
+            parts.push(format!("commits that were not pushed{place}"));
         }
         Some(parts.join(", and ")).filter(|it| !it.is_empty())
     }
@@ -68,7 +72,9 @@ impl LocalWork {
             };
             self.add(&submodule.git, host, &format!("{path}/"))?;
             if present != submodule.commit {
-                self.has_own_commits |= submodule.git.is_own(host, &present)?;
+                if submodule.git.is_own(host, &present)? {
+                    self.unpushed.push(path.clone());
+                }
                 self.stale_submodules.push(path);
             }
         }
@@ -98,6 +104,20 @@ impl Status {
         }
         Ok(status)
     }
+}
+
+/// Lists the files that a commit starts to track, and whose whole content another resource declares.
+pub(super) fn declared_among_new(git: &Git, host: &mut Host, commit: &str) -> Result<Vec<String>> {
+    let options = ["-r", "-z", "--name-only", "--diff-filter=A", "HEAD", commit];
+    let added = host.query(&git.inside(&["diff-tree"]).args(options))?.success()?.text;
+    let top = host.files.target(&git.directory)?.path;
+    let mut declared = Vec::new();
+    for path in added.split_terminator('\0') {
+        if is_declared(git, host, &top, path)? {
+            declared.push(path.to_owned());
+        }
+    }
+    Ok(declared)
 }
 
 fn is_declared(git: &Git, host: &mut Host, top: &Path, path: &str) -> Result<bool> {

@@ -135,6 +135,10 @@ impl Checkout {
         let moves = !change.actions.is_empty();
         match work.description() {
             Some(local) if self.force => change = change.action(format!("discards {local}")),
+            Some(local) if moves && !host.options.only.is_empty() => {
+                let help = "if another resource declares them, run without `--only`";
+                return Err(Problem::new(format!("it has {local}")).help(help));
+            }
             Some(local) if moves => return Err(Problem::new(format!("it has {local}")).help(FORCE)),
             Some(local) => {
                 host.note(format!("warning: it has {local}, which stop the next update"));

@@ -1,7 +1,7 @@
 //! Brings a checkout and its submodules to a commit.
 
 use super::FORCE;
-use super::local_work::Status;
+use super::local_work::{Status, declared_among_new};
 use super::repository::{Git, PREVIOUS, WANTED, Wanted, literal};
 use super::submodules::Submodule;
 use crate::change::Step;
@@ -48,6 +48,9 @@ impl Update {
             git.run(host, &["update-ref", PREVIOUS, "HEAD"])?;
         }
         git.fetch(host, &git.checkout.url, wanted, self.is_new)?;
+        if !self.is_new {
+            git.fetch_submodules(host, &wanted.commit)?;
+        }
         // A new address comes only now. Otherwise the tags of the old one would pass for its own.
         if !self.is_new {
             self.set_remote(host)?;
@@ -137,6 +140,33 @@ impl Git {
         Ok(())
     }
 
+    /// Gets the commits that the present submodules have in `commit`, so that a server that is down stops the update
+    /// before it writes a file. The length of a path bounds the recursion.
+    fn fetch_submodules(&self, host: &Host, commit: &str) -> Result<()> {
+        let submodules = self.submodules(host)?;
+        // The old addresses may no longer work.
+        if submodules.is_empty()
+            || !self.differing(host, commit, &[".gitmodules".to_owned()], "ADMT")?.is_empty()
+        {
+            return Ok(());
+        }
+        for submodule in submodules {
+            let entry = self.inside(&["ls-tree", commit, "--", &submodule.path]);
+            let entry = host.query(&entry)?.success()?.text;
+            if let [_, "commit", next, ..] = entry.split([' ', '\t']).collect::<Vec<_>>()[..]
+                && submodule.present(host)?.is_some()
+            {
+                let wanted = Wanted { commit: next.to_owned(), name: None };
+                submodule.git.fetch(host, "origin", &wanted, false).map_err(|problem| Problem {
+                    message: format!("cannot fetch the submodule `{}`", submodule.path),
+                    ..problem
+                })?;
+                submodule.git.fetch_submodules(host, next)?;
+            }
+        }
+        Ok(())
+    }
+
     /// Git leaves a file alone if the index already has its new version. That gets a file with declared edits
     /// past the check for local changes. It keeps these edits if git refuses for another reason.
     fn check_out(&self, host: &mut Host, commit: &str, discards: bool) -> Result<()> {
@@ -146,7 +176,8 @@ impl Git {
         if discards {
             return self.run(host, &checkout);
         }
-        let declared = Status::of(self, host)?.declared;
+        let mut declared = Status::of(self, host)?.declared;
+        declared.extend(declared_among_new(self, host, commit)?);
         let differing = self.differing(host, commit, &declared, "ADMT")?;
         let replaced = self.differing(host, commit, &differing, "AMT")?;
         self.run_on(host, &["reset", "--quiet", commit], &differing)?;
