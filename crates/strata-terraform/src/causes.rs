@@ -1,14 +1,16 @@
 //! Says why a value is unknown.
 
-use std::collections::{BTreeSet, HashSet, VecDeque};
+use std::collections::{BTreeSet, VecDeque};
 use std::fmt;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+use std::sync::Arc;
 
+use hashbrown::HashSet;
 use strata_diagnostics::Span;
 use strata_eval::Scope;
 use strata_value::{Key, Path, Step};
 
-use crate::expression::Reference;
+use crate::expression::{Code, Reference};
 use crate::links::{Link, part_of};
 use crate::resolve::Object;
 use crate::state::{Node, Place, View};
@@ -97,8 +99,8 @@ pub(crate) struct Origins {
     pub(crate) identity: u64,
     /// The addresses of the blocks among the causes, each with whether it is a resource.
     pub(crate) blocks: BTreeSet<(String, bool)>,
-    /// The words in the code, which has the attributes that it reads and the functions that it calls.
-    pub(crate) words: BTreeSet<String>,
+    /// The code on the way, which names the attributes that it reads and the functions that it calls.
+    code: Vec<Arc<Code>>,
 }
 
 /// An expression, and the path of the unknown value in its result.
@@ -132,6 +134,10 @@ impl Origins {
         Self { identity: search.hasher.finish(), ..search.found }
     }
 
+    pub(crate) fn words(&self) -> impl Iterator<Item = &str> {
+        self.code.iter().flat_map(|it| it.text.split(|c: char| !c.is_alphanumeric() && c != '_'))
+    }
+
     /// Returns those of a variable that no call sets.
     pub(crate) fn of_variable(view: View<'_>, node: Node, path: &[Step], span: Span) -> Self {
         let mut trace = view.configuration.trace_of(node, path).unwrap_or_default();
@@ -148,10 +154,9 @@ impl Origins {
 
 impl<'c> Search<'c> {
     fn visit(&mut self, place: &Place<'c>, expression: &Expression, path: &[Step]) {
-        let source = expression.source_at(path);
-        digest::of_code(source).hash(&mut self.hasher);
-        let words = source.split(|c: char| !c.is_alphanumeric() && c != '_');
-        self.found.words.extend(words.map(str::to_owned));
+        let code = expression.code_at(path);
+        code.digest.hash(&mut self.hasher);
+        self.found.code.push(Arc::clone(code));
         for function in expression.provided_functions() {
             self.add(function);
         }

@@ -209,8 +209,7 @@ impl Loader<'_> {
             ("workspace", workspace.clone()),
             ("applying", Value::bool(false).marked(EPHEMERAL)),
         ]);
-        let unknown =
-            nested(declarations.objects.keys().map(|it| (it.clone(), Value::dynamic())).collect());
+        let unknown = &declarations.index().unknown;
         let own = [
             ("resource", Value::object(unknown.clone())),
             ("path", paths),
@@ -237,19 +236,23 @@ pub(crate) fn object<'n>(entries: impl IntoIterator<Item = (&'n str, Value)>) ->
 }
 
 /// Nests values in objects by their addresses. `[a, b]` and `[a, c]` give `a = { b = …, c = … }`.
-pub(crate) fn nested(values: BTreeMap<Vec<String>, Value>) -> Map {
-    fn below(values: &[(Vec<String>, Value)], depth: usize) -> Map {
-        let entry = |run: &[(Vec<String>, Value)]| {
+pub(crate) fn nested(mut values: Vec<(Vec<Key>, Value)>) -> Map {
+    fn below(values: &[(Vec<Key>, Value)], depth: usize) -> Map {
+        let entry = |run: &[(Vec<Key>, Value)]| {
             let value = match run {
                 [(address, value)] if address.len() == depth + 1 => value.clone(),
                 _ => Value::object(below(run, depth + 1)),
             };
-            (Key::new(&run[0].0[depth]), value)
+            (run[0].0[depth], value)
         };
         let start = values.partition_point(|(address, _)| address.len() <= depth);
         values[start..].chunk_by(|a, b| a.0[depth] == b.0[depth]).map(entry).collect()
     }
-    below(&Vec::from_iter(values), 0)
+    values.sort_by(|(a, _), (b, _)| {
+        a.iter().map(|it| it.as_str()).cmp(b.iter().map(|it| it.as_str()))
+    });
+    values.dedup_by(|(a, _), (b, _)| a == b);
+    below(&values, 0)
 }
 
 /// `terraform workspace select` writes the name to a file.

@@ -10,7 +10,9 @@ use strata_syntax::schema::{Block, Body, Schema, SchemaError};
 use strata_value::Marks;
 
 use crate::blocks::{Blocks, members};
+use crate::resolve::ObjectIndex;
 use crate::review::Malformed;
+use crate::stacks::Outlook;
 use crate::variable::{Variable, constant};
 use crate::{Expression, Source, secrets};
 
@@ -60,6 +62,9 @@ pub(crate) struct Declarations {
     /// Whether it configures a provider.
     pub(crate) has_provider: bool,
     blocks: OnceLock<Blocks>,
+    index: OnceLock<ObjectIndex>,
+    /// See [`Outlook::of`].
+    pub(crate) outlook: OnceLock<Outlook>,
     /// See [`crate::review`].
     pub(crate) malformed: OnceLock<Vec<Malformed>>,
 }
@@ -101,6 +106,10 @@ impl Declarations {
     /// Returns the contents of resources and calls. They are most of a module, and most questions need none.
     pub(crate) fn blocks(&self) -> &Blocks {
         self.blocks.get_or_init(|| Blocks::read(&self.texts))
+    }
+
+    pub(crate) fn index(&self) -> &ObjectIndex {
+        self.index.get_or_init(|| ObjectIndex::new(&self.objects))
     }
 }
 

@@ -81,12 +81,16 @@ fn reason(
     if origins.identity != old_identity {
         return Some("its code or its inputs differ".to_owned());
     }
-    if has_other_files && origins.words.iter().any(|word| word.contains("file")) {
+    if has_other_files && origins.words().any(|word| word.contains("file")) {
         return Some("a file that it may read differs".to_owned());
     }
     origins.blocks.iter().find_map(|(block, is_resource)| {
         let arguments = changed.get(block.as_str())?;
-        let is_reached = arguments.iter().any(|name| !is_resource || origins.words.contains(name));
+        let is_reached = if *is_resource {
+            origins.words().any(|it| arguments.contains(it))
+        } else {
+            !arguments.is_empty()
+        };
         is_reached.then(|| format!("`{block}` differs"))
     })
 }

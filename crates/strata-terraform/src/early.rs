@@ -42,7 +42,10 @@ struct Early<'m> {
 impl Early<'_> {
     /// An error gives `None`. It is reported when the call's arguments are evaluated.
     fn value(&mut self, expression: &Expression, depth: usize) -> Option<Value> {
-        let mut used = BTreeMap::new();
+        if expression.references.is_empty() {
+            return expression.evaluate(&Scope::new().with_functions(functions::terraform())).ok();
+        }
+        let mut used = Vec::new();
         for reference in &expression.references {
             let name = reference.name(0)?.to_string();
             let value = match reference.root.as_str()? {
@@ -50,7 +53,7 @@ impl Early<'_> {
                 "local" => self.local(&name, depth)?,
                 _ => continue,
             };
-            used.insert(vec![reference.root.to_string(), name], value);
+            used.push((vec![reference.root, reference.name(0)?], value));
         }
         let used = nested(used);
         let names = self.module.names.iter().chain(&used).map(|it| (it.key, it.value.clone()));

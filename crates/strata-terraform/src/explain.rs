@@ -64,7 +64,7 @@ impl Module {
         for reference in &expression.references {
             let Ok(Target::Objects(objects)) = configuration.target(0, reference) else { continue };
             for object in objects.iter().filter(|it| it.source != Source::Module) {
-                let node = Node { frame: 0, kind: Kind::Instances, name: object.key() };
+                let node = Node { frame: 0, kind: Kind::Instances, name: object.key };
                 if let Ok((_, written)) =
                     Run::new(configuration, &mut self.state, scope).arguments_of(node)
                 {

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 use std::ops::Range;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::{Diagnostics, SourceFile, Span};
 use strata_eval::static_analysis::{self as read, MapKey, StepKind};
@@ -13,6 +13,7 @@ use strata_value::{Key, Kind, Step, Value};
 use crate::digest;
 use crate::functions::namespaced;
 use crate::located::origin;
+use crate::review::{Calls, Wording};
 
 /// An expression that is ready to be evaluated, in a module or outside one.
 #[derive(Clone, Debug)]
@@ -26,8 +27,8 @@ pub struct Expression {
     /// The text of `parts.range`.
     source: Box<str>,
     pub(crate) is_json: bool,
-    code: OnceLock<u64>,
     shape: OnceLock<u64>,
+    calls: OnceLock<Arc<Calls>>,
     /// The argument, if it is a call of `jsonencode` or `yamlencode`.
     pub(crate) encoded: Option<Box<Self>>,
 }
@@ -46,6 +47,16 @@ pub(crate) struct Reference {
 struct Part {
     range: Range<usize>,
     elements: Vec<(Step, Part)>,
+    code: OnceLock<Arc<Code>>,
+    wording: OnceLock<Arc<Wording>>,
+}
+
+/// The text of a part of an expression.
+#[derive(Debug)]
+pub(crate) struct Code {
+    pub(crate) text: Box<str>,
+    /// It leaves out layout and comments.
+    pub(crate) digest: u64,
 }
 
 impl Expression {
@@ -71,7 +82,7 @@ impl Expression {
             parts: Part::of(syntax),
             source: file.text().get(syntax.range()).unwrap_or_default().into(),
             is_json: matches!(syntax, schema::Expression::Json(_)),
-            code: OnceLock::new(),
+            calls: OnceLock::new(),
             shape: OnceLock::new(),
             encoded: encoded(syntax).map(|it| Box::new(Self::new(it, file))),
         }
@@ -93,7 +104,7 @@ impl Expression {
                 parts,
                 source,
                 is_json: false,
-                code: OnceLock::new(),
+                calls: OnceLock::new(),
                 shape: OnceLock::new(),
                 encoded: None,
             }
@@ -129,7 +140,24 @@ impl Expression {
 
     /// Digests its text without layout and comments.
     pub(crate) fn code(&self) -> u64 {
-        *self.code.get_or_init(|| digest::of_code(&self.source))
+        self.code_at(&[]).digest
+    }
+
+    /// Returns the code that the value at `path` comes from.
+    pub(crate) fn code_at(&self, path: &[Step]) -> &Arc<Code> {
+        self.part_at(path).0.code.get_or_init(|| {
+            let text = self.source_at(path);
+            Arc::new(Code { text: text.into(), digest: digest::of_code(text) })
+        })
+    }
+
+    /// Says how that code puts its strings together.
+    pub(crate) fn wording_at(&self, path: &[Step]) -> &Wording {
+        self.part_at(path).0.wording.get_or_init(|| Arc::new(Wording::of(self, path)))
+    }
+
+    pub(crate) fn calls(&self) -> &Calls {
+        self.calls.get_or_init(|| Arc::new(Calls::of(self)))
     }
 
     /// Digests what can make it invalid for a provider, whatever its value is.
@@ -198,7 +226,7 @@ impl Part {
             Some((Step::Key(name), pair.value))
         });
         let elements = list.chain(map).map(|(step, element)| (step, Self::of(element))).collect();
-        Self { range: syntax.range(), elements }
+        Self { range: syntax.range(), elements, ..Self::default() }
     }
 
     /// The parser's limit on nesting bounds the recursion.

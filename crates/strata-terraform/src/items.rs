@@ -174,7 +174,6 @@ impl Module {
     #[doc(hidden)]
     pub fn visit_known_values(&self, mut visit: impl FnMut(&str, String, &Value)) {
         let directories = self.directories();
-        #[expect(clippy::iter_over_hash_type, reason = "the order is not promised")]
         for (node, value) in &self.state.values {
             let kind = match node.kind {
                 Kind::Variable => "var",

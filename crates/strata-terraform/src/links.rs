@@ -63,7 +63,7 @@ impl<'c> View<'c> {
     }
 
     fn links_to_object(self, frame: usize, object: Object<'c>, steps: &[Step]) -> Vec<Link<'c>> {
-        let block = Node { frame, kind: Kind::Instances, name: object.key() };
+        let block = Node { frame, kind: Kind::Instances, name: object.key };
         let has_known_instances = self.state.values.get(&block).is_some_and(Value::is_known)
             || self.frames_of(block).next().is_some();
         let Some(child) = self.child(frame, &object).filter(|_| has_known_instances) else {

@@ -11,7 +11,7 @@ use crate::configuration::{Configuration, Declared, object};
 use crate::resolve::Target;
 use crate::run::Run;
 use crate::state::{Kind, Node, Place, State, View};
-use crate::{Expression, Host, Inputs, RemoteCall, VariableFile};
+use crate::{Expression, Host, Inputs, RemoteCall, Source, VariableFile};
 
 /// A root module with values for its variables, and the local modules that it calls.
 #[derive(Debug)]
@@ -134,8 +134,8 @@ impl Module {
             let Ok(Target::Objects(objects)) = self.configuration.target(0, reference) else {
                 continue;
             };
-            for object in objects.iter().filter(|it| it.address[0] != "module") {
-                let node = Node { frame: 0, kind: Kind::Instances, name: object.key() };
+            for object in objects.iter().filter(|it| it.source != Source::Module) {
+                let node = Node { frame: 0, kind: Kind::Instances, name: object.key };
                 // The arguments may fail where the expression needs none of them.
                 if place.names.get(reference.root).is_none()
                     && let Ok((arguments, _)) =

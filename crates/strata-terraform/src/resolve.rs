@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostic, Diagnostics, Span, did_you_mean};
-use strata_value::{Key, Step};
+use strata_value::{Key, Map, Step, Value};
 
 use crate::Source;
-use crate::configuration::Configuration;
+use crate::configuration::{Configuration, nested};
 use crate::expression::Reference;
 use crate::state::Kind;
 
@@ -19,18 +20,56 @@ pub(crate) enum Target<'c> {
     Other,
 }
 
+/// A name that the module lacks. Its error takes long to make, and most callers need none.
+pub(crate) enum Undeclared {
+    Value(Kind),
+    Object(Vec<Key>),
+}
+
 pub(crate) struct Object<'c> {
-    pub(crate) address: &'c [String],
+    pub(crate) address: &'c [Key],
+    /// The address with its dots.
+    pub(crate) key: Key,
     pub(crate) source: Source,
     /// How many steps of the reference belong to the address.
     pub(crate) steps: usize,
 }
 
-impl Object<'_> {
-    pub(crate) fn key(&self) -> Key {
-        Key::new(&self.address.join("."))
-    }
+/// The resources, data sources and calls of a module, under each start of their addresses.
+#[derive(Debug)]
+pub(crate) struct ObjectIndex {
+    by_start: HashMap<Vec<Key>, Vec<IndexedObject>>,
+    /// All of them as unknown values, nested by their addresses.
+    pub(crate) unknown: Map,
+}
 
+#[derive(Clone, Debug)]
+struct IndexedObject {
+    address: Vec<Key>,
+    key: Key,
+    source: Source,
+}
+
+impl ObjectIndex {
+    pub(crate) fn new(objects: &BTreeMap<Vec<String>, Source>) -> Self {
+        let mut by_start: HashMap<_, Vec<_>> = HashMap::new();
+        let mut unknown = Vec::new();
+        for (names, source) in objects {
+            let object = IndexedObject {
+                address: names.iter().map(|it| Key::new(it)).collect(),
+                key: Key::new(&names.join(".")),
+                source: *source,
+            };
+            for length in 0..=names.len() {
+                by_start.entry(object.address[..length].to_vec()).or_default().push(object.clone());
+            }
+            unknown.push((object.address, Value::dynamic()));
+        }
+        Self { by_start, unknown: nested(unknown) }
+    }
+}
+
+impl Object<'_> {
     /// Returns the steps that lead into its value. `all` start at the root of the reference.
     pub(crate) fn steps_inside<'s>(&self, all: &'s [Step]) -> &'s [Step] {
         all.get(self.steps..).unwrap_or_default()
@@ -43,7 +82,7 @@ impl Configuration {
         &self,
         module: usize,
         reference: &Reference,
-    ) -> Result<Target<'_>, Diagnostics> {
+    ) -> Result<Target<'_>, Undeclared> {
         let declared = &self.modules[module].declarations;
         let is_root = module == 0;
         let root = reference.root.as_str().unwrap_or_default();
@@ -55,40 +94,61 @@ impl Configuration {
             "output" if is_root => named(Kind::Output, reference, &declared.outputs),
             "data" | "ephemeral" | "module" | "resource" => self.objects(module, reference),
             // The names of resource types have a provider's name and `_` at their start.
-            _ if root.contains('_') || declared.objects.keys().any(|it| it[0] == root) => {
+            _ if root.contains('_')
+                || declared.index().by_start.contains_key(&[reference.root][..]) =>
+            {
                 self.objects(module, reference)
             }
             _ => Ok(Target::Other),
         }
     }
 
-    fn objects(&self, module: usize, reference: &Reference) -> Result<Target<'_>, Diagnostics> {
-        let declared = &self.modules[module].declarations.objects;
-        let steps = (0..2).map_while(|at| reference.name(at));
-        let mut start: Vec<String> =
-            [reference.root].into_iter().chain(steps).map(|it| it.to_string()).collect();
-        let is_prefixed = start[0] == "resource";
-        match &*start[0] {
+    pub(crate) fn error_of(
+        &self,
+        module: usize,
+        reference: &Reference,
+        undeclared_name: Undeclared,
+    ) -> Diagnostics {
+        let declared = &self.modules[module].declarations;
+        let names: Vec<_> = match undeclared_name {
+            Undeclared::Object(start) => {
+                let address: Vec<_> = start.iter().map(Key::to_string).collect();
+                let all: Vec<_> = declared.objects.keys().map(|it| it.join(".")).collect();
+                return undeclared(reference.span, &address.join("."), &all);
+            }
+            Undeclared::Value(Kind::Variable) if module == 0 => self.variables.keys().collect(),
+            Undeclared::Value(Kind::Variable) => declared.variables.keys().collect(),
+            Undeclared::Value(Kind::Local) => declared.locals.keys().collect(),
+            Undeclared::Value(_) => declared.outputs.keys().collect(),
+        };
+        let root = reference.root;
+        let all: Vec<_> = names.iter().map(|it| format!("{root}.{it}")).collect();
+        let name = reference.name(0).unwrap_or(root);
+        undeclared(reference.span, &format!("{root}.{name}"), &all)
+    }
+
+    fn objects(&self, module: usize, reference: &Reference) -> Result<Target<'_>, Undeclared> {
+        let mut start = vec![reference.root];
+        start.extend((0..2).map_while(|at| reference.name(at)));
+        let root = reference.root.as_str().unwrap_or_default();
+        match root {
             "resource" => drop(start.remove(0)),
             "data" | "ephemeral" => {}
             _ => start.truncate(2),
         }
+        let Some(found) = self.modules[module].declarations.index().by_start.get(&start) else {
+            return if start.len() < 2 {
+                Ok(Target::Other)
+            } else {
+                Err(Undeclared::Object(start))
+            };
+        };
         let mut objects = Vec::new();
-        for (address, source) in declared.range(start.clone()..) {
-            if !address.starts_with(&start) {
-                break;
-            }
-            let steps = if is_prefixed { address.len() } else { address.len() - 1 };
-            objects.push(Object { address, source: *source, steps });
+        for IndexedObject { address, key, source } in found {
+            let steps = if root == "resource" { address.len() } else { address.len() - 1 };
+            objects.push(Object { address, key: *key, source: *source, steps });
         }
-        if !objects.is_empty() {
-            return Ok(Target::Objects(objects));
-        }
-        if start.len() < 2 {
-            return Ok(Target::Other);
-        }
-        let all: Vec<String> = declared.keys().map(|it| it.join(".")).collect();
-        Err(undeclared(reference.span, &start.join("."), &all))
+        Ok(Target::Objects(objects))
     }
 }
 
@@ -96,15 +156,11 @@ fn named(
     kind: Kind,
     reference: &Reference,
     declared: &BTreeMap<String, impl Sized>,
-) -> Result<Target<'static>, Diagnostics> {
+) -> Result<Target<'static>, Undeclared> {
     let names = match reference.name(0) {
         None => declared.keys().map(|name| Key::new(name)).collect(),
         Some(name) if declared.contains_key(name.as_str().unwrap_or_default()) => vec![name],
-        Some(name) => {
-            let all: Vec<String> =
-                declared.keys().map(|it| format!("{}.{it}", reference.root)).collect();
-            return Err(undeclared(reference.span, &format!("{}.{name}", reference.root), &all));
-        }
+        Some(_) => return Err(Undeclared::Value(kind)),
     };
     Ok(Target::Values(kind, names))
 }

@@ -9,8 +9,7 @@
 //!
 //! No other argument of the call is evaluated, so two modules may use each other's outputs.
 
-use std::collections::HashSet;
-
+use hashbrown::HashSet;
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_eval::Scope;
 use strata_value::{Marks, Type, Value, convert, secret_content};

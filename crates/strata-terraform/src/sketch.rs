@@ -28,8 +28,7 @@ impl View<'_> {
         let mut paths = Vec::new();
         for reference in &expression.references {
             let names = (0..object.steps).map_while(|at| reference.name(at));
-            let names = [reference.root].into_iter().chain(names).map(|it| it.to_string());
-            if names.eq(object.address.iter().cloned()) {
+            if [reference.root].into_iter().chain(names).eq(object.address.iter().copied()) {
                 paths.extend(reference.steps.get(skipped..).map(<[Step]>::to_vec));
             }
         }

@@ -2,8 +2,7 @@
 //!
 //! Each instance of a module is a *frame*, and each variable, local, output and block of a frame is a *node*.
 
-use std::collections::{BTreeMap, HashMap};
-
+use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostics, Span};
 use strata_value::{Key, Map, Step, Value};
 
@@ -11,7 +10,7 @@ use crate::blocks::{Block, Switch};
 use crate::configuration::{Configuration, Declared, nested};
 use crate::expression::Reference;
 use crate::instances::{Instance, InstanceKey, collected};
-use crate::resolve::{Object, Target};
+use crate::resolve::{Object, Target, Undeclared};
 use crate::{Expression, Purpose, Source};
 
 /// What has been computed so far.
@@ -174,7 +173,7 @@ impl<'c> View<'c> {
         self,
         place: &Place<'_>,
         reference: &Reference,
-    ) -> Result<Target<'c>, Diagnostics> {
+    ) -> Result<Target<'c>, Undeclared> {
         if place.names.get(reference.root).is_some() {
             return Ok(Target::Other);
         }
@@ -183,8 +182,11 @@ impl<'c> View<'c> {
 
     /// Returns the module that an object calls, if that is a local one.
     pub(crate) fn child(self, frame: usize, object: &Object<'_>) -> Option<&'c Declared> {
-        let position = self.module(frame).children.get(object.address.last()?)?;
-        (object.source == Source::Module).then(|| &self.configuration.modules[*position])
+        if object.source != Source::Module {
+            return None;
+        }
+        let position = self.module(frame).children.get(object.address.last()?.as_str()?)?;
+        Some(&self.configuration.modules[*position])
     }
 
     /// Whether the value of a block has a step for the instance.
@@ -221,7 +223,7 @@ impl<'c> View<'c> {
                 Ok(Target::Objects(objects)) => {
                     for object in objects {
                         let block =
-                            Node { frame: place.frame, kind: Kind::Instances, name: object.key() };
+                            Node { frame: place.frame, kind: Kind::Instances, name: object.key };
                         add(block.frame, block.kind, block.name);
                         if self.child(place.frame, &object).is_none() {
                             continue;
@@ -237,7 +239,10 @@ impl<'c> View<'c> {
                     }
                 }
                 Ok(Target::Other) => {}
-                Err(more) => errors.extend(more),
+                Err(name) => {
+                    let module = self.state.frames[place.frame].module;
+                    errors.extend(self.configuration.error_of(module, reference, name));
+                }
             }
         }
         if errors.is_empty() { Ok(nodes) } else { Err(errors) }
@@ -266,40 +271,54 @@ impl<'c> View<'c> {
         expression: &Expression,
         of_object: &dyn Fn(Key) -> Option<Value>,
     ) -> Map {
-        let mut values = BTreeMap::new();
+        let constants = &self.module(place.frame).names;
+        let given = |name: Key| {
+            let is_visible = place.frame == 0 && name.as_str() != Some("var");
+            self.configuration.given.get(name).filter(|_| is_visible)
+        };
+        let mut others = Vec::new();
+        let mut values: Vec<(Vec<Key>, Value)> = Vec::new();
         for reference in &expression.references {
-            let root = reference.root.to_string();
+            let root = reference.root;
             match self.target(place, reference) {
-                Ok(Target::Values(kind, names)) => {
+                Ok(Target::Values(kind, names)) if !names.is_empty() => {
                     for name in names {
                         let value = self.value(Node { frame: place.frame, kind, name });
-                        values.insert(vec![root.clone(), name.to_string()], value);
+                        values.push((vec![root, name], value));
                     }
                 }
                 Ok(Target::Objects(objects)) => {
                     for object in objects {
                         let mut address = object.address.to_vec();
-                        if root == "resource" {
-                            address.insert(0, root.clone());
+                        if root.as_str() == Some("resource") {
+                            address.insert(0, root);
                         }
                         let value = || self.object(place.frame, &object, expression);
-                        values
-                            .entry(address)
-                            .or_insert_with(|| of_object(object.key()).unwrap_or_else(value));
+                        values.push((address, of_object(object.key).unwrap_or_else(value)));
                     }
                 }
-                Ok(Target::Other) | Err(_) => {}
+                _ if place.names.get(root).is_some() => {}
+                _ => {
+                    let entry =
+                        |name| Some((name, given(name).or_else(|| constants.get(name))?.clone()));
+                    if let Some(own) = entry(root) {
+                        others.push(own);
+                    } else {
+                        // The error suggests one of all names.
+                        let all = constants.iter().chain(&self.configuration.given);
+                        others.extend(all.filter_map(|it| entry(it.key)));
+                    }
+                }
             }
         }
-        let given = self
-            .configuration
-            .given
-            .iter()
-            .filter(|it| place.frame == 0 && it.key != Key::new("var"));
         let used = nested(values);
-        let all =
-            self.module(place.frame).names.iter().chain(given).chain(&used).chain(&place.names);
-        all.map(|entry| (entry.key, entry.value.clone())).collect()
+        let used = used.iter().chain(&place.names).map(|it| (it.key, it.value.clone()));
+        others.into_iter().chain(used).collect()
+    }
+
+    /// Whether the module declares all that an expression refers to.
+    pub(crate) fn resolves(self, place: &Place<'_>, expression: &Expression) -> bool {
+        expression.references.iter().all(|it| self.target(place, it).is_ok())
     }
 
     /// A node that no expression has needed is unknown.
@@ -308,7 +327,7 @@ impl<'c> View<'c> {
     }
 
     fn object(self, frame: usize, object: &Object<'_>, expression: &Expression) -> Value {
-        let block = Node { frame, kind: Kind::Instances, name: object.key() };
+        let block = Node { frame, kind: Kind::Instances, name: object.key };
         if self.child(frame, object).is_none() {
             return match self.configuration.purpose {
                 Purpose::Sketch => self.sketch(block, object, expression),

@@ -19,10 +19,12 @@ mod form;
 mod mentions;
 mod spellings;
 mod walk;
+mod wording;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, mpsc};
 
+use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostics, Span};
 use strata_eval::{Accepts, Custom, Function, Functions, OwnedParameter, Scope};
 use strata_value::{Key, Marks, Type, Value};
@@ -32,6 +34,7 @@ use crate::{Module, digest};
 pub(crate) use form::{Malformed, of_module as malformed_blocks};
 pub use mentions::{Mention, MentionKind};
 pub(crate) use spellings::ANY;
+pub(crate) use wording::{Calls, Wording};
 
 /// All that decides the plan of a module. It holds secrets in plain text, so it has no `Debug`.
 #[derive(Default)]
@@ -45,7 +48,7 @@ pub struct Review {
     pub arguments: Vec<(Key, Value)>,
     /// Whether the code uses `terraform.workspace`, and the user has not chosen one.
     pub has_open_workspace: bool,
-    statements: BTreeMap<Address, Statement>,
+    statements: HashMap<Address, Statement>,
 }
 
 /// A statement that differs between two reviews.
@@ -78,11 +81,11 @@ pub enum ConcernKind {
     Other,
 }
 
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Address {
-    block: String,
+    block: Arc<str>,
     /// Empty for the block or the value itself.
-    part: String,
+    part: Arc<str>,
 }
 
 /// The record of one statement, for all its instances.
@@ -123,14 +126,14 @@ impl Review {
     /// The plans are equal if there are none, the items are equal, and no [mentioned](Self::mentions) file differs.
     pub fn concerns(&self, new: &Self) -> Vec<Concern> {
         let absent = Statement::default();
-        let addresses: BTreeSet<_> = self.statements.keys().chain(new.statements.keys()).collect();
+        let evidence = |review: &Self, it| review.statements.get(it).unwrap_or(&absent).evidence;
+        let addresses = self.statements.keys().chain(new.statements.keys());
+        let addresses: BTreeSet<_> =
+            addresses.filter(|it| evidence(self, *it) != evidence(new, *it)).collect();
         let mut concerns = Vec::new();
         for address in addresses {
             let before = self.statements.get(address).unwrap_or(&absent);
             let after = new.statements.get(address).unwrap_or(&absent);
-            if before.evidence == after.evidence {
-                continue;
-            }
             let block = address.with_part("");
             let is_edited = before.code.keys().ne(after.code.keys())
                 && self.statements.contains_key(&block)
@@ -142,7 +145,13 @@ impl Review {
             };
             let span = if after.span.is_none() { before.span } else { after.span };
             let code = [before.code_beyond(after), after.code_beyond(before)];
-            concerns.push(Concern { address: block.block, path: address.path(), span, kind, code });
+            concerns.push(Concern {
+                address: block.block.to_string(),
+                path: address.path(),
+                span,
+                kind,
+                code,
+            });
         }
         concerns
     }
@@ -150,29 +159,32 @@ impl Review {
     /// Lists the statements with an unknown value, for which a function may read one of some files.
     pub fn readers_of(&self, is_among: impl Fn(&Mention) -> bool) -> Vec<Concern> {
         let readers = self.statements.iter().filter(|(_, it)| it.reads.iter().any(&is_among));
+        let readers: BTreeMap<_, _> = readers.collect();
         let concern = |(address, statement): (&Address, &Statement)| Concern {
-            address: address.block.clone(),
+            address: address.block.to_string(),
             path: address.path(),
             span: statement.span,
             kind: ConcernKind::File,
             code: Default::default(),
         };
-        readers.map(concern).collect()
+        readers.into_iter().map(concern).collect()
     }
 
     fn statement(&mut self, address: &Address, span: Span) -> &mut Statement {
-        self.statements.entry(address.clone()).or_insert(Statement { span, ..Statement::default() })
+        self.statements
+            .entry(address.clone())
+            .or_insert_with(|| Statement { span, ..Statement::default() })
     }
 }
 
 impl Address {
     fn with_part(&self, part: &str) -> Self {
-        Self { block: self.block.clone(), part: part.to_owned() }
+        Self { block: self.block.clone(), part: part.into() }
     }
 
     fn path(&self) -> String {
         if self.part.is_empty() {
-            self.block.clone()
+            self.block.to_string()
         } else {
             format!("{}.{}", self.block, self.part)
         }

@@ -3,7 +3,7 @@
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::{Entries, Files, path};
 
-use super::Repository;
+use super::{Repository, below};
 use crate::declarations::{names, stem, unreadable};
 use crate::limits::MAX_DIRECTORIES;
 use crate::terragrunt::UNIT_FILE;
@@ -57,6 +57,13 @@ impl Listing {
         Err(Diagnostic::error("module-limit", message)
             .hint("name one module with `--module`")
             .into())
+    }
+
+    /// Drops the modules and the units outside a directory.
+    pub fn keep_below(&mut self, directory: &str) {
+        for paths in [&mut self.modules, &mut self.terragrunt_units, &mut self.variable_files] {
+            paths.retain(|it| below(directory, it).is_some());
+        }
     }
 
     /// Whether the walk goes into a directory with this name.

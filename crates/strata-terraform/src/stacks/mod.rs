@@ -17,6 +17,7 @@
 mod atlantis;
 mod listing;
 mod open;
+mod outlook;
 mod repository;
 mod survey;
 mod units;
@@ -32,6 +33,7 @@ use strata_value::{Key, Map, Value};
 
 pub use listing::Listing;
 pub use open::{Checkout, OpenStack};
+pub(crate) use outlook::Outlook;
 pub use repository::{Repository, RepositoryHost, below, from_directory};
 pub use survey::{Reach, Survey};
 

@@ -4,14 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostics, SourceMap};
-use strata_eval::Scope;
 use strata_files::{Files, path};
 
+use super::outlook::{Exits, Outlook};
 use super::variants::{self, DataFile};
 use super::{Checkout, Listing, Repository, StackDefinition, atlantis, below, workspaces};
 use crate::declarations::Declarations;
 use crate::terragrunt::Guess;
-use crate::{Mention, ParsedModules, early};
+use crate::{Mention, ParsedModules};
 
 /// A root module below one of these is for the readers or the tests of the repository.
 const ILLUSTRATIONS: [&str; 8] =
@@ -34,9 +34,6 @@ pub(super) struct SurveyedModule {
     /// The directories of its local calls.
     calls: Vec<String>,
     errors: Diagnostics,
-    may_leave: bool,
-    reads_files: bool,
-    uses_workspace: bool,
 }
 
 /// What a stack can read, as far as the text of its files tells.
@@ -54,6 +51,7 @@ pub struct Reach {
     /// Whether it may call a function that reads files, which may name further ones.
     pub reads_files: bool,
     pub(super) uses_workspace: bool,
+    pub(super) exits: Exits,
 }
 
 impl<'s> Survey<'s> {
@@ -68,11 +66,9 @@ impl<'s> Survey<'s> {
         let mut modules = BTreeMap::new();
         for directory in &listing.modules {
             let (declared, errors) = parsed.get(&**files, &repository.locate(directory), sources);
-            let mut module = SurveyedModule::new(directory, declared);
-            // A broken file may have any call.
-            module.may_leave |= !errors.is_empty();
-            module.errors = errors;
-            modules.insert(directory.as_str(), module);
+            let calls = Outlook::of(&declared).sources.iter().map(|it| path::join(directory, it));
+            let calls = calls.collect();
+            modules.insert(directory.as_str(), SurveyedModule { declared, calls, errors });
         }
         let data_files =
             listing.variable_files.iter().map(|it| DataFile::read(&**files, repository, it));
@@ -90,12 +86,24 @@ impl<'s> Survey<'s> {
 
     /// Guesses the stacks, or takes them from `atlantis.yaml`. The flag says whether that file had any.
     pub fn stacks(&self) -> Result<(Vec<StackDefinition>, bool), Diagnostics> {
+        self.stacks_below(".")
+    }
+
+    /// Like [`Self::stacks`], for those at or below a directory.
+    pub fn stacks_below(
+        &self,
+        directory: &str,
+    ) -> Result<(Vec<StackDefinition>, bool), Diagnostics> {
+        let is_wanted = |it: &str| below(directory, it).is_some();
         let projects = atlantis::projects(self)?;
         let units = self.units();
         let mut roots = self.roots(&units);
         roots.extend(projects.iter().map(|it| it.directory.as_str()));
         let mut stacks = Vec::new();
         for (root, guessed) in variants::of_roots(self, &roots) {
+            if !is_wanted(root) {
+                continue;
+            }
             let own: Vec<_> = projects.iter().filter(|it| it.directory == root).collect();
             if own.is_empty() {
                 stacks.extend(workspaces::add(self, root, guessed));
@@ -103,7 +111,7 @@ impl<'s> Survey<'s> {
                 stacks.extend(atlantis::completed(&own, &guessed));
             }
         }
-        stacks.extend(units);
+        stacks.extend(units.into_iter().filter(|it| is_wanted(&it.directory)));
         stacks.sort_by(|one, other| one.directory.cmp(&other.directory));
         Ok((stacks, !projects.is_empty()))
     }
@@ -123,19 +131,27 @@ impl<'s> Survey<'s> {
             }
             // The listing lacks a module that is hidden, or behind a link.
             let Some(module) = self.modules.get(directory.as_str()) else {
-                reach.may_leave = true;
+                reach.exits.open();
                 continue;
             };
             pending.extend(&module.calls);
-            reach.may_leave |= module.may_leave;
-            reach.reads_files |= module.reads_files;
-            reach.uses_workspace |= module.uses_workspace;
+            // A broken file may have any call.
+            if !module.errors.is_empty() {
+                reach.exits.open();
+            }
+            let outlook = Outlook::of(&module.declared);
+            reach.exits.extend(&outlook.exits);
+            reach.reads_files |= outlook.reads_files;
+            reach.uses_workspace |= outlook.uses_workspace;
         }
         let is_read = |it: &&DataFile<'_>| {
             path::parent(it.path) == stack.directory
                 || stack.var_files.iter().any(|own| own == it.path)
         };
-        reach.may_leave |= self.data_files.iter().filter(is_read).any(|it| it.may_leave);
+        for file in self.data_files.iter().filter(is_read) {
+            reach.exits.extend(&file.exits);
+        }
+        reach.may_leave = !reach.exits.is_empty();
         reach
     }
 
@@ -218,38 +234,11 @@ impl SurveyedModule {
             || !self.declared.objects.is_empty()
             || !self.declared.outputs.is_empty()
     }
-
-    fn new(directory: &str, declared: Arc<Declarations>) -> Self {
-        let mut calls = Vec::new();
-        let mut steps_in_sources = 0;
-        let mut has_computed_source = false;
-        for expression in declared.module_sources.values() {
-            let value = expression.evaluate(&Scope::new()).ok();
-            match value.as_ref().and_then(|it| it.as_str()).map(|it| it.replace('\\', "/")) {
-                Some(source) if early::is_local(&source) => {
-                    steps_in_sources += steps_up(expression.source_at(&[]));
-                    calls.push(path::join(directory, &source));
-                }
-                Some(_) => {}
-                None => has_computed_source = true,
-            }
-        }
-        let texts = || declared.texts.iter().map(|(file, _)| &**file.text());
-        let has = |word: &str| texts().any(|text| text.contains(word));
-        Self {
-            calls,
-            errors: Diagnostics::new(),
-            may_leave: has_computed_source
-                || has("dirname(")
-                || texts().map(steps_up).sum::<usize>() > steps_in_sources,
-            reads_files: has("file"),
-            uses_workspace: has("terraform.workspace") || has("tofu.workspace"),
-            declared,
-        }
-    }
 }
 
-/// Counts the `..` in a text. The `...` of HCL is none.
-pub(super) fn steps_up(text: &str) -> usize {
-    text.matches("..").count() - text.matches("...").count()
+impl Reach {
+    /// Whether the text of its files may name a path outside its directories.
+    pub fn may_name(&self, path: &str) -> bool {
+        self.exits.may_lead_to(path)
+    }
 }

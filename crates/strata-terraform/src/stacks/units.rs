@@ -57,7 +57,9 @@ impl Survey<'_> {
             let read = footprint.loaded.iter().chain(&footprint.looked_at).chain(&named);
             reach.files.extend(read.filter_map(|it| below(&top, it)).map(|it| path::join(".", it)));
             reach.unseen.extend(footprint.unseen.iter().cloned());
-            reach.may_leave |= unit.fails();
+            if unit.fails() {
+                reach.exits.open();
+            }
             modules.extend(self.module_of(stack, guess));
             if footprint.assumed.is_empty() {
                 break;

@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use strata_files::{Files, path};
 
-use super::survey::steps_up;
+use super::outlook::Exits;
 use super::{Repository, StackDefinition, Survey, below};
 use crate::assigned_names;
 
@@ -59,7 +59,7 @@ const OF_BACKENDS: [&str; 5] = ["bucket", "container_name", "key", "path", "pref
 pub(super) struct DataFile<'s> {
     pub path: &'s str,
     pub names: BTreeSet<String>,
-    pub may_leave: bool,
+    pub exits: Exits,
 }
 
 /// A file with its label for one root module.
@@ -76,7 +76,7 @@ impl<'s> DataFile<'s> {
         let text = text.as_deref().unwrap_or_default();
         let names = assigned_names(path, text).unwrap_or_else(|| apparent_names(text));
         let names = names.into_iter().collect();
-        Self { path, names, may_leave: steps_up(text) > 0 }
+        Self { path, names, exits: Exits::of(text) }
     }
 
     fn name(&self) -> &'s str {

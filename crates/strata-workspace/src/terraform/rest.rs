@@ -46,7 +46,7 @@ impl<'c> ChangedPaths<'c> {
             !is_incidental(Path::new(path)) && !is_of_terraform(path) && !is_of_terragrunt(path)
         };
         let is_unseen = |path| unseen_read(&reach.unseen, &path::join(self.top, path), self.top);
-        self.all().any(|it| reach.may_leave || reach.reads_files && is_data(it) || is_unseen(it))
+        self.all().any(|it| reach.may_name(it) || reach.reads_files && is_data(it) || is_unseen(it))
             || self.touches(stack, reach)
     }
 

@@ -248,9 +248,23 @@ impl StackSite {
         let is_own = |stack: StackDefinition| {
             stack.seen_from(&self.repository.scope) == StackDefinition::new(".")
         };
-        sides.iter().all(|files| {
-            let found = self.find(files, &Arc::default(), &Arc::default());
-            found.is_ok_and(|it| it.stacks.into_iter().all(is_own))
+        let stacks_of = |files: &Arc<dyn Files>, is_partial: bool| {
+            let mut listing = Listing::read(&**files, &self.repository)?;
+            if is_partial {
+                listing.keep_below(&self.repository.scope);
+            }
+            let (parsed, sources) = Default::default();
+            let survey = self.survey(files, &listing, &parsed, &sources);
+            let mut stacks = self.guessed(&survey)?.stacks;
+            // Without a backend, a module is no root if one elsewhere calls it.
+            stacks.retain(|it| !is_partial || survey.has_backend(&it.directory));
+            Ok::<_, Diagnostics>(stacks)
+        };
+        // The files in the directory itself usually tell, and the repository may be large.
+        [true, false].into_iter().all(|is_partial| {
+            let has_only_own =
+                |it| stacks_of(it, is_partial).is_ok_and(|it| it.into_iter().all(is_own));
+            sides.iter().all(has_only_own)
         })
     }
 

@@ -12,7 +12,7 @@ use strata_hiera::Facts;
 use strata_site::layered::{Project, host_of_stack};
 use strata_site::parallel;
 use strata_terraform::ParsedModules;
-use strata_terraform::stacks::{Checkout, Listing, Repository, StackDefinition, Survey, below};
+use strata_terraform::stacks::{Checkout, Listing, Repository, StackDefinition, Survey};
 
 use super::InCache;
 use crate::kinds::DEPTH_BESIDE_SITE;
@@ -126,8 +126,7 @@ impl StackSite {
     }
 
     pub(super) fn guessed(&self, survey: &Survey<'_>) -> Result<FoundStacks, Diagnostics> {
-        let (mut stacks, has_atlantis) = survey.stacks()?;
-        stacks.retain(|it| below(&self.repository.scope, &it.directory).is_some());
+        let (mut stacks, has_atlantis) = survey.stacks_below(&self.repository.scope)?;
         for stack in &mut stacks {
             stack.name_from(&self.repository.scope);
         }

@@ -2,8 +2,9 @@
 
 mod record;
 
-use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
 
+use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::Span;
 use strata_value::{Key, Step, Value};
 
@@ -22,12 +23,12 @@ pub(super) fn review(run: Run<'_, '_>) -> Review {
     let mut walk = Walk {
         run,
         review: Review::default(),
-        spellings: Memo::new(),
+        spellings: Memo::default(),
         inputs: HashMap::new(),
         independent: HashSet::new(),
     };
     walk.module(&Position {
-        address: Address { block: String::new(), part: String::new() },
+        address: Address::default(),
         place: Place::default(),
         presence: Presence::Certain,
         is_skipped: false,
@@ -72,7 +73,7 @@ impl Position<'_> {
     fn member(&self, name: &str) -> Self {
         let module = &self.address.block;
         let block = if module.is_empty() { name.to_owned() } else { format!("{module}.{name}") };
-        Self { address: Address { block, part: String::new() }, ..self.clone() }
+        Self { address: Address { block: block.into(), part: Arc::default() }, ..self.clone() }
     }
 
     /// Goes to an argument or a nested block. All of a nested block is one statement.
@@ -80,7 +81,7 @@ impl Position<'_> {
         let mut inner = self.clone();
         inner.instance = digest::of((self.instance, name));
         if inner.address.part.is_empty() {
-            name.clone_into(&mut inner.address.part);
+            inner.address.part = name.into();
         }
         inner
     }
@@ -255,7 +256,7 @@ impl<'c> Walk<'c, '_> {
         module: usize,
     ) {
         for (name, expression) in &block.body.arguments {
-            let value = self.expression(&at.part(&name.to_string()), expression);
+            let value = self.expression(&at.part(name.as_str().unwrap_or_default()), expression);
             self.add_argument(at, *name, expression, value);
         }
         let depth = self.run.state.frames[node.frame].depth + 1;
@@ -282,7 +283,7 @@ impl<'c> Walk<'c, '_> {
     /// Records the arguments that go to a provider. The parser's limit on nesting bounds the recursion.
     fn body(&mut self, at: &Position<'c>, body: &'c Body, span: Span) {
         for (name, expression) in &body.arguments {
-            let at = at.part(&name.to_string());
+            let at = at.part(name.as_str().unwrap_or_default());
             let value = self.expression(&at, expression).unwrap_or_else(Value::dynamic);
             self.observe_value(&at, expression.span, &value);
             self.mention_argument(&at, *name, expression, &value);

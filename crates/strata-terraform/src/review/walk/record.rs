@@ -1,8 +1,8 @@
 //! Records one expression: its code, inputs and errors, the paths that it names, and its secrets.
 
-use std::collections::HashSet;
 use std::hash::Hash;
 
+use hashbrown::HashSet;
 use strata_diagnostics::Span;
 use strata_value::{Key, Marks, Value};
 
@@ -180,7 +180,7 @@ impl<'c> Walk<'c, '_> {
         let view = self.run.view();
         let is_present = at.presence != Presence::Absent;
         // A provider may lack a function, and only the console has `type`.
-        let mut is_open = !expression.namespaced.is_empty() || spellings::calls(expression, "type");
+        let mut is_open = !expression.namespaced.is_empty() || expression.calls().has_type;
         for reference in &expression.references {
             if matches!(reference.root.as_str(), Some("terraform" | "tofu"))
                 && reference.name(0) != Some(Key::new("applying"))
