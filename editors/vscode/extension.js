@@ -5,7 +5,12 @@ const vscode = require("vscode");
 const { LanguageClient } = require("vscode-languageclient/node");
 
 // By name, because VS Code knows Puppet and HCL only through other extensions.
-const FILES = "**/*.{pp,epp,erb,yaml,yml,eyaml,json,hcl,tf,tofu,tfvars}";
+const documentSelector = [
+  {
+    scheme: "file",
+    pattern: "**/*.{pp,epp,erb,yaml,yml,eyaml,json,hcl,tf,tofu,tfvars}",
+  },
+];
 
 /** @type {LanguageClient | undefined} */
 let client;
@@ -25,10 +30,13 @@ function program(context) {
  * @returns {Promise<void>}
  */
 async function restart(context) {
-  await deactivate();
+  const previous = client;
   const server = { command: program(context), args: ["lsp"] };
-  const documentSelector = [{ scheme: "file", pattern: FILES }];
+  // This comes before any `await`, so that two files that open together start one server.
   client = new LanguageClient("strata", "Strata", server, { documentSelector });
+  if (previous?.isRunning()) {
+    await previous.dispose();
+  }
   await client.start();
 }
 
@@ -44,6 +52,21 @@ async function renderTemplate() {
 }
 
 /**
+ * Starts the server with the first file that it knows. No activation event fits a single file whose language is unknown.
+ *
+ * @param {vscode.ExtensionContext} context
+ * @returns {Promise<void>}
+ */
+async function startIfNeeded(context) {
+  if (
+    !client &&
+    vscode.workspace.textDocuments.some((it) => vscode.languages.match(documentSelector, it))
+  ) {
+    await restart(context);
+  }
+}
+
+/**
  * @param {vscode.ExtensionContext} context
  * @returns {Promise<void>}
  */
@@ -51,8 +74,9 @@ async function activate(context) {
   context.subscriptions.push(
     vscode.commands.registerCommand("strata.renderTemplate", renderTemplate),
     vscode.commands.registerCommand("strata.restart", () => restart(context)),
+    vscode.workspace.onDidOpenTextDocument(() => startIfNeeded(context)),
   );
-  await restart(context);
+  await startIfNeeded(context);
 }
 
 /** @returns {Promise<void>} */

@@ -19,9 +19,9 @@ use crate::{
     settings, values,
 };
 
-/// The open files and their sites. Each path must be [real], and the questions are only about open files.
+/// The open files and their sites. Each path must come from [`path_in_module`](crate::path_in_module), and the questions are only about open files.
 ///
-/// A change costs nothing until the next question.
+/// A change costs nothing until the next question, and any question may be [interrupted](crate::interruptible).
 pub struct Analysis {
     documents: BTreeMap<PathBuf, Document>,
     sites: Sites,
@@ -218,8 +218,13 @@ impl Analysis {
         answer
     }
 
-    /// Gives the sites the texts that they lack, one file at a time, which is their quick way.
+    /// A site must not be left half changed.
     fn update(&mut self) {
+        crate::interruptible(|| false, || self.apply_texts());
+    }
+
+    /// Gives the sites the texts that they lack, one file at a time, which is their quick way.
+    fn apply_texts(&mut self) {
         let outdated = self.documents.iter().filter(|(_, it)| !it.is_current);
         let outdated: Vec<_> =
             outdated.map(|(path, it)| (path.clone(), it.site, Arc::clone(&it.text))).collect();
@@ -266,7 +271,7 @@ impl Names {
 /// The file that lists the levels has no meaning in parts.
 fn repair(workspace: &Workspace, path: &Path, text: &str) -> Option<Repair> {
     let project = workspace.project();
-    if path.ends_with("hiera.yaml") || project.is_some_and(|it| real(it.file()) == path) {
+    if path.ends_with("hiera.yaml") || project.is_some_and(|it| real(it.file()) == real(path)) {
         return None;
     }
     let flavor = project.map_or(Flavor::Psych, Project::flavor);

@@ -15,7 +15,7 @@ pub(crate) const MAX_FOUND: usize = 100;
 #[derive(Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Place {
-    /// Where the disk has the file, without symbolic links.
+    /// Where the disk has the file. See [`path_in_module`](crate::path_in_module).
     pub path: PathBuf,
     /// The whole file, for counting lines. It may have secrets.
     pub text: Arc<str>,
@@ -143,6 +143,7 @@ pub enum SymbolKind {
     Property,
     Type,
     Variable,
+    Member,
 }
 
 /// Leaves out the text.
@@ -196,6 +197,14 @@ impl Completions {
                 detail: words.join(" "),
                 suffix,
             });
+        }
+    }
+
+    pub(crate) fn add_string(&mut self, text: &str, needs_quotes: bool) {
+        if self.fits(text) && !text.contains(char::is_control) {
+            let label = if needs_quotes { format!("'{text}'") } else { text.to_owned() };
+            let kind = SymbolKind::Member;
+            self.items.push(Completion { label, kind, detail: String::new(), suffix: "" });
         }
     }
 

@@ -1,9 +1,10 @@
 //! Tells the language of a file by its name.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use strata_edit::format::EXTENSIONS;
 use strata_puppet::Language;
+use strata_workspace::real;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum FileKind {
@@ -39,6 +40,14 @@ impl FileKind {
 
     pub(crate) const fn is_hcl(self) -> bool {
         matches!(self, Self::Terraform | Self::TerraformVariables | Self::Hcl)
+    }
+}
+
+/// Returns the [real] path of a file. But a link to a file of HCL keeps its name, as it is part of the module that has it.
+pub fn path_in_module(path: &Path) -> PathBuf {
+    match path.parent().zip(path.file_name()) {
+        Some((directory, name)) if FileKind::of(path).is_hcl() => real(directory).join(name),
+        _ => real(path),
     }
 }
 

@@ -34,5 +34,7 @@ pub use analysis::Analysis;
 pub use answers::{
     Completion, Completions, Finding, Fix, Hint, Hover, Place, Symbol, SymbolKind, TextEdit,
 };
+pub use kind::path_in_module;
 pub use outline::{format, symbols};
 pub use strata_site::catalog::Rendering;
+pub use strata_site::parallel::interruptible;

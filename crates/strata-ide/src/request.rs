@@ -6,16 +6,16 @@ use std::sync::Arc;
 
 use strata_diagnostics::{SourceMap, Span};
 use strata_files::path::PathExt as _;
+use strata_workspace::Workspace;
 use strata_workspace::disclosure::Disclosure;
-use strata_workspace::{Workspace, real};
 
 use crate::Place;
-use crate::kind::FileKind;
+use crate::kind::{FileKind, path_in_module};
 use crate::repair::Repair;
 
 /// One open file, with its site.
 pub(crate) struct Request<'r> {
-    /// It is [real].
+    /// See [`path_in_module`].
     pub path: &'r Path,
     pub kind: FileKind,
     /// As the editor has it.
@@ -55,7 +55,15 @@ impl<'r> Request<'r> {
 
     /// `path` is one for the files of the workspace.
     pub(crate) fn place(&self, path: &str, text: &Arc<str>, range: Range<usize>) -> Place {
-        let path = self.workspace.map_or_else(|| real(path), |it| it.on_disk(path));
+        let path = match (self.workspace, path.rsplit_once('/')) {
+            (Some(workspace), Some((directory, name))) if FileKind::of(name.as_ref()).is_hcl() => {
+                workspace.on_disk(directory).join(name)
+            }
+            (Some(workspace), _) if !FileKind::of(path.as_ref()).is_hcl() => {
+                workspace.on_disk(path)
+            }
+            _ => path_in_module(path.as_ref()),
+        };
         // The reader of Puppet code keeps a byte order mark, but editors do not count it.
         let Some(rest) = text.strip_prefix('\u{feff}') else {
             return Place { path, text: Arc::clone(text), range };

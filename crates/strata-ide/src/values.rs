@@ -33,16 +33,19 @@ pub(crate) fn lines(request: &Request<'_>, values: &ShownValues, missing: &str) 
 /// Gives each row a line with its value, its hosts and its locations.
 fn table(workspace: &Workspace, shown: &ShownRows, missing: &str) -> Vec<String> {
     let fleet = &*shown.fleet;
+    let value = |row: &Row| match &row.state {
+        State::Value(value) if !value.marks().is_empty() => shown.placeholder.to_owned(),
+        State::Value(value) => cut(&json(value), VALUE_COLUMNS),
+        State::Missing => missing.to_owned(),
+        State::Unknown => "(unknown)".to_owned(),
+        State::Failed(error) => format!("(fails with {})", error.code),
+    };
     let mut cells = Vec::new();
     for row in &shown.rows {
-        let value = match &row.state {
-            State::Value(value) if !value.marks().is_empty() => shown.placeholder.to_owned(),
-            State::Value(value) => cut(&json(value), VALUE_COLUMNS),
-            State::Missing => missing.to_owned(),
-            State::Unknown => "(unknown)".to_owned(),
-            State::Failed(error) => format!("(fails with {})", error.code),
-        };
-        cells.push([value, hosts(fleet, row), origins(workspace, row)]);
+        cells.push([value(row), hosts(fleet, row), origins(workspace, row)]);
+    }
+    for row in shown.written() {
+        cells.push([value(row), "as written".to_owned(), origins(workspace, row)]);
     }
     let [first, second] =
         [0, 1].map(|at| cells.iter().map(|it| it[at].chars().count()).max().unwrap_or(0));
@@ -53,7 +56,10 @@ fn table(workspace: &Workspace, shown: &ShownRows, missing: &str) -> Vec<String>
     let more = shown.left_out().len();
     if more > 0 {
         let hosts = count(shown.left_out().sum(), fleet.noun());
-        lines.push(format!("and {more} more values for {hosts}"));
+        lines.insert(shown.rows.len(), format!("and {more} more values for {hosts}"));
+    }
+    if shown.more_written() > 0 {
+        lines.push(format!("and {} more written values", shown.more_written()));
     }
     lines
 }
@@ -93,7 +99,7 @@ pub(crate) fn hints(request: &Request<'_>, range: Range<usize>) -> Vec<Hint> {
     let Some(fleet) = request.workspace.and_then(|it| it.fleet_around(request.path).ok()) else {
         return Vec::new();
     };
-    let Some(file) = name_in(request, &*fleet).and_then(|name| fleet.file(name)) else {
+    let Some(file) = request.disclosure().file_in(&*fleet) else {
         return Vec::new();
     };
     let mut starts = vec![0];
@@ -141,16 +147,5 @@ pub(crate) fn is_data(request: &Request<'_>) -> bool {
         return workspace.site().is_ok_and(|it| it.code_index().is_data(&request.identity()));
     }
     let fleet = request.workspace.and_then(|it| it.fleet_around(request.path).ok());
-    fleet.is_some_and(|fleet| name_in(request, &*fleet).is_some())
-}
-
-fn name_in<'f>(request: &Request<'_>, fleet: &'f dyn AnyFleet) -> Option<&'f str> {
-    if let Some(fleet) = fleet.hiera() {
-        return fleet.paths_of(&request.identity()).first().copied();
-    }
-    let is_it = |name: &&str| {
-        Path::new(name).file_name() == request.path.file_name()
-            && strata_workspace::real(name) == request.path
-    };
-    fleet.files().into_iter().find(is_it)
+    fleet.is_some_and(|fleet| request.disclosure().file_in(&*fleet).is_some())
 }

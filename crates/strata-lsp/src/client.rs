@@ -1,6 +1,6 @@
 //! Sends messages to the editor, and knows which of its requests still wait.
 
-use std::collections::HashSet;
+use std::collections::HashMap;
 use std::io::Write;
 use std::sync::atomic::{AtomicI32, Ordering};
 use std::sync::mpsc::{Sender, channel};
@@ -20,7 +20,8 @@ pub(crate) type Reply = Result<Value, (ErrorCode, String)>;
 pub(crate) struct Client {
     /// `None` ends the writer.
     outgoing: Sender<Option<Message>>,
-    waiting: Arc<Mutex<HashSet<RequestId>>>,
+    /// Each with whether it is a completion.
+    waiting: Arc<Mutex<HashMap<RequestId, bool>>>,
     last_id: Arc<AtomicI32>,
 }
 
@@ -42,18 +43,22 @@ impl Client {
     }
 
     /// Takes note of a request of the editor.
-    pub(crate) fn owe(&self, id: RequestId) {
-        self.waiting().insert(id);
+    pub(crate) fn owe(&self, request: &lsp_server::Request) {
+        self.waiting().insert(request.id.clone(), is_completion(request));
+    }
+
+    pub(crate) fn waits_for_completion(&self) -> bool {
+        self.waiting().values().any(|it| *it)
     }
 
     /// Whether a request was neither answered nor cancelled.
     pub(crate) fn is_waiting(&self, id: &RequestId) -> bool {
-        self.waiting().contains(id)
+        self.waiting().contains_key(id)
     }
 
     /// Only the first reply to a request is sent, so a late result after a cancellation is dropped.
     pub(crate) fn reply(&self, id: RequestId, reply: Reply) {
-        if self.waiting().remove(&id) {
+        if self.waiting().remove(&id).is_some() {
             let response = match reply {
                 Ok(result) => Response::new_ok(id, result),
                 Err((code, message)) => Response::new_err(id, code as i32, message),
@@ -83,9 +88,13 @@ impl Client {
         let _ = self.outgoing.send(message);
     }
 
-    fn waiting(&self) -> MutexGuard<'_, HashSet<RequestId>> {
+    fn waiting(&self) -> MutexGuard<'_, HashMap<RequestId, bool>> {
         self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+pub(crate) fn is_completion(request: &lsp_server::Request) -> bool {
+    request.method == gen_lsp_types::LspRequestMethod::TextDocumentCompletion.as_str()
 }
 
 /// Reads the parameters of a request of the type `R`, and writes its result.

@@ -88,6 +88,35 @@ pub(crate) fn symbols(lines: &Lines<'_>, all: Vec<Symbol>) -> Vec<lsp::DocumentS
     all.into_iter().map(convert).collect()
 }
 
+/// Adds some symbols and those inside them to a list, for an editor that cannot nest them.
+pub(crate) fn flatten(
+    all: Vec<lsp::DocumentSymbol>,
+    uri: &lsp::Uri,
+    container: Option<&str>,
+    list: &mut Vec<lsp::SymbolInformation>,
+) {
+    for lsp::DocumentSymbol { name, kind, range, children, .. } in all {
+        list.push(flat_symbol(
+            name.clone(),
+            kind,
+            lsp::Location { uri: uri.clone(), range },
+            container,
+        ));
+        flatten(children.unwrap_or_default(), uri, Some(&name), list);
+    }
+}
+
+pub(crate) fn flat_symbol(
+    name: String,
+    kind: lsp::SymbolKind,
+    location: lsp::Location,
+    container: Option<&str>,
+) -> lsp::SymbolInformation {
+    let container_name = container.map(str::to_owned);
+    let base = lsp::BaseSymbolInformation { name, kind, tags: None, container_name };
+    lsp::SymbolInformation::new(None, location, base)
+}
+
 pub(crate) const fn symbol_kind(kind: SymbolKind) -> lsp::SymbolKind {
     match kind {
         SymbolKind::Class => lsp::SymbolKind::Class,
@@ -109,6 +138,7 @@ const fn completion_kind(kind: SymbolKind) -> lsp::CompletionItemKind {
         SymbolKind::File => lsp::CompletionItemKind::File,
         SymbolKind::Function => lsp::CompletionItemKind::Function,
         SymbolKind::Key => lsp::CompletionItemKind::Field,
+        SymbolKind::Member => lsp::CompletionItemKind::EnumMember,
         SymbolKind::Module => lsp::CompletionItemKind::Module,
         SymbolKind::Property => lsp::CompletionItemKind::Property,
         SymbolKind::Variable => lsp::CompletionItemKind::Variable,

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use gen_lsp_types::{TextDocumentContentChangeEvent as Change, TextDocumentItem, Uri};
+use strata_ide::path_in_module;
 use strata_workspace::real;
 
 use crate::lines::{Lines, without_mark};
@@ -12,8 +13,10 @@ use crate::uris;
 #[derive(Clone)]
 pub(crate) struct Document {
     pub uri: Uri,
-    /// It has no symbolic links.
+    /// See [`path_in_module`].
     pub path: PathBuf,
+    /// The same without any symbolic link.
+    pub target: PathBuf,
     pub version: i32,
     /// It may start with a byte order mark.
     whole: Arc<str>,
@@ -22,8 +25,14 @@ pub(crate) struct Document {
 impl Document {
     /// Returns `None` if the document is not a file, such as the old side of a diff.
     pub(crate) fn open(item: TextDocumentItem) -> Option<Self> {
-        let path = real(uris::path_of(&item.uri)?);
-        Some(Self { uri: item.uri, path, version: item.version, whole: item.text.into() })
+        let path = path_in_module(&uris::path_of(&item.uri)?);
+        Some(Self {
+            uri: item.uri,
+            target: real(&path),
+            path,
+            version: item.version,
+            whole: item.text.into(),
+        })
     }
 
     pub(crate) fn change(&mut self, version: i32, changes: Vec<Change>) {

@@ -9,8 +9,11 @@
 //!                  everything that needs a site
 //! ```
 //!
+//! The worker drops what it is doing when that is cancelled. It sets slow work aside while a completion waits.
+//!
 //! The server writes no log, because the messages of an editor have whole files in them.
 
+mod actions;
 mod capabilities;
 mod client;
 mod convert;

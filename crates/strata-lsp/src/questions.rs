@@ -1,12 +1,11 @@
 //! Puts each request to the analysis.
 
 use gen_lsp_types::{
-    BaseSymbolInformation, CodeAction, CodeActionKind, CodeActionParams, CodeActionRequest,
-    CodeActionResponse, CompletionRequest, CompletionResponse, Definition, DefinitionRequest,
+    CodeActionRequest, CompletionRequest, CompletionResponse, Definition, DefinitionRequest,
     DefinitionResponse, Diagnostic, DiagnosticRelatedInformation, ExecuteCommandRequest,
     HoverRequest, InlayHint, InlayHintParams, InlayHintRequest, Location,
-    LspRequestMethod as Method, ReferenceParams, ReferencesRequest, SymbolInformation,
-    TextDocumentPositionParams, WorkspaceEdit, WorkspaceSymbolRequest, WorkspaceSymbolResponse,
+    LspRequestMethod as Method, ReferenceParams, ReferencesRequest, TextDocumentPositionParams,
+    WorkspaceSymbolRequest, WorkspaceSymbolResponse,
 };
 use lsp_server::{ErrorCode, RequestId};
 use serde_json::Value;
@@ -16,7 +15,7 @@ use crate::client::{Reply, typed};
 use crate::document::Document;
 use crate::lines::Lines;
 use crate::worker::Worker;
-use crate::{convert, hover};
+use crate::{actions, convert, hover};
 
 impl Worker {
     pub(crate) fn answer(&mut self, id: &RequestId, method: &str, params: Value) -> Reply {
@@ -53,6 +52,9 @@ impl Worker {
                 typed::<WorkspaceSymbolRequest>(params, |params| Some(self.search(&params.query)))
             }
             Method::WorkspaceExecuteCommand => typed::<ExecuteCommandRequest>(params, |params| {
+                if params.command == actions::FIX_COMMAND {
+                    return self.fix(params);
+                }
                 self.execute(&params, &is_cancelled)
             }),
             _ => Err((ErrorCode::MethodNotFound, format!("`{method}` is not supported"))),
@@ -65,7 +67,7 @@ impl Worker {
         findings.into_iter().map(|finding| self.diagnostic(&lines, finding)).collect()
     }
 
-    fn diagnostic(&self, lines: &Lines<'_>, finding: Finding) -> Diagnostic {
+    pub(crate) fn diagnostic(&self, lines: &Lines<'_>, finding: Finding) -> Diagnostic {
         let mut related = Vec::new();
         for (place, message) in &finding.related {
             if let Some(location) = self.location(place) {
@@ -100,43 +102,11 @@ impl Worker {
         Some(hints.into_iter().map(|hint| convert::hint(&lines, hint)).collect())
     }
 
-    fn actions(&mut self, params: &CodeActionParams) -> Option<Vec<CodeActionResponse>> {
-        let document = self.document(&params.text_document.uri)?;
-        let is_wanted = |kind| params.context.only.as_ref().is_none_or(|only| only.contains(&kind));
-        let lines = document.lines();
-        let mut actions = Vec::new();
-        if is_wanted(CodeActionKind::QuickFix) {
-            for fix in self.analysis.fixes(&document.path, lines.offsets(params.range)) {
-                let changes = [(document.uri.clone(), vec![convert::edit(&lines, fix.edit)])];
-                actions.push(CodeAction {
-                    title: fix.title,
-                    kind: Some(CodeActionKind::QuickFix),
-                    diagnostics: Some(vec![self.diagnostic(&lines, fix.finding)]),
-                    edit: Some(WorkspaceEdit {
-                        changes: Some(changes.into()),
-                        ..WorkspaceEdit::default()
-                    }),
-                    ..CodeAction::default()
-                });
-            }
-        }
-        if is_wanted(CodeActionKind::Source) {
-            actions.extend(self.render_actions(&document));
-        }
-        Some(actions.into_iter().map(CodeActionResponse::CodeAction).collect())
-    }
-
     fn search(&mut self, query: &str) -> WorkspaceSymbolResponse {
         let mut symbols = Vec::new();
         for (name, kind, place) in self.analysis.search(query) {
             let Some(location) = self.location(&place) else { continue };
-            let base = BaseSymbolInformation {
-                name,
-                kind: convert::symbol_kind(kind),
-                tags: None,
-                container_name: None,
-            };
-            symbols.push(SymbolInformation::new(None, location, base));
+            symbols.push(convert::flat_symbol(name, convert::symbol_kind(kind), location, None));
         }
         WorkspaceSymbolResponse::SymbolInformationList(symbols)
     }

@@ -23,6 +23,7 @@ struct Session<'c> {
     client: &'c Client,
     documents: HashMap<Uri, Document>,
     worker: Sender<Job>,
+    abilities: Abilities,
     is_shut_down: bool,
 }
 
@@ -36,10 +37,11 @@ pub(crate) fn run(mut input: impl BufRead, client: &Client, config: Config) -> R
 
     let abilities = loop {
         let Message::Request(request) = next()?.ok_or(unfinished)? else { continue };
-        client.owe(request.id.clone());
+        client.owe(&request);
         if request.method == Method::Initialize.as_str() {
-            client.reply(request.id, Ok(capabilities::of_server(config.version)));
-            break Abilities::of(&request.params);
+            let abilities = Abilities::of(&request.params);
+            client.reply(request.id, Ok(capabilities::of_server(config.version, abilities)));
+            break abilities;
         }
         let message = "the first request must be `initialize`".to_owned();
         client.reply(request.id, Err((ErrorCode::ServerNotInitialized, message)));
@@ -47,7 +49,8 @@ pub(crate) fn run(mut input: impl BufRead, client: &Client, config: Config) -> R
 
     let worker = Worker::spawn(client.clone(), abilities, config)
         .map_err(|error| format!("cannot start a thread: {error}"))?;
-    let mut session = Session { client, documents: HashMap::new(), worker, is_shut_down: false };
+    let mut session =
+        Session { client, documents: HashMap::new(), worker, abilities, is_shut_down: false };
     while let Some(message) = next()? {
         match message {
             Message::Request(request) => session.on_request(request),
@@ -62,7 +65,7 @@ pub(crate) fn run(mut input: impl BufRead, client: &Client, config: Config) -> R
 
 impl Session<'_> {
     fn on_request(&mut self, request: Request) {
-        self.client.owe(request.id.clone());
+        self.client.owe(&request);
         let guarded = |answer: fn(&Self, Value) -> Reply, params| {
             catch_unwind(AssertUnwindSafe(|| answer(self, params)))
                 .unwrap_or_else(|_| client::bug())
@@ -131,10 +134,13 @@ impl Session<'_> {
         typed::<DocumentSymbolRequest>(params, |params| {
             let document = self.documents.get(&params.text_document.uri)?;
             let symbols = strata_ide::symbols(&document.path, document.text());
-            Some(DocumentSymbolResponse::DocumentSymbolList(convert::symbols(
-                &document.lines(),
-                symbols,
-            )))
+            let symbols = convert::symbols(&document.lines(), symbols);
+            if self.abilities.nests_symbols {
+                return Some(DocumentSymbolResponse::DocumentSymbolList(symbols));
+            }
+            let mut list = Vec::new();
+            convert::flatten(symbols, &document.uri, None, &mut list);
+            Some(DocumentSymbolResponse::SymbolInformationList(list))
         })
     }
 }

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use gen_lsp_types::Uri;
-use strata_workspace::real;
+use strata_ide::path_in_module;
 use url::Url;
 
 use crate::document::Document;
@@ -43,7 +43,7 @@ impl Aliases {
         for (target, alias) in &self.0 {
             if let Ok(rest) = path.strip_prefix(target)
                 && !rest.as_os_str().is_empty()
-                && real(alias.join(rest)) == path
+                && path_in_module(&alias.join(rest)) == path
             {
                 return uri_of(&alias.join(rest));
             }

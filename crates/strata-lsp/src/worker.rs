@@ -1,18 +1,20 @@
 //! The thread that has the sites. It answers requests in order, and checks the open files when it is idle.
+//!
+//! Only a completion overtakes. Slow work before it stops, and starts again afterwards with all that it has cached.
 
 use std::collections::{HashMap, VecDeque};
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use gen_lsp_types::{
     InlayHintRefreshRequest, MessageType, PublishDiagnosticsNotification, PublishDiagnosticsParams,
     Uri,
 };
-use lsp_server::{Request, RequestId, Response};
+use lsp_server::{ErrorCode, Request, RequestId, Response};
 use strata_diagnostics::{Diagnostics, SourceMap};
-use strata_ide::Analysis;
+use strata_ide::{Analysis, interruptible};
 use strata_workspace::Watcher;
 
 use crate::Config;
@@ -24,6 +26,8 @@ use crate::uris::Aliases;
 /// The other open files are checked only after such a pause, so that they do not delay the next keystroke.
 /// It is also the time between two looks for changes on the disk.
 const PAUSE: Duration = Duration::from_millis(150);
+/// Work counts as slow after this time.
+const PATIENCE: Duration = Duration::from_millis(30);
 /// That of a main thread, which the limits on nesting assume.
 const STACK_BYTES: usize = 8 << 20;
 
@@ -47,6 +51,8 @@ pub(crate) struct Worker {
     /// `None` if the system cannot watch files.
     watcher: Option<Watcher>,
     has_warned_of_watching: bool,
+    /// The slow requests that have given way to a completion.
+    postponed: VecDeque<Request>,
     /// The files whose own text has changed since their last findings.
     edited: VecDeque<Uri>,
     /// The files whose findings another change may have outdated.
@@ -76,6 +82,7 @@ impl Worker {
             choice: None,
             watcher: None,
             has_warned_of_watching: false,
+            postponed: VecDeque::new(),
             edited: VecDeque::new(),
             affected: Vec::new(),
         };
@@ -89,7 +96,9 @@ impl Worker {
     fn run(mut self, jobs: &Receiver<Job>) {
         let mut has_paused = false;
         loop {
-            let has_work = !self.edited.is_empty() || (has_paused && !self.affected.is_empty());
+            let has_work = !self.postponed.is_empty()
+                || !self.edited.is_empty()
+                || (has_paused && !self.affected.is_empty());
             let next = jobs.recv_timeout(if has_work { Duration::ZERO } else { PAUSE });
             self.guarded(Self::follow_disk);
             match next {
@@ -97,7 +106,10 @@ impl Worker {
                     has_paused &= !matches!(job, Job::Text(_));
                     self.take(job);
                 }
-                Err(RecvTimeoutError::Timeout) if has_work => self.check_next_file(),
+                Err(RecvTimeoutError::Timeout) if has_work => match self.postponed.pop_front() {
+                    Some(request) => self.take(Job::Request(request)),
+                    None => self.check_next_file(),
+                },
                 Err(RecvTimeoutError::Timeout) => has_paused = true,
                 Err(RecvTimeoutError::Disconnected) => return,
             }
@@ -112,15 +124,34 @@ impl Worker {
             Job::Close(document) => {
                 self.guarded(|worker| worker.close(document));
             }
-            Job::Request(Request { id, method, params }) if self.client.is_waiting(&id) => {
-                let reply = self.guarded(|worker| worker.answer(&id, &method, params));
-                self.client.reply(id, reply.unwrap_or_else(client::bug));
-            }
+            Job::Request(request) if self.client.is_waiting(&request.id) => self.reply_to(request),
             Job::Request(_) => {}
             Job::Response(response) => {
                 self.guarded(|worker| worker.take_choice(response));
             }
         }
+    }
+
+    fn reply_to(&mut self, request: Request) {
+        let (client, id) = (self.client.clone(), request.id.clone());
+        let is_completion = client::is_completion(&request);
+        let must_give_way = self.give_way();
+        let should_stop = move || !client.is_waiting(&id) || !is_completion && must_give_way();
+        let Request { id, method, params } = request.clone();
+        let reply = self
+            .guarded(|worker| interruptible(should_stop, || worker.answer(&id, &method, params)));
+        match reply {
+            Some(Some(reply)) => self.client.reply(id, reply),
+            Some(None) => self.postponed.push_back(request),
+            None => self.client.reply(id, client::bug()),
+        }
+    }
+
+    /// Returns the test whether work that starts now is keeping a completion waiting.
+    fn give_way(&self) -> impl Fn() -> bool + use<> {
+        let client = self.client.clone();
+        let start = Instant::now();
+        move || start.elapsed() > PATIENCE && client.waits_for_completion()
     }
 
     /// Returns `None` after a panic. The sites may then be half changed, so they are opened again.
@@ -140,7 +171,8 @@ impl Worker {
     pub(crate) fn document(&mut self, uri: &Uri) -> Option<Document> {
         let document = self.documents.get(uri)?.clone();
         // Through a link, a file can be open twice, with two texts.
-        if self.documents.values().any(|it| it.path == document.path && it.uri != document.uri) {
+        if self.documents.values().any(|it| it.target == document.target && it.uri != document.uri)
+        {
             self.analysis.set_text(&document.path, document.text().into());
         }
         Some(document)
@@ -149,6 +181,12 @@ impl Worker {
     fn set_text(&mut self, document: Document) {
         let Document { uri, path, .. } = document.clone();
         self.analysis.set_text(&path, document.text().into());
+        // Their positions are those of the old text.
+        for request in self.postponed.iter().filter(|it| it.params["textDocument"]["uri"] == *uri.0)
+        {
+            let error = (ErrorCode::ContentModified, "the file has changed".to_owned());
+            self.client.reply(request.id.clone(), Err(error));
+        }
         if !self.edited.contains(&uri) {
             self.edited.push_back(uri.clone());
         }
@@ -161,14 +199,14 @@ impl Worker {
         }
     }
 
-    fn close(&mut self, Document { uri, path, .. }: Document) {
+    fn close(&mut self, Document { uri, path, target, .. }: Document) {
         self.documents.remove(&uri);
         self.affected = self.documents.keys().cloned().collect();
         let params = PublishDiagnosticsParams { uri, version: None, diagnostics: Vec::new() };
         self.client.notify::<PublishDiagnosticsNotification>(params);
-        match self.documents.values().find(|it| it.path == path) {
-            Some(twin) => self.analysis.set_text(&path, twin.text().into()),
-            None => self.analysis.close(&path),
+        self.analysis.close(&path);
+        if let Some(twin) = self.documents.values().find(|it| it.target == target) {
+            self.analysis.set_text(&twin.path, twin.text().into());
         }
     }
 
@@ -187,8 +225,8 @@ impl Worker {
         if let Some(text) = warning.concise(&SourceMap::default()).next()
             && !std::mem::replace(&mut self.has_warned_of_watching, true)
         {
-            let message = format!("{text}; restart the server after a change outside the editor");
-            self.client.show(MessageType::Warning, &message);
+            let hint = warning.iter().find_map(|it| it.hint.as_deref()).unwrap_or_default();
+            self.client.show(MessageType::Warning, &format!("{text}; {hint}"));
         }
     }
 
@@ -199,10 +237,15 @@ impl Worker {
             self.client.ask::<InlayHintRefreshRequest>(());
         }
         let Some(document) = self.document(&uri) else { return };
-        // No findings would mean that the file is fine.
-        let diagnostics = self.guarded(|worker| worker.diagnostics(&document));
-        let diagnostics =
-            diagnostics.unwrap_or_else(|| vec![crate::convert::unchecked(client::BUG)]);
+        let should_stop = self.give_way();
+        let found =
+            self.guarded(|worker| interruptible(should_stop, || worker.diagnostics(&document)));
+        let diagnostics = match found {
+            Some(Some(diagnostics)) => diagnostics,
+            Some(None) => return self.edited.push_front(uri),
+            // No findings would mean that the file is fine.
+            None => vec![crate::convert::unchecked(client::BUG)],
+        };
         let params = PublishDiagnosticsParams { uri, version: Some(document.version), diagnostics };
         self.client.notify::<PublishDiagnosticsNotification>(params);
     }

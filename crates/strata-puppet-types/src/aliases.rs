@@ -97,6 +97,29 @@ impl Aliases {
         *declared.is_sensitive.get_or_init(|| self.reaches_sensitive(&declared.ty))
     }
 
+    /// Lists the members of each `Enum` that a value of the type may be, or have as its elements.
+    pub fn choices(&self, type_text: &str) -> Vec<String> {
+        let declared = self.declared(type_text);
+        let mut choices = Vec::new();
+        let mut pending = vec![&declared.ty];
+        let mut seen = HashSet::new();
+        while let Some(ty) = pending.pop() {
+            match ty {
+                Type::Enum { values, .. } => choices.extend(values.iter().map(ToString::to_string)),
+                Type::Literal(value) => choices.push(value.to_string()),
+                Type::Optional(Some(inner))
+                | Type::NotUndef(Some(inner))
+                | Type::Array(inner, _) => {
+                    pending.push(inner);
+                }
+                Type::Variant(all) => pending.extend(all),
+                Type::Unknown(name) if seen.insert(name) => pending.extend(self.resolve(name)),
+                _ => {}
+            }
+        }
+        choices
+    }
+
     pub(super) fn resolve(&self, name: &str) -> Option<&Type> {
         let alias = self.by_name.get(&normalize(name))?;
         Some(alias.ty.get_or_init(|| parse_declared(&alias.text, &self.patterns)))

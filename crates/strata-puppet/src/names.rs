@@ -23,7 +23,7 @@ use crate::functions::{Effect, FileUse};
 use crate::loading::module_of;
 use crate::parser::{Recovered, parse_leniently};
 use crate::ruby::nodes::word;
-use crate::value::{flat, text_of};
+use crate::value::{View, flat, text_of, view};
 use crate::{Environment, Found, Host, Language, Question, Variables, lower};
 
 /// Classes that inherit from each other would otherwise be followed forever.
@@ -57,6 +57,10 @@ pub enum NameKind {
     Variable,
     /// No name, but a file that Puppet refuses.
     Syntax,
+    /// A parameter without a default, such as `web::site::port`, that a resource of a defined type lacks.
+    Attribute,
+    /// The same for a class that is declared like a resource. Hiera may have it.
+    ClassParameter,
 }
 
 /// Like a sample, it may have modules that the repository does not list.
@@ -179,8 +183,10 @@ impl Checker<'_> {
         } else {
             self.check_manifest(&lower::manifest_of_tree(file, &root, module));
         }
-        self.found.retain(|UnknownName { name, error, .. }| {
-            let Some(label) = &error.primary else { return false };
+        self.found.retain(|UnknownName { kind, name, error }| {
+            // The skipped text may be a part of any resource.
+            let is_lacking = matches!(kind, NameKind::Attribute | NameKind::ClassParameter);
+            let Some(label) = error.primary.as_ref().filter(|_| !is_lacking) else { return false };
             let offset = label.span.start.saturating_sub(file.base()) as usize;
             // The skipped text may set the variable, or test the name.
             let explains = |text: &str| !name.is_empty() && text.contains(name);
@@ -333,17 +339,54 @@ impl Checker<'_> {
                     self.check_settings(&format!("the type `{ty}`"), &known, settings);
                 }
             }
+            // A collector may complete a virtual resource.
+            if !declaration.is_virtual
+                && !declaration.is_exported
+                && let Ok(Some(definition)) = self.evaluator.definition(Key::new(&bare(ty)))
+                && definition.kind != DefinitionKind::Class
+            {
+                for body in &declaration.bodies {
+                    self.check_required(&definition, declaration, body);
+                }
+            }
             return;
         }
-        for (title, settings) in &declaration.bodies {
+        for body @ (title, settings) in &declaration.bodies {
             for name in strings_in(title) {
                 if let Some(class) = self.class(&name, title.span) {
+                    self.check_required(&class, declaration, body);
                     self.check_settings(
                         &format!("the class `{}`", class.name),
                         &parameters_of(&class),
                         settings,
                     );
                 }
+            }
+        }
+    }
+
+    fn check_required(
+        &mut self,
+        definition: &Definition,
+        declaration: &Declaration,
+        (title, own): &(Expr, Vec<Setting>),
+    ) {
+        let is_default =
+            |it: &Expr| matches!(&it.kind, Form::Literal(it) if matches!(view(it), View::Default));
+        let shared = declaration.bodies.iter().filter(|it| is_default(&it.0)).flat_map(|it| &it.1);
+        let given: Vec<_> = shared.chain(own).map(|it| it.name).collect();
+        if is_default(title) || given.contains(&None) {
+            return;
+        }
+        let is_class = definition.kind == DefinitionKind::Class;
+        let kind = if is_class { NameKind::ClassParameter } else { NameKind::Attribute };
+        for name in
+            definition.code.parameters().iter().filter(|it| it.default.is_none()).map(|it| it.name)
+        {
+            if !given.contains(&Some(name)) && !METAPARAMETERS.contains(&name) {
+                let key = format!("{}::{name}", definition.name);
+                let message = format!("`{}` needs a value for `{name}`", definition.name);
+                self.add(kind, &key, title.span, message, Some(format!("add `{name} => …`")));
             }
         }
     }

@@ -111,6 +111,18 @@ impl Configuration {
         })
     }
 
+    /// Says for each module whether it is among some, or calls one of them in any number of steps.
+    pub(crate) fn leading_to(&self, wanted: &[bool]) -> Vec<bool> {
+        let mut leading = wanted.to_vec();
+        let is_new = |leading: &[bool], at: usize| {
+            !leading[at] && self.modules[at].children.values().any(|child| leading[*child])
+        };
+        while let Some(at) = (0..leading.len()).find(|at| is_new(&leading, *at)) {
+            leading[at] = true;
+        }
+        leading
+    }
+
     /// Returns the trace of the part of a root module's variable that was set to an unknown value.
     pub(crate) fn trace_of(&self, node: Node, path: &[Step]) -> Option<Trace> {
         let all = self.settings.get(node.text());
@@ -144,9 +156,9 @@ impl Loader<'_> {
                 let Some(directory) = self.directory_of(&modules[at], &name, &source) else {
                     continue;
                 };
-                if modules.len() == MAX_MODULES
-                    || !has_module(self.host.files(), &path::join(self.base, &directory))
-                {
+                let exists = positions.contains_key(&directory)
+                    || has_module(self.host.files(), &path::join(self.base, &directory));
+                if modules.len() == MAX_MODULES || !exists {
                     continue;
                 }
                 if !early::is_local(&source) {

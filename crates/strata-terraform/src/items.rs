@@ -147,7 +147,7 @@ impl Module {
                 _ => declared.locals.contains_key(name),
             };
         }
-        let needs_calls = wanted[1..].contains(&true);
+        let leading = self.configuration.leading_to(&wanted);
         let mut run = Run::new(&self.configuration, &mut self.state, scope);
         run.alter = alter;
         let mut values = Vec::new();
@@ -157,8 +157,8 @@ impl Module {
             if wanted[position] {
                 values.push(run.node(Node { frame, kind, name: Key::new(name) }));
             }
-            for call in self.configuration.modules[position].children.keys().filter(|_| needs_calls)
-            {
+            let calls = self.configuration.modules[position].children.iter();
+            for (call, _) in calls.filter(|(_, child)| leading[**child]) {
                 let name = Key::new(&format!("module.{call}"));
                 // A call that fails has no instances, and so no values.
                 drop(run.node(Node { frame, kind: Kind::Instances, name }));

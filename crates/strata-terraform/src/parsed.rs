@@ -44,6 +44,15 @@ impl ParsedModules {
         Self { modules: Mutex::new(all), terragrunt: ParsedUnits::default() }
     }
 
+    /// Also forgets the modules that have a changed file, as they may through a link.
+    #[must_use]
+    pub fn without_files(mut self, has_changed: impl Fn(&str) -> bool) -> Self {
+        self.modules.get_mut().unwrap_or_else(PoisonError::into_inner).retain(|_, slot| {
+            slot.get().is_some_and(|(it, _)| !it.paths.iter().any(|path| has_changed(path)))
+        });
+        self
+    }
+
     pub(crate) fn get(&self, files: &dyn Files, directory: &str, sources: &SourceMap) -> Parsed {
         self.get_by_key(directory, files, directory, sources)
     }

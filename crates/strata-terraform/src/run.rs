@@ -222,11 +222,7 @@ impl<'c, 's> Run<'c, 's> {
         }
         let call = self.state.frames[node.frame].call.as_ref();
         let call = call.and_then(|(call, _)| self.state.block(self.configuration, *call));
-        Err(Diagnostic::error("module-variable", format!("the call does not set `{}`", node.name))
-            .at(call.map_or(Span::NONE, |it| it.span), "")
-            .label(variable.span, "this variable has no default")
-            .hint(format!("add `{} = …`", node.name))
-            .into())
+        Err(variable.unset_in(call.map_or(Span::NONE, |it| it.span), node.text()).into())
     }
 
     /// Makes the instances of a block from the value of its switch, and their frames if it calls a local module.

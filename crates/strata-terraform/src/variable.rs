@@ -141,6 +141,14 @@ impl Variable {
             error.problem().hint().into_iter().fold(invalid, Diagnostic::hint).into()
         })
     }
+
+    /// Returns the error of a call that lacks the argument.
+    pub(crate) fn unset_in(&self, call: Span, name: &str) -> Diagnostic {
+        Diagnostic::error("module-variable", format!("the call does not set `{name}`"))
+            .at(call, "")
+            .label(self.span, "this variable has no default")
+            .hint(format!("add `{name} = …`"))
+    }
 }
 
 fn read_type(

@@ -193,6 +193,7 @@ impl Workspace {
         let mut site = self.site.take();
         let mut older_fleet = self.fleet_of_old_hosts.take();
         self.layered.take();
+        self.reaches.take();
         if reach.settings || reach.all_files || self.has_too_many_old_files() {
             self.version = Version::of(Arc::clone(&self.version.files));
             self.first_size = None;
@@ -303,7 +304,9 @@ impl Workspace {
         // A file also goes with its directory, or with the target of its link.
         let has_changed = |path: &str| reach.files.contains(&real(path)) || !files.exists(path);
         let directories: BTreeSet<_> = reach.files.iter().filter_map(|it| it.parent()).collect();
-        let modules = modules.without(|directory| directories.contains(&*real(directory)));
+        let modules = modules
+            .without(|directory| directories.contains(&*real(directory)))
+            .without_files(|path| Path::new(path).is_symlink() && has_changed(path));
         self.version.builder = Arc::new(builder.without(has_changed));
         self.version.modules = Arc::new(modules);
     }

@@ -11,7 +11,7 @@ use strata_manifest::{Lock, outline};
 use strata_site::layered::{LayeredFleet, OpenProject, Project, Reading, stack_of_host};
 use strata_site::lint::{self, Rule};
 use strata_site::{AnyFleet, Site};
-use strata_terraform::stacks::{Listing, Repository};
+use strata_terraform::stacks::{Listing, Repository, below};
 
 use crate::project::{VariablesOnly, reading};
 use crate::{Workspace, real};
@@ -62,10 +62,10 @@ impl Workspace {
         let mut findings = match self.project() {
             None => return self.findings_in_tree(&identity),
             Some(Project::Stacks(repository)) if is_terraform_code(path) => {
-                self.findings_in_module(repository, &identity)
+                self.findings_in_terraform(repository, path)
             }
             Some(project) => {
-                let mut fleet = self.whole_project(project, &identity)?;
+                let mut fleet = self.whole_project(project, path)?;
                 let is_layer = !outline::is_module_file(file_name(&identity));
                 if is_layer {
                     fleet = self.with_variables_only(project, fleet);
@@ -102,8 +102,36 @@ impl Workspace {
     /// If a configuration has errors outside its variables, the fleet has those variables and no resources.
     pub fn fleet_around(&self, path: &Path) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
         let Some(project) = self.project() else { return Ok(self.fleet()?) };
-        let fleet = self.whole_project(project, &self.files().identity(&path.slashed()))?;
+        let fleet = self.whole_project(project, path)?;
         Ok(self.with_variables_only(project, fleet))
+    }
+
+    /// Like [`Self::fleet_around`], to evaluate the names of a module. The settings in the code of stacks are left out.
+    pub(crate) fn fleet_for_module(
+        &self,
+        directory: &str,
+    ) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
+        let (Some(project), Ok(site)) = (self.project(), self.stack_site()) else {
+            return self.fleet_around(directory.as_ref());
+        };
+        let mut hosts = self.stacks_of(&site.repository, directory)?;
+        if hosts.is_empty() {
+            hosts = self.stacks_calling(directory)?;
+        }
+        let mut reading = self.reading();
+        reading.wants_settings_in_code = false;
+        Ok(Arc::new(LayeredFleet::new(project, &reading, &hosts.into())))
+    }
+
+    /// Returns the stacks of all root modules that read a variable file, if there are several.
+    pub(crate) fn fleet_of_shared_file(&self, file: &str) -> Option<Arc<dyn AnyFleet>> {
+        let repository = &self.stack_site().ok()?.repository;
+        let roots = Some(self.root_modules_of(file.as_ref())).filter(|it| it.len() > 1)?;
+        let mut hosts = self.hosts().ok()?.all.to_vec();
+        hosts.retain(|it| {
+            roots.contains(&repository.locate(&stack_of_host(it, repository).directory))
+        });
+        Some(Arc::new(LayeredFleet::new(self.project()?, &self.reading(), &hosts.into())))
     }
 
     /// Whether the [fleet](Self::fleet_around) of a layered project has only its variables.
@@ -125,7 +153,7 @@ impl Workspace {
         match self.project() {
             Some(Project::Manifest { configuration, .. }) => vec![configuration.clone()],
             Some(Project::Stacks(repository)) => {
-                let identity = self.files().identity(&file.slashed());
+                let identity = self.identity_in_site(file);
                 let hosts = self.stacks_of(repository, &identity).unwrap_or_default();
                 let stacks = hosts.iter().map(|host| stack_of_host(host, repository));
                 let mut all: Vec<_> = stacks.map(|it| repository.locate(&it.directory)).collect();
@@ -210,28 +238,53 @@ impl Workspace {
         report.findings
     }
 
-    fn findings_in_module(&self, repository: &Repository, identity: &str) -> Vec<Diagnostic> {
+    /// A file that modules share through links may use their names. So it gets the errors that it has in one of those.
+    fn findings_in_terraform(&self, repository: &Repository, path: &Path) -> Vec<Diagnostic> {
+        let identity = self.identity_in_site(path);
+        let findings = self.findings_in_module(repository, path::parent(&identity));
+        let is_undeclared =
+            |it: &Diagnostic| it.code == "module-undeclared" && self.is_in(it, &identity);
+        if !findings.iter().any(is_undeclared) {
+            return findings;
+        }
+        let is_link_to_it =
+            |file: &String| Path::new(file).is_symlink() && self.files().identity(file) == identity;
+        let mut modules = self.first_modules().into_iter();
+        match modules.find(|it| self.module_files(it).iter().any(is_link_to_it)) {
+            Some(module) => self.findings_in_module(repository, &self.files().identity(&module)),
+            None => findings,
+        }
+    }
+
+    fn findings_in_module(&self, repository: &Repository, directory: &str) -> Vec<Diagnostic> {
         // With the path that the stacks use, it is parsed only once.
         let top = self.files().identity(&repository.top);
-        let directory = path::parent(identity);
-        let directory = strata_terraform::stacks::below(&top, directory).unwrap_or(directory);
-        let directory = repository.locate(directory);
+        let directory = repository.locate(below(&top, directory).unwrap_or(directory));
         let modules = &self.version.modules;
         let errors =
             strata_terraform::check_module(self.files(), &directory, modules, self.sources());
         errors.into_iter().collect()
     }
 
+    /// For Terraform, a link to a file is part of the module that has the link.
+    fn identity_in_site(&self, file: &Path) -> String {
+        let name = file.slashed();
+        if self.has_stacks() && file.is_file() {
+            return path::join(&self.files().identity(path::parent(&name)), file_name(&name));
+        }
+        self.files().identity(&name)
+    }
+
     /// Of stacks and environments, it has only those that the path may concern.
     fn whole_project(
         &self,
         project: &Project,
-        identity: &str,
+        path: &Path,
     ) -> Result<Arc<LayeredFleet>, Diagnostics> {
         let Some(kind) = self.options.tree.guessed_kind() else {
             return self.all_hosts_of(project);
         };
-        let hosts = kind.hosts_around(self, identity)?.into();
+        let hosts = kind.hosts_around(self, &self.identity_in_site(path))?.into();
         Ok(Arc::new(LayeredFleet::new(project, &self.reading(), &hosts)))
     }
 

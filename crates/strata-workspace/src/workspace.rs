@@ -11,6 +11,7 @@ use strata_files::path::PathExt as _;
 use strata_hiera::{Dialect, Facts, Tree};
 use strata_site::layered::LayeredFleet;
 use strata_site::{Fleet, Site, host_name};
+use strata_terraform::stacks::Reach;
 
 use crate::hosts::{FactsFiles, SiteHosts, has_host, is_fleet, is_one_host, only_host};
 use crate::modules::{Modules, Mounts};
@@ -47,6 +48,8 @@ pub struct Workspace {
     pub(crate) site: OnceLock<(Site, Vec<Facts>)>,
     /// For a layered project or a document, the fleet that [`Self::findings_in`] checks.
     pub(crate) layered: OnceLock<Arc<LayeredFleet>>,
+    /// For each stack, what it can read.
+    pub(crate) reaches: OnceLock<Vec<Reach>>,
     /// When `strata fetch` brought the hosts that were read last.
     pub(crate) fetched: Mutex<Option<SystemTime>>,
     warnings: Mutex<Vec<Report>>,
@@ -88,6 +91,7 @@ impl Workspace {
             fleet_of_old_hosts: None,
             site: OnceLock::new(),
             layered: OnceLock::new(),
+            reaches: OnceLock::new(),
             fetched: Mutex::default(),
             warnings: Mutex::default(),
         };

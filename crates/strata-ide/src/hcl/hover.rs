@@ -97,7 +97,13 @@ impl Modules<'_> {
                 }
                 (shown.documentation, shown.values)
             }
-            ("local", name) => (String::new(), disclosure.hcl_local(directory, name)),
+            ("local", name) => {
+                let values = disclosure.hcl_local(directory, name);
+                if let Some(code) = disclosure.hcl_code(name, code_of(name)?, &values) {
+                    text.extend([" = ", code]);
+                }
+                (String::new(), values)
+            }
             _ => (shown_description(description), ShownValues::None),
         };
         Some(Hover {

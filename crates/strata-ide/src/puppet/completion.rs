@@ -12,6 +12,7 @@ use strata_puppet::symbols::{BuiltIn, BuiltInKind, Name, stdlib_functions};
 use strata_site::CodeIndex;
 use strata_workspace::disclosure::shown_puppet_type;
 
+use super::choices;
 use super::hover::text_of;
 use super::navigator::{CodeText, Navigator, ScopeRef};
 use crate::data::{self, Role};
@@ -34,6 +35,9 @@ pub(crate) fn completions(request: &Request<'_>, offset: usize) -> Option<Comple
     let is_type = word.trim_start_matches(':').starts_with(char::is_uppercase);
     let marker = if is_type { MARKER.to_ascii_uppercase() } else { MARKER.to_owned() };
     let navigator = Navigator::with_text(request, [before, &marker, after].concat().into());
+    if let Some(choices) = choices::in_code(&navigator, offset) {
+        return Some(choices);
+    }
     let file = navigator.own.clone()?;
     let occurrence = file.symbols.at(offset + 1)?;
     let typed = |name: &'_ str| Some(name[..name.to_ascii_lowercase().find(MARKER)?].to_owned());
@@ -107,13 +111,14 @@ fn in_data(request: &Request<'_>, offset: usize) -> Option<Completions> {
         }
         _ if !index.is_data(&request.identity()) => return None,
         Role::Key => add_keys(index, &mut all, typed, data::suffix_of_key(request.text, offset)),
-        Role::Word
-            if line_before(request.text, offset).trim_start().starts_with('-')
-                && !typed.is_empty() =>
-        {
+        Role::Word => {
+            let choices = choices::in_data(request, offset);
+            let is_element = line_before(request.text, offset).trim_start().starts_with('-');
+            if choices.is_some() || !is_element || typed.is_empty() {
+                return choices;
+            }
             add_classes(index, &mut all);
         }
-        Role::Word => return None,
     }
     Some(all)
 }
@@ -273,15 +278,19 @@ impl Navigator<'_> {
         }
     }
 
-    fn add_attributes(&self, all: &mut Completions, owner: &Name, suffix: &'static str) {
-        let scope = match owner {
+    /// Finds the scope of a class, a defined type or a template.
+    pub(super) fn scope_with_parameters(&self, owner: &Name) -> Option<ScopeRef> {
+        match owner {
             Name::Template(_) => {
                 let path = self.index.and_then(|it| it.files_of(owner).pop());
                 path.and_then(|path| self.file(&path)).map(|file| (file, 0))
             }
             _ => self.scope_of(owner),
-        };
-        if let Some((file, at)) = &scope {
+        }
+    }
+
+    fn add_attributes(&self, all: &mut Completions, owner: &Name, suffix: &'static str) {
+        if let Some((file, at)) = &self.scope_with_parameters(owner) {
             for parameter in &file.symbols.scopes[*at].parameters {
                 all.add(
                     &parameter.name,
@@ -303,7 +312,7 @@ impl Navigator<'_> {
     }
 }
 
-fn capitalized(name: &str) -> String {
+pub(super) fn capitalized(name: &str) -> String {
     let capital = |segment: &str| {
         let (first, rest) = segment.split_at_checked(1).unwrap_or(("", segment));
         first.to_ascii_uppercase() + rest

@@ -116,7 +116,7 @@ impl Navigator<'_> {
     }
 }
 
-fn scope_of(file: &CodeText, position: usize) -> PuppetScope<'_> {
+pub(super) fn scope_of(file: &CodeText, position: usize) -> PuppetScope<'_> {
     PuppetScope::new(&file.path, &file.text, &file.symbols, position)
 }
 

@@ -10,6 +10,7 @@
 //! $port, $web::port, <%= @port %>  in the module     ┘
 //! ```
 
+mod choices;
 mod completion;
 mod hover;
 mod navigator;

@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
-use strata_ide::Analysis;
+use strata_ide::{Analysis, interruptible};
 use strata_testing::needs;
 use strata_workspace::{Options, real};
 
@@ -243,6 +244,10 @@ fn check(example: &Example, steps: &[Step]) -> Result<(), TestCaseError> {
             fresh.set_text(path, text.as_str().into());
         }
         for (path, text) in &open {
+            // A question that stops at any point must leave nothing behind.
+            let checks = AtomicUsize::new(step.snippet.index(40));
+            let should_stop = move || checks.fetch_sub(1, Relaxed) == 0;
+            interruptible(should_stop, || answers(&mut analysis, path, text, step.offset));
             let [kept, new] =
                 [&mut analysis, &mut fresh].map(|it| answers(it, path, text, step.offset));
             for (kept, new) in kept.iter().zip(&new) {

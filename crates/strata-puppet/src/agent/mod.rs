@@ -14,7 +14,7 @@ mod order;
 mod platform;
 pub(crate) mod ruby;
 pub(crate) mod sources;
-mod values;
+pub(crate) mod values;
 
 use std::collections::BTreeMap;
 

@@ -49,6 +49,20 @@ pub(super) fn of_attribute(ty: &str, attribute: &str) -> Option<Rule> {
     }
 }
 
+/// Lists the usual words for an attribute of one of Puppet's own types, such as `File`.
+pub fn attribute_words(ty: &str, attribute: &str) -> Vec<&'static str> {
+    let rule = of_attribute(ty, attribute).or_else(|| of_metaparameter(attribute));
+    let words = match (ty, attribute, rule) {
+        // These take other values too.
+        ("File", "ensure", _) => "absent directory file link present",
+        ("Package", "ensure", _) => "absent installed latest present purged",
+        ("Service", "enable", _) => "true false mask",
+        (.., Some(Rule::OneOf(words))) => words,
+        _ => return Vec::new(),
+    };
+    words.split(' ').collect()
+}
+
 fn of_file(attribute: &str) -> Option<Rule> {
     Some(match attribute {
         "path" | "staging_location" => Rule::AbsolutePath,

@@ -14,6 +14,7 @@ mod walk;
 
 use std::ops::Range;
 
+pub use crate::agent::values::attribute_words;
 use crate::{Language, parser};
 pub use built_in::{BuiltIn, BuiltInKind, stdlib_functions};
 

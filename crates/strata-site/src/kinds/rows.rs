@@ -39,6 +39,7 @@ impl dyn AnyFleet + '_ {
         let mut rows = Vec::new();
         let mut positions = HashMap::new();
         for hosts in Self::groups_among(&*question, is_wanted) {
+            crate::model::parallel::checkpoint();
             // Any host of a group stands for all of them.
             let state = match (question.state(hosts[0]), default) {
                 (State::Missing, Some(default)) => State::Value(default.clone()),

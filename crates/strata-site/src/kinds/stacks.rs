@@ -94,7 +94,8 @@ pub(crate) fn read(repository: &Repository, reading: &Reading, hosts: &[Facts]) 
         declared: Vec::new(),
         dropped: Vec::new(),
     };
-    let all = parallel::map(hosts, |host| stacks.evaluate(host, Module::data_with_code));
+    let read = if reading.wants_settings_in_code { Module::data_with_code } else { Module::data };
+    let all = parallel::map(hosts, |host| stacks.evaluate(host, read));
     let levels = levels(&all);
     let mut layers = Vec::new();
     let mut ids = HashMap::new();

@@ -77,7 +77,7 @@ fn of_files(declared: &Declarations) -> Vec<Malformed> {
 }
 
 /// Lists the arguments and blocks of a call that its local module does not take, by name.
-pub(super) fn of_call(
+pub(crate) fn of_call(
     call: &blocks::Block,
     child: &Declarations,
     is_installed: bool,

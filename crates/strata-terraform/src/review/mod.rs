@@ -31,7 +31,7 @@ use strata_value::{Key, Marks, Type, Value};
 
 use crate::run::Run;
 use crate::{Module, digest};
-pub(crate) use form::{Malformed, of_module as malformed_blocks};
+pub(crate) use form::{Malformed, of_call as malformed_call, of_module as malformed_blocks};
 pub use mentions::{Mention, MentionKind};
 pub(crate) use spellings::ANY;
 pub(crate) use wording::{Calls, Wording};

@@ -2,11 +2,12 @@
 
 use std::borrow::Cow;
 
+use strata_site::Row;
 use strata_site::records::SENSITIVE;
 use strata_site::secrets::without_texts;
 use strata_syntax::schema::{Body, Schema};
 use strata_syntax::{ast, json, parse_body, parse_expression};
-use strata_value::secret_content;
+use strata_value::{Value, secret_content};
 
 use super::{Disclosure, ShownRows, ShownValues, ShownVariable};
 use crate::{Workspace, input};
@@ -36,7 +37,10 @@ impl Disclosure<'_> {
     /// Describes a variable. With `members`, the values are those at that path in it, if the hosts have any.
     pub fn hcl_variable(&self, variable: HclVariable<'_>, members: &[&str]) -> ShownVariable {
         let HclVariable { directory, file, name, ty, default, description } = variable;
-        let values = match self.project().and_then(|it| it.fleet_of_root(directory)) {
+        let fleet = self.project().and_then(|it| {
+            it.fleet_of_shared_file(&self.open_file).or_else(|| it.fleet_of_root(directory))
+        });
+        let values = match fleet {
             Some(fleet) => self.look_up(fleet, name, members),
             None => self.evaluate(directory, "var", name),
         };
@@ -70,9 +74,23 @@ impl Disclosure<'_> {
         self.evaluate(directory, "local", name)
     }
 
+    /// Returns the code of a local if some of its values are unknown, unless it may have a secret.
+    pub fn hcl_code<'c>(&self, name: &str, code: &'c str, values: &ShownValues) -> Option<&'c str> {
+        let ShownValues::Rows(shown) = values else { return None };
+        let unknown = Value::string(strata_terraform::placeholder(&[]));
+        let is_unknown = |row: &Row| {
+            row.state.value().is_none_or(|it| it.leaves().any(|(_, leaf)| *leaf == unknown))
+        };
+        let may_be_secret = values.has_secret()
+            || code.contains("sensitive")
+            || self.names().hides_code(name, code);
+        let is_wanted = shown.rows.is_empty() || shown.rows.iter().any(is_unknown);
+        (is_wanted && !may_be_secret).then_some(code)
+    }
+
     fn evaluate(&self, directory: &str, kind: &str, name: &str) -> ShownValues {
         let Some(workspace) = self.project() else { return ShownValues::None };
-        let Ok(fleet) = workspace.fleet_around(directory.as_ref()) else {
+        let Ok(fleet) = workspace.fleet_for_module(directory) else {
             return ShownValues::None;
         };
         let Some(layered) = fleet.layered() else { return ShownValues::None };

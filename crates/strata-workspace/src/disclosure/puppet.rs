@@ -54,7 +54,7 @@ impl<'f> PuppetScope<'f> {
     }
 
     /// For a variable of a class, this is its key in Hiera.
-    fn key_of(self, variable: &str) -> String {
+    pub fn key_of(self, variable: &str) -> String {
         match self.scope() {
             Scope { kind: ScopeKind::Class | ScopeKind::DefinedType, name, .. } => {
                 format!("{name}::{variable}")
@@ -99,6 +99,29 @@ impl Disclosure<'_> {
             documentation: without_texts(&scope.comment(Some(&parameter.name)), &secrets),
             values,
         }
+    }
+
+    /// Lists the strings that the type of a key allows by name, and that are no secrets.
+    ///
+    /// `scope` is the one that has it as a parameter. Without one, a call that looks it up may have a type.
+    pub fn puppet_choices(&self, key: &str, scope: Option<PuppetScope<'_>>) -> Vec<String> {
+        let Some(index) = self.site().map(Site::code_index) else { return Vec::new() };
+        let of_parameter = scope.and_then(|scope| {
+            let parameter =
+                scope.scope().parameters.iter().find(|it| scope.key_of(&it.name) == key)?;
+            Some(scope.text_of(Some(parameter.ty.as_ref()?)))
+        });
+        let ty = of_parameter.or_else(|| index.type_of(key)).unwrap_or_default();
+        let mut choices = index.choices(ty);
+        if choices.is_empty()
+            || self.names().hides_code(key, ty)
+            || index.declares_secret(key, ty, ty)
+        {
+            return Vec::new();
+        }
+        let secrets = scope.map(|it| self.hidden_literals(it)).unwrap_or_default();
+        choices.retain(|it| without_texts(it, &secrets) == *it);
+        choices
     }
 
     /// Returns the code that a scope assigns to a variable, or a placeholder.

@@ -1,15 +1,15 @@
 //! Chooses the hosts' values that a hover lists, and hides the secrets among them.
 
+use std::path::Path;
 use std::sync::Arc;
 
 use strata_hiera::{Dialect, LookupKey};
-
 use strata_site::records::SENSITIVE;
-
-use strata_site::{AnyFleet, Row};
+use strata_site::{AnyFile, AnyFleet, Row, State};
 use strata_value::{Key, Value};
 
 use super::Disclosure;
+use crate::real;
 
 /// A hover is for a glance.
 const MAX_LINES: usize = 5;
@@ -27,7 +27,7 @@ pub enum ShownValues {
     Rows(ShownRows),
 }
 
-/// The commonest results. If there are others, one line is left for counting those.
+/// The commonest results, above all for the hosts that read the open file. If there are others, one line is left for counting those.
 pub struct ShownRows {
     pub fleet: Arc<dyn AnyFleet>,
     /// Their secrets are marked.
@@ -38,6 +38,8 @@ pub struct ShownRows {
     pub member: Option<String>,
     /// Nothing has judged these.
     others: Vec<Row>,
+    /// Only the first [`MAX_LINES`] are judged.
+    written: Vec<Row>,
 }
 
 impl Disclosure<'_> {
@@ -61,17 +63,46 @@ impl Disclosure<'_> {
     ) -> ShownValues {
         let root = LookupKey::root_only(key);
         let merge = fleet.hiera().and_then(|it| it.merging_call(&root)?.merge);
-        let whole =
-            self.without_guesses(key, fleet.rows(&root, merge.as_ref(), None).unwrap_or_default());
+        let whole = fleet.rows(&root, merge.as_ref(), None).unwrap_or_default();
+        let whole = self.without_guesses(key, self.readers_first(&*fleet, whole));
         let Some((member, mut rows)) = rows_of_member(&*fleet, key, members) else {
-            return ShownValues::Rows(ShownRows::new(fleet, whole));
+            let mut shown = ShownRows::new(fleet, whole);
+            if shown.rows.iter().any(|row| row.state == State::Unknown) {
+                let written =
+                    shown.fleet.hiera().map(|it| it.written_rows(key)).unwrap_or_default();
+                shown.written = self.without_guesses(key, written);
+            }
+            return ShownValues::Rows(shown);
         };
         // A guess may rest on the other members, as in `{name: TOKEN, value: orchid}`.
         if whole.iter().filter_map(|row| row.state.value()).any(|it| hides_member(it, members)) {
             rows.iter_mut().for_each(Row::hide);
         }
-        let rows = self.without_guesses(&member, rows);
+        let rows = self.without_guesses(&member, self.readers_first(&*fleet, rows));
         ShownValues::Rows(ShownRows { member: Some(member), ..ShownRows::new(fleet, rows) })
+    }
+
+    /// Finds the open file among the data of a fleet.
+    pub fn file_in<'f>(&self, fleet: &'f dyn AnyFleet) -> Option<Box<dyn AnyFile + 'f>> {
+        if let Some(hiera) = fleet.hiera() {
+            return fleet.file(hiera.paths_of(&self.open_file).first()?);
+        }
+        let open = Path::new(&self.open_file);
+        let is_it = |name: &&str| {
+            Path::new(name).file_name() == open.file_name() && real(name) == real(open)
+        };
+        fleet.file(fleet.files().into_iter().find(is_it)?)
+    }
+
+    /// If some rows are left out, these must not be those of the hosts that the user asks about.
+    fn readers_first(&self, fleet: &dyn AnyFleet, mut rows: Vec<Row>) -> Vec<Row> {
+        if rows.len() > MAX_LINES {
+            let readers = self.file_in(fleet).map(|it| it.readers()).unwrap_or_default();
+            rows.sort_by_cached_key(|row| {
+                row.hosts.iter().all(|host| readers.binary_search(host).is_err())
+            });
+        }
+        rows
     }
 
     pub(super) fn without_guesses(&self, key: &str, mut rows: Vec<Row>) -> Vec<Row> {
@@ -111,7 +142,8 @@ impl ShownValues {
     /// Whether it hides a value, or a part of one.
     pub(super) fn has_secret(&self) -> bool {
         let Self::Rows(shown) = self else { return false };
-        shown.rows.iter().filter_map(|row| row.state.value()).any(Value::contains_marks)
+        let rows = shown.rows.iter().chain(shown.written());
+        rows.filter_map(|row| row.state.value()).any(Value::contains_marks)
     }
 }
 
@@ -121,9 +153,22 @@ impl ShownRows {
         self.others.iter().map(|row| row.hosts.len())
     }
 
-    pub(super) fn new(fleet: Arc<dyn AnyFleet>, mut rows: Vec<Row>) -> Self {
-        let kept = if rows.len() > MAX_LINES { MAX_LINES - 1 } else { rows.len() };
-        let others = rows.split_off(kept);
-        Self { fleet, rows, placeholder: SENSITIVE, member: None, others }
+    /// If a result is unknown, lists the commonest values in the files. These rows have no hosts.
+    pub fn written(&self) -> &[Row] {
+        &self.written[..kept_of(&self.written)]
     }
+
+    /// Counts the written values that are left out.
+    pub fn more_written(&self) -> usize {
+        self.written.len() - kept_of(&self.written)
+    }
+
+    pub(super) fn new(fleet: Arc<dyn AnyFleet>, mut rows: Vec<Row>) -> Self {
+        let others = rows.split_off(kept_of(&rows));
+        Self { fleet, rows, placeholder: SENSITIVE, member: None, others, written: Vec::new() }
+    }
+}
+
+const fn kept_of(rows: &[Row]) -> usize {
+    if rows.len() > MAX_LINES { MAX_LINES - 1 } else { rows.len() }
 }

@@ -136,8 +136,7 @@ impl GuessedKind for Stacks {
         let hosts = site.stacks_of(&site.stack_site()?.repository, identity)?;
         let is_directory =
             || site.files().list(identity, Entries::Files).is_ok_and(|it| it.is_some());
-        // Any stack may call a module that is not a root.
-        if hosts.is_empty() && is_directory() { Ok(site.hosts()?.all.to_vec()) } else { Ok(hosts) }
+        if hosts.is_empty() && is_directory() { site.stacks_calling(identity) } else { Ok(hosts) }
     }
 
     fn compare_revisions(

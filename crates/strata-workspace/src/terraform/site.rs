@@ -9,14 +9,15 @@ use strata_fetch::Cache;
 use strata_files::path::{self, PathExt as _};
 use strata_files::{Changes, Files};
 use strata_hiera::Facts;
-use strata_site::layered::{Project, host_of_stack};
+use strata_site::layered::{Project, host_of_stack, stack_of_host};
 use strata_site::parallel;
 use strata_terraform::ParsedModules;
-use strata_terraform::stacks::{Checkout, Listing, Repository, StackDefinition, Survey};
+use strata_terraform::stacks::{Checkout, Listing, Repository, StackDefinition, Survey, below};
 
 use super::InCache;
 use crate::kinds::DEPTH_BESIDE_SITE;
 use crate::repository::real;
+use crate::version::Version;
 use crate::{Options, Settings, Sides, Workspace, settings};
 
 /// Where the stacks are.
@@ -227,6 +228,26 @@ impl Workspace {
             Ok(revisions) => site.has_only_own_module(&revisions.files()),
             Err(_) => site.has_only_own_module(std::slice::from_ref(&self.version.files)),
         }
+    }
+
+    /// Lists the stacks that may call the module in a directory, given its identity.
+    pub(crate) fn stacks_calling(&self, directory: &str) -> Result<Vec<Facts>, Diagnostics> {
+        let site = self.stack_site()?;
+        let hosts = &self.hosts()?.all;
+        let Version { files, modules, .. } = &self.version;
+        let top = files.identity(&site.repository.top);
+        // Any stack may call a module that was fetched.
+        let Some(directory) = below(&top, directory) else { return Ok(hosts.to_vec()) };
+        if self.reaches.get().is_none() {
+            let listing = Listing::read(&**files, &site.repository)?;
+            let survey = site.survey(files, &listing, modules, self.sources());
+            let reach = |host| survey.reach(&stack_of_host(host, &site.repository));
+            self.reaches.get_or_init(|| parallel::map_deep(hosts, reach));
+        }
+        let reaches = hosts.iter().zip(self.reaches.get().into_iter().flatten());
+        let callers =
+            reaches.filter(|(_, it)| it.directories.contains(directory) || it.may_name(directory));
+        Ok(callers.map(|(host, _)| host.clone()).collect())
     }
 
     pub(crate) fn stacks_as_hosts(

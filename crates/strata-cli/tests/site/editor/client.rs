@@ -29,7 +29,11 @@ impl Editor {
     pub(crate) fn start(scratch: &Scratch) -> Self {
         let mut editor = Self::uninitialized(scratch);
         let capabilities = json!({
-            "textDocument": { "hover": { "contentFormat": ["markdown"] } },
+            "textDocument": {
+                "hover": { "contentFormat": ["markdown"] },
+                "documentSymbol": { "hierarchicalDocumentSymbolSupport": true },
+                "codeAction": { "codeActionLiteralSupport": { "codeActionKind": { "valueSet": [] } } },
+            },
             "window": { "showDocument": { "support": true } },
         });
         editor.request(

@@ -229,3 +229,68 @@ fn completion_knows_what_may_stand_at_the_cursor() {
     editor.set(LIVE, "s");
     assert_eq!(editor.completions(LIVE, "s‸"), ["servers", "size"]);
 }
+
+#[test]
+fn the_arguments_and_outputs_of_a_local_module_are_checked() {
+    needs!("git");
+    let scratch = site("stacks");
+    scratch.run("echo 'output \"id\" { value = 1 }' >modules/zone/outputs.tf");
+    let mut editor = Editor::start(&scratch);
+    let code = r#"module "one" {
+  source = "../../modules/zone"
+  domian = "a"
+}
+module "many" {
+  source   = "../../modules/zone"
+  for_each = toset(["a"])
+  domain   = each.key
+}
+locals {
+  right = [module.one.id, module.many.a.id, module.many["a"].id, module.many.a]
+  wrong = [module.one.di, module.many["a"].name]
+  tried = try(module.one.name, null)
+}
+"#;
+    editor.set("dns/live/more.tf", code);
+    let undeclared = ["3", "12", "12"].map(|line| format!("{line}: module-undeclared"));
+    let findings = editor.findings("dns/live/more.tf");
+    assert_eq!((&*findings[0], &findings[1..]), ("1: module-variable", &undeclared[..]));
+}
+
+#[test]
+fn a_linked_file_is_part_of_the_module_that_has_the_link() {
+    needs!("git");
+    let scratch = site("stacks");
+    scratch.run(
+        r#"mkdir shared; echo 'locals { prefix = "shop-${var.size}" }' >shared/names.tf
+        ln -s ../shared/names.tf shop/names.tf; echo 'output "name" { value = local.prefix }' >shop/out.tf"#,
+    );
+    let mut editor = Editor::start(&scratch);
+    assert_eq!(editor.findings("shared/names.tf"), [""; 0]);
+    editor.close("shared/names.tf");
+    assert_eq!(editor.findings("shop/names.tf"), [""; 0]);
+    assert_eq!(
+        editor.places("references", "shop/names.tf", "‸prefix"),
+        ["shop/names.tf:1", "shop/out.tf:1"]
+    );
+    editor.replace("shop/names.tf", "shop-", "store-");
+    assert!(editor.hover("shop/out.tf", "local.‸prefix").contains("store-m5.large"));
+}
+
+#[test]
+fn a_hover_has_all_roots_of_a_variable_file_and_the_code_of_an_unknown_local() {
+    needs!("git");
+    let scratch = Scratch::new();
+    scratch.run(
+        r#"rm -r ./*; mkdir vars; echo 'region = "eu"' >vars/live.tfvars
+        for root in billing shop; do
+            mkdir $root
+            printf 'variable "region" {}\nresource "a_b" "c" {}\nlocals {\n  id = a_b.c.id\n}\n' >$root/main.tf
+        done; commit"#,
+    );
+    let mut editor = Editor::start(&scratch);
+    let hover = editor.hover("vars/live.tfvars", "‸region");
+    assert!(hover.contains("billing") && hover.contains("shop"), "{hover}");
+    let hover = editor.hover("shop/main.tf", "‸id =");
+    assert!(hover.contains("local.id = a_b.c.id"), "{hover}");
+}

@@ -157,3 +157,41 @@ fn a_broken_site_file_is_reported_and_its_repair_is_noticed() {
     scratch.run("rm strata.toml");
     editor.await_findings(COMMON, &["2: type-mismatch"]);
 }
+
+#[test]
+fn a_plain_editor_gets_a_flat_outline_and_fixes_as_commands() {
+    needs!("git");
+    let scratch = site("puppet");
+    let mut editor = Editor::uninitialized(&scratch);
+    let server = editor.request("initialize", &json!({ "capabilities": {} }));
+    assert_eq!(server["capabilities"]["codeActionProvider"], true);
+    let outline = editor.at("documentSymbol", WEB, "‸");
+    assert_eq!(outline[1]["containerName"], outline[0]["name"]);
+    assert_eq!(outline[1]["location"]["uri"], editor.uri(WEB));
+
+    editor.replace(COMMON, "classes", "profile::web::prot: 80\nclasses");
+    let command = editor.at("codeAction", COMMON, "‸prot")[0].clone();
+    editor.request("workspace/executeCommand", &command);
+    let edit = editor.message(|it| it["method"] == "workspace/applyEdit");
+    let edits = &edit["params"]["edit"]["changes"][editor.uri(COMMON)];
+    assert!(editor.edited(COMMON, edits).starts_with("profile::web::port: 80\n"));
+}
+
+#[test]
+fn a_slow_request_gives_way_to_a_completion_and_is_answered_afterwards() {
+    needs!("git");
+    let scratch = site("puppet");
+    // Each lookup of the hover runs through a long chain of tokens, for a host of its own.
+    scratch.run(
+        r#"for n in $(seq 300); do echo "id: $n" >facts/web$n.yaml; done
+        for n in $(seq 40); do echo "key$n: \"%{lookup('key$((n + 1))')}%{facts.id}\""; done >>data/common.yaml
+        echo 'key41: end' >>data/common.yaml"#,
+    );
+    let mut editor = Editor::start(&scratch);
+    let [key, attribute] = [editor.cursor(COMMON, "‸key1:"), editor.cursor(WEB, "cont‸ent")];
+    let hover = editor.ask("textDocument/hover", &key);
+    let completion = editor.ask("textDocument/completion", &attribute);
+    assert_eq!(editor.response(completion)["result"]["items"][0]["label"], "content");
+    assert!(editor.received.iter().all(|it| it["id"] != hover));
+    assert!(editor.response(hover)["result"].to_string().contains("more values"));
+}

@@ -277,3 +277,79 @@ fn a_template_whose_hosts_fail_gets_their_error() {
     let message = shown["params"]["message"].as_str().unwrap();
     assert!(message.contains("web1") && message.contains("port"), "{message}");
 }
+
+#[test]
+fn the_members_of_an_enum_are_completed_in_code_and_data() {
+    needs!("git");
+    let scratch = site("puppet");
+    scratch.run(
+        r#"mkdir site/profile/types
+        echo "type Profile::Tls = Enum['TLSv1.3', 'default', 'off']" >site/profile/types/tls.pp
+        sed -i 's/Boolean $enable = true/Array[Profile::Tls] $tls = [], Sensitive[Enum[orchid]] $pin, &/' site/profile/manifests/web.pp"#,
+    );
+    let mut editor = Editor::start(&scratch);
+    let code = "manifests/site.pp";
+    for (file, text, expected) in [
+        (code, "class { 'profile::web': ensure => ‸ }", &["running", "stopped"][..]),
+        (code, "class { 'profile::web':\n  ensure => 'st‸',\n}", &["stopped"]),
+        (code, "class { 'profile::web': tls => [‸] }", &["off", "'TLSv1.3'", "'default'"]),
+        (code, "file { '/a': mode => '0644', ensure => dir‸ }", &["directory"]),
+        (code, "define site (Enum['a1', 'b2'] $kind = 'b‸') {}", &["b2"]),
+        (COMMON, "profile::web::ensure: ‸\n", &["running", "stopped"]),
+        (COMMON, "profile::web::tls:\n  - default\n  - o‸\n", &["'off'"]),
+        (COMMON, "profile::web::pin: ‸\n", &[]),
+    ] {
+        editor.set(file, &text.replace('‸', ""));
+        let mut found = editor.completions(file, text);
+        found.sort_by_key(|it| it.starts_with('\''));
+        assert_eq!(found, expected, "{text}");
+    }
+}
+
+#[test]
+fn a_wrong_default_and_a_missing_parameter_are_marked() {
+    needs!("git");
+    let scratch = site("puppet");
+    scratch.run(
+        r"echo 'define profile::site (Integer $port, String $user = undef) {}' >site/profile/manifests/site.pp
+        echo 'class profile::db (String $owner) {}' >site/profile/manifests/db.pp",
+    );
+    let mut editor = Editor::start(&scratch);
+    let file = "site/profile/manifests/new.pp";
+    for (body, expected) in [
+        ("(Boolean $on = 'yes') {", &["2: type-mismatch"][..]),
+        ("(Array[Integer] $all = [1, '2'], Float $part = 0.5) {", &["2: type-mismatch"]),
+        ("{ profile::site { 'a': }", &["2: missing-value"]),
+        ("{ class { 'profile::db': }", &["2: missing-value"]),
+        ("{ class { 'profile::web': }", &[]),
+        ("{ profile::site { 'a': port => 1; 'b': * => {} }", &[]),
+        ("{ profile::site { default: port => 1; 'a': }", &[]),
+        ("{ Profile::Site { port => 1 } profile::site { 'a': }", &[]),
+    ] {
+        editor.set(file, &format!("class profile::new\n{body}\n}}\n"));
+        assert_eq!(editor.findings(file), expected, "{body}");
+    }
+}
+
+#[test]
+fn a_hover_has_the_hosts_of_its_file_or_else_the_written_values() {
+    needs!("git");
+    let scratch = site("puppet");
+    scratch.run(
+        r#"for role in a b c d e f g; do
+            echo "profile::web::user: $role" >data/roles/$role.yaml; echo {} >facts/${role}1.yaml
+        done"#,
+    );
+    let hover = Editor::start(&scratch).hover("data/roles/g.yaml", "web::‸user");
+    assert!(hover.contains("g1"), "{hover}");
+
+    scratch.run(
+        r"sed -i 's/^hierarchy:/&\n  - {name: Vault, lookup_key: hiera_vault}/' hiera.yaml
+        printf 'pin: orchid-4711\nlookup_options: {pin: {convert_to: Sensitive}}\n' >>data/common.yaml",
+    );
+    let mut editor = Editor::start(&scratch);
+    let hover = editor.hover(COMMON, "web::‸ensure");
+    assert!(hover.contains("(unknown)") && hover.contains("\"running\"  as written"), "{hover}");
+    let hover = editor.hover(COMMON, "‸pin: orchid");
+    assert!(hover.contains("as written") && !hover.contains("orchid"), "{hover}");
+}

@@ -131,6 +131,8 @@ pub struct Reading {
     pub sources: Arc<SourceMap>,
     /// Whether to read the layers of no host too. That is the default.
     pub wants_all_files: bool,
+    /// Whether the locals of stacks and the arguments of their calls are keys too. That is the default.
+    pub wants_settings_in_code: bool,
     /// Without it, encrypted values are opaque secrets.
     pub sops: Option<Arc<dyn DecryptSops>>,
     /// The time for `now()` in a document, in nanoseconds since 1970.
@@ -151,6 +153,7 @@ impl Reading {
             files,
             sources,
             wants_all_files: true,
+            wants_settings_in_code: true,
             sops: None,
             now: None,
             outside: None,

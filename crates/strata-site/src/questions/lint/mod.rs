@@ -13,6 +13,7 @@ mod allow;
 mod catalogs;
 mod classes;
 mod dead;
+mod defaults;
 mod documents;
 mod fix;
 mod focus;
@@ -178,9 +179,10 @@ impl Site {
     }
 
     fn check_data(&self, focus: Focus<'_>, settings: &Settings, report: &mut Report) {
-        let passes: [Pass<'_>; 9] = [
+        let passes: [Pass<'_>; 10] = [
             &missing_value::check,
             &|site, focus, report| keys::check(site, focus, settings, report),
+            &defaults::check,
             &documents::check,
             &plaintext::check,
             &strings::check,

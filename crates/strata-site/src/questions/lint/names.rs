@@ -3,7 +3,7 @@
 use strata_diagnostics::{Diagnostic, Severity, did_you_mean};
 use strata_puppet::{Language, NameKind, UnknownName};
 
-use super::{Focus, Report, Rule};
+use super::{Focus, Report, Rule, missing_value};
 use crate::kinds::puppet::code::CodeFile;
 use crate::kinds::puppet::{Site, legacy_facts};
 use crate::model::parallel;
@@ -38,7 +38,15 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
         place.language.map(|it| environment.unknown_names(&place.path, place.name.as_deref(), it))
     });
     let all = of_files.into_iter().flatten().flatten();
-    report.findings.extend(all.filter_map(|it| finding(site, it)));
+    for unknown in all {
+        let own = match unknown.kind {
+            NameKind::Attribute | NameKind::ClassParameter => {
+                missing_value::in_declaration(site, unknown, &report.findings)
+            }
+            _ => finding(site, unknown),
+        };
+        report.findings.extend(own);
+    }
 }
 
 fn finding(

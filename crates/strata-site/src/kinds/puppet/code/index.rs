@@ -118,6 +118,21 @@ impl<'s> CodeIndex<'s> {
         all.map(|it| (it.name.as_str(), it.ty.as_ref().map(|ty| ty.text.as_str())))
     }
 
+    /// Returns the type of a key's parameter as written, or else that of a call that looks it up.
+    pub fn type_of(self, key: &str) -> Option<&'s str> {
+        let code = self.site.code.read();
+        let of_call = || {
+            let mut calls = code.lookups(key).into_iter().map(|(call, _)| call);
+            calls.find_map(|it| it.ty.as_ref().filter(|_| it.key.as_literal() == Some(key)))
+        };
+        Some(&code.parameter(key).and_then(|it| it.ty.as_ref()).or_else(of_call)?.text)
+    }
+
+    /// Lists the members of the `Enum`s in a type and its aliases.
+    pub fn choices(self, ty: &str) -> Vec<String> {
+        self.site.code.aliases.choices(ty)
+    }
+
     /// Lists the directory of each installed module.
     pub fn modules(self) -> impl Iterator<Item = (&'s str, &'s str)> {
         self.site.code.layout().roots.iter().map(|it| (it.name(), it.directory()))

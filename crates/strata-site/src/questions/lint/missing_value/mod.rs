@@ -7,6 +7,7 @@
 mod answers;
 mod calls;
 mod declared;
+mod resources;
 
 use std::collections::BTreeSet;
 
@@ -21,6 +22,7 @@ use crate::kinds::puppet::data_file::words;
 use crate::kinds::puppet::keys::{IndexedKey, Inputs};
 use crate::model::HostId;
 use declared::{Cause, SOME_HOST};
+pub(super) use resources::in_declaration;
 
 /// A parameter that only the data can set, and that some host may lack.
 struct Required<'s> {
@@ -114,6 +116,21 @@ fn required<'s>(
         }
     }
     all
+}
+
+/// Whether anything may set a parameter of a class, for any host.
+pub(super) fn may_be_set(site: &Site, class: &str, parameter: &Parameter) -> bool {
+    may_be_in_data(site, &format!("{class}::{}", parameter.name))
+        || may_pass(&passing(&site.code), class, parameter)
+}
+
+fn may_be_in_data(site: &Site, key: &str) -> bool {
+    let unnamed = || site.unnamed_files().texts.iter().map(|(_, text)| &**text);
+    let named = site.hierarchy.files.iter().map(|it| &**it.text.text());
+    site.lacks_module_of(key)
+        || site.has_absent_data()
+        || site.hierarchy.levels.iter().any(|level| level.reader().is_none())
+        || named.chain(unnamed()).any(|text| text.contains(key))
 }
 
 fn passing(code: &Code) -> Passing<'_> {

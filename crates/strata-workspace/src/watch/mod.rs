@@ -11,17 +11,23 @@
 //!
 //! After the last two, the watches are on the wrong directories. [`Watcher::wait`] forgets them, and
 //! the caller adds its paths again.
+//!
+//! The roots and links for which the system has no watch left are polled.
+
+mod poll;
 
 use std::collections::{BTreeSet, HashSet};
 use std::io;
 use std::path::{Component, Path, PathBuf};
-use std::sync::mpsc::{Receiver, channel};
+use std::sync::mpsc::{Receiver, Sender, channel};
 use std::time::{Duration, Instant, SystemTime};
 
 use notify::event::{AccessKind, AccessMode};
 use notify::{Config, Event, EventKind, RecommendedWatcher, RecursiveMode, Watcher as _};
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_manifest::Lock;
+
+use poll::Poller;
 
 /// Editors save in several steps, so a change counts as complete after this pause.
 const QUIET_TIME: Duration = Duration::from_millis(20);
@@ -38,7 +44,11 @@ const NOISE: [&str; 7] = ["~", ".swp", ".swx", ".lock", ".log", ".out", ".tmp"];
 
 /// Watches files and directory trees, even while they are missing or being replaced.
 pub struct Watcher {
-    system: RecommendedWatcher,
+    /// `None` if other programs have all instances of inotify.
+    system: Option<RecommendedWatcher>,
+    poller: Poller,
+    /// Keeps `events` open without a `system`.
+    _sender: Sender<notify::Result<Event>>,
     events: Receiver<notify::Result<Event>>,
     /// The paths as they were given. Resolving thousands of them again would delay each change.
     given: HashSet<PathBuf>,
@@ -60,6 +70,7 @@ impl Watcher {
     /// Creates a watcher without paths.
     pub fn new() -> Result<Self, Diagnostics> {
         let (sender, events) = channel();
+        let spare_sender = sender.clone();
         let handle = move |event: notify::Result<Event>| {
             // Reading the site causes events too. The send fails only when the watcher is dropped.
             if !event.as_ref().is_ok_and(is_reading) {
@@ -68,9 +79,14 @@ impl Watcher {
         };
         // A directory with two names would report its changes under only one of them.
         let system = RecommendedWatcher::new(handle, Config::default().with_follow_symlinks(false));
-        let system = system.map_err(|error| warning(&error))?;
+        let system = match system {
+            Err(error) if !is_limit(&error) => return Err(warning(&error)),
+            result => result.ok(),
+        };
         Ok(Self {
             system,
+            poller: Poller::default(),
+            _sender: spare_sender,
             events,
             given: HashSet::new(),
             roots: BTreeSet::new(),
@@ -101,14 +117,16 @@ impl Watcher {
         let mut failures = Vec::new();
         for root in roots {
             if self.root_of(&root).is_none() {
-                failures.extend(self.watch_root(&root).err());
+                let result = self.watch_root(&root);
+                failures.extend(self.poll_at_limit(&root, result).err());
                 self.roots.insert(root.clone());
             }
             self.note_if_missed(root);
         }
         for link in links {
             if self.root_of(&link).is_none() {
-                failures.extend(self.watch_above(&link).err());
+                let result = self.watch_above(&link);
+                failures.extend(self.poll_at_limit(&link, result).err());
                 self.links.insert(link.clone());
             }
             self.note_if_missed(link);
@@ -124,6 +142,7 @@ impl Watcher {
     /// Waits for changes, and returns their absolute paths. Returns none after `timeout`.
     pub fn wait(&mut self, timeout: Duration) -> BTreeSet<PathBuf> {
         let mut changed = std::mem::take(&mut self.missed);
+        changed.extend(self.poller.changes().into_iter().filter(|path| self.matters(path)));
 
         let start = Instant::now();
         while changed.is_empty()
@@ -190,6 +209,18 @@ impl Watcher {
         path.ancestors().find(|above| self.roots.contains(*above))
     }
 
+    fn poll_at_limit(&mut self, path: &Path, result: notify::Result<()>) -> notify::Result<()> {
+        if result.as_ref().is_err_and(is_limit) {
+            self.poller.add(path);
+        }
+        result
+    }
+
+    fn watch(&mut self, directory: &Path, mode: RecursiveMode) -> notify::Result<()> {
+        let limit = || notify::Error::new(notify::ErrorKind::MaxFilesWatch);
+        self.system.as_mut().ok_or_else(limit)?.watch(directory, mode)
+    }
+
     fn watch_root(&mut self, root: &Path) -> notify::Result<()> {
         let above = self.watch_above(root);
         if !root.is_dir() {
@@ -202,21 +233,21 @@ impl Watcher {
     /// The nearest directory above reports when the path appears or is replaced.
     fn watch_above(&mut self, path: &Path) -> notify::Result<()> {
         match path.ancestors().skip(1).find(|above| above.is_dir()) {
-            Some(above) => self.system.watch(above, RecursiveMode::NonRecursive),
+            Some(above) => self.watch(above, RecursiveMode::NonRecursive),
             None => Ok(()),
         }
     }
 
     /// A recursive watch stops at a directory that it may not read, such as that of the private keys.
     fn watch_tree(&mut self, directory: &Path) -> notify::Result<()> {
-        match self.system.watch(directory, RecursiveMode::Recursive) {
+        match self.watch(directory, RecursiveMode::Recursive) {
             Err(notify::Error { kind: notify::ErrorKind::Io(error), .. })
                 if error.kind() == io::ErrorKind::PermissionDenied => {}
             result => return result,
         }
         let Ok(entries) = directory.read_dir() else { return Ok(()) };
         self.is_partial = true;
-        self.system.watch(directory, RecursiveMode::NonRecursive)?;
+        self.watch(directory, RecursiveMode::NonRecursive)?;
         for entry in entries.flatten() {
             if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
                 self.watch_tree(&entry.path())?;
@@ -298,12 +329,21 @@ fn is_reading(event: &Event) -> bool {
 }
 
 fn is_limit(error: &notify::Error) -> bool {
-    matches!(error.kind, notify::ErrorKind::MaxFilesWatch)
+    // `EMFILE`, with which `inotify_init` says that the user has too many instances.
+    const TOO_MANY_OPEN_FILES: i32 = 24;
+    match &error.kind {
+        notify::ErrorKind::Io(cause) => {
+            cfg!(unix) && cause.raw_os_error() == Some(TOO_MANY_OPEN_FILES)
+        }
+        kind => matches!(kind, notify::ErrorKind::MaxFilesWatch),
+    }
 }
 
 fn warning(error: &notify::Error) -> Diagnostics {
     let message = match (&error.kind, error.paths.first()) {
-        _ if is_limit(error) => "cannot watch the files: the limit on watches is reached".into(),
+        _ if is_limit(error) => {
+            "the limit on watches is reached, so changes show with a delay".into()
+        }
         (notify::ErrorKind::Io(cause), Some(path)) => {
             format!("cannot watch `{}`: {cause}", path.display())
         }
