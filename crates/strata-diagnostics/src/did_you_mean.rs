@@ -13,19 +13,21 @@ pub fn did_you_mean<'a>(
     name: &str,
     candidates: impl IntoIterator<Item = &'a str>,
 ) -> Option<&'a str> {
-    let wanted = letters(name);
+    let wanted: Vec<_> = letters_of(name).collect();
     if wanted.is_empty() || wanted.len() > MAX_LEN {
         return None;
     }
     let mut best: Option<(usize, &str)> = None;
+    let mut letters = Vec::new();
     for candidate in candidates.into_iter().filter(|c| *c != name && c.len() <= 4 * MAX_LEN) {
-        let letters = letters(candidate);
+        letters.clear();
+        letters.extend(letters_of(candidate));
         let longer = wanted.len().max(letters.len());
         let limit = (longer / 3).max(1);
         if letters.len().abs_diff(wanted.len()) > limit {
             continue;
         }
-        let distance = if without_separators(&wanted) == without_separators(&letters) {
+        let distance = if without_separators(&wanted).eq(without_separators(&letters)) {
             0
         } else {
             distance(&wanted, &letters)
@@ -38,12 +40,12 @@ pub fn did_you_mean<'a>(
     best.map(|(_, candidate)| candidate)
 }
 
-fn without_separators(letters: &[char]) -> Vec<char> {
-    letters.iter().copied().filter(|c| !matches!(c, '_' | '-')).collect()
+fn without_separators(letters: &[char]) -> impl Iterator<Item = &char> {
+    letters.iter().filter(|c| !matches!(c, '_' | '-'))
 }
 
-fn letters(name: &str) -> Vec<char> {
-    name.chars().flat_map(char::to_lowercase).collect()
+fn letters_of(name: &str) -> impl Iterator<Item = char> {
+    name.chars().flat_map(char::to_lowercase)
 }
 
 /// Computes the restricted Damerau–Levenshtein distance, in which no character is edited twice.
@@ -102,7 +104,8 @@ mod tests {
 
     #[test]
     fn distances_match_the_definition() {
-        let of = |a: &str, b: &str| distance(&letters(a), &letters(b));
+        let letters = |name| letters_of(name).collect::<Vec<_>>();
+        let of = |a, b| distance(&letters(a), &letters(b));
         assert_eq!(of("", "abc"), 3);
         assert_eq!(of("ca", "abc"), 3);
         assert_eq!(of("ab", "ba"), 1);

@@ -16,7 +16,7 @@ use crate::links::part_of;
 use crate::state::{Kind, Node};
 use crate::terragrunt::Handover;
 use crate::traces::{Trace, Traces};
-use crate::{EPHEMERAL, Host, Inputs, Purpose, RemoteCall, RemoteSource, VariableFile};
+use crate::{EPHEMERAL, Host, Inputs, Purpose, RemoteCall, RemoteSource, Unreached, VariableFile};
 
 #[derive(Debug)]
 pub(crate) struct Configuration {
@@ -35,6 +35,7 @@ pub(crate) struct Configuration {
     pub(crate) unit: Option<Arc<Handover>>,
     pub(crate) traces: Traces,
     pub(crate) remote_calls: Vec<RemoteCall>,
+    pub(crate) skipped: Unreached,
 }
 
 /// The files of one directory.
@@ -108,7 +109,13 @@ impl Configuration {
             unit,
             traces,
             remote_calls: loader.remote_calls,
+            skipped: inputs.skipped.clone(),
         })
+    }
+
+    /// Whether a block or a text of a frame is left to the evaluation of another version.
+    pub(crate) fn skips(&self, frame: usize, address: &str) -> bool {
+        frame == 0 && self.skipped.has(address)
     }
 
     /// Says for each module whether it is among some, or calls one of them in any number of steps.

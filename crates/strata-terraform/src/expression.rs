@@ -138,6 +138,10 @@ impl Expression {
         within.map(move |it| (it, if it.range == part.range { path } else { &[] }))
     }
 
+    pub(crate) fn has_text_of(&self, other: &Self) -> bool {
+        self.source == other.source && self.is_json == other.is_json
+    }
+
     /// Digests its text without layout and comments.
     pub(crate) fn code(&self) -> u64 {
         self.code_at(&[]).digest

@@ -288,7 +288,12 @@ impl<'c> Run<'c, '_> {
         let blocks = module.declarations.blocks();
         for (name, block) in &blocks.by_address {
             let node = Node { frame, kind: Kind::Instances, name: Key::new(name) };
-            if let Err(errors) = self.node(node) {
+            // A reference to a skipped block still follows its instances.
+            let instances = self.node(node);
+            if self.configuration.skips(frame, name) {
+                continue;
+            }
+            if let Err(errors) = instances {
                 items.push(Item::new(
                     self.state.address(node),
                     ItemKind::Block,
@@ -316,6 +321,9 @@ impl<'c> Run<'c, '_> {
             }
         }
         for (name, text) in &blocks.texts {
+            if self.configuration.skips(frame, name) {
+                continue;
+            }
             let address = format!("{}{name}", self.state.frames[frame].prefix);
             let digest = Value::string(format!("{:016x}", text.digest)).at(origin(text.span));
             let item = Item::new(address, ItemKind::Text, text.span, Ok(digest));

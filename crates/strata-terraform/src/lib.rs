@@ -76,6 +76,7 @@ mod state;
 mod terragrunt;
 mod traces;
 mod unknown;
+mod unreached;
 mod variable;
 mod variable_files;
 
@@ -101,6 +102,7 @@ pub use review::{Concern, ConcernKind, Mention, MentionKind, Review};
 pub use secrets::Secrets;
 pub use terragrunt::Footprint;
 pub use unknown::{addresses_in_placeholder, placeholder, replace_unknown, unset_placeholder};
+pub use unreached::Unreached;
 pub use variable_files::{assigned_names, changed_names, repeated_keys};
 
 /// The mark of a value that Terraform keeps out of plans and states.

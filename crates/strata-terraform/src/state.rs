@@ -318,7 +318,12 @@ impl<'c> View<'c> {
 
     /// Whether the module declares all that an expression refers to.
     pub(crate) fn resolves(self, place: &Place<'_>, expression: &Expression) -> bool {
-        expression.references.iter().all(|it| self.target(place, it).is_ok())
+        let given = (place.frame == 0).then_some(&self.configuration.given);
+        let all = [&place.names, &self.module(place.frame).names].into_iter().chain(given);
+        expression.references.iter().all(|reference| match self.target(place, reference) {
+            Ok(Target::Other) => all.clone().any(|it| it.get(reference.root).is_some()),
+            target => target.is_ok(),
+        })
     }
 
     /// A node that no expression has needed is unknown.

@@ -565,3 +565,19 @@ fn a_move_does_not_hide_a_lost_protection() {
         put one/moved.tf 'moved {' 'from = x_db.a' 'to = x_db.b' '}'"#;
     has(&site.diff_after(4, change), "prevent_destroy");
 }
+
+#[test]
+fn a_call_with_the_same_code_still_changes_with_the_files_that_it_reads() {
+    let Some(site) = stacks(
+        r#"put one/main.tf 'module "m" { source = "./m" }'; put one/m/parts/a.txt a; put one/other.tf ''
+        put one/m/main.tf 'resource "a_b" "c" {' 'parts = fileset("${path.module}/parts", "*")' \
+            'code = file("other.tf")' '}'"#,
+    ) else {
+        return;
+    };
+    for change in
+        ["put one/m/parts/b.txt b", "rm one/m/parts/a.txt", "put one/other.tf 'locals {}'"]
+    {
+        has(&site.diff_after(4, change), "~ module.m.a_b.c");
+    }
+}

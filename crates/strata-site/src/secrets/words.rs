@@ -160,7 +160,7 @@ pub(super) fn names_secret(name: &str) -> bool {
 }
 
 fn is_listed(list: &str, word: &str) -> bool {
-    list.split(' ').any(|listed| listed == word)
+    list.as_bytes().split(|it| *it == b' ').any(|listed| listed == word.as_bytes())
 }
 
 /// Splits a name into singular words in lower case: `apiKeys_2` gives `api` and `key`.

@@ -21,7 +21,7 @@ pub struct Mention {
 }
 
 /// The kind of a [`Mention`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum MentionKind {
     /// A function such as `file` reads it, for a result that is unknown.

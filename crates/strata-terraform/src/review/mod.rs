@@ -30,7 +30,7 @@ use strata_eval::{Accepts, Custom, Function, Functions, OwnedParameter, Scope};
 use strata_value::{Key, Marks, Type, Value};
 
 use crate::run::Run;
-use crate::{Module, digest};
+use crate::{Module, Unreached, digest};
 pub(crate) use form::{Malformed, of_call as malformed_call, of_module as malformed_blocks};
 pub use mentions::{Mention, MentionKind};
 pub(crate) use spellings::ANY;
@@ -49,6 +49,8 @@ pub struct Review {
     /// Whether the code uses `terraform.workspace`, and the user has not chosen one.
     pub has_open_workspace: bool,
     statements: HashMap<Address, Statement>,
+    /// The blocks that it has left to the review of a newer version.
+    skipped: Unreached,
 }
 
 /// A statement that differs between two reviews.
@@ -127,7 +129,8 @@ impl Review {
     pub fn concerns(&self, new: &Self) -> Vec<Concern> {
         let absent = Statement::default();
         let evidence = |review: &Self, it| review.statements.get(it).unwrap_or(&absent).evidence;
-        let addresses = self.statements.keys().chain(new.statements.keys());
+        let of_new = new.statements.keys().filter(|it| !self.skipped.has(&it.block));
+        let addresses = self.statements.keys().chain(of_new);
         let addresses: BTreeSet<_> =
             addresses.filter(|it| evidence(self, *it) != evidence(new, *it)).collect();
         let mut concerns = Vec::new();

@@ -3,6 +3,7 @@
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::{Entries, Files, path};
 
+use super::variants::is_automatic;
 use super::{Repository, below};
 use crate::declarations::{names, stem, unreadable};
 use crate::limits::MAX_DIRECTORIES;
@@ -25,6 +26,8 @@ pub struct Listing {
     pub(super) terragrunt_stacks: Vec<String>,
     /// All `.tfvars` and `.tfvars.json` files.
     pub(super) variable_files: Vec<String>,
+    /// The directories with code that a survey reads only if it finds a call.
+    pub(super) distant_modules: Vec<String>,
 }
 
 impl Listing {
@@ -64,6 +67,20 @@ impl Listing {
         for paths in [&mut self.modules, &mut self.terragrunt_units, &mut self.variable_files] {
             paths.retain(|it| below(directory, it).is_some());
         }
+    }
+
+    /// Keeps what can give a root at or below a directory its variable files and its workspaces.
+    ///
+    /// A survey of the rest may take a module for a root although one elsewhere calls it, and give a root more files.
+    pub fn keep_near(&mut self, directory: &str) {
+        let is_inside = |path: &str| below(directory, path).is_some();
+        let is_module = |path: &str| self.modules.binary_search_by(|it| (**it).cmp(path)).is_ok();
+        let mut files = std::mem::take(&mut self.variable_files);
+        files.retain(|it| is_inside(it) || !(is_automatic(it) && is_module(path::parent(it))));
+        let is_near =
+            |it: &String| is_inside(it) || files.iter().any(|file| below(it, file).is_some());
+        (self.modules, self.distant_modules) = self.modules.drain(..).partition(is_near);
+        self.variable_files = files;
     }
 
     /// Whether the walk goes into a directory with this name.

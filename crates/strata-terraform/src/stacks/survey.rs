@@ -64,10 +64,15 @@ impl<'s> Survey<'s> {
         sources: &'s Arc<SourceMap>,
     ) -> Self {
         let mut modules = BTreeMap::new();
-        for directory in &listing.modules {
+        let mut pending: Vec<_> = listing.modules.iter().rev().collect();
+        while let Some(directory) = pending.pop() {
+            if modules.contains_key(directory.as_str()) {
+                continue;
+            }
             let (declared, errors) = parsed.get(&**files, &repository.locate(directory), sources);
             let calls = Outlook::of(&declared).sources.iter().map(|it| path::join(directory, it));
-            let calls = calls.collect();
+            let calls: Vec<_> = calls.collect();
+            pending.extend(listing.distant_modules.iter().filter(|it| calls.contains(it)));
             modules.insert(directory.as_str(), SurveyedModule { declared, calls, errors });
         }
         let data_files =

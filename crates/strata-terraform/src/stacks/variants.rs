@@ -80,12 +80,11 @@ impl<'s> DataFile<'s> {
     }
 
     fn name(&self) -> &'s str {
-        let name = self.path.rsplit('/').next().unwrap_or(self.path);
-        name.trim_end_matches(".json").trim_end_matches(".tfvars")
+        name_of(self.path)
     }
 
     pub(super) fn is_automatic(&self) -> bool {
-        self.name() == "terraform" || self.name().rsplit('.').next() == Some("auto")
+        is_automatic(self.path)
     }
 
     /// Whether people may pass it with `-var-file`.
@@ -122,6 +121,16 @@ impl<'s> DataFile<'s> {
         let directories = path::parent(self.path).split('/').filter(|it| *it != ".");
         directories.chain(self.name().split('.').filter(|it| *it != "auto"))
     }
+}
+
+fn name_of(path: &str) -> &str {
+    let name = path.rsplit('/').next().unwrap_or(path);
+    name.trim_end_matches(".json").trim_end_matches(".tfvars")
+}
+
+/// Whether Terraform loads a file of variables by itself, if it is in the root module.
+pub(super) fn is_automatic(path: &str) -> bool {
+    name_of(path) == "terraform" || name_of(path).rsplit('.').next() == Some("auto")
 }
 
 /// A file with a syntax error must stay with its stacks, so that they fail.

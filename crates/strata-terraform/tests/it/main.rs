@@ -3,6 +3,7 @@
 mod evaluation;
 mod mentions;
 mod review;
+mod unreached;
 
 use std::sync::Arc;
 

@@ -2,12 +2,13 @@
 //!
 //! Only a provider knows which arguments are secrets. So here, names such as `password` count in any format.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 use std::convert::Infallible;
 
 use strata_site::State;
 use strata_site::diff::{Diff, Edit};
 use strata_site::secrets::{PublishingFilter, has_kubernetes_data, secrets_with_sources};
+use strata_terraform::Item;
 use strata_terraform::stacks::{Checkout, StackDefinition};
 use strata_value::{Key, Map, Marks, Path, Value};
 
@@ -37,36 +38,11 @@ pub(super) fn hide(
         return;
     }
     let mut filter = PublishingFilter::new(settings.secret_names());
-    let mut add =
-        |key: &str, value: Value| filter.add_resources(&Map::from_iter([(Key::new(key), value)]));
     let mut secret_names = &sides[0].secret_variables | &sides[1].secret_variables;
     if sides.iter().any(|it| it.plan.has_unread_code) {
         secret_names.extend(of_others());
     }
-    for plan in sides.iter().flat_map(Side::plans) {
-        for item in &plan.items {
-            if let Some(written) = &item.written {
-                add(&item.address, written.clone());
-            }
-            if let Ok(value) = &item.value {
-                add(&item.address, value.clone());
-                add("sensitive", secrets_in(&item.address, value));
-                add("sensitive", secret_arguments(&item.address, value, &secret_names));
-            }
-        }
-        for (name, value) in &plan.review.arguments {
-            if name.as_str() != Some("key") || !is_in_backend(plan, value) {
-                add(&format!("var.{name}"), value.clone());
-            }
-        }
-        add("sensitive", Value::tuple(plan.review.secrets.clone()));
-    }
-    // A sketch shows the known parts of a string that is unknown as a whole.
-    for item in sides.iter().filter_map(|side| side.sketched.get()).flatten() {
-        if let Ok(value) = &item.value {
-            add("sensitive", secrets_in(&item.address, value));
-        }
-    }
+    add_secrets(&mut filter, sides, &secret_names);
     let marker = filter.marker();
     for side in sides {
         filter.add_computed(&side.marked_values(&marker));
@@ -85,6 +61,43 @@ pub(super) fn hide(
         hide_numbers(&mut edit.old, &secret);
         hide_numbers(&mut edit.new, &secret);
     }
+}
+
+fn add_secrets(filter: &mut PublishingFilter<'_>, sides: &[Side; 2], names: &BTreeSet<String>) {
+    let mut add = |key: &str, value: &Value| {
+        filter.add_resources(&Map::from_iter([(Key::new(key), value.clone())]));
+    };
+    // The plans have most of their values in common.
+    let mut items = HashSet::new();
+    let mut arguments = HashSet::new();
+    let mut secrets = Vec::new();
+    for plan in sides.iter().flat_map(Side::plans) {
+        for Item { address, written, value, .. } in &plan.items {
+            if !items.insert((address, written, value.as_ref().ok())) {
+                continue;
+            }
+            if let Some(written) = written {
+                add(address, written);
+            }
+            if let Ok(value) = value {
+                add(address, value);
+                secrets.push(secrets_in(address, value));
+                secrets.push(secret_arguments(address, value, names));
+            }
+        }
+        for (name, value) in &plan.review.arguments {
+            let is_state = name.as_str() == Some("key") && is_in_backend(plan, value);
+            if !is_state && arguments.insert((name, value)) {
+                add(&format!("var.{name}"), value);
+            }
+        }
+        secrets.extend(plan.review.secrets.iter().cloned());
+    }
+    // A sketch shows the known parts of a string that is unknown as a whole.
+    for item in sides.iter().filter_map(|side| side.sketched.get()).flatten() {
+        secrets.extend(item.value.iter().map(|it| secrets_in(&item.address, it)));
+    }
+    add("sensitive", &Value::tuple(secrets));
 }
 
 /// Lists those arguments of a module that was not read which another copy of it, or another module, declares secret.

@@ -142,7 +142,7 @@ impl Stack {
         let recipes = [0, 1].map(|side| {
             (exists[side] || !exists[1 - side]).then(|| self.recipe(Some(&files[side])))
         });
-        let [old, new] = Side::pair(recipes, &revisions.changes.absent);
+        let [old, new] = Side::pair(recipes, Some(&revisions));
         revisions.check()?;
         let sides = [old?, new?];
 
@@ -254,7 +254,7 @@ fn between(
     settings: &Settings,
     secret_inputs: &SecretInputs<'_>,
 ) -> Result<StackComparison, Diagnostics> {
-    let [old, new] = Side::pair(recipes.map(Some), &[]);
+    let [old, new] = Side::pair(recipes.map(Some), None);
     let sides = [old?, new?];
     let found = comparer.sides(&sides);
     Ok(settle(

@@ -105,7 +105,7 @@ impl Pair<'_> {
         let recipes = [0, 1].map(|side| self.recipe(side));
         let exists = recipes.each_ref().map(Option::is_some);
         let failed = |errors: &Diagnostics| State::failed(errors, sources);
-        let sides = match Side::pair(recipes, &revisions.changes.absent) {
+        let sides = match Side::pair(recipes, Some(revisions)) {
             [Ok(_), Ok(_)] if !exists[1] && exists[0] => {
                 return Outcome::of_whole(Kind::Removed, State::Missing, State::Missing);
             }

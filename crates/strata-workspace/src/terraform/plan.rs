@@ -1,7 +1,7 @@
 //! Evaluates one state of a stack, and notes the files that this takes.
 
 use std::collections::BTreeSet;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use strata_diagnostics::{Diagnostics, SourceMap};
@@ -12,12 +12,13 @@ use strata_site::secrets::InputMarker;
 use strata_terraform::stacks::{Checkout, OpenStack, StackDefinition};
 use strata_terraform::{
     Footprint, Host, Inputs, InstalledModule, Item, ItemKind, Module, Moves, Purpose, RemoteCall,
-    Review, altered_functions, has_module,
+    Review, Unreached, altered_functions, has_module,
 };
 use strata_value::Value;
 
+use super::account::aliases;
 use super::no_module;
-use crate::real;
+use crate::{Sides, real};
 
 /// One side of a comparison.
 #[derive(Default)]
@@ -175,12 +176,12 @@ impl Recipe {
 }
 
 impl Side {
-    /// Evaluates both sides. One without a recipe is empty.
+    /// Evaluates both sides. One without a recipe is empty. Without `revisions`, they have the same files.
     ///
     /// They enter only the installed or fetched modules that both have, or else all of a module would seem to come or go.
     pub(super) fn pair(
         mut recipes: [Option<Result<Recipe, Diagnostics>>; 2],
-        absent_submodules: &[String],
+        revisions: Option<&Sides>,
     ) -> [Result<Self, Diagnostics>; 2] {
         let mut installed = Vec::new();
         if let [Some(Ok(old)), Some(Ok(new))] = &recipes {
@@ -191,9 +192,9 @@ impl Side {
         for recipe in recipes.iter_mut().flatten().flatten() {
             recipe.inputs.installed.clone_from(&installed);
             recipe.inputs.purpose = Purpose::Comparison;
-            recipe.absent = absent_submodules.to_vec();
+            recipe.absent = revisions.map(|it| it.changes.absent.clone()).unwrap_or_default();
         }
-        Self::alike(recipes)
+        Self::alike(recipes, &|new| revisions.is_none_or(|it| !new.may_read_change(it)))
     }
 
     /// Evaluates both sides again without the defaults of `get_env`. Returns `None` if they took none.
@@ -201,38 +202,75 @@ impl Side {
         let units = || sides.iter().filter_map(|it| it.plan.unit.as_ref());
         units().find(|it| !it.assumed.is_empty())?;
         let recipes = sides.each_ref().map(|it| it.recipe.as_ref());
-        Some(Self::alike(recipes.map(|it| Some(it?.reopened(OpenStack::in_any_environment)))))
+        let recipes = recipes.map(|it| Some(it?.reopened(OpenStack::in_any_environment)));
+        Some(Self::alike(recipes, &|_| false))
     }
 
-    fn alike(recipes: [Option<Result<Recipe, Diagnostics>>; 2]) -> [Result<Self, Diagnostics>; 2] {
+    /// `may_lend` says whether the old side may take items from the new one.
+    fn alike(
+        recipes: [Option<Result<Recipe, Diagnostics>>; 2],
+        may_lend: &dyn Fn(&Self) -> bool,
+    ) -> [Result<Self, Diagnostics>; 2] {
         let unread =
             recipes.each_ref().map(|it| it.iter().flatten().map(Recipe::unread_modules).next());
         let opaque = match &unread {
             [Some(old), Some(new)] if old != new => Some(old | new),
             _ => None,
         };
-        recipes.map(|recipe| {
+        let evaluate = |recipe: Option<Result<Recipe, Diagnostics>>, newer: Option<&Self>| {
             let Some(mut recipe) = recipe.transpose()? else { return Ok(Self::default()) };
-            let Some(opaque) = &opaque else { return Self::new(recipe) };
+            let Some(opaque) = &opaque else { return Self::new(recipe, newer) };
             let secrets = recipe.load()?.module.secret_variables();
             recipe = recipe.reopened(|it| it.without_modules(opaque.clone()))?;
             recipe.inputs.opaque.clone_from(opaque);
             Ok(Self {
                 secret_variables: secrets.into_iter().flatten().collect(),
-                ..Self::new(recipe)?
+                ..Self::new(recipe, newer)?
             })
-        })
+        };
+        let [old, new] = recipes;
+        let new = evaluate(new, None);
+        [evaluate(old, new.as_ref().ok().filter(|it| it.is_whole() && may_lend(it))), new]
     }
 
-    fn new(mut recipe: Recipe) -> Result<Self, Diagnostics> {
-        let plan = recipe.plan()?;
+    /// Evaluates only the blocks that its differences from a `newer` side can reach, and takes the others from there.
+    fn new(mut recipe: Recipe, newer: Option<&Self>) -> Result<Self, Diagnostics> {
+        if let Some(other) = newer.and_then(|it| it.recipe.as_ref()) {
+            recipe.inputs.skipped = other.load()?.module.unreached_since(&recipe.load()?.module);
+        }
+        let evaluate = |recipe: &Recipe, newer: Option<&Plan>| {
+            let mut plan = recipe.plan()?;
+            plan.items.extend(recipe.inputs.skipped.items_in(newer.map_or(&[], |it| &it.items)));
+            Ok::<_, Diagnostics>(plan)
+        };
+        let plan = evaluate(&recipe, newer.map(|it| &it.plan))?;
         let mut in_any_workspace = None;
-        if plan.review.has_open_workspace {
+        if plan.review.has_open_workspace || newer.is_some_and(|it| it.in_any_workspace.is_some()) {
             recipe.inputs.is_any_workspace = true;
-            in_any_workspace = Some(recipe.plan()?);
+            in_any_workspace = Some(evaluate(&recipe, newer.and_then(|it| it.plans().last()))?);
             recipe.inputs.is_any_workspace = false;
         }
         Ok(Self { plan, in_any_workspace, recipe: Some(recipe), ..Self::default() })
+    }
+
+    /// Past the limit on instances, an item fails because of other blocks.
+    fn is_whole(&self) -> bool {
+        let items = self.plans().flat_map(|it| &it.items);
+        items.filter_map(|it| it.value.as_ref().err()).flatten().all(|it| it.code != "module-limit")
+    }
+
+    /// Whether its functions may get other results from the files of the old revision.
+    fn may_read_change(&self, revisions: &Sides) -> bool {
+        let [old_files, _] = revisions.files();
+        revisions.changes.changed.iter().any(|path| {
+            aliases(Path::new(path), &revisions.changes).iter().any(|alias| {
+                // A function that lists a directory sees whether a file is there.
+                let is_on_both_sides = self.plan.loaded.contains(alias) && old_files.exists(path);
+                let mut looked_at = self.plans().flat_map(|it| &it.looked_at);
+                looked_at
+                    .any(|it| it.starts_with(alias) || !is_on_both_sides && alias.starts_with(it))
+            })
+        })
     }
 
     pub(super) fn plans(&self) -> impl Iterator<Item = &Plan> {
@@ -248,7 +286,8 @@ impl Side {
         if self.plan.looked_at.is_empty() && !inputs.any(is_marked) {
             return Vec::new();
         }
-        let Some(recipe) = &self.recipe else { return Vec::new() };
+        let Some(mut recipe) = self.recipe.clone() else { return Vec::new() };
+        recipe.inputs.skipped = Unreached::default();
         let Ok(Loaded { mut module, host, .. }) = recipe.load() else { return Vec::new() };
         let functions = altered_functions(
             host,

@@ -243,29 +243,26 @@ impl StackSite {
         all
     }
 
-    /// Whether each side has no stack but the directory of the site itself.
-    pub(super) fn has_only_own_module(&self, sides: &[Arc<dyn Files>]) -> bool {
-        let is_own = |stack: StackDefinition| {
-            stack.seen_from(&self.repository.scope) == StackDefinition::new(".")
+    /// Whether a version has no stack but the directory of the site itself.
+    ///
+    /// The repository may be large, and the files in or near that directory usually tell.
+    pub(super) fn has_only_own_module(&self, files: &Arc<dyn Files>) -> bool {
+        let scope = &self.repository.scope;
+        let Ok(all) = Listing::read(&**files, &self.repository) else { return false };
+        let (parsed, sources) = Default::default();
+        let has_other = |listing: &Listing, needs_backend: bool| {
+            let survey = self.survey(files, listing, &parsed, &sources);
+            let Ok(FoundStacks { stacks, .. }) = self.guessed(&survey) else { return true };
+            stacks.into_iter().any(|it| {
+                (!needs_backend || survey.has_backend(&it.directory))
+                    && it.seen_from(scope) != StackDefinition::new(".")
+            })
         };
-        let stacks_of = |files: &Arc<dyn Files>, is_partial: bool| {
-            let mut listing = Listing::read(&**files, &self.repository)?;
-            if is_partial {
-                listing.keep_below(&self.repository.scope);
-            }
-            let (parsed, sources) = Default::default();
-            let survey = self.survey(files, &listing, &parsed, &sources);
-            let mut stacks = self.guessed(&survey)?.stacks;
-            // Without a backend, a module is no root if one elsewhere calls it.
-            stacks.retain(|it| !is_partial || survey.has_backend(&it.directory));
-            Ok::<_, Diagnostics>(stacks)
-        };
-        // The files in the directory itself usually tell, and the repository may be large.
-        [true, false].into_iter().all(|is_partial| {
-            let has_only_own =
-                |it| stacks_of(it, is_partial).is_ok_and(|it| it.into_iter().all(is_own));
-            sides.iter().all(has_only_own)
-        })
+        let (mut near, mut inside) = (all.clone(), all.clone());
+        near.keep_near(scope);
+        inside.keep_below(scope);
+        // Without a backend, a module is no root if one elsewhere calls it.
+        !has_other(&near, false) || !has_other(&inside, true) && !has_other(&all, false)
     }
 
     /// A revision from before the site file has the stacks that it lists today.

@@ -225,8 +225,8 @@ impl Workspace {
         }
 
         match Sides::open(site.repository.top.as_ref(), arguments, is_staged) {
-            Ok(revisions) => site.has_only_own_module(&revisions.files()),
-            Err(_) => site.has_only_own_module(std::slice::from_ref(&self.version.files)),
+            Ok(revisions) => revisions.files().iter().all(|it| site.has_only_own_module(it)),
+            Err(_) => site.has_only_own_module(&self.version.files),
         }
     }
 

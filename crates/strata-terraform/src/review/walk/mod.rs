@@ -8,7 +8,7 @@ use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::Span;
 use strata_value::{Key, Step, Value};
 
-use super::spellings::Memo;
+use super::spellings::{Memo, Spellings};
 use super::{Address, Review, form};
 use crate::blocks::{Block, Body, Nested};
 use crate::declarations::Output;
@@ -17,15 +17,16 @@ use crate::items::iterators;
 use crate::run::Run;
 use crate::state::{Frame, Kind, Node, Place};
 use crate::variable::Variable;
-use crate::{EPHEMERAL, digest};
+use crate::{EPHEMERAL, MentionKind, digest};
 
 pub(super) fn review(run: Run<'_, '_>) -> Review {
     let mut walk = Walk {
+        review: Review { skipped: run.configuration.skipped.clone(), ..Review::default() },
         run,
-        review: Review::default(),
         spellings: Memo::default(),
         inputs: HashMap::new(),
         independent: HashSet::new(),
+        mentioned: HashSet::new(),
     };
     walk.module(&Position {
         address: Address::default(),
@@ -45,6 +46,8 @@ struct Walk<'c, 's> {
     inputs: HashMap<(Node, Vec<Step>), u64>,
     /// The nodes that are known to need no resource.
     independent: HashSet<Node>,
+    /// The paths as they are written. Each instance of a module repeats most of them.
+    mentioned: HashSet<(MentionKind, String)>,
 }
 
 /// One instance of a module, a block or a statement.
@@ -108,7 +111,9 @@ impl<'c> Walk<'c, '_> {
             self.expression(&at.member(&format!("local.{name}")), expression);
         }
         for (name, block) in &declared.blocks().by_address {
-            self.block(&at.member(name), name, block);
+            if !self.run.configuration.skips(at.place.frame, name) {
+                self.block(&at.member(name), name, block);
+            }
         }
         for (name, output) in &declared.outputs {
             let name = format!("output.{name}");
@@ -257,7 +262,12 @@ impl<'c> Walk<'c, '_> {
     ) {
         for (name, expression) in &block.body.arguments {
             let value = self.expression(&at.part(name.as_str().unwrap_or_default()), expression);
-            self.add_argument(at, *name, expression, value);
+            let value = value.unwrap_or_else(Value::dynamic);
+            let mut spellings = Spellings::new();
+            if !value.unmark().0.is_known() {
+                spellings = self.spell_unknown(at, expression, &value);
+            }
+            self.add_argument(*name, value, &spellings);
         }
         let depth = self.run.state.frames[node.frame].depth + 1;
         let checked = self.run.check_child(module, depth, block.span);
@@ -286,9 +296,10 @@ impl<'c> Walk<'c, '_> {
             let at = at.part(name.as_str().unwrap_or_default());
             let value = self.expression(&at, expression).unwrap_or_else(Value::dynamic);
             self.observe_value(&at, expression.span, &value);
-            self.mention_argument(&at, *name, expression, &value);
+            let spellings = self.spell_unknown(&at, expression, &value);
+            self.mention_argument(&at, (*name, expression), &value, &spellings);
             if value.contains_unknown() || at.presence != Presence::Certain {
-                self.add_argument(&at, *name, expression, Some(value));
+                self.add_argument(*name, value, &spellings);
             }
         }
         // Only the order among the blocks of one type counts.

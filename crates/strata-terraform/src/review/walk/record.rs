@@ -34,10 +34,11 @@ impl<'c> Walk<'c, '_> {
                 &Position { instance: digest::of((at.instance, expression.code())), ..at.clone() };
             let value = self.record(at, expression, false).unwrap_or_else(Value::dynamic);
             self.observe_value(at, text.span, &value);
+            let spellings = self.spell_unknown(at, expression, &value);
             if name.as_str() != Some("error_message") {
-                self.mention_argument(at, *name, expression, &value);
+                self.mention_argument(at, (*name, expression), &value, &spellings);
             }
-            self.add_argument(at, *name, expression, Some(value));
+            self.add_argument(*name, value, &spellings);
         }
     }
 
@@ -56,68 +57,60 @@ impl<'c> Walk<'c, '_> {
     }
 
     pub(super) fn add_secret(&mut self, place: &Place<'c>, expression: &Expression) {
-        let value = self.run.evaluate(place, expression).ok();
-        let value = self.known_or_choices(place, expression, value);
+        let value = match self.run.evaluate(place, expression) {
+            Ok(value) if value.unmark().0.is_known() => value,
+            _ => choices(&self.spell(place, expression)),
+        };
         self.review.secrets.push(value.marked(Marks::SENSITIVE));
     }
 
     /// Notes an argument whose name may say that it is a secret.
-    pub(super) fn add_argument(
-        &mut self,
-        at: &Position<'c>,
-        name: Key,
-        expression: &Expression,
-        value: Option<Value>,
-    ) {
-        let value = match at.presence {
-            // Without an instance, most arguments are unknown, and spelling them all is slow.
-            Presence::Absent => value.unwrap_or(Value::NULL),
-            _ => self.known_or_choices(&at.place, expression, value),
-        };
-        self.review.arguments.push((name, value));
+    pub(super) fn add_argument(&mut self, name: Key, value: Value, spellings: &Spellings) {
+        if value.unmark().0.is_known() {
+            self.review.arguments.push((name, value));
+        } else if spellings.iter().any(|it| !it.contains(ANY)) {
+            self.review.arguments.push((name, choices(spellings)));
+        }
     }
 
-    /// Returns a value, or else the whole strings that it can be, as those of `var.unset ? var.a : var.b`.
-    fn known_or_choices(
+    /// Spells a value that has an unknown part. Without an instance, most have one, and spelling them all is slow.
+    pub(super) fn spell_unknown(
         &mut self,
-        place: &Place<'c>,
+        at: &Position<'c>,
         expression: &Expression,
-        value: Option<Value>,
-    ) -> Value {
-        if let Some(value) = value.filter(|it| it.unmark().0.is_known()) {
-            return value;
+        value: &Value,
+    ) -> Spellings {
+        if at.presence == Presence::Absent || !value.contains_unknown() {
+            return Spellings::new();
         }
-        let spellings = self.spell(place, expression);
-        let whole = spellings.iter().filter(|it| !it.contains(ANY));
-        Value::tuple(whole.map(|it| Value::text(it)).collect::<Vec<_>>())
+        self.spell(&at.place, expression)
     }
 
     pub(super) fn mention_argument(
         &mut self,
         at: &Position<'c>,
-        name: Key,
-        expression: &Expression,
+        (name, expression): (Key, &Expression),
         value: &Value,
+        spellings: &Spellings,
     ) {
         if at.presence == Presence::Absent {
             return;
         }
         let name = name.as_str().unwrap_or_default();
-        let mut texts = Spellings::new();
-        if value.contains_unknown() {
-            texts = self.spell(&at.place, expression);
-            // A provider's path is usually that of a file that it makes, but the user's can be any.
-            if names_path(name) && !self.waits_for_provider(&at.place, expression) {
-                for text in texts.iter().filter(|it| !it.is_empty()) {
-                    self.mention(MentionKind::Argument, text);
-                }
+        // A provider's path is usually that of a file that it makes, but the user's can be any.
+        if !spellings.is_empty()
+            && names_path(name)
+            && !self.waits_for_provider(&at.place, expression)
+        {
+            for text in spellings.iter().filter(|it| !it.is_empty()) {
+                self.mention(MentionKind::Argument, text);
             }
         }
-        texts.extend(spellings::of_value(value));
-        for mut path in texts.iter().flat_map(|text| paths_in(name, text)) {
+        let known = spellings::of_value(value);
+        for mut path in spellings.union(&known).flat_map(|text| paths_in(name, text)) {
             // A program that only learns of a directory may read any file there, but hardly takes them all.
-            let is_in_passing = name != "command" && !texts.contains(&path);
-            if (is_in_passing || name == "working_dir") && !path.contains(ANY) {
+            let is_whole = spellings.contains(&path) || known.contains(&path);
+            if (name != "command" && !is_whole || name == "working_dir") && !path.contains(ANY) {
                 path = format!("{path}/{ANY}");
             }
             self.mention(MentionKind::Argument, &path);
@@ -287,6 +280,14 @@ impl<'c> Walk<'c, '_> {
     }
 
     fn mention(&mut self, kind: MentionKind, path: &str) {
-        self.review.mentions.insert(Mention::new(kind, path, self.run.configuration));
+        if self.mentioned.insert((kind, path.to_owned())) {
+            self.review.mentions.insert(Mention::new(kind, path, self.run.configuration));
+        }
     }
+}
+
+/// Lists the whole strings that an unknown value can be, as those of `var.unset ? var.a : var.b`.
+fn choices(spellings: &Spellings) -> Value {
+    let whole = spellings.iter().filter(|it| !it.contains(ANY));
+    Value::tuple(whole.map(|it| Value::text(it)).collect::<Vec<_>>())
 }
