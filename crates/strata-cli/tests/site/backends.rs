@@ -80,3 +80,17 @@ fn each_input_reaches_the_hosts() {
         (1, "sed -i s/stored/lookup_options/ lib/*/*/rows.rb; strata diff", "not compared"),
     ]);
 }
+
+#[test]
+fn hosts_share_only_the_misses_that_are_the_same_for_them() {
+    let script = r#"for i in 3 4 5 6; do echo '{}' >facts/web$i.json; done
+        echo 'rare: x' >>data/rows.yaml
+        echo 'notify { "rare ${lookup(rare, undef, undef, none)}": }' >>manifests/site.pp
+        sed -i "s/^    rows = /    context.not_found if key == 'rare' \&\& HOST != 'web6'\n&/" lib/*/*/rows.rb"#;
+    for host in ["context.interpolate('%{trusted.certname}')", "options['host']"] {
+        let options = r#"sed -i 's/{start:/{host: "%{trusted.certname}", start:/' hiera.yaml"#;
+        let options = if host.starts_with("options") { options } else { ":" };
+        let script = format!("{}; {options}; strata diff", script.replace("HOST", host));
+        check(&[(4, &script, "1 host  web6\n  + Notify[rare www.x]")]);
+    }
+}

@@ -46,6 +46,7 @@ use crate::eval::Evaluator;
 use crate::eval::scopes::ScopeId;
 use crate::eval::stop::Outcome;
 use crate::functions::erb::ErbFile;
+pub(crate) use backend::misses;
 pub(crate) use errors::shown_message;
 pub(crate) use library::{constant, is_absolute};
 pub(crate) use obstacles::Unfinished;
@@ -168,6 +169,7 @@ impl<'e> Evaluator<'e> {
 impl strata_ruby::Host for Session<'_, '_> {
     fn call(&mut self, ruby: &Ruby, call: &Call<'_>) -> Result {
         self.record_call(call);
+        self.evaluator.bridge.backends.note_method(call.word());
         if self.evaluator.replay.is_recording() && !RECORDED_METHODS.contains(&call.word()) {
             self.evaluator.stop_recording();
         }
@@ -241,6 +243,7 @@ impl strata_ruby::Host for Session<'_, '_> {
     fn stand_in(&mut self, _: &Ruby, skipped: &Skipped<'_>) -> Option<Data> {
         self.recording = None;
         self.evaluator.stop_recording();
+        self.evaluator.bridge.backends.stop_sharing();
         self.opaque_part(skipped)
     }
 }

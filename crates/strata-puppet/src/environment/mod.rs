@@ -8,6 +8,7 @@ mod locate;
 pub(crate) mod main_manifest;
 mod passages;
 mod questions;
+mod shared_runs;
 mod type_arguments;
 pub(crate) mod types;
 mod unset;
@@ -22,6 +23,7 @@ use strata_value::Key;
 
 use crate::agent::ruby::RubyType;
 use crate::ast::{Callable, Definition, Manifest};
+use crate::bridge::misses::Misses;
 use crate::eval::Evaluator;
 use crate::eval::replay::Recordings;
 use crate::eval::resource_types::ResourceType;
@@ -124,6 +126,7 @@ pub struct Environment {
     selections: Cache<Arc<Selection>>,
     ahead: Ahead,
     pub(crate) recordings: Recordings,
+    pub(crate) misses: Misses,
     /// The largest of the catalogs so far.
     pub(crate) sizes: Mutex<Sizes>,
 }
@@ -180,6 +183,7 @@ impl Environment {
             selections: Cache::default(),
             ahead: Ahead::default(),
             recordings: Recordings::default(),
+            misses: Misses::default(),
             sizes: Mutex::default(),
         }
     }

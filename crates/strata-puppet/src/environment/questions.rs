@@ -6,13 +6,14 @@ use hashbrown::HashSet;
 use strata_diagnostics::{Diagnostics, Span};
 use strata_value::{Key, Origin, Value};
 
+use super::shared_runs::SharedRuns;
 use super::{Environment, MainManifest};
 use crate::ast::{DefinitionKind, Expr};
 use crate::eval::Evaluator;
 use crate::eval::nodes::{ChosenNode, NodeChoice, unknown_node};
 use crate::eval::outline::{Outline, undeclared};
 use crate::eval::scopes::TOP;
-use crate::eval::stop::Outcome;
+use crate::eval::stop::{Outcome, Stop};
 use crate::eval::variables::RESERVED;
 use crate::slice::{Effects, Needs};
 use crate::value::text_of;
@@ -59,6 +60,7 @@ pub(super) struct Selection {
     needs: Needs,
     /// The variables whose values these statements give.
     served: OnceLock<Vec<Key>>,
+    runs: SharedRuns<Result<Vec<GlobalVariable>, Diagnostics>>,
 }
 
 /// The variables that the main manifest may set.
@@ -82,7 +84,7 @@ impl GlobalVariable {
 
 impl Selection {
     fn new(top: Vec<bool>, body: Vec<bool>, needs: Needs) -> Arc<Self> {
-        Arc::new(Self { top, body, needs, served: OnceLock::new() })
+        Arc::new(Self { top, body, needs, served: OnceLock::new(), runs: SharedRuns::default() })
     }
 
     fn runs_like(&self, other: &Self) -> bool {
@@ -154,34 +156,42 @@ impl Environment {
         name: Key,
         is_top: bool,
     ) -> Result<Vec<GlobalVariable>, Diagnostics> {
-        let find = |host: &mut dyn Host| -> Outcome<_> {
-            let main = self.main()?;
-            let mut evaluator = Evaluator::in_outline(self, host, Outline::default());
-            let skips_node = is_top && !self.assigned().raised.contains(&name);
-            let node = if skips_node { NodeChoice::None } else { evaluator.choose_node(main)? };
-            let has_unknown_node = matches!(node, NodeChoice::Unknown);
-            let is_unknown = |name| has_unknown_node && self.assigned().of_nodes.contains(&name);
-            if is_unknown(name) {
-                return Ok(vec![GlobalVariable { name, value: unknown_node(), span: Span::NONE }]);
-            }
-            let node = node.known();
-            let position = node.as_ref().map(|node| node.position);
-            let selection = self.select(main, Some(name), position);
-            if selection.needs.classes {
-                evaluator = Evaluator::new(self, host, false);
-            }
+        let failure = |stop: Stop| Diagnostics::from(stop.into_diagnostic());
+        let main = self.main().map_err(|error| failure(error.into()))?;
+        let mut node = NodeChoice::None;
+        if !is_top || self.assigned().raised.contains(&name) {
+            node = Evaluator::new(self, host, false).choose_node(main).map_err(failure)?;
+        }
+        let has_unknown_node = matches!(node, NodeChoice::Unknown);
+        let is_unknown = |name| has_unknown_node && self.assigned().of_nodes.contains(&name);
+        if is_unknown(name) {
+            return Ok(vec![GlobalVariable { name, value: unknown_node(), span: Span::NONE }]);
+        }
+        let node = node.known();
+        let position = node.as_ref().map(|node| node.position);
+        let selection = self.select(main, Some(name), position);
+        let Needs { groups: reads_groups, scope, classes, .. } = selection.needs;
+        let groups = node.as_ref().filter(|_| reads_groups || scope || classes);
+        let groups = groups.and_then(|it| it.groups.clone()).unwrap_or(Value::NULL);
+        let given = Value::list(vec![Value::bool(is_top), groups]);
+        let mut all = selection.runs.get(host, given, |host| {
+            let mut evaluator = if classes {
+                Evaluator::new(self, host, false)
+            } else {
+                Evaluator::in_outline(self, host, Outline::default())
+            };
             let ending = run_main(&mut evaluator, main, &selection, node);
             let all_reads = self.read_for_variables.lock();
             all_reads.unwrap_or_else(PoisonError::into_inner).extend(&evaluator.log.reads);
-            ending?;
+            ending.map_err(failure)?;
             if is_top {
                 evaluator.scopes.current = TOP;
             }
             let names = selection.served.get_or_init(|| self.served(main, name, position));
-            let names = names.iter().copied().filter(|it| !is_unknown(*it));
-            Ok(names.filter_map(|name| GlobalVariable::of(&evaluator, name)).collect())
-        };
-        find(host).map_err(|stop| stop.into_diagnostic().into())
+            Ok(names.iter().filter_map(|name| GlobalVariable::of(&evaluator, *name)).collect())
+        })?;
+        all.retain(|it| !is_unknown(it.name));
+        Ok(all)
     }
 
     /// Lists a variable, and the others that need the same statements. The last of those assigns to each.

@@ -16,6 +16,7 @@ use super::legacy;
 use super::mentions::{Mentions, Reach};
 use crate::ast::{Callable, Variable};
 use crate::bridge::changes::may_notice_frozen;
+use crate::bridge::misses;
 use crate::environment::{Environment, Loaded, Reads};
 use crate::eval::Evaluator;
 use crate::eval::scopes::{ScopeId, TOP};
@@ -30,6 +31,7 @@ pub(crate) struct Script {
     pub is_legacy: bool,
     /// Whether it has variables that outlive a call.
     pub has_state: bool,
+    pub may_use_other_state: bool,
     pub changes_constant: bool,
     pub may_notice_frozen: bool,
     /// `None` if a result may depend on more than the arguments and the functions that it calls.
@@ -52,6 +54,9 @@ impl Script {
             changes_constant: false,
             is_legacy,
             has_state: false,
+            may_use_other_state: program
+                .iter()
+                .any(|it| misses::may_use_other_state(&it.code.body)),
             isolation: program.as_deref().ok().and_then(isolation_of).map(Arc::new),
             has_def: false,
             changes_in_place: false,

@@ -4,7 +4,7 @@
 //! written more. Reading such an entry is an obstacle. Most backends only keep the answer for each key, as in
 //! `context.cache(key, answer)`. An obstacle then leaves their other keys known.
 
-use hashbrown::HashMap;
+use hashbrown::{HashMap, HashSet};
 use strata_ruby::syntax::{Kind, Node};
 use strata_ruby::{Call, Result, Stop, Value};
 use strata_value::Key;
@@ -20,6 +20,7 @@ type Name = Option<Data>;
 #[derive(Default)]
 pub(super) struct Cache {
     hash: Option<Value>,
+    written: HashSet<Name>,
     uncertain_writes: Vec<(Name, ConditionId)>,
     /// The entries that code has read, and so may change in place, by the address of their value.
     lent: HashMap<u32, Name>,
@@ -35,9 +36,16 @@ struct Loss {
 
 impl Cache {
     fn note_write(&mut self, name: Name, condition: ConditionId) {
+        self.written.insert(name.clone());
         if condition != ALWAYS {
             self.uncertain_writes.push((name, condition));
         }
+    }
+
+    pub(super) fn is_sure_to_lack(&self, name: Option<&Data>) -> bool {
+        self.loss.is_none()
+            && !self.written.contains(&None)
+            && !self.written.contains(&name.cloned())
     }
 
     pub(super) fn note_obstacle(&mut self, script: &Script, call: &BackendCall, cause: &Data) {
@@ -92,6 +100,14 @@ impl Session<'_, '_> {
             "cache_all" | "cached_entries" => None,
             _ => Some(self.data_of(call.get(0))?).filter(|it| !it.contains_marks()),
         };
+        let backends = &mut self.evaluator.bridge.backends;
+        if backends
+            .running
+            .last()
+            .is_some_and(|it| it.call.context != context || it.call.key != name)
+        {
+            backends.stop_sharing();
+        }
         let condition = self.evaluator.conditions.current;
         let hash = *self.cache(context).hash.get_or_insert(ruby.hash([])?);
         if matches!(call.word(), "cache" | "cache_all") {

@@ -4,8 +4,11 @@ use strata_ruby::{
     Builtin, Call, Cause, Native, OBJECT, Result, Ruby, Stop, Value, hosted, method,
 };
 
+use super::FileData;
 use crate::ast::Variable;
 use crate::bridge::{Data, Session, unsupported};
+use crate::environment::Reads;
+use crate::eval::Evaluator;
 use crate::eval::scopes::TOP;
 use crate::{BackendCall, Question};
 
@@ -69,8 +72,14 @@ impl Session<'_, '_> {
     fn cached_file_data(&mut self, call: &Call<'_>) -> Result {
         let ruby = self.ruby;
         let path = ruby.str(call.get(0))?.to_string();
-        if let Some(known) = self.evaluator.bridge.backends.file_data.get(&path) {
-            return known.clone().map_err(|cause| ruby.obstacle(Cause::Input(cause)));
+        let Evaluator { bridge, log, .. } = self.evaluator;
+        if let Some(known) = bridge.backends.file_data.get(&path) {
+            log.reads.extend(&known.reads);
+            let result = known.result.clone();
+            if !known.is_plain {
+                bridge.backends.stop_sharing();
+            }
+            return result.map_err(|cause| ruby.obstacle(Cause::Input(cause)));
         }
         let vm = ruby.with(self);
         let text =
@@ -81,7 +90,14 @@ impl Session<'_, '_> {
             Err(Stop::Opaque(obstacle)) => Err(self.cause_of(obstacle)),
             Err(_) => return result,
         };
-        self.evaluator.bridge.backends.file_data.insert(path, kept);
+        if let Ok(data) = kept {
+            ruby.watch(data);
+        }
+        // The log has only the reads of the running call.
+        let Evaluator { bridge, log, .. } = self.evaluator;
+        let is_plain = bridge.backends.running.last().is_some_and(|it| it.is_plain);
+        let reads = if is_plain { log.reads.clone() } else { Reads::new() };
+        bridge.backends.file_data.insert(path, FileData { result: kept, reads, is_plain });
         result
     }
 }

@@ -12,6 +12,7 @@
 mod cache;
 mod context;
 pub(super) mod data_files;
+pub(crate) mod misses;
 mod results;
 
 use std::sync::{Arc, OnceLock};
@@ -40,13 +41,24 @@ pub(super) struct Backends {
     unusable: HashMap<Key, BackendReply>,
     /// By [`BackendCall::context`].
     caches: HashMap<u64, cache::Cache>,
-    /// The results of `cached_file_data`, by path. An obstacle is kept too, so that no file is parsed for each key.
-    file_data: HashMap<String, std::result::Result<Value, Data>>,
+    /// By path.
+    file_data: HashMap<String, FileData>,
+    /// Whether a call has tried to change the data of a file in place, or one of its arguments.
+    has_changed_input: bool,
     /// The files that backends have read.
     files: Vec<Arc<ParsedFile>>,
     running: Vec<Frame>,
     /// Whether the mentions of a backend are being followed. They may look up keys, and so lead to it again.
     is_following: bool,
+}
+
+/// A result of `cached_file_data`.
+struct FileData {
+    /// An obstacle is kept too, so that no file is parsed for each key.
+    result: std::result::Result<Value, Data>,
+    reads: Reads,
+    /// Whether a [plain](misses) call has made it.
+    is_plain: bool,
 }
 
 struct Frame {
@@ -55,6 +67,8 @@ struct Frame {
     extra: Vec<Entry>,
     /// The results of its interpolations.
     inputs: Vec<Data>,
+    /// Whether the call is [plain](misses) so far.
+    is_plain: bool,
 }
 
 /// The evaluator, as the host sees it during one search.
@@ -174,8 +188,17 @@ impl Evaluator<'_> {
             return Ok(reply);
         }
 
+        let is_plain = self.may_share_miss(&script, call);
+        if is_plain && let Some(reads) = self.environment.misses.reads_of(call) {
+            self.log.reads.extend(reads.iter());
+            return Ok(BackendReply::Missing);
+        }
+
         let lookups_before = self.log.lookups.len();
-        let frame = Frame { call: call.clone(), extra: extra.to_vec(), inputs: Vec::new() };
+        let changes_before = self.ruby().attempted_changes();
+        let earlier_reads = std::mem::take(&mut self.log.reads);
+        let frame =
+            Frame { call: call.clone(), extra: extra.to_vec(), inputs: Vec::new(), is_plain };
         self.bridge.backends.running.push(frame);
         let mut is_found = false;
         let attempt = self.attempt(span, None, |session| {
@@ -183,7 +206,15 @@ impl Evaluator<'_> {
             is_found = found.is_some();
             Ok(found.unwrap_or(Data::NULL))
         });
-        let inputs = self.bridge.backends.running.pop().map(|it| it.inputs).unwrap_or_default();
+        let frame = self.bridge.backends.running.pop();
+        let (inputs, is_plain) = frame.map(|it| (it.inputs, it.is_plain)).unwrap_or_default();
+        let reads = std::mem::replace(&mut self.log.reads, earlier_reads);
+        if self.ruby().attempted_changes() > changes_before {
+            self.bridge.backends.has_changed_input = true;
+        } else if is_plain && !is_found && matches!(attempt, Ok(Ok(_))) {
+            self.environment.misses.add(call, &reads);
+        }
+        self.log.reads.extend(reads);
         let mut attempt = attempt.map_err(|stop| self.without_secrets(stop, call))?;
         if script.has_state {
             self.note_state(&script, call.key.as_slice(), &mut attempt);
