@@ -345,6 +345,26 @@ fn a_large_site_evaluates_the_nearest_samples_and_says_so() {
 }
 
 #[test]
+fn a_change_of_a_role_is_compared_for_all_its_samples_and_no_others() {
+    needs!("git");
+    let site = queue(
+        "1000.each |$it| { notify { \"${it}\": } }",
+        &[
+            ("modules/role/manifests/db.pp", "class role::db { package { 'old': } }"),
+            ("modules/role/manifests/spare.pp", "class role::spare { include role::db }"),
+        ],
+    );
+    site.run(
+        r#"for i in $(seq 200); do echo "node a$i { include queue }"; done >>manifests/site.pp
+        echo 'node x { include role::db } node y { include role::spare }' >>manifests/site.pp
+        echo 'node z { $name_of_role = db  include "role::${name_of_role}" }' >>manifests/site.pp
+        commit"#,
+    );
+    let text = site.expect(4, EDIT);
+    assert!(text.contains("3 hosts  x, y, z\n") && !text.contains("not compared"), "{text}");
+}
+
+#[test]
 fn the_known_part_of_a_class_list_is_included() {
     needs!("git");
     let main = ("manifests/site.pp", "include ['queue'] + $facts['more']");

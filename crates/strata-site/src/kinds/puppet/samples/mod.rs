@@ -35,6 +35,7 @@ use crate::model::DEFAULT_ENVIRONMENT;
 use crate::model::hosts::SUFFIX;
 pub use crate::model::hosts::{label, short_name};
 use known::KnownFacts;
+pub(crate) use roles::is_role;
 pub(crate) use typical::TypicalHost;
 pub use typical::{Assumption, System};
 

@@ -21,6 +21,11 @@ pub(super) struct Role {
     pub node: Option<String>,
 }
 
+/// Whether a class is in a namespace of roles.
+pub(crate) fn is_role(class: &str) -> bool {
+    class.rsplit("::").skip(1).any(|it| DIRECTORIES.contains(&it))
+}
+
 pub(super) fn of_tree(tree: &Tree, code: &Environment) -> Vec<Role> {
     let mut nodes = BTreeMap::new();
     for passage in code.main_passages().into_iter().rev() {

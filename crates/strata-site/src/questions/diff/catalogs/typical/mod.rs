@@ -23,10 +23,12 @@ use crate::kinds::puppet::Fleet;
 use crate::kinds::puppet::catalog::HostCatalog;
 use crate::kinds::puppet::code::Uses;
 use crate::model::HostId;
+use crate::model::diff::ledger::HostEvidence;
 use crate::model::diff::{Differences, Gap, Ledger};
 use crate::questions::diff::remainder;
 use crate::questions::diff::tree_changes::TreeChanges;
 pub(super) use choice::FEW_SAMPLES;
+use choice::LeftOut;
 use lines::ChangedCode;
 
 /// What the typical hosts of one comparison share.
@@ -81,12 +83,17 @@ impl<'t> Examples<'t> {
     ) -> BTreeMap<HostId, HostOutcome> {
         let hosts: Vec<_> = pairs.iter().map(|(id, _)| *id).collect();
         let mut outcomes = BTreeMap::new();
-        let near = self.evaluate_some(&hosts, |some| {
+        let has_changed_key = |host| !changed_keys.of(host).is_empty();
+        let LeftOut { near, unreached } = self.evaluate_some(&hosts, has_changed_key, |some| {
             let pairs: Vec<_> = some.iter().map(|id| (*id, [*id; 2])).collect();
             outcomes.extend(sides.compare_all(&pairs, changed_keys, tally));
         });
         for host in hosts.into_iter().filter(|it| !outcomes.contains_key(it)) {
-            ledger.leave_host_open(host, Gap::Skipped);
+            if unreached.contains(&host) {
+                ledger.close_host_with(host, HostEvidence::Unreached);
+            } else {
+                ledger.leave_host_open(host, Gap::Skipped);
+            }
         }
         if !near.is_empty() {
             self.has_skipped.store(true, Relaxed);
