@@ -21,7 +21,7 @@ pub(super) fn names(hosts: &[HostId], brief: Brief<'_>, used: usize) -> String {
     let names = hosts.iter().map(|host| brief.names[*host as usize]);
     let mut names: Vec<_> = names.map(strata_site::samples::label).collect();
     // A role stands for many hosts, so it leads. A pattern or several variables say least.
-    names.sort_by_key(|it| (it.contains([' ', ',']), !it.contains('='), it.contains(':')));
+    names.sort_by_cached_key(|it| (it.contains([' ', ',']), !it.contains('='), it.contains(':')));
     if brief.is_verbose {
         one_line(&names.join(", "))
     } else {

@@ -50,6 +50,10 @@ fn within(layout: &Layout, notes: &str, brief: Brief<'_>, limit: usize) -> (Stri
     let mut left_out = 0;
     let mut above = 0;
     for block in &layout.blocks {
+        if left_out > 0 {
+            left_out += block.lines.len();
+            continue;
+        }
         // The answer must not need a click.
         let state = if above < OPEN_LINES { " open" } else { "" };
         above += block.lines.len();

@@ -6,6 +6,7 @@ mod lines;
 mod markdown;
 mod notes;
 
+use std::collections::HashMap;
 use std::io::{self, Write};
 
 use clap::ValueEnum;
@@ -236,12 +237,16 @@ fn text(
     if !layout.blocks.is_empty() {
         writeln!(out)?;
     }
+    // Thousands of errors may each have a block, with the same thousands of hosts.
+    let mut subjects = HashMap::new();
     for block in &layout.blocks {
         if !block.title.is_empty() {
+            let subject = subjects
+                .entry((&block.title, &block.subject, &block.hosts))
+                .or_insert_with(|| lines::subject(block, brief));
             // A title with a colon goes on as a sentence.
             let gap = if block.title.ends_with(':') { " " } else { "  " };
-            let heading =
-                [&painted(&block.title, "1", color), gap, &lines::subject(block, brief)].concat();
+            let heading = [&painted(&block.title, "1", color), gap, subject.as_str()].concat();
             writeln!(out, "{}", terminal::wrapped(heading.trim_end(), brief.at_most(width())))?;
         }
         for line in lines::for_terminal(block, color) {
