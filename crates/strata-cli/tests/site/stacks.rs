@@ -167,6 +167,23 @@ fn a_path_may_be_absolute_or_lead_through_links() {
 }
 
 #[test]
+fn data_may_name_a_file_of_another_stack() {
+    let Some(site) = stacks(
+        r#"put dns/live/zone.txt old
+        put near/main.tf 'output "a" { value = file(jsondecode(file("in/a.json")).path) }'
+        put near/in/a.json '{"path": "../dns/live/zone.txt"}'
+        put far/main.tf 'output "a" { value = templatefile(trimspace(file(".hidden/name")), {}) }'
+        put far/.hidden/name ../parts/a.tftpl; put parts/a.tftpl '${file("../dns/live/zone.txt")}'
+        put chain/main.tf 'output "a" { value = templatefile("../parts/a.tftpl", {}) }'
+        put cut/main.tf 'output "a" { value = file(replace(abspath(path.root), "/cut$/", "dns/live/zone.txt")) }'
+        put other/main.tf 'output "a" { value = file("own.txt") }'; put other/own.txt ../parts/b"#,
+    ) else {
+        return;
+    };
+    assert_eq!(site.to_plan_after("echo new >dns/live/zone.txt"), ["chain", "cut", "far", "near"]);
+}
+
+#[test]
 fn settings_show_their_values() {
     let Some(site) = stacks(
         r#"put shop/settings.tf 'terraform { required_version = "~> 1.8" }' 'resource "aws_vpc" "a" {' \

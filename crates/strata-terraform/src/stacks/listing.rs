@@ -26,6 +26,8 @@ pub struct Listing {
     pub(super) terragrunt_stacks: Vec<String>,
     /// All `.tfvars` and `.tfvars.json` files.
     pub(super) variable_files: Vec<String>,
+    /// All files that are not Terraform's own, and the directories that the walk has not entered. They are not sorted.
+    pub(super) other_files: Vec<String>,
     /// The directories with code that a survey reads only if it finds a call.
     pub(super) distant_modules: Vec<String>,
 }
@@ -52,8 +54,12 @@ impl Listing {
             }
             listing.add(&directory, &names);
             let children = files.list(&full, Entries::Directories).map_err(unreadable)?;
-            for name in children.iter().flatten().filter(|it| Self::enters(it)) {
-                pending.push(path::join(&directory, name));
+            for name in children.iter().flatten() {
+                if Self::enters(name) {
+                    pending.push(path::join(&directory, name));
+                } else if name != ".terraform" {
+                    listing.other_files.push(path::join(&directory, name));
+                }
             }
         }
         let message = format!("the repository has more than {MAX_DIRECTORIES} directories");
@@ -104,6 +110,8 @@ impl Listing {
                 self.terragrunt_stacks.push(directory.to_owned());
             } else if name.ends_with(".tfvars") || name.ends_with(".tfvars.json") {
                 self.variable_files.push(path::join(directory, name));
+            } else if stem(name).is_none() {
+                self.other_files.push(path::join(directory, name));
             }
         }
     }

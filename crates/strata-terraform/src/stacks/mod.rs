@@ -12,9 +12,10 @@
 //!
 //! A [`Listing`] has the files, and a [`Survey`] what they declare. `variants` pairs root modules with variable
 //! files, `workspaces` reads the names of workspaces from the code, and `atlantis` takes the word of its file.
-//! `units` finds those of Terragrunt. A [`Checkout`] opens a stack of either kind.
+//! `units` finds those of Terragrunt. A [`Checkout`] opens a stack of either kind. `outlook` and `indirect` say which files one can read.
 
 mod atlantis;
+mod indirect;
 mod listing;
 mod open;
 mod outlook;

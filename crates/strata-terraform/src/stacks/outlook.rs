@@ -17,6 +17,7 @@ pub(crate) struct Outlook {
     pub(super) sources: Vec<String>,
     pub(super) exits: Exits,
     pub(super) reads_files: bool,
+    pub(super) has_absolute_path: bool,
     pub(super) uses_workspace: bool,
 }
 
@@ -53,6 +54,7 @@ impl Outlook {
                 outlook.exits.open();
             }
             outlook.reads_files |= text.contains("file");
+            outlook.has_absolute_path |= text.contains("abspath(") || text.contains("path.cwd");
             outlook.uses_workspace |=
                 text.contains("terraform.workspace") || text.contains("tofu.workspace");
         }

@@ -1,7 +1,7 @@
 //! Tells the root modules from the others, and says what a stack can read without evaluating it.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_files::{Files, path};
@@ -26,6 +26,8 @@ pub struct Survey<'s> {
     pub(super) sources: &'s Arc<SourceMap>,
     pub(super) modules: BTreeMap<&'s str, SurveyedModule>,
     pub(super) data_files: Vec<DataFile<'s>>,
+    /// One for each of the other files of the listing.
+    pub(super) exits_of_files: Vec<OnceLock<Exits>>,
     pub(super) checkout: Checkout,
 }
 
@@ -85,6 +87,7 @@ impl<'s> Survey<'s> {
             sources,
             modules,
             data_files: data_files.collect(),
+            exits_of_files: vec![OnceLock::new(); listing.other_files.len()],
             checkout: Checkout::new(files, repository, parsed, sources),
         }
     }

@@ -41,13 +41,17 @@ impl<'c> ChangedPaths<'c> {
         self.all().any(|it| path::parent(it) == directory)
     }
 
+    /// Lists those that a function such as `file` may read.
+    pub(super) fn data(&self) -> impl Iterator<Item = &str> {
+        self.all().filter(|it| {
+            !is_incidental(Path::new(it)) && !is_of_terraform(it) && !is_of_terragrunt(it)
+        })
+    }
+
+    /// Whether the code of a stack shows a way to a changed file.
     pub(super) fn may_reach(&self, stack: &StackDefinition, reach: &Reach) -> bool {
-        let is_data = |path: &str| {
-            !is_incidental(Path::new(path)) && !is_of_terraform(path) && !is_of_terragrunt(path)
-        };
         let is_unseen = |path| unseen_read(&reach.unseen, &path::join(self.top, path), self.top);
-        self.all().any(|it| reach.may_name(it) || reach.reads_files && is_data(it) || is_unseen(it))
-            || self.touches(stack, reach)
+        self.all().any(|it| reach.may_name(it) || is_unseen(it)) || self.touches(stack, reach)
     }
 
     /// Whether a changed file is one of a stack, or in one of its directories.

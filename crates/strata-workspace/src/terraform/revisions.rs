@@ -13,7 +13,7 @@ use strata_site::diff::{Diff, Gap, Ledger};
 use strata_site::layered::host_of_stack;
 use strata_site::parallel;
 use strata_terraform::stacks::{
-    ATLANTIS_FILE, Listing, Repository, StackDefinition, Survey, below,
+    ATLANTIS_FILE, Listing, Reach, Repository, StackDefinition, Survey, below,
 };
 use strata_terraform::{Footprint, ParsedModules};
 
@@ -286,18 +286,30 @@ fn reached<'p>(
 ) -> BTreeSet<&'p str> {
     let reaches =
         parallel::map_deep(all, |it| [0, 1].map(|at| Some(surveys[at].reach(it.stacks[at]?))));
-    let mut open = BTreeSet::new();
-    for (Paired { name, stacks }, reaches) in all.iter().zip(reaches) {
-        for (stack, reach) in stacks.iter().zip(reaches).filter_map(|(it, reach)| it.zip(reach)) {
-            if stacks[0] != stacks[1] || changed.may_reach(stack, &reach) {
-                open.insert(*name);
-            }
-            rest.directories.extend(reach.directories);
-            rest.files.extend(reach.files);
-            rest.unseen.extend(reach.unseen);
-        }
+    for reach in reaches.iter().flatten().flatten() {
+        rest.directories.extend(reach.directories.iter().cloned());
+        rest.files.extend(reach.files.iter().cloned());
+        rest.unseen.extend(reach.unseen.iter().cloned());
     }
-    open
+    // If a changed file is in no stack's directory, it is there to be shared, and every stack that reads files is asked.
+    let data: Vec<_> = changed.data().collect();
+    let is_owned = |path: &&str| rest.directories.iter().any(|it| below(it, path).is_some());
+    let is_shared = !data.iter().all(is_owned);
+    let may_reach = |side: usize, stack: &StackDefinition, reach: &Reach| {
+        // The first changed file on a way is reached through unchanged ones, so one side tells.
+        let may_read_data =
+            || is_shared || side == 1 && surveys[1].may_name_in_data(stack, reach, &data);
+        changed.may_reach(stack, reach) || reach.reads_files && !data.is_empty() && may_read_data()
+    };
+    let with_reaches: Vec<_> = all.iter().zip(&reaches).collect();
+    let open = parallel::map(&with_reaches, |(Paired { name, stacks }, reaches)| {
+        let is_reached = |side: usize| match (stacks[side], &reaches[side]) {
+            (Some(stack), Some(reach)) => may_reach(side, stack, reach),
+            _ => false,
+        };
+        (stacks[0] != stacks[1] || is_reached(0) || is_reached(1)).then_some(*name)
+    });
+    open.into_iter().flatten().collect()
 }
 
 /// States what the results of the stacks that change rest on.
