@@ -4,6 +4,10 @@
 
 /// Returns the shortest equivalent path, or `.` if nothing is left (`path.Clean`).
 pub fn clean(path: &str) -> String {
+    let mut components = path.strip_prefix('/').unwrap_or(path).as_bytes().split(|it| *it == b'/');
+    if components.all(|it| !matches!(it, b"" | b"." | b"..")) {
+        return path.to_owned();
+    }
     resolve(path.starts_with('/'), path.split('/'))
 }
 

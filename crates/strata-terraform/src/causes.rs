@@ -186,7 +186,7 @@ impl<'c> Search<'c> {
     fn follow(&mut self, node: Node, path: Vec<Step>, span: Span) {
         let View { configuration, state } = self.view;
         let Some((value, _)) = state.values.get(&node).map(|it| part_of(it, &path)) else { return };
-        digest::of_value(&value).hash(&mut self.hasher);
+        state.digest(node, &path).hash(&mut self.hasher);
         if !value.contains_unknown() || !self.visited.insert((node, path.clone())) {
             return;
         }

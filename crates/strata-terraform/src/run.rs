@@ -72,7 +72,7 @@ impl<'c, 's> Run<'c, 's> {
             if self.is_sketch() || self.alter.is_some() { Ok(()) } else { self.validate() };
         for node in std::mem::take(&mut self.fresh) {
             if validation.is_err() {
-                self.state.values.remove(&node);
+                self.state.forget(node);
             }
         }
         result.and(validation)

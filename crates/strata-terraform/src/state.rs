@@ -2,6 +2,8 @@
 //!
 //! Each instance of a module is a *frame*, and each variable, local, output and block of a frame is a *node*.
 
+use std::sync::{Mutex, PoisonError};
+
 use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostics, Span};
 use strata_value::{Key, Map, Step, Value};
@@ -10,8 +12,9 @@ use crate::blocks::{Block, Switch};
 use crate::configuration::{Configuration, Declared, nested};
 use crate::expression::Reference;
 use crate::instances::{Instance, InstanceKey, collected};
+use crate::links::part_of;
 use crate::resolve::{Object, Target, Undeclared};
-use crate::{Expression, Purpose, Source};
+use crate::{Expression, Purpose, Source, digest};
 
 /// What has been computed so far.
 #[derive(Debug)]
@@ -20,6 +23,8 @@ pub(crate) struct State {
     pub(crate) frames: Vec<Frame>,
     /// They depend only on variables that have passed their validations.
     pub(crate) values: HashMap<Node, Value>,
+    /// Those of the parts of the values. Each instance of a block may read the same large map.
+    digests: Mutex<HashMap<(Node, Vec<Step>), u64>>,
     /// For each node of [`Kind::Instances`] that has a value.
     pub(crate) instances: HashMap<Node, Vec<Instance>>,
     pub(crate) failures: HashMap<Node, Diagnostics>,
@@ -79,6 +84,7 @@ impl Default for State {
         Self {
             frames: vec![Frame { module: 0, prefix: String::new(), call: None, depth: 0 }],
             values: HashMap::new(),
+            digests: Mutex::default(),
             instances: HashMap::new(),
             failures: HashMap::new(),
             instance_count: 0,
@@ -87,6 +93,19 @@ impl Default for State {
 }
 
 impl State {
+    /// Digests a part of the value of a node. Returns `None` if the node has no value.
+    pub(crate) fn digest(&self, node: Node, path: &[Step]) -> Option<u64> {
+        let value = self.values.get(&node)?;
+        let mut digests = self.digests.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = digests.entry((node, path.to_vec()));
+        Some(*known.or_insert_with(|| digest::of_value(&part_of(value, path).0)))
+    }
+
+    pub(crate) fn forget(&mut self, node: Node) {
+        self.values.remove(&node);
+        self.digests = Mutex::default();
+    }
+
     pub(crate) fn module<'c>(
         &self,
         configuration: &'c Configuration,

@@ -15,6 +15,15 @@ use strata_value::{Key, Map, Type, Value};
 
 use crate::{Expression, Host};
 
+/// The functions that are the same for all modules.
+static PURE: LazyLock<Functions> = LazyLock::new(|| {
+    let mut functions = strata_eval::functions::terraform().clone();
+    for builtin in pure::TABLE {
+        functions.insert(builtin.name, Function::Builtin(builtin));
+    }
+    functions
+});
+
 /// Returns every function of Terraform and OpenTofu, for the module in `directory`.
 ///
 /// Templates are added to `sources`, so that errors can point into them.
@@ -40,10 +49,7 @@ pub fn altered_functions(
             templates: Mutex::default(),
             compiled: Mutex::default(),
         });
-        let mut table = Table { functions: strata_eval::functions::terraform().clone(), context };
-        for builtin in pure::TABLE {
-            table.functions.insert(builtin.name, Function::Builtin(builtin));
-        }
+        let mut table = Table { functions: PURE.clone(), context };
         files::define(&mut table);
         fileset::define(&mut table);
         template::define(&mut table);

@@ -1,5 +1,6 @@
 //! Evaluates the expressions of one file, for one unit.
 
+use std::cell::OnceCell;
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
@@ -24,32 +25,34 @@ pub(super) struct Frame {
     home: String,
     /// Where Terragrunt's own functions start.
     directory: String,
-    of_terraform: Arc<Functions>,
-    of_terragrunt: Functions,
+    /// See [`Place::includes`].
+    includes: Vec<(String, Option<String>)>,
+    /// Making a table takes longer than evaluating a usual file, and many files call no function.
+    of_terraform: OnceCell<Arc<Functions>>,
+    of_terragrunt: OnceCell<Functions>,
     names: Map,
 }
 
 impl Frame {
     pub(super) fn new(path: &str, place: Place) -> Result<Self, Diagnostics> {
-        let session = Arc::clone(&place.session);
-        let home = path::parent(path).to_owned();
-        let sources = Arc::clone(&session.checkout.sources);
+        let Place { session, directory, includes } = place;
         // An option of the command line can change a feature, and only a stack file has the values.
         let names = ["feature", "values"].map(|it| (Key::new(it), Value::dynamic()));
         Ok(Self {
             file: session.file(path)?,
-            of_terraform: crate::functions(session.clone(), &home, sources),
-            directory: place.directory.clone(),
-            of_terragrunt: functions::table(place),
+            home: path::parent(path).to_owned(),
+            of_terraform: OnceCell::new(),
+            of_terragrunt: OnceCell::new(),
             names: Map::from_iter(names),
             session,
-            home,
+            directory,
+            includes,
         })
     }
 
     pub(super) fn set_includes(&mut self, includes: Vec<(String, Option<String>)>) {
-        let (session, directory) = (Arc::clone(&self.session), self.directory.clone());
-        self.of_terragrunt = functions::table(Place { session, directory, includes });
+        self.includes = includes;
+        self.of_terragrunt.take();
     }
 
     pub(super) fn define(&mut self, name: &str, value: Value) {
@@ -179,8 +182,23 @@ impl Frame {
     }
 
     fn evaluate(&self, expression: &crate::Expression) -> Result<Value, Diagnostics> {
-        let outer = Scope::new().with_functions(&self.of_terraform).keeping_marks();
-        let scope = outer.child().with_functions(&self.of_terragrunt);
+        if !expression.source_at(&[]).contains('(') {
+            let scope = Scope::new().keeping_marks();
+            return expression.evaluate(&scope.with_variables(self.names.clone()));
+        }
+        let of_terraform = self.of_terraform.get_or_init(|| {
+            let sources = Arc::clone(&self.session.checkout.sources);
+            crate::functions(self.session.clone(), &self.home, sources)
+        });
+        let of_terragrunt = self.of_terragrunt.get_or_init(|| {
+            functions::table(Place {
+                session: Arc::clone(&self.session),
+                directory: self.directory.clone(),
+                includes: self.includes.clone(),
+            })
+        });
+        let outer = Scope::new().with_functions(of_terraform).keeping_marks();
+        let scope = outer.child().with_functions(of_terragrunt);
         expression.evaluate(&scope.with_variables(self.names.clone()))
     }
 

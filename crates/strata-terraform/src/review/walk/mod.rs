@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::Span;
-use strata_value::{Key, Step, Value};
+use strata_value::{Key, Value};
 
 use super::spellings::{Memo, Spellings};
 use super::{Address, Review, form};
@@ -24,7 +24,6 @@ pub(super) fn review(run: Run<'_, '_>) -> Review {
         review: Review { skipped: run.configuration.skipped.clone(), ..Review::default() },
         run,
         spellings: Memo::default(),
-        inputs: HashMap::new(),
         independent: HashSet::new(),
         mentioned: HashSet::new(),
     };
@@ -42,8 +41,6 @@ struct Walk<'c, 's> {
     run: Run<'c, 's>,
     review: Review,
     spellings: Memo,
-    /// The digests of parts of nodes. Each instance of a block may read the same large map.
-    inputs: HashMap<(Node, Vec<Step>), u64>,
     /// The nodes that are known to need no resource.
     independent: HashSet<Node>,
     /// The paths as they are written. Each instance of a module repeats most of them.

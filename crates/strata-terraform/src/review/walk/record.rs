@@ -260,12 +260,8 @@ impl<'c> Walk<'c, '_> {
         }
         for (node, path) in nodes {
             // An error in the expression may have kept the node from being computed. Its own errors have their record.
-            let value = self.run.node(node).unwrap_or_else(|_| Value::dynamic());
-            let digest = self
-                .inputs
-                .entry((node, path))
-                .or_insert_with_key(|(_, path)| digest::of_value(&part_of(&value, path).0));
-            inputs.push(digest::of((node.name, *digest)));
+            let digest = self.run.node(node).ok().and_then(|_| self.run.state.digest(node, &path));
+            inputs.push(digest::of((node.name, digest)));
         }
         digest::of(inputs)
     }
