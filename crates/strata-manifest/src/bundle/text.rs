@@ -1,4 +1,4 @@
-//! Serializes `catalog.json`, as specified under "Bundles" in `docs/manifests.md`.
+//! Serializes `catalog.json`, as specified under "Format" in `docs/bundles.md`.
 //!
 //! It is one line without whitespace: `format`, `digest`, `host` and `checksum` if there is a host,
 //! `outputs` by name, `resources` in dependency order, `assets` by SHA-256. Keys inside values are
@@ -13,6 +13,7 @@ use strata_value::{Key, Map, Marks, Path, Step, Value};
 use super::digest::{Digest, Hex};
 use crate::{Catalog, InstanceKey, Output, Resource};
 
+/// The nesting of a value in a bundle. Writing or reading a deeper one is an error.
 pub(super) const MAX_DEPTH: u32 = 512;
 
 pub(super) const HIDDEN: &str = "(sensitive)";
