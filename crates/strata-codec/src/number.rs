@@ -3,7 +3,8 @@
 use dashu_int::IBig;
 use strata_value::{BigNumber, Value};
 
-/// The digit limit exists because parsing time grows faster than the length.
+/// The length of a number. A longer one is an error, because parsing time grows faster than the
+/// length.
 pub(crate) const MAX_DIGITS: usize = 100_000;
 
 /// The limit that a number exceeds.

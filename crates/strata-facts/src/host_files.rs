@@ -4,7 +4,8 @@ use std::fs::{self, File};
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
-/// The read limit per file. The largest, `/proc/cpuinfo`, reaches about 2 MB on a big machine.
+/// The read limit per file. The largest, `/proc/cpuinfo`, reaches about 2 MB on a big machine. The
+/// rest of a larger file is ignored.
 const MAX_BYTES: u64 = 16 << 20;
 
 /// Variables that relocate host directories, typically inside a container. The names come from

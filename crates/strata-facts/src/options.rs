@@ -31,7 +31,7 @@ pub struct Options {
 impl Options {
     /// The default system directory. Windows has none.
     pub const SYSTEM_CONFIG_DIRECTORY: &str = if cfg!(windows) { "" } else { "/etc/choria/ccm" };
-    /// The default time limit.
+    /// The default time limit for gathering all facts. A later source is skipped with a warning.
     pub const DEADLINE: Duration = Duration::from_secs(2);
 
     /// Enables all families, [`Options::SYSTEM_CONFIG_DIRECTORY`], and `choria/ccm` under

@@ -1,4 +1,4 @@
-//! Limits on the work that a file or a glob pattern can cause.
+//! Limits on the work that a file or a glob pattern can cause. Passing one is an error.
 
 /// Default size limit for a file on disk, in bytes: 64 MiB.
 pub const MAX_FILE_BYTES: u64 = 64 * 1024 * 1024;

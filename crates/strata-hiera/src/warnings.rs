@@ -7,7 +7,7 @@ use strata_value::Origin;
 
 use crate::host::Host;
 
-/// The maximum number of warnings kept per code.
+/// The maximum number of warnings kept per code. A last warning says that there are more.
 pub(crate) const MAX_WARNINGS: usize = 100;
 
 #[derive(Default)]

@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Code, Severity};
 
-/// The most candidates of one completion.
+/// The most candidates of one completion. The rest are left out.
 const MAX_COMPLETIONS: usize = 200;
-/// The most results of a search.
+/// The most results of a search. The rest are left out.
 pub(crate) const MAX_FOUND: usize = 100;
 
 /// A range in any file.

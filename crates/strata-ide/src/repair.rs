@@ -24,6 +24,8 @@ use strata_workspace::disclosure::SetAside;
 
 use crate::kind::{FileKind, is_json, is_yaml};
 
+/// The attempts to parse a file, each without one more half-typed part. After the last, the file is
+/// not repaired.
 const MAX_PARTS: usize = 10;
 /// How many lines and entries before an error may have its cause.
 const MAX_LINES: usize = 20;

@@ -29,7 +29,7 @@ enum Matcher {
     Broken(String),
 }
 
-/// The backtracking steps allowed per string.
+/// The backtracking steps allowed per string. Past them, the merge fails.
 const BACKTRACK_LIMIT: usize = 100_000;
 
 impl Knockout {

@@ -8,7 +8,7 @@ use super::error::Reason;
 use super::tree::tree;
 use super::view::{View, view, visible};
 
-/// The largest integer that expands to an array.
+/// The largest integer that expands to an array. A larger one is an error.
 const MAX_ELEMENTS: i64 = 1_000_000;
 
 /// Converts an iterable: a hash gives pairs, a string its characters, an integer the numbers below

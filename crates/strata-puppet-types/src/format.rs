@@ -24,6 +24,7 @@ pub(super) struct Format {
     pub(super) letter: char,
 }
 
+/// The width or precision in a format. A greater one is an error.
 const MAX_WIDTH: usize = 10_000;
 
 const SHAPE: &str = "the format must be `%[flags][width][.precision]letter`, for example `%#x`";

@@ -69,8 +69,9 @@ pub use semver::Version;
 pub use semver_range::VersionRange;
 pub use strata_ruby_text::{BadPattern, Groups, Pattern};
 
-/// The maximum nesting depth of types and values.
+/// The maximum nesting depth of types and values. A deeper type or conversion is an error, and the
+/// check of a deeper value is uncertain.
 pub const MAX_DEPTH: usize = 200;
 
-/// The maximum number of problems in a [`Verdict`].
+/// The maximum number of problems in a [`Verdict`]. Further ones are dropped.
 pub const MAX_PROBLEMS: usize = 100;

@@ -6,7 +6,8 @@ use strata_value::{BigNumber, Value};
 /// The characters that Ruby's `\s` matches.
 const SPACE: [char; 6] = [' ', '\t', '\n', '\u{b}', '\u{c}', '\r'];
 
-/// The maximum length of a numeral in bytes, far beyond any real number.
+/// The maximum length of a numeral in bytes, far beyond any real number. A longer string is not a
+/// numeral, so its conversion fails.
 const MAX_LEN: usize = 4096;
 
 pub(super) struct Numeral<'t> {

@@ -32,7 +32,7 @@ const EXACT: [bool; 3] = [false, true, false];
 
 const SHAPE: &str = "the string is not a version range such as `>=1.0.0 <2.0.0`, `1.x` or `~1.2`";
 
-/// The maximum length of a range, in bytes.
+/// The maximum length of a range, in bytes. A longer one is invalid.
 const MAX_LEN: usize = 4096;
 
 impl VersionRange {

@@ -28,6 +28,7 @@ enum Segment {
     Number(Unit, Option<char>, Option<usize>),
 }
 
+/// The width in the format of a time span. A greater one is an error.
 const MAX_WIDTH: usize = 100;
 
 impl Layout {

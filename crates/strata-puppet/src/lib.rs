@@ -80,7 +80,7 @@ pub use signatures::{
 pub use statements::resource_statements;
 pub use value::SECRET;
 
-/// How deeply blocks, brackets and interpolations may nest.
+/// How deeply blocks, brackets and interpolations may nest. Deeper code is an error.
 pub const MAX_DEPTH: u32 = 100;
 
 /// The kind of a file.

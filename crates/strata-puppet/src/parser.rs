@@ -15,6 +15,8 @@ use crate::{Language, MAX_DEPTH, lexer};
 use recovery::{Item, Recovery};
 pub(crate) use recovery::{Recovered, parse_leniently};
 
+/// The height of an expression's tree. A higher one is an error.
+///
 /// One level of nesting adds up to four nodes, and a chain such as `$a.b.c` adds one for each link.
 const MAX_HEIGHT: u32 = 4 * MAX_DEPTH;
 

@@ -144,6 +144,7 @@ impl Report {
 
     /// Returns its JSON. If that is too long, each run keeps fewer resources, and the failed ones longest.
     pub(crate) fn into_json(mut self) -> Vec<u8> {
+        /// The resources of one run that a report lists, failed ones first. The rest are left out.
         const MAX_RESOURCES: usize = 64;
         const MAX_MESSAGE_BYTES: usize = 500;
         for run in &mut self.runs {

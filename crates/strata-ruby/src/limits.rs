@@ -1,9 +1,14 @@
-//! The bounds on all Ruby that runs for one host.
+//! The bounds on all Ruby that runs for one host. Passing one is an error that names its constant,
+//! unless its comment says otherwise.
 
-/// The work. A step is a call, a turn of a loop, or about 2 elements or 32 bytes that a method reads or makes.
+/// The work. A step is a call, a turn of a loop, or about 2 elements or 32 bytes that a method
+/// reads or makes.
+///
+/// This ends an endless loop in about two seconds. A loop takes longer if each turn searches a very
+/// long string far past the match, as `index(/a*b|a/)` can.
 pub const MAX_STEPS: u64 = 10_000_000;
 
-/// The length of one file or template, in bytes.
+/// The length of one file or template, in bytes. The result of a longer one is opaque.
 pub const MAX_SOURCE_BYTES: usize = 1 << 20;
 
 /// How deeply the syntax of one file may nest.

@@ -21,6 +21,7 @@ use crate::{Address, Checkout, Route, lock};
 const LIKE: &str = "like:";
 /// Spaces separate the words of a description, so this one stands for those in a model such as `any host`.
 const FIXED_SPACE: &str = "\u{a0}";
+/// The length of a new host's description. A longer one is an error.
 const MAX_BYTES: usize = 500;
 
 /// Returns the name that the form describes, unless it is empty.

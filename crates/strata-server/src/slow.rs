@@ -18,6 +18,7 @@ use crate::snapshot::Snapshot;
 /// The most lookups that a request does for one key. They take about 20 ms.
 const QUICK_LOOKUPS: usize = 1000;
 
+/// Only one comparison of revisions is computed at a time. The others wait.
 static IS_COMPARING: AtomicBool = AtomicBool::new(false);
 static IS_BLAMING: AtomicBool = AtomicBool::new(false);
 static IS_INDEXING: AtomicBool = AtomicBool::new(false);

@@ -1,4 +1,4 @@
-//! Limits on the work that a file, a glob pattern or a server can cause.
+//! Limits on the work that a file, a glob pattern or a server can cause. Passing one is an error.
 
 use std::time::Duration;
 

@@ -1,4 +1,5 @@
-//! Limits on the work of modules and functions.
+//! Limits on the work of modules and functions. Passing one is an error, unless its comment says
+//! otherwise.
 
 /// The number of directories of local modules. The outputs of further ones are unknown.
 pub const MAX_MODULES: usize = 1_000;

@@ -371,7 +371,8 @@ impl Value {
         self.as_seq().map(Seq::owners).or_else(|| self.as_map().map(Map::owners))
     }
 
-    /// The maximum depth that readers accept.
+    /// The maximum depth that readers accept. Encoding a deeper value, or turning it into a string,
+    /// is an error too.
     pub const MAX_DEPTH: u32 = 200;
 
     /// Whether the value's summary is empty.

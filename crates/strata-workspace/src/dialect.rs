@@ -11,6 +11,7 @@ use strata_site::DEFAULT_ENVIRONMENT;
 
 use crate::{Workspace, layout};
 
+/// The size of a module's `metadata.json`. A larger one does not count for the dialect.
 const MAX_METADATA_BYTES: u64 = 1 << 20;
 
 /// A dialect that the user has not chosen.

@@ -19,12 +19,12 @@ use super::disk;
 use crate::problem::{Context as _, Problem, Result};
 use crate::schema::path::Content;
 
-/// The limit of Linux.
+/// The symbolic links in one path. More are an error, as on Linux.
 const MAX_LINKS: usize = 40;
 
 const STICKY: u32 = 0o1000;
 
-/// The largest file that is read into memory.
+/// The largest file that is read into memory. A larger one is an error.
 const MAX_FILE_BYTES: u64 = 1 << 30;
 
 #[derive(Clone)]

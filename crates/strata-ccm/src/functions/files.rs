@@ -12,10 +12,10 @@ use crate::interpolate;
 use crate::jet::{self, Delimiters};
 use crate::message::Unmarked;
 
-/// The maximum depth of nested `template` and `jet` calls.
+/// The maximum depth of nested `template` and `jet` calls. Deeper calls are an error.
 pub(crate) const MAX_NESTING: u32 = 8;
 
-/// The maximum number of `template` and `jet` calls per environment.
+/// The maximum number of `template` and `jet` calls per environment. More are an error.
 pub(crate) const MAX_RENDERINGS: u32 = 100_000;
 
 /// Ignores extra arguments.

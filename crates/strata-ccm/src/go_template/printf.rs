@@ -9,7 +9,7 @@ use strata_value::{Kind, Value};
 
 use super::{Result, State};
 
-/// Go's limit on a width.
+/// Go's limit on a width. A greater one is an error.
 const MAX_WIDTH: usize = 1_000_000;
 
 /// A float has at most 1,074 decimal places.

@@ -22,7 +22,8 @@ impl Default for Limits {
     }
 }
 
-/// The maximum nesting of actions, parentheses, arguments and conditions in the source.
+/// The maximum nesting of actions, parentheses, arguments and conditions in the source. Deeper
+/// nesting is an error.
 pub const MAX_NESTING: u32 = 150;
 
 const BYTES_PER_STEP: usize = 64;

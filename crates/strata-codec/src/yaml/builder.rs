@@ -14,7 +14,8 @@ use crate::source::{ReadError, Source};
 
 mod maps;
 
-/// Collection keys are limited because they are interned permanently and compared one by one.
+/// The lists and maps that one file uses as keys. More are an error, because they are interned
+/// permanently and compared one by one.
 const MAX_COLLECTION_KEYS: usize = 10_000;
 
 /// Builds the value of one document.

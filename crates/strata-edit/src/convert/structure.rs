@@ -66,7 +66,7 @@ impl Conversion {
     }
 }
 
-/// Each label adds a level of nesting, so their number is limited.
+/// The labels of one block. More are an error, because each adds a level of nesting.
 const MAX_LABELS: usize = 32;
 
 type AttributeValue<'f> = dyn FnMut(Expression<'_>, Role) -> Result<Value, Diagnostics> + 'f;

@@ -41,6 +41,7 @@ pub const EXTENSIONS: [&str; 9] =
     ["fp", "hcl", "nomad", "tf", "tfbackend", "tfvars", "tm", "tofu", "variant"];
 
 /// The maximum growth from formatting, as a multiple of the input size, on top of [`FREE_GROWTH`].
+/// Past it, formatting fails and the file stays unchanged.
 ///
 /// Indentation and alignment can grow quadratically with the input. Real files never approach this
 /// limit.

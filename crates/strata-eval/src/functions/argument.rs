@@ -4,14 +4,15 @@ use strata_value::{Kind, Value};
 
 use crate::FunctionError;
 
-/// The maximum size in bytes of a string that a function returns.
+/// The maximum size in bytes of a string that a function returns. A longer one is an error.
 pub(super) const MAX_TEXT: usize = 64 << 20;
 
 /// The maximum size in bytes of JSON, YAML or CSV input. It is lower because decoded values are
-/// much larger than their source.
+/// much larger than their source. Larger input is an error.
 pub(super) const MAX_SOURCE: usize = 8 << 20;
 
-/// The maximum number of elements from splitting a string or combining collections.
+/// The maximum number of elements from splitting a string or combining collections. More are an
+/// error.
 pub(super) const MAX_ELEMENTS: usize = 2_000_000;
 
 pub(super) fn text(args: &[Value], at: usize) -> Result<&str, FunctionError> {

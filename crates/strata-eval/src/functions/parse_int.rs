@@ -31,7 +31,7 @@ fn parse_int_type(args: &[Value]) -> Result<Type, FunctionError> {
     Ok(Type::Number)
 }
 
-/// Even in base 2, this many digits exceed the range of numbers.
+/// More digits are an error. Even in base 2, this many exceed the range of numbers.
 const MAX_DIGITS: usize = 50_000;
 
 fn parse_int(args: &[Value]) -> Result<Value, FunctionError> {

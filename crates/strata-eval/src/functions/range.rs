@@ -17,7 +17,7 @@ pub(super) const TABLE: &[Builtin] = &[Builtin::new(
 ))];
 
 fn range(args: &[Value]) -> Result<Value, FunctionError> {
-    /// The same limit as in go-cty.
+    /// The numbers that `range` returns. More are an error, as in go-cty.
     const MAX_NUMBERS: usize = 1024;
     let (zero, one, minus_one) = (Value::count(0), Value::count(1), Value::count(-1));
     let less = |a: &Value, b: &Value| cmp_numbers(a, b).is_some_and(std::cmp::Ordering::is_lt);

@@ -6,10 +6,11 @@ use super::definition::Definition;
 use crate::FunctionError;
 
 /// The maximum total expression depth of nested calls, which bounds the stack. Each call adds four
-/// levels, so simple functions can nest about 100 deep.
+/// levels, so simple functions can nest about 100 deep. Deeper calls are an error.
 pub const MAX_CALL_LEVELS: u32 = 512;
 
-/// The maximum number of calls to user-defined functions that one outermost call can trigger.
+/// The maximum number of calls to user-defined functions that one outermost call can trigger. More
+/// are an error.
 pub const MAX_CALLS: u32 = 100_000;
 
 /// The levels that a call adds to the depth of its expression.

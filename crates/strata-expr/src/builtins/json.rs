@@ -8,7 +8,7 @@ use super::{Access, Builtin, Context, Outcome, text};
 use crate::evaluate::Budget;
 use crate::value::json_within;
 
-/// The maximum nesting depth that `fromJSON` accepts.
+/// The maximum nesting depth that `fromJSON` accepts. Deeper JSON is an error.
 const MAX_DEPTH: usize = 127;
 
 pub(super) const TABLE: &[Builtin] = &[

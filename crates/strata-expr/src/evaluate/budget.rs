@@ -7,16 +7,18 @@ const BYTES_PER_STEP: usize = 64;
 /// The limits of a single evaluation.
 pub mod limits {
     /// The maximum number of steps. A step evaluates one node, visits one element or reads 64 bytes
-    /// of a string.
+    /// of a string. More are an error.
     pub const MAX_STEPS: u64 = 10_000_000;
 
-    /// The maximum number of list and map elements created, including intermediate results.
+    /// The maximum number of list and map elements created, including intermediate results. More
+    /// are an error.
     pub const MAX_ELEMENTS: usize = 1_000_000;
 
-    /// The maximum number of string bytes created, including intermediate results.
+    /// The maximum number of string bytes created, including intermediate results. More are an
+    /// error.
     pub const MAX_TEXT: usize = 64 << 20;
 
-    /// The maximum nesting depth of the lists and maps created.
+    /// The maximum nesting depth of the lists and maps created. Deeper ones are an error.
     pub const MAX_VALUE_DEPTH: u32 = 500;
 }
 

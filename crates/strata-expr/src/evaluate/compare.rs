@@ -105,7 +105,7 @@ pub(crate) fn less(a: &Value, b: &Value) -> Option<bool> {
     order(a, b).map(|order| order == Relation::Ordered(Ordering::Less))
 }
 
-/// The maximum size of a compiled pattern, in bytes.
+/// The maximum size of a compiled pattern, in bytes. A larger one is an error.
 const MAX_PATTERN_SIZE: usize = 10 << 20;
 
 /// A compiled RE2 regular expression.

@@ -1,4 +1,4 @@
-//! Resource limits for paths.
+//! Resource limits for paths. Passing one is an error.
 
 use std::cell::Cell;
 use std::fmt;

@@ -20,12 +20,13 @@ use crate::lexer::number::{Literal, literal};
 use crate::lexer::{Token, TokenKind, tokens};
 use crate::{ExprError, Names, Stage};
 
-/// The maximum depth of the tree.
+/// The maximum depth of the tree. A deeper one is an error.
 pub(crate) const MAX_DEPTH: u16 = 200;
 
-/// The maximum nesting of brackets, calls and unary operators.
+/// The maximum nesting of brackets, calls and unary operators. Deeper nesting is an error.
 pub(crate) const MAX_NESTING: u16 = 100;
 
+/// The nodes of an expression's tree. More are an error.
 pub(crate) const MAX_NODES: usize = 10_000;
 
 pub(crate) fn parse(text: &str, names: &Names) -> Result<Tree, ExprError> {

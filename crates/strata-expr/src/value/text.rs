@@ -24,7 +24,7 @@ use super::{
     layout, string_bytes,
 };
 
-/// The maximum length of a value's string form: 16 MiB.
+/// The maximum length of a value's string form: 16 MiB. A longer one is an error.
 ///
 /// Values share their parts, so a small value can expand to a string of any length.
 pub const MAX_TEXT: usize = 16 << 20;

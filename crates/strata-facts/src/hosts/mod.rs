@@ -94,7 +94,9 @@ impl Hosts {
     }
 }
 
-/// Enough for an inventory of several thousand hosts.
+/// The size of a facts file that is read whole, after unpacking. A larger one is an error.
+///
+/// It is enough for an inventory of several thousand hosts.
 const MAX_BYTES: usize = 256 << 20;
 
 /// Parses a file as JSON or YAML, judging by its extension and then by its first character.

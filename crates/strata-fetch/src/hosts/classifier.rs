@@ -16,7 +16,9 @@ use strata_value::{Key, Map, Value, json};
 use crate::cache::Row;
 use crate::{Result, failure, workers};
 
+/// The time that the classifier has for one host. Taking longer is an error.
 const TIME_LIMIT: Duration = Duration::from_secs(30);
+/// The classifier's output for one host. More is an error.
 const MAX_OUTPUT_BYTES: u64 = 16 << 20;
 
 /// What [`classify`] has left out.

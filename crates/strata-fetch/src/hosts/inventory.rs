@@ -23,6 +23,7 @@ const MAX_COLUMN_BYTES: usize = 63;
 /// Above this many facts, Strata asks for all of them and filters the answer itself.
 const MAX_COLUMNS: usize = 500;
 
+/// The size of the inventory, after unpacking. A larger one fails as an answer that is cut off.
 const MAX_ANSWER_BYTES: u64 = 16 << 30;
 
 type Members = BTreeMap<String, Box<RawValue>>;

@@ -11,7 +11,9 @@ use tar::{Entry, EntryType};
 
 use crate::{Result, failure};
 
+/// The entries in a module's archive. More are an error.
 const MAX_ENTRIES: usize = 100_000;
+/// The size of a module's archive, unpacked. A larger one is an error.
 const MAX_UNPACKED_BYTES: u64 = 1 << 30;
 
 /// Returns the module's directory in `target`. As in r10k, it is that of the topmost `metadata.json`.

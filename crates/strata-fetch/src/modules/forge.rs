@@ -15,7 +15,7 @@ use crate::{Result, failure, hex};
 
 const PUBLIC_FORGE: &str = "https://forgeapi.puppet.com";
 
-/// For an answer or an archive, in bytes.
+/// The size of an answer or an archive, in bytes. A larger one is an error.
 const MAX_DOWNLOAD_BYTES: usize = 256 << 20;
 
 #[derive(Deserialize)]

@@ -12,7 +12,7 @@ use super::git::{Remote, Target};
 use super::{Fetched, Resolved, Servers, archive, registry};
 use crate::{Cache, Result, failure, hex, workers};
 
-/// For an answer or an archive, in bytes.
+/// The size of an answer or an archive, in bytes. A larger one is an error.
 pub(super) const MAX_DOWNLOAD_BYTES: u64 = 256 << 20;
 
 /// Fetches packages side by side. Git runs in `home`. The results have the order of the packages.

@@ -141,7 +141,7 @@ impl Reply {
 fn send(url: &str, headers: &[(&str, &str)], options: &Options) -> Result<(u16, Vec<u8>), String> {
     use strata_sources::{Address, Download};
 
-    /// Vault refuses larger secrets by default.
+    /// The size of an answer. A larger one is an error. Vault refuses larger secrets by default.
     const MAX_ANSWER_BYTES: usize = 32 << 20;
 
     let Ok(Address::Http(address)) = Address::parse(url) else {

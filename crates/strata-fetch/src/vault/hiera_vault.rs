@@ -10,7 +10,7 @@ use strata_value::{Key, Map, Value};
 
 use super::{Found, IGNORE, Vault, client, hidden, of_version_2, text};
 
-/// Each comma multiplies the places.
+/// The paths that one level names. More are an error. Each comma multiplies them.
 const MAX_PLACES: usize = 1000;
 
 impl LookupKeyFunction for Vault {

@@ -2,7 +2,8 @@
 
 use crate::regexp::PatternError;
 
-/// The maximum repeat count. Nested counts are multiplied.
+/// The maximum repeat count. Nested counts are multiplied. A greater count makes the pattern
+/// invalid.
 const MAX_REPEAT: u32 = 1000;
 
 /// Tracks what a repetition operator would apply to, within one group.

@@ -174,7 +174,7 @@ fn non_string_key(entry: &Entry) -> Diagnostic {
     .hint("put the key in quotes")
 }
 
-/// The nesting limit of Ruby's JSON parser.
+/// The nesting limit of Ruby's JSON parser. A deeper data file is an error.
 const RUBY_JSON_DEPTH: u32 = 100;
 
 pub(crate) fn parse(source: &SourceFile, format: Format) -> Outcome<Document> {

@@ -147,9 +147,11 @@ pub(super) fn list(names: &[&str]) -> String {
     quoted.join(", ")
 }
 
+/// The levels of one `hiera.yaml`. More are an error.
 const MAX_LEVELS: usize = 1_000;
+/// The glob patterns of one `hiera.yaml`. More are an error.
 const MAX_GLOBS: usize = 1_000;
-/// The limit on paths, globs and URIs combined.
+/// The limit on paths, globs and URIs combined. More are an error.
 const MAX_LOCATIONS: usize = 10_000;
 
 /// Limits the size of a configuration up front, because every host resolves all its locations.

@@ -88,7 +88,7 @@ impl Location {
 /// Stands for an [unknown](crate::Scope::knows) variable in a path. No file name contains it.
 pub(crate) const GAP: &str = "\0";
 
-/// The limit on a layer's paths, URIs and glob matches combined.
+/// The limit on a layer's paths, URIs and glob matches combined. More are an error.
 pub(crate) const MAX_FILES: usize = 20_000;
 
 pub(crate) struct Resolved {

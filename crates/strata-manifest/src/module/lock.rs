@@ -9,6 +9,7 @@ use super::GitSource;
 use crate::{Failure, Files};
 
 const FORMAT: &str = "strata-lock/1";
+/// The size of the lock file. A larger one is an error.
 const MAX_BYTES: u64 = 1 << 20;
 
 /// The content of the lock file.

@@ -9,7 +9,8 @@ use super::Deep;
 use crate::error::{Cause, MergeError};
 use crate::log::{Decision, Log};
 
-/// The comparison budget for applying a list's markers to the list itself.
+/// The comparison budget for applying a list's markers to the list itself. Past it, the merge
+/// fails.
 const MAX_COMPARISONS: usize = 50_000_000;
 
 /// Both lists after the markers have been applied.

@@ -14,7 +14,7 @@ use crate::opaque;
 use crate::value::text::shown;
 use crate::value::{View, flat, view};
 
-/// The most steps of one cycle that an error shows.
+/// The most steps of one cycle that an error shows. It counts the rest.
 const MAX_SHOWN: usize = 24;
 
 /// A relationship that a type adds by itself, if the catalog has the other resource.

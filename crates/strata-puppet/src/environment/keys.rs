@@ -23,6 +23,8 @@ use crate::eval::outline::Outline;
 use crate::eval::stop::Outcome;
 use crate::{Found, Host, Pattern, Question, Signatures, Variables, lower, opaque};
 
+/// The length of a key or a class name that is built from variables.
+///
 /// A longer name stays as it is written. Each assignment could double the length.
 const MAX_BYTES: usize = 256;
 

@@ -4,7 +4,10 @@ use super::{Parsed, Parser, TrailingComma};
 use crate::error::{Error, Result};
 use crate::tree::{Expr, Kind};
 
-/// Each nested definition repeats the name of its class, so an unlimited name costs quadratic space.
+/// The length of a definition's name. A longer one is an error.
+///
+/// Each nested definition repeats the name of its class, so an unlimited name costs quadratic
+/// space.
 const MAX_NAME_BYTES: usize = 1024;
 
 const NAMES: &[Kind] = &[Kind::Name, Kind::Word, Kind::Type];

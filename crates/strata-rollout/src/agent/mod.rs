@@ -62,9 +62,11 @@ use crate::{HostState, Pause, Record, Result, summary};
 const TICK: Duration = Duration::from_secs(2);
 /// The news of an object reaches its listeners before its bucket has it.
 const SETTLING_TIME: Duration = Duration::from_millis(100);
-/// The most that talking to a server may take before the agent counts as hung.
+/// The most that talking to a server may take before the agent counts as hung. systemd then
+/// restarts it.
 const SERVER_TIME: Duration = Duration::from_secs(3600);
-/// A person's own `strata apply` is usually over by then.
+/// How long a run waits for another one before it gives up. A person's own `strata apply` is
+/// usually over by then.
 const LOCK_WAIT: Duration = Duration::from_secs(30);
 
 const STANDING_IN: &str = "the agent's unit does not start or cannot fetch, so the previous process stands in; repair it before a reboot";

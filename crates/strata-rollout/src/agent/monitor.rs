@@ -22,7 +22,8 @@ use tokio::task::AbortHandle;
 use super::metrics::Metrics;
 use crate::Result;
 
-/// Clients must not take the file descriptors that a run needs.
+/// The open connections. Further ones wait, so that clients cannot take the file descriptors that a
+/// run needs.
 const MAX_CONNECTIONS: usize = 32;
 const CONNECTION_TIME: Duration = Duration::from_secs(10);
 

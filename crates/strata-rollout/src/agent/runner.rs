@@ -21,7 +21,7 @@ use super::watchdog::Watchdog;
 use super::{Config, Level, Log, Source, located};
 use crate::{HostState, Record, RecordedResource, Recorder, Result};
 
-/// The most that one resource may take before the agent counts as hung.
+/// The most that one resource may take before the agent counts as hung. systemd then restarts it.
 pub(super) const RESOURCE_TIME: Duration = Duration::from_secs(6 * 3600);
 
 pub(super) struct Runner<'a> {

@@ -11,7 +11,7 @@ use super::managed::ManagedResources;
 use super::protocol::{Answer, Ending, RebootRequest, RunRequest};
 use crate::{HostState, Record, Recorder, Result, Trigger, facts, summary};
 
-/// An agent's run is usually over by then.
+/// How long a run waits for another one before it fails. An agent's run is usually over by then.
 const LOCK_WAIT: Duration = Duration::from_secs(60);
 const LOCK_POLL: Duration = Duration::from_millis(100);
 

@@ -18,7 +18,8 @@ use crate::Pause;
 
 pub(super) const MARK: &str = "strata-deploy: ";
 
-/// A host is not trusted with all of this machine's memory.
+/// The size of a host's facts, or of one event. A larger one fails the host, which is not trusted
+/// with all of this machine's memory.
 const MAX_LINE_BYTES: u64 = 64 << 20;
 
 #[derive(Serialize, Deserialize)]

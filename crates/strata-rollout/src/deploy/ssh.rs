@@ -29,6 +29,7 @@ const SETTINGS: [&str; 5] = [
 /// A host is not trusted with all of this machine's disk.
 const MAX_ERROR_BYTES: u64 = 1 << 20;
 
+/// The seconds to connect, if the user has set none. After them, `ssh` fails.
 const DEFAULT_TIMEOUT: &str = "ConnectTimeout=20";
 
 const CHOOSE_SUDO: &str = r#"sudo=; [ "$(id -u)" = 0 ] || sudo="sudo -n""#;

@@ -17,7 +17,8 @@ use super::{Deployment, Failure, MachineIdentity, Stage, Target};
 /// A server that the run has restarted may need a moment.
 const RECONNECT_PAUSES: [Duration; 2] = [Duration::from_millis(500), Duration::from_secs(2)];
 
-/// A host whose plan is outdated this often would keep `yes | strata deploy` going forever.
+/// A host whose plan is outdated this often fails. It would keep `yes | strata deploy` going
+/// forever.
 const MAX_OUTDATED_PLANS: usize = 5;
 
 impl Deployment<'_> {

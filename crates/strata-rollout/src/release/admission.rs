@@ -8,7 +8,8 @@ use strata_value::{Map, Value};
 use super::seal::{HostKey, has_secrets};
 use crate::{Result, code};
 
-/// A host reads no larger file from its own disk.
+/// The size of a published bundle. A larger one is an error, because a host reads no larger file
+/// from its own disk.
 const MAX_BUNDLE_BYTES: usize = 1000 << 20;
 
 /// Fails if no release can take this host. Returns a note for each refusal that an option of `publish` lifts.

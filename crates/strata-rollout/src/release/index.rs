@@ -12,6 +12,8 @@ use crate::{Release, ReleaseStore, Result, code, sha256, to_json, workers};
 
 const FORMAT: &str = "strata-release/1";
 
+/// The size of a part of an index. A larger one is refused.
+///
 /// A part of 1,000,000 hosts has 300 KB, unless many of their names start alike.
 const MAX_PART_BYTES: u64 = 64 << 20;
 

@@ -29,6 +29,7 @@ use crate::{ReleaseStore, Result, code, sha256, workers};
 const SECONDS_TO_DELETE: i64 = 3600;
 
 /// One prune deletes at most this many objects, which bounds the list that other publishers read.
+/// The rest stay until a later prune.
 const MAX_OBJECTS: usize = 500_000;
 const MAX_LIST_BYTES: u64 = 64 << 20;
 

@@ -28,9 +28,14 @@ use crate::{Result, code};
 const INDEX: &str = "index";
 const REPORTS: &str = "reports";
 
+/// The size of an index. A larger one is refused.
+///
 /// That of 1,000,000 hosts has a seventh of this. It also fits one message of NATS.
 pub(crate) const MAX_INDEX_BYTES: u64 = 500_000;
+/// The size of a report. An agent lists fewer resources to fit, and a larger report counts as
+/// unreadable.
 pub(crate) const MAX_REPORT_BYTES: u64 = 64 << 10;
+/// The reports in a store. With more, reading them fails.
 const MAX_REPORTS: usize = 1_000_000;
 
 /// How many requests wait for a server at once.

@@ -21,7 +21,9 @@ const MIN_CHUNK_BYTES: usize = 512;
 /// No bundle, part or index starts like this.
 const SMALL_CHUNKS: &str = "strata-chunks/1 ";
 
+/// The objects that one listing takes, as for `--keep`. More are an error.
 const MAX_KEYS: usize = 10_000_000;
+/// The size of all reports. With more, reading them fails.
 const MAX_BYTES_OF_REPORTS: u64 = 1 << 30;
 
 /// A cluster that has lost a leader elects another within this many seconds. Until then, nobody answers.

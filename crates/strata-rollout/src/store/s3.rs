@@ -10,6 +10,7 @@ use crate::workers;
 
 /// The object on which conditional writes are tried. Every publisher may write to this directory.
 const WRITE_CHECK: &str = "objects/write-check";
+/// The objects that one listing takes, as for `--keep`. More are an error.
 const MAX_OBJECTS: usize = 10_000_000;
 
 struct Prefix {

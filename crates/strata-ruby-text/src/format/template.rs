@@ -2,7 +2,7 @@
 
 use super::{Layout, Plus};
 
-/// The greatest width or precision.
+/// The greatest width or precision. A greater one is unsupported, so the result is opaque.
 const MAX_WIDTH: usize = 10_000;
 
 /// Why a format string has no result.

@@ -50,10 +50,12 @@ pub type Groups = Vec<Option<std::ops::Range<usize>>>;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadPattern(pub String);
 
+/// The backtracking steps of one search. Past the last, the search has no result.
+///
 /// A [`Search`] tries these in turn. All other searches have the last.
 const BACKTRACK_LIMITS: [usize; 4] = [256, 4096, 65_536, 1_000_000];
 
-/// The maximum length of a pattern, in bytes.
+/// The maximum length of a pattern, in bytes. A longer one does not compile.
 const MAX_SOURCE: usize = 64 * 1024;
 
 impl Pattern {

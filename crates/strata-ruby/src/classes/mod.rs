@@ -15,6 +15,8 @@ pub(crate) use methods::{Body, Found};
 use crate::runtime::Id;
 use crate::{Result, Ruby, Value};
 
+/// The ancestors of a class. With more, the result is opaque.
+///
 /// Searches walk the ancestors without paying, so they must be few.
 const MAX_ANCESTORS: usize = 64;
 

@@ -9,7 +9,10 @@ use crate::{
     Builtin, Call, Encoding, MANY, Method, Native, OBJECT, Result, Ruby, Text, Value, Vm, method,
 };
 
-/// More are a key derivation, which is slow on purpose. Icinga's would use up the steps and fail a sound host.
+/// The HMACs for one host. The result of a further one is opaque.
+///
+/// More are a key derivation, which is slow on purpose. Icinga's would use up the steps and fail a
+/// sound host.
 const MAX_HMACS: u32 = 1024;
 
 pub(super) static ALL: &[&Builtin] =

@@ -25,7 +25,8 @@ use unix::run;
 #[cfg(windows)]
 use windows::run;
 
-/// The default timeout for one decryption: 30 seconds.
+/// The default timeout for one decryption: 30 seconds. After it, `sops` is killed and the
+/// decryption fails.
 pub const TIME_LIMIT: Duration = Duration::from_secs(30);
 
 /// How long an interrupt may go unnoticed.

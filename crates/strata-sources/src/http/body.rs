@@ -13,7 +13,7 @@ const MAX_MESSAGE_CHARS: usize = 200;
 
 const MAX_ERROR_BYTES: u64 = 64 * 1024;
 
-/// Each compression of a body takes memory to undo. curl has the same limit.
+/// The compressions of one body. More are an error, as in curl, because each takes memory to undo.
 const MAX_COMPRESSIONS: usize = 5;
 
 /// The value of `Accept-Encoding`.

@@ -18,7 +18,10 @@ use crate::net;
 use crate::runtime::Runtime;
 use crate::tls::{self, BadFile};
 
+/// The headers of a response. More are an error.
+///
 /// Go limits only the size of the headers, so hyper's default of 100 would refuse more than `ccm`.
+/// That size is limited by hyper's buffer, to about 400 KiB.
 const MAX_HEADERS: usize = 1000;
 
 /// The time to spend on finding out why a proxy refused a tunnel.

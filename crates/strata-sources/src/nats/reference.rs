@@ -13,6 +13,7 @@ use strata_diagnostics::is_key_material;
 
 use super::failure::NatsFailure;
 
+/// The part of a context or credentials file that is read. The rest is ignored.
 const MAX_BYTES: u64 = 1024 * 1024;
 
 /// A value that may be a reference. `name` is its field in a context file.

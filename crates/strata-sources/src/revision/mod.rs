@@ -24,7 +24,7 @@ pub use history::{Blame, Commit, History};
 use line_endings::WorkingFile;
 use objects::Objects;
 
-/// The symbolic links that one path may go through, as on Linux.
+/// The symbolic links that one path may go through, as on Linux. More are an error.
 const MAX_LINKS: usize = 40;
 
 /// The file system as if a commit were checked out. It needs the program `git`.

@@ -36,7 +36,7 @@ pub use bytes::{parse_body_bytes, parse_expression_bytes, parse_template_bytes};
 /// syntax error.
 pub const MAX_DEPTH: u32 = 256;
 
-/// The maximum number of errors kept per input.
+/// The maximum number of errors kept per input. Further ones are dropped.
 pub const MAX_ERRORS: usize = 1000;
 
 /// Parses a file of attributes and blocks. The root is a [`Body`](SyntaxKind::Body).

@@ -39,7 +39,8 @@ pub enum Type {
 }
 
 impl Type {
-    /// The depth limit for inferred types. Deeper parts become [`Type::Dynamic`].
+    /// The depth limit for inferred types. Deeper parts become [`Type::Dynamic`]. Converting a
+    /// deeper value is an error.
     ///
     /// It exceeds [`Value::MAX_DEPTH`](crate::Value::MAX_DEPTH), so that parsed data keeps its
     /// exact type when wrapped in more collections.

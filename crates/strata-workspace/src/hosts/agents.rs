@@ -12,7 +12,7 @@ use crate::{Workspace, layout};
 /// The facts that have the version of the agent.
 const VERSIONS: [&str; 3] = ["puppetversion", "clientversion", "aio_agent_version"];
 
-/// So many hosts speak for a fleet.
+/// The hosts whose facts decide the dialect. Of a larger fleet, evenly spaced ones are read.
 const MAX_HOSTS: usize = 16;
 
 /// How much of a file is searched. An inventory has dozens of hosts within that.

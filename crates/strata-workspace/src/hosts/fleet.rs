@@ -16,7 +16,8 @@ use super::on_demand::{Deferrer, Extent, SMALL_HOST};
 use super::{Content, HostFile, Place, Reader, directory, facts_of, named_by_file};
 use crate::repository::real;
 
-/// A broken export breaks thousands of files in the same way.
+/// The facts files whose messages are reported. Those of further files are dropped, because a
+/// broken export breaks thousands of files in the same way.
 const MAX_REPORTED_FILES: usize = 10;
 
 /// The hosts of the facts files that were read without a message, by the path of the file.

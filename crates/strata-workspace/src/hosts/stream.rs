@@ -19,7 +19,8 @@ use super::input::FactsInput;
 use super::on_demand::Deferrer;
 use super::record::{self, RecordError};
 
-/// The size of a block, and so the limit for one host of a list, in bytes.
+/// The size of a block, and so the limit for one host of a list, in bytes. A larger host is an
+/// error.
 pub(super) const BLOCK: usize = 16 << 20;
 
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();

@@ -17,7 +17,8 @@
 use memchr::memmem;
 use strata_codec::json::outline::{Member, Members};
 
-/// The most that a summary takes, in bytes.
+/// The most that a summary takes, in bytes. The facts that do not fit are read from the file when
+/// something asks for them.
 const MAX_BYTES: usize = 8 << 10;
 /// A fact is short up to this size. Facter's `os` is, even with indentation.
 const SHORT_FACT: usize = 1 << 10;

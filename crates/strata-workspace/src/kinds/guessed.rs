@@ -15,7 +15,8 @@ use crate::{Comparison, Options, Settings, Sides, TreeOptions, Workspace};
 /// If a repository has several and no other site, the first is the one that commands mean.
 pub(crate) const GUESSED_KINDS: [&dyn GuessedKind; 2] = [&stacks::Stacks, &settings::PlainSettings];
 
-/// Beside another kind of site, the search for a first file goes only this deep, because every command makes it.
+/// Beside another kind of site, the search for a first file goes only this deep, because every
+/// command makes it. A deeper site is silently not found.
 pub(crate) const DEPTH_BESIDE_SITE: usize = 5;
 
 /// A kind whose own files define its hosts. The site file lists those, or else Strata guesses them.

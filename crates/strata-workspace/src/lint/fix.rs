@@ -16,6 +16,8 @@ use super::{Checked, Linter};
 use crate::repository::real;
 use crate::version::Version;
 
+/// The rounds of `--fix`. After the last, the remaining findings are reported.
+///
 /// A fix can uncover another, such as a key that only a removed key referred to.
 const MAX_ROUNDS: usize = 100;
 

@@ -21,7 +21,8 @@ use strata_terraform::stacks::Listing;
 use super::Environment;
 use super::listed::PLACEHOLDER;
 
-/// Ends the search in a directory that is not a repository, such as a home.
+/// The directories that are searched for settings. More are an error, which ends the search in a
+/// directory that is not a repository, such as a home.
 const MAX_DIRECTORIES: usize = 100_000;
 
 const YAML: [&str; 2] = ["yaml", "yml"];

@@ -10,8 +10,11 @@ use strata_hiera::{Layer, Layout, Tree};
 use super::is_environment;
 use crate::layout::{disk, trees_in};
 
+/// The depth of the directories that are searched for `hiera.yaml`. Deeper ones are skipped
+/// silently.
 const MAX_DEPTH: usize = 6;
-/// Ends the search in a directory that is not a repository, such as a home.
+/// The directory entries that the search reads before it silently stops. This ends the search in a
+/// directory that is not a repository, such as a home.
 const MAX_ENTRIES: usize = 100_000;
 
 /// Words in the paths of hierarchies that no real host reads.

@@ -22,6 +22,7 @@ pub(crate) use groups::GroupSettings;
 pub(crate) use groups::StepSettings;
 pub use read::rule_named;
 
+/// The size of the site file. A larger one is an error.
 const MAX_BYTES: u64 = 1 << 20;
 
 /// The settings of `[site]`, each named for its option. Paths are relative to the working

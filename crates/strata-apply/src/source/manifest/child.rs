@@ -13,6 +13,7 @@ use crate::Mode;
 use crate::problem::Problem;
 use crate::source::{Body, Resource};
 
+/// The nesting of child manifests. Deeper nesting is an error.
 const MAX_DEPTH: usize = 10;
 
 /// Loads the members and returns their group.

@@ -7,7 +7,8 @@ use lzma_rust2::XzReader;
 use ruzstd::decoding::errors::{FrameDecoderError, ReadFrameHeaderError};
 use ruzstd::decoding::{BlockDecodingStrategy, FrameDecoder};
 
-/// Limits the history that a decoder keeps in memory. `zstd -d` has the same limit, and `xz -9` needs half.
+/// Limits the history that a decoder keeps in memory. `zstd -d` has the same limit, and `xz -9`
+/// needs half. An archive that needs more fails the resource.
 const MAX_WINDOW_BYTES: u32 = 128 << 20;
 
 /// What the xz decoder needs besides its window.

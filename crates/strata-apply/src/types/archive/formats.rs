@@ -17,6 +17,7 @@ use super::stage::{MAX_PATH_BYTES, Member, Stage};
 use crate::schema::archive::Format;
 
 /// Limits the headers of one tar entry, which are read into memory, and the padding at the end.
+/// More fail the resource.
 const MAX_HEADER_BYTES: u64 = 16 << 20;
 
 impl Format {

@@ -21,15 +21,17 @@ use crate::types::path::{SETGID, require_allowed};
 /// A stage inside `extract_parent` is the temporary directory for this name.
 pub(super) const NAME: &str = "extracting";
 
-/// Includes the directories that names imply.
+/// The entries of an archive, including the directories that names imply. More fail the resource.
 const MAX_ENTRIES: usize = 1_000_000;
+/// The size of an archive, unpacked. A larger one fails the resource.
 const MAX_UNPACKED_BYTES: u64 = 64 << 30;
 
-/// Limits the memory for the tree.
+/// The paths of all entries, which the tree keeps in memory. More fail the resource.
 const MAX_TOTAL_PATH_BYTES: usize = 256 << 20;
 
-/// `PATH_MAX` and `NAME_MAX` of Linux.
+/// `PATH_MAX` of Linux. An entry whose path reaches it fails the resource.
 pub(super) const MAX_PATH_BYTES: usize = 4096;
+/// `NAME_MAX` of Linux. A longer name in an entry's path fails the resource.
 const MAX_NAME_BYTES: usize = 255;
 
 const BUFFER_BYTES: usize = 1 << 16;

@@ -14,6 +14,7 @@ use crate::schema::path::{Access, Content, File};
 use crate::types::Desired as _;
 use crate::types::path::PathStep;
 
+/// The size of a file that is edited. A larger one fails the resource.
 const MAX_BYTES: u64 = 64 << 20;
 
 pub(crate) struct TextFile {

@@ -19,7 +19,8 @@ use crate::schema::command::Command;
 /// apt holds this for a whole transaction, and so does dpkg when it runs alone.
 pub(super) const LOCK: &str = "/var/lib/dpkg/lock-frontend";
 
-/// As long as apt waits for the lock in a transaction.
+/// As long as apt waits for the lock in a transaction. After it, the program runs anyway, and
+/// reports the lock.
 const LOCK_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// dpkg writes each change of state here, and merges them into its database when it ends.

@@ -14,7 +14,10 @@ use crate::problem::{Problem, Result};
 use crate::schema::service::Manager;
 use crate::types::sysctl;
 
-/// The default timeout of systemd (`systemd-system.conf(5)`).
+/// How long a run waits for a service that is still starting. After that, it warns and goes on with
+/// systemd, and fails the resource with `rc-service`.
+///
+/// This is the default timeout of systemd (`systemd-system.conf(5)`).
 pub(super) const PATIENCE: Duration = Duration::from_secs(90);
 
 #[derive(Clone, Default)]

@@ -7,6 +7,7 @@ use strata_value::Value;
 use super::{Call, Function, function};
 use crate::go_template::{Result, literal};
 
+/// The size of a compiled pattern, in bytes. A larger one is an error.
 const MAX_PATTERN_SIZE: usize = 1 << 20;
 
 /// Compiling a pattern takes about as long as this many steps.

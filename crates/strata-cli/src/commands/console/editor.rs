@@ -13,6 +13,7 @@ use strata_value::Map;
 use super::{completion, line};
 use crate::global::{Color, Global};
 
+/// The lines that the history keeps. Older ones are dropped.
 const MAX_LINES: usize = 10_000;
 
 pub(super) fn editor(global: Global) -> rustyline::Result<Editor<Assistant, DefaultHistory>> {

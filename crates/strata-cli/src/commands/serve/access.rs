@@ -11,8 +11,9 @@ use crate::input;
 pub(super) const DEFAULT_ADDRESS: SocketAddr =
     SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 7878);
 
-/// The server does not slow down guesses, so a token must be too long for them.
+/// A shorter access token is an error, because the server does not slow down guesses.
 const MIN_TOKEN_BYTES: usize = 16;
+/// The size of the file with the access token. A larger one is an error.
 const MAX_TOKEN_BYTES: u64 = 4096;
 
 #[derive(clap::Args, Debug)]

@@ -5,7 +5,7 @@ use super::reader::Reader;
 use super::settings::Settings;
 use crate::body::Body;
 
-/// Each label adds a level of maps, so this bounds the nesting.
+/// The labels of a `block_map`. More are an error, because each adds a level of maps.
 const MAX_LABELS: usize = 32;
 
 impl Reader {

@@ -2,7 +2,7 @@
 
 use crate::FunctionError;
 
-/// Applies to both width and precision.
+/// The width or precision of a verb. A greater one is an error.
 const MAX_WIDTH: usize = 1_000_000;
 
 pub(super) enum Piece<'f> {

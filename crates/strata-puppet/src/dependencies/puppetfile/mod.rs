@@ -18,7 +18,8 @@ use super::{
     is_version, owner_and_name,
 };
 
-/// Variables that double each other would otherwise grow without bound.
+/// The length of a string. A longer one is an error, because variables that double each other would
+/// grow without bound.
 const MAX_STRING_BYTES: usize = 4096;
 
 /// The names that the public Forge has had.

@@ -31,7 +31,8 @@ use crate::model::HostId;
 /// The number of other values that a finding points to.
 const MAX_LABELS: usize = 3;
 
-/// Bounds the values that are tried in one merge, because each try repeats the whole merge.
+/// Bounds the values that are tried in one merge, because each try repeats the whole merge. The
+/// others are not checked, and a notice names the key.
 const MAX_TRIED: usize = 50;
 
 /// A value in a file, as in [`Link::entry`]. Several levels can read the same one.

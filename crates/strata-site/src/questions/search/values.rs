@@ -15,6 +15,7 @@ use crate::model::records::{self, Field};
 use crate::model::{Location, parallel};
 
 /// The most lookups for keys with tokens. A key that has the host's name takes one for each host.
+/// The keys that do not fit are searched only as written, and a note says so.
 pub const MAX_LOOKUPS: usize = 200_000;
 
 /// The starts of a token of Hiera, and of an expression in a document.

@@ -9,7 +9,8 @@ use strata_diagnostics::Diagnostic;
 use strata_manifest::{Failure, RemoteAsset};
 use strata_sources::{Options, download_whole};
 
-/// A bundle is held in memory, on both sides.
+/// The size of an asset from a server. A larger one is an error, because a bundle is held in
+/// memory, on both sides.
 const MAX_BYTES: u64 = 1 << 30;
 
 type Fetched = Result<Arc<[u8]>, Vec<Diagnostic>>;

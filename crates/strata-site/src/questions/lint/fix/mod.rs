@@ -18,7 +18,8 @@ use crate::kinds::puppet::Site;
 use crate::kinds::puppet::data_file::DataFile;
 pub(super) use edit::{remove, remove_at, rename};
 
-/// Bounds how often one round parses a file to single out the fixes that would damage it.
+/// Bounds how often one round parses a file to single out the fixes that would damage it. The fixes
+/// that are still untried are left out of that round.
 const MAX_PROOFS: usize = 200;
 
 /// The new contents of a file.

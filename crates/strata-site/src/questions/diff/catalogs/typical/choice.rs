@@ -22,16 +22,18 @@ use crate::model::{HostId, parallel};
 use crate::questions::diff::remainder;
 use crate::questions::diff::tree_changes::TreeChanges;
 
-/// So many samples are always evaluated.
+/// So many samples are always evaluated. With more, [`MAX_RESOURCES`] applies.
 pub(in crate::questions::diff::catalogs) const FEW_SAMPLES: usize = 200;
 
-/// The budget for the catalogs of one side.
+/// The budget for the catalogs of one side, in resources. The samples that do not fit are reported
+/// as not compared.
 const MAX_RESOURCES: usize = 60_000;
 
 const FIRST_HOSTS: usize = 2;
 
 /// Estimates the work for a catalog, in resources. A lookup that runs Ruby takes as long as many.
 pub(super) fn work_of(site: &Site, catalog: &Catalog) -> usize {
+    /// The resources that one lookup counts as, toward [`MAX_RESOURCES`].
     const OF_A_LOOKUP_IN_RUBY: usize = 40;
     let in_ruby =
         if site.interpreted_levels().next().is_some() { catalog.lookups.len() } else { 0 };

@@ -22,6 +22,7 @@ use crate::questions::diff::catalogs::host::HostPair;
 use crate::questions::diff::catalogs::{Sides, templates};
 use crate::questions::diff::remainder::{self};
 
+/// The further hosts that are tried. A line that none of them reaches is reported as not reached.
 const MAX_TRIALS: usize = 16;
 
 /// The most definitions between a line and the host that is tried for it.
