@@ -52,7 +52,7 @@ runs:
     - name: Restore the build
       id: build
       if: steps.prepare.outputs.build-key
-      uses: actions/cache/restore@v4
+      uses: actions/cache/restore@v5
       with:
         path: ${{ steps.prepare.outputs.build-path }}
         key: ${{ steps.prepare.outputs.build-key }}
@@ -64,7 +64,7 @@ runs:
         BUILD_PATH: ${{ steps.prepare.outputs.build-path }}
     - name: Save the build
       if: steps.prepare.outputs.build-key && steps.build.outputs.cache-hit != 'true'
-      uses: actions/cache/save@v4
+      uses: actions/cache/save@v5
       with:
         path: ${{ steps.prepare.outputs.build-path }}
         key: ${{ steps.prepare.outputs.build-key }}
@@ -72,7 +72,7 @@ runs:
     - name: Restore the modules
       id: modules
       if: inputs.cache-modules == 'true' && steps.prepare.outputs.modules-key
-      uses: actions/cache/restore@v4
+      uses: actions/cache/restore@v5
       with:
         path: ${{ steps.prepare.outputs.modules-path }}
         key: ${{ steps.prepare.outputs.modules-key }}
@@ -90,7 +90,7 @@ runs:
     - name: Save the modules
       # A cache cannot be replaced, so an unfinished fetch must not save one.
       if: steps.modules.outcome == 'success' && steps.modules.outputs.cache-hit != 'true' && steps.check.outputs.status != '1'
-      uses: actions/cache/save@v4
+      uses: actions/cache/save@v5
       with:
         path: ${{ steps.prepare.outputs.modules-path }}
         key: ${{ steps.prepare.outputs.modules-key }}

@@ -41,6 +41,14 @@ fork_point() {
     git merge-base "$1" HEAD || true
 }
 
+# base_of_fork REVISION: the newer commits of a branch would look as if the change reverted them.
+base_of_fork() {
+    local fork
+    base_at "$1"
+    fork=$(fork_point "$base")
+    base=${fork:-$base}
+}
+
 # base_of_push COMMIT_BEFORE DEFAULT_BRANCH: the commit is all zeros for a new branch, and empty for other events.
 base_of_push() {
     if [[ $1 == *[!0]* ]]; then

@@ -45,25 +45,49 @@ fetch() {
 }
 
 lint() {
-    gate lint "$@" --format "$format" >"$reports/lint"
-    # GitLab's report does not appear in the log.
-    if [ "$format" = gitlab ]; then gate lint "$@"; fi
+    gate lint "$@" --format concise >"$reports/findings"
+    if [ "$format" = github ]; then
+        gate lint "$@" --format github >"$reports/lint"
+    else
+        # GitLab compares the whole reports of two commits, and takes a finding that is left out as resolved.
+        # An old error is in this report too, so its status does not count.
+        strata lint --format gitlab ${STRATA_CI_FACTS:+"--facts=$STRATA_CI_FACTS"} >"$reports/lint" || true
+        # That report does not appear in the log.
+        cat "$reports/findings"
+    fi
+}
+
+# Prints the first findings of `lint`, errors first. The indentation makes them a block of code, which no text can end.
+findings() {
+    [ -s "$reports/findings" ] || return 0
+    local most=20 error=': error\[' count
+    printf 'New findings of %s:\n\n' "\`strata lint\`"
+    { grep -e "$error" "$reports/findings"; grep -v -e "$error" "$reports/findings"; } |
+        awk -v most="$most" 'NR <= most { print "    " substr($0, 1, 400) }' || true
+    count=$(grep -c '' "$reports/findings")
+    [ "$count" -le "$most" ] || printf '\nThe log of the job has %s more.\n' $((count - most))
+    echo
 }
 
 # finish STATUS VERDICT
 finish() {
-    printf '### Strata: %s\n\n' "$2" | cat - "$reports/diff.md" | tee "$reports/report.md"
+    {
+        printf '### Strata: %s\n\n' "$2"
+        findings
+        cat "$reports/diff.md"
+    } | tee "$reports/report.md"
     exit "$1"
 }
 
 : >"$reports/diff.md"
+: >"$reports/findings"
 : >"$reports/lint"
 if ! fetch; then
     is_finished=false
 elif [ -n "$base" ]; then
     echo "comparing with $base"
-    # GitHub takes 65,536 characters in a comment.
-    gate diff "$base" --format markdown --limit 60000 >"$reports/diff.md"
+    # GitHub takes 65,536 characters in a comment, and the findings may take 8,000.
+    gate diff "$base" --format markdown --limit 55000 >"$reports/diff.md"
     lint --since "$base"
 else
     echo 'This is the first commit, so every error is new.' >"$reports/diff.md"
@@ -73,7 +97,7 @@ fi
 if ! $is_finished; then
     finish 1 'the check did not finish; see the log of the job'
 elif $has_errors; then
-    finish 4 'this change adds errors; see the log of the job'
+    finish 4 'this change adds errors'
 else
     finish 0 'no new errors'
 fi

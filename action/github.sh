@@ -57,7 +57,7 @@ check() {
     local number reports resume status=0
     number=$(event .pull_request.number)
     if [ -n "$STRATA_CI_BASE" ]; then
-        base_at "$STRATA_CI_BASE"
+        base_of_fork "$STRATA_CI_BASE"
     elif [ -n "$number" ]; then
         base_of_pull_request
     elif [ "$GITHUB_EVENT_NAME" = merge_group ]; then

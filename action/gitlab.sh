@@ -26,10 +26,13 @@ PATH=$programs:$PATH
 
 cd -- "${STRATA_CI_DIRECTORY:-.}"
 if [ -n "${STRATA_CI_BASE:-}" ]; then
-    base_at "$STRATA_CI_BASE"
+    base_of_fork "$STRATA_CI_BASE"
 elif [ -n "${CI_MERGE_REQUEST_IID:-}" ]; then
     # Only merged results and merge trains set the first variable. Their HEAD contains the target branch.
     base_at "${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}"
+elif [ "${CI_COMMIT_BRANCH:-$CI_DEFAULT_BRANCH}" != "$CI_DEFAULT_BRANCH" ]; then
+    # This pipeline may decide a merge, so it covers all commits of the branch, and not just the last push.
+    base_of_push '' "$CI_DEFAULT_BRANCH"
 else
     base_of_push "${CI_COMMIT_BEFORE_SHA:-}" "$CI_DEFAULT_BRANCH"
 fi
@@ -40,15 +43,23 @@ status=0
 [ -s "$work/lint" ] || echo '[]' >"$work/lint"
 mv "$work/lint" "$work/code-quality.json"
 
+project=${CI_MERGE_REQUEST_PROJECT_ID:-}
+number=${CI_MERGE_REQUEST_IID:-}
+if [ -z "$number" ] && [ -n "${CI_OPEN_MERGE_REQUESTS:-}" ]; then
+    # A branch pipeline knows its merge requests as `group/project!7,group/project!9`. The API takes an encoded path too.
+    IFS='!,' read -r project number _ <<<"$CI_OPEN_MERGE_REQUESTS"
+    project=${project//\//%2F}
+fi
+
 comment() {
     # The default image has no jq.
     if ! command -v jq >/dev/null; then
         apt-get update -qq && apt-get install -y -qq jq >/dev/null || return
     fi
-    "$scripts/comment.sh" gitlab "$CI_API_V4_URL" "$CI_MERGE_REQUEST_PROJECT_ID" "$CI_MERGE_REQUEST_IID" "$work/report.md"
+    "$scripts/comment.sh" gitlab "$CI_API_V4_URL" "$project" "$number" "$work/report.md"
 }
 
-if [ -n "${CI_MERGE_REQUEST_IID:-}" ] && [ -n "${STRATA_CI_TOKEN:-}" ]; then
+if [ -n "$number" ] && [ -n "${STRATA_CI_TOKEN:-}" ]; then
     comment || warn "cannot comment; the job needs jq, and STRATA_CI_TOKEN needs the scope 'api'"
 fi
 exit "$status"

@@ -1,9 +1,19 @@
-# Checks a Puppet control repository in GitLab CI. docs/ci.md lists the variables.
+# Checks a change with Strata in GitLab CI. docs/ci.md lists the variables.
+#
+# The job joins the pipelines that the project has, and creates none: GitLab drops a pipeline whose jobs are all in `.post`.
+# A merge request pipeline with only this job would decide the merge, in place of the branch pipeline with the other jobs.
+# Every project has the stage `.post`, and the empty `needs` lets the job start at once.
 .strata:
   image: rust:1
+  stage: .post
+  needs: []
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
-    - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+    - if: $CI_COMMIT_BRANCH
+  # The project's defaults for these are meant for its own image.
+  before_script: []
+  after_script: []
+  services: []
   variables:
     GIT_SUBMODULE_STRATEGY: recursive
   cache:
@@ -31,6 +41,14 @@
     paths: [.strata-ci/report.md]
     reports:
       codequality: .strata-ci/code-quality.json
+
+# For a project in which no other job checks merge requests. This one creates their pipelines.
+.strata-alone:
+  extends: .strata
+  stage: test
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+    - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
 
 strata:
   extends: .strata

@@ -7,7 +7,7 @@ jobs:
   strata:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           submodules: recursive
       - uses: OWNER/strata@v0.1.0

@@ -15,7 +15,7 @@ jobs:
     outputs:
       batches: ${{ steps.list.outputs.batches }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
       - id: strata
@@ -40,10 +40,10 @@ jobs:
       matrix:
         batch: ${{ fromJSON(needs.strata.outputs.batches) }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: opentofu/setup-opentofu@v1
+      - uses: opentofu/setup-opentofu@v2
       # Add the steps that sign in to your cloud here, and one that installs Terragrunt if you have units.
       - name: Plan
         # The names come from the pull request. In `run`, they would be code.

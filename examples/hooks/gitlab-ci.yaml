@@ -6,8 +6,10 @@ include:
 # Do not commit facts. If the runner reaches PuppetDB, set STRATA_PUPPETDB_URL and a token or a certificate in the
 # project's variables. Otherwise download what `strata fetch hosts --out-dir` wrote, and set STRATA_CI_FACTS.
 
-# This part is optional. It also runs the site's tests.
 strata:
+  # Remove this line if other jobs check your merge requests. The job then joins their pipelines.
+  extends: .strata-alone
+  # This part is optional. It also runs the site's tests.
   script:
     - !reference [.strata, script]
     - strata test --allow-empty

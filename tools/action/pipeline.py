@@ -178,8 +178,8 @@ class Pipeline(unittest.TestCase):
             # A masked token would pass the check of the log.
             "--insecure-secrets",
             f"--local-repository=OWNER/strata@v{VERSION}={self.lab}/strata",
-            f"--local-repository=actions/checkout@v4={self.lab}/actions/checkout",
-            f"--local-repository=actions/cache@v4={self.lab}/actions/cache",
+            f"--local-repository=actions/checkout@v6={self.lab}/actions/checkout",
+            f"--local-repository=actions/cache@v5={self.lab}/actions/cache",
             "--env=GITHUB_REPOSITORY=a/b",
             f"--env=GITHUB_SERVER_URL={self.service.url}",
             f"--env=GITHUB_API_URL={self.service.url}/github",

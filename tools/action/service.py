@@ -50,7 +50,8 @@ class Handler(BaseHTTPRequestHandler):
         self.wfile.write(body)
 
     def route(self) -> None:
-        url = urlsplit(self.path)
+        # GitLab takes a project's encoded path in place of its number.
+        url = urlsplit(self.path.replace("/projects/a%2Fb/", "/projects/3/"))
         directory, _, name = url.path.rpartition("/")
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         if directory.startswith("/OWNER/strata/releases/download/v"):

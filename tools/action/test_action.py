@@ -167,6 +167,33 @@ class GitLab(Scenario):
         quality = json.loads((self.checkout / artifacts["reports"]["codequality"]).read_text())
         self.assertEqual(quality[0]["location"], {"path": "data/common.yaml", "lines": {"begin": 1}})
 
+    def test_the_comment_starts_with_new_errors_of_lint(self) -> None:
+        self.commit({"data/common.yaml": "base::port: 80\nunused: 1\nbase::other: 1\nbroken: '%{nothing(1)}'\n"})
+        self.gitlab(4)
+        verdict, findings = self.comment().split("New findings")
+        self.assertIn("adds errors", verdict)
+        self.assertRegex(findings, r"^.*\n\n    data/common.yaml:\d+:\d+: error\[")
+
+    def test_code_quality_keeps_old_findings(self) -> None:
+        self.base = self.commit(WRONG_TYPE)
+        self.commit({"README.md": "New\n"})
+        self.gitlab(0)
+        quality = json.loads((self.checkout / ".strata-ci/code-quality.json").read_text())
+        self.assertEqual([it["check_name"] for it in quality], ["lint-type-mismatch"])
+        self.assertNotIn("New findings", self.comment())
+
+    def test_a_branch_pipeline_covers_the_whole_branch_and_comments(self) -> None:
+        before = self.commit(FAILING_HOST)
+        self.commit(CHANGE)
+        branch = {"CI_COMMIT_BRANCH": "change", "CI_COMMIT_BEFORE_SHA": before, "CI_OPEN_MERGE_REQUESTS": "a/b!7,a/b!9"}
+        self.gitlab(4, CI_MERGE_REQUEST_IID="", CI_MERGE_REQUEST_PROJECT_ID="", **branch)
+        self.assertIn("adds errors", self.comment())
+
+    def test_a_named_branch_is_compared_at_the_fork_point(self) -> None:
+        self.commit(CHANGE)
+        self.break_production()
+        self.assertIn(f"comparing with {self.base}", self.gitlab(0, STRATA_CI_BASE="production"))
+
     def test_comments_are_optional(self) -> None:
         self.gitlab(0, STRATA_CI_TOKEN="")
         self.assertIn("cannot comment", self.gitlab(0, STRATA_CI_TOKEN="expired"))
