@@ -34,7 +34,24 @@ pub(crate) fn trials() -> Vec<Trial> {
             if current == text { Ok(()) } else { Err(difference(&text, &current).into()) }
         })
     };
-    pages().into_iter().map(trial_of).collect()
+    let table = trial("manual: the commands in the README's table".to_owned(), run_table);
+    pages().into_iter().map(trial_of).chain([table]).collect()
+}
+
+/// The table has one command for each of the five kinds of site. It shows no output, so each must just give an answer.
+fn run_table() -> Result<(), Failed> {
+    let readme = fs::read_to_string(root().join("README.md"))?;
+    let cells = readme.lines().filter(|line| line.starts_with('|')).flat_map(|row| row.split('`'));
+    let commands: Vec<&str> = cells.filter_map(|cell| cell.strip_prefix("strata ")).collect();
+    assert_eq!(commands.len(), 5);
+    for command in commands {
+        let mut strata = strata_testing::command(env!("CARGO_BIN_EXE_strata"));
+        let output = strata.args(console::words(command)?).current_dir(root()).output()?;
+        if !matches!(output.status.code(), Some(0 | 4)) || output.stdout.is_empty() {
+            return Err(format!("{command}: {}", String::from_utf8_lossy(&output.stderr)).into());
+        }
+    }
+    Ok(())
 }
 
 pub(crate) fn update() -> Result<(), Failed> {
@@ -45,7 +62,7 @@ pub(crate) fn update() -> Result<(), Failed> {
 }
 
 fn pages() -> Vec<PathBuf> {
-    let entries = ["", "docs", "examples/settings"]
+    let entries = ["", "docs", "docs/resources", "examples/settings"]
         .map(|dir| fs::read_dir(root().join(dir)).expect("a directory"));
     let paths = entries.into_iter().flatten().map(|entry| entry.expect("an entry").path());
     paths.filter(|path| path.extension().is_some_and(|extension| extension == "md")).collect()
