@@ -7,7 +7,7 @@ use clap::Command;
 use super::{LITERAL, Length, heading, statuses, summary};
 
 pub(super) const GROUPS: [(&str, &[&str]); 8] = [
-    ("Ask a site", &["lookup", "search", "hosts", "catalog", "serve"]),
+    ("Look up values", &["lookup", "search", "hosts", "catalog", "serve"]),
     ("Check a change", &["diff", "lint", "test"]),
     ("Set up a site", &["init", "fetch", "facts"]),
     ("Configure hosts", &["plan", "apply", "deploy", "publish", "agent", "status"]),

@@ -113,9 +113,7 @@ impl Session<'_, '_> {
             base.map_or(self.span, |it| Span::new(it + span.start, it + span.end))
         };
         let stop = match error {
-            ParseError::Unsupported(reason) => {
-                return self.ruby.unsupported(format!("this file, because {reason}"));
-            }
+            ParseError::Unsupported(construct) => return self.ruby.unsupported(*construct),
             ParseError::TooDeep(span) => limit("MAX_SYNTAX_DEPTH", located(span)),
             ParseError::Syntax { message, span } => PuppetStop::Error(
                 Diagnostic::error("puppet-syntax", message.clone()).at(located(span), "").into(),

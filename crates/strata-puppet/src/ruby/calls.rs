@@ -53,8 +53,8 @@ fn error(error: ParseError) -> Error {
             range(span),
             format!("the code is nested more than {MAX_SYNTAX_DEPTH} levels deep"),
         ),
-        ParseError::Unsupported(reason) => {
-            Error::limit(0..0, format!("cannot read this Ruby: {reason}"))
+        ParseError::Unsupported(construct) => {
+            Error::limit(0..0, format!("Strata does not support {construct}"))
         }
     }
 }

@@ -29,14 +29,14 @@ pub enum ParseError {
     Syntax { message: String, span: Span },
     /// It nests deeper than [`MAX_SYNTAX_DEPTH`](crate::limits::MAX_SYNTAX_DEPTH).
     TooDeep(Span),
-    /// Ruby may accept it, but Strata cannot read it, for this reason.
+    /// Ruby may accept it, but Strata does not support this, such as "a file of this size".
     Unsupported(&'static str),
 }
 
 /// Refuses every text, because Prism is written in C.
 #[cfg(target_family = "wasm")]
 pub fn parse(_text: &str, _form: Form) -> Result<std::sync::Arc<Code>, ParseError> {
-    Err(ParseError::Unsupported("this build has no parser for Ruby"))
+    Err(ParseError::Unsupported("Ruby in this build"))
 }
 
 /// Finds none, for the same reason.
