@@ -3,6 +3,10 @@
 //! Properties that usually hold secrets are read as [`Text`], and their types leave them out of
 //! every message. Any other property may be marked too, and any program may print a secret that it
 //! finds on the host. [`Secrets`] covers those two cases by replacing known secrets in finished text.
+//!
+//! That replacement misses short or encoded secrets. Sensitive content also hides its size and its
+//! digest. A new file at a sensitive `path` keeps the `SELinux` label that the kernel gives it,
+//! because looking up a label would show the path.
 
 use std::collections::BTreeSet;
 use std::fmt;

@@ -3,6 +3,10 @@
 //!
 //! A checkout is not trusted. It names modules and a filter for hosts, but never a command to run, or a
 //! server that gets credentials. Those come from the user's options, environment and settings.
+//!
+//! An archive cannot write outside its module. Its symbolic links are left out, as are those in a
+//! git module that lead out of it. A password in the URL of a git module reaches neither arguments
+//! nor the cache.
 
 mod bounded;
 mod cache;

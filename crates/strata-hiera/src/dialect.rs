@@ -6,10 +6,10 @@
 
 /// The rules to follow where Hiera implementations differ.
 ///
-/// Sources: `conformance/hiera5/differences.md`, rows 1 to 25, and the Hiera page on interpolation.
+/// Sources: `conformance/hiera5/differences.md`, rows 1 to 25, and go-hiera's interpolation guide.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Dialect {
-    /// Follows the Hiera page on interpolation where it gives a rule, and Puppet everywhere else.
+    /// Follows go-hiera's interpolation guide where it gives a rule, and Puppet everywhere else.
     #[default]
     Hiera,
     /// Puppet 8 with its default settings (`strict` is `error`).

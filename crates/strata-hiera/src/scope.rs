@@ -71,8 +71,9 @@ pub trait Scope: Send + Sync {
 
     /// Resolves a reference as written in `%{…}`, such as `facts.os.name` or `::role`.
     ///
-    /// The default follows the Hiera page: it digs through maps by key and lists by index, ignores
-    /// a leading `::`, and allows quoted segments. A missing or invalid step gives `None`.
+    /// The default follows go-hiera's interpolation guide: it digs through maps by key and lists by
+    /// index, ignores a leading `::`, and allows quoted segments. A missing or invalid step gives
+    /// `None`.
     fn lookup(&self, reference: &str) -> Option<Value> {
         if !has_special(reference) && !reference.starts_with("::") {
             return self.variable(reference);

@@ -2,6 +2,9 @@
 //!
 //! It is Puppet 8 if an agent has that version, because a server is at least as new as its agents. It is also
 //! Puppet 8 if a module runs on nothing older. Otherwise it is Puppet 7, which refuses less.
+//!
+//! An agent's version is its fact `puppetversion`, `clientversion` or `aio_agent_version`. Facts
+//! from a pipe do not count. With several environments, the modules of `production` decide for all.
 
 use strata_diagnostics::one_line;
 use strata_files::path::join;

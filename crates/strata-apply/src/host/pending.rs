@@ -1,4 +1,10 @@
 //! The limits of a plan's knowledge. When applying, nothing is pending.
+//!
+//! A plan shows `?` for a guard after any change, and for the subscriber of a resource that is `?`.
+//! After a command, a package, an archive, a checkout or a mount, it also does for a failure that
+//! this may fix, and for an absent or purged path that this may fill. So it does for a path at or
+//! below one that a command names or an archive extracts to, and for a missing directory above a
+//! path that a command names.
 
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};

@@ -3,6 +3,9 @@
 //! Each program gets its own process group, so Ctrl-C does not reach it and a timeout ends its
 //! children too. Programs that may change the host write to an unnamed file, not to Strata. They
 //! survive if Strata is killed, and a daemon that keeps the file open does not hold up the run.
+//!
+//! If a command leaves a daemon attached to its output, the run takes one second longer, and a
+//! `cat` stays with the daemon.
 
 use std::fs::File;
 use std::io::{self, Seek as _, Write as _};

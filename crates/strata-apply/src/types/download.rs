@@ -1,4 +1,6 @@
 //! A `file` with `url`, and the fetching that it shares with archives.
+//!
+//! A plan does not connect. So it shows no diff, and a resource that reads the new content is `?`.
 
 use std::fs::File;
 use std::io::Seek as _;

@@ -1,6 +1,6 @@
 //! The grammar between `%{` and `}`.
 //!
-//! Sources: "The %{...} grammar" on the Hiera page on interpolation, and Puppet's behavior where
+//! Sources: "The %{...} grammar" in go-hiera's interpolation guide, and Puppet's behavior where
 //! the dialects differ (`docs/dialects.md`, rows 12 to 14).
 
 use crate::dialect::Dialect;

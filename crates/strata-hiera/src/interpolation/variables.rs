@@ -191,7 +191,7 @@ impl Variables<'_> {
     /// Follows a reference such as `facts.os.name`, `::role` or `facts.'a.b'`.
     fn follow(&self, reference: &str, dialect: Dialect) -> Result<Found, ReferenceError> {
         if !dialect.is_puppet() && self.is_plain() {
-            // The Hiera page: "a bare expression is passed straight to Scope.Lookup".
+            // go-hiera's guide: "a bare expression is passed straight to Scope.Lookup".
             return Ok(match self.scope.lookup(reference) {
                 Some(value) => Found::Value(value),
                 None => Found::NoVariable,

@@ -11,6 +11,11 @@
 //! ```
 //!
 //! In this module, a `Value` is Ruby's and `Data` is Puppet's.
+//!
+//! These are opaque: Puppet's settings, directories, changing a resource directly, an inline
+//! template whose own text is a secret, and a `rescue` of an error whose class is unknown. The path
+//! from `module_directory` or `get_module_path` is opaque too, but `file`, `template`, `epp`,
+//! `loadyaml`, `loadjson` and `File` can read the module's files through it.
 
 mod backend;
 pub(crate) mod callbacks;

@@ -14,6 +14,19 @@
 //! `sizes` is known, so it counts only where it is used. If `var.stage` is unknown, `size` is *open*: its record
 //! has its code and its inputs, which decide its value and its errors for every stage. An unknown input has
 //! a record of its own, so no record needs to look further than one step.
+//!
+//! These changes may make the plan differ:
+//!
+//! * the type, `nullable` or a validation of an unset variable;
+//! * code that takes effect only outside the workspace `default`;
+//! * the name or the type of an argument in a block without instances, because the provider may
+//!   refuse it.
+//!
+//! Another string or number in such a block is no difference, but gets a note. Comments, layout and
+//! descriptions are no difference either.
+//!
+//! A call that no longer fits the variables or outputs of its local module is an error. So is an
+//! undeclared reference, even in an unused output or a block without instances.
 
 mod form;
 mod mentions;

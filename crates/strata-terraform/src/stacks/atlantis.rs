@@ -1,4 +1,6 @@
 //! Reads the projects of `atlantis.yaml` (Atlantis, "Repo Level atlantis.yaml Config" and "Custom Workflows").
+//!
+//! A project gets its `workspace`, and the `-var-file` and `-var` options of its workflow.
 
 use strata_codec::Limits;
 use strata_codec::yaml::{self, Flavor};

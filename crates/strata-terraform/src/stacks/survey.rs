@@ -190,6 +190,10 @@ impl<'s> Survey<'s> {
 
     /// A module with a backend is a root. So is one that no other calls, unless it lies among shared modules.
     /// The module of a unit is none.
+    ///
+    /// Three kinds are roots only if the repository has no others: a module below one of
+    /// [`ILLUSTRATIONS`], a module below `modules` that has no backend, no provider and no variable
+    /// file, and a directory with only variables and settings.
     fn roots(&self, units: &[StackDefinition]) -> BTreeSet<&'s str> {
         let has_name = |directory: &str, names: &[&str]| {
             self.repository

@@ -3,6 +3,20 @@
 //! Terraform reaches a file in four ways: it loads it as code, a function reads it, an argument names it for a
 //! provider, or the user passes it as variables. A file outside the modules' directories is not an input if none
 //! of these can apply. Inside them, only documents and the files of tools are, because a script may read any other.
+//!
+//! These files count for a stack:
+//!
+//! * If an argument or a provisioner names a path, as in `source_dir = "../src"`: that file, or all
+//!   below that directory.
+//! * If a function reads a partly unknown path, as in `file("conf/${var.stage}.yaml")`: every
+//!   `.yaml` file below `conf`.
+//! * If a function reads a wholly unknown path, as in `file(var.key)`: every file.†
+//! * If a `source` depends on an unset variable, or on one of a child module: every file.†
+//! * A file that sets variables of the root module, wherever it is.
+//! * A file in the directory of one of the modules, unless it is a test.†
+//!
+//! † Hidden files and documents do not count. Nor do they if a module's own directory is only a
+//! `working_dir`, or a word in a longer string.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};

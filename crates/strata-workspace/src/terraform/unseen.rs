@@ -1,6 +1,9 @@
 //! Puts a stack in doubt if a change may reach it in a way that its own evaluation does not show.
 //!
 //! Each rule here covers a guess or an unknown value. If it is wrong, that costs a plan that shows nothing.
+//!
+//! For example, a root may change if it declares a variable that changes in another file, and gets
+//! it from no file of its own. Against the `terraform.tfvars` of another root, a default is enough.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;

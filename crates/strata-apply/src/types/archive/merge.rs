@@ -1,4 +1,9 @@
 //! Moves the entries of a stage into `extract_parent`.
+//!
+//! Directories that the host already had keep their attributes. `SELinux` labels and default ACLs
+//! come from `extract_parent`. `creates` moves last. Nothing moves if an entry is below a link that
+//! leaves `extract_parent` or that another user controls, or if a directory is on another file
+//! system.
 
 use std::collections::BTreeMap;
 use std::os::unix::fs::{MetadataExt as _, fchown};

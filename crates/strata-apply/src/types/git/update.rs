@@ -1,4 +1,7 @@
 //! Brings a checkout and its submodules to a commit.
+//!
+//! A new submodule is cloned last. If that fails, declared files have the commit's content until a
+//! run succeeds. A submodule that a commit drops stays on the disk, as with git.
 
 use super::FORCE;
 use super::local_work::{Status, declared_among_new};

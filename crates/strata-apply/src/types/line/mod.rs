@@ -1,4 +1,7 @@
 //! The `line`, `ini_setting` and `block` types, and what other types need to edit a file.
+//!
+//! In a plan, an edit is `?` if an earlier command names the file, or if the resource depends on a
+//! package that will be installed. A missing file is `?` after any command or package.
 
 mod blocks;
 mod dialect;

@@ -1,4 +1,8 @@
 //! dnf 4, dnf 5 and rpm. The commands and options are those of `dnf(8)` and `dnf5(8)`.
+//!
+//! A simulation has two gaps. An installation after a planned removal is simulated as if the
+//! removed package were still there. A repository with `skip_if_unavailable` and no index is
+//! skipped, although the transaction fetches it.
 
 use std::path::Path;
 

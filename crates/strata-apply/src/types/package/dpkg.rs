@@ -1,4 +1,8 @@
 //! dpkg: its database, its locks, and the recovery after it was killed.
+//!
+//! After a kill, the first package resource runs `dpkg --configure -a`, and has apt unpack
+//! half-installed packages again. Until then, a plan may list packages as new that dpkg had already
+//! unpacked.
 
 use std::path::Path;
 use std::thread;

@@ -7,6 +7,10 @@
 //!   its files get the server's times, and stay as they are if the server has nothing new.
 //! * `index-PROGRAM.seen` exists if that update left files where Strata looks for them. If they are
 //!   gone now, someone deleted the index, as builds of images do.
+//!
+//! The age counts from Strata's own last update, so the first run with `max_age` always updates. If
+//! only another repository cannot be fetched, that is a warning, unless the update is due to
+//! `max_age`.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};

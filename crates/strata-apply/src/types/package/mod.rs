@@ -1,4 +1,8 @@
 //! The `package` and `repository` types.
+//!
+//! After an index update or an `exec`, a plan shows `?` for a missing package and for a `latest`
+//! that is up to date. With dnf and apk, a removal after a planned installation is `?` too. A
+//! change of `hold` or of the manual mark refreshes no subscriber.
 
 mod apk;
 mod apt;

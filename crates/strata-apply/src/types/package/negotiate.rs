@@ -8,6 +8,8 @@
 //! version. Both are declared as 2.0. Asked for `lib=2.0`, apt would remove `app`. That resource
 //! objects, and `lib=2.0 app=2.0` succeeds. If `app` were declared as 1.0, the second simulation
 //! would fail, which is a contradiction.
+//!
+//! A package that is declared absent objects too, so it is not installed as a recommendation.
 
 use std::slice;
 

@@ -1,4 +1,8 @@
 //! The units of a host: as its service manager reports them, with a plan's jobs laid over that.
+//!
+//! If an earlier unit starts or stops another one directly, a plan shows `?` for that one. It does
+//! not follow longer chains, `Also=` or the dependencies of `OpenRC`, and does not know whether a
+//! script of `OpenRC` can reload.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;

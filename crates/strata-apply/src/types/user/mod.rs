@@ -1,4 +1,7 @@
 //! The `user` type.
+//!
+//! A plan knows a new user's group, home and skeleton files, but not the hooks of `useradd` or
+//! `GROUPS` in its defaults. The mailbox follows a new id, and stays when the user is removed.
 
 mod home;
 mod identity;

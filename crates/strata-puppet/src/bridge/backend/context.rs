@@ -1,4 +1,10 @@
 //! `Puppet::LookupContext`, the last argument of a backend.
+//!
+//! A backend also has its options, `closure_scope` and `call_function`, and can set
+//! `lookup_options`. If its level has a path, it can read the environment's files that are not
+//! hidden. Hosts share no cache, and in `strata lookup` each call starts with an empty one. The
+//! block of `context.explain` does not run. A value's location is the function's name in
+//! `hiera.yaml`.
 
 use strata_ruby::{
     Builtin, Call, Cause, Native, OBJECT, Result, Ruby, Stop, Value, hosted, method,

@@ -12,6 +12,10 @@
 //! 5. The successor takes over the record of that run, and reports it. Repeating the run could restart it in turn.
 //!
 //! If no successor gets ready, the old agent *stands in*, so that the next release can repair the unit.
+//!
+//! `systemctl stop` lets a run finish, but returns early if that run is itself waiting for
+//! `systemctl`. At a shutdown, only the current resource finishes. If the agent cannot fetch, and
+//! `agent.env` has changed since its start, it restarts itself.
 
 pub(super) mod environment;
 mod spare;

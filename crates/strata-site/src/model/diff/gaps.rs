@@ -20,28 +20,52 @@ pub(super) const IN_A_SITE: &str = "run `strata diff` in a site that uses it";
 #[non_exhaustive]
 pub enum Gap {
     /// Changed manifests, functions or Ruby code.
+    ///
+    /// Without catalogs, each such change is a gap. With catalogs, only these are:
+    ///
+    /// * code that runs on the hosts, such as facts, providers and the helpers that they load;
+    /// * a file that no module serves;
+    /// * a function, template or file that no catalog reads, if opaque Ruby, `Deferred`, a level or
+    ///   a missing module may read it, or if the Puppetfile may install the repository itself.
+    ///
+    /// The same holds for [`Self::Template`] and [`Self::File`].
     Code,
     /// Changed templates.
     Template,
     /// Changed files that modules serve.
     File,
     /// Changed lines of the Puppetfile.
+    ///
+    /// A line is not a gap if its module is fetched for both sides.
     Puppetfile,
     /// Changed files that code reads without Hiera.
+    ///
+    /// A file is not a gap if the catalogs have followed each read of it.
     Loaded,
     /// Changed keys for which code asks for another merge than their options give.
+    ///
+    /// This applies only without catalogs.
     Merge,
     /// Modules that the Puppetfile lists and the checkout lacks, which may read or set a changed key.
     Module,
     /// Submodules that are not checked out, or that lack a commit.
+    ///
+    /// A submodule counts only if it has changed, or may hold data. The files that Terraform's
+    /// functions read there are unknown.
     Submodule,
     /// Data that git does not track.
+    ///
+    /// Between two commits, ignored data counts only if git has none of the site's data. A module
+    /// that git neither tracks nor ignores counts too, unless it has a `metadata.json` or is in the
+    /// Puppetfile.
     Untracked,
     /// Changed data files that are not maps.
     NoKeys,
     /// Changed files of a level whose function Strata cannot run.
     Level,
     /// Changed files or keys that depend on a variable that no host has, or that a node definition sets.
+    ///
+    /// An opaque variable counts too.
     Variable,
     /// Changed files of facts, of a node classifier's output, or of `--scope`.
     Facts,
@@ -54,6 +78,10 @@ pub enum Gap {
     /// Changed code or keys of a module in its own repository, which other sites may use in any way.
     OtherUses,
     /// Data or modules have moved, and Strata found them through an option or a guess. The server may not.
+    ///
+    /// This covers changed paths in `strata.toml`, a changed `datadir` or `modulepath` that an
+    /// option or a guess replaces, a module that moves within a guessed module path, and files that
+    /// may belong to a `datadir` on the server.
     Layout,
     /// Changed files of Terraform's variables that neither side has read.
     VariableFile,
@@ -84,6 +112,8 @@ pub enum Gap {
     /// Stacks with a value that fails on both sides.
     FailingStack,
     /// Hosts whose facts only one side has, or that the working tree lacks.
+    ///
+    /// Their effect on other hosts is compared.
     NewHost,
     /// Changed files of a Helm chart that are not the values of an environment.
     Chart,

@@ -10,6 +10,10 @@
 //! ```
 //!
 //! The event of `File[/a]` goes up to `Class[Config]`, over to `Exec[reload]`, and on to `Service[web]`.
+//!
+//! A refresh is only possible, not certain, if just some hosts have the subscriber or an opaque
+//! value decides that. The same holds if the changed resource is a command, which may not run. For
+//! a module that is not installed, its class is named.
 
 use std::collections::BTreeSet;
 

@@ -11,6 +11,9 @@
 //!                       rack: 7               rack: 7
 //!                                             reported_facts: [rack]
 //! ```
+//!
+//! The facts of `--fact` are not saved. A list whose members have keys written by hand stays as it
+//! is. An SSH key that the host has lost leaves the file.
 
 use strata_facts::{SshKeys, with_facter_names};
 use strata_value::{Key, Map, Value};

@@ -14,6 +14,11 @@
 //! runs some node definition. A site without node definitions gets the sample `any host`.
 //!
 //! Catalogs and diffs show one *typical* host for each sample, which makes [assumptions](Assumption).
+//!
+//! A host's name implies its certname, `fqdn`, `hostname` and `domain`, and a system's name its
+//! family and kernel. A name does not tell `4` from `"4"`, or `true` from `"true"`, so code sees
+//! such a variable as opaque, unless it is a version. A variable is assumed to name one file:
+//! `roles/%{role}.yaml` does not lead to another level's file through `..`.
 
 mod known;
 mod onceover;

@@ -1,4 +1,8 @@
 //! Says for which of its hosts a change is worth reading.
+//!
+//! Some changes leave a host as it is. They are shown as "without effect", and only if the host has
+//! no others: a class that comes or goes, the order within a relationship, the content or owner of
+//! an absent file or account, and a `source` that moves but keeps its content.
 
 use std::borrow::Cow;
 

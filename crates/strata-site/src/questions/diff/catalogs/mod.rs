@@ -7,6 +7,14 @@
 //! 3. `host` compares the two catalogs of each. Three web servers get an edit of `File[/etc/nginx/site.conf]`.
 //! 4. `causes` finds that this edit comes from the port.
 //! 5. The edit of the key is split. It takes effect on the three, and has no effect on the other 397.
+//!
+//! A key has no effect only if the host's catalog is complete on both sides. So it stays under a
+//! host that fails on both sides, a sample whose role is unknown, or a host with a missing module
+//! that may read it. It stays under all its hosts if the change also touches facts or
+//! classifications.
+//!
+//! If calls disagree on the merge of a key, its edit follows the first call that merges. Each
+//! resource follows its own call.
 
 pub(super) mod attributes;
 mod beside;

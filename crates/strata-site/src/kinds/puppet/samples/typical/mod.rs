@@ -5,6 +5,10 @@
 //!
 //! A fleet of samples has a *twin* with their typical hosts, under the same ids. Catalogs and diffs show the twin.
 //! Whatever must hold for every host, such as a test or an all-clear, asks the samples themselves.
+//!
+//! A custom fact counts as unset if code reads `$facts` as a whole, or if an opaque value would
+//! hide which classes the main manifest declares. In Puppet 8 there are no legacy facts, unless
+//! that dialect is a guess and a level needs them. A level that cannot be read is empty.
 
 mod conventions;
 mod machine;

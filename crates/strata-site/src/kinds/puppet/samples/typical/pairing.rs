@@ -3,6 +3,12 @@
 //! Take `nodes/db1.yaml`, `roles/db.yaml`, the class `role::db`, and `node /^db\d/ { include role::db }`.
 //! The sample `db1` gets a domain with which it matches the pattern, and `role = db` from its name. The sample
 //! `role=db` runs that node definition too. Without one, both would get the class as if from a node classifier.
+//!
+//! A role is a class in a module or directory named `role` or `roles`, or the value of a variable
+//! whose name ends in `role`. A host without classes takes its role from the key `role` in its own
+//! data, or from its name. A sample that still has no class gets a role such as `base` or
+//! `default`, and the classes whose parameters its own files set. In `include "node::${kind}"`, the
+//! role also sets `$kind`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -2,6 +2,8 @@
 //!
 //! If a change removes `node 'web1'`, and no data file has that name, nothing says that the host still exists. So it
 //! does not matter that it would fail. A host with facts is never retired.
+//!
+//! If the change also adds or edits a node pattern, no host is retired.
 
 use std::sync::OnceLock;
 
