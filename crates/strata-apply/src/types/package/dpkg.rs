@@ -1,4 +1,8 @@
 //! dpkg: its database, its locks, and the recovery after it was killed.
+//!
+//! After a kill, the first package resource runs `dpkg --configure -a`, and has apt unpack
+//! half-installed packages again. Until then, a plan may list packages as new that dpkg had already
+//! unpacked.
 
 use std::path::Path;
 use std::thread;
@@ -19,7 +23,8 @@ use crate::schema::command::Command;
 /// apt holds this for a whole transaction, and so does dpkg when it runs alone.
 pub(super) const LOCK: &str = "/var/lib/dpkg/lock-frontend";
 
-/// As long as apt waits for the lock in a transaction.
+/// As long as apt waits for the lock in a transaction. After it, the program runs anyway, and
+/// reports the lock.
 const LOCK_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// dpkg writes each change of state here, and merges them into its database when it ends.

@@ -1,4 +1,8 @@
 //! The units of a host: as its service manager reports them, with a plan's jobs laid over that.
+//!
+//! If an earlier unit starts or stops another one directly, a plan shows `?` for that one. It does
+//! not follow longer chains, `Also=` or the dependencies of `OpenRC`, and does not know whether a
+//! script of `OpenRC` can reload.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -14,7 +18,10 @@ use crate::problem::{Problem, Result};
 use crate::schema::service::Manager;
 use crate::types::sysctl;
 
-/// The default timeout of systemd (`systemd-system.conf(5)`).
+/// How long a run waits for a service that is still starting. After that, it warns and goes on with
+/// systemd, and fails the resource with `rc-service`.
+///
+/// This is the default timeout of systemd (`systemd-system.conf(5)`).
 pub(super) const PATIENCE: Duration = Duration::from_secs(90);
 
 #[derive(Clone, Default)]
