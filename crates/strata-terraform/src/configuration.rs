@@ -184,7 +184,7 @@ impl Loader<'_> {
 
     fn directory_of(&mut self, parent: &Declared, call: &str, source: &str) -> Option<String> {
         if early::is_local(source) {
-            return Some(path::join(&parent.directory, source));
+            return Some(self.without_links(path::join(&parent.directory, source)));
         }
         // Without any, the blocks need not be read.
         if self.inputs.installed.is_empty() && self.inputs.overlay.is_none() {
@@ -208,6 +208,22 @@ impl Loader<'_> {
         let directory = is_wanted.then(|| overlay.mount(self.base, &mut call)).flatten();
         self.remote_calls.push(call);
         directory
+    }
+
+    /// Terraform resolves the links to a local module, which decides where `${path.module}/..` leads.
+    fn without_links(&self, directory: String) -> String {
+        // A unit and a fetched module are copies.
+        if self.inputs.unit.is_some() || directory.contains(".terraform/") {
+            return directory;
+        }
+        let real = |path: &str| self.host.files().identity(&path::join(self.base, path));
+        let (home, target) = (real("."), real(&directory));
+        if target == path::join(&home, &directory) {
+            return directory;
+        }
+        // If the root is behind a link too, there may be no such way.
+        let way = crate::stacks::from_directory(&home, &target);
+        if real(&way) == target { way } else { directory }
     }
 
     fn read(&self, directory: &str) -> Declared {

@@ -167,6 +167,20 @@ fn a_path_may_be_absolute_or_lead_through_links() {
 }
 
 #[test]
+fn the_path_of_a_linked_module_is_that_of_its_target() {
+    let Some(site) = stacks(
+        r#"put modules/a/net/main.tf 'output "a" { value = file("${path.module}/../net.txt") }'
+        put modules/b/net/main.tf 'output "a" { value = "b" }'; put modules/a/net.txt old
+        put app/main.tf 'module "net" { source = "./net" }' 'output "a" { value = module.net.a }'
+        ln -s ../modules/a/net app/net"#,
+    ) else {
+        return;
+    };
+    assert_eq!(site.to_plan_after("echo new >modules/a/net.txt"), ["app"]);
+    assert_eq!(site.to_plan_after("ln -sfn ../modules/b/net app/net"), ["app"]);
+}
+
+#[test]
 fn data_may_name_a_file_of_another_stack() {
     let Some(site) = stacks(
         r#"put dns/live/zone.txt old

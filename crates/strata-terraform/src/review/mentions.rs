@@ -87,8 +87,17 @@ impl Mention {
 ///
 /// Only a provider knows which arguments are paths. In a `command`, any word may be one.
 pub(super) fn paths_in(name: &str, text: &str) -> Vec<String> {
-    let is_separator = |c: char| c.is_whitespace() || "\"'`;|&<>()=,@".contains(c);
-    let words = text.split(is_separator).filter(|it| name == "command" || it.contains('/'));
+    let is_separator = |c: char| {
+        c.is_whitespace()
+            || matches!(
+                c,
+                '"' | '\'' | '`' | ';' | '|' | '&' | '<' | '>' | '(' | ')' | '=' | ',' | '@'
+            )
+    };
+    let is_command = name == "command";
+    // Most strings have no such word, and need not be split.
+    let with_words = if is_command || text.contains('/') { text } else { "" };
+    let words = with_words.split(is_separator).filter(|it| is_command || it.contains('/'));
     let mut paths = Vec::new();
     for part in words.chain([text]) {
         let part = part.strip_prefix("file://").unwrap_or(part).replace('*', &ANY.to_string());

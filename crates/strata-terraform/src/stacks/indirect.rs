@@ -6,8 +6,13 @@
 
 use std::collections::BTreeSet;
 
+use strata_files::{Entries, path};
+
 use super::outlook::{Exits, Outlook};
 use super::{Reach, StackDefinition, Survey, below};
+
+/// The entries below a hidden or linked directory, beyond which its files may name any path.
+const MAX_ENTRIES: usize = 500;
 
 impl Survey<'_> {
     /// Whether the data or the templates of a stack may name one of some paths outside its directories.
@@ -49,22 +54,30 @@ impl Survey<'_> {
 
     fn exits_of_file(&self, at: usize) -> &Exits {
         self.exits_of_files[at].get_or_init(|| {
-            let path = self.repository.locate(&self.listing.other_files[at]);
             let mut exits = Exits::default();
-            // This fails for a link to a directory, and for a directory that the listing has not entered.
-            let Ok(Some(bytes)) = self.files.read(&path, u64::MAX) else {
-                exits.open();
-                return exits;
-            };
-            // Terraform's functions refuse a text that is not UTF-8.
-            if let Ok(text) = std::str::from_utf8(&bytes) {
-                exits = Exits::of(text);
-                let may_be_template = text.contains("${") || text.contains("%{");
-                if may_be_template && ["dirname(", "abspath("].iter().any(|it| text.contains(it)) {
-                    exits.open();
+            let mut pending = vec![self.repository.locate(&self.listing.other_files[at])];
+            for _ in 0..MAX_ENTRIES {
+                let Some(path) = pending.pop() else { return exits };
+                if let Ok(Some(bytes)) = self.files.read(&path, u64::MAX) {
+                    // Terraform's functions refuse a text that is not UTF-8.
+                    exits.extend(&exits_of_text(std::str::from_utf8(&bytes).unwrap_or_default()));
+                } else if let Ok(Some(names)) = self.files.list(&path, Entries::All) {
+                    pending.extend(names.iter().map(|it| path::join(&path, it)));
+                } else {
+                    break;
                 }
             }
+            exits.open();
             exits
         })
     }
+}
+
+fn exits_of_text(text: &str) -> Exits {
+    let mut exits = Exits::of(text);
+    let may_be_template = text.contains("${") || text.contains("%{");
+    if may_be_template && ["dirname(", "abspath("].iter().any(|it| text.contains(it)) {
+        exits.open();
+    }
+    exits
 }

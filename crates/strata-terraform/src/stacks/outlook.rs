@@ -17,6 +17,7 @@ pub(crate) struct Outlook {
     pub(super) sources: Vec<String>,
     pub(super) exits: Exits,
     pub(super) reads_files: bool,
+    /// Whether it gets the absolute path of a directory, for more than to name a file below it.
     pub(super) has_absolute_path: bool,
     pub(super) uses_workspace: bool,
 }
@@ -54,7 +55,8 @@ impl Outlook {
                 outlook.exits.open();
             }
             outlook.reads_files |= text.contains("file");
-            outlook.has_absolute_path |= text.contains("abspath(") || text.contains("path.cwd");
+            outlook.has_absolute_path |= text.contains("abspath(")
+                || text.split("path.cwd").skip(1).any(|after| !after.starts_with("}/"));
             outlook.uses_workspace |=
                 text.contains("terraform.workspace") || text.contains("tofu.workspace");
         }
