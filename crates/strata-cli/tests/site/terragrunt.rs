@@ -60,6 +60,16 @@ fn an_unknown_input_may_change_with_what_it_comes_from() {
 }
 
 #[test]
+fn the_module_of_a_broken_unit_is_no_new_stack() {
+    needs!("git");
+    let site = repository(
+        r#"mv modules aws; put root.hcl 'inputs = { size = 1 }'
+        unit live/db 'terraform { source = "../../aws//app" }'"#,
+    );
+    assert_eq!(site.to_plan_after("sed -i s/1/unknown/ root.hcl"), ["live/db"]);
+}
+
+#[test]
 fn a_default_of_get_env_clears_no_other_branch() {
     needs!("git");
     let site = units(

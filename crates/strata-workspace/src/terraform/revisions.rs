@@ -19,7 +19,7 @@ use strata_terraform::{Footprint, ParsedModules};
 
 use super::ASSUMED;
 use super::account::AllStacks;
-use super::continuity::carry_over;
+use super::continuity::{carry_over, drop_modules_of_units};
 use super::fetched::ModuleNotes;
 use super::hiding::secret_inputs_of;
 use super::pair::{Outcome, Pair, Revised};
@@ -180,6 +180,8 @@ impl StackSite {
         let mut found = [old?, new?];
         if found[1].note.is_some() && changed.all().all(|it| it != ATLANTIS_FILE) {
             let [old, new] = found.each_mut().map(|it| &mut it.stacks);
+            drop_modules_of_units(old, &surveys[0], new, &surveys[1]);
+            drop_modules_of_units(new, &surveys[1], old, &surveys[0]);
             // A new workspace or root is a new stack, but a file that is repaired is not.
             let has_files =
                 |it: &StackDefinition| !it.var_files.is_empty() && it.workspace.is_none();
