@@ -239,12 +239,18 @@ impl Workspace {
     }
 
     /// A file that modules share through links may use their names. So it gets the errors that it has in one of those.
+    ///
+    /// Terragrunt may add files to any module. Only a unit knows them, and evaluating all takes too long for a keystroke.
     fn findings_in_terraform(&self, repository: &Repository, path: &Path) -> Vec<Diagnostic> {
         let identity = self.identity_in_site(path);
-        let findings = self.findings_in_module(repository, path::parent(&identity));
+        let mut findings = self.findings_in_module(repository, path::parent(&identity));
         let is_undeclared =
             |it: &Diagnostic| it.code == "module-undeclared" && self.is_in(it, &identity);
         if !findings.iter().any(is_undeclared) {
+            return findings;
+        }
+        if Listing::read(self.files(), repository).is_ok_and(|it| !it.terragrunt_units.is_empty()) {
+            findings.retain(|it| !is_undeclared(it));
             return findings;
         }
         let is_link_to_it =

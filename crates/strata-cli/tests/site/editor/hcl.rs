@@ -258,6 +258,18 @@ locals {
 }
 
 #[test]
+fn a_unit_may_declare_a_name_for_its_module() {
+    needs!("git");
+    let scratch = site("stacks");
+    scratch.run(
+        r#"mkdir app; echo 'output "a" { value = var.env }' >app/main.tf
+        printf '%s\n' 'generate "v" {' 'path = "v.tf"' 'if_exists = "overwrite"' \
+            'contents = "variable env {}"' '}' >app/terragrunt.hcl"#,
+    );
+    assert_eq!(Editor::start(&scratch).findings("app/main.tf"), [""; 0]);
+}
+
+#[test]
 fn a_linked_file_is_part_of_the_module_that_has_the_link() {
     needs!("git");
     let scratch = site("stacks");
