@@ -35,6 +35,14 @@ fn environments_come_and_go() {
 }
 
 #[test]
+fn a_path_selects_its_root_key() {
+    let Some(site) = settings(&[], "") else { return };
+    let text = site.expect(4, "strata diff --between staging live --key db.host");
+    assert!(text.contains("db.host") && !text.contains("workers"), "{text}");
+    assert!(!text.contains("diff-no-key"), "{text}");
+}
+
+#[test]
 fn a_chart_is_not_compared() {
     let Some(site) = settings(&[], CHART) else { return };
     for file in ["chart/Chart.yaml", "chart/templates/web.yaml"] {

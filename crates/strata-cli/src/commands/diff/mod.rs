@@ -113,7 +113,7 @@ type Compared = (Result<SiteDiff, Diagnostics>, Arc<SourceMap>);
 
 impl Args {
     fn compare(&self, settings: &Settings, report: &Report) -> Result<Vec<Compared>, Diagnostics> {
-        let is_wanted = |key: &str| self.key.iter().any(|it| it.is_match(key));
+        let is_wanted = |key: &str| self.key.iter().any(|it| selects(it, key));
         let mut request = DiffRequest::new(self.format.audience());
         request.revisions = &self.revisions;
         request.is_staged = self.staged;
@@ -148,7 +148,7 @@ impl Args {
     fn notes(&self, SiteDiff { diff, fleets, .. }: &SiteDiff) -> Vec<Diagnostic> {
         let [old, new] = &fleets[..] else { return Vec::new() };
         let keys = &old.keys() | &new.keys();
-        let unused = self.key.iter().filter(|glob| !keys.iter().any(|key| glob.is_match(key)));
+        let unused = self.key.iter().filter(|glob| !keys.iter().any(|key| selects(glob, key)));
         let mut notes: Vec<_> =
             unused.map(|glob| no_key(glob.glob().glob(), keys.iter().copied())).collect();
         if !diff.unknown.is_empty() {
@@ -161,6 +161,12 @@ impl Args {
 
 fn glob(text: &str) -> Result<GlobMatcher, String> {
     Glob::new(text).map(|glob| glob.compile_matcher()).map_err(|error| error.kind().to_string())
+}
+
+/// A path such as `db.host` selects all of its root key, which is the least that a diff compares.
+fn selects(glob: &GlobMatcher, key: &str) -> bool {
+    let rest = glob.glob().glob().strip_prefix(key);
+    glob.is_match(key) || rest.is_some_and(|it| it.starts_with('.'))
 }
 
 fn no_key<'k>(glob: &str, keys: impl Iterator<Item = &'k str> + Clone) -> Diagnostic {
