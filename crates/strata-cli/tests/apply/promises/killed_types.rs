@@ -118,7 +118,7 @@ const PACKAGES: Scenario = Scenario {
 };
 
 const CHECKOUTS: Scenario = Scenario {
-    layers: &["git"],
+    layers: &["git-lfs"],
     setup: "git init -qb main origin; cd origin; git config user.name T; git config user.email t@example.com
         for version in 1 2; do echo $version >file; git add file; git commit -qm $version; git tag v$version; done",
     reset: "git clone -q --no-tags origin srv/t/old; git -C srv/t/old reset -q --hard HEAD~",
