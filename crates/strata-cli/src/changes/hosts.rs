@@ -8,7 +8,33 @@
 
 use std::collections::HashMap;
 
+use strata_site::HostId;
+
+use crate::output::brief::Brief;
 use crate::report::one_line;
+
+/// Takes each name apart once, because thousands of errors may each name thousands of hosts.
+pub(super) struct HostNames<'n> {
+    brief: Brief<'n>,
+    parsed: Vec<Option<Name<'n>>>,
+    /// Numbers the families by their start, their end and the letters between.
+    families: HashMap<(&'n str, &'n str, String), usize>,
+}
+
+#[derive(Clone, Copy)]
+struct Name<'n> {
+    text: &'n str,
+    /// A role stands for many hosts, so it leads. A pattern or several variables say least.
+    rank: (bool, bool, bool),
+    /// For example `role=`.
+    start: &'n str,
+    /// With its first dot. The name of a sample may be a pattern or a fact, and then has none.
+    domain: Option<&'n str>,
+    /// The number of its family, if each name keeps its own domain.
+    own_family: usize,
+    /// The same, if a shared domain is written once.
+    shared_family: usize,
+}
 
 /// One name, or several that differ only in their numbers.
 struct Family<'n> {
@@ -17,12 +43,56 @@ struct Family<'n> {
     middles: Vec<&'n str>,
 }
 
-pub(super) fn shortened(names: &[&str], columns: usize) -> String {
+impl<'n> HostNames<'n> {
+    pub(super) fn new(brief: Brief<'n>) -> Self {
+        Self { brief, parsed: vec![None; brief.names.len()], families: HashMap::new() }
+    }
+
+    /// Names some hosts in so many columns, or all of them for `--verbose`.
+    pub(super) fn of(&mut self, hosts: &[HostId], columns: usize) -> String {
+        let mut names: Vec<_> = hosts.iter().map(|it| self.name(*it as usize)).collect();
+        names.sort_by_key(|it| it.rank);
+        if self.brief.is_verbose { one_line(&listed(&names)) } else { shortened(&names, columns) }
+    }
+
+    fn name(&mut self, host: usize) -> Name<'n> {
+        if let Some(name) = self.parsed[host] {
+            return name;
+        }
+        // The first line says if the hosts are samples.
+        let text = strata_site::samples::label(self.brief.names[host]);
+        let (start, rest) = text.split_at(text.rfind(['=', ':']).map_or(0, |at| at + 1));
+        let is_host_name = text.chars().all(|c| c.is_alphanumeric() || "-_.".contains(c));
+        let domain = text.find('.').filter(|_| is_host_name).map(|at| &text[at..]);
+        let end = domain.unwrap_or_default();
+        let name = Name {
+            text,
+            rank: (text.contains([' ', ',']), !text.contains('='), text.contains(':')),
+            start,
+            domain,
+            own_family: self.family(start, &rest[..rest.len() - end.len()], end),
+            shared_family: self.family(start, rest, if domain.is_some() { "." } else { "" }),
+        };
+        *self.parsed[host].insert(name)
+    }
+
+    fn family(&mut self, start: &'n str, middle: &str, end: &'n str) -> usize {
+        let letters = middle.replace(|c: char| c.is_ascii_digit(), "");
+        let next = self.families.len();
+        *self.families.entry((start, end, letters)).or_insert(next)
+    }
+}
+
+fn listed(names: &[Name<'_>]) -> String {
+    names.iter().map(|it| it.text).collect::<Vec<_>>().join(", ")
+}
+
+fn shortened(names: &[Name<'_>], columns: usize) -> String {
     let fits = |text: &str| text.chars().count() <= columns;
     let domain = shared_domain(names);
     if names.len() <= columns {
         let singles: Vec<_> = names.iter().map(|name| Family::of(name, domain)).collect();
-        for text in [names.join(", "), joined(&singles)] {
+        for text in [listed(names), joined(&singles)] {
             if fits(&text) {
                 return one_line(&text);
             }
@@ -30,7 +100,7 @@ pub(super) fn shortened(names: &[&str], columns: usize) -> String {
     }
     let families = families(names, domain);
     if let ([_], [first, _, .., last]) = (&families[..], names) {
-        let range = format!("{first} … {last}");
+        let range = format!("{} … {}", first.text, last.text);
         if fits(&range) {
             return one_line(&range);
         }
@@ -45,29 +115,22 @@ pub(super) fn shortened(names: &[&str], columns: usize) -> String {
 }
 
 /// Finds the longest end of at least two labels that all names with a domain have.
-fn shared_domain<'n>(names: &[&'n str]) -> Option<&'n str> {
-    let domains: Vec<_> = names.iter().filter_map(|name| domain_of(name)).collect();
+fn shared_domain<'n>(names: &[Name<'n>]) -> Option<&'n str> {
+    let domains: Vec<_> = names.iter().filter_map(|name| name.domain).collect();
     let first = *domains.first()?;
     let mut ends = first.match_indices('.').map(|(at, _)| &first[at..]);
     ends.find(|end| end.matches('.').count() > 1 && domains.iter().all(|it| it.ends_with(end)))
 }
 
-/// With its first dot. The name of a sample may be a pattern or a fact, and then has none.
-fn domain_of(name: &str) -> Option<&str> {
-    let is_host_name = name.chars().all(|c| c.is_alphanumeric() || "-_.".contains(c));
-    is_host_name.then_some(&name[name.find('.')?..])
-}
-
-fn families<'n>(names: &[&'n str], domain: Option<&str>) -> Vec<Family<'n>> {
+fn families<'n>(names: &[Name<'n>], domain: Option<&str>) -> Vec<Family<'n>> {
+    let number = |it: &Name<'_>| if domain.is_some() { it.shared_family } else { it.own_family };
     let mut families: Vec<Family<'n>> = Vec::new();
-    let mut positions = HashMap::new();
+    let mut positions = vec![None; names.iter().map(number).max().map_or(0, |it| it + 1)];
     for name in names {
-        let single = Family::of(name, domain);
-        let letters = single.middles[0].replace(|c: char| c.is_ascii_digit(), "");
-        let at = *positions.entry((single.frame, letters)).or_insert(families.len());
+        let at = *positions[number(name)].get_or_insert(families.len());
         match families.get_mut(at) {
-            Some(family) => family.middles.extend(single.middles),
-            None => families.push(single),
+            Some(family) => family.middles.push(name.parts(domain).0),
+            None => families.push(Family::of(name, domain)),
         }
     }
     families
@@ -90,12 +153,19 @@ fn joined(families: &[Family<'_>]) -> String {
     parts.join(", ")
 }
 
+impl<'n> Name<'n> {
+    /// Splits what follows the start into the middle and the end.
+    fn parts(&self, shared_domain: Option<&str>) -> (&'n str, &'n str) {
+        let domain = self.domain.map_or("", |own| shared_domain.unwrap_or(own));
+        let rest = &self.text[self.start.len()..];
+        rest.split_at(rest.len() - domain.len())
+    }
+}
+
 impl<'n> Family<'n> {
-    fn of(name: &'n str, shared_domain: Option<&str>) -> Self {
-        let (start, rest) = name.split_at(name.rfind(['=', ':']).map_or(0, |at| at + 1));
-        let domain = domain_of(name).map_or("", |own| shared_domain.unwrap_or(own));
-        let (middle, end) = rest.split_at(rest.len() - domain.len());
-        Self { frame: [start, end], middles: vec![middle] }
+    fn of(name: &Name<'n>, shared_domain: Option<&str>) -> Self {
+        let (middle, end) = name.parts(shared_domain);
+        Self { frame: [name.start, end], middles: vec![middle] }
     }
 
     fn text(&self) -> String {

@@ -1,32 +1,16 @@
 //! Draws the headings and the lines of a layout as text.
 
-use strata_site::HostId;
 use strata_site::diff::layout::{Block, Line, Piece, Style};
 
-use super::hosts;
-use crate::output::brief::{Brief, painted, width};
-use crate::report::one_line;
+use super::hosts::HostNames;
+use crate::output::brief::{painted, width};
 
 /// Returns what follows the title of a block.
-pub(super) fn subject(block: &Block, brief: Brief<'_>) -> String {
+pub(super) fn subject(block: &Block, names: &mut HostNames<'_>) -> String {
     if block.hosts.is_empty() {
         return block.subject.clone();
     }
-    names(&block.hosts, brief, block.title.len() + 2)
-}
-
-/// Names some hosts in the rest of a line that has `used` columns.
-pub(super) fn names(hosts: &[HostId], brief: Brief<'_>, used: usize) -> String {
-    // The first line says if the hosts are samples.
-    let names = hosts.iter().map(|host| brief.names[*host as usize]);
-    let mut names: Vec<_> = names.map(strata_site::samples::label).collect();
-    // A role stands for many hosts, so it leads. A pattern or several variables say least.
-    names.sort_by_cached_key(|it| (it.contains([' ', ',']), !it.contains('='), it.contains(':')));
-    if brief.is_verbose {
-        one_line(&names.join(", "))
-    } else {
-        hosts::shortened(&names, width().saturating_sub(used))
-    }
+    names.of(&block.hosts, width().saturating_sub(block.title.len() + 2))
 }
 
 pub(super) fn for_terminal(block: &Block, color: bool) -> Vec<String> {

@@ -8,6 +8,7 @@ use std::fmt::Write as _;
 use strata_site::diff::layout::{Block, Layout};
 use strata_site::diff::outline::{FittedNotes, Note};
 
+use super::hosts::HostNames;
 use super::lines;
 use crate::output::brief::{Brief, count, width};
 use crate::output::junit::escape;
@@ -49,6 +50,7 @@ fn within(layout: &Layout, notes: &str, brief: Brief<'_>, limit: usize) -> (Stri
     let notes = if fits(notes) { notes } else { "" };
     let mut left_out = 0;
     let mut above = 0;
+    let mut names = HostNames::new(brief);
     for block in &layout.blocks {
         if left_out > 0 {
             left_out += block.lines.len();
@@ -57,8 +59,10 @@ fn within(layout: &Layout, notes: &str, brief: Brief<'_>, limit: usize) -> (Stri
         // The answer must not need a click.
         let state = if above < OPEN_LINES { " open" } else { "" };
         above += block.lines.len();
-        let start =
-            format!("\n<details{state}><summary>{}</summary>\n\n```diff\n", summary(block, brief));
+        let start = format!(
+            "\n<details{state}><summary>{}</summary>\n\n```diff\n",
+            summary(block, &mut names)
+        );
         let mut body = String::new();
         for line in lines::with_signs_first(block) {
             let text = line + "\n";
@@ -82,9 +86,9 @@ fn within(layout: &Layout, notes: &str, brief: Brief<'_>, limit: usize) -> (Stri
     (out.chars().chain(notes.chars()).take(limit).collect(), left_out == 0)
 }
 
-fn summary(block: &Block, brief: Brief<'_>) -> String {
+fn summary(block: &Block, names: &mut HostNames<'_>) -> String {
     let title = escape(block.title.trim_end_matches(':'));
-    match &*lines::subject(block, brief) {
+    match &*lines::subject(block, names) {
         "" if title.is_empty() => "Changes".to_owned(),
         "" => title,
         subject => format!("{title}: <code>{}</code>", escape(subject)),

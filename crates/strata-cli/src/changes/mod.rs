@@ -6,7 +6,6 @@ mod lines;
 mod markdown;
 mod notes;
 
-use std::collections::HashMap;
 use std::io::{self, Write};
 
 use clap::ValueEnum;
@@ -231,19 +230,16 @@ fn text(
 ) -> io::Result<()> {
     let color = global.colors(&io::stdout());
     writeln!(out, "{}", painted(&layout.headline, "1", color))?;
+    let mut names = hosts::HostNames::new(brief);
     if !layout.hosts.is_empty() && !brief.is_verbose {
-        writeln!(out, "  {}", lines::names(&layout.hosts, brief, 2))?;
+        writeln!(out, "  {}", names.of(&layout.hosts, width().saturating_sub(2)))?;
     }
     if !layout.blocks.is_empty() {
         writeln!(out)?;
     }
-    // Thousands of errors may each have a block, with the same thousands of hosts.
-    let mut subjects = HashMap::new();
     for block in &layout.blocks {
         if !block.title.is_empty() {
-            let subject = subjects
-                .entry((&block.title, &block.subject, &block.hosts))
-                .or_insert_with(|| lines::subject(block, brief));
+            let subject = lines::subject(block, &mut names);
             // A title with a colon goes on as a sentence.
             let gap = if block.title.ends_with(':') { " " } else { "  " };
             let heading = [&painted(&block.title, "1", color), gap, subject.as_str()].concat();
