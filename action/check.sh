@@ -60,12 +60,12 @@ lint() {
 # Prints the first findings of `lint`, errors first. The indentation makes them a block of code, which no text can end.
 findings() {
     [ -s "$reports/findings" ] || return 0
-    local most=20 error=': error\[' count
+    local error=': error\['
     printf 'New findings of %s:\n\n' "\`strata lint\`"
-    { grep -e "$error" "$reports/findings"; grep -v -e "$error" "$reports/findings"; } |
-        awk -v most="$most" 'NR <= most { print "    " substr($0, 1, 400) }' || true
-    count=$(grep -c '' "$reports/findings")
-    [ "$count" -le "$most" ] || printf '\nThe log of the job has %s more.\n' $((count - most))
+    { grep -e "$error" "$reports/findings" || true; grep -v -e "$error" "$reports/findings" || true; } | awk '
+        { size += length($0) + 5 }
+        NR <= 20 && size <= 8000 { print "    " $0; shown++ }
+        END { if (NR > shown) print "\nThe log of the job has " (NR - shown) " more." }'
     echo
 }
 

@@ -74,7 +74,8 @@ class GitHub(Scenario):
         event: dict[str, object] = {"merge_group": {"base_sha": self.base}}
         log = self.github(0, "merge_group", event, example="github-terraform.yaml")
         self.assertIn("-var-file=s256.tfvars", log)
-        self.assertEqual(next(it for it in log.splitlines() if "batches=[" in it).count("stacks"), 129)
+        message = json.loads(next(it for it in log.splitlines() if "batches=[" in it))["msg"]
+        self.assertEqual(len(json.loads(message.partition("batches=")[2])), 129)
 
     def test_only_its_own_comment_changes(self) -> None:
         self.service.comments = [Comment(PERSON, MARKER), *[Comment(BOT, "Coverage")] * 120, Comment(BOT, MARKER)]
@@ -206,9 +207,11 @@ class GitLab(Scenario):
         self.assertEqual(len(self.service.comments), 2)
 
     def test_a_large_report_fits_in_a_comment(self) -> None:
-        self.commit({"manifests/many.pp": "".join(f"notify {{ '{'ä' * 40}{n}': }}\n" for n in range(2000))})
+        keys = "".join(f"base::{'ä' * 200}{n}: {n}\n" for n in range(2000))
+        self.commit({"data/common.yaml": f"base::port: 80\n{keys}"})
         self.gitlab(0)
-        self.assertGreater(len(self.comment()), 50000)
+        self.assertRegex(self.comment(), r"The log of the job has 19\d\d more")
+        self.assertIn("without effect", self.comment())
 
     def test_merged_results_are_compared_with_the_target(self) -> None:
         self.commit(CHANGE)
