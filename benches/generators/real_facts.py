@@ -62,7 +62,7 @@ def ssh_key(kind: str, length: int) -> Facts:
 def templates() -> tuple[str, str]:
     """Returns the JSON of the added facts and of the added interfaces, each without its braces."""
     facts = {
-        "aio_agent_version": "8.10.0",
+        "aio_agent_version": "7.23.0",
         "augeas": {"version": "1.14.1"},
         "facterversion": "4.10.0",
         "disks": {f"sd{letter}": {"model": "QEMU HARDDISK", "size": "80.00 GiB", "type": "ssd"} for letter in "abcd"},
