@@ -189,12 +189,16 @@ fn data_may_name_a_file_of_another_stack() {
         put far/main.tf 'output "a" { value = templatefile(trimspace(file(".hidden/name")), {}) }'
         put far/.hidden/name ../parts/a.tftpl; put parts/a.tftpl '${file("../dns/live/zone.txt")}'
         put chain/main.tf 'output "a" { value = templatefile("../parts/a.tftpl", {}) }'
+        put page/main.tf 'output "a" { value = templatefile("a.md", {}) }'; cp parts/a.tftpl page/a.md
         put cut/main.tf 'output "a" { value = file(replace(abspath(path.root), "/cut$/", "dns/live/zone.txt")) }'
         put other/main.tf 'output "a" { value = file("own.txt") }'; put other/own.txt ../parts/b"#,
     ) else {
         return;
     };
-    assert_eq!(site.to_plan_after("echo new >dns/live/zone.txt"), ["chain", "cut", "far", "near"]);
+    assert_eq!(
+        site.to_plan_after("echo new >dns/live/zone.txt"),
+        ["chain", "cut", "far", "near", "page"]
+    );
 }
 
 #[test]

@@ -26,7 +26,7 @@ pub struct Listing {
     pub(super) terragrunt_stacks: Vec<String>,
     /// All `.tfvars` and `.tfvars.json` files.
     pub(super) variable_files: Vec<String>,
-    /// All files that are neither Terraform's own nor Markdown, and the directories that the walk has not entered. They are not sorted.
+    /// All other files, and the directories that the walk has not entered. They are not sorted.
     pub(super) other_files: Vec<String>,
     /// The directories with code that a survey reads only if it finds a call.
     pub(super) distant_modules: Vec<String>,
@@ -110,7 +110,7 @@ impl Listing {
                 self.terragrunt_stacks.push(directory.to_owned());
             } else if name.ends_with(".tfvars") || name.ends_with(".tfvars.json") {
                 self.variable_files.push(path::join(directory, name));
-            } else if stem(name).is_none() && name.rsplit('.').next() != Some("md") {
+            } else if stem(name).is_none() {
                 self.other_files.push(path::join(directory, name));
             }
         }
