@@ -70,6 +70,17 @@ fn the_module_of_a_broken_unit_is_no_new_stack() {
 }
 
 #[test]
+fn a_module_that_a_unit_still_calls_can_become_a_stack() {
+    needs!("git");
+    let site = units(
+        r#"put modules/net/main.tf 'resource "terraform_data" "net" {}'
+        put modules/app/net.tf 'module "net" { source = "../net" }'"#,
+    );
+    let change = r#"put modules/net/state.tf 'terraform {' 'backend "local" {}' '}'"#;
+    assert!(site.to_plan_after(change).iter().any(|it| it == "modules/net"));
+}
+
+#[test]
 fn a_default_of_get_env_clears_no_other_branch() {
     needs!("git");
     let site = units(

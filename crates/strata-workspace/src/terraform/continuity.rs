@@ -34,24 +34,28 @@ pub(super) fn carry_over(
     }
 }
 
-/// Drops the roots of `own` that are the modules of a unit in `other`. A unit that fails names no module, which would
-/// make that look like a new stack.
+/// Drops the roots of `own` that are there just because a unit no longer leads to them.
+///
+/// Suppose that `live/db` has the source `aws/db`, and that a commit breaks its `inputs`. A unit that fails names no
+/// module, so the guess for that commit takes `aws/db` for a new root.
 pub(super) fn drop_modules_of_units(
     other: &[StackDefinition],
     survey_of_other: &Survey<'_>,
     own: &mut Vec<StackDefinition>,
     survey: &Survey<'_>,
 ) {
-    let has =
-        |all: &[StackDefinition], directory: &str| all.iter().any(|it| it.directory == directory);
-    let is_new_root =
-        |it: &StackDefinition| !has(other, &it.directory) && survey.footprint(it).is_none();
+    let is_unit = |stack: &StackDefinition| survey.footprint(stack).is_some();
+    let is_new_root = |stack: &StackDefinition| {
+        other.iter().all(|it| it.directory != stack.directory) && !is_unit(stack)
+    };
     if !own.iter().any(is_new_root) {
         return;
     }
-    let mut modules = BTreeSet::new();
-    for unit in other.iter().filter(|it| survey.footprint(it).is_some()) {
-        modules.extend(survey_of_other.reach(unit).directories);
+    let mut lost = BTreeSet::new();
+    for unit in other.iter().filter(|it| is_unit(it)) {
+        let before = survey_of_other.reach(unit).directories;
+        let after = survey.reach(unit).directories;
+        lost.extend(&before - &after);
     }
-    own.retain(|it| !(modules.contains(&it.directory) && is_new_root(it)));
+    own.retain(|it| !(lost.contains(&it.directory) && is_new_root(it)));
 }
