@@ -40,6 +40,7 @@ fn a_path_selects_its_root_key() {
     let text = site.expect(4, "strata diff --between staging live --key db.host");
     assert!(text.contains("db.host") && !text.contains("workers"), "{text}");
     assert!(!text.contains("diff-no-key"), "{text}");
+    site.says(4, "strata diff --between staging live --key 'features[1]'", "loses debug");
 }
 
 #[test]

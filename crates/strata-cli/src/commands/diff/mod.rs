@@ -163,10 +163,10 @@ fn glob(text: &str) -> Result<GlobMatcher, String> {
     Glob::new(text).map(|glob| glob.compile_matcher()).map_err(|error| error.kind().to_string())
 }
 
-/// A path such as `db.host` selects all of its root key, which is the least that a diff compares.
+/// A path such as `db.host` or `apps[web]` selects all of its root key, which is the least that a diff compares.
 fn selects(glob: &GlobMatcher, key: &str) -> bool {
     let rest = glob.glob().glob().strip_prefix(key);
-    glob.is_match(key) || rest.is_some_and(|it| it.starts_with('.'))
+    glob.is_match(key) || rest.is_some_and(|it| it.starts_with(['.', '[']))
 }
 
 fn no_key<'k>(glob: &str, keys: impl Iterator<Item = &'k str> + Clone) -> Diagnostic {
