@@ -217,7 +217,8 @@ impl Loader<'_> {
             return directory;
         }
         let real = |path: &str| self.host.files().identity(&path::join(self.base, path));
-        let (home, target) = (real("."), real(&directory));
+        let home = real(".");
+        let target = real(&directory);
         if target == path::join(&home, &directory) {
             return directory;
         }

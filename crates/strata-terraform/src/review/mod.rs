@@ -22,8 +22,8 @@
 //! * the name or the type of an argument in a block without instances, because the provider may
 //!   refuse it.
 //!
-//! Another string or number in such a block is no difference, but gets a note. Comments, layout and
-//! descriptions are no difference either.
+//! A changed string or number in such a block gets a note, but does not count. Comments, layout and
+//! descriptions do not count either.
 //!
 //! A call that no longer fits the variables or outputs of its local module is an error. So is an
 //! undeclared reference, even in an unused output or a block without instances.

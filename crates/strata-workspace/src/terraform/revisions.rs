@@ -13,7 +13,7 @@ use strata_site::diff::{Diff, Gap, Ledger};
 use strata_site::layered::host_of_stack;
 use strata_site::parallel;
 use strata_terraform::stacks::{
-    ATLANTIS_FILE, Listing, Reach, Repository, StackDefinition, Survey, below,
+    ATLANTIS_FILE, Listing, Repository, StackDefinition, Survey, below,
 };
 use strata_terraform::{Footprint, ParsedModules};
 
@@ -297,21 +297,28 @@ fn reached<'p>(
     let data: Vec<_> = changed.data().collect();
     let is_owned = |path: &&str| rest.directories.iter().any(|it| below(it, path).is_some());
     let is_shared = !data.iter().all(is_owned);
-    let may_reach = |side: usize, stack: &StackDefinition, reach: &Reach| {
-        // The first changed file on a way is reached through unchanged ones, so one side tells.
-        let may_read_data =
-            || is_shared || side == 1 && surveys[1].may_name_in_data(stack, reach, &data);
-        changed.may_reach(stack, reach) || reach.reads_files && !data.is_empty() && may_read_data()
-    };
     let with_reaches: Vec<_> = all.iter().zip(&reaches).collect();
-    let open = parallel::map(&with_reaches, |(Paired { name, stacks }, reaches)| {
-        let is_reached = |side: usize| match (stacks[side], &reaches[side]) {
-            (Some(stack), Some(reach)) => may_reach(side, stack, reach),
-            _ => false,
+    let answers = parallel::map(&with_reaches, |(paired, reaches)| {
+        let ([Some(old), Some(new)], [Some(old_reach), Some(new_reach)]) = (paired.stacks, reaches)
+        else {
+            return true;
         };
-        (stacks[0] != stacks[1] || is_reached(0) || is_reached(1)).then_some(*name)
+        if old != new || changed.may_reach(old, old_reach) || changed.may_reach(new, new_reach) {
+            return true;
+        }
+        if data.is_empty() || !new_reach.reads_files {
+            return false;
+        }
+        // The first changed file on a way is reached through unchanged ones, so one side tells.
+        is_shared || surveys[1].may_name_in_data(new, new_reach, &data)
     });
-    open.into_iter().flatten().collect()
+    let mut open = BTreeSet::new();
+    for (paired, is_reached) in all.iter().zip(answers) {
+        if is_reached {
+            open.insert(paired.name);
+        }
+    }
+    open
 }
 
 /// States what the results of the stacks that change rest on.
