@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use strata_codec::yaml::Flavor;
-use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceFile, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceFile, SourceMap, count};
 use strata_facts::Hosts;
 use strata_hiera::Facts;
 use strata_site::parallel;
@@ -16,7 +16,7 @@ use super::on_demand::{Deferrer, Extent, SMALL_HOST};
 use super::{Content, HostFile, Place, Reader, directory, facts_of, named_by_file};
 use crate::repository::real;
 
-/// The facts files whose messages are reported. Those of further files are dropped, because a
+/// The facts files whose messages are reported. Further files are only counted, because a
 /// broken export breaks thousands of files in the same way.
 const MAX_REPORTED_FILES: usize = 10;
 
@@ -114,7 +114,8 @@ impl FactsFiles {
         for (file, _) in &troubled {
             known.remove(&file.path);
         }
-        let mut messages = located(reader, troubled);
+        let mut messages = Diagnostics::new();
+        messages.extend(located(reader, troubled));
         messages.extend(directory::skipped(&others));
         (all, messages)
     }
@@ -125,12 +126,19 @@ impl FactsFiles {
 }
 
 /// Reads some files again and keeps their text, so that their messages have locations. Errors come first.
-fn located(reader: Reader<'_>, mut troubled: Vec<(&HostFile, Diagnostics)>) -> Diagnostics {
+fn located(reader: Reader<'_>, mut troubled: Vec<(&HostFile, Diagnostics)>) -> Vec<Diagnostic> {
     troubled.sort_by_key(|(_, messages)| !messages.has_errors());
-    let mut messages = Diagnostics::new();
+    let unreported = troubled.len().saturating_sub(MAX_REPORTED_FILES);
+    let mut messages = Vec::new();
     for (file, unlocated) in troubled.into_iter().take(MAX_REPORTED_FILES) {
         let (_, located) = read_file(reader, &file.path, Some(file));
         messages.extend(if located.is_empty() { unlocated } else { located });
+    }
+    if unreported > 0
+        && let Some(last) = messages.pop()
+    {
+        let files = count(unreported, "more facts file");
+        messages.push(last.note(format!("the messages for {files} are not shown")));
     }
     messages
 }
