@@ -66,7 +66,7 @@ pub(crate) struct TreeOptions {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum DialectName {
-    /// Interpolation as Hiera documents it, otherwise Puppet.
+    /// The interpolation of go-hiera, and Puppet's rules for the rest.
     Hiera,
     /// Exactly Puppet 8.
     Puppet,

@@ -31,7 +31,7 @@ use select::ResourceGlob;
 ///
 /// Evaluates the code and its templates, and applies nothing. A value that only a server can compute
 /// is shown as «the reason», and a resource that depends on one as `maybe`. It needs no private key, and
-/// shows no secret. With several hosts, or without `--node`, it prints one line for each.
+/// hides secrets. With several hosts, or without `--node`, it prints one line for each.
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// Show only these resources, for example `Service`, `'File[/etc/nginx/*]'` or `file.motd`

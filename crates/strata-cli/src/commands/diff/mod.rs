@@ -24,7 +24,7 @@ use crate::report::{Failure, Report, Status, one_line};
 ///
 /// Compares the keys of every host, and the resources that the code makes of them. By default, the
 /// last commit is compared with the working tree. The facts are those of the working tree, unless a
-/// layered project calls `hosts`. It needs no private key, and shows no secret.
+/// layered project calls `hosts`. It needs no private key, and hides secrets.
 ///
 /// In a Terraform repository, it compares the variables, outputs and the arguments of all resources of each
 /// stack. That needs no credentials and no state.

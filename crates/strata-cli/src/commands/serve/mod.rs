@@ -24,7 +24,7 @@ use registry::Record;
 
 /// Show where every value comes from, in the browser and as an HTTP API
 ///
-/// The explorer is read-only, follows changes to the files, and shows no secret. It prints its
+/// The explorer is read-only, follows changes to the files, and hides declared secrets. It prints its
 /// address, and runs until it is interrupted. `/api/openapi.json` describes the API.
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {

@@ -22,7 +22,7 @@ use output::{Format, Results};
 /// Check that hosts get the values you rely on
 ///
 /// Runs the tests in the YAML files below `tests`, next to the site file, for all hosts. It needs
-/// no private key, and shows no secret. A file of tests:
+/// no private key, and hides declared secrets. A file of tests:
 ///
 ///   - name: web servers speak TLS
 ///     where: facts.role == "web"
