@@ -212,7 +212,7 @@ impl dyn AnyFleet + '_ {
         if self.has_samples() { crate::model::host_noun(true, false) } else { self.plain_noun() }
     }
 
-    /// Like [`Self::noun`], but a sample is simply a host.
+    /// Like `noun`, but a sample is simply a host.
     pub fn plain_noun(&self) -> &'static str {
         self.layered().map_or("host", LayeredFleet::noun)
     }
