@@ -120,6 +120,10 @@ fn refused(call: &Call<'_, '_>, file: &RawFile) -> Stop {
 
 fn file(call: &mut Call<'_, '_>, is_binary: bool) -> Outcome<Value> {
     for (at, name) in call.arguments.iter().enumerate() {
+        // Puppet passes undef to `file` as an empty string, which names no file.
+        if matches!(view(name), View::Undef) {
+            continue;
+        }
         match source(call, "files", name)? {
             Source::File(file) => {
                 let text = if is_binary { &**file.text() } else { without_bom(file.text()) };
