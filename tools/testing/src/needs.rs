@@ -69,6 +69,7 @@ const NEEDS: &[(&str, Versions, &str)] = &[
     ("ssh-keygen", Since("8.2"), "command -v ssh-keygen >/dev/null; ssh -V 2>&1"),
     // A container may forbid tracing.
     ("strace", Since("5.10"), "strace --version; strace -o /dev/null true"),
+    ("terragrunt", Any, "command -v terragrunt"),
     // It must take variables in `tofu get`.
     ("tofu", Since("1.8"), "tofu --version"),
     ("user namespaces", Any, "unshare --map-root-user --net true"),
