@@ -54,7 +54,8 @@ fn every_kind_of_diff_earns_its_all_clear() {
 
 #[test]
 fn each_stack_whose_plan_has_a_change_is_named() {
-    law(&["tofu", "terragrunt"], "stacks.py", sample_or(1, 3));
+    // The fifth case is the first with an irregular layout.
+    law(&["tofu", "terragrunt"], "stacks.py", sample_or(1, 5));
 }
 
 #[test]
