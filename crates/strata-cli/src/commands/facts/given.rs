@@ -87,12 +87,7 @@ impl FactArgs {
 
     fn given(&self, sources: &SourceMap) -> Result<Given, Diagnostics> {
         let (host, mut warnings) = self.host.load(sources)?;
-        let file = self
-            .facts
-            .as_deref()
-            .map(|path| self.host.file(path, sources, &mut warnings))
-            .transpose()?;
-        let file = file.unwrap_or_default();
+        let file = self.host.given_file(self.facts.as_deref(), sources, &mut warnings)?;
         let environment = if self.env_facts { environment() } else { Map::default() };
         Ok(Given { host, environment, file, warnings })
     }

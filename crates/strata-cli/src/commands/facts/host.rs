@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use strata_codec::yaml::Flavor;
-use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_facts::{Gathered, Manager, Options, SshKeys};
 use strata_files::path::PathExt as _;
 use strata_value::Map;
@@ -50,8 +50,7 @@ impl HostArgs {
         &self,
         sources: &SourceMap,
     ) -> Result<(Map, Diagnostics), Diagnostics> {
-        let named = || std::env::var_os(VARIABLE).filter(|name| !name.is_empty());
-        if let Some(path) = self.host_facts.clone().or_else(|| named().map(PathBuf::from)) {
+        if let Some(path) = self.saved_facts() {
             let mut warnings = Diagnostics::new();
             return Ok((self.file(&path, sources, &mut warnings)?, warnings));
         }
@@ -65,7 +64,29 @@ impl HostArgs {
         Ok((facts.as_map().cloned().unwrap_or_default(), warnings))
     }
 
-    pub(in crate::commands) fn file(
+    /// Reads the file of `--facts`, if there is one. Warns if `--node` has no file to choose from.
+    pub(in crate::commands) fn given_file(
+        &self,
+        path: Option<&Path>,
+        sources: &SourceMap,
+        warnings: &mut Diagnostics,
+    ) -> Result<Map, Diagnostics> {
+        if let Some(path) = path {
+            return self.file(path, sources, warnings);
+        }
+        if let (Some(node), None) = (&self.node, self.saved_facts()) {
+            let message = format!("`--node {node}` has no effect without a facts file");
+            warnings.push(Diagnostic::warning("facts-host", message).hint("pass `--facts PATH`"));
+        }
+        Ok(Map::default())
+    }
+
+    fn saved_facts(&self) -> Option<PathBuf> {
+        let named = || std::env::var_os(VARIABLE).filter(|name| !name.is_empty());
+        self.host_facts.clone().or_else(|| named().map(PathBuf::from))
+    }
+
+    fn file(
         &self,
         path: &Path,
         sources: &SourceMap,

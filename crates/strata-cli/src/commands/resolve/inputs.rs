@@ -44,8 +44,7 @@ pub(super) fn facts(
     warnings: &mut Diagnostics,
 ) -> Result<Map, Diagnostics> {
     let words = args.set.iter().map(|word| fact(word)).collect::<Result<Map, _>>()?;
-    let file =
-        args.facts.as_deref().map(|path| args.host.file(path, sources, warnings)).transpose()?;
+    let file = args.host.given_file(args.facts.as_deref(), sources, warnings)?;
     let mut host = Map::default();
     if args.system_facts || args.host.is_given() {
         let more;
@@ -53,7 +52,7 @@ pub(super) fn facts(
         warnings.extend(more);
     }
     let environment = if args.env_facts { environment() } else { Map::default() };
-    let layers = [&host, &environment, &file.unwrap_or_default(), &words];
+    let layers = [&host, &environment, &file, &words];
     let pair = |entry: &Entry| (entry.key, Value::clone(&entry.value));
     args.fact.over(layers.into_iter().flatten().map(pair).collect())
 }
