@@ -19,12 +19,14 @@ pub(crate) struct Tallied {
     pub change: Change,
     /// The first host, and the position among its edits. It does not depend on the order of work.
     rank: (HostId, usize),
+    /// Orders the edits of one rank, such as the doubts that one thread adds after all other edits.
+    arrival: usize,
 }
 
 impl Tallied {
     /// `at` is the position among the edits of its hosts.
     pub(crate) fn new(hosts: Vec<HostId>, change: Change, at: usize) -> Self {
-        Self { rank: (hosts[0], at), hosts, change }
+        Self { rank: (hosts[0], at), arrival: 0, hosts, change }
     }
 }
 
@@ -55,6 +57,7 @@ impl Tally {
 
     pub(crate) fn merge(&mut self, mut more: Tallied) {
         let Some(known) = self.0.get_mut(&more.change.edit) else {
+            more.arrival = self.0.len();
             self.0.insert(more.change.edit.clone(), more);
             return;
         };
@@ -84,7 +87,7 @@ impl Tally {
 
     pub(crate) fn into_sorted(self) -> Vec<Tallied> {
         let mut all: Vec<_> = self.0.into_values().collect();
-        all.sort_unstable_by_key(|tallied| tallied.rank);
+        all.sort_unstable_by_key(|tallied| (tallied.rank, tallied.arrival));
         for tallied in &mut all {
             tallied.hosts.sort_unstable();
             tallied.hosts.dedup();
