@@ -13,3 +13,4 @@ include!("844d0fb.rs");
 include!("4890d416.rs");
 include!("93c6e8b6.rs");
 include!("f9231bda.rs");
+include!("224b265e.rs");
