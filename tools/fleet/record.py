@@ -135,6 +135,48 @@ def lock(lab: Lab) -> list[str]:
     return ["home/.cache", "shared", "strata.lock"]
 
 
+def terraform(lab: Lab) -> list[str]:
+    upgrade.enter_stack(lab)
+    for name in upgrade.PINNED_MODULES + upgrade.MOVING_MODULES:
+        upgrade.release_terraform_module(lab, name, "1.0.0")
+    upgrade.serve_registry(lab)
+    lab.strata("fetch", "modules").exits(0)
+    return ["home/.cache"]
+
+
+def settings(lab: Lab) -> list[str]:
+    """`init` writes the first table. The others have the forms that a user can add."""
+    lab.sh("""
+        rm -r strata.toml facts; git init -qb main; mkdir config
+        echo '{db: {host: localhost, port: 5432}, workers: 2}' >config/default.yaml
+        echo '{db: {host: db.internal}, workers: 16}' >config/live.yaml
+        echo '{workers: 1}' >config/staging.yaml
+    """)
+    lab.strata("init").exits(0)
+    lab.sh("""
+        mkdir api edge secrets
+        echo '{workers: 3}' >api/base.yaml
+        echo '{workers: 4}' >api/of-live.yaml
+        echo '{workers: 5}' >api/of-test.yaml
+        echo '{workers: 6}' >secrets/live.yaml
+        echo '{workers: 7}' >edge/first.yaml
+        echo '{workers: 8}' >edge/last.yaml
+    """)
+    with (lab.site / "strata.toml").open("a") as file:
+        file.write("""
+            [[settings]]
+            name = "api:{environment}"
+            files = ["api/base.yaml", "api/of-{environment}.yaml", "secrets/{environment}.yaml"]
+
+            [[settings]]
+            name = "edge"
+            files = ["config/default.yaml", "config/live.yaml", "edge/*.yaml"]
+        """)
+    keep_output(lab, lab.strata("hosts", "--format", "json").exits(0))
+    lab.sh("rm -r .git")
+    return ["site", PRINTED]
+
+
 def deploy(lab: Lab) -> list[str]:
     """`web1` is drained, and `web2` has locked the user out."""
     first, _ = upgrade.deployed_pair(lab)
@@ -194,7 +236,22 @@ def killed(lab: Lab) -> list[str]:
 # Each returns the paths in its lab to keep.
 RECORDERS: dict[str, Callable[[Lab], list[str]]] = {
     recorder.__name__: recorder
-    for recorder in [directory, s3, nats, chunks, agent, runs, fetch, lock, deploy, reboot, handover, killed]
+    for recorder in [
+        directory,
+        s3,
+        nats,
+        chunks,
+        agent,
+        runs,
+        fetch,
+        lock,
+        terraform,
+        settings,
+        deploy,
+        reboot,
+        handover,
+        killed,
+    ]
 }
 
 

@@ -172,6 +172,35 @@ def lock(archive: Path, lab: Lab) -> None:
     assert applied() == ["1", "2", "an asset"]
 
 
+def terraform(archive: Path, lab: Lab) -> None:
+    restore(lab, archive, [])
+    upgrade.enter_stack(lab)
+    lab.sh("sed -i s/small/large/ main.tf")
+
+    # There is no repository and no registry, so all must come from the cache.
+    pinned = [f"{name} 1.0.0 large" for name in upgrade.PINNED_MODULES]
+    lab.strata("diff").exits(4).says(*pinned, *[f"{name} 1.0.0 large" for name in upgrade.MOVING_MODULES])
+
+    # No server has the pinned modules any more.
+    for name in upgrade.MOVING_MODULES:
+        upgrade.release_terraform_module(lab, name, "2.0.0")
+    upgrade.serve_registry(lab)
+    lab.strata("fetch", "modules").exits(0)
+    lab.strata("diff").exits(4).says(*pinned, *[f"{name} 2.0.0 large" for name in upgrade.MOVING_MODULES])
+
+
+def settings(archive: Path, lab: Lab) -> None:
+    restore(lab, archive, [])
+    assert_keeps(printed(lab), lab.strata("hosts", "--format", "json").exits(0).json())
+    for name, workers in {"live": 16, "staging": 1, "api:live": 6, "api:test": 5, "edge": 8}.items():
+        assert lab.strata("lookup", "workers", "--node", name, "--format", "json").exits(0).json() == workers
+    merged = lab.strata("lookup", "db", "--node", "edge", "--format", "json").exits(0).json()
+    assert merged == {"host": "db.internal", "port": 5432}
+
+    # `init` has written a test too.
+    lab.strata("test").exits(0)
+
+
 def deploy(archive: Path, lab: Lab) -> None:
     first, second = upgrade.deployed_pair(lab)
     restore(lab, archive, [])
@@ -232,7 +261,22 @@ def killed(archive: Path, lab: Lab) -> None:
 # An archive has the name of its test. An older release has fewer kinds of data.
 KINDS = {
     f"{test.__name__}.tar.gz": test
-    for test in [directory, s3, nats, chunks, agent, runs, fetch, lock, deploy, reboot, handover, killed]
+    for test in [
+        directory,
+        s3,
+        nats,
+        chunks,
+        agent,
+        runs,
+        fetch,
+        lock,
+        terraform,
+        settings,
+        deploy,
+        reboot,
+        handover,
+        killed,
+    ]
 }
 TESTS: dict[str, Callable[[Lab], None]] = {
     f"{__name__}.{KINDS[archive.name].__name__}_of_{archive.parent.name}": partial(KINDS[archive.name], archive)

@@ -2,8 +2,10 @@
 
 import hashlib
 import json
+import ssl
 import threading
-from http.server import BaseHTTPRequestHandler, HTTPServer
+from functools import partial
+from http.server import BaseHTTPRequestHandler, HTTPServer, SimpleHTTPRequestHandler
 from pathlib import Path
 
 from lab import SECRET, Host, Lab, Result
@@ -18,6 +20,13 @@ LARGE = "x" * 600_000
 SMALL_MESSAGES = "max_payload: 256KB"
 
 ASSET = b"an asset"
+
+REGISTRY_PORT = 8443
+REGISTRY = f"127.0.0.1:{REGISTRY_PORT}"
+
+# The modules of `enter_stack`, by whether their source always gives the same files.
+PINNED_MODULES = ["exact", "tagged"]
+MOVING_MODULES = ["archived", "latest", "tracking"]
 
 # The cache and the marks of `deploy` find hosts by the path of their checkout, so this must not depend on TMPDIR.
 CHECKOUTS = Path("/tmp/strata-lab-checkouts")
@@ -190,3 +199,74 @@ def fetch_hosts(lab: Lab, families: dict[str, str]) -> Result:
         threading.Thread(target=server.handle_request, daemon=True).start()
         url = f"http://127.0.0.1:{server.server_port}"
         return lab.strata("fetch", "hosts", "--puppetdb-url", url, "--classifier", f"sh {classifier}")
+
+
+def enter_stack(lab: Lab) -> None:
+    """Makes a Terraform repository the lab's site. It has a module from each kind of source."""
+    enter_fixed_site(lab, "stack")
+    (lab.site / "main.tf").write_text(f"""
+        terraform {{
+          backend "local" {{}}
+        }}
+        locals {{ size = "small" }}
+        module "exact" {{
+          source  = "{REGISTRY}/example/exact/null"
+          version = "1.0.0"
+          size    = local.size
+        }}
+        module "latest" {{
+          source  = "{REGISTRY}/example/latest/null"
+          version = ">= 1.0"
+          size    = local.size
+        }}
+        module "archived" {{
+          source = "https://{REGISTRY}/files/archived.tar.gz//archived"
+          size   = local.size
+        }}
+        module "tagged" {{
+          source = "git::file://{CHECKOUTS}/tagged?ref=v1.0.0"
+          size   = local.size
+        }}
+        module "tracking" {{
+          source = "git::file://{CHECKOUTS}/tracking?ref=main"
+          size   = local.size
+        }}
+    """)
+    lab.sh("commit")
+
+
+def release_terraform_module(lab: Lab, name: str, version: str) -> None:
+    """Puts a module into a git repository, and into the files of a registry. It replaces the earlier version."""
+    module = CHECKOUTS / name
+    files = lab.work / "registry/files"
+    api = lab.work / f"registry/api/example/{name}/null"
+    lab.sh(f"mkdir -p {module} {files} {api}/{version}")
+    (module / "main.tf").write_text(f"""
+        variable "size" {{ type = string }}
+        resource "terraform_data" "own" {{ input = "{name} {version} ${{var.size}}" }}
+    """)
+    lab.sh(f"""
+        tar -C {CHECKOUTS} -czf {files}/{name}.tar.gz {name}
+        cd {module}; commit; git tag v{version}
+    """)
+    (api / "versions").write_text(json.dumps({"modules": [{"versions": [{"version": version}]}]}))
+    (api / version / "download").write_text(json.dumps({"location": f"https://{REGISTRY}/files/{name}.tar.gz//{name}"}))
+
+
+def serve_registry(lab: Lab) -> None:
+    """Serves the released modules over HTTPS, which a registry must use."""
+    top = lab.work / "registry"
+    (top / ".well-known").mkdir()
+    (top / ".well-known/terraform.json").write_text(json.dumps({"modules.v1": "/api/"}))
+
+    certificate = lab.work / "registry.pem"
+    key = lab.work / "registry.key"
+    subject = "-subj /CN=registry -addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=CA:FALSE"
+    lab.sh(f"openssl req -x509 -newkey ed25519 -nodes -keyout {key} -out {certificate} {subject}")
+    lab.env["SSL_CERT_FILE"] = str(certificate)
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(certificate, key)
+
+    server = HTTPServer(("127.0.0.1", REGISTRY_PORT), partial(SimpleHTTPRequestHandler, directory=top))
+    server.socket = tls.wrap_socket(server.socket, server_side=True)
+    threading.Thread(target=server.serve_forever, daemon=True).start()
