@@ -94,7 +94,12 @@ pub fn change(change: &Change) -> Vec<Field> {
     if edit.old.has_secret() || edit.new.has_secret() || edit.excerpt.has_secret() {
         fields.push(("sensitive", Value::bool(true)));
     }
-    for (name, text) in [("cause", &edit.cause), ("reason", &edit.doubt)] {
+    // A script for 93c6e8b6 knows no assumptions, and takes a change without a reason as certain.
+    let mut reason = edit.doubt.clone();
+    if reason.is_none() && !change.assumes.is_empty() {
+        reason = Some("it holds for a typical host, and may not for all".to_owned());
+    }
+    for (name, text) in [("cause", &edit.cause), ("reason", &reason)] {
         fields.extend(text.as_ref().map(|text| (name, Value::string(text))));
     }
     if edit.is_excerpt {
