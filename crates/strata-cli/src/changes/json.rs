@@ -6,12 +6,12 @@ use strata_site::diff::{Change, Diff, Group, Kind, Role};
 use strata_site::records::{self, json, list, number, record};
 use strata_value::Value;
 
-use super::Changes;
+use super::{Changes, FormatOptions};
 
 pub(super) fn write(
     changes: &Changes<'_>,
     further: &[(&str, Changes<'_>)],
-    is_stat: bool,
+    options: FormatOptions,
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let diff @ Diff { hosts, changed, unknown, .. } = changes.diff;
@@ -27,17 +27,22 @@ pub(super) fn write(
     }
     for (kind, site) in further {
         write!(out, r#""{kind}":"#)?;
-        self::write(site, &[], is_stat, out)?;
+        self::write(site, &[], FormatOptions { repeats_resources: false, ..options }, out)?;
         write!(out, ",")?;
     }
-    if is_stat {
+    if options.stat {
         if diff.has_catalogs {
             write!(out, r#""changed_resources":{},"#, counts(diff.by_resource()))?;
         }
-        return write!(out, r#""keys":{}}}"#, counts(diff.by_key()));
+        let mut keys = diff.by_key();
+        if options.repeats_resources {
+            keys.extend(diff.by_resource());
+        }
+        return write!(out, r#""keys":{}}}"#, counts(keys));
     }
     let names: Vec<_> = changes.names.iter().map(|name| json(&Value::string(*name))).collect();
-    write_groups("groups", &diff.groups, false, &names, out)?;
+    let repeated = if options.repeats_resources { &diff.resources[..] } else { &[] };
+    write_groups("groups", diff.groups.iter().chain(repeated), false, &names, out)?;
     if diff.has_catalogs {
         for (name, groups) in [("resources", &diff.resources), ("no_effect", &diff.no_effect)] {
             write!(out, ",")?;
@@ -67,16 +72,16 @@ fn is_assembled(change: &Change) -> bool {
 }
 
 /// `names` are those of all hosts, as JSON.
-fn write_groups(
+fn write_groups<'g>(
     name: &str,
-    groups: &[Group],
+    groups: impl IntoIterator<Item = &'g Group>,
     of_assembled: bool,
     names: &[String],
     out: &mut dyn Write,
 ) -> io::Result<()> {
     write!(out, r#""{name}":["#)?;
     let is_wanted = |change: &&Change| is_assembled(change) == of_assembled;
-    let groups = groups.iter().filter(|group| group.changes.iter().any(|it| is_wanted(&it)));
+    let groups = groups.into_iter().filter(|group| group.changes.iter().any(|it| is_wanted(&it)));
     for (at, group) in groups.enumerate() {
         let hosts: Vec<_> = group.hosts.iter().map(|host| names[*host as usize].as_str()).collect();
         write!(out, r#"{}{{"hosts":[{}],"#, if at == 0 { "" } else { "," }, hosts.join(","))?;

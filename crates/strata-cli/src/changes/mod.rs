@@ -39,6 +39,9 @@ pub(crate) struct FormatOptions {
     /// With `--format markdown`: the most characters to print [default: 60000]
     #[arg(long, value_name = "CHARACTERS")]
     limit: Option<usize>,
+    /// Whether JSON has the changes of resources under `groups` and `keys` too, for the scripts of an earlier release.
+    #[arg(skip)]
+    pub(crate) repeats_resources: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -178,7 +181,7 @@ impl<'a> Changes<'a> {
         if options.is_json() {
             notes.extend(self.diff.closing_notes());
             let status = terminal::show(self.status(), global, Lines::Verbatim, |out| {
-                json::write(self, further, options.stat, out)?;
+                json::write(self, further, options, out)?;
                 writeln!(out)
             })?;
             Closing::whole(notes, self.warnings).show_messages(report);

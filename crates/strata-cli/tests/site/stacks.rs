@@ -616,3 +616,20 @@ fn a_call_with_the_same_code_still_changes_with_the_files_that_it_reads() {
         has(&site.diff_after(4, change), "~ module.m.a_b.c");
     }
 }
+
+#[test]
+fn a_key_must_exist_even_if_no_change_reaches_it() {
+    let Some(site) = stacks(r#"put one/main.tf 'resource "aws_vpc" "only_here" {}'"#) else {
+        return;
+    };
+    site.expect(0, "strata diff --key aws_vpc.only_here");
+    has(
+        &site.expect(2, "strata diff --key aws_vpc.only_here --key aws_vpc.gone"),
+        "`aws_vpc.gone`",
+    );
+    site.expect(2, "strata diff --key aws_vpc.gone --fail-on errors");
+    site.expect(2, "strata diff --module one --key aws_vpc.gone");
+    // One side is enough.
+    site.expect(4, "echo 'resource {' >one/main.tf; strata diff --key aws_vpc.only_here");
+    site.expect(4, "rm -r one; strata diff --key aws_vpc.only_here");
+}

@@ -88,6 +88,9 @@ pub struct DiffRequest<'r> {
     pub is_data_only: bool,
     /// Selects the root keys to compare.
     pub keys: Option<&'r (dyn Fn(&str) -> bool + Sync)>,
+    /// For a caller that checks whether its keys exist. A diff of stacks asks `keys` only about those that
+    /// the change reaches. While this returns true, it also asks about the addresses of the other stacks.
+    pub awaits_key: Option<&'r (dyn Fn() -> bool + Sync)>,
 }
 
 /// The diff of one site, ready to be shown.
@@ -119,10 +122,11 @@ impl DiffRequest<'_> {
             between: None,
             is_data_only: false,
             keys: None,
+            awaits_key: None,
         }
     }
 
-    fn wants(&self, key: &str) -> bool {
+    pub(crate) fn wants(&self, key: &str) -> bool {
         self.keys.is_none_or(|is_wanted| is_wanted(key))
     }
 }

@@ -11,6 +11,7 @@ use strata_files::Entries;
 use strata_hiera::Facts;
 use strata_site::diff::Verdict;
 use strata_site::layered::LayeredFleet;
+use strata_site::secrets::Audience;
 use strata_site::{AnyFleet, host_name};
 use strata_terraform::stacks::StackDefinition;
 
@@ -73,7 +74,7 @@ impl SiteKind for Stacks {
         if let Some(names) = request.between {
             return Ok(of_pair(site.diff_between_stacks(names, &is_wanted)?, site.sources()));
         }
-        let comparison = site.diff_stacks(request.revisions, request.is_staged, &is_wanted)?;
+        let comparison = site.review_stacks(request)?;
         let names = comparison.stacks.into_iter().map(|it| it.name).collect();
         let notes = comparison.notes.into_iter().collect();
         Ok(SiteDiff { notes, ..SiteDiff::new(self.name(), comparison.diff, names) })
@@ -149,7 +150,8 @@ impl GuessedKind for Stacks {
         let Revisions { project, settings, outside, .. } = revisions;
         let names: Vec<_> = hosts.iter().map(host_name).collect();
         let site = StackSite { cache: outside.cache.clone(), ..StackSite::around(settings) };
-        let diff = site.compare(sides, Chosen::Exactly(&names), &|_| true, &Arc::default())?.diff;
+        let request = DiffRequest::new(Audience::Private);
+        let diff = site.compare(sides, Chosen::Exactly(&names), &request, &Arc::default())?.diff;
         let fleet = |files| {
             Arc::new(LayeredFleet::new(project, &reading(&files, outside, &Arc::default()), hosts))
         };

@@ -29,10 +29,11 @@ use strata_fetch::Cache;
 use strata_files::Files;
 use strata_files::path::PathExt as _;
 use strata_site::diff::{Diff, Differences, Ledger};
+use strata_site::secrets::Audience;
 use strata_terraform::{Host, Input, Item, has_module};
 use strata_value::Map;
 
-use crate::{Options, Settings, Sides, Workspace, input};
+use crate::{DiffRequest, Options, Settings, Sides, Workspace, input};
 use account::Account;
 use compare::{Comparer, Found};
 pub(crate) use fetched::InCache;
@@ -214,9 +215,21 @@ impl Workspace {
         is_staged: bool,
         is_wanted: &(dyn Fn(&str) -> bool + Sync),
     ) -> Result<StacksComparison, Diagnostics> {
+        let mut request = DiffRequest::new(Audience::Private);
+        request.revisions = arguments;
+        request.is_staged = is_staged;
+        request.keys = Some(is_wanted);
+        self.review_stacks(&request)
+    }
+
+    pub(crate) fn review_stacks(
+        &self,
+        request: &DiffRequest<'_>,
+    ) -> Result<StacksComparison, Diagnostics> {
         let site = self.stack_site()?;
-        let revisions = Sides::open(site.repository.top.as_ref(), arguments, is_staged)?;
-        site.compare(&revisions, Chosen::By(&self.options.select), is_wanted, self.sources())
+        let top = site.repository.top.as_ref();
+        let revisions = Sides::open(top, request.revisions, request.is_staged)?;
+        site.compare(&revisions, Chosen::By(&self.options.select), request, self.sources())
     }
 
     /// Compares the wanted addresses of two stacks.

@@ -130,6 +130,16 @@ impl Pair<'_> {
         outcome
     }
 
+    /// Asks about each address of each side that loads, and compares nothing.
+    pub(super) fn offer_addresses(&self) {
+        let recipes = [0, 1].map(|side| self.recipe(side));
+        for side in Side::pair(recipes, Some(self.revised.revisions)).into_iter().flatten() {
+            for item in &side.plan.items {
+                (self.revised.is_wanted)(&item.address);
+            }
+        }
+    }
+
     /// A default of `get_env` is an assumption. Without it, a unit may take a branch that has changed.
     fn add_other_environments(&self, outcome: &mut Outcome, sides: &[Side; 2], exists: [bool; 2]) {
         let Some(others) = Side::in_any_environment(sides) else { return };

@@ -26,7 +26,7 @@ use super::pair::{Outcome, Pair, Revised};
 use super::rest::{ChangedPaths, Rest};
 use super::site::{FoundStacks, StackSite};
 use super::unseen::{ChangedValues, follow_outputs};
-use crate::{Select, Sides};
+use crate::{DiffRequest, Select, Sides};
 
 /// The differences between two revisions of a Terraform repository.
 #[derive(Debug)]
@@ -68,7 +68,7 @@ impl StackSite {
         &self,
         revisions: &Sides,
         chosen: Chosen<'_>,
-        is_wanted: &(dyn Fn(&str) -> bool + Sync),
+        request: &DiffRequest<'_>,
         sources: &Arc<SourceMap>,
     ) -> Result<StacksComparison, Diagnostics> {
         let files = revisions.files();
@@ -99,7 +99,7 @@ impl StackSite {
             revisions,
             checkouts: &checkouts,
             all: self.paths_of(&found, &revisions.changes.root),
-            is_wanted,
+            is_wanted: &|address| request.wants(address),
             sources,
         };
         let mut rest = Rest {
@@ -124,6 +124,11 @@ impl StackSite {
                 Outcome::default()
             }
         });
+        for Paired { stacks, .. } in &selected {
+            if request.awaits_key.is_some_and(|awaits| awaits()) {
+                Pair { revised: &revised, stacks: *stacks }.offer_addresses();
+            }
+        }
         revisions.check()?;
         Outcome::add_doubts(&mut outcomes);
         let mut explained = BTreeSet::new();

@@ -1,5 +1,6 @@
 //! `strata diff`: what a change does, and to which hosts.
 
+mod keys;
 mod module;
 mod to_plan;
 
@@ -7,9 +8,8 @@ use std::mem::ManuallyDrop;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use globset::{Glob, GlobMatcher};
+use globset::GlobMatcher;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_site::search::similar_key;
 use strata_workspace::{DiffRequest, Settings, SiteDiff};
 
 use crate::changes::{self, FormatOptions};
@@ -18,7 +18,8 @@ use crate::evaluation::ModuleOptions;
 use crate::fleet::{self, FleetOptions};
 use crate::global::Global;
 use crate::output::brief::count;
-use crate::report::{Failure, Report, Status, one_line};
+use crate::report::{Failure, Report, Status};
+use keys::KeyFilter;
 
 /// Show what a change does, and to which hosts
 ///
@@ -44,7 +45,7 @@ pub(crate) struct Args {
     #[arg(long)]
     data_only: bool,
     /// Compare only the root keys that match, for example `'profile::web::*'`; repeatable; implies `--data-only`
-    #[arg(long, value_name = "GLOB", value_parser = glob, add = candidates::keys())]
+    #[arg(long, value_name = "GLOB", value_parser = keys::glob, add = candidates::keys())]
     key: Vec<GlobMatcher>,
     /// The results that give status 4
     #[arg(long, value_enum, value_name = "KIND", default_value_t = FailOn::Changes)]
@@ -52,10 +53,10 @@ pub(crate) struct Args {
     #[command(flatten)]
     format: FormatOptions,
     #[command(flatten)]
-    fleet: FleetOptions,
+    pub(crate) fleet: FleetOptions,
     /// Compare the module in this directory [default: the working directory, unless there is a site]
     #[arg(long, value_name = "DIR", help_heading = "Terraform")]
-    module: Option<PathBuf>,
+    pub(crate) module: Option<PathBuf>,
     /// Print only the stacks that change or may, with the options for `tofu plan`
     #[arg(long, conflicts_with_all = ["between", "module", "var_file", "set", "key", "stat", "limit", "fail_on"], help_heading = "Terraform")]
     to_plan: bool,
@@ -84,14 +85,18 @@ pub(crate) fn run(
     let mut status = Status::Success;
     // Freeing a large site takes time, and the program is about to end.
     let mut results = ManuallyDrop::new(Vec::new());
-    for (result, sources) in args.compare(site, report)? {
+    let keys = KeyFilter::new(&args.key);
+    let mut format = args.format;
+    for Compared { result, sources, is_in_root_module } in args.compare(&keys, site, report)? {
         match result {
             Ok(mut result) => {
                 if global.verbose {
                     let of_sides = result.fleets.iter().flat_map(|it| fleet::sources_of(&**it));
                     report.list_sorted(of_sides.chain([&*sources]));
                 }
-                result.notes.extend(args.notes(&result));
+                keys.require_matches(&result)?;
+                result.notes.extend(unknown_keys(&result));
+                format.repeats_resources |= is_in_root_module;
                 results.push(result);
             }
             // In JSON, the other sites are fields of the first.
@@ -100,7 +105,7 @@ pub(crate) fn run(
         }
     }
     let of_changes =
-        changes::print_sites(&results, !args.between.is_empty(), args.format, global, report)?;
+        changes::print_sites(&results, !args.between.is_empty(), format, global, report)?;
     Ok(status.joined(match args.fail_on {
         FailOn::Changes => of_changes,
         FailOn::Errors if results.iter().any(|it| it.diff.has_new_errors()) => Status::Found,
@@ -108,18 +113,31 @@ pub(crate) fn run(
     }))
 }
 
-/// The diff of one site, with the files that its errors refer to.
-type Compared = (Result<SiteDiff, Diagnostics>, Arc<SourceMap>);
+/// The diff of one site.
+struct Compared {
+    result: Result<SiteDiff, Diagnostics>,
+    /// The files that its errors refer to.
+    sources: Arc<SourceMap>,
+    /// See [`module::is_around_user`].
+    is_in_root_module: bool,
+}
 
 impl Args {
-    fn compare(&self, settings: &Settings, report: &Report) -> Result<Vec<Compared>, Diagnostics> {
-        let is_wanted = |key: &str| self.key.iter().any(|it| selects(it, key));
+    fn compare(
+        &self,
+        keys: &KeyFilter<'_>,
+        settings: &Settings,
+        report: &Report,
+    ) -> Result<Vec<Compared>, Diagnostics> {
+        let is_wanted = |key: &str| keys.selects(key);
+        let awaits_key = || keys.has_unmatched();
         let mut request = DiffRequest::new(self.format.audience());
         request.revisions = &self.revisions;
         request.is_staged = self.staged;
         request.is_data_only = self.data_only;
         if !self.key.is_empty() {
             request.keys = Some(&is_wanted);
+            request.awaits_key = Some(&awaits_key);
         }
         let sites = if let [old, new] = &self.between[..] {
             request.between = Some([old, new]);
@@ -131,48 +149,27 @@ impl Args {
         if module::is_meant(self, sites.as_ref().ok().map(|it| &it[0])) {
             let sources = Arc::default();
             let result = module::open(self, &sources).and_then(|it| it.review(&request, settings));
-            return Ok(vec![(result, sources)]);
+            return Ok(vec![Compared { result, sources, is_in_root_module: false }]);
         }
         let sites = if self.key.is_empty() { sites? } else { fleet::only_first(sites?, report) };
         let mut all = Vec::new();
         for site in sites {
             let result = report.while_asking(site, "comparing", || site.review(&request));
-            all.push((result, Arc::clone(site.sources())));
+            let is_in_root_module = all.is_empty() && module::is_around_user(site);
+            all.push(Compared { result, sources: Arc::clone(site.sources()), is_in_root_module });
             // Stacks would refuse it.
             request.is_data_only = false;
         }
         Ok(all)
     }
+}
 
-    /// Lists the reasons why the diff may show less than the user expects.
-    fn notes(&self, SiteDiff { diff, fleets, .. }: &SiteDiff) -> Vec<Diagnostic> {
-        let [old, new] = &fleets[..] else { return Vec::new() };
-        let keys = &old.keys() | &new.keys();
-        let unused = self.key.iter().filter(|glob| !keys.iter().any(|key| selects(glob, key)));
-        let mut notes: Vec<_> =
-            unused.map(|glob| no_key(glob.glob().glob(), keys.iter().copied())).collect();
-        if !diff.unknown.is_empty() {
-            let message = format!("cannot compare {}", count(diff.unknown.len(), "key"));
-            notes.push(fleet::unknown(message, &[&**old, &**new]));
-        }
-        notes
+/// Says why the diff shows less than the user expects, if a key cannot be compared.
+fn unknown_keys(SiteDiff { diff, fleets, .. }: &SiteDiff) -> Option<Diagnostic> {
+    let [old, new] = &fleets[..] else { return None };
+    if diff.unknown.is_empty() {
+        return None;
     }
-}
-
-fn glob(text: &str) -> Result<GlobMatcher, String> {
-    Glob::new(text).map(|glob| glob.compile_matcher()).map_err(|error| error.kind().to_string())
-}
-
-/// A path such as `db.host` or `apps[web]` selects all of its root key, which is the least that a diff compares.
-fn selects(glob: &GlobMatcher, key: &str) -> bool {
-    let rest = glob.glob().glob().strip_prefix(key);
-    glob.is_match(key) || rest.is_some_and(|it| it.starts_with(['.', '[']))
-}
-
-fn no_key<'k>(glob: &str, keys: impl Iterator<Item = &'k str> + Clone) -> Diagnostic {
-    let hint = similar_key(glob, keys).map_or_else(
-        || "write a whole root key, with `*` for any characters".to_owned(),
-        |close| format!("did you mean `{}`?", one_line(close)),
-    );
-    Diagnostic::warning("diff-no-key", format!("no key matches `{glob}`")).hint(hint)
+    let message = format!("cannot compare {}", count(diff.unknown.len(), "key"));
+    Some(fleet::unknown(message, &[&**old, &**new]))
 }

@@ -6,9 +6,10 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_edit::convert::Dialect;
 use strata_files::Disk;
+use strata_site::layered::Project;
 use strata_terraform::has_module;
-use strata_workspace::Workspace;
 use strata_workspace::terraform::Stack;
+use strata_workspace::{Workspace, real};
 
 use super::Args;
 
@@ -28,6 +29,17 @@ pub(super) fn is_meant(args: &Args, site: Option<&Workspace>) -> bool {
     let is_guess =
         site.has_stacks() && site.settings().file().is_none() && !site.options().tree.stacks;
     is_guess && has_terraform_variables() || site.is_in_one_module(&args.revisions, args.staged)
+}
+
+/// Whether the user is in a module below the top of the repository, and nothing asks for its stacks.
+///
+/// The release f9231bda compared just that module there, and so its JSON had all changes under `groups`.
+pub(super) fn is_around_user(site: &Workspace) -> bool {
+    let Some(Project::Stacks(repository)) = site.project() else { return false };
+    repository.has_guessed_stacks
+        && !site.options().tree.stacks
+        && real(&repository.top) != real(".")
+        && has_module(&Disk::unconfined(), ".")
 }
 
 pub(super) fn open(args: &Args, sources: &Arc<SourceMap>) -> Result<Stack, Diagnostics> {

@@ -1,0 +1,79 @@
+//! `--key`: selects the keys to compare, and notices a glob that matches none.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use globset::{Glob, GlobMatcher};
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_site::search::similar_key;
+use strata_workspace::SiteDiff;
+
+use crate::report::one_line;
+
+pub(super) struct KeyFilter<'k> {
+    globs: Vec<KeyGlob<'k>>,
+}
+
+struct KeyGlob<'k> {
+    matcher: &'k GlobMatcher,
+    has_matched: AtomicBool,
+}
+
+pub(super) fn glob(text: &str) -> Result<GlobMatcher, String> {
+    Glob::new(text).map(|glob| glob.compile_matcher()).map_err(|error| error.kind().to_string())
+}
+
+impl<'k> KeyFilter<'k> {
+    pub(super) fn new(matchers: &'k [GlobMatcher]) -> Self {
+        let glob = |matcher| KeyGlob { matcher, has_matched: AtomicBool::new(false) };
+        Self { globs: matchers.iter().map(glob).collect() }
+    }
+
+    /// Whether to compare a key. It also notes that the key exists.
+    pub(super) fn selects(&self, key: &str) -> bool {
+        let mut is_selected = false;
+        for glob in self.globs.iter().filter(|glob| glob.selects(key)) {
+            glob.has_matched.store(true, Ordering::Relaxed);
+            is_selected = true;
+        }
+        is_selected
+    }
+
+    pub(super) fn has_unmatched(&self) -> bool {
+        self.unmatched().next().is_some()
+    }
+
+    /// Fails for each glob that matches no key of either side. A job that guards a renamed key would pass forever.
+    pub(super) fn require_matches(&self, result: &SiteDiff) -> Result<(), Diagnostics> {
+        if !self.has_unmatched() {
+            return Ok(());
+        }
+        // A diff asks only about the keys that may differ.
+        let keys: Vec<&str> = result.fleets.iter().flat_map(|fleet| fleet.keys()).collect();
+        for key in &keys {
+            self.selects(key);
+        }
+        let mut errors = Diagnostics::new();
+        errors.extend(self.unmatched().map(|glob| no_key(glob.matcher.glob().glob(), &keys)));
+        if errors.is_empty() { Ok(()) } else { Err(errors) }
+    }
+
+    fn unmatched(&self) -> impl Iterator<Item = &KeyGlob<'k>> {
+        self.globs.iter().filter(|glob| !glob.has_matched.load(Ordering::Relaxed))
+    }
+}
+
+impl KeyGlob<'_> {
+    /// A path such as `db.host` or `apps[web]` selects all of its root key, which is the least that a diff compares.
+    fn selects(&self, key: &str) -> bool {
+        let rest = self.matcher.glob().glob().strip_prefix(key);
+        self.matcher.is_match(key) || rest.is_some_and(|it| it.starts_with(['.', '[']))
+    }
+}
+
+fn no_key(glob: &str, keys: &[&str]) -> Diagnostic {
+    let hint = match similar_key(glob, keys.iter().copied()) {
+        Some(close) => format!("did you mean `{}`?", one_line(close)),
+        None => "write a whole root key or address, with `*` for any characters".to_owned(),
+    };
+    Diagnostic::error("diff-no-key", format!("no key matches `{glob}`")).hint(hint)
+}
