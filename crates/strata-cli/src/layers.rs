@@ -14,6 +14,8 @@ use crate::{input, interrupt};
 /// The errors that do not blame the files.
 pub(crate) const OPERATIONAL: [Code; 2] = ["io", "sops-decrypt"];
 
+pub(crate) const SECRET: Code = "settings-secret";
+
 /// Reports all files that cannot be read.
 pub(crate) fn read(
     paths: &[PathBuf],
@@ -46,5 +48,5 @@ pub(crate) fn merge(
 pub(crate) fn hidden_secrets(marked: &Value) -> Diagnostic {
     let secrets = marked.leaves().filter(|(_, leaf)| leaf.contains_marks()).count();
     let message = format!("a placeholder stands for {}", count(secrets, "secret"));
-    Diagnostic::warning("settings-secret", message).hint("add `--reveal` to get the values")
+    Diagnostic::warning(SECRET, message).hint("add `--reveal` to get the values")
 }

@@ -72,7 +72,7 @@ impl Args {
         let files = layers::read(&self.files, sources)?;
         // Freeing large files takes time, and the program is about to end.
         let merged = ManuallyDrop::new(layers::merge(&files, self.reveal, warnings)?);
-        let value = ManuallyDrop::new(self.without_secrets(&merged, warnings));
+        let value = ManuallyDrop::new(self.without_secrets(&merged, warnings)?);
         if self.blame {
             return Ok(blame::text(&value, sources, global));
         }
@@ -86,20 +86,25 @@ impl Args {
         }
     }
 
-    fn without_secrets(&self, merged: &Value, warnings: &mut Diagnostics) -> Value {
+    fn without_secrets(
+        &self,
+        merged: &Value,
+        warnings: &mut Diagnostics,
+    ) -> Result<Value, Diagnostics> {
         if self.reveal {
-            return output::redacted(merged, Marks::SENSITIVE);
+            return Ok(output::redacted(merged, Marks::SENSITIVE));
         }
         // People paste an explanation, so that hides private keys and the passwords in URLs too.
         let marked = if self.blame { content::mark(merged) } else { merged.clone() };
         if !marked.contains_marks() {
-            return marked;
+            return Ok(marked);
         }
+        let shown = match self.format {
+            Format::Env => return output::printable_settings(&marked, Marks::NONE, warnings),
+            _ if self.blame => redacted_as(&marked, Marks::NONE, SENSITIVE),
+            format => output::printable(&marked, Marks::NONE, format, warnings)?,
+        };
         warnings.push(layers::hidden_secrets(&marked));
-        if self.blame {
-            redacted_as(&marked, Marks::NONE, SENSITIVE)
-        } else {
-            output::redacted(&marked, Marks::NONE)
-        }
+        Ok(shown)
     }
 }

@@ -8,6 +8,7 @@ mod json;
 pub(crate) mod junit;
 mod notation;
 pub(crate) mod place;
+mod secrets;
 pub(crate) mod shell;
 mod text;
 
@@ -16,10 +17,10 @@ use std::io::{self, IsTerminal as _, Write as _};
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_edit::convert::{map_to_body, value_to_expression};
-use strata_site::records::redacted_as;
-use strata_value::{Marks, Value};
+use strata_value::Value;
 
 pub(crate) use notation::{notation, verbatim};
+pub(crate) use secrets::{printable, printable_settings, redacted};
 pub(crate) use strata_terraform::exact_numbers;
 
 use crate::global::Global;
@@ -104,11 +105,4 @@ fn compact(value: &Value) -> Result<String, Diagnostics> {
 fn hcl(value: &Value) -> Result<String, Diagnostics> {
     let body = value.as_map().and_then(map_to_body);
     body.unwrap_or_else(|| value_to_expression(value)).map_err(|why| cannot("HCL", why))
-}
-
-const REDACTED: &str = "Sensitive [value redacted]";
-
-/// Removes the `revealed` marks, and replaces values that have other marks with a placeholder.
-pub(crate) fn redacted(value: &Value, revealed: Marks) -> Value {
-    redacted_as(value, revealed, REDACTED)
 }

@@ -127,10 +127,13 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
             output::print(&catalog, form, global)?;
         }
         Command::Output { ref name, format, reveal, .. } => {
-            match outputs::select(&bundle.catalog().outputs, name.as_deref(), reveal) {
+            let mut warnings = Diagnostics::new();
+            let all = &bundle.catalog().outputs;
+            match outputs::select(all, name.as_deref(), reveal, format, &mut warnings) {
                 Ok(value) => output::print(&value, format, global)?,
                 Err(failure) => return fail(failure),
             }
+            report.show(&warnings, &sources);
         }
         #[cfg(windows)]
         Command::Extract { .. } => return Err(super::apply::needs_unix("bundle extract")),

@@ -2,8 +2,9 @@
 
 use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
 use strata_manifest::Output;
-use strata_value::{Map, Value};
+use strata_value::{Map, Marks, Value};
 
+use crate::output::{Format, printable};
 use crate::report::Status;
 
 /// Returns one output, or a map of all.
@@ -11,11 +12,18 @@ pub(super) fn select(
     outputs: &[Output],
     name: Option<&str>,
     reveal: bool,
+    format: Format,
+    warnings: &mut Diagnostics,
 ) -> Result<Value, (Diagnostics, Status)> {
     let shown = |output: &Output| {
         (reveal || !output.value.contains_marks()).then(|| output.value.unmark_deep().0)
     };
     let Some(name) = name else {
+        if !reveal && matches!(format, Format::Raw | Format::Env) {
+            let all: Map = outputs.iter().map(|it| (it.name, it.value.clone())).collect();
+            return printable(&Value::object(all), Marks::NONE, format, warnings)
+                .map_err(|errors| (errors, Status::Invalid));
+        }
         let hidden = || Value::text("(sensitive)");
         let all = outputs.iter().map(|output| (output.name, shown(output).unwrap_or_else(hidden)));
         return Ok(Value::object(all.collect::<Map>()));

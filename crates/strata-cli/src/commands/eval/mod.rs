@@ -18,7 +18,7 @@ use strata_value::{Marks, Value};
 use crate::evaluation::{Context, ModuleOptions, Place, Variables};
 use crate::global::Global;
 use crate::output::derivation::{self, Step};
-use crate::output::{self, Format, exact_numbers, redacted};
+use crate::output::{self, Format, exact_numbers, printable};
 use crate::report::{Failure, Report, Status};
 use crate::terminal;
 
@@ -142,7 +142,7 @@ impl Args {
         if self.expand {
             let (instances, more) = expand::instances(self, sources)?;
             messages.extend(more);
-            return self.shown(&instances);
+            return self.shown(&instances, messages);
         }
         let input = Input::of(self, sources)?;
         let place = self.directory.as_deref().map_or_else(|| input.place(), Place::Module);
@@ -155,7 +155,7 @@ impl Args {
                 None => Shown::Steps(steps),
             })
         } else {
-            input.value(&mut context, &mut unknown).and_then(|value| self.shown(&value))
+            input.value(&mut context, &mut unknown).and_then(|value| self.shown(&value, messages))
         };
         messages.extend(context.warnings);
         if shown.is_ok() {
@@ -164,7 +164,7 @@ impl Args {
         shown
     }
 
-    fn shown(&self, value: &Value) -> Result<Shown, Diagnostics> {
+    fn shown(&self, value: &Value, warnings: &mut Diagnostics) -> Result<Shown, Diagnostics> {
         if self.show_type {
             return Ok(Shown::Type(type_string(&value.ty())));
         }
@@ -173,7 +173,8 @@ impl Args {
         }
         let revealed =
             if self.reveal { Marks::SENSITIVE | strata_terraform::EPHEMERAL } else { Marks::NONE };
-        Ok(Shown::Value(exact_numbers(&redacted(value, revealed))))
+        let format = self.format.unwrap_or(Format::Json);
+        Ok(Shown::Value(exact_numbers(&printable(value, revealed, format, warnings)?)))
     }
 }
 

@@ -202,21 +202,20 @@ impl Command<'_> {
 
     fn print(&self, value: &Value) -> Result<(), Failure> {
         let revealed = if self.args.reveal { DECRYPTED | Marks::SENSITIVE } else { DECRYPTED };
-        let shown = output::redacted(value, revealed);
-        if !matches!(self.workspace.project(), Some(Project::Settings(_))) {
-            return output::print(&shown, self.args.format(), self.global);
-        }
-
+        let format = self.args.format();
         // Plain settings read as they do in `merge`.
+        let is_settings = matches!(self.workspace.project(), Some(Project::Settings(_)));
         let mut warnings = Diagnostics::new();
-        if value.contains_marks() && !self.args.reveal {
-            warnings.push(layers::hidden_secrets(value));
-        }
-        if self.args.format() == output::Format::Env {
+        if is_settings && format == output::Format::Env {
+            let shown = output::printable_settings(value, revealed, &mut warnings)?;
             let text = output::shell::assignments(&shown, "", &mut warnings)?;
             std::io::stdout().write_all(text.as_bytes())?;
         } else {
-            output::print(&shown, self.args.format(), self.global)?;
+            let shown = output::printable(value, revealed, format, &mut warnings)?;
+            if is_settings && value.contains_marks() && !self.args.reveal {
+                warnings.push(layers::hidden_secrets(value));
+            }
+            output::print(&shown, format, self.global)?;
         }
         self.show(&warnings);
         Ok(())
