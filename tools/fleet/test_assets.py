@@ -43,6 +43,34 @@ def test_an_asset_is_fetched_once_and_only_after_validation(lab: Lab) -> None:
     assert host.path("/srv/a").read_bytes() == CONTENT
 
 
+def test_the_cache_knows_the_address_of_an_asset(lab: Lab) -> None:
+    lab.host("web1").with_facts()
+    (lab.work / "home/old").write_bytes(CONTENT)
+    (lab.work / "home/new").write_bytes(b"the next version")
+    web(lab, lab.work / "home")
+    compile_all = ["compile", ".", "--out-dir", "out", "--replace"]
+
+    configure(lab, f"{WEB}/old", more=f'output "copied" {{ value = asset("{WEB}/new", "{SHA256}") }}')
+    lab.strata(*compile_all).exits(1).says("has another SHA-256", "main.hcl:")
+    configure(lab, f"{WEB}/old")
+    lab.strata(*compile_all).exits(0)
+    configure(lab, f"{WEB}/old".replace("://", "://user:planted-login-secret@"))
+    lab.strata(*compile_all, "--offline").exits(0)
+    configure(lab, f"{WEB}/new")
+    lab.strata(*compile_all, "--offline").exits(1)
+
+    # An earlier release has kept no addresses.
+    lab.sh("rm -r ~/.cache/strata/assets/*.addresses")
+    lab.strata(*compile_all).exits(1).says("has another SHA-256")
+    configure(lab, f"{WEB}/gone")
+    lab.strata(*compile_all).exits(1).says("config-asset-fetch")
+    configure(lab, f"{WEB}/old")
+    lab.strata(*compile_all, "--offline").exits(0).says("warning[config-asset-fetch]")
+    lab.strata(*compile_all, "--offline", "--strict").exits(1)
+    lab.strata(*compile_all).exits(0)
+    lab.strata(*compile_all, "--offline", "--strict").exits(0)
+
+
 def test_s3_credentials_come_from_a_profile(lab: Lab) -> None:
     host = lab.host("web1").with_facts()
     (lab.work / "a").write_bytes(CONTENT)

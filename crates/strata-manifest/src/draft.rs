@@ -1,11 +1,10 @@
 //! A catalog whose assets from servers are still to be fetched.
 
-use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
 use sha2::{Digest as _, Sha256};
-use strata_diagnostics::Diagnostic;
+use strata_diagnostics::{Diagnostic, Span};
 
 use crate::bundle::Hex;
 use crate::{Asset, Catalog, Failure};
@@ -14,8 +13,7 @@ use crate::{Asset, Catalog, Failure};
 #[derive(Debug)]
 pub struct Draft {
     pub(crate) catalog: Catalog,
-    /// By their SHA-256.
-    pub(crate) remote: BTreeMap<[u8; 32], RemoteAsset>,
+    pub(crate) remote: Vec<RemoteAsset>,
 }
 
 /// The arguments of `asset("https://…", "SHA256")`. It displays only the SHA-256 and the server, because the rest may be a secret.
@@ -23,6 +21,7 @@ pub struct Draft {
 pub struct RemoteAsset {
     pub(crate) address: String,
     pub(crate) sha256: [u8; 32],
+    pub(crate) span: Span,
 }
 
 impl Draft {
@@ -32,12 +31,15 @@ impl Draft {
     }
 
     /// Completes the catalog. `fetch` must return only content that the asset [accepts](RemoteAsset::check).
+    ///
+    /// Each address is fetched, even if another one has the same SHA-256. That may be a forgotten copy.
     pub fn finish(
         mut self,
         mut fetch: impl FnMut(&RemoteAsset) -> Result<Arc<[u8]>, Failure>,
     ) -> Result<Catalog, Failure> {
-        for (sha256, asset) in &self.remote {
-            self.catalog.assets.insert(*sha256, Asset { content: fetch(asset)? });
+        for asset in &self.remote {
+            let content = fetch(asset).map_err(|failure| asset.locate(failure))?;
+            self.catalog.assets.insert(asset.sha256, Asset { content });
         }
         Ok(self.catalog)
     }
@@ -54,6 +56,11 @@ impl RemoteAsset {
         Hex(&self.sha256).to_string()
     }
 
+    /// The expression that calls `asset`. Do not quote it, because the address may have a token.
+    pub const fn span(&self) -> Span {
+        self.span
+    }
+
     /// Fails unless these bytes have the asset's SHA-256.
     pub fn check(&self, content: &[u8]) -> Result<(), Failure> {
         let found: [u8; 32] = Sha256::digest(content).into();
@@ -64,6 +71,12 @@ impl RemoteAsset {
             .note(format!("found {}", Hex(&found)))
             .hint("if you trust the new content, put its SHA-256 in the call of `asset`");
         Err(Failure::of_operation(error))
+    }
+
+    fn locate(&self, mut failure: Failure) -> Failure {
+        let located = |error: Diagnostic| error.at(self.span, "").hide_source();
+        failure.diagnostics = failure.diagnostics.into_iter().map(located).collect();
+        failure
     }
 }
 

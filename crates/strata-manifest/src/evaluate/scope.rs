@@ -73,6 +73,7 @@ impl Run<'_> {
         expression: &Expression,
     ) -> Result<Value, Blocked> {
         let result = expression.program.evaluate(scope);
+        self.collected.locate_new(expression.span);
         if let Some(listed) = &mut self.listed {
             listed.record(instance, expression.span, scope);
         }

@@ -1,9 +1,9 @@
 //! `asset` and `assets`, which add files to a host's bundle.
 
 use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use strata_diagnostics::Span;
 use strata_eval::{Accepts, Custom, FunctionError, OwnedParameter};
 use strata_value::{Key, Map, Type, Value};
 
@@ -18,12 +18,12 @@ const SCHEMES: [&str; 3] = ["https://", "http://", "s3://"];
 #[derive(Clone, Default)]
 pub(crate) struct Assets(Arc<Mutex<Collected>>);
 
-/// Both are keyed by SHA-256.
 #[derive(Default)]
 pub(crate) struct Collected {
+    /// By their SHA-256. One that only a server has is empty.
     pub assets: BTreeMap<[u8; 32], Asset>,
-    /// Those of the `assets` that are still empty.
-    pub remote: BTreeMap<[u8; 32], RemoteAsset>,
+    /// The assets from servers, in the order of their calls.
+    pub remote: Vec<RemoteAsset>,
 }
 
 impl Assets {
@@ -31,12 +31,20 @@ impl Assets {
         std::mem::take(&mut self.collected())
     }
 
+    /// Notes that an expression has made the latest calls. A function cannot know where it is called.
+    pub(crate) fn locate_new(&self, expression: Span) {
+        for asset in self.collected().remote.iter_mut().rev() {
+            if !asset.span.is_none() {
+                break;
+            }
+            asset.span = expression;
+        }
+    }
+
     /// Adds a file, and returns the value that stands for it.
     fn add(&self, content: &Content) -> Value {
         let digest = content.digest();
-        let mut collected = self.collected();
-        collected.remote.remove(&digest);
-        collected.assets.insert(digest, Asset { content: Arc::clone(&content.bytes) });
+        self.collected().assets.insert(digest, Asset { content: Arc::clone(&content.bytes) });
         let size = i64::try_from(content.bytes.len()).unwrap_or(i64::MAX);
         Value::object(Map::from_iter([
             sha256_attribute(&digest),
@@ -48,10 +56,8 @@ impl Assets {
     fn add_remote(&self, asset: RemoteAsset) -> Value {
         let digest = asset.sha256;
         let Collected { assets, remote } = &mut *self.collected();
-        if let Entry::Vacant(place) = assets.entry(digest) {
-            place.insert(Asset { content: Arc::default() });
-            remote.insert(digest, asset);
-        }
+        assets.entry(digest).or_insert_with(|| Asset { content: Arc::default() });
+        remote.push(asset);
         Value::object(Map::from_iter([sha256_attribute(&digest)]))
     }
 
@@ -112,7 +118,9 @@ fn remote(arguments: &[Value]) -> Result<Option<RemoteAsset>, FunctionError> {
             "remove it",
         ),
         [digest] => match from_hex(&digest.as_str().unwrap_or_default().to_ascii_lowercase()) {
-            Some(sha256) => Ok(Some(RemoteAsset { address: address.to_owned(), sha256 })),
+            Some(sha256) => {
+                Ok(Some(RemoteAsset { address: address.to_owned(), sha256, span: Span::NONE }))
+            }
             None => wrong(1, "a SHA-256 has 64 hexadecimal digits", usage),
         },
         _ => wrong(2, "`asset` takes at most two arguments", usage),

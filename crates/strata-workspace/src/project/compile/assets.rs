@@ -1,67 +1,106 @@
-//! Fetches the assets that a configuration names on servers, and keeps them by their SHA-256.
+//! Fetches the assets that a configuration names on servers.
 
 use std::collections::HashMap;
-use std::fs;
-use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use strata_diagnostics::Diagnostic;
 use strata_manifest::{Failure, RemoteAsset};
 use strata_sources::{Options, download_whole};
 
+use super::asset_cache::{AssetCache, Cached};
+
 /// The size of an asset from a server. A larger one is an error, because a bundle is held in
 /// memory, on both sides.
 const MAX_BYTES: u64 = 1 << 30;
 
-type Fetched = Result<Arc<[u8]>, Vec<Diagnostic>>;
+const FETCH: &str = "config-asset-fetch";
 
 /// Each asset is fetched once for all hosts, also if that fails.
 pub(super) struct Assets {
     options: Options,
-    cache: Option<PathBuf>,
-    known: Mutex<HashMap<String, Fetched>>,
+    cache: Option<AssetCache>,
+    /// Whether the cache may stand in for a server whose address it cannot confirm.
+    takes_unconfirmed: bool,
+    results: Mutex<Results>,
+}
+
+#[derive(Default)]
+struct Results {
+    by_asset: HashMap<AssetId, Result<Arc<[u8]>, Vec<Diagnostic>>>,
+    warnings: Vec<Diagnostic>,
+}
+
+#[derive(PartialEq, Eq, Hash)]
+struct AssetId {
+    address: String,
+    sha256: String,
 }
 
 impl Assets {
-    pub(super) fn new(options: Options, cache: Option<PathBuf>) -> Self {
-        Self { options, cache, known: Mutex::default() }
+    pub(super) fn new(options: Options, cache: Option<PathBuf>, is_strict: bool) -> Self {
+        Self {
+            options,
+            cache: cache.map(AssetCache::new),
+            takes_unconfirmed: !is_strict,
+            results: Mutex::default(),
+        }
     }
 
     pub(super) fn get(&self, asset: &RemoteAsset) -> Result<Arc<[u8]>, Failure> {
-        let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
-        let fetch = || self.cached_or_fetched(asset).map(Arc::from).map_err(|it| it.diagnostics);
-        let result = known.entry(asset.sha256()).or_insert_with(fetch).clone();
-        result.map_err(|diagnostics| Failure {
+        let Results { by_asset, warnings } = &mut *self.results();
+        let id = AssetId { address: asset.address().to_owned(), sha256: asset.sha256() };
+        let result = by_asset.entry(id).or_insert_with(|| match self.read(asset, warnings) {
+            Ok(content) => Ok(content.into()),
+            Err(failure) => Err(failure.diagnostics),
+        });
+        result.clone().map_err(|diagnostics| Failure {
             diagnostics,
             cause: strata_manifest::Cause::Operation,
         })
     }
 
-    fn cached_or_fetched(&self, asset: &RemoteAsset) -> Result<Vec<u8>, Failure> {
-        let path = self.cache.as_ref().map(|cache| cache.join(asset.sha256()));
-        let cached = path.as_ref().and_then(|path| fs::read(path).ok());
-        if let Some(content) = cached.filter(|content| asset.check(content).is_ok()) {
-            return Ok(content);
-        }
-        let content =
-            download_whole(asset.address(), MAX_BYTES, &self.options).map_err(|error| {
-                let message = format!("cannot fetch {asset}: {}", error.message());
-                Failure::of_operation(
-                    Diagnostic::error("config-asset-fetch", message).hint(error.help()),
-                )
-            })?;
-        asset.check(&content)?;
-        if let Some(path) = path {
-            keep(&path, &content);
-        }
-        Ok(content)
+    pub(super) fn warnings(&self) -> Vec<Diagnostic> {
+        self.results().warnings.clone()
     }
-}
 
-/// Without a copy, the next run fetches the file again, or says under `--offline` that it has none.
-fn keep(path: &Path, content: &[u8]) {
-    let _ = fs::create_dir_all(path.parent().unwrap_or(path));
-    // A damaged copy is in the way.
-    let _ = fs::remove_file(path);
-    let _ = strata_sources::publish::create_new(path, content);
+    fn read(
+        &self,
+        asset: &RemoteAsset,
+        warnings: &mut Vec<Diagnostic>,
+    ) -> Result<Vec<u8>, Failure> {
+        let unconfirmed = match self.cache.as_ref().and_then(|cache| cache.get(asset)) {
+            Some(Cached::Confirmed(content)) => return Ok(content),
+            Some(Cached::WithoutAddress(content)) if self.takes_unconfirmed => Some(content),
+            _ => None,
+        };
+        let error = match download_whole(asset.address(), MAX_BYTES, &self.options) {
+            Ok(content) => {
+                asset.check(&content)?;
+                if let Some(cache) = &self.cache {
+                    cache.put(asset, &content);
+                }
+                return Ok(content);
+            }
+            Err(error) => error,
+        };
+
+        let message = format!("cannot fetch {asset}: {}", error.message());
+        match unconfirmed {
+            Some(content) if !error.is_not_found() => {
+                let warning = Diagnostic::warning(FETCH, message)
+                    .note(
+                        "the cache has a file with this SHA-256, but not the address it came from",
+                    )
+                    .hint("check that the SHA-256 belongs to this address, or compile once online");
+                warnings.push(warning.at(asset.span(), "").hide_source());
+                Ok(content)
+            }
+            _ => Err(Failure::of_operation(Diagnostic::error(FETCH, message).hint(error.help()))),
+        }
+    }
+
+    fn results(&self) -> MutexGuard<'_, Results> {
+        self.results.lock().unwrap_or_else(PoisonError::into_inner)
+    }
 }

@@ -3,6 +3,7 @@
 //! It opens the project and checks its resources with the same code as a [`Workspace`](crate::Workspace).
 //! But it decrypts the layers, fetches the assets, and keeps no host's values after its turn.
 
+mod asset_cache;
 mod assets;
 mod disk;
 #[cfg(unix)]
@@ -101,7 +102,7 @@ impl<'s> ProjectCompiler<'s> {
             interrupt,
             warnings: Warnings::default(),
             is_strict: options.is_strict,
-            assets: Assets::new(options.servers, options.asset_cache),
+            assets: Assets::new(options.servers, options.asset_cache, options.is_strict),
         })
     }
 
@@ -159,7 +160,9 @@ impl<'s> ProjectCompiler<'s> {
 
     /// Returns the warnings of the hosts compiled so far.
     pub fn warnings(&self) -> Diagnostics {
-        self.warnings.list()
+        let mut all = self.warnings.list();
+        all.extend(self.assets.warnings());
+        all
     }
 
     fn require_accepted(&self, catalog: &Catalog) -> Result<(), Failure> {
