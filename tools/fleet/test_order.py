@@ -133,6 +133,10 @@ def test_a_host_that_owes_refreshes_stays_drained(lab: Lab) -> None:
         }
     """
     lab.configure(1, reloads)
+    plan = lab.strata("deploy", "--plan", "--only", "file.*").exits(4).says("would stay drained")
+    assert "echo enable" not in plan.out
+    for only in [[], ["--only", "exec.*", "--only", "file.*"], ["--only", "file.secret"]]:
+        assert "drained" not in lab.strata("deploy", "--plan", *only).exits(4).says("echo enable").out
     result = lab.strata("deploy", "--yes", "--only", "file.*").exits(1)
     result.says('exec.reload["a"], exec.reload["b"] are owed a refresh', "stays drained")
     assert (take_log(balancer), second.version()) == ("drain web1", None)

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity};
 use strata_merge::{Lists, MergeError, NoLog, Strategy};
 use strata_value::Value;
 
@@ -37,6 +37,8 @@ struct Part {
     job: Job<Found>,
     /// The fallback if the source has never succeeded.
     empty: Value,
+    /// The code of the warning if the source takes too long.
+    late_code: Code,
 }
 
 /// A source that fails or times out keeps its previous facts.
@@ -96,7 +98,7 @@ fn start_family(family: Family, context: &Context) -> Part {
     let context = context.clone();
     let name = format!("{} facts", family.name());
     let job = context.jobs.clone().start(&name, move || family.gather(&context));
-    Part { name, job, empty: family.empty() }
+    Part { name, job, empty: family.empty(), late_code: code::LATE }
 }
 
 fn start_provider(provider: &Arc<dyn Provider>, jobs: &Jobs) -> Part {
@@ -109,7 +111,7 @@ fn start_provider(provider: &Arc<dyn Provider>, jobs: &Jobs) -> Part {
             None => Err(format!("expected a map, found {}", facts.kind_phrase())),
         }
     });
-    Part { name, job, empty: empty_map() }
+    Part { name, job, empty: empty_map(), late_code: code::LATE }
 }
 
 fn start_files(options: &Options, jobs: &Jobs, read_files: &ReadFiles) -> Part {
@@ -122,7 +124,7 @@ fn start_files(options: &Options, jobs: &Jobs, read_files: &ReadFiles) -> Part {
         *read_files.lock().unwrap_or_else(PoisonError::into_inner) = paths;
         Ok((facts, warnings))
     });
-    Part { name, job, empty: empty_map() }
+    Part { name, job, empty: empty_map(), late_code: code::FILE }
 }
 
 impl Part {
@@ -144,11 +146,11 @@ impl Part {
                     .hint("fix the cause, or disable this source")
             }
             Err(JobError::TimedOut) => {
-                Diagnostic::warning(code::LATE, format!("timed out gathering {}", self.name))
+                Diagnostic::warning(self.late_code, format!("timed out gathering {}", self.name))
                     .hint("check for an unresponsive mount or disk, or raise the timeout")
             }
             Err(JobError::StillRunning) => Diagnostic::warning(
-                code::LATE,
+                self.late_code,
                 format!("an earlier request for {} is still pending", self.name),
             )
             .note("no new request was made")
@@ -164,6 +166,19 @@ impl Part {
 }
 
 impl Gathered {
+    /// Turns each warning about a facts file that was not read whole into an error.
+    ///
+    /// Call it before you change a host. Without a fact such as its role, it would get another configuration.
+    pub fn require_whole_files(&self) -> Result<(), Diagnostics> {
+        let mut errors = Diagnostics::new();
+        for warning in &self.warnings {
+            if [code::FILE, code::SYNTAX].contains(&warning.code) {
+                errors.push(Diagnostic { severity: Severity::Error, ..warning.clone() });
+            }
+        }
+        if errors.is_empty() { Ok(()) } else { Err(errors) }
+    }
+
     fn add(&mut self, name: &str, facts: &Value) {
         match merged(&self.facts, facts) {
             Ok(all) => self.facts = all,

@@ -9,9 +9,6 @@ use strata_value::{Key, Map, Value, json};
 
 use crate::deploy::MachineIdentity;
 
-/// The code of the warning for a facts file that was not read whole.
-const BROKEN_FILE: &str = "facts-syntax";
-
 pub(crate) struct Gatherer {
     manager: Manager,
     /// The name in an image, which replaces that of the running system.
@@ -37,14 +34,11 @@ impl Gatherer {
         }
     }
 
-    /// Returns the facts with the warnings about them.
-    ///
-    /// A broken facts file is an error: without its `role`, the host would get another configuration.
+    /// Returns the facts with the warnings about them. A facts file that cannot be read whole is an error.
     pub(crate) fn gather(&self) -> Result<(Map, Vec<String>), String> {
-        let Gathered { facts, warnings } = self.manager.fresh();
-        if let Some(warning) = warnings.iter().find(|it| it.code == BROKEN_FILE) {
-            return Err(warning.message.clone());
-        }
+        let gathered = self.manager.fresh();
+        gathered.require_whole_files().map_err(|errors| crate::summary(&errors))?;
+        let Gathered { facts, warnings } = gathered;
         Ok((self.named(facts)?, warnings.into_iter().map(|warning| warning.message).collect()))
     }
 

@@ -1,13 +1,12 @@
 //! Renders the properties of a resource that the caller validates.
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Span};
+use strata_diagnostics::{Diagnostics, Span};
 use strata_value::{Entry, Key, Map, Origin, Value};
 
 use super::declare::must_be_quoted;
 use super::field::{Field, Phase, Shape};
 use super::template::Renderer;
-use super::{ResourceKind, key_text, resource_error};
-use crate::document::REFERENCE;
+use super::{ResourceKind, key_text, missing_value_warning, resource_error};
 use crate::environment::{Environment, Scope};
 use crate::interpolate::{Template, may_hold_expression};
 use crate::message::{Locator, Unmarked, span};
@@ -87,14 +86,9 @@ impl Declaration {
             }
             _ => strings(&renderer, written, &path)?,
         };
-        let is_nil = |text: &str| text.contains("<nil>");
-        if any_string(&value, is_nil) && !any_string(written, is_nil) {
-            let message = format!("a missing value in `{name}` is written as `<nil>`");
-            let hint = "check the name, or add a default with `?? \"\"`";
-            warnings.push(
-                Diagnostic::warning(REFERENCE, message).at(span(written.origin()), "").hint(hint),
-            );
-        }
+        let missing = missing_value_warning(&name, written, &value, span(written.origin()));
+        warnings
+            .extend(missing.map(|it| it.hint("check the name, or add a default with `?? \"\"`")));
         Ok(match &*name {
             "content" => value,
             "health_checks" => {

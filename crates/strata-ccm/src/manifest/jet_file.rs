@@ -7,7 +7,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_value::Value;
 
 use super::inputs::Inputs;
-use super::{JET_FILE, resource_error};
+use super::{JET_FILE, missing_value_warning, resource_error};
 use crate::environment::Environment;
 use crate::jet::{Delimiters, Template};
 use crate::message::span;
@@ -33,6 +33,7 @@ pub(super) fn resources(
     let rendered = Template::parse(&template, &Delimiters::default())
         .and_then(|template| template.render(environment))
         .map_err(|error| Diagnostics::from(*error))?;
+    warnings.extend(missing_value_warning(name, &text, &rendered, span(path.origin())));
     let Some(rendered) = rendered.as_str() else {
         let message =
             format!("cannot read resources from `{name}` because its output depends on a secret");

@@ -1,9 +1,9 @@
-//! The agent's settings. They are those of `ccm agent` (`agent/config.go` of Choria CCM), and four for releases.
+//! The agent's settings. They are those of `ccm agent` (`agent/config.go` of Choria CCM), four for releases, and `strict`.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use strata_apply::Options;
+use strata_apply::{Options, is_same_host};
 use strata_codec::Limits;
 use strata_codec::yaml::{self, Flavor};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span, did_you_mean};
@@ -13,7 +13,7 @@ use crate::{Result, code};
 
 pub(super) const MIN_INTERVAL: Duration = Duration::from_secs(30);
 
-const NAMES: [&str; 13] = [
+const NAMES: [&str; 14] = [
     "interval",
     "health_check_interval",
     "manifests",
@@ -27,6 +27,7 @@ const NAMES: [&str; 13] = [
     "signers",
     "node",
     "identity",
+    "strict",
 ];
 
 /// The settings of an [`Agent`](super::Agent). The fields have the names of the file's keys.
@@ -59,6 +60,10 @@ pub struct Config {
     pub node: Option<String>,
     /// The private key that decrypts bundles. By default, those of the SSH server are tried.
     pub identity: Option<PathBuf>,
+    /// Whether warnings about the settings, the manifests, their data and their facts are errors.
+    pub strict: bool,
+    /// Those about the file. The command line may yet make them errors.
+    warnings: Diagnostics,
     pub(super) invocation: Invocation,
 }
 
@@ -78,6 +83,8 @@ pub struct Invocation {
     pub node: Option<String>,
     /// Replaces [`Config::identity`].
     pub identity: Option<PathBuf>,
+    /// Sets [`Config::strict`].
+    pub strict: bool,
     /// The `EnvironmentFile=` of its unit. The program must have the option `--check-sources`.
     #[doc(hidden)]
     pub environment_file: Option<PathBuf>,
@@ -123,6 +130,8 @@ impl Default for Config {
             signers: None,
             node: None,
             identity: None,
+            strict: false,
+            warnings: Diagnostics::new(),
             invocation: Invocation::default(),
         }
     }
@@ -136,9 +145,9 @@ impl Config {
     /// Reads YAML. As in `ccm`, an unknown key only gets a warning.
     pub fn read(file: &SourceFile, warnings: &mut Diagnostics) -> Result<Self> {
         let document = yaml::read(file, Flavor::Goccy, &Limits::default())?;
-        warnings.extend(document.warnings);
-        let mut config = Self::default();
+        let mut config = Self { warnings: document.warnings, ..Self::default() };
         if document.value.is_null() {
+            warnings.extend(config.warnings.clone());
             return Ok(config);
         }
         let Some(map) = document.value.as_map() else {
@@ -158,7 +167,7 @@ impl Config {
                     .map_or("remove it".to_owned(), |it| format!("did you mean `{it}`?"));
                 let warning =
                     Diagnostic::warning(code::AGENT_CONFIG, format!("unknown setting `{name}`"));
-                warnings.push(warning.at(span(entry.key_origin), "").hint(hint));
+                config.warnings.push(warning.at(span(entry.key_origin), "").hint(hint));
             } else if let Err(expected) = config.set(&name, &entry.value) {
                 let error = Diagnostic::error(code::AGENT_CONFIG, format!("`{name}` is not valid"));
                 errors.push(
@@ -166,6 +175,7 @@ impl Config {
                 );
             }
         }
+        warnings.extend(config.warnings.clone());
         if errors.is_empty() { Ok(config) } else { Err(errors) }
     }
 
@@ -177,6 +187,7 @@ impl Config {
             signers: invocation.signers.clone().or(self.signers),
             node: invocation.node.clone().or(self.node),
             identity: invocation.identity.clone().or(self.identity),
+            strict: invocation.strict || self.strict,
             invocation,
             ..self
         }
@@ -184,6 +195,34 @@ impl Config {
 
     pub(super) const fn has_source(&self) -> bool {
         self.store.is_some() || !self.manifests.is_empty()
+    }
+
+    /// Fails if the agent has no source, or would do something else than the settings and the command line say.
+    pub(super) fn check(&self, options: &Options) -> Result<()> {
+        let error = |message: &str, hint: &str| {
+            Err(Diagnostic::error(code::AGENT_CONFIG, message).hint(hint).into())
+        };
+        if !self.has_source() {
+            let hint =
+                format!("pass `--from URL`, or set `store` or `manifests` in {}", Self::FILES[0]);
+            return error("the agent has nothing to apply", &hint);
+        }
+        if let (Some(node), None) = (&self.invocation.node, &self.store)
+            && !options.host_name().is_some_and(|own| is_same_host(&own, node))
+        {
+            return error(
+                "`--node` selects a host in a store, but the agent has none",
+                "remove it; a manifest gets the facts of the host that applies it",
+            );
+        }
+        if let Some(warning) = self.warnings.iter().next()
+            && self.strict
+        {
+            let message =
+                format!("the agent is strict, and refuses its settings: {}", warning.message);
+            return error(&message, warning.hint.as_deref().unwrap_or("correct them"));
+        }
+        Ok(())
     }
 
     pub(super) fn identity_paths(&self, options: &Options) -> Vec<PathBuf> {
@@ -243,6 +282,7 @@ impl Config {
                     _ => return Err("`nats` or `jetstream`"),
                 });
             }
+            "strict" => self.strict = value.as_bool().ok_or("`true` or `false`")?,
             "external_data_url" => self.external_data_url = Some(string(value)?),
             "nats_context" => self.nats_context = Some(string(value)?),
             "store" => self.store = Some(string(value)?),

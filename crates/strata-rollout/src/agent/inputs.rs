@@ -9,6 +9,7 @@ use strata_diagnostics::{SourceMap, redact_url};
 use strata_sources::Fetcher;
 use strata_value::{Map, Value};
 
+use super::Config;
 use super::metrics::{self, Metrics};
 use crate::facts::{self, Gatherer};
 
@@ -21,6 +22,7 @@ pub(super) type Fetched = Result<Vec<u8>, String>;
 pub(super) struct Inputs {
     gatherer: Gatherer,
     data_url: Option<String>,
+    is_strict: bool,
     servers: strata_sources::Options,
     gathered_at: Option<Instant>,
     /// As JSON, which is how they are kept.
@@ -34,10 +36,11 @@ pub(super) struct Inputs {
 }
 
 impl Inputs {
-    pub(super) fn new(options: &Options, data_url: Option<String>) -> Self {
+    pub(super) fn new(options: &Options, config: &Config) -> Self {
         Self {
             gatherer: Gatherer::new(options),
-            data_url,
+            data_url: config.external_data_url.clone(),
+            is_strict: config.strict,
             servers: options.fetch.clone(),
             gathered_at: None,
             facts: Err("no run has gathered them yet".to_owned()),
@@ -86,6 +89,11 @@ impl Inputs {
         let resolve = || {
             let file = sources.add_private(&*name, strata_codec::decode(&name, text.to_vec())?);
             let document = Document::read(&file, Document::DATA_KEY)?;
+            if self.is_strict && !document.warnings().is_empty() {
+                let mut errors = document.warnings().clone();
+                errors.deny_warnings();
+                return Err(errors);
+            }
             let environment = Environment::of_facts(facts.clone());
             let data =
                 document.resolve(&environment.at_time(jiff::Timestamp::now().as_nanosecond()))?;
@@ -102,7 +110,12 @@ impl Inputs {
 
     fn gather(&mut self) -> Fetched {
         self.notes.clear();
-        (self.gathered, self.notes) = self.gatherer.gather()?;
+        let (facts, warnings) = self.gatherer.gather()?;
+        if self.is_strict && !warnings.is_empty() {
+            return Err(warnings.join("; "));
+        }
+        self.gathered = facts;
+        self.notes = warnings;
         Ok(facts::to_json(&self.gathered)?.into_bytes())
     }
 

@@ -144,7 +144,7 @@ impl<'a> Agent<'a> {
             metrics,
             watchdog: Watchdog::start(Arc::clone(&service)),
             service,
-            inputs: Inputs::new(&options, config.external_data_url.clone()),
+            inputs: Inputs::new(&options, config),
             #[cfg(feature = "nats")]
             registrar: config
                 .registration

@@ -185,8 +185,8 @@ impl Runner<'_> {
         if let Some(data) = &data {
             inputs = inputs.external(data);
         }
-        #[cfg_attr(not(feature = "nats"), expect(unused_mut))]
         let mut source = ManifestSource::new(inputs, &*opened.files);
+        source.is_strict = self.config.strict;
         #[cfg(feature = "nats")]
         {
             source.registers = self.registrar.is_some();

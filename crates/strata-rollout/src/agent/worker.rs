@@ -4,7 +4,6 @@ use std::time::Instant;
 
 use serde::{Deserialize, Serialize};
 use strata_apply::Options;
-use strata_diagnostics::Diagnostic;
 
 use super::cache::Cache;
 use super::follower::Follower;
@@ -14,7 +13,7 @@ use super::runner::{Obstacle, Purpose, Runner};
 use super::timing::Retry;
 use super::{Config, Level, TICK, metrics};
 use crate::store::Wake;
-use crate::{HostState, Record, Recorder, Result, Trigger, code, summary};
+use crate::{HostState, Record, Recorder, Result, Trigger, summary};
 
 pub(super) enum Source {
     Releases(Box<Follower>),
@@ -91,12 +90,7 @@ impl Source {
 impl Worker {
     /// Returns one for each source, the store first. It neither connects nor writes.
     pub(super) fn all(config: &Config, options: &Options, state: &HostState) -> Result<Vec<Self>> {
-        if !config.has_source() {
-            let error = Diagnostic::error(code::AGENT_CONFIG, "the agent has nothing to apply");
-            let hint =
-                format!("pass `--from URL`, or set `store` or `manifests` in {}", Config::FILES[0]);
-            return Err(error.hint(hint).into());
-        }
+        config.check(options)?;
         let mut workers = Vec::new();
         if let Some(address) = &config.store {
             let follower = Follower::new(address, config, options, state)?;

@@ -123,7 +123,8 @@ impl<'r> HostRun<'r> {
     fn plan(&self) -> Result<(Run<'r>, Vec<Event>, Ending)> {
         let mut run = Run::start(self.resources, &self.options(Mode::Plan, self.request.diffs))?;
         let events: Vec<_> = run.by_ref().collect();
-        let ending = self.ending(&ManagedResources::of(self.bundle.catalog(), &events));
+        let mut ending = self.ending(&ManagedResources::of(self.bundle.catalog(), &events));
+        ending.owes_refreshes = !self.is_whole() && !run.owed().is_empty();
         let shown = format!("{} {:?}", run.fingerprint(&events), ending.unmanaged);
         Ok((run, events, Ending { plan: Some(crate::sha256(shown.as_bytes())), ..ending }))
     }

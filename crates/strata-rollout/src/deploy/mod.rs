@@ -94,6 +94,8 @@ pub struct DeployOptions {
     pub groups: Vec<HostGroup>,
     /// Whether a host that is not reached counts as failed after all.
     pub counts_unreachable: bool,
+    /// Whether a host fails if it cannot gather all of its facts.
+    pub is_strict: bool,
     /// Without it, `sudo` must not ask for one.
     pub sudo_password: Option<SudoPassword>,
 }
@@ -138,6 +140,7 @@ impl DeployOptions {
             only: Vec::new(),
             groups: Vec::new(),
             counts_unreachable: false,
+            is_strict: false,
             sudo_password: None,
         }
     }

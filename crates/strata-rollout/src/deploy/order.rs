@@ -85,7 +85,15 @@ impl Deployment<'_> {
             target.trouble.get_or_insert_with(|| "its last deployment did not finish".to_owned());
         }
         let Some(group) = group.filter(|_| target.takes_steps) else { return };
+        if target.owes_refreshes {
+            target.note(
+                "`--only` leaves out a refresh, so the host would stay drained; deploy without `--only`",
+            );
+        }
         for (when, GroupStep { command, hosts, is_once }) in group.steps() {
+            if when == AFTER && target.owes_refreshes {
+                continue;
+            }
             let once = if *is_once { ", once for the group" } else { "" };
             let place =
                 if hosts.is_empty() { String::new() } else { format!(", on {}", hosts.join(", ")) };

@@ -83,7 +83,7 @@ pub(super) struct Ending {
     /// What the run has asked for.
     #[serde(default)]
     pub reboots: Vec<RebootRequest>,
-    /// Whether a part of a run has left refreshes for a later one.
+    /// Whether a part of a run leaves refreshes for a later one, or will by its plan.
     #[serde(default)]
     pub owes_refreshes: bool,
 }

@@ -32,7 +32,7 @@ pub struct Target {
     /// Whether steps before a run have begun, and those after it have not ended.
     pub is_drained: bool,
     pub(super) takes_steps: bool,
-    /// Whether its run with `--only` has left some.
+    /// Whether its run with `--only` leaves refreshes pending, or will by its plan.
     pub(super) owes_refreshes: bool,
     pub(super) outdated_plans: usize,
     pub(super) seems_unhealthy: bool,

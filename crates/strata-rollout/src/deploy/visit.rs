@@ -35,7 +35,7 @@ impl Deployment<'_> {
         target.trouble.clone_from(&hello.trouble);
         target.is_drained = hello.is_drained;
         if target.compiled.is_none() {
-            let facts = gather(&mut session, target)?;
+            let facts = gather(&mut session, target, self.options.is_strict)?;
             let catalog = (self.compile)(&target.name, facts).ok_or(Failure::NotCompiled)?;
             target.notes.extend(hello.machine.doubt(&target.name, &self.options));
             if hello.has_agent {
@@ -246,9 +246,12 @@ fn take_new_plan(target: &mut Target, ending: Ending) -> Result<(), Failure> {
     Ok(())
 }
 
-fn gather(session: &mut Session, target: &mut Target) -> Result<Map, Failure> {
+fn gather(session: &mut Session, target: &mut Target, is_strict: bool) -> Result<Map, Failure> {
     session.send(&Request::Facts, &[]).map_err(Failure::Unreachable)?;
     match session.receive().map_err(Failure::Unreachable)? {
+        Answer::Facts { warnings, .. } if is_strict && !warnings.is_empty() => {
+            Err(Failure::Refused(warnings.join("\n")))
+        }
         Answer::Facts { json, warnings } => {
             target.notes.extend(warnings);
             crate::facts::from_json(&json)

@@ -17,6 +17,7 @@ pub struct Warnings(Mutex<Tally>);
 #[derive(Default)]
 struct Tally {
     hosts: usize,
+    has_refusals: bool,
     /// By location and brief message.
     found: BTreeMap<(Option<u32>, String), Shared>,
 }
@@ -36,6 +37,7 @@ impl Warnings {
         let check = CatalogCheck::new(catalog, configuration);
         let mut tally = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         tally.hosts += 1;
+        tally.has_refusals |= !check.invalid.is_empty() || !check.conflicts.is_empty();
         for (at, brief) in &check.invalid {
             let full = LazyCell::new(|| check.errors_of(*at));
             for (nth, brief) in brief.iter().enumerate() {
@@ -45,6 +47,11 @@ impl Warnings {
         for found in check.overlaps.iter().chain(&check.conflicts) {
             tally.count(host, found, || Some(found.clone()));
         }
+    }
+
+    /// Whether a run would refuse one of the catalogs.
+    pub fn has_refusals(&self) -> bool {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).has_refusals
     }
 
     /// Returns the warnings about one catalog, as errors.

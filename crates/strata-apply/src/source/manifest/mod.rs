@@ -44,6 +44,8 @@ pub struct ManifestSource<'a> {
     pub skip_unknown: bool,
     /// Whether the caller publishes [registrations](crate::Event::registrations). Otherwise they get a warning.
     pub registers: bool,
+    /// Whether warnings are errors. One that only the run can find fails its resource.
+    pub is_strict: bool,
     inputs: Inputs<'a>,
     files: &'a dyn ManifestFiles,
 }
@@ -62,7 +64,7 @@ pub struct LoadedManifest<'a> {
 impl<'a> ManifestSource<'a> {
     /// `files` takes the place of the world in `inputs`.
     pub fn new(inputs: Inputs<'a>, files: &'a dyn ManifestFiles) -> Self {
-        Self { skip_unknown: false, registers: false, inputs, files }
+        Self { skip_unknown: false, registers: false, is_strict: false, inputs, files }
     }
 
     /// Validates a manifest for a run with these options.
@@ -77,6 +79,10 @@ impl<'a> ManifestSource<'a> {
         let messages = self
             .load_into(&mut loader, file, options, Machine::Present(files))
             .map_err(|errors| loader.errors.extend(errors));
+        if self.is_strict {
+            loader.warnings.deny_warnings();
+            loader.errors.extend(std::mem::take(&mut loader.warnings));
+        }
         warnings.extend(hide_credentials(loader.warnings, self.inputs.sources()));
         match messages {
             Ok([pre_message, post_message]) if loader.errors.is_empty() => {

@@ -110,6 +110,15 @@ impl Scope<'_> {
         }
     }
 
+    /// Adds the warnings of a late rendering to the resource's messages. In a strict run they fail it.
+    pub(super) fn warn(&self, host: &mut Host, warnings: &Diagnostics) -> Result<()> {
+        if self.source.is_strict && !warnings.is_empty() {
+            return Err(self.problem(warnings));
+        }
+        host.notes.extend(warnings.iter().map(|warning| format!("warning: {}", warning.message)));
+        Ok(())
+    }
+
     /// Converts errors that are found during the run.
     pub(super) fn problem(&self, errors: &Diagnostics) -> Problem {
         let lines = errors.iter().map(|error| {

@@ -107,7 +107,7 @@ fn when_due<'a>(
             })?;
             map = with(&map, property.key, value);
         }
-        host.notes.extend(warnings.iter().map(|warning| format!("warning: {}", warning.message)));
+        item.scope.warn(host, &warnings)?;
         read(&item, &resolve_source(&item, map)?).map_err(|errors| item.scope.problem(&errors))
     })
 }

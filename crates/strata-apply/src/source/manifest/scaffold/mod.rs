@@ -69,7 +69,7 @@ pub(super) fn load<'a>(
         (Ok(tree), Some(members)) => {
             let list = &mut loader.resources.list;
             let start = list.len();
-            let parts = scaffold.parts(scaffold.render_tree(tree)?)?;
+            let parts = scaffold.parts(scaffold.render_tree(tree, &mut loader.warnings)?)?;
             let last_part = start + parts.len() - 1;
             for part in parts {
                 let Inherited { mut requires, gates, mode, .. } = members.clone();
@@ -140,12 +140,14 @@ impl<'a> Scaffold<'a> {
     }
 
     /// Renders the templates that read no file of the host.
-    fn render_tree(&self, mut tree: Tree) -> Result<Tree, Diagnostics> {
+    fn render_tree(&self, mut tree: Tree, warnings: &mut Diagnostics) -> Result<Tree, Diagnostics> {
         for (name, mut content) in std::mem::take(&mut tree.files) {
             if content.is_none()
                 && let Some((output, written)) =
                     self.scope.early(|environment| self.render(&name, environment))?
             {
+                let files = written.iter().map(|(_, content)| content);
+                warnings.extend(self.missing_value(&name, files.chain([&output])));
                 for (name, content) in written {
                     tree.directories
                         .extend(Path::new(&name).ancestors().skip(1).map(Path::to_owned));
@@ -167,6 +169,22 @@ impl<'a> Scaffold<'a> {
     ) -> Result<(Value, Vec<(String, Value)>), Diagnostics> {
         let rendered = self.templates.render(&name.to_string_lossy(), environment);
         rendered.map_err(|why| Diagnostic::error("manifest-resource", why).at(self.span, "").into())
+    }
+
+    /// Warns if a template has printed a missing value into one of its files.
+    fn missing_value<'v>(
+        &self,
+        name: &Path,
+        contents: impl IntoIterator<Item = &'v Value>,
+    ) -> Option<Diagnostic> {
+        if !self.is_present {
+            return None;
+        }
+        let path = self.source.join(name);
+        let path = path.to_string_lossy();
+        let template = self.scope.now().read_file(&path).ok()?;
+        let contents = Value::list(contents.into_iter().cloned().collect::<Vec<_>>());
+        manifest::missing_value_warning(&path, &template, &contents, self.span)
     }
 
     /// The target directory is the first part to create, and `purge` is the last.
@@ -202,6 +220,8 @@ impl<'a> Scaffold<'a> {
                 );
                 return Err(Problem::certain(message).help("give each file its own template"));
             }
+            let missing = self.missing_value(&name, [&content]);
+            self.scope.warn(host, &missing.map(Diagnostics::from).unwrap_or_default())?;
             let path = self.path(&name);
             match (self.skips(&content), self.purges) {
                 (false, _) => self.post.file(path, content).map(part),
