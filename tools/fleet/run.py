@@ -30,6 +30,7 @@ import test_recipes
 import test_release
 import test_s3
 import test_sequences
+import test_site
 import test_tiers
 import test_upgrade
 from lab import NAMESPACES, Lab
@@ -53,6 +54,7 @@ TESTS: dict[str, Callable[[Lab], None]] = {
         test_nats,
         test_order,
         test_s3,
+        test_site,
     ]
     for name, function in vars(module).items()
     if name.startswith(("test_", "slow_test_"))
@@ -69,11 +71,12 @@ SAMPLE = [
     "test_deploy.test_the_logs_of_sudo_have_no_secret",
     "test_nats.test_the_permissions_in_the_manual_are_enough",
     "test_s3.test_conditional_writes",
-    "test_upgrade.agent_of_f9231bda",
-    "test_upgrade.chunks_of_f9231bda",
-    "test_upgrade.deploy_of_f9231bda",
-    "test_upgrade.directory_of_f9231bda",
-    "test_upgrade.lock_of_f9231bda",
+    "test_site.test_all_commands_agree_inside_and_outside",
+    "test_upgrade.agent_of_224b265e",
+    "test_upgrade.chunks_of_224b265e",
+    "test_upgrade.deploy_of_224b265e",
+    "test_upgrade.directory_of_224b265e",
+    "test_upgrade.lock_of_224b265e",
 ]
 
 

@@ -26,17 +26,16 @@ mod progress;
 mod remote;
 mod report;
 mod single_dash;
+mod site_file;
 mod terminal;
 mod tree;
 mod typography;
 
-use std::path::Path;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::{Args, Parser, Subcommand, ValueHint};
 use strata_diagnostics::SourceMap;
-use strata_workspace::Settings;
 
 use global::Global;
 use report::{Failure, Report, Status};
@@ -136,27 +135,7 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
         directories::enter(&directory)?;
     }
     let sources = SourceMap::default();
-    let site = match command {
-        // A broken site file must not stop these.
-        Command::Init(_)
-        | Command::Explain(_)
-        | Command::Completions(_)
-        | Command::Lsp(_)
-        | Command::Man(_)
-        | Command::Merge(_)
-        | Command::Version => Ok(Settings::default()),
-        // These work on the real host, so a site's facts must not reach them.
-        Command::Plan(_) | Command::Apply(_) | Command::DeployHost(_) | Command::Agent(_) => {
-            Ok(Settings::default())
-        }
-        #[cfg(unix)]
-        Command::Status(ref args) if !args.needs_site() => Ok(Settings::default()),
-        Command::Lint(_) | Command::Serve(_) => {
-            Settings::load(Path::new(""), &sources).and_then(Settings::for_lint)
-        }
-        _ => Settings::load(Path::new(""), &sources),
-    };
-    let site = match site {
+    let site = match site_file::load(&command, &sources) {
         Ok(site) => site,
         Err(errors) => return Ok(report.errors(&errors, &sources)),
     };
@@ -180,7 +159,7 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
         Command::Lint(args) => commands::lint::run(&args, &site, global, report),
         Command::Diff(args) => commands::diff::run(&args, &site, global, report),
         Command::Test(args) => commands::test::run(&args, &site, global, report),
-        Command::Serve(args) => commands::serve::run(&args, report),
+        Command::Serve(args) => commands::serve::run(&args, &site, report),
         Command::Lsp(_) => Ok(commands::lsp::run(report)),
         Command::Resolve(args) => commands::resolve::run(&args.in_site(&site)?, global, report),
         Command::Facts(args) => commands::facts::run(&args.in_site(&site)?, global, report),
@@ -206,9 +185,7 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
         #[cfg(windows)]
         Command::Status(_) => Err(commands::apply::needs_unix("status")),
         #[cfg(unix)]
-        Command::Deploy(args) => {
-            commands::rollout::deploy::run(&args.in_site(&site), &site, global, report)
-        }
+        Command::Deploy(args) => commands::rollout::deploy::run(*args, &site, global, report),
         #[cfg(unix)]
         Command::DeployHost(_) => commands::rollout::deploy::serve(),
         #[cfg(unix)]
@@ -220,8 +197,8 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
         #[cfg(unix)]
         Command::Status(args) => commands::rollout::status::run(&args, &site, global, report),
         #[cfg(unix)]
-        Command::Plan(args) => commands::apply::plan(&args, global, report),
+        Command::Plan(args) => commands::apply::plan(*args, &site, global, report),
         #[cfg(unix)]
-        Command::Apply(args) => commands::apply::apply(&args, global, report),
+        Command::Apply(args) => commands::apply::apply(*args, &site, global, report),
     }
 }

@@ -1,6 +1,6 @@
 //! The options that describe a Hiera tree.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::ValueEnum;
 use strata_hiera::Dialect;
@@ -75,6 +75,10 @@ enum DialectName {
 }
 
 impl TreeOptions {
+    pub(crate) fn manifest_of_layers(&self) -> Option<&Path> {
+        self.data_hierarchy.as_deref()
+    }
+
     pub(crate) fn plain(&self) -> strata_workspace::TreeOptions {
         let given = self.clone();
         let mut options = strata_workspace::TreeOptions::default();

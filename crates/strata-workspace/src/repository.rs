@@ -89,6 +89,12 @@ pub fn real(name: impl AsRef<Path>) -> PathBuf {
     path.ancestors().find_map(resolve).unwrap_or(path)
 }
 
+/// Removes each `..` that follows a name. After a symbolic link it does not lead back, so the result is then absolute.
+pub(crate) fn shortened(path: &Path) -> PathBuf {
+    let short = PathBuf::from(strata_files::path::clean(&path.slashed()));
+    if real(&short) == real(path) { short } else { real(path) }
+}
+
 pub(crate) fn revision_error(error: &RevisionError) -> Diagnostics {
     use RevisionError::{Corrupt, Fetch, Git, Io};
     let is_operational = matches!(error, Corrupt(_) | Fetch(_) | Git(_) | Io(_));

@@ -11,7 +11,7 @@ use strata_workspace::Settings;
 use strata_workspace::compile::ProjectCompiler;
 use strata_workspace::hosts::is_fleet;
 
-use crate::compiling::{HostArgs, HostBatch, ProjectArgs, show};
+use crate::compiling::{HostArgs, HostBatch, ProjectArgs, show, show_warnings};
 use crate::global::Global;
 use crate::interrupt;
 use crate::output::brief::painted;
@@ -22,13 +22,14 @@ use crate::terminal;
 /// Check a configuration and its layers for one or more hosts
 ///
 /// Checks each layer that the facts select against the variable types. Then merges and evaluates as
-/// `compile` does, but writes nothing. Warns about properties that `apply` would refuse.
+/// `compile` does, but writes nothing. Warns about resources that `apply` would refuse; with
+/// `--strict`, it fails on them.
 ///
 /// `--explain` shows where each value comes from, without showing the value.
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     #[command(flatten)]
-    project: ProjectArgs,
+    pub(crate) project: ProjectArgs,
     #[command(flatten)]
     host: HostArgs,
     /// Show which source supplies each input; also those that it shadows
@@ -65,7 +66,7 @@ impl Args {
     pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
         let one = self.explains().then_some("--explain");
         let is_selected = self.host.is_selected();
-        self.project.take_from(site);
+        let site = &self.project.find_in(site, &self.host);
         if !self.host.has_only_given_facts(site)? {
             self.host = self.host.in_site(site, one, |facts| !is_selected && is_fleet(facts))?;
         }
@@ -82,15 +83,19 @@ impl Args {
         global: Global,
         report: &Report,
     ) -> Result<Status, Failure> {
-        let project =
-            match self.project.open(&self.host, strata_sources::Options::default(), sources) {
-                Ok(project) => project,
-                Err(failure) => return Ok(show(failure, report, sources)),
-            };
+        let project = match self.project.open(
+            &self.host,
+            strata_sources::Options::default(),
+            sources,
+            report,
+        ) {
+            Ok(project) => project,
+            Err(failure) => return Ok(show(failure, report, sources)),
+        };
         match &self.host.from.hosts {
             None => {
                 let done = self.validate(&project, sources, global)?;
-                report.show(&project.warnings(), sources);
+                show_warnings(&project, report, sources);
                 Ok(done.map_or_else(|failure| show(failure, report, sources), |()| Status::Success))
             }
             Some(directory) => {

@@ -8,56 +8,101 @@ use strata_manifest::Failure;
 use strata_value::Map;
 #[cfg(unix)]
 use strata_workspace::compile::SelectedNames;
-use strata_workspace::compile::{CompileOptions, HostFinder, ProjectCompiler, ProjectHost};
-use strata_workspace::hosts::{is_fleet, is_one_host};
+use strata_workspace::compile::{
+    CompileOptions, FoundProject, HostFinder, ProjectCompiler, ProjectHost,
+};
+use strata_workspace::hosts::{is_fleet, is_one_host, skipped_files};
 use strata_workspace::{Select, Settings};
 
 use crate::hosts::{FactOptions, SelectOptions};
+use crate::report::Report;
 use crate::{directories, interrupt};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct ProjectArgs {
-    /// The root module: a directory of `*.hcl` and `*.hcl.json` files
-    #[arg(value_name = "DIR", default_value = ".")]
-    pub(crate) directory: PathBuf,
+    /// The root module: a directory of `*.hcl` and `*.hcl.json` files. Its site file applies [default: the
+    /// working directory, or else the site's]
+    #[arg(value_name = "DIR")]
+    pub(crate) directory: Option<PathBuf>,
     /// The manifest that lists the layers [default: that of the site file, if it is for DIR]
     #[arg(long, value_name = "FILE", help_heading = "Data")]
     data_hierarchy: Option<PathBuf>,
     /// A YAML or JSON file of variables, which replace those from the layers
     #[arg(long = "var-file", alias = "vars-file", value_name = "FILE", help_heading = "Data")]
     vars_file: Option<PathBuf>,
-    /// Treat warnings about resources as errors
+    /// Treat warnings as errors, such as those about resources that `apply` would refuse
     #[arg(long)]
-    strict: bool,
+    pub(crate) strict: bool,
+    #[arg(skip)]
+    found: FoundProject,
     #[arg(skip)]
     site_facts: Option<PathBuf>,
 }
 
 impl ProjectArgs {
-    /// Takes the layers from the site file, if that describes this configuration.
-    pub(crate) fn take_from(&mut self, site: &Settings) {
-        if self.data_hierarchy.is_none() {
-            self.data_hierarchy = site.manifest_of(&self.directory);
-        }
+    /// Finds the project in its site. Returns the settings in which to find the selected hosts.
+    pub(crate) fn find_in(&mut self, site: &Settings, hosts: &HostArgs) -> Settings {
+        self.found = site.find_project(self.directory.as_deref(), self.data_hierarchy.as_deref());
+        let with_layers = site.clone().with_layers_of(&self.found);
         // If they are missing, the command says so when it needs them.
-        self.site_facts = site.find_facts().ok().flatten();
+        self.site_facts = with_layers.find_facts().ok().flatten();
+        // Only a site file lets a command without a selection take all hosts.
+        if hosts.is_selected() { with_layers } else { site.clone() }
     }
 
+    #[cfg(unix)]
+    pub(crate) fn root_module(&self) -> &Path {
+        &self.found.root_module
+    }
+
+    /// Like [`Self::open`], for a command that changes hosts. It never gives them defaults in place of their layers.
+    #[cfg(unix)]
+    pub(crate) fn open_for_hosts<'s>(
+        &self,
+        hosts: &HostArgs,
+        servers: strata_sources::Options,
+        sources: &'s Arc<SourceMap>,
+        report: &Report,
+    ) -> Result<ProjectCompiler<'s>, Failure> {
+        if self.found.lacks_own_layers && self.vars_file.is_none() {
+            let mut errors = Diagnostics::new();
+            errors.extend(self.found.left_out.clone());
+            errors.deny_warnings();
+            return Err(Failure::of_configuration(errors));
+        }
+        self.open(hosts, servers, sources, report)
+    }
+
+    /// First says what it leaves out, which may explain a later error.
     pub(crate) fn open<'s>(
         &self,
         hosts: &HostArgs,
         servers: strata_sources::Options,
         sources: &'s Arc<SourceMap>,
+        report: &Report,
     ) -> Result<ProjectCompiler<'s>, Failure> {
+        let given_facts = hosts.from.hosts.clone().or_else(|| hosts.from.facts.clone());
+        let mut messages = hosts.notes.clone();
+        messages.extend(self.found.left_out.clone());
+        messages
+            .extend(given_facts.as_deref().or(self.site_facts.as_deref()).and_then(skipped_files));
+        if self.strict {
+            messages.deny_warnings();
+        }
+        if messages.has_errors() {
+            return Err(Failure::of_configuration(messages));
+        }
+        report.show(&messages, sources);
+
         let mut options = CompileOptions::default();
-        options.directory.clone_from(&self.directory);
-        options.manifest.clone_from(&self.data_hierarchy);
+        options.directory.clone_from(&self.found.root_module);
+        options.manifest.clone_from(&self.found.manifest);
         options.vars_file.clone_from(&self.vars_file);
         options.is_strict = self.strict;
         options.servers = servers;
         options.asset_cache = directories::cache().map(|cache| cache.join("assets"));
         options.module_cache = directories::cache().map(strata_fetch::Cache::new);
-        options.given_facts = hosts.from.hosts.clone().or_else(|| hosts.from.facts.clone());
+        options.given_facts = given_facts;
         options.site_facts.clone_from(&self.site_facts);
         ProjectCompiler::open(options, sources, interrupt::flag())
     }
@@ -76,6 +121,9 @@ pub(crate) struct HostArgs {
     given: FactOptions,
     #[arg(skip)]
     single_host_option: Option<&'static str>,
+    /// What there is to say about the selection.
+    #[arg(skip)]
+    notes: Diagnostics,
 }
 
 #[derive(clap::Args, Debug)]
@@ -128,12 +176,17 @@ impl HostArgs {
     }
 
     /// Whether `--fact` is all that there is to know about the only host.
-    pub(crate) fn has_only_given_facts(&self, site: &Settings) -> Result<bool, Diagnostics> {
+    pub(crate) fn has_only_given_facts(&mut self, site: &Settings) -> Result<bool, Diagnostics> {
+        let select = self.select();
         let has_path = self.from.facts.is_some() || self.from.hosts.is_some();
-        Ok(!has_path
-            && self.given.is_given()
-            && !self.select().is_broad()
-            && site.find_facts()?.is_none())
+        if has_path || !self.given.is_given() || select.is_broad() {
+            return Ok(false);
+        }
+        let facts = match select.name() {
+            Some(name) => site.facts_of_host(name, true, &mut self.notes)?,
+            None => site.find_facts()?,
+        };
+        Ok(facts.is_none())
     }
 
     fn select(&self) -> Select {

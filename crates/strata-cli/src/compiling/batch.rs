@@ -25,7 +25,17 @@ pub(crate) struct BatchOutcome<'h> {
     done: usize,
     all: usize,
     failures: Failures<'h>,
-    warnings: Diagnostics,
+    project: &'h ProjectCompiler<'h>,
+}
+
+/// Shows the warnings of the hosts so far, and says if `apply` would refuse one of those.
+pub(crate) fn show_warnings(project: &ProjectCompiler<'_>, report: &Report, sources: &SourceMap) {
+    report.show(&project.warnings(), sources);
+    if project.has_refusals() {
+        let warning = Diagnostic::warning("manifest-refused", "`apply` would refuse the result")
+            .hint("fix the warnings above; to fail on them, pass `--strict`");
+        report.show(&warning.into(), sources);
+    }
 }
 
 impl<'a> HostBatch<'a> {
@@ -60,7 +70,7 @@ impl<'a> HostBatch<'a> {
         BatchOutcome {
             done: done.into_inner(),
             all: self.hosts.len(),
-            warnings: self.project.warnings(),
+            project: self.project,
             failures: failures.into_inner().unwrap_or_else(PoisonError::into_inner),
         }
     }
@@ -95,7 +105,7 @@ impl BatchOutcome<'_> {
         report: &Report,
         sources: &SourceMap,
     ) -> Status {
-        report.show(&self.warnings, sources);
+        show_warnings(self.project, report, sources);
         self.failures.show(report, sources);
         let Self { done, all, failures, .. } = &self;
         let failed = failures.hosts();

@@ -19,14 +19,14 @@ use strata_value::{Key, Map};
 
 use super::classifier::{self, classify};
 use super::fleet::belongs;
-use super::new_host::overridden;
+use super::new_host::{self, overridden};
 use super::{Reader, has_host, is_fleet, natural_order};
 use crate::{NewHost, Select, Workspace, layout};
 
 /// The errors of a directory that is empty or holds something other than facts.
 const NOT_HOSTS: [&str; 2] = ["manifest-hosts", "facts-host"];
 
-const NO_FACTS: Code = "site-no-facts";
+pub(super) const NO_FACTS: Code = "site-no-facts";
 
 /// The hosts that have a tree here.
 #[derive(Clone)]
@@ -268,14 +268,9 @@ impl Workspace {
             facts: self.options.overrides.clone(),
         };
         if new.like.is_none() && !hosts.is_empty() {
-            let message = format!(
-                "`{}` is a new host, which has only the facts of `--fact`",
-                one_line(name.unwrap_or_default())
-            );
+            let note = new_host::note(name.unwrap_or_default());
             self.warn(
-                Diagnostic::info(NO_FACTS, message)
-                    .hint("to start from the facts of another host, add `--like HOST`")
-                    .into(),
+                note.hint("to start from the facts of another host, add `--like HOST`").into(),
             );
         }
         let mut warnings = Diagnostics::new();

@@ -9,13 +9,13 @@ use std::sync::{Arc, OnceLock};
 use strata_diagnostics::SourceMap;
 use strata_fetch::Cache;
 use strata_files::Files;
-use strata_files::path::{PathExt as _, clean};
 use strata_manifest::{Failure, Inventory};
 use strata_site::layered::OutsideFiles;
 use strata_sources::ConfigurationFiles;
 
 use super::compile::{HostFinder, cannot_open};
 use crate::hosts::{Place, is_fleet};
+use crate::repository::shortened;
 use crate::{Settings, real, settings};
 
 #[derive(Default)]
@@ -61,13 +61,12 @@ impl OutsideFiles for Outside {
     fn above(&self, root_module: &Path, levels: usize) -> Option<PathBuf> {
         let top = settings::find(root_module, ".git");
         let top = top.or_else(|| settings::find(root_module, Settings::FILE_NAME))?;
-        let start = real(root_module);
-        let wanted = start.ancestors().nth(levels).filter(|it| it.starts_with(real(&top)))?;
+        if !real(root_module).ancestors().nth(levels)?.starts_with(real(&top)) {
+            return None;
+        }
         let mut written = root_module.to_owned();
         written.extend(std::iter::repeat_n("..", levels));
-        // After a symbolic link, `..` does not lead back.
-        let short = PathBuf::from(clean(&written.slashed()));
-        Some(if real(&short) == wanted { short } else { wanted.to_owned() })
+        Some(shortened(&written))
     }
 
     fn commit(&self, id: &str) -> Result<Option<Arc<dyn Files>>, Failure> {

@@ -11,8 +11,8 @@ use strata_site::layered::Project;
 use strata_value::Value;
 
 use super::listed;
-use crate::Settings;
 use crate::layout::disk;
+use crate::{Settings, real};
 
 /// A manifest or a document is near the top. Deeper files are layers, facts and fixtures.
 const PATTERN: &str = "{,*/,*/*/}*.{yaml,yml,json}";
@@ -22,14 +22,7 @@ const MAX_BYTES: u64 = 16 << 20;
 ///
 /// The one nearest to the top wins. Several that are equally near are an error.
 pub(crate) fn below(directory: &Path) -> Result<Option<Project>, Diagnostics> {
-    let files = disk();
-    let top = directory.slashed();
-    let pattern = join(&strata_files::escape_glob(&top), PATTERN);
-    let mut found = Vec::new();
-    for path in files.glob(&pattern).unwrap_or_default() {
-        let relative = Path::new(&path).strip_prefix(directory).unwrap_or(Path::new(&path));
-        found.extend(project(&*files, &top, &relative.slashed()));
-    }
+    let mut found = all_below(directory);
     let depth = |project: &Project| project.file().matches('/').count();
     let nearest = found.iter().map(depth).min();
     found.retain(|project| Some(depth(project)) == nearest);
@@ -40,6 +33,41 @@ pub(crate) fn below(directory: &Path) -> Result<Option<Project>, Diagnostics> {
     let error = Diagnostic::error("usage", format!("there are several sites here: {paths}"));
     let hint = "write `strata.toml` yourself, with `data-hierarchy = \"FILE\"` or `document = \"FILE\"` under `[site]`";
     Err(error.hint(hint).into())
+}
+
+/// Lists the manifests that a search finds for a root module: in its directory, and in the user's if that is just above.
+pub(crate) fn manifests_for(root_module: &Path) -> Vec<PathBuf> {
+    let wanted = real(root_module);
+    let here = Path::new("");
+    // A manifest beside the root module belongs to it only if no other directory has code.
+    let is_only_module = wanted.parent() == Some(&real(here))
+        && self::root_module(&*disk(), "", "hierarchy.yaml").is_some_and(|it| real(it) == wanted);
+    let top = if is_only_module { here } else { root_module };
+    let mut manifests = Vec::new();
+    for project in all_below(top) {
+        if let Project::Manifest { configuration, manifest } = seen_from_above(&project, top)
+            && real(configuration) == wanted
+        {
+            manifests.push(manifest.into());
+        }
+    }
+    manifests
+}
+
+fn all_below(directory: &Path) -> Vec<Project> {
+    let files = disk();
+    let top = directory.slashed();
+    let pattern = join(&strata_files::escape_glob(&top), PATTERN);
+    let mut found = Vec::new();
+    for path in files.glob(&pattern).unwrap_or_default() {
+        // Opening a named pipe would take its content from the command that is to read it.
+        if !Path::new(&path).is_file() {
+            continue;
+        }
+        let relative = Path::new(&path).strip_prefix(directory).unwrap_or(Path::new(&path));
+        found.extend(project(&*files, &top, &relative.slashed()));
+    }
+    found
 }
 
 /// Starts the paths of a project [`below`] a directory with that directory.

@@ -2,6 +2,7 @@
 
 mod draft;
 mod groups;
+mod of_path;
 mod read;
 
 use std::path::{Path, PathBuf};

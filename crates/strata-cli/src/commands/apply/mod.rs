@@ -9,7 +9,7 @@ mod run;
 #[cfg(unix)]
 mod source;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::ValueEnum;
 
@@ -59,7 +59,7 @@ pub(crate) struct ApplyArgs {
     #[arg(long, value_name = "SECONDS", default_value_t = 0)]
     wait: u32,
     #[command(flatten)]
-    plan: PlanArgs,
+    pub(crate) plan: PlanArgs,
 }
 
 #[derive(clap::Args, Debug)]
@@ -75,8 +75,18 @@ struct SourceArgs {
     /// Accept a bundle that was compiled for another host
     #[arg(long)]
     any_host: bool,
+    /// Treat warnings as errors, such as a missing value that would be written as `<nil>`
+    #[arg(long)]
+    strict: bool,
     #[command(flatten, next_help_heading = "Manifests")]
     context: ContextArgs,
+}
+
+impl PlanArgs {
+    /// Returns the source if its site must have the facts of `--node`. Otherwise a site's facts must not reach this host.
+    pub(crate) fn source_in_site(&self) -> Option<&Path> {
+        self.source.context.facts.needs_site().then_some(&self.source.file)
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

@@ -6,6 +6,7 @@ use std::time::Duration;
 use strata_apply::{Diffs, Mode, Options, Resources, Run};
 use strata_diagnostics::{Diagnostic, Severity, SourceMap};
 use strata_rollout::{HostState, Record, RecordedResource, Recorder, Trigger};
+use strata_workspace::Settings;
 
 use super::print::Printer;
 use super::{ApplyArgs, PlanArgs};
@@ -13,24 +14,35 @@ use crate::global::Global;
 use crate::report::{Failure, Report, Status};
 use crate::{input, interrupt};
 
-pub(crate) fn plan(args: &PlanArgs, global: Global, report: &Report) -> Result<Status, Failure> {
-    args.run(Options::new(Mode::Plan), global, report)
+pub(crate) fn plan(
+    args: PlanArgs,
+    site: &Settings,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
+    args.run(Options::new(Mode::Plan), site, global, report)
 }
 
-pub(crate) fn apply(args: &ApplyArgs, global: Global, report: &Report) -> Result<Status, Failure> {
+pub(crate) fn apply(
+    args: ApplyArgs,
+    site: &Settings,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
     let mut options = Options::new(match (args.noop, args.monitor_only) {
         (true, _) => Mode::Plan,
         (_, true) => Mode::Monitor,
         _ => Mode::Apply,
     });
     options.wait = Duration::from_secs(args.wait.into());
-    args.plan.run(options, global, report)
+    args.plan.run(options, site, global, report)
 }
 
 impl PlanArgs {
     fn run(
-        &self,
+        self,
         mut options: Options,
+        site: &Settings,
         global: Global,
         report: &Report,
     ) -> Result<Status, Failure> {
@@ -40,8 +52,9 @@ impl PlanArgs {
         options.interrupt = Some(interrupt::flag());
         options.diffs = self.diff.map_or(options.diffs, Diffs::from);
         let printer = Printer::new(self.format, options.mode, global);
-        self.source.load(options, global, report, |resources, digest, options, sources| {
-            let mut record = Record::new(Trigger::Apply, &input::name(&self.source.file), options);
+        let name = input::name(&self.source.file);
+        self.source.load(options, site, global, report, |resources, digest, options, sources| {
+            let mut record = Record::new(Trigger::Apply, &name, options);
             record.digest = Some(digest);
             execute(resources, options, record, printer, sources, report)
         })

@@ -9,9 +9,10 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_manifest::bundle::Bundle;
 use strata_rollout::Record;
 use strata_sources::Fetcher;
+use strata_workspace::Settings;
 
 use super::SourceArgs;
-use crate::commands::render::Outside;
+use crate::commands::render::{Outside, Purpose};
 use crate::global::{Global, MessageFormat};
 use crate::input::{self, Notation};
 use crate::remote;
@@ -32,8 +33,9 @@ enum Source {
 impl SourceArgs {
     /// Validates the source and calls `run` with its resources and its digest.
     pub(super) fn load(
-        &self,
+        mut self,
         mut options: Options,
+        site: &Settings,
         global: Global,
         report: &Report,
         run: impl FnOnce(&Resources<'_>, String, &Options, &SourceMap) -> Result<Status, Failure>,
@@ -53,10 +55,16 @@ impl SourceArgs {
             Ok(Source::Manifest(file)) => file,
             Err(errors) => return Ok(refuse(&errors)),
         };
-        let context = self.context.load(&sources, &outside, &mut warnings);
+        self.context.find_in(site)?;
+        self.context.facts.require_node(&options)?;
+        let context = self.context.load(Purpose::Run, &sources, &outside, &mut warnings);
+        if self.strict {
+            warnings.deny_warnings();
+        }
         let loaded = context.as_ref().map_err(Clone::clone).and_then(|context| {
             let mut source = ManifestSource::new(context.inputs(&sources), &outside);
             source.skip_unknown = self.skip_unknown;
+            source.is_strict = self.strict;
             source
                 .load(&file, &options, &mut warnings)
                 .map_err(|errors| self.wrong_kind(&file).unwrap_or(errors))
@@ -65,6 +73,7 @@ impl SourceArgs {
         report.show(&warnings, &sources);
         report.list_files(global.verbose, &sources);
         let manifest = match loaded.map_err(|errors| refuse(&errors)) {
+            Ok(_) if warnings.has_errors() => return Ok(Status::Invalid),
             Ok(manifest) => manifest,
             Err(_) if outside.has_server_failed() => return Ok(Status::Operational),
             Err(status) => return Ok(status),

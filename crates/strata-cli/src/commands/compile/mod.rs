@@ -14,7 +14,7 @@ use strata_value::Value;
 use strata_workspace::Settings;
 use strata_workspace::compile::{ProjectCompiler, ProjectHost};
 
-use crate::compiling::{HostArgs, HostBatch, ProjectArgs, show};
+use crate::compiling::{HostArgs, HostBatch, ProjectArgs, show, show_warnings};
 use crate::global::Global;
 use crate::report::{Failure, Report, Status};
 use crate::{interrupt, remote};
@@ -33,7 +33,7 @@ use store::BundleDirectory;
 #[command(group(clap::ArgGroup::new("destination").required(true)))]
 pub(crate) struct Args {
     #[command(flatten)]
-    project: ProjectArgs,
+    pub(crate) project: ProjectArgs,
     #[command(flatten)]
     host: HostArgs,
     /// Write one host's bundle to this new file; `-` is standard output, unless that is a terminal
@@ -84,7 +84,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
 
 impl Args {
     pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
-        self.project.take_from(site);
+        let site = &self.project.find_in(site, &self.host);
         if self.out.is_some() && self.host.has_only_given_facts(site)? {
             return Ok(self);
         }
@@ -101,10 +101,10 @@ impl Args {
         sources: &Arc<SourceMap>,
         report: &Report,
     ) -> Result<Status, manifest::Failure> {
-        let project = self.project.open(&self.host, self.servers.options(), sources)?;
+        let project = self.project.open(&self.host, self.servers.options(), sources, report)?;
         let host = self.host.one(sources)?;
         let bundle = compile(&project, &host, &host.facts(sources)?)?;
-        report.show(&project.warnings(), sources);
+        show_warnings(&project, report, sources);
         store::write_one(out, &bundle, self.replace).map(|()| Status::Success)
     }
 
@@ -116,7 +116,7 @@ impl Args {
         global: Global,
         report: &Report,
     ) -> Result<Status, manifest::Failure> {
-        let project = self.project.open(&self.host, self.servers.options(), sources)?;
+        let project = self.project.open(&self.host, self.servers.options(), sources, report)?;
         let hosts = self.host.all(directory, sources)?;
         let is_new = !out.exists();
         let store = BundleDirectory::create(out, self.replace)?;

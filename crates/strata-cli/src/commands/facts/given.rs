@@ -2,12 +2,13 @@
 
 use std::path::PathBuf;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_facts::merged;
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, one_line};
+use strata_facts::{Gathered, merged};
 use strata_value::{Key, Map, Value};
 use strata_workspace::Settings;
 
 use super::host::HostArgs;
+use crate::commands::render::Purpose;
 use crate::hosts::nested;
 
 #[derive(clap::Args, Clone, Debug)]
@@ -26,15 +27,41 @@ pub(in crate::commands) struct FactArgs {
 }
 
 struct Given {
-    host: Map,
+    host: Gathered,
     environment: Map,
     file: Map,
+    /// The warnings about all three.
     warnings: Diagnostics,
 }
 
 impl FactArgs {
-    pub(in crate::commands) fn in_site(self, site: &Settings) -> Result<Self, Diagnostics> {
-        Ok(Self { facts: self.host.facts_in_site(self.facts, site)?, ..self })
+    /// See [`HostArgs::find_in`].
+    pub(in crate::commands) fn find_in(
+        &mut self,
+        site: &Settings,
+        has_single_facts: bool,
+    ) -> Result<(), Diagnostics> {
+        if self.facts.is_some() {
+            return Ok(());
+        }
+        self.host.find_in(site, has_single_facts || self.env_facts)
+    }
+
+    /// Whether only the site can have the facts of `--node`.
+    pub(in crate::commands) fn needs_site(&self) -> bool {
+        self.host.node().is_some() && self.facts.is_none() && !self.host.is_given()
+    }
+
+    /// Fails if `--node` has no facts. It needs none if it names the host that the command works on.
+    #[cfg(unix)]
+    pub(in crate::commands) fn require_node(
+        &mut self,
+        options: &strata_apply::Options,
+    ) -> Result<(), Diagnostics> {
+        if self.facts.is_some() {
+            return Ok(());
+        }
+        self.host.require_node(options)
     }
 
     /// Returns each option, and whether it is given.
@@ -59,22 +86,32 @@ impl FactArgs {
     ) -> Result<(Map, Diagnostics), Diagnostics> {
         let words = words.iter().map(|word| fact(word)).collect::<Result<Map, _>>()?;
         let given = self.given(sources)?;
-        let layers = [&given.host, &given.environment, &given.file, &words];
+        let host = given.host.facts.as_map().cloned().unwrap_or_default();
+        let layers = [&host, &given.environment, &given.file, &words];
         let facts = layers.into_iter().flatten().map(|e| (e.key, e.value.clone())).collect();
         Ok((facts, given.warnings))
     }
 
-    /// Like [`FactArgs::load`], but follows `ccm apply`: it merges deeply, and the file wins over
-    /// `--fact`.
+    /// Like [`FactArgs::load`], but follows `ccm apply`: it merges deeply, and `--facts` wins over `--fact`.
+    ///
+    /// `ccm` has no sites, so `--fact` wins over those facts, as it does in every other command.
     pub(in crate::commands) fn load_merged(
         &self,
         single: &[String],
+        purpose: Purpose,
         sources: &SourceMap,
     ) -> Result<(Map, Diagnostics), Diagnostics> {
         let single = nested(single, Map::default())?;
-        let given = self.given(sources)?;
-        let mut facts = Value::map(given.host);
-        for layer in [given.environment, single, given.file] {
+        let mut given = self.given(sources)?;
+        if purpose == Purpose::Run {
+            given.host.require_whole_files()?;
+        }
+        let layers = match self.facts {
+            Some(_) => [given.environment, single.clone(), given.file],
+            None => [given.environment, given.file, single.clone()],
+        };
+        let mut facts = given.host.facts;
+        for layer in layers {
             facts = merged(&facts, &Value::map(layer)).map_err(|why| {
                 let message = format!("cannot merge the facts: {why}");
                 Diagnostics::from(
@@ -82,15 +119,30 @@ impl FactArgs {
                 )
             })?;
         }
+        for (path, wanted) in Value::map(single).leaves() {
+            if wanted.as_str().is_some() && path.get(&facts) != Some(wanted) {
+                given.warnings.push(overridden(&path.to_string()));
+            }
+        }
         Ok((facts.as_map().cloned().unwrap_or_default(), given.warnings))
     }
 
     fn given(&self, sources: &SourceMap) -> Result<Given, Diagnostics> {
-        let (host, mut warnings) = self.host.load(sources)?;
+        let host = self.host.load(sources)?;
+        let mut warnings = host.warnings.clone();
         let file = self.host.given_file(self.facts.as_deref(), sources, &mut warnings)?;
         let environment = if self.env_facts { environment() } else { Map::default() };
         Ok(Given { host, environment, file, warnings })
     }
+}
+
+/// Names the fact but not its values, which may be private.
+fn overridden(name: &str) -> Diagnostic {
+    let message =
+        format!("`--fact {}=…` has no effect, because `--facts` sets it too", one_line(name));
+    Diagnostic::warning("facts-overridden", message)
+        .note("the file wins, as in `ccm apply`")
+        .hint("change the file, or pass it with `--host-facts`")
 }
 
 /// Skips variables that are not valid UTF-8.

@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 
 use strata_codec::yaml::Flavor;
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, one_line};
 use strata_facts::{Gathered, Manager, Options, SshKeys};
 use strata_files::path::PathExt as _;
-use strata_value::Map;
+use strata_value::{Map, Value};
 use strata_workspace::Settings;
 use strata_workspace::hosts::{Reader, is_fleet};
 
@@ -20,22 +20,62 @@ pub(in crate::commands) struct HostArgs {
     /// `STRATA_HOST_FACTS`]
     #[arg(long, value_name = "FILE", help_heading = "Facts")]
     host_facts: Option<PathBuf>,
-    /// The host to use, if the facts describe several
+    /// Use the facts of this host, from `--facts` or from the site
     #[arg(short, long, alias = "host", value_name = "NAME", help_heading = "Facts", add = candidates::hosts())]
     node: Option<String>,
+    /// The facts of the site that stand in for `--facts`.
+    #[arg(skip)]
+    site_facts: Option<PathBuf>,
+    /// Whether `--node` names a new host that the command line describes, or the local one.
+    #[arg(skip)]
+    needs_no_file: bool,
+    #[arg(skip)]
+    notes: Diagnostics,
 }
 
 impl HostArgs {
-    /// Returns `--facts`, or the site's facts if they describe one host or `--node` chooses one.
-    pub(in crate::commands) fn facts_in_site(
-        &self,
-        facts: Option<PathBuf>,
+    /// Takes the site's facts if they describe one host, or `--node` chooses one. Call it only without `--facts`.
+    ///
+    /// `has_own_facts` says whether the command line sets single facts, and so can describe a new host.
+    pub(in crate::commands) fn find_in(
+        &mut self,
         site: &Settings,
-    ) -> Result<Option<PathBuf>, Diagnostics> {
-        if facts.is_some() || self.is_given() {
-            return Ok(facts);
+        has_own_facts: bool,
+    ) -> Result<(), Diagnostics> {
+        if self.is_given() {
+            return Ok(());
         }
-        Ok(site.existing_facts()?.filter(|facts| self.node.is_some() || !is_fleet(facts)))
+        let Some(node) = &self.node else {
+            self.site_facts = site.existing_facts()?.filter(|facts| !is_fleet(facts));
+            return Ok(());
+        };
+        self.site_facts = site.facts_of_host(node, has_own_facts, &mut self.notes)?;
+        self.needs_no_file = self.site_facts.is_none() && has_own_facts;
+        Ok(())
+    }
+
+    pub(super) fn node(&self) -> Option<&str> {
+        self.node.as_deref()
+    }
+
+    #[cfg(unix)]
+    pub(super) fn require_node(
+        &mut self,
+        options: &strata_apply::Options,
+    ) -> Result<(), Diagnostics> {
+        let Some(node) = self.node_without_facts() else { return Ok(()) };
+        if options.host_name().is_some_and(|own| strata_apply::is_same_host(&own, node)) {
+            self.needs_no_file = true;
+            return Ok(());
+        }
+        Err(Diagnostic { severity: strata_diagnostics::Severity::Error, ..no_facts(node) }.into())
+    }
+
+    /// Returns the name of `--node` if nothing has facts for it. Call it only without `--facts`.
+    fn node_without_facts(&self) -> Option<&str> {
+        let has_facts =
+            self.site_facts.is_some() || self.needs_no_file || self.saved_facts().is_some();
+        self.node().filter(|_| !has_facts)
     }
 
     pub(super) const fn options(&self) -> [(&'static str, bool); 2] {
@@ -46,38 +86,34 @@ impl HostArgs {
         self.host_facts.is_some()
     }
 
-    pub(in crate::commands) fn load(
-        &self,
-        sources: &SourceMap,
-    ) -> Result<(Map, Diagnostics), Diagnostics> {
+    pub(in crate::commands) fn load(&self, sources: &SourceMap) -> Result<Gathered, Diagnostics> {
         if let Some(path) = self.saved_facts() {
             let mut warnings = Diagnostics::new();
-            return Ok((self.file(&path, sources, &mut warnings)?, warnings));
+            let facts = Value::map(self.file(&path, sources, &mut warnings)?);
+            return Ok(Gathered { facts, warnings });
         }
         let manager =
             Manager::new(Options::default()).with_provider(SshKeys::below(Path::new("/")));
-        let Gathered { facts, warnings } = manager.cached();
+        let gathered = manager.cached();
         for path in manager.files() {
             // Lets `--verbose` list the file.
             sources.add_private(path.slashed().into_owned(), "".into());
         }
-        Ok((facts.as_map().cloned().unwrap_or_default(), warnings))
+        Ok(gathered)
     }
 
-    /// Reads the file of `--facts`, if there is one. Warns if `--node` has no file to choose from.
+    /// Reads the file of `--facts`, or else the host's facts in the site. Warns if `--node` has none.
     pub(in crate::commands) fn given_file(
         &self,
         path: Option<&Path>,
         sources: &SourceMap,
         warnings: &mut Diagnostics,
     ) -> Result<Map, Diagnostics> {
-        if let Some(path) = path {
+        warnings.extend(self.notes.clone());
+        if let Some(path) = path.or(self.site_facts.as_deref()) {
             return self.file(path, sources, warnings);
         }
-        if let (Some(node), None) = (&self.node, self.saved_facts()) {
-            let message = format!("`--node {node}` has no effect without a facts file");
-            warnings.push(Diagnostic::warning("facts-host", message).hint("pass `--facts PATH`"));
-        }
+        warnings.extend(self.node_without_facts().map(no_facts));
         Ok(Map::default())
     }
 
@@ -94,4 +130,10 @@ impl HostArgs {
     ) -> Result<Map, Diagnostics> {
         Ok(Reader::new(Flavor::Goccy, sources).one(path, self.node.as_deref(), warnings)?.facts)
     }
+}
+
+fn no_facts(node: &str) -> Diagnostic {
+    let message = format!("there are no facts for `--node {}`", one_line(node));
+    Diagnostic::warning("facts-host", message)
+        .hint("pass `--facts PATH`, or set `facts` in strata.toml")
 }

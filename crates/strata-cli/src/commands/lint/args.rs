@@ -23,7 +23,7 @@ use crate::fleet::FleetOptions;
 pub(crate) struct Args {
     /// Show only findings in these files and directories; the whole site is still read
     #[arg(value_name = "PATH")]
-    pub(super) paths: Vec<PathBuf>,
+    pub(crate) paths: Vec<PathBuf>,
     /// Check only these rules, even if the site file ignores them; repeatable
     #[arg(long, value_name = "RULE", value_delimiter = ',', value_parser = rule_named, add = candidates::rules())]
     pub(super) select: Vec<Rule>,
@@ -58,7 +58,7 @@ pub(crate) struct Args {
     #[arg(long, value_enum, default_value_t = Format::Text)]
     pub(super) format: Format,
     #[command(flatten)]
-    pub(super) fleet: FleetOptions,
+    pub(crate) fleet: FleetOptions,
 }
 
 #[derive(Clone, Copy, Debug, clap::ValueEnum)]

@@ -22,7 +22,7 @@ pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Statu
         options.select = Select::default();
     }
     if background::is_server() {
-        return background::run(options, report);
+        return background::run(site, options, report);
     }
     let site_id = Workspace::with_settings(site.clone(), options)?.id()?;
     let server = match Record::find(&site_id) {

@@ -4,9 +4,10 @@ use std::path::{Path, PathBuf};
 
 use strata_ccm::document::{Document, read_data_with_warnings};
 use strata_ccm::manifest::Inputs;
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, one_line};
 use strata_sources::Fetcher;
 use strata_value::{Entry, Key, Kind, Map, Value};
+use strata_workspace::Settings;
 
 use super::world::STREAM;
 use super::{Outside, environ};
@@ -25,11 +26,11 @@ pub(in crate::commands) struct ContextArgs {
     /// A document to resolve and merge over the manifest's data [env: `CCM_HIERA_DATA`]
     #[arg(long, value_name = "SOURCE")]
     hiera: Option<String>,
-    /// A fact, for example `role=db`; overrides the host's facts, but not `--facts`
+    /// A fact, for example `role=db`; overrides the facts of the host and of the site, but not `--facts`
     #[arg(long, value_name = "NAME=VALUE", help_heading = "Facts")]
     fact: Vec<String>,
     #[command(flatten)]
-    pub(super) facts: FactArgs,
+    pub(in crate::commands) facts: FactArgs,
     /// Override environment variables with `.env` in the working directory
     #[arg(long, overrides_with = "no_read_env")]
     read_env: bool,
@@ -43,6 +44,13 @@ pub(in crate::commands) struct ContextArgs {
     registration: String,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::commands) enum Purpose {
+    Render,
+    /// For `plan` and `apply`, input that cannot be used is an error and no longer a warning.
+    Run,
+}
+
 pub(in crate::commands) struct Context<'o> {
     pub(super) facts: Map,
     pub(super) data: Option<Value>,
@@ -52,6 +60,10 @@ pub(in crate::commands) struct Context<'o> {
 }
 
 impl ContextArgs {
+    pub(in crate::commands) fn find_in(&mut self, site: &Settings) -> Result<(), Diagnostics> {
+        self.facts.find_in(site, !self.fact.is_empty())
+    }
+
     pub(in crate::commands) fn outside(&self, file: &Path, fetcher: Fetcher) -> Outside {
         Outside::of(file, fetcher, &self.registration)
     }
@@ -72,12 +84,13 @@ impl ContextArgs {
 
     pub(in crate::commands) fn load<'o>(
         &self,
+        purpose: Purpose,
         sources: &SourceMap,
         outside: &'o Outside,
         warnings: &mut Diagnostics,
     ) -> Result<Context<'o>, Diagnostics> {
-        let document = self.document(outside, sources, warnings)?;
-        let (facts, more) = self.facts.load_merged(&self.fact, sources)?;
+        let document = self.document(purpose, outside, sources, warnings)?;
+        let (facts, more) = self.facts.load_merged(&self.fact, purpose, sources)?;
         warnings.extend(more);
         let data = self.data(sources, warnings)?;
         let environ =
@@ -100,7 +113,7 @@ impl ContextArgs {
             _ => layers::merge(&files, self.reveal, warnings)?,
         };
         if merged.contains_marks() && !self.reveal {
-            let error = Diagnostic::error("settings-secret", "the data has encrypted values");
+            let error = Diagnostic::error(layers::SECRET, "the data has encrypted values");
             return Err(error.hint("to decrypt them, run `strata render` with `--reveal`").into());
         }
         Ok(Some(for_templates(&merged.unmark_deep().0)))
@@ -108,6 +121,7 @@ impl ContextArgs {
 
     fn document(
         &self,
+        purpose: Purpose,
         outside: &Outside,
         sources: &SourceMap,
         warnings: &mut Diagnostics,
@@ -117,9 +131,22 @@ impl ContextArgs {
         let Some(source) = self.hiera.clone().or_else(of_environment) else { return Ok(None) };
         let file = remote::read(&source, || &outside.fetcher, sources, warnings)?;
         let document = Document::read(&file, Document::DATA_KEY)?;
+        if purpose == Purpose::Run && !has_data(&document) {
+            let message = format!("`{}` has neither `data` nor `overrides`", one_line(file.name()));
+            let hint = "put its values under `data:`, or pass a plain file with `--data-file`";
+            return Err(Diagnostic::error("document-key", message).hint(hint).into());
+        }
         warnings.extend(document.warnings().clone());
         Ok(Some(document))
     }
+}
+
+/// An empty section counts, because somebody has written it. Any other value than a map would be ignored.
+fn has_data(document: &Document) -> bool {
+    [Document::DATA_KEY, "overrides"].into_iter().any(|name| {
+        let section = document.root().get(Key::new(name));
+        section.is_some_and(|it| it.is_null() || it.as_map().is_some())
+    })
 }
 
 /// The languages of CCM have only strings as keys, and only floats of 64 bits.

@@ -21,12 +21,12 @@ use strata_workspace::Settings;
 
 use super::now;
 use crate::global::Global;
-use crate::output::{self, Format, redacted};
+use crate::output::{self, Format, printable, redacted};
 use crate::remote;
 use crate::report::{Failure, Report, Status};
 
 use context::Context;
-pub(super) use context::ContextArgs;
+pub(super) use context::{ContextArgs, Purpose};
 use template::Engine;
 pub(super) use world::Outside;
 
@@ -42,12 +42,12 @@ pub(crate) struct Args {
     /// The manifest or template; `-` is standard input. A manifest and its files can also be a
     /// `.tar.gz` at `http(s)://…` or, in NATS, at `obj://BUCKET/NAME`
     #[arg(value_name = "FILE|-")]
-    file: PathBuf,
+    pub(crate) file: PathBuf,
     /// The template language [default: jet for `*.jet`, hcl for `*.hcl` and `*.tmpl`, otherwise
     /// expr]
     #[arg(long, value_enum)]
     engine: Option<Engine>,
-    /// Decrypt the sops files among those of `--data-file`
+    /// Decrypt the sops files among those of `--data-file`, and print a template that has secrets
     #[arg(long)]
     reveal: bool,
     #[command(flatten)]
@@ -91,7 +91,7 @@ enum Rendering {
 impl Args {
     pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
         self.context.reveal = self.reveal;
-        self.context.facts = self.context.facts.in_site(site)?;
+        self.context.find_in(site)?;
         Ok(self)
     }
 
@@ -106,7 +106,7 @@ impl Args {
             template::refuse_puppet(&path)?;
         }
         let manifest = self.manifest(&file, &path)?;
-        let mut context = self.context.load(sources, outside, warnings)?;
+        let mut context = self.context.load(Purpose::Render, sources, outside, warnings)?;
         if let Some(manifest) = manifest {
             warnings.extend(manifest.document().warnings().clone());
             let rendered = manifest.render_with_warnings(&context.inputs(sources), warnings)?;
@@ -120,7 +120,8 @@ impl Args {
             warnings.extend(engine.mismatch_warning(&file));
             engine
         });
-        let value = redacted(&engine.render(&file, &context)?, Marks::NONE);
+        let revealed = if self.reveal { Marks::SENSITIVE } else { Marks::NONE };
+        let value = printable(&engine.render(&file, &context)?, revealed, Format::Raw, warnings)?;
         Ok(Rendering::Text(value.as_str().unwrap_or_default().to_owned()))
     }
 

@@ -82,8 +82,15 @@ pub(crate) enum Form {
 
 impl Args {
     pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
-        self.facts = self.host.facts_in_site(self.facts, site)?;
+        if self.facts.is_none() {
+            let has_own_facts = self.fact.is_given() || !self.set.is_empty() || self.env_facts;
+            self.host.find_in(site, has_own_facts)?;
+        }
         Ok(self)
+    }
+
+    pub(crate) fn path(&self) -> Option<PathBuf> {
+        self.source().ok().map(PathBuf::from)
     }
 
     pub(crate) fn source(&self) -> Result<String, Diagnostics> {

@@ -47,9 +47,9 @@ pub(super) fn facts(
     let file = args.host.given_file(args.facts.as_deref(), sources, warnings)?;
     let mut host = Map::default();
     if args.system_facts || args.host.is_given() {
-        let more;
-        (host, more) = args.host.load(sources)?;
-        warnings.extend(more);
+        let gathered = args.host.load(sources)?;
+        host = gathered.facts.as_map().cloned().unwrap_or_default();
+        warnings.extend(gathered.warnings);
     }
     let environment = if args.env_facts { environment() } else { Map::default() };
     let layers = [&host, &environment, &file, &words];

@@ -147,6 +147,7 @@ impl AgentArgs {
         invocation.signers.clone_from(&self.signers);
         invocation.node.clone_from(&self.node);
         invocation.identity.clone_from(&self.identity);
+        invocation.strict = self.strict;
         // systemd sets this for the processes of a unit.
         if self.root.is_none() && variable("INVOCATION_ID").is_some() {
             invocation.environment_file = Some("/etc/strata/agent.env".into());

@@ -29,7 +29,7 @@ use crate::remote;
 #[expect(clippy::struct_excessive_bools, reason = "they are options")]
 pub(crate) struct DeployArgs {
     #[command(flatten)]
-    project: ProjectArgs,
+    pub(crate) project: ProjectArgs,
     /// Only show what would change
     #[arg(long, conflicts_with = "yes")]
     plan: bool,
@@ -110,7 +110,7 @@ pub(crate) struct DeployHostArgs;
 #[derive(clap::Args, Debug)]
 pub(crate) struct PublishArgs {
     #[command(flatten)]
-    project: ProjectArgs,
+    pub(crate) project: ProjectArgs,
     /// The store: a directory, `s3://BUCKET/PREFIX` or `nats://SERVER/BUCKET`
     #[arg(long, value_name = "URL", help_heading = "Release")]
     to: String,
@@ -148,6 +148,7 @@ pub(crate) struct PublishArgs {
 /// The agent runs at an interval, and whenever a source changes. While a source is unavailable, it uses
 /// the last good one. Options replace the settings of the same meaning.
 #[derive(clap::Args, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are options")]
 pub(crate) struct AgentArgs {
     /// The settings [default: /etc/strata/agent.yaml, or else config.yaml or agent.yaml in /etc/choria/ccm]
     #[arg(long, value_name = "FILE")]
@@ -167,6 +168,9 @@ pub(crate) struct AgentArgs {
     /// Work on an image or chroot, which then also has the default files
     #[arg(long, value_name = "DIR")]
     root: Option<PathBuf>,
+    /// Treat warnings about the settings and about manifests as errors, as `apply --strict` does
+    #[arg(long)]
+    strict: bool,
     /// Run once and exit; the status is 1 if a resource has failed or a source is not fresh
     #[arg(long, group = "action")]
     once: bool,

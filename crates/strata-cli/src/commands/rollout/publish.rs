@@ -49,7 +49,7 @@ pub(crate) fn run(
 
 impl PublishArgs {
     pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
-        self.project.take_from(site);
+        let site = &self.project.find_in(site, &self.host);
         if self.rollback.is_none() {
             self.host = self.host.in_site(site, None, |_| true)?;
         }
@@ -103,7 +103,8 @@ impl PublishArgs {
         global: Global,
         report: &Report,
     ) -> Result<Status, manifest::Failure> {
-        let project = self.project.open(&self.host, self.servers.options(), sources)?;
+        let project =
+            self.project.open_for_hosts(&self.host, self.servers.options(), sources, report)?;
         let hosts = match (&self.host.from.hosts, &self.host.from.facts) {
             (Some(all), _) => self.host.all(all, sources)?,
             (None, Some(_)) => vec![self.host.one(sources)?],

@@ -8,7 +8,7 @@ use std::{env, thread};
 
 use strata_diagnostics::{Diagnostic, SourceMap};
 use strata_server::Access;
-use strata_workspace::Options;
+use strata_workspace::{Options, Settings};
 
 use super::Server;
 use super::access::DEFAULT_ADDRESS;
@@ -35,14 +35,14 @@ pub(crate) fn is_server() -> bool {
 ///
 /// It prints only its record, into a pipe to the process that started it. So the token is in no list
 /// of arguments, which all users could read.
-pub(crate) fn run(options: Options, report: &Report) -> Result<Status, Failure> {
+pub(crate) fn run(site: &Settings, options: Options, report: &Report) -> Result<Status, Failure> {
     let token = match random_word() {
         Ok(token) => token,
         Err(error) => return Ok(cannot_start(&error, report)),
     };
     let access = Access::loopback().with_path_token(&token);
     let addresses = [DEFAULT_ADDRESS, SocketAddr::new(DEFAULT_ADDRESS.ip(), 0)];
-    let server = match Server::start(options, &addresses, access, Some(token), report) {
+    let server = match Server::start(site, options, &addresses, access, Some(token), report) {
         Ok(server) => server,
         Err(status) => return Ok(status),
     };

@@ -7,7 +7,7 @@ pub(crate) mod registry;
 use std::collections::BTreeSet;
 use std::io::{self, Write as _};
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -34,7 +34,7 @@ pub(crate) struct Args {
     #[command(flatten)]
     access: AccessOptions,
     #[command(flatten)]
-    fleet: FleetOptions,
+    pub(crate) fleet: FleetOptions,
 }
 
 /// The time between two checks whether the server is idle.
@@ -51,13 +51,14 @@ struct Server<'r> {
     report: &'r Report,
 }
 
-pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
+pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Status, Failure> {
     let access = match args.access.access() {
         Ok(access) => access,
         Err(errors) => return Ok(report.errors(&errors, &SourceMap::default())),
     };
     let server =
-        match Server::start(args.fleet.plain()?, &[args.access.listen], access, None, report) {
+        match Server::start(site, args.fleet.plain()?, &[args.access.listen], access, None, report)
+        {
             Ok(server) => server,
             Err(status) => return Ok(status),
         };
@@ -78,6 +79,7 @@ impl<'r> Server<'r> {
     ///
     /// `path_token` goes into the record, for the next `lookup --open`.
     fn start(
+        site: &Settings,
         options: Options,
         addresses: &[SocketAddr],
         access: Access,
@@ -98,9 +100,9 @@ impl<'r> Server<'r> {
         let address = reachable(listener.local_addr().map_err(refused)?);
         let mut watcher = Watcher::new().map_err(|warning| show(&warning)).ok();
         if let Some(watcher) = &mut watcher {
-            show(&watcher.add([Settings::path_in(Path::new(""))]));
+            show(&watcher.add([Settings::path_in(site.directory())]));
         }
-        let workspace = Workspace::open(Path::new(""), options).map_err(invalid)?;
+        let workspace = Workspace::open(site.directory(), options).map_err(invalid)?;
         if let Some(watcher) = &mut watcher {
             show(&watcher.add(workspace.inputs()));
         }

@@ -36,7 +36,7 @@ use output::{Format, Results};
 pub(crate) struct Args {
     /// Files of tests, or directories of them [default: tests]
     #[arg(value_name = "FILE")]
-    files: Vec<PathBuf>,
+    pub(crate) files: Vec<PathBuf>,
     /// Succeed if there are no tests
     #[arg(long)]
     allow_empty: bool,
@@ -44,7 +44,7 @@ pub(crate) struct Args {
     #[arg(long, value_enum, default_value_t = Format::Text)]
     format: Format,
     #[command(flatten)]
-    fleet: FleetOptions,
+    pub(crate) fleet: FleetOptions,
 }
 
 pub(crate) fn run(

@@ -8,6 +8,7 @@ mod assets;
 mod disk;
 #[cfg(unix)]
 mod fact_update;
+mod found;
 #[cfg(unix)]
 mod groups;
 pub(crate) mod hosts;
@@ -33,6 +34,7 @@ use super::outside::Outside;
 use crate::{Settings, real};
 use assets::Assets;
 pub(super) use disk::{OnDisk, cannot_open};
+pub use found::FoundProject;
 pub use hosts::{HostFinder, ProjectHost};
 #[cfg(unix)]
 pub use targets::SelectedNames;
@@ -163,6 +165,11 @@ impl<'s> ProjectCompiler<'s> {
         let mut all = self.warnings.list();
         all.extend(self.assets.warnings());
         all
+    }
+
+    /// Whether `apply` would refuse one of the hosts compiled so far.
+    pub fn has_refusals(&self) -> bool {
+        self.warnings.has_refusals()
     }
 
     fn require_accepted(&self, catalog: &Catalog) -> Result<(), Failure> {

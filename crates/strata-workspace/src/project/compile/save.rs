@@ -16,6 +16,20 @@ use super::fact_update::{FactUpdate, is_same};
 use super::hosts::{HostFacts, ProjectHost, failure, reader};
 
 impl ProjectHost {
+    /// Names the facts that were written by hand, and for which the host reports other values.
+    pub fn contradicted_facts(
+        &self,
+        fresh: &Map,
+        sources: &SourceMap,
+    ) -> Result<Vec<String>, Failure> {
+        let (_, host) = self.as_written(reader(sources).without_locations()).map_err(failure)?;
+        let mut names = FactUpdate::new(&host.facts, fresh).kept;
+        // `--fact` wins over both.
+        let overrides = Value::map(self.overrides.clone());
+        names.retain(|name| overrides.leaves().all(|(path, _)| path.to_string() != *name));
+        Ok(names)
+    }
+
     /// Updates the host's file, or makes one in `directory`. The file of an unchanged host stays as it is.
     ///
     /// Returns the names of the facts that it has kept although the host reports other values.

@@ -25,28 +25,24 @@ use crate::report::{Failure, Report, Status};
 use crate::{directories, interrupt, remote};
 use compiler::Compiler;
 
-impl DeployArgs {
-    pub(crate) fn in_site(mut self, site: &Settings) -> Self {
-        self.project.take_from(site);
-        self
-    }
-}
-
 pub(crate) fn run(
-    args: &DeployArgs,
+    mut args: DeployArgs,
     site: &Settings,
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
+    let site = &args.project.find_in(site, &args.host);
+    let root_module = args.project.root_module();
     let mut options = args.options()?;
-    if !args.host.is_selected() && !args.project.directory.exists() {
-        let message = format!("cannot find the directory `{}`", args.project.directory.display());
+    if !args.host.is_selected() && !root_module.exists() {
+        let message = format!("cannot find the directory `{}`", root_module.display());
         let error = Diagnostic::error("usage", message)
             .hint("check the path; to name a host, pass `--node NAME`");
         return Err(Failure::Usage(error.into()));
     }
     let sources = Arc::new(SourceMap::default());
-    let project = match args.project.open(&args.host, args.servers.options(), &sources) {
+    let opened = args.project.open_for_hosts(&args.host, args.servers.options(), &sources, report);
+    let project = match opened {
         Ok(project) => project,
         Err(failure) => return Ok(show(failure, report, &sources)),
     };
@@ -70,13 +66,15 @@ pub(crate) fn run(
     for name in &args.accept_machine {
         options.accepted.push(accepted_host(name, &hosts)?);
     }
-    let home = facts.as_ref().unwrap_or(&args.project.directory);
-    options.site = home.canonicalize().as_ref().unwrap_or(home).display().to_string();
+    let home = facts.as_deref().unwrap_or(root_module);
+    options.site = home.canonicalize().as_deref().unwrap_or(home).display().to_string();
     let compiler = Compiler {
         project: &project,
         hosts: hosts.iter().map(|host| (&*host.name, host)).collect(),
         saved_in: facts.as_deref().filter(|_| args.save_facts),
         unsaved: Mutex::default(),
+        notes: Mutex::default(),
+        is_strict: args.project.strict,
         sources: &sources,
         failures: Mutex::default(),
     };
@@ -95,7 +93,7 @@ pub(crate) fn run(
     } else {
         report.during(progress("planning", all, &deployment), || deployment.plan(&mut targets));
     }
-    workers::for_each(&mut targets, args.jobs.into(), |target| compiler.save_facts(target));
+    workers::for_each(&mut targets, args.jobs.into(), |target| compiler.settle_facts(target));
     let of_compiling = compiler.report(report);
     if let Some(pattern) = deployment.unused_pattern(&targets) {
         let error =
@@ -195,6 +193,7 @@ impl DeployArgs {
             })?;
         options.max_failures = self.max_failures;
         options.counts_unreachable = self.stop_if_unreachable;
+        options.is_strict = self.project.strict;
         options.programs.clone_from(&self.program);
         options.only.clone_from(&self.only);
         options.jobs = self.jobs.into();
