@@ -49,6 +49,16 @@ impl FleetOptions {
         Ok(self.site_of(&self.select.plain().names, settings)?.sites().leak())
     }
 
+    /// Returns the options for all hosts and environments, unless they are for those already.
+    pub(crate) fn without_selection(&self) -> Option<Self> {
+        if !self.select.plain().is_given() && self.tree.environment.is_none() {
+            return None;
+        }
+        let mut all = Self { select: SelectOptions::default(), ..self.clone() };
+        all.tree.environment = None;
+        Some(all)
+    }
+
     /// Opens the site that has these hosts.
     pub(crate) fn site_of(
         &self,

@@ -1,6 +1,6 @@
 //! The options that describe a Hiera tree.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::ValueEnum;
 use strata_hiera::Dialect;
@@ -42,14 +42,14 @@ pub(crate) struct TreeOptions {
     assume_missing: Vec<String>,
     /// The environment: `%{environment}` in Hiera, or one of plain settings
     #[arg(short = 'E', long, value_name = "NAME", help_heading = "Tree", add = candidates::environments())]
-    environment: Option<String>,
+    pub(crate) environment: Option<String>,
     /// The rules to follow where implementations differ
     /// [default: with Puppet code, that of its agents and modules; otherwise hiera]
     #[arg(long, value_enum, help_heading = "Tree")]
     dialect: Option<DialectName>,
     /// Use a layered project instead, whose layers this file lists
     #[arg(long, value_name = "FILE", conflicts_with_all = ["config", "global_config", "environmentpath"], help_heading = "Tree")]
-    data_hierarchy: Option<PathBuf>,
+    pub(crate) data_hierarchy: Option<PathBuf>,
     /// Use only the Terraform stacks of a repository that has another kind of site too
     #[arg(long, help_heading = "Tree")]
     stacks: bool,
@@ -75,10 +75,6 @@ enum DialectName {
 }
 
 impl TreeOptions {
-    pub(crate) fn manifest_of_layers(&self) -> Option<&Path> {
-        self.data_hierarchy.as_deref()
-    }
-
     pub(crate) fn plain(&self) -> strata_workspace::TreeOptions {
         let given = self.clone();
         let mut options = strata_workspace::TreeOptions::default();

@@ -619,9 +619,14 @@ fn a_call_with_the_same_code_still_changes_with_the_files_that_it_reads() {
 
 #[test]
 fn a_key_must_exist_even_if_no_change_reaches_it() {
-    let Some(site) = stacks(r#"put one/main.tf 'resource "aws_vpc" "only_here" {}'"#) else {
-        return;
-    };
+    let setup = r#"put one/main.tf 'resource "aws_vpc" "only_here" { count = 2 }'
+        put two/main.tf 'module "net" {' 'source = "./net"' 'size = 1' '}'
+        put two/net/main.tf 'variable "size" {}' 'resource "aws_vpc" "a" { size = var.size }'"#;
+    let Some(site) = stacks(setup) else { return };
+    site.expect(0, "strata diff --key module.net");
+    site.expect(0, "strata diff --key aws_vpc.only_here --node two");
+    site.expect(2, "strata diff --key aws_vpc.gone --node two");
+    has(&site.expect(4, "sed -i s/1/2/ two/main.tf; strata diff --key module.net"), "1 → 2");
     site.expect(0, "strata diff --key aws_vpc.only_here");
     has(
         &site.expect(2, "strata diff --key aws_vpc.only_here --key aws_vpc.gone"),

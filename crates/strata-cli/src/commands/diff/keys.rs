@@ -42,18 +42,21 @@ impl<'k> KeyFilter<'k> {
         self.unmatched().next().is_some()
     }
 
-    /// Fails for each glob that matches no key of either side. A job that guards a renamed key would pass forever.
+    /// Notes which keys exist on the two sides. The diff itself has asked only about those that may differ.
+    pub(super) fn note_keys_of(&self, result: &SiteDiff) {
+        if self.has_unmatched() {
+            for key in keys_of(result) {
+                self.selects(key);
+            }
+        }
+    }
+
+    /// Fails for each glob that has matched no key. A job that guards a renamed key would pass forever.
     pub(super) fn require_matches(&self, result: &SiteDiff) -> Result<(), Diagnostics> {
-        if !self.has_unmatched() {
-            return Ok(());
-        }
-        // A diff asks only about the keys that may differ.
-        let keys: Vec<&str> = result.fleets.iter().flat_map(|fleet| fleet.keys()).collect();
-        for key in &keys {
-            self.selects(key);
-        }
         let mut errors = Diagnostics::new();
-        errors.extend(self.unmatched().map(|glob| no_key(glob.matcher.glob().glob(), &keys)));
+        for glob in self.unmatched() {
+            errors.push(no_key(glob.matcher.glob().glob(), &keys_of(result)));
+        }
         if errors.is_empty() { Ok(()) } else { Err(errors) }
     }
 
@@ -64,10 +67,19 @@ impl<'k> KeyFilter<'k> {
 
 impl KeyGlob<'_> {
     /// A path such as `db.host` or `apps[web]` selects all of its root key, which is the least that a diff compares.
+    /// An address such as `module.vpc` selects all below it.
     fn selects(&self, key: &str) -> bool {
-        let rest = self.matcher.glob().glob().strip_prefix(key);
-        self.matcher.is_match(key) || rest.is_some_and(|it| it.starts_with(['.', '[']))
+        let text = self.matcher.glob().glob();
+        self.matcher.is_match(key) || is_below(text, key) || is_below(key, text)
     }
+}
+
+fn is_below(path: &str, parent: &str) -> bool {
+    path.strip_prefix(parent).is_some_and(|rest| rest.starts_with(['.', '[']))
+}
+
+fn keys_of(result: &SiteDiff) -> Vec<&str> {
+    result.fleets.iter().flat_map(|fleet| fleet.keys()).collect()
 }
 
 fn no_key(glob: &str, keys: &[&str]) -> Diagnostic {

@@ -155,12 +155,37 @@ impl Args {
         let mut all = Vec::new();
         for site in sites {
             let result = report.while_asking(site, "comparing", || site.review(&request));
+            if let Ok(result) = &result {
+                self.search_other_hosts(keys, result, &request, settings);
+            }
             let is_in_root_module = all.is_empty() && module::is_around_user(site);
             all.push(Compared { result, sources: Arc::clone(site.sources()), is_in_root_module });
             // Stacks would refuse it.
             request.is_data_only = false;
         }
         Ok(all)
+    }
+
+    /// A key that only unselected hosts have is not misspelled, so one job can guard it for each environment.
+    fn search_other_hosts(
+        &self,
+        keys: &KeyFilter<'_>,
+        result: &SiteDiff,
+        request: &DiffRequest<'_>,
+        settings: &Settings,
+    ) {
+        keys.note_keys_of(result);
+        if !keys.has_unmatched() {
+            return;
+        }
+        // An error here concerns hosts that the user has not asked about. The key then counts as missing.
+        let Some(Ok(sites)) = self.fleet.without_selection().map(|all| all.sites(settings)) else {
+            return;
+        };
+        let whole = sites.iter().find(|site| site.kind_name() == result.kind);
+        if let Some(Ok(of_all)) = whole.map(|site| site.review(request)) {
+            keys.note_keys_of(&of_all);
+        }
     }
 }
 
