@@ -102,4 +102,4 @@ def test_a_host_that_contradicts_its_facts_file_gets_a_warning(lab: Lab) -> None
     lab.strata(*plan, "--strict", "--fact", "stage=live").exits(4).says("+port 443")
 
     host.sh("cd /etc/choria/ccm; mv facts.yaml real; ln -s real facts.yaml")
-    lab.strata(*plan).exits(1).says("skipping `/etc/choria/ccm/facts.yaml`")
+    lab.strata(*plan).exits(1).says("cannot use `/etc/choria/ccm/facts.yaml`")

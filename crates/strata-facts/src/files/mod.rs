@@ -64,8 +64,7 @@ impl Files {
         let directory = cleaned(directory);
         for name in ["facts.json", "facts.yaml"] {
             let file = directory.join(name);
-            // A dangling link counts as missing here, but causes a warning inside `facts.d`.
-            if file.exists() {
+            if file.exists() || is_link(&file) {
                 self.add_file(&file);
             }
         }
@@ -73,11 +72,11 @@ impl Files {
     }
 
     fn add_fragments(&mut self, directory: &Path) {
-        if !directory.exists() {
-            return;
-        }
         if is_link(directory) {
             self.warnings.push(link(directory));
+            return;
+        }
+        if !directory.exists() {
             return;
         }
         match fragments(directory) {
@@ -115,10 +114,10 @@ fn fragments(directory: &Path) -> io::Result<Vec<PathBuf>> {
     for entry in fs::read_dir(directory)? {
         let path = entry?.path();
         let is_selected = ["json", "yaml"].iter().any(|extension| has_extension(&path, extension));
-        // macOS keeps the attributes of `NAME` in `._NAME`.
-        let is_apple_double =
-            path.file_name().unwrap_or_default().as_encoded_bytes().starts_with(b"._");
-        if is_selected && !is_apple_double && !is_directory(&path) {
+        // macOS keeps the attributes of `NAME` in `._NAME`, and Emacs locks it with the link `.#NAME`.
+        let name = path.file_name().unwrap_or_default().as_encoded_bytes();
+        let is_leftover = name.starts_with(b"._") || name.starts_with(b".#") && is_link(&path);
+        if is_selected && !is_leftover && !is_directory(&path) {
             files.push(path);
         }
     }
@@ -166,13 +165,12 @@ fn relative(directory: &Path) -> Diagnostic {
 }
 
 fn link(path: &Path) -> Diagnostic {
-    Diagnostic::warning(code::FILE, format!("skipping `{}`", path.display()))
+    Diagnostic::warning(code::FILE, format!("cannot use `{}`", path.display()))
         .note("it is a symbolic link, which could point to another user's file")
         .hint("replace the link with its target")
 }
 
 pub(crate) fn unreadable(path: &Path, reason: &io::Error) -> Diagnostic {
     Diagnostic::warning(code::FILE, format!("cannot read `{}`: {reason}", path.display()))
-        .note("its facts are skipped")
         .hint("make it readable, or remove it")
 }

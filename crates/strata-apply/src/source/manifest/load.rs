@@ -217,9 +217,9 @@ impl<'a> Item<'a> {
         Ok(Resource { health_checks, secrets, ..Resource::new(&self.id, Body::Group(0..0)) })
     }
 
-    /// Returns a group whose members cannot be read. A run fails it in its turn, and a check at once.
+    /// Returns a group whose members cannot be read. A run fails it in its turn, unless it is strict.
     pub(super) fn unavailable(&self, problem: Problem) -> Result<Body<'a>, Diagnostics> {
-        if self.scope.only_checks() {
+        if self.scope.requires_files() {
             return Err(self.error(problem));
         }
         Ok(Body::Single(Box::new(Unavailable(problem))))

@@ -41,6 +41,11 @@ impl Scope<'_> {
         matches!(self.machine, Machine::Absent { .. })
     }
 
+    /// Whether a missing file of the manifest is an error at once. In `ccm`, its resource fails when it is due.
+    pub(super) const fn requires_files(&self) -> bool {
+        self.only_checks() || self.source.is_strict
+    }
+
     /// Whether a check has lacked an answer since the last call. The results since then mean nothing.
     pub(super) fn has_guessed(&self) -> bool {
         match self.machine {

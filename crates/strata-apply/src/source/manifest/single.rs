@@ -30,7 +30,7 @@ pub(super) fn load<'a>(
     if item.declaration.kind() == "file" && string(&map, "source").is_some() {
         // The file's reader only knows sources on the host.
         let draft = read(item, &with(&map, Key::new("source"), Value::text(PLACEHOLDER)))?;
-        if is_managed && item.scope.only_checks() {
+        if is_managed && item.scope.requires_files() {
             let resolved = resolve_source(item, map.clone());
             if !item.scope.has_guessed() {
                 resolved.map_err(|problem| item.error(problem))?;
