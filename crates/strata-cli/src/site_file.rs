@@ -2,24 +2,56 @@
 
 use std::path::{Path, PathBuf};
 
-use strata_diagnostics::{Diagnostics, SourceMap};
-use strata_workspace::Settings;
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_site::layered::Project;
+use strata_workspace::{Settings, real};
 
-use crate::Command;
+use crate::{Command, input};
 
-/// Reads the site file of the project that the command names, or else that of the working directory.
+/// Reads the site file of the paths that the command names, or else that of the working directory.
 pub(crate) fn load(command: &Command, sources: &SourceMap) -> Result<Settings, Diagnostics> {
     if !needs_site(command) {
         return Ok(Settings::default());
     }
-    let settings = match named_project(command) {
-        Some(path) => Settings::load_for(&path, sources)?,
-        None => Settings::load(Path::new(""), sources)?,
-    };
+    let mut settings = of_paths(&named_paths(command), sources)?;
+    // In a layered project, the option only replaces the layers. Elsewhere it leads to a project.
+    if let Some(manifest) = manifest_of_layers(command)
+        && !has_layers(&settings)
+    {
+        let of_manifest = Settings::load_for(manifest, sources)?;
+        if has_layers(&of_manifest) {
+            settings = of_manifest;
+        }
+    }
     match command {
         Command::Lint(_) | Command::Serve(_) => settings.for_lint(),
         _ => Ok(settings),
     }
+}
+
+/// Fails if the paths are in several sites, because a command would check only one of them.
+fn of_paths(paths: &[PathBuf], sources: &SourceMap) -> Result<Settings, Diagnostics> {
+    let Some((first, others)) = paths.split_first() else {
+        return Settings::load(Path::new(""), sources);
+    };
+    let settings = Settings::load_for(first, sources)?;
+    for other in others {
+        if Settings::load_for(other, sources)?.file().map(real) != settings.file().map(real) {
+            let message = format!(
+                "`{}` and `{}` are in different sites",
+                input::name(first),
+                input::name(other)
+            );
+            return Err(Diagnostic::error("usage", message)
+                .hint("run it once for each site")
+                .into());
+        }
+    }
+    Ok(settings)
+}
+
+fn has_layers(settings: &Settings) -> bool {
+    matches!(settings.project(), Some(Project::Manifest { .. }))
 }
 
 fn needs_site(command: &Command) -> bool {
@@ -42,33 +74,41 @@ fn needs_site(command: &Command) -> bool {
     }
 }
 
-/// Returns the directory, the manifest of layers or the document that a command line names.
-fn named_project(command: &Command) -> Option<PathBuf> {
+/// Lists the directories and the files that a command is about.
+fn named_paths(command: &Command) -> Vec<PathBuf> {
     let path = match command {
-        Command::Validate(args) => args.project.directory.as_deref(),
-        Command::Compile(args) => args.project.directory.as_deref(),
-        Command::Deploy(args) => args.project.directory.as_deref(),
-        Command::Publish(args) => args.project.directory.as_deref(),
-        Command::Resolve(args) => return args.path(),
-        Command::Render(args) => Some(&*args.file),
+        Command::Lint(args) => return args.paths.clone(),
+        Command::Test(args) => return args.files.clone(),
+        Command::Validate(args) => args.project.directory.clone(),
+        Command::Compile(args) => args.project.directory.clone(),
+        Command::Deploy(args) => args.project.directory.clone(),
+        Command::Publish(args) => args.project.directory.clone(),
+        Command::Resolve(args) => args.source().ok().map(PathBuf::from),
+        Command::Render(args) => Some(args.file.clone()),
         Command::Plan(args) => args.source_in_site(),
         Command::Apply(args) => args.plan.source_in_site(),
-        Command::Lookup(args) => args.tree.manifest_of_layers(),
-        Command::Search(args) => args.fleet.tree.manifest_of_layers(),
-        Command::Hosts(args) => args.fleet.tree.manifest_of_layers(),
-        Command::Catalog(args) => args.fleet.tree.manifest_of_layers(),
-        Command::Serve(args) => args.fleet.tree.manifest_of_layers(),
-        Command::Diff(args) => args.fleet.tree.manifest_of_layers().or(args.module.as_deref()),
-        Command::Lint(args) => args.fleet.tree.manifest_of_layers().or(only_directory(&args.paths)),
-        Command::Test(args) => args.fleet.tree.manifest_of_layers().or(only_directory(&args.files)),
+        Command::Diff(args) => args.module.clone(),
         _ => None,
     };
-    path.map(Path::to_owned)
+    path.into_iter().collect()
 }
 
-fn only_directory(paths: &[PathBuf]) -> Option<&Path> {
-    match paths {
-        [path] if path.is_dir() => Some(path),
-        _ => None,
-    }
+/// Returns the argument of `--data-hierarchy`.
+fn manifest_of_layers(command: &Command) -> Option<&Path> {
+    let option = match command {
+        Command::Validate(args) => &args.project.data_hierarchy,
+        Command::Compile(args) => &args.project.data_hierarchy,
+        Command::Deploy(args) => &args.project.data_hierarchy,
+        Command::Publish(args) => &args.project.data_hierarchy,
+        Command::Lookup(args) => &args.tree.data_hierarchy,
+        Command::Search(args) => &args.fleet.tree.data_hierarchy,
+        Command::Hosts(args) => &args.fleet.tree.data_hierarchy,
+        Command::Catalog(args) => &args.fleet.tree.data_hierarchy,
+        Command::Serve(args) => &args.fleet.tree.data_hierarchy,
+        Command::Diff(args) => &args.fleet.tree.data_hierarchy,
+        Command::Lint(args) => &args.fleet.tree.data_hierarchy,
+        Command::Test(args) => &args.fleet.tree.data_hierarchy,
+        _ => return None,
+    };
+    option.as_deref()
 }

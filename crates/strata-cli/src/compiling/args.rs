@@ -12,7 +12,7 @@ use strata_workspace::compile::{
     CompileOptions, FoundProject, HostFinder, ProjectCompiler, ProjectHost,
 };
 use strata_workspace::hosts::{is_fleet, is_one_host, skipped_files};
-use strata_workspace::{Select, Settings};
+use strata_workspace::{NewHost, Select, Settings};
 
 use crate::hosts::{FactOptions, SelectOptions};
 use crate::report::Report;
@@ -26,7 +26,7 @@ pub(crate) struct ProjectArgs {
     pub(crate) directory: Option<PathBuf>,
     /// The manifest that lists the layers [default: that of the site file, if it is for DIR]
     #[arg(long, value_name = "FILE", help_heading = "Data")]
-    data_hierarchy: Option<PathBuf>,
+    pub(crate) data_hierarchy: Option<PathBuf>,
     /// A YAML or JSON file of variables, which replace those from the layers
     #[arg(long = "var-file", alias = "vars-file", value_name = "FILE", help_heading = "Data")]
     vars_file: Option<PathBuf>,
@@ -182,11 +182,15 @@ impl HostArgs {
         if has_path || !self.given.is_given() || select.is_broad() {
             return Ok(false);
         }
-        let facts = match select.name() {
-            Some(name) => site.facts_of_host(name, true, &mut self.notes)?,
-            None => site.find_facts()?,
-        };
-        Ok(facts.is_none())
+        if site.find_facts()?.is_none() {
+            return Ok(true);
+        }
+        let Some(name) = select.name() else { return Ok(false) };
+        let is_new = site.facts_of_host(name, true)?.is_none();
+        if is_new {
+            self.notes.push(NewHost::note(name));
+        }
+        Ok(is_new)
     }
 
     fn select(&self) -> Select {

@@ -21,6 +21,13 @@ pub struct NewHost {
 }
 
 impl NewHost {
+    /// Says that a name is not among the site's hosts, in case it is misspelled.
+    pub fn note(name: &str) -> Diagnostic {
+        let message =
+            format!("`{}` is a new host, which has only the facts of `--fact`", one_line(name));
+        Diagnostic::info(NO_FACTS, message)
+    }
+
     /// Makes the host. A site has either `hosts` or `samples`.
     pub(crate) fn among(&self, hosts: &[Facts], samples: &[Sample]) -> Result<Facts, Diagnostics> {
         let Some(like) = &self.like else {
@@ -77,13 +84,6 @@ impl NewHost {
         let classes = host.classes().clone();
         overridden(host.with_classification(parameters, classes), &own)
     }
-}
-
-/// Says that a name is not among the site's hosts, in case it is misspelled.
-pub(crate) fn note(name: &str) -> Diagnostic {
-    let message =
-        format!("`{}` is a new host, which has only the facts of `--fact`", one_line(name));
-    Diagnostic::info(NO_FACTS, message)
 }
 
 /// Finds a name, or the only one whose first part it is.

@@ -19,7 +19,7 @@ use strata_value::{Key, Map};
 
 use super::classifier::{self, classify};
 use super::fleet::belongs;
-use super::new_host::{self, overridden};
+use super::new_host::overridden;
 use super::{Reader, has_host, is_fleet, natural_order};
 use crate::{NewHost, Select, Workspace, layout};
 
@@ -268,7 +268,7 @@ impl Workspace {
             facts: self.options.overrides.clone(),
         };
         if new.like.is_none() && !hosts.is_empty() {
-            let note = new_host::note(name.unwrap_or_default());
+            let note = NewHost::note(name.unwrap_or_default());
             self.warn(
                 note.hint("to start from the facts of another host, add `--like HOST`").into(),
             );

@@ -17,7 +17,7 @@ use strata_hiera::Facts;
 use strata_site::AnyFleet;
 use strata_site::layered::{LayeredFleet, Project, Reading};
 
-use crate::hosts::{lacks_host, new_host};
+use crate::hosts::lacks_host;
 use crate::terraform::InCache;
 use crate::{Options, Settings, Workspace};
 pub use lock::{LockUpdate, ModuleLocker};
@@ -119,20 +119,18 @@ impl Settings {
         Ok(path.is_dir().then_some(path))
     }
 
-    /// Returns the facts in which to find the host of `--node`. The name is that of a new host if `has_own_facts`
-    /// and the site lacks it. Then there are none, and `notes` may say so.
+    /// Returns the facts in which to find the host of `--node`.
+    ///
+    /// There are none for a new host. That is a name which the site lacks, if the command line `has_own_facts`.
     pub fn facts_of_host(
         &self,
         name: &str,
         has_own_facts: bool,
-        notes: &mut Diagnostics,
     ) -> Result<Option<PathBuf>, Diagnostics> {
-        let Some(facts) = self.find_facts()? else { return Ok(None) };
-        if has_own_facts && lacks_host(&facts, name) {
-            notes.push(new_host::note(name));
-            return Ok(None);
+        match self.find_facts()? {
+            Some(facts) if has_own_facts && lacks_host(&facts, name) => Ok(None),
+            facts => Ok(facts),
         }
-        Ok(Some(facts))
     }
 }
 

@@ -9,7 +9,7 @@ mod run;
 #[cfg(unix)]
 mod source;
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::ValueEnum;
 
@@ -84,8 +84,8 @@ struct SourceArgs {
 
 impl PlanArgs {
     /// Returns the source if its site must have the facts of `--node`. Otherwise a site's facts must not reach this host.
-    pub(crate) fn source_in_site(&self) -> Option<&Path> {
-        self.source.context.facts.needs_site().then_some(&self.source.file)
+    pub(crate) fn source_in_site(&self) -> Option<PathBuf> {
+        self.source.context.facts.needs_site().then(|| self.source.file.clone())
     }
 }
 

@@ -3,7 +3,8 @@
 use std::path::PathBuf;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, one_line};
-use strata_facts::{Gathered, merged};
+use strata_facts::Gathered;
+use strata_merge::{Lists, NoLog, Strategy};
 use strata_value::{Key, Map, Value};
 use strata_workspace::Settings;
 
@@ -39,12 +40,12 @@ impl FactArgs {
     pub(in crate::commands) fn find_in(
         &mut self,
         site: &Settings,
-        has_single_facts: bool,
+        has_own_facts: bool,
     ) -> Result<(), Diagnostics> {
         if self.facts.is_some() {
             return Ok(());
         }
-        self.host.find_in(site, has_single_facts || self.env_facts)
+        self.host.find_in(site, has_own_facts)
     }
 
     /// Whether only the site can have the facts of `--node`.
@@ -52,10 +53,10 @@ impl FactArgs {
         self.host.node().is_some() && self.facts.is_none() && !self.host.is_given()
     }
 
-    /// Fails if `--node` has no facts. It needs none if it names the host that the command works on.
+    /// See [`HostArgs::require_node`].
     #[cfg(unix)]
     pub(in crate::commands) fn require_node(
-        &mut self,
+        &self,
         options: &strata_apply::Options,
     ) -> Result<(), Diagnostics> {
         if self.facts.is_some() {
@@ -94,7 +95,7 @@ impl FactArgs {
 
     /// Like [`FactArgs::load`], but follows `ccm apply`: it merges deeply, and `--facts` wins over `--fact`.
     ///
-    /// `ccm` has no sites, so `--fact` wins over those facts, as it does in every other command.
+    /// `ccm` has no sites, so their facts follow the other commands: they replace lists, and `--fact` wins.
     pub(in crate::commands) fn load_merged(
         &self,
         single: &[String],
@@ -106,18 +107,13 @@ impl FactArgs {
         if purpose == Purpose::Run {
             given.host.require_whole_files()?;
         }
-        let layers = match self.facts {
-            Some(_) => [given.environment, single.clone(), given.file],
-            None => [given.environment, given.file, single.clone()],
-        };
-        let mut facts = given.host.facts;
-        for layer in layers {
-            facts = merged(&facts, &Value::map(layer)).map_err(|why| {
-                let message = format!("cannot merge the facts: {why}");
-                Diagnostics::from(
-                    Diagnostic::error("usage", message).hint("reduce the nesting of the facts"),
-                )
-            })?;
+        let mut facts = over(&given.host.facts, given.environment, Lists::Append)?;
+        if self.facts.is_some() {
+            facts = over(&facts, single.clone(), Lists::Append)?;
+            facts = over(&facts, given.file, Lists::Append)?;
+        } else {
+            facts = over(&facts, given.file, Lists::Replace)?;
+            facts = over(&facts, single.clone(), Lists::Append)?;
         }
         for (path, wanted) in Value::map(single).leaves() {
             if wanted.as_str().is_some() && path.get(&facts) != Some(wanted) {
@@ -133,6 +129,17 @@ impl FactArgs {
         let file = self.host.given_file(self.facts.as_deref(), sources, &mut warnings)?;
         let environment = if self.env_facts { environment() } else { Map::default() };
         Ok(Given { host, environment, file, warnings })
+    }
+}
+
+fn over(lower: &Value, higher: Map, lists: Lists) -> Result<Value, Diagnostics> {
+    let layers = [Value::map(higher), lower.clone()];
+    match strata_merge::merge(&Strategy::Overlay(lists), &layers, &mut NoLog) {
+        Ok(merged) => Ok(merged.unwrap_or(Value::NULL)),
+        Err(why) => {
+            let error = Diagnostic::error("usage", format!("cannot merge the facts: {why}"));
+            Err(error.hint("reduce the nesting of the facts").into())
+        }
     }
 }
 

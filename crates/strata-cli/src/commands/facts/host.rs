@@ -26,17 +26,13 @@ pub(in crate::commands) struct HostArgs {
     /// The facts of the site that stand in for `--facts`.
     #[arg(skip)]
     site_facts: Option<PathBuf>,
-    /// Whether `--node` names a new host that the command line describes, or the local one.
+    /// Whether the command line sets single facts, and so can describe a new host.
     #[arg(skip)]
-    needs_no_file: bool,
-    #[arg(skip)]
-    notes: Diagnostics,
+    has_own_facts: bool,
 }
 
 impl HostArgs {
     /// Takes the site's facts if they describe one host, or `--node` chooses one. Call it only without `--facts`.
-    ///
-    /// `has_own_facts` says whether the command line sets single facts, and so can describe a new host.
     pub(in crate::commands) fn find_in(
         &mut self,
         site: &Settings,
@@ -49,8 +45,8 @@ impl HostArgs {
             self.site_facts = site.existing_facts()?.filter(|facts| !is_fleet(facts));
             return Ok(());
         };
-        self.site_facts = site.facts_of_host(node, has_own_facts, &mut self.notes)?;
-        self.needs_no_file = self.site_facts.is_none() && has_own_facts;
+        self.site_facts = site.facts_of_host(node, has_own_facts)?;
+        self.has_own_facts = has_own_facts;
         Ok(())
     }
 
@@ -58,24 +54,25 @@ impl HostArgs {
         self.node.as_deref()
     }
 
+    /// Fails if `--node` has no facts, unless it names a new host or the one that the command works on.
     #[cfg(unix)]
-    pub(super) fn require_node(
-        &mut self,
-        options: &strata_apply::Options,
-    ) -> Result<(), Diagnostics> {
+    pub(super) fn require_node(&self, options: &strata_apply::Options) -> Result<(), Diagnostics> {
         let Some(node) = self.node_without_facts() else { return Ok(()) };
-        if options.host_name().is_some_and(|own| strata_apply::is_same_host(&own, node)) {
-            self.needs_no_file = true;
+        let is_own = options.host_name().is_some_and(|own| strata_apply::is_same_host(&own, node));
+        if self.has_own_facts || is_own {
             return Ok(());
         }
-        Err(Diagnostic { severity: strata_diagnostics::Severity::Error, ..no_facts(node) }.into())
+        let mut errors = Diagnostics::from(no_facts(node));
+        errors.deny_warnings();
+        Err(errors)
     }
 
-    /// Returns the name of `--node` if nothing has facts for it. Call it only without `--facts`.
+    /// Returns the name of `--node` if no file has facts for it. Call it only without `--facts`.
     fn node_without_facts(&self) -> Option<&str> {
-        let has_facts =
-            self.site_facts.is_some() || self.needs_no_file || self.saved_facts().is_some();
-        self.node().filter(|_| !has_facts)
+        if self.site_facts.is_some() || self.saved_facts().is_some() {
+            return None;
+        }
+        self.node()
     }
 
     pub(super) const fn options(&self) -> [(&'static str, bool); 2] {
@@ -109,7 +106,6 @@ impl HostArgs {
         sources: &SourceMap,
         warnings: &mut Diagnostics,
     ) -> Result<Map, Diagnostics> {
-        warnings.extend(self.notes.clone());
         if let Some(path) = path.or(self.site_facts.as_deref()) {
             return self.file(path, sources, warnings);
         }
@@ -133,7 +129,7 @@ impl HostArgs {
 }
 
 fn no_facts(node: &str) -> Diagnostic {
-    let message = format!("there are no facts for `--node {}`", one_line(node));
+    let message = format!("`--node {}` has no effect without a facts file", one_line(node));
     Diagnostic::warning("facts-host", message)
         .hint("pass `--facts PATH`, or set `facts` in strata.toml")
 }

@@ -84,8 +84,8 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
 
 impl Args {
     pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
-        let has_single_facts = self.single.is_given() || !self.split().1.is_empty();
-        self.given.find_in(site, has_single_facts)?;
+        let has_own_facts = self.single.is_given() || !self.split().1.is_empty();
+        self.given.find_in(site, has_own_facts)?;
         Ok(self)
     }
 

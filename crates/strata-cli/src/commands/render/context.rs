@@ -131,22 +131,30 @@ impl ContextArgs {
         let Some(source) = self.hiera.clone().or_else(of_environment) else { return Ok(None) };
         let file = remote::read(&source, || &outside.fetcher, sources, warnings)?;
         let document = Document::read(&file, Document::DATA_KEY)?;
-        if purpose == Purpose::Run && !has_data(&document) {
-            let message = format!("`{}` has neither `data` nor `overrides`", one_line(file.name()));
-            let hint = "put its values under `data:`, or pass a plain file with `--data-file`";
-            return Err(Diagnostic::error("document-key", message).hint(hint).into());
+        if purpose == Purpose::Run {
+            require_data(&document, file.name())?;
         }
         warnings.extend(document.warnings().clone());
         Ok(Some(document))
     }
 }
 
-/// An empty section counts, because somebody has written it. Any other value than a map would be ignored.
-fn has_data(document: &Document) -> bool {
-    [Document::DATA_KEY, "overrides"].into_iter().any(|name| {
-        let section = document.root().get(Key::new(name));
-        section.is_some_and(|it| it.is_null() || it.as_map().is_some())
-    })
+/// Fails if a run would go on without the values of a document, or with their ciphertext.
+fn require_data(document: &Document, name: &str) -> Result<(), Diagnostics> {
+    let section = |name| document.root().get(Key::new(name));
+    let name = one_line(name);
+    if section("sops").and_then(Value::as_map).is_some_and(|it| it.get(Key::new("mac")).is_some()) {
+        let error = Diagnostic::error("sops-encrypted", format!("`{name}` is encrypted with sops"));
+        return Err(error.hint("decrypt it first, for example with `sops exec-file`").into());
+    }
+    // An empty section counts, because somebody has written it. Any other value than a map would be ignored.
+    let has = |name| section(name).is_some_and(|it| it.is_null() || it.as_map().is_some());
+    if has(Document::DATA_KEY) || has("overrides") {
+        return Ok(());
+    }
+    let message = format!("`{name}` has neither `data` nor `overrides`");
+    let hint = "put its values under `data:`, or pass a plain file with `--data-file`";
+    Err(Diagnostic::error("document-key", message).hint(hint).into())
 }
 
 /// The languages of CCM have only strings as keys, and only floats of 64 bits.

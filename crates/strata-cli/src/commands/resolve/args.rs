@@ -83,14 +83,10 @@ pub(crate) enum Form {
 impl Args {
     pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
         if self.facts.is_none() {
-            let has_own_facts = self.fact.is_given() || !self.set.is_empty() || self.env_facts;
+            let has_own_facts = self.fact.is_given() || !self.set.is_empty();
             self.host.find_in(site, has_own_facts)?;
         }
         Ok(self)
-    }
-
-    pub(crate) fn path(&self) -> Option<PathBuf> {
-        self.source().ok().map(PathBuf::from)
     }
 
     pub(crate) fn source(&self) -> Result<String, Diagnostics> {

@@ -34,7 +34,7 @@ impl Settings {
         let root_module = self.root_module_for(directory);
         let manifest = manifest.map(Path::to_owned).or_else(|| self.manifest_of(&root_module));
         let mut found = FoundProject { root_module, manifest, ..FoundProject::default() };
-        if found.manifest.is_some() {
+        if found.manifest.is_some() || !found.root_module.is_dir() {
             return found;
         }
         if let Some(own) = projects::manifests_for(&shortened(&found.root_module)).first() {
