@@ -618,6 +618,18 @@ fn a_call_with_the_same_code_still_changes_with_the_files_that_it_reads() {
 }
 
 #[test]
+fn a_key_selects_the_site_that_has_it() {
+    let setup = "put chart/values.yaml 'db: {host: a}'; put chart/values-live.yaml 'size: 2'";
+    let Some(site) = stacks(setup) else { return };
+    site.expect(0, "strata diff --key db");
+    has(
+        &site.expect(4, "echo 'db: {host: b}' >chart/values.yaml; strata diff --key db"),
+        "db.host",
+    );
+    site.expect(2, "strata diff --key bd");
+}
+
+#[test]
 fn a_key_must_exist_even_if_no_change_reaches_it() {
     let setup = r#"put one/main.tf 'resource "aws_vpc" "only_here" { count = 2 }'
         put two/main.tf 'module "net" {' 'source = "./net"' 'size = 1' '}'

@@ -1,12 +1,10 @@
 //! A host that does not exist yet: `--node NEW --fact role=web`, or `--like web1 --fact site=fra`.
 
-use strata_diagnostics::{Diagnostic, Diagnostics, full_name, one_line};
+use strata_diagnostics::{Diagnostic, Diagnostics, full_name};
 use strata_hiera::Facts;
 use strata_site::samples::{self, Sample};
 use strata_site::{Selection, host_name};
 use strata_value::{Key, Map, Value};
-
-use super::site::NO_FACTS;
 
 /// Describes a host that is not among those of a site.
 #[derive(Clone, Debug, Default)]
@@ -21,13 +19,6 @@ pub struct NewHost {
 }
 
 impl NewHost {
-    /// Says that a name is not among the site's hosts, in case it is misspelled.
-    pub fn note(name: &str) -> Diagnostic {
-        let message =
-            format!("`{}` is a new host, which has only the facts of `--fact`", one_line(name));
-        Diagnostic::info(NO_FACTS, message)
-    }
-
     /// Makes the host. A site has either `hosts` or `samples`.
     pub(crate) fn among(&self, hosts: &[Facts], samples: &[Sample]) -> Result<Facts, Diagnostics> {
         let Some(like) = &self.like else {

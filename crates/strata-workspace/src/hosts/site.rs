@@ -26,7 +26,7 @@ use crate::{NewHost, Select, Workspace, layout};
 /// The errors of a directory that is empty or holds something other than facts.
 const NOT_HOSTS: [&str; 2] = ["manifest-hosts", "facts-host"];
 
-pub(super) const NO_FACTS: Code = "site-no-facts";
+const NO_FACTS: Code = "site-no-facts";
 
 /// The hosts that have a tree here.
 #[derive(Clone)]
@@ -268,9 +268,14 @@ impl Workspace {
             facts: self.options.overrides.clone(),
         };
         if new.like.is_none() && !hosts.is_empty() {
-            let note = NewHost::note(name.unwrap_or_default());
+            let message = format!(
+                "`{}` is a new host, which has only the facts of `--fact`",
+                one_line(name.unwrap_or_default())
+            );
             self.warn(
-                note.hint("to start from the facts of another host, add `--like HOST`").into(),
+                Diagnostic::info(NO_FACTS, message)
+                    .hint("to start from the facts of another host, add `--like HOST`")
+                    .into(),
             );
         }
         let mut warnings = Diagnostics::new();

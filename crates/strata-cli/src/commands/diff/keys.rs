@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use globset::{Glob, GlobMatcher};
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_site::search::similar_key;
-use strata_workspace::SiteDiff;
+use strata_workspace::{DiffRequest, SiteDiff};
 
 use crate::report::one_line;
 
@@ -28,36 +28,50 @@ impl<'k> KeyFilter<'k> {
         Self { globs: matchers.iter().map(glob).collect() }
     }
 
-    /// Whether to compare a key. It also notes that the key exists.
-    pub(super) fn selects(&self, key: &str) -> bool {
-        let mut is_selected = false;
-        for glob in self.globs.iter().filter(|glob| glob.selects(key)) {
-            glob.has_matched.store(true, Ordering::Relaxed);
-            is_selected = true;
+    /// Calls `review` with a request for only these keys, and notes which globs match. Without globs, it asks for all.
+    pub(super) fn review(
+        &self,
+        request: DiffRequest<'_>,
+        review: impl FnOnce(&DiffRequest<'_>) -> Result<SiteDiff, Diagnostics>,
+    ) -> Result<SiteDiff, Diagnostics> {
+        let is_wanted = |key: &str| self.selects(key);
+        let awaits_key = || self.has_unmatched();
+        let mut request = request;
+        if !self.globs.is_empty() {
+            request.keys = Some(&is_wanted);
+            request.awaits_key = Some(&awaits_key);
         }
-        is_selected
+        let result = review(&request)?;
+        if self.has_unmatched() {
+            // The diff has asked only about the keys that may differ.
+            for key in keys_of(&result) {
+                self.selects(key);
+            }
+        }
+        Ok(result)
     }
 
     pub(super) fn has_unmatched(&self) -> bool {
         self.unmatched().next().is_some()
     }
 
-    /// Notes which keys exist on the two sides. The diff itself has asked only about those that may differ.
-    pub(super) fn note_keys_of(&self, result: &SiteDiff) {
-        if self.has_unmatched() {
-            for key in keys_of(result) {
-                self.selects(key);
-            }
-        }
-    }
-
     /// Fails for each glob that has matched no key. A job that guards a renamed key would pass forever.
-    pub(super) fn require_matches(&self, result: &SiteDiff) -> Result<(), Diagnostics> {
+    pub(super) fn require_matches(&self, result: SiteDiff) -> Result<SiteDiff, Diagnostics> {
         let mut errors = Diagnostics::new();
         for glob in self.unmatched() {
-            errors.push(no_key(glob.matcher.glob().glob(), &keys_of(result)));
+            errors.push(no_key(glob.matcher.glob().glob(), &keys_of(&result)));
         }
-        if errors.is_empty() { Ok(()) } else { Err(errors) }
+        if errors.is_empty() { Ok(result) } else { Err(errors) }
+    }
+
+    /// Whether to compare a key. It also notes that the key exists.
+    fn selects(&self, key: &str) -> bool {
+        let mut is_selected = false;
+        for glob in self.globs.iter().filter(|glob| glob.selects(key)) {
+            glob.has_matched.store(true, Ordering::Relaxed);
+            is_selected = true;
+        }
+        is_selected
     }
 
     fn unmatched(&self) -> impl Iterator<Item = &KeyGlob<'k>> {

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use globset::GlobMatcher;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_workspace::{DiffRequest, Settings, SiteDiff};
+use strata_workspace::{DiffRequest, Settings, SiteDiff, Workspace};
 
 use crate::changes::{self, FormatOptions};
 use crate::commands::completions::candidates;
@@ -85,16 +85,14 @@ pub(crate) fn run(
     let mut status = Status::Success;
     // Freeing a large site takes time, and the program is about to end.
     let mut results = ManuallyDrop::new(Vec::new());
-    let keys = KeyFilter::new(&args.key);
     let mut format = args.format;
-    for Compared { result, sources, is_in_root_module } in args.compare(&keys, site, report)? {
+    for Compared { result, sources, is_in_root_module } in args.compare(site, report)? {
         match result {
             Ok(mut result) => {
                 if global.verbose {
                     let of_sides = result.fleets.iter().flat_map(|it| fleet::sources_of(&**it));
                     report.list_sorted(of_sides.chain([&*sources]));
                 }
-                keys.require_matches(&result)?;
                 result.notes.extend(unknown_keys(&result));
                 format.repeats_resources |= is_in_root_module;
                 results.push(result);
@@ -122,23 +120,19 @@ struct Compared {
     is_in_root_module: bool,
 }
 
+impl Compared {
+    fn of_site(result: Result<SiteDiff, Diagnostics>, site: &Workspace, is_first: bool) -> Self {
+        let is_in_root_module = is_first && module::is_around_user(site);
+        Self { result, sources: Arc::clone(site.sources()), is_in_root_module }
+    }
+}
+
 impl Args {
-    fn compare(
-        &self,
-        keys: &KeyFilter<'_>,
-        settings: &Settings,
-        report: &Report,
-    ) -> Result<Vec<Compared>, Diagnostics> {
-        let is_wanted = |key: &str| keys.selects(key);
-        let awaits_key = || keys.has_unmatched();
+    fn compare(&self, settings: &Settings, report: &Report) -> Result<Vec<Compared>, Diagnostics> {
         let mut request = DiffRequest::new(self.format.audience());
         request.revisions = &self.revisions;
         request.is_staged = self.staged;
         request.is_data_only = self.data_only;
-        if !self.key.is_empty() {
-            request.keys = Some(&is_wanted);
-            request.awaits_key = Some(&awaits_key);
-        }
         let sites = if let [old, new] = &self.between[..] {
             request.between = Some([old, new]);
             self.fleet.site_of(&self.between, settings).map(|it| &*vec![it].leak())
@@ -148,43 +142,64 @@ impl Args {
 
         if module::is_meant(self, sites.as_ref().ok().map(|it| &it[0])) {
             let sources = Arc::default();
-            let result = module::open(self, &sources).and_then(|it| it.review(&request, settings));
+            let keys = KeyFilter::new(&self.key);
+            let result = module::open(self, &sources)
+                .and_then(|stack| keys.review(request, |request| stack.review(request, settings)))
+                .and_then(|result| keys.require_matches(result));
             return Ok(vec![Compared { result, sources, is_in_root_module: false }]);
         }
-        let sites = if self.key.is_empty() { sites? } else { fleet::only_first(sites?, report) };
+        if !self.key.is_empty() {
+            return Ok(vec![self.compare_keys(sites?, request, report)]);
+        }
         let mut all = Vec::new();
-        for site in sites {
+        for site in sites? {
             let result = report.while_asking(site, "comparing", || site.review(&request));
-            if let Ok(result) = &result {
-                self.search_other_hosts(keys, result, &request, settings);
-            }
-            let is_in_root_module = all.is_empty() && module::is_around_user(site);
-            all.push(Compared { result, sources: Arc::clone(site.sources()), is_in_root_module });
+            all.push(Compared::of_site(result, site, all.is_empty()));
             // Stacks would refuse it.
             request.is_data_only = false;
         }
         Ok(all)
     }
 
-    /// A key that only unselected hosts have is not misspelled, so one job can guard it for each environment.
-    fn search_other_hosts(
+    /// Compares the first site that has all the keys. If none does, the errors are those of the first site.
+    fn compare_keys(
         &self,
-        keys: &KeyFilter<'_>,
-        result: &SiteDiff,
-        request: &DiffRequest<'_>,
-        settings: &Settings,
-    ) {
-        keys.note_keys_of(result);
-        if !keys.has_unmatched() {
-            return;
+        sites: &[Workspace],
+        mut request: DiffRequest<'_>,
+        report: &Report,
+    ) -> Compared {
+        let mut refusal = None;
+        for (at, site) in sites.iter().enumerate() {
+            let keys = KeyFilter::new(&self.key);
+            let review = || keys.review(request, |request| site.review(request));
+            let result = match report.while_asking(site, "comparing", review) {
+                Ok(result) => result,
+                Err(errors) => return Compared::of_site(Err(errors), site, at == 0),
+            };
+            if keys.has_unmatched() {
+                self.search_other_hosts(&keys, site, request);
+            }
+            match keys.require_matches(result) {
+                Ok(result) => {
+                    fleet::only_first(&sites[at..], report);
+                    return Compared::of_site(Ok(result), site, at == 0);
+                }
+                Err(errors) => refusal = refusal.or(Some(errors)),
+            }
+            // Stacks would refuse it.
+            request.is_data_only = false;
         }
-        // An error here concerns hosts that the user has not asked about. The key then counts as missing.
-        let Some(Ok(sites)) = self.fleet.without_selection().map(|all| all.sites(settings)) else {
-            return;
-        };
-        let whole = sites.iter().find(|site| site.kind_name() == result.kind);
-        if let Some(Ok(of_all)) = whole.map(|site| site.review(request)) {
-            keys.note_keys_of(&of_all);
+        Compared::of_site(Err(refusal.unwrap_or_default()), &sites[0], true)
+    }
+
+    /// A key that only unselected hosts have is not misspelled, so one job can guard it for each environment.
+    ///
+    /// An error here concerns hosts that the user has not asked about. The key then counts as missing.
+    fn search_other_hosts(&self, keys: &KeyFilter<'_>, site: &Workspace, request: DiffRequest<'_>) {
+        let Some(options) = self.fleet.without_selection() else { return };
+        let sites = options.sites(site.settings()).unwrap_or_default();
+        if let Some(whole) = sites.iter().find(|it| it.kind_name() == site.kind_name()) {
+            let _ = keys.review(request, |request| whole.review(request));
         }
     }
 }
