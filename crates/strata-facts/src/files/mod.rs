@@ -26,7 +26,7 @@ pub use read::read_facts;
 /// Empty paths and missing files are ignored. Relative directories, symbolic links, and unreadable
 /// or invalid files are skipped with a warning. Numbers follow [`read_facts`].
 pub fn fact_files(system: &Path, user: &Path) -> Gathered {
-    let Files { facts, warnings, .. } = Files::read([system, user], Numbers::Floats);
+    let Files { facts, warnings, .. } = Files::read([system, user], Rules::Ccm);
     Gathered { facts, warnings }
 }
 
@@ -35,18 +35,26 @@ pub(crate) struct Files {
     pub(crate) warnings: Diagnostics,
     /// The files that were merged.
     pub(crate) paths: Vec<PathBuf>,
-    numbers: Numbers,
+    rules: Rules,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Rules {
+    /// Exactly those of the vectors `ccm/file_facts`.
+    Ccm,
+    /// JSON integers stay integers. A dangling link gets a warning, because its target may be unmounted.
+    Own,
 }
 
 impl Files {
-    /// Like [`fact_files`], but keeps JSON integers as integers.
+    /// Like [`fact_files`], with [our own rules](Rules::Own).
     pub(crate) fn of(system: &Path, user: &Path) -> Self {
-        Self::read([system, user], Numbers::AsWritten)
+        Self::read([system, user], Rules::Own)
     }
 
-    fn read(directories: [&Path; 2], numbers: Numbers) -> Self {
+    fn read(directories: [&Path; 2], rules: Rules) -> Self {
         let (facts, warnings) = (empty_map(), Diagnostics::new());
-        let mut all = Self { facts, warnings, paths: Vec::new(), numbers };
+        let mut all = Self { facts, warnings, paths: Vec::new(), rules };
         for directory in directories {
             all.add_directory(directory);
         }
@@ -64,19 +72,23 @@ impl Files {
         let directory = cleaned(directory);
         for name in ["facts.json", "facts.yaml"] {
             let file = directory.join(name);
-            if file.exists() || is_link(&file) {
+            if self.exists(&file) {
                 self.add_file(&file);
             }
         }
         self.add_fragments(&directory.join("facts.d"));
     }
 
+    fn exists(&self, path: &Path) -> bool {
+        path.exists() || self.rules == Rules::Own && is_link(path)
+    }
+
     fn add_fragments(&mut self, directory: &Path) {
-        if is_link(directory) {
-            self.warnings.push(link(directory));
+        if !self.exists(directory) {
             return;
         }
-        if !directory.exists() {
+        if is_link(directory) {
+            self.warnings.push(link(directory));
             return;
         }
         match fragments(directory) {
@@ -90,8 +102,12 @@ impl Files {
             self.warnings.push(link(file));
             return;
         }
-        let read = read_file(file, self.numbers, &mut self.warnings)
-            .map(|facts| merged(&self.facts, &facts));
+        let numbers = match self.rules {
+            Rules::Ccm => Numbers::Floats,
+            Rules::Own => Numbers::AsWritten,
+        };
+        let read =
+            read_file(file, numbers, &mut self.warnings).map(|facts| merged(&self.facts, &facts));
         match read {
             Ok(Ok(all)) => {
                 self.facts = all;

@@ -70,7 +70,7 @@ fn only_the_directory_may_be_a_link() {
     assert_eq!(gathered.facts, read_facts("expected", b"b: 1\n".to_vec(), false).expect("facts"));
     assert_eq!(
         messages(root.path(), &gathered),
-        ["skipping `sys/facts.json`", "skipping `sys/facts.d`"]
+        ["cannot use `sys/facts.json`", "cannot use `sys/facts.d`"]
     );
 }
 
