@@ -84,7 +84,7 @@ fn named_paths(command: &Command) -> Vec<PathBuf> {
         Command::Deploy(args) => args.project.directory.clone(),
         Command::Publish(args) => args.project.directory.clone(),
         Command::Resolve(args) => args.source().ok().map(PathBuf::from),
-        Command::Render(args) => Some(args.file.clone()),
+        Command::Render(args) => Some(args.file_in_site()),
         Command::Plan(args) => args.source_in_site(),
         Command::Apply(args) => args.plan.source_in_site(),
         Command::Diff(args) => args.module.clone(),

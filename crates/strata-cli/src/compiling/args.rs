@@ -12,7 +12,7 @@ use strata_workspace::compile::{
     CompileOptions, FoundProject, HostFinder, ProjectCompiler, ProjectHost,
 };
 use strata_workspace::hosts::{is_fleet, is_one_host, skipped_files};
-use strata_workspace::{NewHost, Select, Settings};
+use strata_workspace::{Select, Settings};
 
 use crate::hosts::{FactOptions, SelectOptions};
 use crate::report::Report;
@@ -186,10 +186,9 @@ impl HostArgs {
             return Ok(true);
         }
         let Some(name) = select.name() else { return Ok(false) };
-        let is_new = site.facts_of_host(name, true)?.is_none();
-        if is_new {
-            self.notes.push(NewHost::note(name));
-        }
+        let note = site.new_host_note(name)?;
+        let is_new = note.is_some();
+        self.notes.extend(note);
         Ok(is_new)
     }
 

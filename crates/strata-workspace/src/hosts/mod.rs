@@ -30,7 +30,7 @@ use std::sync::Arc;
 
 use strata_codec::Document;
 use strata_codec::yaml::Flavor;
-use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, SourceMap, is_short_for};
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_facts::{Host, Hosts, with_facter_names};
 use strata_hiera::Facts;
 use strata_value::{Key, Map, Value};
@@ -332,17 +332,17 @@ pub fn is_fleet(facts: &Path) -> bool {
     facts.is_dir() || facts.is_file() && has_several_hosts(facts).unwrap_or(false)
 }
 
-/// Whether `facts` lists hosts, but not this one. An unreadable file may have it, and fails when the command reads it.
-pub(crate) fn lacks_host(facts: &Path, name: &str) -> bool {
+/// Lists the hosts of a fleet. Returns `None` for other facts, and for unreadable ones, which fail when a command reads them.
+pub(crate) fn host_names(facts: &Path) -> Option<Vec<String>> {
     if facts.is_dir() {
-        return !has_host(facts, name);
+        return Some(directory::listed(facts).ok()?.into_iter().map(|file| file.name).collect());
+    }
+    if !is_fleet(facts) {
+        return None;
     }
     let sources = SourceMap::default();
-    let reader = Reader::new(Flavor::PsychObjects, &sources).without_locations();
-    let is_meant = |host: &Host| {
-        host.name.as_deref().is_some_and(|known| known == name || is_short_for(name, known))
-    };
-    is_fleet(facts) && reader.all(facts).is_ok_and(|hosts| !hosts.all().iter().any(is_meant))
+    let hosts = Reader::new(Flavor::PsychObjects, &sources).without_locations().all(facts).ok()?;
+    Some(hosts.all().iter().filter_map(|host| host.name.clone()).collect())
 }
 
 /// Warns of the files in a directory of facts that seem to be hosts, but are not read as such.

@@ -11,13 +11,15 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock};
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{
+    Diagnostic, Diagnostics, SourceMap, did_you_mean, is_short_for, one_line,
+};
 use strata_files::{DecryptSops, Files};
 use strata_hiera::Facts;
 use strata_site::AnyFleet;
 use strata_site::layered::{LayeredFleet, Project, Reading};
 
-use crate::hosts::lacks_host;
+use crate::hosts::host_names;
 use crate::terraform::InCache;
 use crate::{Options, Settings, Workspace};
 pub use lock::{LockUpdate, ModuleLocker};
@@ -119,18 +121,21 @@ impl Settings {
         Ok(path.is_dir().then_some(path))
     }
 
-    /// Returns the facts in which to find the host of `--node`.
-    ///
-    /// There are none for a new host. That is a name which the site lacks, if the command line `has_own_facts`.
-    pub fn facts_of_host(
-        &self,
-        name: &str,
-        has_own_facts: bool,
-    ) -> Result<Option<PathBuf>, Diagnostics> {
-        match self.find_facts()? {
-            Some(facts) if has_own_facts && lacks_host(&facts, name) => Ok(None),
-            facts => Ok(facts),
+    /// Returns a note if the site has facts for its hosts, but none for this name. With `--fact`, that is a new host.
+    pub fn new_host_note(&self, name: &str) -> Result<Option<Diagnostic>, Diagnostics> {
+        let Some(names) = self.find_facts()?.as_deref().and_then(host_names) else {
+            return Ok(None);
+        };
+        if names.iter().any(|known| known == name || is_short_for(name, known)) {
+            return Ok(None);
         }
+        let message =
+            format!("the site has no facts for `{}`, so it is a new host", one_line(name));
+        let note = Diagnostic::info("site-no-facts", message);
+        Ok(Some(match did_you_mean(name, names.iter().map(String::as_str)) {
+            Some(close) => note.hint(format!("did you mean `{}`?", one_line(close))),
+            None => note,
+        }))
     }
 }
 

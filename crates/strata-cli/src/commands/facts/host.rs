@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use strata_codec::yaml::Flavor;
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, one_line};
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceMap, one_line};
 use strata_facts::{Gathered, Manager, Options, SshKeys};
 use strata_files::path::PathExt as _;
 use strata_value::{Map, Value};
@@ -29,6 +29,9 @@ pub(in crate::commands) struct HostArgs {
     /// Whether the command line sets single facts, and so can describe a new host.
     #[arg(skip)]
     has_own_facts: bool,
+    /// Is set if `--node` names a new host of the site.
+    #[arg(skip)]
+    new_host: Option<Diagnostic>,
 }
 
 impl HostArgs {
@@ -45,7 +48,12 @@ impl HostArgs {
             self.site_facts = site.existing_facts()?.filter(|facts| !is_fleet(facts));
             return Ok(());
         };
-        self.site_facts = site.facts_of_host(node, has_own_facts)?;
+        if has_own_facts {
+            self.new_host = site.new_host_note(node)?;
+        }
+        if self.new_host.is_none() {
+            self.site_facts = site.find_facts()?;
+        }
         self.has_own_facts = has_own_facts;
         Ok(())
     }
@@ -109,7 +117,11 @@ impl HostArgs {
         if let Some(path) = path.or(self.site_facts.as_deref()) {
             return self.file(path, sources, warnings);
         }
-        warnings.extend(self.node_without_facts().map(no_facts));
+        match self.new_host.clone() {
+            // The name changes nothing here, so it is more likely to be misspelled than new.
+            Some(note) => warnings.push(Diagnostic { severity: Severity::Warning, ..note }),
+            None => warnings.extend(self.node_without_facts().map(no_facts)),
+        }
         Ok(Map::default())
     }
 

@@ -25,7 +25,7 @@ pub(in crate::commands) struct ContextArgs {
     pub(super) reveal: bool,
     /// A document to resolve and merge over the manifest's data [env: `CCM_HIERA_DATA`]
     #[arg(long, value_name = "SOURCE")]
-    hiera: Option<String>,
+    pub(super) hiera: Option<String>,
     /// A fact, for example `role=db`; overrides the facts of the host and of the site, but not `--facts`
     #[arg(long, value_name = "NAME=VALUE", help_heading = "Facts")]
     fact: Vec<String>,

@@ -42,7 +42,7 @@ pub(crate) struct Args {
     /// The manifest or template; `-` is standard input. A manifest and its files can also be a
     /// `.tar.gz` at `http(s)://…` or, in NATS, at `obj://BUCKET/NAME`
     #[arg(value_name = "FILE|-")]
-    pub(crate) file: PathBuf,
+    file: PathBuf,
     /// The template language [default: jet for `*.jet`, hcl for `*.hcl` and `*.tmpl`, otherwise
     /// expr]
     #[arg(long, value_enum)]
@@ -95,6 +95,16 @@ impl Args {
         Ok(self)
     }
 
+    /// Returns the file whose site has the hosts. Sites can share a template, so for that it is the document with its data.
+    pub(crate) fn file_in_site(&self) -> PathBuf {
+        match &self.context.hiera {
+            Some(document) if self.engine.is_some() || !has_data_extension(&self.file) => {
+                document.into()
+            }
+            _ => self.file.clone(),
+        }
+    }
+
     fn render(
         &self,
         (file, path): (Arc<SourceFile>, PathBuf),
@@ -134,12 +144,11 @@ impl Args {
         if self.engine.is_some() {
             return Ok(None);
         }
-        let extension = path.extension().and_then(OsStr::to_str).map(str::to_ascii_lowercase);
-        let is_manifest = match extension.as_deref() {
-            Some("yaml" | "yml" | "json") => true,
-            None if path == Path::new("-") => Document::read(file, Document::DATA_KEY)
-                .is_ok_and(|document| Manifest::is_manifest(&document)),
-            _ => false,
+        let is_manifest = if path == Path::new("-") {
+            Document::read(file, Document::DATA_KEY)
+                .is_ok_and(|document| Manifest::is_manifest(&document))
+        } else {
+            has_data_extension(path)
         };
         if is_manifest { Manifest::read(file).map(Some) } else { Ok(None) }
     }
@@ -156,6 +165,11 @@ impl Context<'_> {
         let broken = document.rules().check(&data);
         if broken.is_empty() { Ok(data) } else { Err(broken) }
     }
+}
+
+fn has_data_extension(path: &Path) -> bool {
+    let extension = path.extension().and_then(OsStr::to_str).map(str::to_ascii_lowercase);
+    matches!(extension.as_deref(), Some("yaml" | "yml" | "json"))
 }
 
 fn at_this_time(environment: Environment<'_>) -> Environment<'_> {
