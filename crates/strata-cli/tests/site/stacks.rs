@@ -618,6 +618,15 @@ fn a_call_with_the_same_code_still_changes_with_the_files_that_it_reads() {
 }
 
 #[test]
+fn a_key_of_a_variable_does_not_deny_its_effect() {
+    let setup = r#"put one/main.tf 'variable "size" { default = 1 }' 'resource "aws_vpc" "a" { count = var.size }'"#;
+    let Some(site) = stacks(setup) else { return };
+    let text = site.expect(4, "sed -i s/1/2/ one/main.tf; strata diff --key var.size");
+    has(&text, "1 → 2");
+    assert!(!text.contains("no stack changes") && !text.contains("effect"), "{text}");
+}
+
+#[test]
 fn a_key_selects_the_site_that_has_it() {
     let setup = "put chart/values.yaml 'db: {host: a}'; put chart/values-live.yaml 'size: 2'";
     let Some(site) = stacks(setup) else { return };

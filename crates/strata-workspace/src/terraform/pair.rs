@@ -191,6 +191,8 @@ impl Pair<'_> {
         let mut diff = Diff::of_changes(changes);
         hiding::hide(&mut diff, sides, &self.revised.site.settings, self.revised.secret_inputs);
         let mut changes = sorted(diff.groups.into_iter().flat_map(|it| it.changes), &verdicts);
+        let mut items = sides.iter().flat_map(|side| &side.plan.items);
+        changes.is_partial = items.any(|item| !(self.revised.is_wanted)(&item.address));
         if !exists[0] && exists[1] {
             // Everything is new, and the resources say what that is.
             changes.inputs.clear();

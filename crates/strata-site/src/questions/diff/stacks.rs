@@ -21,6 +21,21 @@ pub struct StackChanges {
     pub inputs: Vec<Change>,
     /// Those that a plan shows, or may.
     pub planned: Vec<Change>,
+    /// Whether some addresses were not compared, so that an input may have an effect that is not among these.
+    pub is_partial: bool,
+}
+
+impl StackChanges {
+    fn evidence(&self) -> HostEvidence {
+        if !self.planned.is_empty() {
+            return HostEvidence::Catalogs { idle_keys: Arc::default() };
+        }
+        if self.is_partial {
+            return HostEvidence::Values;
+        }
+        let idle_keys = self.inputs.iter().map(|it| it.edit.key.clone()).collect();
+        HostEvidence::Catalogs { idle_keys: Arc::new(idle_keys) }
+    }
 }
 
 impl Ledger<'_> {
@@ -29,9 +44,7 @@ impl Ledger<'_> {
         let mut inputs = Tally::default();
         let mut planned = Tally::default();
         for (host, stack) in (0 as HostId..).zip(stacks) {
-            let idle = stack.inputs.iter().filter(|_| stack.planned.is_empty());
-            let idle_keys = Arc::new(idle.map(|it| it.edit.key.clone()).collect());
-            self.close_host_with(host, HostEvidence::Catalogs { idle_keys });
+            self.close_host_with(host, stack.evidence());
             for (at, change) in stack.inputs.into_iter().enumerate() {
                 inputs.merge(Tallied::new(vec![host], change, at));
             }
