@@ -55,22 +55,17 @@ impl ProjectArgs {
         &self.found.root_module
     }
 
-    /// Like [`Self::open`], for a command that changes hosts. It never gives them defaults in place of their layers.
-    #[cfg(unix)]
-    pub(crate) fn open_for_hosts<'s>(
-        &self,
-        hosts: &HostArgs,
-        servers: strata_sources::Options,
-        sources: &'s Arc<SourceMap>,
-        report: &Report,
-    ) -> Result<ProjectCompiler<'s>, Failure> {
-        if self.found.lacks_own_layers && self.vars_file.is_none() {
-            let mut errors = Diagnostics::new();
-            errors.extend(self.found.left_out.clone());
-            errors.deny_warnings();
-            return Err(Failure::of_configuration(errors));
+    /// Fails if the project has layers that nothing names, so that its hosts would get defaults instead.
+    ///
+    /// Layers of another root module are no reason to fail, and `--var-file` gives the values in another way.
+    pub(crate) fn require_own_layers(&self) -> Result<(), Failure> {
+        if !self.found.lacks_own_layers || self.vars_file.is_some() {
+            return Ok(());
         }
-        self.open(hosts, servers, sources, report)
+        let mut errors = Diagnostics::new();
+        errors.extend(self.found.left_out.clone());
+        errors.deny_warnings();
+        Err(Failure::of_configuration(errors))
     }
 
     /// First says what it leaves out, which may explain a later error.
@@ -82,16 +77,17 @@ impl ProjectArgs {
         report: &Report,
     ) -> Result<ProjectCompiler<'s>, Failure> {
         let given_facts = hosts.from.hosts.clone().or_else(|| hosts.from.facts.clone());
+        let facts = given_facts.as_deref().or(self.site_facts.as_deref());
         let mut messages = hosts.notes.clone();
-        messages.extend(self.found.left_out.clone());
-        messages
-            .extend(given_facts.as_deref().or(self.site_facts.as_deref()).and_then(skipped_files));
+        messages.extend(facts.and_then(skipped_files));
         if self.strict {
+            self.require_own_layers()?;
             messages.deny_warnings();
         }
         if messages.has_errors() {
             return Err(Failure::of_configuration(messages));
         }
+        messages.extend(self.found.left_out.clone());
         report.show(&messages, sources);
 
         let mut options = CompileOptions::default();

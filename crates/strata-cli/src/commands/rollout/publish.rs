@@ -103,8 +103,8 @@ impl PublishArgs {
         global: Global,
         report: &Report,
     ) -> Result<Status, manifest::Failure> {
-        let project =
-            self.project.open_for_hosts(&self.host, self.servers.options(), sources, report)?;
+        self.project.require_own_layers()?;
+        let project = self.project.open(&self.host, self.servers.options(), sources, report)?;
         let hosts = match (&self.host.from.hosts, &self.host.from.facts) {
             (Some(all), _) => self.host.all(all, sources)?,
             (None, Some(_)) => vec![self.host.one(sources)?],

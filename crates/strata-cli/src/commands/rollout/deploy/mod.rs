@@ -41,7 +41,10 @@ pub(crate) fn run(
         return Err(Failure::Usage(error.into()));
     }
     let sources = Arc::new(SourceMap::default());
-    let opened = args.project.open_for_hosts(&args.host, args.servers.options(), &sources, report);
+    if let Err(failure) = args.project.require_own_layers() {
+        return Ok(show(failure, report, &sources));
+    }
+    let opened = args.project.open(&args.host, args.servers.options(), &sources, report);
     let project = match opened {
         Ok(project) => project,
         Err(failure) => return Ok(show(failure, report, &sources)),
