@@ -44,7 +44,9 @@ pub struct ManifestSource<'a> {
     pub skip_unknown: bool,
     /// Whether the caller publishes [registrations](crate::Event::registrations). Otherwise they get a warning.
     pub registers: bool,
-    /// Whether warnings are errors, and so are missing children, sources and scaffolds. A warning that only the run can find fails its resource.
+    /// Whether warnings are errors, and so are missing children, sources and scaffolds.
+    ///
+    /// A warning that only the run can find fails its resource.
     pub is_strict: bool,
     inputs: Inputs<'a>,
     files: &'a dyn ManifestFiles,

@@ -23,7 +23,7 @@ pub(in crate::commands) struct HostArgs {
     /// Use the facts of this host, from `--facts` or from the site
     #[arg(short, long, alias = "host", value_name = "NAME", help_heading = "Facts", add = candidates::hosts())]
     node: Option<String>,
-    /// The facts of the site that stand in for `--facts`.
+    /// The site's facts, which replace a missing `--facts`.
     #[arg(skip)]
     site_facts: Option<PathBuf>,
     /// Whether the command line sets single facts, and so can describe a new host.

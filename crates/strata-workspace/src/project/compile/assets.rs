@@ -20,7 +20,7 @@ const FETCH: &str = "config-asset-fetch";
 pub(super) struct Assets {
     options: Options,
     cache: Option<AssetCache>,
-    /// Whether the cache may stand in for a server whose address it cannot confirm.
+    /// Whether to use a cached file without an address if its server cannot be asked.
     takes_unconfirmed: bool,
     results: Mutex<Results>,
 }
