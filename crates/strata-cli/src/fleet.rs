@@ -5,11 +5,11 @@ use std::path::PathBuf;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_hiera::UnknownLevel;
-use strata_site::{AnyFleet, Fleet};
-use strata_workspace::{Options, Settings, Workspace};
+use strata_site::AnyFleet;
+use strata_workspace::{Options, Settings, Sites, Workspace};
 
 use crate::hosts::{NewHostOptions, SelectOptions, VariableOptions};
-use crate::report::Report;
+use crate::report::{Report, Status, one_line};
 use crate::tree::TreeOptions;
 
 #[derive(clap::Args, Clone, Debug, Default)]
@@ -39,14 +39,9 @@ impl FleetOptions {
         Ok(options)
     }
 
-    /// Freeing a large site takes time, and the program is about to end. So the workspace is never dropped.
-    pub(crate) fn open(&self, settings: &Settings) -> Result<&'static Workspace, Diagnostics> {
-        Ok(Box::leak(Box::new(self.site_of(&self.select.plain().names, settings)?)))
-    }
-
-    /// Like [`Self::open`], for all sites of the repository that the options do not rule out.
-    pub(crate) fn sites(&self, settings: &Settings) -> Result<&'static [Workspace], Diagnostics> {
-        Ok(self.site_of(&self.select.plain().names, settings)?.sites().leak())
+    /// Freeing a large site takes time, and the program is about to end. So the sites are never dropped.
+    pub(crate) fn sites(&self, settings: &Settings) -> Result<&'static Sites, Diagnostics> {
+        Ok(Box::leak(Box::new(Sites::find(settings, &self.plain()?)?)))
     }
 
     /// Returns the options for all hosts and environments, unless they are for those already.
@@ -58,21 +53,11 @@ impl FleetOptions {
         all.tree.environment = None;
         Some(all)
     }
-
-    /// Opens the site that has these hosts.
-    pub(crate) fn site_of(
-        &self,
-        names: &[String],
-        settings: &Settings,
-    ) -> Result<Workspace, Diagnostics> {
-        Workspace::with_hosts(settings.clone(), self.plain()?, names)
-    }
 }
 
 /// Says how to go on when results are unknown.
 pub(crate) fn unknown(message: String, fleets: &[&dyn AnyFleet]) -> Diagnostic {
-    let trees = fleets.iter().filter_map(|fleet| fleet.hiera());
-    let flags: BTreeSet<_> = trees.flat_map(Fleet::unknown_level_flags).collect();
+    let flags: BTreeSet<_> = fleets.iter().flat_map(|fleet| fleet.unknown_level_flags()).collect();
     let note = Diagnostic::info(UnknownLevel::CODE, message);
     if flags.is_empty() {
         return note
@@ -83,20 +68,52 @@ pub(crate) fn unknown(message: String, fleets: &[&dyn AnyFleet]) -> Diagnostic {
         .hint(format!("to treat it as empty, pass `{}`", Vec::from_iter(flags).join(" ")))
 }
 
-pub(crate) fn sources_of(fleet: &dyn AnyFleet) -> impl Iterator<Item = &SourceMap> {
-    let of_trees = fleet.hiera().into_iter().flat_map(Fleet::trees).map(|tree| &**tree.sources());
-    of_trees.chain(fleet.layered().map(|it| &**it.source_map()))
+/// Opens the fleet of a site, which is never dropped. After an error, it shows that and changes `status`.
+pub(crate) fn open(
+    site: &Workspace,
+    status: &mut Status,
+    report: &Report,
+) -> Option<&'static dyn AnyFleet> {
+    match report.while_asking(site, "reading the site", || site.any_fleet()) {
+        Ok(fleet) => return Some(&**Box::leak(Box::new(fleet))),
+        // An inner project often gets its hosts only when it is deployed.
+        Err(errors)
+            if site.label().is_some() && errors.iter().all(|it| it.code == "site-no-facts") =>
+        {
+            let message = format!("this leaves out {}, because it has no hosts", title(site));
+            report.show(&Diagnostic::info("site-no-facts", message).into(), &SourceMap::default());
+        }
+        Err(errors) => *status = status.joined(report.errors(&errors, site.sources())),
+    }
+    None
 }
 
 /// Keeps the first site, for an option or a format that has room for only one. A note names each other one.
 pub(crate) fn only_first<'s>(sites: &'s [Workspace], report: &Report) -> &'s [Workspace] {
     for site in &sites[1..] {
-        let message = format!("this leaves out {} of the repository", site.kind_title());
-        let hint = format!("run it again with `--{}`", site.kind_name());
+        let message = format!("this leaves out {}", title(site));
+        let hint = format!("run it again with `{}`", option_for(site));
         report.show(
             &Diagnostic::info("site-found", message).hint(hint).into(),
             &SourceMap::default(),
         );
     }
     &sites[..1]
+}
+
+/// Tells a site from the others in a message.
+pub(crate) fn title(site: &Workspace) -> String {
+    match site.label() {
+        Some(label) => format!("{} in `{}`", site.about().title, one_line(label)),
+        None => format!("{} of the repository", site.about().title),
+    }
+}
+
+/// Returns the option that selects a site.
+pub(crate) fn option_for(site: &Workspace) -> String {
+    match site.label() {
+        Some(label) if site.about().has_facts => format!("-C {}", one_line(label)),
+        Some(label) => format!("-C {} --{}", one_line(label), site.about().name),
+        None => format!("--{}", site.about().name),
+    }
 }

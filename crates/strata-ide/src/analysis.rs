@@ -5,9 +5,7 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_codec::yaml::Flavor;
 use strata_files::path::PathExt as _;
-use strata_site::layered::Project;
 use strata_workspace::{Change, Options, Workspace, real};
 
 use crate::kind::FileKind;
@@ -259,21 +257,19 @@ enum Names {
 
 impl Names {
     fn of(request: &Request<'_>) -> Self {
-        match request.workspace.and_then(Workspace::project) {
+        match request.workspace.map(Workspace::about) {
             _ if request.kind.is_hcl() => Self::Hcl,
-            Some(Project::Settings(_)) => Self::Settings,
-            Some(_) => Self::Hcl,
-            None => Self::Puppet,
+            Some(about) if about.is_plain() => Self::Settings,
+            Some(about) if !about.has_classes => Self::Hcl,
+            _ => Self::Puppet,
         }
     }
 }
 
 /// The file that lists the levels has no meaning in parts.
 fn repair(workspace: &Workspace, path: &Path, text: &str) -> Option<Repair> {
-    let project = workspace.project();
-    if path.ends_with("hiera.yaml") || project.is_some_and(|it| real(it.file()) == real(path)) {
+    if path.ends_with("hiera.yaml") || workspace.is_main_file(path) {
         return None;
     }
-    let flavor = project.map_or(Flavor::Psych, Project::flavor);
-    Repair::new(&path.slashed(), text, Syntax::of(path, flavor)?)
+    Repair::new(&path.slashed(), text, Syntax::of(path, workspace.about().flavor)?)
 }

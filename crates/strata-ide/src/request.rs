@@ -45,12 +45,12 @@ impl<'r> Request<'r> {
 
     /// The workspace, if it is that of a Hiera tree.
     pub(crate) fn tree(&self) -> Option<&'r Workspace> {
-        self.workspace.filter(|it| it.project().is_none())
+        self.workspace.filter(|it| it.about().has_classes)
     }
 
     /// The workspace, if it is that of a layered project, a document or Terraform.
-    pub(crate) fn project(&self) -> Option<&'r Workspace> {
-        self.workspace.filter(|it| it.project().is_some())
+    pub(crate) fn with_layers(&self) -> Option<&'r Workspace> {
+        self.workspace.filter(|it| !it.about().has_classes)
     }
 
     /// `path` is one for the files of the workspace.

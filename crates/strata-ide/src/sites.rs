@@ -4,6 +4,7 @@ use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Report, SourceMap};
+use strata_site::layered::ABOUT_STACKS;
 use strata_workspace::{Change, Options, Settings, Workspace, real};
 
 use crate::kind::FileKind;
@@ -40,9 +41,8 @@ enum Reading {
     Environment(String),
     /// Puppet code that has no hierarchy.
     Code,
-    Stacks,
-    /// The site of this [kind](strata_workspace::TreeOptions::kind) that is beside the usual one.
-    Beside(&'static str),
+    /// The site of this [kind](strata_workspace::TreeOptions::kind).
+    Kind(&'static str),
 }
 
 impl Sites {
@@ -68,13 +68,13 @@ impl Sites {
             // A site file above the repository is that of another site.
             return self.open(
                 nearest(&[Settings::FILE_NAME, ".git"]).unwrap_or(directory),
-                Reading::Stacks,
+                Reading::Kind(ABOUT_STACKS.name),
             );
         }
         let roots: Vec<_> = MARKERS.into_iter().filter_map(nearest).collect();
         for root in &roots {
             if kind == FileKind::Data
-                && let Some(id) = self.open_beside(root, file)
+                && let Some(id) = self.open_plain(root, file)
             {
                 return Some(id);
             }
@@ -86,11 +86,12 @@ impl Sites {
         self.open(root, Reading::Code).filter(|id| self.takes(*id, kind))
     }
 
-    /// Opens the further site of a repository that has a file, if there is one.
-    fn open_beside(&mut self, root: &Path, file: &Path) -> Option<SiteId> {
-        let first = self.open(root, Reading::Usual).or_else(|| self.open(root, Reading::Stacks))?;
-        let kind = self.workspaces[first].kind_beside_for(file)?;
-        self.open(root, Reading::Beside(kind))
+    /// Opens the site of plain data that has a file, if there is one.
+    fn open_plain(&mut self, root: &Path, file: &Path) -> Option<SiteId> {
+        let mut kinds = strata_workspace::Sites::kinds().filter(|about| about.is_plain());
+        kinds.find_map(|about| {
+            self.open(root, Reading::Kind(about.name)).filter(|id| self.workspaces[*id].reads(file))
+        })
     }
 
     /// Takes note that an answer about a file of a site has led to another file.
@@ -134,8 +135,8 @@ impl Sites {
     fn takes(&self, id: SiteId, kind: FileKind) -> bool {
         let workspace = &self.workspaces[id];
         match kind {
-            FileKind::Puppet(_) => workspace.project().is_none(),
-            FileKind::Hcl => workspace.project().is_some() && !workspace.has_own_hosts(),
+            FileKind::Puppet(_) => workspace.about().has_classes,
+            FileKind::Hcl => workspace.about().has_facts && !workspace.about().has_classes,
             _ => true,
         }
     }
@@ -161,12 +162,12 @@ impl Sites {
             Reading::Usual => {}
             Reading::Environment(name) => options.tree.environment = Some(name.clone()),
             Reading::Code => options.tree.may_lack_hierarchy = true,
-            Reading::Stacks => options.tree.stacks = true,
-            Reading::Beside(kind) => options.tree.kind = Some(kind),
+            Reading::Kind(kind) => options.tree.kind = Some(kind),
         }
         let id = match Workspace::open(root, options) {
             Ok(workspace)
-                if workspace.has_site() && workspace.has_stacks() == (key.1 == Reading::Stacks) =>
+                if workspace.has_site()
+                    && (matches!(key.1, Reading::Kind(_)) || !workspace.about().has_plans) =>
             {
                 self.paths_to_watch.extend(workspace.inputs_with_modules());
                 self.workspaces.push(workspace);

@@ -5,6 +5,7 @@ info:
   description: >-
     Every page of the explorer is JSON below `/api`. A secret is replaced with the string `(sensitive)`.
     Later versions may add fields. The routes below `/api/v1` are those of Hiera Data Manager (HDM).
+    A further site of the repository has the same routes below `/sites/NAME`.
 security: [{}, {bearer: []}, {basic: []}]
 paths:
   /api/site:
@@ -500,6 +501,7 @@ components:
           description: As in `strata diff --format json`. It is there only if something was not compared.
           items: {type: object, required: [reason, items], properties: {reason: *string, items: *strings}}
         unread: *strings
+        not_read: *strings
         remainders:
           type: array
           description: What no host shows of the change, as in `strata diff --format json`.
@@ -532,7 +534,7 @@ components:
       properties:
         matches:
           type: array
-          items:
+          items: &match
             type: object
             description: Only a match of the kind `value` has `key`, `path`, `location` and `value`. It lacks `value` if a key inside the value matches.
             required: [kind, name, host, page]
@@ -545,6 +547,7 @@ components:
               path: *string
               location: {$ref: "#/components/schemas/Location"}
               value: {}
+        in_other_sites: {type: array, items: *match, description: "Only in a repository with several sites."}
     HdmEnvironment: {type: object, required: [name, in_use], properties: {name: *string, in_use: {type: boolean}}}
     HdmLevel:
       type: object

@@ -111,7 +111,8 @@ const [field, matches] = [search.elements.q, $("#matches")];
 
 async function find(parameters) {
   const answer = await fetch(`${root}/api/search?${new URLSearchParams(parameters)}`);
-  return (await answer.json()).matches ?? [];
+  const found = await answer.json();
+  return [...(found.matches ?? []), ...(found.in_other_sites ?? [])];
 }
 
 /** Puts the page of all matches before the first value, because whoever looks for a value wants each place. */

@@ -29,32 +29,65 @@ const RETRY_TIME: Duration = Duration::from_millis(10);
 /// Answers requests about a site. It can be shared between threads.
 pub struct Explorer {
     access: Access,
-    live: Arc<Live>,
+    /// There is at least one.
+    sites: Vec<Served>,
     last_request: Mutex<Instant>,
     pool: Pool,
+}
+
+struct Served {
+    /// The start of its addresses, such as `/sites/stacks`. The first site has none.
+    prefix: String,
+    live: Arc<Live>,
 }
 
 impl Explorer {
     /// Reads a site, and starts to lint it in the background.
     pub fn new(checkout: Checkout, access: Access) -> Result<Arc<Self>, Report> {
-        let site = Snapshot::new(checkout, None)?;
+        Self::of_sites(vec![checkout], access)
+    }
+
+    /// Like [`Self::new`], for one site or more. The first is at `/`, and the other methods are about that one.
+    pub fn of_sites(checkouts: Vec<Checkout>, access: Access) -> Result<Arc<Self>, Report> {
+        let mut sites: Vec<Served> = Vec::new();
+        for checkout in checkouts {
+            let site = Snapshot::new(checkout, None)?;
+            let mut prefix = if sites.is_empty() {
+                String::new()
+            } else {
+                format!("/sites/{}", site.fleet.about().name)
+            };
+            if sites.iter().any(|it| it.prefix == prefix) {
+                prefix = format!("{prefix}-{}", sites.len() + 1);
+            }
+            sites.push(Served { prefix, live: Live::new(site) });
+        }
         let pool = Pool::new()
             .map_err(|error| Diagnostic::error("io", format!("cannot start a thread: {error}")))?;
-        let live = Live::new(site);
-        Ok(Arc::new(Self { access, live, last_request: Mutex::new(Instant::now()), pool }))
+        Ok(Arc::new(Self { access, sites, last_request: Mutex::new(Instant::now()), pool }))
     }
 
     /// Reads the site again. After an error, pages show it above the last state that could be read.
     pub fn reload(self: &Arc<Self>, checkout: Result<Checkout, Report>) {
-        self.show(checkout.and_then(|checkout| Snapshot::new(checkout, None)));
+        self.sites[0].live.show(checkout.and_then(|checkout| Snapshot::new(checkout, None)));
     }
 
     /// Like [`Self::reload`], but runs git only if its references are among the `changed` paths.
     ///
     /// They must be all that a [`Watcher`](strata_workspace::Watcher) of [`Self::paths`] reported since the last call.
     pub fn reload_after(&self, changed: &BTreeSet<PathBuf>, checkout: Result<Checkout, Report>) {
-        let previous = self.live.current();
-        self.show(checkout.and_then(|checkout| {
+        self.reload_site(0, changed, checkout);
+    }
+
+    /// Like [`Self::reload_after`], for the site at a position.
+    pub fn reload_site(
+        &self,
+        at: usize,
+        changed: &BTreeSet<PathBuf>,
+        checkout: Result<Checkout, Report>,
+    ) {
+        let previous = self.sites[at].live.current();
+        self.sites[at].live.show(checkout.and_then(|checkout| {
             // After an error, the previous snapshot has missed some changes.
             let history = match previous.error {
                 None => previous.site.history_after(changed, &checkout),
@@ -62,13 +95,6 @@ impl Explorer {
             };
             Snapshot::new(checkout, history)
         }));
-    }
-
-    fn show(&self, snapshot: Result<Snapshot, Report>) {
-        match snapshot {
-            Ok(snapshot) => self.live.replace(snapshot),
-            Err(errors) => self.live.fail(errors.into()),
-        }
     }
 
     /// Answers a request, given as its line and its headers.
@@ -103,37 +129,62 @@ impl Explorer {
         let (prefix, path) = self.access.admit(request)?;
         // Only now, so that a stranger cannot keep an idle server alive.
         *lock(&self.last_request) = Instant::now();
-        Ok(self.route(path, request).with_links_below(&prefix))
+        let is_below = |site: &Served| {
+            path.strip_prefix(&site.prefix).is_some_and(|rest| rest.starts_with('/'))
+        };
+        let at = self.sites.iter().rposition(is_below).unwrap_or(0);
+        let own = &self.sites[at].prefix;
+        Ok(self.route(at, &path[own.len()..], request).with_links_below(&format!("{prefix}{own}")))
+    }
+
+    fn first(&self) -> Arc<Snapshot> {
+        self.sites[0].live.current().site
+    }
+
+    /// Returns the current state of a site, with that of each other one.
+    fn edition(&self, at: usize) -> Edition {
+        // A link gets the prefix of its own site, and must leave that first.
+        let up = if at == 0 { "" } else { "/../.." };
+        let mut edition = self.sites[at].live.current();
+        if self.sites.len() > 1 {
+            edition.all = self
+                .sites
+                .iter()
+                .map(|it| (format!("{up}{}", it.prefix), it.live.current()))
+                .collect();
+            edition.position = at;
+        }
+        edition
     }
 
     /// The number of hosts.
     pub fn hosts(&self) -> usize {
-        self.live.current().site.checkout.hosts.len()
+        self.first().checkout.hosts.len()
     }
 
     /// Whether the hosts are the stacks of a Terraform repository.
     pub fn has_stacks(&self) -> bool {
-        self.live.current().site.fleet.has_stacks()
+        self.first().fleet.about().has_plans
     }
 
     /// What to call one of the hosts.
     pub fn noun(&self) -> &'static str {
-        self.live.current().site.fleet.noun()
+        self.first().fleet.noun()
     }
 
     /// Whether the hosts are samples.
     pub fn has_samples(&self) -> bool {
-        self.live.current().site.fleet.has_samples()
+        self.first().fleet.has_samples()
     }
 
     /// Warns of levels that are empty for all hosts.
     pub fn warnings(&self) -> Vec<Report> {
-        self.live.current().site.fleet.hiera().map(Fleet::warnings).unwrap_or_default()
+        self.first().fleet.hiera().map(Fleet::warnings).unwrap_or_default()
     }
 
     /// Lists the paths that the trees read. The caller knows the rest, such as those of the facts.
     pub fn paths(&self) -> BTreeSet<PathBuf> {
-        self.live.current().site.paths()
+        self.sites.iter().flat_map(|it| it.live.current().site.paths()).collect()
     }
 
     /// The time since the last request that was allowed. An open page makes one at least every minute.
@@ -141,7 +192,7 @@ impl Explorer {
         lock(&self.last_request).elapsed()
     }
 
-    fn route(&self, path: &str, request: &Request) -> Response {
+    fn route(&self, at: usize, path: &str, request: &Request) -> Response {
         let owned = address::segments(path);
         let segments: Vec<_> = owned.iter().map(String::as_str).collect();
         if let ["assets", name] = segments[..]
@@ -151,20 +202,22 @@ impl Explorer {
         }
         match &segments[..] {
             ["api"] | ["api", "openapi.json"] => assets::openapi(),
-            ["api", "site"] => self.follow(request),
-            ["api", "v1", ..] => self.api(move |edition| hdm::answer(&edition.site, &owned[2..])),
+            ["api", "site"] => self.follow(at, request),
+            ["api", "v1", ..] => {
+                self.api(at, move |edition| hdm::answer(&edition.site, &owned[2..]))
+            }
             ["api", rest @ ..] => match Address::parse(rest, request.query(), Client::Program) {
-                Ok(address) => self.api(move |edition| views::json(edition, &address)),
+                Ok(address) => self.api(at, move |edition| views::json(edition, &address)),
                 Err(problem) => Response::error(&problem),
             },
             ["csv", rest @ ..] => match Address::parse(rest, request.query(), Client::Browser) {
-                Ok(address) => self.whole(move |edition| views::csv(edition, &address)),
+                Ok(address) => self.whole(at, move |edition| views::csv(edition, &address)),
                 Err(problem) => Response::error(&problem),
             },
             page => match Address::parse(page, request.query(), Client::Browser) {
-                Ok(address) => self.page(&address),
+                Ok(address) => self.page(at, &address),
                 Err(problem) => {
-                    html::document(&self.live.current(), None, &Page::of_problem(&problem))
+                    html::document(&self.edition(at), None, &Page::of_problem(&problem))
                 }
             },
         }
@@ -172,17 +225,19 @@ impl Explorer {
 
     fn api(
         &self,
+        at: usize,
         answer: impl Fn(&Edition) -> Result<Value, Problem> + Send + Sync + 'static,
     ) -> Response {
-        self.whole(move |edition| Ok(Response::json(StatusCode::OK, &answer(edition)?)))
+        self.whole(at, move |edition| Ok(Response::json(StatusCode::OK, &answer(edition)?)))
     }
 
     /// A program cannot see the notice on a page, so it gets no answer that is out of date.
     fn whole(
         &self,
+        at: usize,
         answer: impl Fn(&Edition) -> Result<Response, Problem> + Send + Sync + 'static,
     ) -> Response {
-        let result = self.compute(limits::WAITING_TIME, move |edition| match &edition.error {
+        let result = self.compute(at, limits::WAITING_TIME, move |edition| match &edition.error {
             Some(error) => Err(error.clone().with_status(StatusCode::SERVICE_UNAVAILABLE)),
             None => answer(edition),
         });
@@ -196,14 +251,14 @@ impl Explorer {
         }
     }
 
-    fn page(&self, address: &Address) -> Response {
+    fn page(&self, at: usize, address: &Address) -> Response {
         let own = address.clone();
         let work = move |edition: &Edition| {
             Ok(html::document(edition, Some(&own), &views::page(edition, &own)?))
         };
         // A page that is newer than its version is only loaded once more.
-        let edition = self.live.current();
-        self.compute(PAGE_PATIENCE, work).unwrap_or_else(|problem| {
+        let edition = self.edition(at);
+        self.compute(at, PAGE_PATIENCE, work).unwrap_or_else(|problem| {
             html::document(&edition, Some(address), &views::failed(&edition, address, &problem))
         })
     }
@@ -211,6 +266,7 @@ impl Explorer {
     /// Runs `work` in its turn, and again while its result is pending.
     fn compute(
         &self,
+        at: usize,
         patience: Duration,
         work: impl Fn(&Edition) -> Result<Response, Problem> + Send + Sync + 'static,
     ) -> Result<Response, Problem> {
@@ -219,7 +275,7 @@ impl Explorer {
         loop {
             let work = Arc::clone(&work);
             // The site may have changed since the last attempt.
-            let edition = self.live.current();
+            let edition = self.edition(at);
             let result = self.pool.run(move || work(&edition));
             if !result.as_ref().is_err_and(Problem::is_pending) || start.elapsed() >= patience {
                 return result;
@@ -229,9 +285,9 @@ impl Explorer {
     }
 
     /// Describes the site, after waiting for its version to differ from `after`.
-    fn follow(&self, request: &Request) -> Response {
+    fn follow(&self, at: usize, request: &Request) -> Response {
         let after = request.parameter("after").and_then(|version| version.parse().ok());
-        let Edition { site, version, error, .. } = self.live.after(after, FOLLOW_TIME);
+        let Edition { site, version, error, .. } = self.sites[at].live.after(after, FOLLOW_TIME);
         let fields = [
             ("id", Value::string(&site.checkout.id)),
             ("version", Value::int(version)),

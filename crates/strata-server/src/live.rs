@@ -6,7 +6,7 @@
 use std::sync::{Arc, Condvar, Mutex, PoisonError};
 use std::time::Duration;
 
-use strata_diagnostics::SourceMap;
+use strata_diagnostics::{Report, SourceMap};
 
 use crate::findings::{self, Finding};
 use crate::lock;
@@ -25,6 +25,10 @@ pub(crate) struct Edition {
     /// Changes whenever a page may have. It starts at the time, so that pages notice a restart.
     pub version: i64,
     is_linting: bool,
+    /// If there are several sites, each with the start of a link to it.
+    pub all: Vec<(String, Self)>,
+    /// The position of this site among them.
+    pub position: usize,
 }
 
 pub(crate) struct Live {
@@ -42,6 +46,8 @@ impl Live {
             error: None,
             version: jiff::Timestamp::now().as_millisecond(),
             is_linting: false,
+            all: Vec::new(),
+            position: 0,
         };
         let live = Arc::new(Self { edition: Mutex::new(edition), changed: Condvar::new() });
         live.start_lint();
@@ -60,8 +66,12 @@ impl Live {
         edition.clone()
     }
 
-    pub(crate) fn replace(self: &Arc<Self>, snapshot: Snapshot) {
-        let mut site = Arc::new(snapshot);
+    /// After an error, it keeps the last snapshot, and marks it as out of date.
+    pub(crate) fn show(self: &Arc<Self>, snapshot: Result<Snapshot, Report>) {
+        let mut site = match snapshot {
+            Ok(snapshot) => Arc::new(snapshot),
+            Err(errors) => return self.publish(|edition| edition.error = Some(errors.into())),
+        };
         self.publish(|edition| {
             // Dropping a large site takes time, so the old one leaves the lock first.
             std::mem::swap(&mut site, &mut edition.site);
@@ -69,11 +79,6 @@ impl Live {
             edition.error = None;
         });
         self.start_lint();
-    }
-
-    /// Keeps the snapshot, and marks it as out of date.
-    pub(crate) fn fail(&self, error: Problem) {
-        self.publish(|edition| edition.error = Some(error));
     }
 
     /// One thread lints at a time. If one is running, it takes up the new snapshot when it is done.

@@ -41,6 +41,16 @@ impl fmt::Debug for Response {
     }
 }
 
+/// Puts `prefix` before every absolute path that some HTML links to or loads.
+///
+/// Views write their links without knowing it. `maud` escapes each quote in text and in values, so
+/// only an attribute can look like one.
+pub(crate) fn links_below(html: &str, prefix: &str) -> String {
+    ["href", "src", "action"].iter().fold(html.to_owned(), |html, attribute| {
+        html.replace(&format!(" {attribute}=\"/"), &format!(" {attribute}=\"{prefix}/"))
+    })
+}
+
 impl Response {
     /// The HTTP status.
     pub fn status(&self) -> u16 {
@@ -66,17 +76,9 @@ impl Response {
         text + "\r\n"
     }
 
-    /// Puts `prefix` before every absolute path that a page links to or loads.
-    ///
-    /// Views write their links without knowing it. `maud` escapes each quote in text and in values, so
-    /// only an attribute can look like one.
     pub(crate) fn with_links_below(mut self, prefix: &str) -> Self {
         if self.content_type == HTML && !prefix.is_empty() {
-            for attribute in ["href", "src", "action"] {
-                let old = format!(" {attribute}=\"/");
-                let new = format!(" {attribute}=\"{prefix}/");
-                self.body = self.body.replace(&old, &new);
-            }
+            self.body = links_below(&self.body, prefix);
         }
         self
     }

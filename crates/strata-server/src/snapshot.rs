@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Mutex};
 
-use strata_diagnostics::{Report, did_you_mean, full_name, is_short_for};
+use strata_diagnostics::{Report, count, did_you_mean, full_name, is_short_for};
 use strata_hiera::{Dialect, Layer, LookupKey, Terms};
 use strata_site::search::similar_key;
 use strata_site::{
@@ -97,6 +97,12 @@ impl Snapshot {
         }
     }
 
+    /// Tells the site from the others of its repository.
+    pub(crate) fn title(&self) -> String {
+        let hosts = count(self.host_names.len(), self.fleet.noun());
+        format!("{} ({hosts})", self.checkout.label().unwrap_or(self.fleet.about().name))
+    }
+
     /// What pages call a host.
     pub(crate) fn noun(&self) -> &'static str {
         self.fleet.plain_noun()
@@ -110,7 +116,7 @@ impl Snapshot {
 
     /// Whether the environment of a host says more than its name does.
     pub(crate) fn has_several_environments(&self) -> bool {
-        self.environments.len() > 1 && !self.fleet.has_own_hosts()
+        self.environments.len() > 1 && self.fleet.about().has_facts
     }
 
     /// What a level searches.
@@ -169,7 +175,7 @@ impl Snapshot {
 
     /// Returns the call in Puppet code that asks for a merge of a key.
     pub(crate) fn merging_call(&self, key: &LookupKey) -> Option<Call> {
-        self.fleet.hiera()?.merging_call(key)
+        self.fleet.merging_call(key)
     }
 
     /// Lists the unknown variables that may give a sample another value.
@@ -180,6 +186,16 @@ impl Snapshot {
         merge: Option<&Value>,
     ) -> BTreeSet<String> {
         self.fleet.hiera().map(|it| it.depends_on(host, key, merge)).unwrap_or_default()
+    }
+
+    /// Returns the most specific file of Puppet data that a host reads.
+    pub(crate) fn first_file(&self, host: HostId) -> Option<String> {
+        let fleet = self.fleet.hiera()?;
+        let mut levels = fleet.levels_of(host);
+        levels.retain(|it| !it.level.layer().is_module());
+        // A file of secrets may come first, but all hosts read it.
+        levels.sort_by_key(|it| it.level.tokens().variables.is_empty());
+        levels.into_iter().flat_map(|it| it.paths).find(|path| fleet.file(path).is_some())
     }
 
     pub(crate) fn has_key(&self, root: &str) -> bool {

@@ -17,14 +17,11 @@ impl Snapshot {
             paths.extend(Path::new(file).ancestors().take(2).map(Path::to_owned));
         }
         paths.extend(self.history.iter().flat_map(references));
-        if let Some(fleet) = self.fleet.layered() {
-            paths.extend(fleet.source_map().names().into_iter().map(PathBuf::from));
-        }
+        // These add `hiera.yaml` and the code. Some may be gone, which costs only a needless watch.
+        paths.extend(self.fleet.source_maps().iter().flat_map(|it| it.names()).map(PathBuf::from));
         let Some(fleet) = self.fleet.hiera() else { return paths };
         for (tree, hosts) in fleet.trees().zip(fleet.hosts_of_trees()) {
             paths.extend(tree.layout().module_path.iter().map(PathBuf::from));
-            // These add `hiera.yaml` and the code. Some may be gone, which costs only a needless watch.
-            paths.extend(tree.sources().names().into_iter().map(PathBuf::from));
             for resolved in fleet.levels_of(hosts[0]) {
                 let (datadir, _) = resolved.level.datadir();
                 paths.extend(fixed_start(datadir).map(PathBuf::from));

@@ -46,8 +46,8 @@ pub use kinds::puppet::{
 };
 pub use kinds::{AnyFile, AnyFleet, LevelName, LevelOfHost, Line, Place, project as layered};
 pub use model::{
-    Ciphertext, DEFAULT_ENVIRONMENT, Error, HostId, Location, Row, Selection, State, facts_changed,
-    host_name, host_noun, parallel, records, unknown_fact,
+    About, Ciphertext, DEFAULT_ENVIRONMENT, Error, HostId, Location, Row, Selection, State,
+    facts_changed, host_name, host_noun, parallel, records, unknown_fact,
 };
 pub use questions::{diff, lint, search, test};
 pub use strata_hiera::index::Outcome;

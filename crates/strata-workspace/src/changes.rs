@@ -119,7 +119,7 @@ impl Workspace {
         let mut paths = vec![Settings::path_in(&self.settings.directory)];
         // If the tree is missing, reading it says so.
         paths.extend(self.home());
-        paths.extend(self.project().into_iter().flat_map(crate::project::paths));
+        paths.extend(self.kind().inputs());
         paths.extend(self.options.tree.environments());
         paths.extend(self.facts_path().ok().filter(|facts| !is_stream(facts)));
         paths.extend(self.options.classified.iter().chain(&self.options.scope).cloned());
@@ -246,7 +246,7 @@ impl Workspace {
     /// Returns whether the hosts may differ now.
     fn forget_hosts(&mut self, reach: &Reach) -> bool {
         // Any file may make a stack or an environment.
-        let reaches_all = reach.all_facts || reach.settings || self.has_own_hosts();
+        let reaches_all = reach.all_facts || reach.settings || !self.about().has_facts;
         // A pipe cannot be read again, so its hosts stay.
         let is_pipe = self.options.facts.as_deref().is_some_and(is_stream);
         // Any file that comes or goes may name a sample.
@@ -313,8 +313,9 @@ impl Workspace {
 
     fn read_settings(&mut self, sources: &SourceMap) -> Result<(), Diagnostics> {
         let settings = Settings::load(&self.settings.directory, sources)?.for_lint()?;
-        self.options = self.given.clone().in_site(&settings)?;
-        self.settings = settings;
+        let found = Self::with_settings(settings, self.given.clone())?;
+        self.options = found.options;
+        self.settings = found.settings;
         self.mounts = self.modules().mounts(&*self.overlay);
         self.version.files = self.mounts.over(self.overlay.clone());
         self.options.tree.guessed_dialect = self.guess_dialect();

@@ -12,19 +12,21 @@ use strata_hiera::{Facts, LookupKey, Tree};
 use strata_site::diff::Diff;
 use strata_site::layered::LayeredFleet;
 use strata_site::samples::Sample;
+use strata_site::secrets::Audience;
 use strata_site::{AnyFleet, Fleet, Site, lint};
-use strata_sources::{RevisionError, Version as GitVersion};
+use strata_sources::RevisionError;
 use strata_value::Value;
 
+use crate::compare::unlocated;
+use crate::hiera::TreeRevisions;
 use crate::host_files::HostFiles;
 use crate::hosts::new_host::in_environment;
 use crate::hosts::{SiteHosts, environment_of};
 use crate::modules::Modules;
-use crate::project::{self, Revisions, reading};
 use crate::repository::{real, revision_error};
-use crate::revisions::{TreeRevisions, unlocated};
+use crate::sides::versions;
 use crate::version::Version;
-use crate::{NewHost, TreeOptions, Workspace, layout};
+use crate::{DiffRequest, NewHost, Workspace, layout};
 
 type Open = dyn Fn(Option<&str>, Arc<dyn Files>) -> Result<Tree, Report> + Send + Sync;
 
@@ -49,14 +51,10 @@ pub struct Checkout {
     pub fetched: Option<SystemTime>,
     samples: Arc<[Sample]>,
     version: Version,
-    modules: Modules,
-    host_files: HostFiles,
     open: Arc<Open>,
-    /// Those that `open` uses, if the checkout is of a [`Workspace`].
-    options: Option<TreeOptions>,
+    /// The workspace that it is a state of, if any. `open` fails unless that is a Hiera tree.
+    site: Option<Arc<Workspace>>,
     fleet: OnceLock<Arc<Fleet>>,
-    /// If the site is not a Hiera tree. Then `open` fails.
-    project: Option<Revisions>,
     layered: OnceLock<Arc<LayeredFleet>>,
 }
 
@@ -78,20 +76,21 @@ impl Checkout {
             fetched: None,
             samples: Arc::default(),
             version: Version::of(files),
-            modules: Modules::default(),
-            host_files: HostFiles::default(),
-            options: None,
+            site: None,
             open: Arc::new(open),
             fleet: OnceLock::new(),
-            project: None,
             layered: OnceLock::new(),
         }
     }
 
     /// Like [`Self::fleet`], for any kind of site.
     pub fn any_fleet(&self) -> Result<Arc<dyn AnyFleet>, Report> {
-        let Some(site) = &self.project else { return Ok(self.fleet()?) };
-        let fleet = self.layered.get_or_init(|| self.layered_fleet(site, &self.hosts));
+        let Some(site) = self.layered_site() else { return Ok(self.fleet()?) };
+        if self.layered.get().is_none() {
+            // Another thread may have been quicker.
+            let _ = self.layered.set(layers(site, &self.hosts)?);
+        }
+        let fleet = self.layered.wait();
         match fleet.errors() {
             Some(errors) => Err(Report::new(errors.clone(), fleet.source_map())),
             None => Ok(fleet.clone()),
@@ -100,9 +99,9 @@ impl Checkout {
 
     /// Lints each tree or the project with all of its hosts. Each report comes with the files of its locations.
     pub fn findings(&self) -> Result<Vec<(lint::Report, Arc<SourceMap>)>, Report> {
-        if let Some(site) = &self.project {
+        if let Some(site) = self.layered_site() {
             let known = self.layered.get().filter(|_| self.hosts.len() == self.all_hosts.len());
-            let fleet = known.cloned().unwrap_or_else(|| self.layered_fleet(site, &self.all_hosts));
+            let fleet = known.cloned().map_or_else(|| layers(site, &self.all_hosts), Ok)?;
             return Ok(vec![(fleet.lint(&self.lint, false), Arc::clone(fleet.source_map()))]);
         }
         // These sites share the parsed files and the code with the fleet.
@@ -110,13 +109,13 @@ impl Checkout {
         Ok(sites.iter().map(|site| (site.lint(&self.lint), Arc::clone(site.sources()))).collect())
     }
 
-    fn layered_fleet(&self, site: &Revisions, hosts: &Arc<[Facts]>) -> Arc<LayeredFleet> {
-        // Its own sources end with it, however often the site is read again.
-        Arc::new(LayeredFleet::new(
-            &site.project,
-            &reading(&self.version.files, &site.outside, &Arc::default()),
-            hosts,
-        ))
+    /// See [`Workspace::label`].
+    pub fn label(&self) -> Option<&str> {
+        self.site.as_ref()?.label()
+    }
+
+    fn layered_site(&self) -> Option<&Workspace> {
+        self.site.as_deref().filter(|site| !site.about().has_samples)
     }
 
     /// Returns the hosts with their trees.
@@ -151,12 +150,9 @@ impl Checkout {
             fetched: self.fetched,
             samples: Arc::clone(&self.samples),
             version: self.version.clone(),
-            modules: self.modules.clone(),
-            host_files: self.host_files.clone(),
             open: Arc::clone(&self.open),
-            options: self.options.clone(),
+            site: self.site.clone(),
             fleet: OnceLock::new(),
-            project: self.project.clone(),
             layered: OnceLock::new(),
         }
     }
@@ -186,37 +182,34 @@ impl Checkout {
         let Some(root) = &self.repository else {
             return Err(unlocated(revision_error(&RevisionError::NoRepository(".".into()))));
         };
-        let commit = |name: &str| GitVersion::Commit(name.to_owned());
-        let versions = [commit(from), to.map_or(GitVersion::Working, commit)];
         let fleet = self.any_fleet()?;
-        let mut diff = match &self.project {
-            Some(site) => site.compare(root, &versions, &self.hosts, None).map_err(unlocated)?.diff,
-            None => self.compare_trees(root, &versions)?,
+        let names: Vec<_> = [from].into_iter().chain(to).map(String::from).collect();
+        let request = DiffRequest {
+            revisions: &names,
+            hosts: Some(&self.hosts),
+            ..DiffRequest::new(Audience::Private)
+        };
+        let mut diff = match &self.site {
+            Some(site) => site.review(&request).map_err(unlocated)?.diff,
+            None => self.compare_own_trees(root, &names)?,
         };
         diff.hide(|key| fleet.is_secret(&LookupKey::root_only(key)));
         Ok(diff)
     }
 
-    fn compare_trees(&self, root: &Path, versions: &[GitVersion; 2]) -> Result<Diff, Report> {
-        let fleet = self.fleet()?;
+    /// Compares the trees of [`Self::new`].
+    fn compare_own_trees(&self, root: &Path, names: &[String]) -> Result<Diff, Report> {
         let module_path: Vec<_> =
-            fleet.trees().flat_map(|it| it.layout().module_path.clone()).collect();
-        let side = |version: &Version| match &self.options {
-            Some(options) => version
-                .fleet(&version.own_options(options), &fleet.hosts().into())
-                .map_err(unlocated),
-            None => self.fleet_of(version),
-        };
-        let open = |[old, new]: [&Version; 2]| Ok([side(old)?, side(new)?]);
+            self.fleet()?.trees().flat_map(|it| it.layout().module_path.clone()).collect();
         let revisions = TreeRevisions {
             is_selection: false,
             module_path: &module_path,
-            modules: &self.modules,
-            options: self.options.as_ref(),
-            host_files: &self.host_files,
-            open: &open,
+            modules: &Modules::default(),
+            options: None,
+            host_files: &HostFiles::default(),
+            open: &|[old, new]| Ok([self.fleet_of(old)?, self.fleet_of(new)?]),
         };
-        Ok(revisions.compare(root, versions, None)?.diff)
+        Ok(revisions.compare(root, &versions(names, false, root).map_err(unlocated)?, None)?.diff)
     }
 
     fn tree(&self, version: &Version, environment: Option<&str>) -> Result<Tree, Report> {
@@ -231,8 +224,14 @@ impl Checkout {
         } else {
             version.builder.fleet_of_environments(hosts, |name| self.tree(version, Some(name)))?
         };
-        Ok(fleet.with_systems(self.options.as_ref().map_or(&[], |it| &it.systems)))
+        Ok(fleet.with_systems(self.site.as_ref().map_or(&[], |it| &it.options.tree.systems)))
     }
+}
+
+/// Its sources end with the fleet, however often the site is read again.
+fn layers(site: &Workspace, hosts: &Arc<[Facts]>) -> Result<Arc<LayeredFleet>, Report> {
+    let fleet = site.kind().layers(&site.reading_of(&site.version.files), hosts);
+    fleet.map(Arc::new).map_err(unlocated)
 }
 
 impl Workspace {
@@ -246,7 +245,7 @@ impl Workspace {
         let options = &self.options.tree;
         let mut paths = vec![self.facts_path()?, self.home()?];
         paths.extend(options.datadir.iter().chain(&options.manifest).cloned());
-        paths.extend(self.project().into_iter().flat_map(project::paths));
+        paths.extend(self.kind().inputs());
         paths.extend(self.options.classified.iter().chain(&self.options.scope).cloned());
         // A directory of environments need not have the default one.
         if let Ok(tree) = self.version.tree(options, None) {
@@ -269,8 +268,7 @@ impl Workspace {
 
     fn read_checkout(&self) -> Result<Checkout, Diagnostics> {
         let SiteHosts { all: all_hosts, samples, .. } = self.hosts()?;
-        let project = self.project().map(|it| self.revisions_of(it)).transpose()?;
-        let fleet = if project.is_some() { None } else { Some(self.fleet()?) };
+        let fleet = if self.about().has_samples { Some(self.fleet()?) } else { None };
 
         let options = self.options.tree.clone();
         let open = move |environment: Option<&str>, files| {
@@ -292,12 +290,9 @@ impl Workspace {
             lint: self.settings.lint.clone(),
             repository: Some(self.repository()?.root).filter(|root| root.join(".git").exists()),
             version: self.version.clone(),
-            modules: self.modules(),
-            host_files: self.host_files()?,
             open: Arc::new(open),
-            options: Some(self.options.tree.clone()),
+            site: Some(Arc::new(self.snapshot())),
             fleet: fleet.map(OnceLock::from).unwrap_or_default(),
-            project,
             layered: OnceLock::new(),
         })
     }

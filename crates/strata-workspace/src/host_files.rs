@@ -67,7 +67,7 @@ impl HostFiles {
                 continue;
             }
             if self.facts.as_ref().is_some_and(is_in) && is_export(name) {
-                ledger.close(name, Evidence::NoInput);
+                ledger.close_harmless(name);
             } else if self.facts.iter().chain(&self.variables).any(is_in) {
                 ledger.leave_open(name, Gap::Facts);
             } else if site_file.as_deref() == Some(path) {
@@ -84,14 +84,14 @@ impl HostFiles {
     fn account_for_site_file(&self, path: &str, sides: [&dyn Files; 2], ledger: &mut Ledger<'_>) {
         let [Some(old), Some(new)] = sides.map(|files| self.settings.in_version(files)) else {
             // A new site file only describes the site that was there.
-            return ledger.close(path, Evidence::NoInput);
+            return ledger.close_harmless(path);
         };
         if old.facts != new.facts || old.classified != new.classified {
             ledger.leave_open(path, Gap::Facts);
         } else if tree_of(&old) != tree_of(&new) {
             ledger.leave_open(path, Gap::Layout);
         } else if old.project == new.project {
-            ledger.close(path, Evidence::NoInput);
+            ledger.close_harmless(path);
         } else {
             ledger.close(path, Evidence::Compared);
         }

@@ -1,7 +1,7 @@
 //! Finds a site on the disk, opens it, and follows its changes. It is a Hiera tree, a layered manifest, a CCM document,
 //! a Terraform repository or plain settings.
 //!
-//! A [`Workspace`] takes the [`Options`] of a command, and adds the [`Settings`] of the site file. It reads
+//! [`Sites`] lists those of a repository. A [`Workspace`] is one of them. It takes the [`Options`] of a command, and adds the [`Settings`] of the site file. It reads
 //! the hosts and the files once, for any number of questions. It prints nothing and writes no file.
 //! [`compile`] makes the catalogs of a layered project, with its keys and its assets.
 //!
@@ -20,26 +20,25 @@
 
 mod changes;
 mod checkout;
+mod compare;
 mod compat;
-mod dialect;
 #[doc(hidden)]
 pub mod disclosure;
 mod editing;
+mod hiera;
 mod host_files;
 pub mod hosts;
 pub mod input;
 mod kinds;
-mod layout;
+mod layers;
 pub mod lint;
+pub mod lookup;
 mod modules;
-mod moved;
 mod options;
 mod overlay;
 mod plain;
 mod project;
 mod repository;
-mod revisions;
-mod search;
 mod settings;
 mod sides;
 mod survey;
@@ -52,12 +51,13 @@ mod workspace;
 
 pub use changes::Change;
 pub use checkout::Checkout;
+pub use compare::{Comparison, DiffRequest, SiteDiff};
+use hiera::layout;
 pub use hosts::new_host::NewHost;
-pub use kinds::{DiffRequest, SiteDiff};
+pub use kinds::Sites;
 pub use options::{Options, Select, TreeOptions};
 pub use project::{LockUpdate, ModuleLocker, compile, only_for_hiera};
 pub use repository::{Repository, real};
-pub use revisions::Comparison;
 pub use settings::{Settings, rule_named};
 pub use sides::Sides;
 pub use survey::Survey;

@@ -1,20 +1,16 @@
 //! What a user can say about a site on the command line.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
+use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_fetch::Cache;
 use strata_hiera::Dialect;
 use strata_site::Selection;
-use strata_site::layered::Project;
 use strata_value::Map;
 
-use crate::dialect::GuessedDialect;
-use crate::kinds::GUESSED_KINDS;
-use crate::plain::PlainSite;
-use crate::project::only_for_hiera;
-use crate::search::{Extent, Found, code, nothing_in, projects};
-use crate::terraform::site::StackSite;
+use crate::hiera::{Found, GuessedDialect};
+use crate::kinds::{Kind, SiteKind};
 use crate::{Settings, layout};
 
 /// Describes a site. The site file fills in whatever is not set.
@@ -56,7 +52,7 @@ pub struct TreeOptions {
     pub codedir: Option<PathBuf>,
     pub data_hierarchy: Option<PathBuf>,
     pub stacks: bool,
-    /// Selects a further site of the repository by its [kind](crate::Workspace::kind_name), as `--settings` does.
+    /// Selects the sites of one kind by its [name](strata_site::About::name), as `--settings` does.
     pub kind: Option<&'static str>,
     /// Whether Puppet code without any `hiera.yaml` is a site too. It has no data.
     pub may_lack_hierarchy: bool,
@@ -70,12 +66,10 @@ pub struct TreeOptions {
     pub(crate) systems: Vec<strata_site::samples::System>,
     /// Where the user works, and where a tree is by default.
     pub(crate) directory: PathBuf,
-    /// The manifest or the document that takes the place of a tree, with the directory of its site file.
-    pub(crate) project: Option<(Project, PathBuf)>,
-    /// Is set if that project is a Terraform repository.
-    pub(crate) stack_site: Option<StackSite>,
-    /// Is set if it is plain settings.
-    pub(crate) plain_site: Option<PlainSite>,
+    /// The site that was found, unless it is a Hiera tree.
+    pub(crate) site: Option<Arc<dyn SiteKind>>,
+    /// Names the site if it is a guess, such as "Terraform stacks".
+    pub(crate) guess: Option<String>,
     /// The result of the search, if neither an option nor the site file names the tree.
     pub(crate) search: Option<Result<Found, Diagnostics>>,
 }
@@ -93,23 +87,10 @@ pub struct Select {
 }
 
 impl Options {
-    pub(crate) fn in_site(mut self, settings: &Settings) -> Result<Self, Diagnostics> {
-        let given = self.clone();
-        self.tree = self.tree.in_site(settings)?;
-        if let Some(kind) = self.tree.guessed_kind() {
-            if let Err(errors) = kind.check_options(&given) {
-                // An option that only a further site takes, such as `--environment`, selects that.
-                let mut others = GUESSED_KINDS.iter().filter(|it| it.check_options(&given).is_ok());
-                let other = others.find_map(|it| it.open(&given.tree, settings).ok());
-                self.tree =
-                    other.filter(|_| matches!(given.tree.chosen_kind(), Ok(None))).ok_or(errors)?;
-            }
-            // That of the site file is for the Hiera tree.
-            self.tree.environment = given.tree.environment;
+    /// Takes the facts and the classifications that the command line leaves unset from the site file.
+    pub(crate) fn with_facts_of(mut self, settings: &Settings) -> Result<Self, Diagnostics> {
+        if !self.tree.site().about().has_facts {
             return Ok(self);
-        }
-        if self.tree.project.is_some() {
-            self.check_for_project()?;
         }
         if self.facts.is_none() {
             self.facts = settings.existing_facts()?;
@@ -120,6 +101,16 @@ impl Options {
         Ok(self)
     }
 
+    /// Keeps what any site can use, and the environment if the kind has any.
+    pub(crate) fn for_further_site(&self, kind: &Kind) -> Self {
+        let tree = TreeOptions {
+            environment: self.tree.environment.clone().filter(|_| kind.takes("--environment")),
+            cache: self.tree.cache.clone(),
+            ..TreeOptions::default()
+        };
+        Self { tree, select: self.select.clone(), ..Self::default() }
+    }
+
     /// Where the facts are, or would be.
     pub(crate) fn facts_path(&self) -> Result<PathBuf, Diagnostics> {
         match &self.facts {
@@ -128,28 +119,8 @@ impl Options {
         }
     }
 
-    /// Refuses the options that would have no effect.
-    fn check_for_project(&self) -> Result<(), Diagnostics> {
-        let tree = &self.tree;
-        let options = [
-            ("--environment", tree.environment.is_some()),
-            ("--datadir", tree.datadir.is_some()),
-            ("--manifest", tree.manifest.is_some()),
-            ("--modulepath", tree.modulepath.is_some()),
-            ("--basemodulepath", tree.basemodulepath.is_some()),
-            ("--assume-missing", !tree.assume_missing.is_empty()),
-            ("--dialect", tree.dialect.is_some()),
-            ("--classified", self.classified.is_some()),
-            ("--scope", self.scope.is_some()),
-        ];
-        match options.into_iter().find(|(_, is_given)| *is_given) {
-            Some((name, _)) => Err(only_for_hiera(&format!("`{name}`"))),
-            None => Ok(()),
-        }
-    }
-
-    /// Lists the options that a site with its [own hosts](crate::kinds::GuessedKind) has no use for.
-    pub(crate) fn for_facts_or_hiera(&self) -> impl Iterator<Item = &'static str> + use<> {
+    /// Lists the options that are given, and that only some kinds take.
+    pub(crate) fn given(&self) -> impl Iterator<Item = &'static str> + use<> {
         let tree = &self.tree;
         let all = [
             ("--facts", self.facts.is_some()),
@@ -179,13 +150,19 @@ impl Options {
         Self { select: Select::default(), like: None, ..self.clone() }
     }
 
-    /// Whether it names a site, an environment or hosts. The other options only say how to read a site.
-    pub(crate) fn selects(&self) -> bool {
+    /// Whether it names a tree, a manifest or a model host, which leaves no room for other sites.
+    pub(crate) fn names_one_site(&self) -> bool {
         let tree = &self.tree;
-        let names_site = [&tree.config, &tree.environmentpath, &tree.codedir, &tree.data_hierarchy]
-            .iter()
-            .any(|it| it.is_some());
-        names_site || tree.environment.is_some() || self.select.is_given() || self.like.is_some()
+        let paths = [&tree.config, &tree.environmentpath, &tree.codedir, &tree.data_hierarchy];
+        paths.iter().any(|it| it.is_some()) || self.like.is_some()
+    }
+
+    /// Whether it names a site, a kind, an environment or hosts. The other options only say how to read a site.
+    pub(crate) fn selects(&self) -> bool {
+        self.names_one_site()
+            || self.tree.chosen_kind().is_some()
+            || self.tree.environment.is_some()
+            || self.select.is_given()
     }
 
     /// Whether the command line adds to the facts.
@@ -194,81 +171,13 @@ impl Options {
     }
 }
 
-/// Looks for a Hiera tree. Several elsewhere in the repository do not hide another kind of site where the user is.
-fn search(site: &Settings) -> Result<Option<Found>, Diagnostics> {
-    let here = &site.directory;
-    Found::search(here, Extent::Repository).or_else(|several| {
-        let has_own_site = matches!(Found::search(here, Extent::Below), Ok(None))
-            && (StackSite::exists(site, false)
-                || matches!(projects::below(here), Ok(Some(_)))
-                || PlainSite::find(site, None, usize::MAX).is_some());
-        if has_own_site { Ok(None) } else { Err(several) }
-    })
-}
-
 impl TreeOptions {
-    /// Takes the options that the command line leaves unset from the site file.
-    fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
-        if let Some(kind) = self.chosen_kind()? {
-            return kind.open(&self, site);
-        }
-        if let Some(manifest) = &self.data_hierarchy {
-            self.project = Some(projects::of_manifest(manifest, site)?);
-            return Ok(self);
-        }
-        if let Some(project) = site.project().filter(|_| !self.names_tree()) {
-            let home = site.file().and_then(Path::parent).unwrap_or(&site.directory);
-            self.project = Some((project.clone(), home.to_owned()));
-            return Ok(self);
-        }
-        let has_option = self.names_tree();
-        if self.config.is_none() && self.environmentpath.is_none() && self.codedir.is_none() {
-            self.datadir = self.datadir.or_else(|| site.datadir.clone());
-            self.config = site.existing("config", site.config.as_deref())?;
-            self.environmentpath =
-                site.existing("environmentpath", site.environmentpath.as_deref())?;
-        }
-        if self.global_config.is_none() && self.confdir.is_none() {
-            self.global_config = site.existing("global-config", site.global_config.as_deref())?;
-        }
-        self.systems.clone_from(&site.systems);
-        self.assume_missing_of_site.clone_from(&site.assume_missing);
-        self.environment = self.environment.or_else(|| site.environment.clone());
-        self.modulepath = self.modulepath.or_else(|| site.modulepath.clone());
-        self.basemodulepath = self.basemodulepath.or_else(|| site.basemodulepath.clone());
-        self.dialect = self.dialect.or(site.dialect);
-        if self.manifest.is_none() {
-            self.manifest = site.existing("manifest", site.manifest.as_deref())?;
-        }
-        self.directory.clone_from(&site.directory);
-        if !self.names_tree() {
-            let search = match search(site).transpose() {
-                None | Some(Err(_)) if self.may_lack_hierarchy => {
-                    Ok(Found::of_code(&site.directory))
-                }
-                Some(search) => search,
-                None => match code::around(&site.directory, self.manifest.as_deref()) {
-                    Some(found) => Ok(found),
-                    None => match GUESSED_KINDS.iter().find_map(|kind| kind.find(&self, site)) {
-                        Some(options) => return Ok(options),
-                        None => {
-                            code::below(&site.directory).ok_or_else(|| nothing_in(&site.directory))
-                        }
-                    },
-                },
-            };
-            if let Ok(found) = &search {
-                found.add_to(&mut self);
-            }
-            self.search = Some(search);
-        } else if has_option && let Some(found) = Found::around(&self) {
-            found.add_to(&mut self);
-            self.search = Some(Ok(found));
-        }
-        Ok(self)
+    /// The name of the kind that an option asks for.
+    pub(crate) fn chosen_kind(&self) -> Option<&'static str> {
+        self.kind.or(self.stacks.then_some("stacks"))
     }
 
-    fn names_tree(&self) -> bool {
+    pub(crate) fn names_tree(&self) -> bool {
         let given = [
             &self.config,
             &self.global_config,

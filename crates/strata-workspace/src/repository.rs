@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, count, one_line};
-use strata_files::path::PathExt as _;
+use strata_files::path::{PathExt as _, clean};
 use strata_sources::{Revision, RevisionError};
 
 use crate::Settings;
@@ -25,8 +25,7 @@ impl Repository {
         if let Some(root) = home.ancestors().find(|directory| directory.join(".git").exists()) {
             return Ok(Self { root: root.to_owned() });
         }
-        let base =
-            existing(&site.file().and_then(Path::parent).unwrap_or(&site.directory).join("."))?;
+        let base = existing(&site.home().join("."))?;
         Ok(Self { root: if home.starts_with(&base) { base } else { home } })
     }
 
@@ -91,7 +90,7 @@ pub fn real(name: impl AsRef<Path>) -> PathBuf {
 
 /// Removes each `..` that follows a name. After a symbolic link it does not lead back, so the result is then absolute.
 pub(crate) fn shortened(path: &Path) -> PathBuf {
-    let short = PathBuf::from(strata_files::path::clean(&path.slashed()));
+    let short = PathBuf::from(clean(&path.slashed()));
     if real(&short) == real(path) { short } else { real(path) }
 }
 
@@ -100,4 +99,17 @@ pub(crate) fn revision_error(error: &RevisionError) -> Diagnostics {
     let is_operational = matches!(error, Corrupt(_) | Fetch(_) | Git(_) | Io(_));
     let code = if is_operational { "io" } else { "site-revision" };
     Diagnostic::error(code, error.message()).hint(error.help()).into()
+}
+
+/// Quotes the first few paths, and counts the rest.
+pub(crate) fn listed<'p>(paths: impl IntoIterator<Item = &'p Path>) -> String {
+    const MAX_LISTED: usize = 4;
+    let quoted = |path: &Path| format!("`{}`", one_line(&clean(&path.slashed())));
+    let all: Vec<_> = paths.into_iter().map(quoted).collect();
+    match all.split_at_checked(MAX_LISTED) {
+        Some((first, rest)) if !rest.is_empty() => {
+            format!("{} and {} more", first.join(", "), rest.len())
+        }
+        _ => all.join(", "),
+    }
 }

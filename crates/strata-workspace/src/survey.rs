@@ -21,7 +21,7 @@ pub struct Survey {
 impl Workspace {
     /// Finds out which hosts, modules and variables are missing.
     pub fn survey(&self) -> Result<Survey, Diagnostics> {
-        if self.project().is_some() {
+        if !self.about().has_samples {
             let samples = self.hosts()?.all.is_empty().then_some(0);
             return Ok(Survey {
                 samples,

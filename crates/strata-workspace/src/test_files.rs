@@ -1,14 +1,132 @@
-//! Finds the files of tests.
+//! Finds the files of tests, and reads them for each site.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use strata_codec::Limits;
 use strata_codec::yaml::{self, Flavor};
-use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap, one_line};
+use strata_files::path::PathExt as _;
+use strata_site::Location;
+use strata_site::test::{self, Test};
 
+use crate::compare::unlocated;
 use crate::input::{self, CHECK_PATH, ReadError};
+use crate::testing::not_checked;
+use crate::{TestOptions, Workspace, layout, real};
+
+/// The directory of the tests, next to the site file.
+pub(crate) const DIRECTORY: &str = "tests";
+
+/// The tests of a repository. Each site reads them by its own rules.
+pub(crate) struct Suite<'s> {
+    /// For each site, the tests that fit its kind.
+    pub by_site: Vec<Vec<Test>>,
+    /// For the [id] of each test, the first site that has it in its directory.
+    pub owners: BTreeMap<(Location, String), &'s Workspace>,
+    /// They name the files that are left out.
+    pub notes: Diagnostics,
+}
+
+pub(crate) fn id(test: &Test) -> (Location, String) {
+    (test.location().clone(), test.name().to_owned())
+}
+
+impl<'s> Suite<'s> {
+    pub(crate) fn read(sites: &[&'s Workspace], options: &TestOptions) -> Result<Self, Report> {
+        let by_site = sites.iter().map(|_| Vec::new()).collect();
+        let mut suite = Self { by_site, owners: BTreeMap::new(), notes: Diagnostics::new() };
+        let mut places: Vec<_> = options.files.iter().map(|path| (0, path.clone())).collect();
+        if places.is_empty() {
+            places.push((0, sites[0].tests_directory().map_err(unlocated)?));
+            for (at, site) in sites.iter().enumerate() {
+                let is_new = |path: &PathBuf| places.iter().all(|(_, it)| real(it) != real(path));
+                places.extend(site.tests_directory().ok().filter(is_new).map(|path| (at, path)));
+            }
+        }
+        for (owner, place) in &places {
+            let mut paths = vec![place.clone()];
+            if options.files.is_empty() || place.is_dir() {
+                let found = files_in(place).map_err(unlocated)?;
+                suite.notes.extend(left_out(&found.others));
+                paths = found.tests;
+            }
+            let mut errors = Diagnostics::new();
+            if paths.is_empty() && !options.files.is_empty() && !options.allow_empty {
+                errors.push(no_tests(place));
+            }
+            for path in &paths {
+                match suite.add(path, sites, *owner) {
+                    Ok(()) => {}
+                    // The directory beside a further guess may be that of any tool.
+                    Err(_) if *owner > 0 && sites[*owner].label.is_none() => {
+                        suite.notes.push(not_checked("the file", &path.slashed()));
+                    }
+                    Err(more) => errors.extend(more),
+                }
+            }
+            if !errors.is_empty() {
+                return Err(Report::new(errors, sites[*owner].sources()));
+            }
+        }
+        if suite.owners.is_empty() && !options.allow_empty {
+            return Err(unlocated(no_tests(&places[0].1).into()));
+        }
+        Ok(suite)
+    }
+
+    /// Gives the tests of a file to the sites that they fit. Those of an inner site file stay with its sites.
+    fn add(
+        &mut self,
+        path: &Path,
+        sites: &[&'s Workspace],
+        owner: usize,
+    ) -> Result<(), Diagnostics> {
+        let owner = sites[owner];
+        let mut misfits: BTreeMap<_, _> =
+            owner.read_tests(path)?.iter().map(|test| (id(test), test.misfits().clone())).collect();
+        for (site, own) in sites.iter().zip(&mut self.by_site) {
+            if owner.label.is_some() && owner.label != site.label {
+                continue;
+            }
+            match site.read_tests(path) {
+                Ok(tests) => {
+                    for test in tests.into_iter().filter(|test| test.misfits().is_empty()) {
+                        misfits.remove(&id(&test));
+                        self.owners.insert(id(&test), owner);
+                        own.push(test);
+                    }
+                }
+                Err(_) => self
+                    .notes
+                    .push(not_checked(&format!("{} with", site.about().title), &path.slashed())),
+            }
+        }
+        let mut errors = Diagnostics::new();
+        errors.extend(misfits.into_values().flatten());
+        if errors.is_empty() { Ok(()) } else { Err(errors) }
+    }
+}
+
+impl Workspace {
+    fn tests_directory(&self) -> Result<PathBuf, Diagnostics> {
+        match self.settings.file().and_then(Path::parent) {
+            Some(base) => Ok(base.join(DIRECTORY)),
+            None => layout::beside_tree(&self.options.tree, DIRECTORY),
+        }
+    }
+
+    fn read_tests(&self, path: &Path) -> Result<Vec<Test>, Diagnostics> {
+        let about = self.about();
+        let dialect = if about.has_classes {
+            self.options.tree.dialect()
+        } else {
+            strata_hiera::Dialect::Hiera
+        };
+        test::read_for_kind(&*input::source(path, self.sources())?, about, dialect)
+    }
+}
 
 #[derive(Default)]
 pub(crate) struct TestFiles {
@@ -70,4 +188,20 @@ fn is_map(path: &Path) -> bool {
     let file = input::source(path, &SourceMap::default());
     let document = file.and_then(|file| yaml::read(&file, Flavor::Psych, &Limits::default()));
     document.is_ok_and(|document| document.value.as_map().is_some())
+}
+
+fn left_out(files: &[PathBuf]) -> Option<Diagnostic> {
+    let (first, others) = files.split_first()?;
+    let more =
+        if others.is_empty() { String::new() } else { format!(" and {} more", others.len()) };
+    let message = format!("not run, because it is a map: `{}`{more}", one_line(&first.slashed()));
+    Some(
+        Diagnostic::info("test-left-out", message)
+            .hint("a file of tests is a list; start each test with `- `"),
+    )
+}
+
+fn no_tests(directory: &Path) -> Diagnostic {
+    Diagnostic::error("test-none", format!("there are no tests in `{}`", directory.slashed()))
+        .hint("add a `.yaml` file there; `strata test --help` shows an example")
 }

@@ -1,22 +1,18 @@
-//! Reads the tests of a site, and runs them for its hosts.
+//! Runs each test for the hosts of the sites that it is about.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, one_line};
-use strata_files::path::PathExt as _;
+use strata_diagnostics::{Diagnostic, Diagnostics, Report, one_line};
 use strata_hiera::{Facts, UnknownFact};
 use strata_site::secrets::{Audience, PublishingFilter};
 use strata_site::test::{self, Test, Verdict};
 use strata_site::{AnyFleet, Fleet, HostId};
 
 use crate::hosts::SiteHosts;
-use crate::test_files::files_in;
-use crate::{Options, Repository, Workspace, input, layout};
-
-/// The directory of the tests, next to the site file.
-const DIRECTORY: &str = "tests";
+use crate::test_files::{DIRECTORY, Suite, files_in, id};
+use crate::{Options, Repository, Sites, Workspace};
 
 /// The arguments of `strata test`.
 #[derive(Clone, Debug, Default)]
@@ -47,10 +43,163 @@ pub struct Tested<F = Fleet> {
     pub repository: Repository,
 }
 
+/// A site with the tests that may be for it.
+struct Run<'s, F> {
+    site: &'s Workspace,
+    selected: Vec<HostId>,
+    tested: Tested<F>,
+}
+
+/// Each site with its results.
+type Results<'s, F = Box<dyn AnyFleet>> = Vec<(&'s Workspace, Tested<F>)>;
+
+impl Sites {
+    /// Runs each test for the sites that it is about. The result has each site with a test, or else the first.
+    pub fn test(&self, options: &TestOptions) -> Result<Results<'_>, Report> {
+        let sites: Vec<_> = self.selected.iter().chain(&self.left_out).collect();
+        run(&sites, self.selected.len(), options, any_fleet, |fleet| &**fleet)
+    }
+}
+
+fn any_fleet(site: &Workspace, hosts: &Arc<[Facts]>) -> Result<Box<dyn AnyFleet>, Diagnostics> {
+    site.kind().fleet(site, hosts)
+}
+
+/// Only the first `selected` sites have selected hosts. The tests of the others are skipped.
+fn run<'s, F>(
+    sites: &[&'s Workspace],
+    selected: usize,
+    options: &TestOptions,
+    open: fn(&Workspace, &Arc<[Facts]>) -> Result<F, Diagnostics>,
+    as_any: fn(&F) -> &dyn AnyFleet,
+) -> Result<Results<'s, F>, Report> {
+    let Suite { by_site, owners, mut notes } = Suite::read(sites, options)?;
+    let mut runs: Vec<Run<'s, F>> = Vec::new();
+    for (at, (site, tests)) in sites.iter().zip(by_site).enumerate() {
+        if tests.is_empty() && (at > 0 || !owners.is_empty()) {
+            continue;
+        }
+        let is_spare = at > 0 && tests.iter().all(|test| runs.iter().any(|run| run.has(test)));
+        match Run::open(site, at < selected, tests, open) {
+            Ok(run) => runs.push(run),
+            Err(_) if is_spare => {
+                notes.push(not_checked("the errors in", site.label().unwrap_or(site.about().name)));
+            }
+            Err(errors) => return Err(Report::new(errors, site.sources())),
+        }
+    }
+
+    // A test is for the sites that have most of its keys and facts, and first for those of its own site file.
+    keep_best(&mut runs, |run, at| {
+        let test = &run.tested.tests[at];
+        let fleet = as_any(&run.tested.fleet);
+        let owner = owners[&id(test)];
+        let is_own = owner.label == run.site.label;
+        match test.needs_met_by(fleet) {
+            Some(0) => (0, std::ptr::eq(owner, run.site)),
+            Some(met) => (met, is_own),
+            None => (0, is_own || test.keys().any(|key| fleet.has_root_of(key))),
+        }
+    });
+    for run in &mut runs {
+        run.check(options.audience, as_any);
+    }
+    keep_best(&mut runs, |run, at| !run.tested.verdicts[at].misses_the_site());
+
+    runs.retain(|run| !run.tested.tests.is_empty() || owners.is_empty());
+    notes.extend(std::mem::take(&mut runs[0].tested.unchecked));
+    runs[0].tested.unchecked = notes;
+    Ok(runs.into_iter().map(|run| (run.site, run.tested)).collect())
+}
+
+/// Leaves each test only to the runs that rank highest for it.
+fn keep_best<F, R: Ord + Copy>(runs: &mut [Run<'_, F>], rank: impl Fn(&Run<'_, F>, usize) -> R) {
+    if runs.len() == 1 {
+        return;
+    }
+    let mut best = BTreeMap::new();
+    for run in &*runs {
+        for (at, test) in run.tested.tests.iter().enumerate() {
+            let highest = best.entry(id(test)).or_insert(None);
+            *highest = Some(rank(run, at)).max(*highest);
+        }
+    }
+    for run in runs {
+        for at in (0..run.tested.tests.len()).rev() {
+            if Some(rank(run, at)) < best[&id(&run.tested.tests[at])] {
+                run.tested.tests.remove(at);
+                if at < run.tested.verdicts.len() {
+                    run.tested.verdicts.remove(at);
+                }
+            }
+        }
+    }
+}
+
+impl<'s, F> Run<'s, F> {
+    fn open(
+        site: &'s Workspace,
+        is_selected: bool,
+        tests: Vec<Test>,
+        open: fn(&Workspace, &Arc<[Facts]>) -> Result<F, Diagnostics>,
+    ) -> Result<Self, Diagnostics> {
+        let SiteHosts { all, samples, new, missing_environments, .. } = site.hosts()?.clone();
+        let (hosts, selected) = match new {
+            Some(new) if new.is_sample() => ([new].into(), vec![0]),
+            Some(new) => (all.iter().cloned().chain([new]).collect(), vec![all.len()]),
+            None if all.is_empty() && !site.about().has_samples => {
+                return Err(site.no_hosts()?.into());
+            }
+            None => {
+                let hosts = if all.is_empty() { site.hosts_of_samples(&samples)? } else { all };
+                let selected = if is_selected {
+                    site.selection()?.of(&hosts, site.environment())?
+                } else {
+                    Vec::new()
+                };
+                (hosts, selected)
+            }
+        };
+        let mut unchecked = Diagnostics::new();
+        for name in &missing_environments {
+            unchecked.push(not_checked("the hosts of the environment", name));
+        }
+        let repository = site.repository()?;
+        unchecked.extend(repository.sparse_notice(&[site.home()?]));
+        let fleet = open(site, &hosts)?;
+        let tested = Tested {
+            tests,
+            verdicts: Vec::new(),
+            fleet,
+            selected: selected.len(),
+            unchecked,
+            repository,
+        };
+        Ok(Self { site, selected: selected.into_iter().map(|at| at as HostId).collect(), tested })
+    }
+
+    fn has(&self, test: &Test) -> bool {
+        self.tested.tests.iter().any(|it| id(it) == id(test))
+    }
+
+    fn check(&mut self, audience: Audience, as_any: fn(&F) -> &dyn AnyFleet) {
+        let Tested { tests, verdicts, fleet, unchecked, .. } = &mut self.tested;
+        let fleet = as_any(fleet);
+        *verdicts = fleet.test(tests, &self.selected);
+        if audience == Audience::Published && verdicts.iter().any(|it| !it.failures.is_empty()) {
+            let mut filter = PublishingFilter::new(self.site.settings.secret_names());
+            filter.add_any_fleet(fleet);
+            filter.hide_in_verdicts(verdicts);
+        }
+        unchecked.extend(unfetched_facts(tests, &fleet.hosts()[0]));
+        unchecked.extend(self.site.kind().unseen_by_tests(fleet, tests));
+    }
+}
+
 impl Workspace {
     /// Runs tests for the selected hosts of a Hiera tree.
     pub fn test(&self, options: &TestOptions) -> Result<Tested, Diagnostics> {
-        self.tested(options, |hosts| self.checked_fleet(hosts), |fleet| fleet)
+        only(run(&[self], 1, options, Self::noted_fleet, |fleet| fleet))
     }
 
     /// Like [`Self::test`], for any kind of site.
@@ -58,57 +207,7 @@ impl Workspace {
         &self,
         options: &TestOptions,
     ) -> Result<Tested<Box<dyn AnyFleet>>, Diagnostics> {
-        self.tested(options, |hosts| self.kind().fleet(self, hosts), |fleet| &**fleet)
-    }
-
-    fn tested<F>(
-        &self,
-        options: &TestOptions,
-        open: impl FnOnce(&Arc<[Facts]>) -> Result<F, Diagnostics>,
-        as_any: impl Fn(&F) -> &dyn AnyFleet,
-    ) -> Result<Tested<F>, Diagnostics> {
-        let home = self.home()?;
-        let (tests, mut unchecked) = self.read_tests(options)?;
-
-        let SiteHosts { all, samples, new, missing_environments, .. } = self.hosts()?.clone();
-        let (hosts, selected) = match new {
-            Some(new) if new.is_sample() => ([new].into(), vec![0]),
-            Some(new) => (all.iter().cloned().chain([new]).collect(), vec![all.len()]),
-            None if all.is_empty() && self.project().is_some() => {
-                return Err(self.no_hosts()?.into());
-            }
-            None => {
-                let hosts = if all.is_empty() { self.hosts_of_samples(&samples)? } else { all };
-                let selected = self.selection()?.of(&hosts, self.environment())?;
-                (hosts, selected)
-            }
-        };
-        let selected: Vec<_> = selected.into_iter().map(|at| at as HostId).collect();
-        let fleet = open(&hosts)?;
-        let mut verdicts = as_any(&fleet).test(&tests, &selected);
-        if options.audience == Audience::Published
-            && verdicts.iter().any(|it| !it.failures.is_empty())
-        {
-            let mut filter = PublishingFilter::new(self.settings.secret_names());
-            filter.add_any_fleet(as_any(&fleet));
-            filter.hide_in_verdicts(&mut verdicts);
-        }
-
-        unchecked.extend(unfetched_facts(&tests, &hosts[0]));
-        for name in &missing_environments {
-            unchecked.push(not_checked("the hosts of the environment", name));
-        }
-        if let Some(fleet) = as_any(&fleet).hiera() {
-            self.note_samples(fleet)?;
-            let modules = fleet.missing_modules(tests.iter().flat_map(Test::keys));
-            unchecked.extend(strata_site::missing_modules_warning(&modules));
-            for name in fleet.files_without_keys() {
-                unchecked.push(not_checked("the data in", name));
-            }
-        }
-        let repository = self.repository()?;
-        unchecked.extend(repository.sparse_notice(&[home]));
-        Ok(Tested { tests, verdicts, fleet, selected: selected.len(), unchecked, repository })
+        only(run(&[self], 1, options, any_fleet, |fleet| &**fleet))
     }
 
     /// Returns the path and the text of a first test for the site in `directory`, unless it has tests.
@@ -123,41 +222,10 @@ impl Workspace {
         let fleet = workspace.and_then(|workspace| workspace.any_fleet().ok());
         Some((tests.join("site.yaml"), test::first_of_any(fleet.as_deref())))
     }
+}
 
-    /// Returns the tests, and notes about the files that are left out.
-    fn read_tests(&self, options: &TestOptions) -> Result<(Vec<Test>, Diagnostics), Diagnostics> {
-        let default = [match self.settings.file().and_then(Path::parent) {
-            Some(base) => base.join(DIRECTORY),
-            None => layout::beside_tree(&self.options.tree, DIRECTORY)?,
-        }];
-        let is_default = options.files.is_empty();
-        let mut tests = Vec::new();
-        let mut notes = Diagnostics::new();
-        let mut errors = Diagnostics::new();
-        for given in if is_default { &default[..] } else { &options.files } {
-            let mut paths = vec![given.clone()];
-            if is_default || given.is_dir() {
-                let found = files_in(given)?;
-                notes.extend(left_out(&found.others));
-                paths = found.tests;
-            }
-            if paths.is_empty() && !options.allow_empty {
-                errors.push(no_tests(given));
-            }
-            for path in paths {
-                let file = input::source(&path, self.sources());
-                let read = file.and_then(|file| match self.project() {
-                    Some(project) => test::read_for_project(&file, project),
-                    None => test::read(&file, self.options.tree.dialect()),
-                });
-                match read {
-                    Ok(more) => tests.extend(more),
-                    Err(more) => errors.extend(more),
-                }
-            }
-        }
-        if errors.is_empty() { Ok((tests, notes)) } else { Err(errors) }
-    }
+fn only<F>(results: Result<Results<'_, F>, Report>) -> Result<Tested<F>, Diagnostics> {
+    Ok(results.map_err(Report::into_diagnostics)?.swap_remove(0).1)
 }
 
 /// Names the facts of conditions that `strata fetch` has not asked for. They are the same for all hosts.
@@ -172,22 +240,6 @@ fn unfetched_facts(tests: &[Test], host: &Facts) -> Vec<Diagnostic> {
     names.iter().map(|name| not_checked("the unfetched fact", name).hint(hint)).collect()
 }
 
-fn not_checked(what: &str, name: &str) -> Diagnostic {
+pub(crate) fn not_checked(what: &str, name: &str) -> Diagnostic {
     Diagnostic::info("test-not-checked", format!("not checked: {what} `{}`", one_line(name)))
-}
-
-fn left_out(files: &[PathBuf]) -> Option<Diagnostic> {
-    let (first, others) = files.split_first()?;
-    let more =
-        if others.is_empty() { String::new() } else { format!(" and {} more", others.len()) };
-    let message = format!("not run, because it is a map: `{}`{more}", one_line(&first.slashed()));
-    Some(
-        Diagnostic::info("test-left-out", message)
-            .hint("a file of tests is a list; start each test with `- `"),
-    )
-}
-
-fn no_tests(directory: &Path) -> Diagnostic {
-    Diagnostic::error("test-none", format!("there are no tests in `{}`", directory.slashed()))
-        .hint("add a `.yaml` file there; `strata test --help` shows an example")
 }

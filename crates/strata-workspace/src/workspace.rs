@@ -17,7 +17,7 @@ use crate::hosts::{FactsFiles, SiteHosts, has_host, is_fleet, is_one_host, only_
 use crate::modules::{Modules, Mounts};
 use crate::overlay::Overlay;
 use crate::version::Version;
-use crate::{Options, Repository, Settings, layout};
+use crate::{Options, Repository, Settings, Sites, layout};
 
 /// A site on the disk: its settings, its files and its hosts.
 ///
@@ -29,6 +29,10 @@ pub struct Workspace {
     pub(crate) settings: Settings,
     /// With the defaults from the site file.
     pub(crate) options: Options,
+    /// See [`Self::label`].
+    pub(crate) label: Option<String>,
+    /// Whether one note has said what was guessed for all sites.
+    is_guess_told: bool,
     /// Whether the last attempt to read the site file again has failed.
     pub(crate) has_old_settings: bool,
     pub(crate) overlay: Arc<Overlay>,
@@ -56,7 +60,7 @@ pub struct Workspace {
 }
 
 impl Workspace {
-    /// Finds the site that a user in `directory` means. Paths in results start with `directory`.
+    /// Finds the first [site](Sites) that a user in `directory` means. Paths in results start with `directory`.
     pub fn open(directory: &Path, options: Options) -> Result<Self, Report> {
         let sources = SourceMap::default();
         let opened =
@@ -65,9 +69,9 @@ impl Workspace {
     }
 
     /// Like [`Self::open`], for a site file that was read already.
+    #[expect(clippy::needless_pass_by_value, reason = "released")]
     pub fn with_settings(settings: Settings, options: Options) -> Result<Self, Diagnostics> {
-        let in_site = options.clone().in_site(&settings)?;
-        Ok(Self::with_options(settings, options, in_site))
+        Ok(Sites::all(&settings, &options, &|_| true)?.selected.swap_remove(0))
     }
 
     /// `in_site` are the options with all that the site file and the search add.
@@ -75,14 +79,41 @@ impl Workspace {
         let overlay = Arc::new(Overlay::default());
         let modules = Modules::new(&in_site.tree);
         let mounts = modules.mounts(&*overlay);
-        let mut workspace = Self {
-            options: in_site,
-            given: options,
+        let version = Version::of(mounts.over(overlay.clone()));
+        let mut workspace =
+            Self { overlay, mounts, ..Self::unread(settings, options, in_site, version) };
+        workspace.options.tree.guessed_dialect = workspace.guess_dialect();
+        let found = workspace.options.tree.search.iter().flatten().next();
+        let note = found.and_then(|it| it.note(&workspace.settings.directory));
+        workspace.warn(note.map(Diagnostics::from).unwrap_or_default());
+        workspace.warn(modules.outdated(&workspace.options.tree, &*workspace.overlay));
+        workspace
+            .warn(workspace.unmatched_environment().map(Diagnostics::from).unwrap_or_default());
+        workspace
+    }
+
+    /// Returns the current state with its hosts, which later changes leave alone.
+    pub(crate) fn snapshot(&self) -> Self {
+        let unread = Self::unread(
+            self.settings.clone(),
+            self.given.clone(),
+            self.options.clone(),
+            self.version.clone(),
+        );
+        Self { hosts: self.hosts.clone(), label: self.label.clone(), ..unread }
+    }
+
+    fn unread(settings: Settings, given: Options, options: Options, version: Version) -> Self {
+        Self {
+            options,
+            given,
             settings,
+            label: None,
+            is_guess_told: false,
             has_old_settings: false,
-            version: Version::of(mounts.over(overlay.clone())),
-            mounts,
-            overlay,
+            version,
+            mounts: Mounts::default(),
+            overlay: Arc::default(),
             first_size: None,
             dropped_bytes: 0,
             facts_files: FactsFiles::default(),
@@ -94,25 +125,12 @@ impl Workspace {
             reaches: OnceLock::new(),
             fetched: Mutex::default(),
             warnings: Mutex::default(),
-        };
-        workspace.options.tree.guessed_dialect = workspace.guess_dialect();
-        if let Some(Ok(found)) = &workspace.options.tree.search {
-            workspace.warn(
-                found
-                    .note(&workspace.settings.directory)
-                    .map(Diagnostics::from)
-                    .unwrap_or_default(),
-            );
         }
-        workspace.warn(modules.outdated(&workspace.options.tree, &*workspace.overlay));
-        workspace
-            .warn(workspace.unmatched_environment().map(Diagnostics::from).unwrap_or_default());
-        workspace
     }
 
     /// Reads the options as those of a question about one host, as far as they allow that.
     pub fn prefer_one_host(&mut self) -> Result<(), Diagnostics> {
-        if self.has_own_hosts() {
+        if !self.about().has_facts {
             if !self.options.select.is_given() && self.hosts()?.all.len() > 1 {
                 self.options.select.names.push("*".to_owned());
             }
@@ -184,8 +202,10 @@ impl Workspace {
     }
 
     /// Returns the directory of `hiera.yaml`, or that of the environments if the default one is missing.
+    ///
+    /// For another kind of site, it is that of the site file, or where the guess starts.
     pub fn home(&self) -> Result<PathBuf, Diagnostics> {
-        layout::home(&self.options.tree)
+        self.kind().home(&self.options.tree)
     }
 
     /// Finds the repository around the site.
@@ -195,7 +215,7 @@ impl Workspace {
 
     /// Lists the environments that have a `hiera.yaml`, if there is a directory of them, or those of plain settings.
     pub fn environments(&self) -> Vec<String> {
-        if self.has_own_hosts() {
+        if !self.about().has_facts {
             let hosts = self.hosts().into_iter().flat_map(|it| it.all.iter());
             let names: BTreeSet<_> = hosts.filter_map(|it| it.environment.clone()).collect();
             return names.into_iter().collect();
@@ -231,8 +251,7 @@ impl Workspace {
         if let Some(fleet) = self.fleet.get() {
             return Ok(Arc::clone(fleet));
         }
-        let fleet = self.checked_fleet(&self.selected_hosts()?)?;
-        self.note_samples(&fleet)?;
+        let fleet = self.noted_fleet(&self.selected_hosts()?)?;
         Ok(Arc::clone(self.fleet.get_or_init(|| Arc::new(fleet))))
     }
 
@@ -255,7 +274,24 @@ impl Workspace {
         Modules::new(&self.options.tree)
     }
 
+    /// Drops the notes about what was guessed, now and later.
+    pub(crate) fn leave_guess_to_others(&mut self) {
+        self.is_guess_told = true;
+        for report in self.take_warnings() {
+            self.warn(report.into_diagnostics());
+        }
+    }
+
+    pub(crate) fn unless_told(&self, messages: Diagnostics) -> Diagnostics {
+        let mut kept = Diagnostics::new();
+        kept.extend(
+            messages.into_iter().filter(|it| !self.is_guess_told || it.code != "site-found"),
+        );
+        kept
+    }
+
     pub(crate) fn warn(&self, warnings: Diagnostics) {
+        let warnings = self.unless_told(warnings);
         if !warnings.is_empty() {
             self.add_warnings([Report::new(warnings, self.sources())]);
         }
@@ -307,6 +343,13 @@ impl Workspace {
         let Version { files, store, .. } = &self.version;
         let has_environments = self.options.tree.has_several_trees();
         self.fleet_of_old_hosts.as_ref()?.with_hosts(hosts, has_environments, files, store)
+    }
+
+    /// Also says if the hosts are samples.
+    pub(crate) fn noted_fleet(&self, hosts: &Arc<[Facts]>) -> Result<Fleet, Diagnostics> {
+        let fleet = self.checked_fleet(hosts)?;
+        self.note_samples(&fleet)?;
+        Ok(fleet)
     }
 
     pub(crate) fn checked_fleet(&self, hosts: &Arc<[Facts]>) -> Result<Fleet, Diagnostics> {

@@ -10,7 +10,7 @@ use super::{Changes, FormatOptions};
 
 pub(super) fn write(
     changes: &Changes<'_>,
-    further: &[(&str, Changes<'_>)],
+    further: &[Changes<'_>],
     options: FormatOptions,
     out: &mut dyn Write,
 ) -> io::Result<()> {
@@ -25,10 +25,8 @@ pub(super) fn write(
     if diff.has_catalogs || diff.has_samples {
         write!(out, r#""may_change":{},"#, diff.may_change)?;
     }
-    for (kind, site) in further {
-        write!(out, r#""{kind}":"#)?;
-        self::write(site, &[], FormatOptions { repeats_resources: false, ..options }, out)?;
-        write!(out, ",")?;
+    if !further.is_empty() {
+        write_sites(changes, further, FormatOptions { repeats_resources: false, ..options }, out)?;
     }
     if options.stat {
         if diff.has_catalogs {
@@ -54,6 +52,33 @@ pub(super) fn write(
         }
     }
     write!(out, "}}")
+}
+
+/// Writes the field `sites`, and before it the released field of each further kind.
+fn write_sites(
+    first: &Changes<'_>,
+    further: &[Changes<'_>],
+    options: FormatOptions,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let mut sites = Vec::new();
+    let mut kinds = Vec::new();
+    for changes in std::iter::once(first).chain(further) {
+        let Some(site) = changes.site else { continue };
+        let mut result = Vec::new();
+        write(changes, &[], options, &mut result)?;
+        let result = String::from_utf8_lossy(&result);
+        if !sites.is_empty() && !site.about.has_facts && !kinds.contains(&site.kind) {
+            write!(out, r#""{}":{result},"#, site.kind)?;
+            kinds.push(site.kind);
+        }
+        let directory = json(&site.label.as_ref().map_or(Value::NULL, Value::string));
+        sites.push(format!(
+            r#"{{"kind":"{}","directory":{directory},"result":{result}}}"#,
+            site.kind
+        ));
+    }
+    write!(out, r#""sites":[{}],"#, sites.join(","))
 }
 
 fn counts(rows: Vec<(&str, Kind, usize)>) -> String {

@@ -10,7 +10,7 @@ use std::io::{self, Write};
 
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_site::diff::layout::{Compared, Extent, Layout, LayoutOptions};
+use strata_site::diff::layout::{Extent, Layout, LayoutOptions};
 use strata_site::diff::outline::Note;
 use strata_site::diff::{Diff, Verdict};
 use strata_site::secrets::Audience;
@@ -18,7 +18,7 @@ use strata_workspace::SiteDiff;
 
 use crate::global::Global;
 use crate::output::brief::{Brief, painted, width};
-use crate::report::{Failure, Report, Status};
+use crate::report::{Failure, Report, Status, one_line};
 use crate::terminal::{self, Lines};
 use notes::Closing;
 
@@ -56,6 +56,8 @@ enum Format {
 }
 
 pub(crate) struct Changes<'a> {
+    /// `None` for bundles.
+    pub(crate) site: Option<&'a SiteDiff>,
     pub(crate) diff: &'a Diff,
     pub(crate) names: &'a [&'a str],
     pub(crate) layout: LayoutOptions<'a>,
@@ -107,15 +109,12 @@ pub(crate) fn print_sites(
 ) -> Result<Status, Failure> {
     let names: Vec<Vec<_>> =
         sites.iter().map(|it| it.names.iter().map(String::as_str).collect()).collect();
-    let all: Vec<_> = sites
-        .iter()
-        .zip(&names)
-        .map(|(it, names)| (it.kind, Changes::of(it, names, is_between)))
-        .collect();
-    let [(_, first), further @ ..] = &all[..] else { return Ok(Status::Success) };
+    let all: Vec<_> =
+        sites.iter().zip(&names).map(|(it, names)| Changes::of(it, names, is_between)).collect();
+    let [first, further @ ..] = &all[..] else { return Ok(Status::Success) };
     let mut status = Status::Success;
     if options.is_json() {
-        for (_, changes) in further {
+        for changes in further {
             for note in changes.diff.notes() {
                 report.show(&note.into(), &strata_diagnostics::SourceMap::default());
             }
@@ -125,9 +124,9 @@ pub(crate) fn print_sites(
     }
 
     let mut shown = vec![first];
-    shown.extend(further.iter().map(|(_, it)| it).filter(|it| it.status() != Status::Success));
+    shown.extend(further.iter().filter(|it| it.status() != Status::Success));
     // "No host changes" must not be the first line.
-    shown.sort_by_key(|it| it.status() == Status::Success);
+    shown.sort_by_key(|it| (it.status() != Status::Found, it.status() == Status::Success));
     for (at, changes) in shown.iter().enumerate() {
         if at > 0 {
             writeln!(io::stdout().lock())?;
@@ -140,17 +139,13 @@ pub(crate) fn print_sites(
 impl<'a> Changes<'a> {
     fn of(site: &'a SiteDiff, names: &'a [&'a str], is_between: bool) -> Self {
         let SiteDiff { diff, notes, warnings, .. } = site;
-        let mut layout = LayoutOptions::new(if site.fleets.is_empty() {
-            Compared::Stacks
-        } else {
-            Compared::Sites
-        });
+        let mut layout = LayoutOptions::of_kind(site.about);
         layout.pair = site.pair.as_ref().map(|names| names.each_ref().map(String::as_str));
         layout.are_peers = is_between && site.pair.is_some();
         if layout.are_peers {
             layout.facts = site.fleets.first().map(|fleet| (&**fleet, [0, 1]));
         }
-        Self { diff, names, layout, notes, warnings }
+        Self { site: Some(site), diff, names, layout, notes, warnings }
     }
 
     pub(crate) fn print(
@@ -172,7 +167,7 @@ impl<'a> Changes<'a> {
 
     fn print_with(
         &self,
-        further: &[(&str, Self)],
+        further: &[Self],
         options: FormatOptions,
         global: Global,
         report: &Report,
@@ -189,7 +184,7 @@ impl<'a> Changes<'a> {
         }
 
         // A diff of data has only causes, which are never cut.
-        let has_resources = self.diff.has_catalogs || self.layout.compared != Compared::Sites;
+        let has_resources = self.diff.has_catalogs || self.site.is_none_or(|it| it.about.has_plans);
         let layout =
             self.layout(options, global, if has_resources { MAX_LINES } else { usize::MAX });
         notes.extend(layout.notes.iter().cloned());
@@ -220,7 +215,11 @@ impl<'a> Changes<'a> {
         } else if global.verbose {
             layout.extent = Extent::Whole;
         }
-        self.diff.layout(&layout)
+        let mut layout = self.diff.layout(&layout);
+        if let Some(label) = self.site.and_then(|it| it.label.as_ref()) {
+            layout.headline = format!("{}: {}", one_line(label), layout.headline);
+        }
+        layout
     }
 }
 

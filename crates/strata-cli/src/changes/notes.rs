@@ -2,7 +2,7 @@
 
 use strata_diagnostics::{Diagnostic, Severity, SourceMap};
 use strata_site::Location;
-use strata_site::diff::layout::{Compared, Layout};
+use strata_site::diff::layout::Layout;
 use strata_site::diff::outline::{FittedNotes, Note, Topic};
 
 use super::Changes;
@@ -62,7 +62,7 @@ impl Closing {
         for (mut note, sources) in all {
             let severity = note.diagnostic.as_ref().map_or(Severity::Note, |it| it.severity);
             // The errors of a module are on both sides, and the first line counts their values.
-            if severity == Severity::Error && changes.layout.compared == Compared::Stacks {
+            if severity == Severity::Error && changes.layout.has_plans() {
                 note.topic = Topic::Background;
             }
             match &note.diagnostic {

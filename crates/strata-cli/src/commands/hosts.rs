@@ -1,14 +1,13 @@
 //! `strata hosts`: lists the hosts, with the facts that choose their levels.
 
 use std::io;
-use std::mem::ManuallyDrop;
 
 use clap::ValueEnum;
 use strata_site::records::{self, list, record};
 use strata_site::samples::{label, short_name};
 use strata_site::{AnyFleet, DEFAULT_ENVIRONMENT, HostId};
 use strata_value::{Key, Map, Value};
-use strata_workspace::{Settings, Workspace};
+use strata_workspace::Settings;
 
 use crate::fleet::{self, FleetOptions};
 use crate::global::Global;
@@ -46,44 +45,36 @@ pub(crate) fn run(
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
-    let mut sites = args.fleet.sites(site)?;
+    let mut sites = &args.fleet.sites(site)?.selected[..];
     // A script passes each name of such a list to commands for one kind of site.
     if args.format != Format::Text {
         sites = fleet::only_first(sites, report);
     }
     let mut status = Status::Success;
-    for workspace in sites {
-        status = status.joined(show(args, workspace, global, report)?);
+    for site in sites {
+        let Some(fleet) = fleet::open(site, &mut status, report) else { continue };
+        let table =
+            Table { fleet, site: site.label(), names: fleet.names(), variables: fleet.variables() };
+        match args.format {
+            Format::Text => terminal::show_text(&table.text(global), global)?,
+            Format::Names => {
+                let lines: Vec<_> =
+                    table.names.iter().map(|it| one_line(label(it)) + "\n").collect();
+                terminal::show_text(&lines.concat(), global)?;
+            }
+            Format::Json => output::print(&table.records(), output::Format::Json, global)?,
+        }
+        if site.leaves_out_hosts() {
+            status = status.joined(Status::Operational);
+        }
     }
     Ok(status)
 }
 
-fn show(
-    args: &Args,
-    workspace: &Workspace,
-    global: Global,
-    report: &Report,
-) -> Result<Status, Failure> {
-    let fleet = match report.while_asking(workspace, "reading the hosts", || workspace.any_fleet())
-    {
-        // Freeing a large site takes time, and the program is about to end.
-        Ok(fleet) => ManuallyDrop::new(fleet),
-        Err(errors) => return Ok(report.errors(&errors, workspace.sources())),
-    };
-    let table = Table { fleet: &**fleet, names: fleet.names(), variables: fleet.variables() };
-    match args.format {
-        Format::Text => terminal::show_text(&table.text(global), global)?,
-        Format::Names => {
-            let lines: Vec<_> = table.names.iter().map(|it| one_line(label(it)) + "\n").collect();
-            terminal::show_text(&lines.concat(), global)?;
-        }
-        Format::Json => output::print(&table.records(), output::Format::Json, global)?,
-    }
-    Ok(if workspace.leaves_out_hosts() { Status::Operational } else { Status::Success })
-}
-
 struct Table<'f> {
     fleet: &'f dyn AnyFleet,
+    /// See [`Workspace::label`](strata_workspace::Workspace::label).
+    site: Option<&'f str>,
     names: Vec<&'f str>,
     variables: Vec<&'f str>,
 }
@@ -110,7 +101,7 @@ impl Table<'_> {
             let Some(value) = self.fleet.variable(host, variable) else { continue };
             let text = match (value.as_str(), value.as_seq()) {
                 (Some(text), _) => one_line(text),
-                (_, Some(files)) if self.fleet.has_own_hosts() => {
+                (_, Some(files)) if !self.fleet.about().has_facts => {
                     one_line(&files.iter().filter_map(Value::as_str).collect::<Vec<_>>().join(","))
                 }
                 _ => brief.value(&value),
@@ -123,10 +114,11 @@ impl Table<'_> {
         }
         let environment = format!("environment={}", one_line(self.environment(host)));
         let is_implied =
-            self.environment(host) == DEFAULT_ENVIRONMENT || self.fleet.has_own_hosts();
+            self.environment(host) == DEFAULT_ENVIRONMENT || !self.fleet.about().has_facts;
         if !is_implied && !facts.contains(&environment) {
             facts.push(environment);
         }
+        facts.extend(self.site.map(|label| format!("site={}", one_line(label))));
         facts
     }
 

@@ -7,7 +7,7 @@ use std::path::Path;
 use strata_diagnostics::{Diagnostic, SourceMap};
 use strata_files::path::PathExt as _;
 use strata_sources::publish::PublishError;
-use strata_workspace::{Options, Settings, Survey, Workspace};
+use strata_workspace::{Options, Settings, Sites, Survey, Workspace};
 
 use crate::files;
 use crate::global::Global;
@@ -54,8 +54,21 @@ pub(crate) fn run(global: Global, report: &Report) -> Result<Status, Failure> {
     }
     if status == Status::Success && !global.quiet {
         // A broken site gets its site file too. Its errors are left to the commands that use it.
-        let survey = Workspace::open(here, options).ok().and_then(|it| it.survey().ok());
-        write!(io::stdout().lock(), "\nfound {found}\n{}", advice(survey.as_ref()))?;
+        let sites = Settings::load(here, &SourceMap::default())
+            .and_then(|it| Sites::find(&it, &options))
+            .ok();
+        let survey = sites.as_ref().and_then(|it| it.selected[0].survey().ok());
+        let unread = sites.map(|it| it.unread_directories(here)).unwrap_or_default();
+        let mut out = io::stdout().lock();
+        writeln!(out, "\nfound {found}")?;
+        if !unread.is_empty() {
+            writeln!(
+                out,
+                "no site reads the data in {}; `strata diff` only names its changes",
+                first_of(&unread)
+            )?;
+        }
+        write!(out, "{}", advice(survey.as_ref()))?;
     }
     Ok(status)
 }

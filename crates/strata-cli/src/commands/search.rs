@@ -2,18 +2,17 @@
 
 use std::fmt::Write as _;
 use std::io;
-use std::mem::ManuallyDrop;
 
 use clap::ValueEnum;
-use strata_diagnostics::{Diagnostic, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_site::AnyFleet;
 use strata_site::records::{self, list, number, record};
 use strata_site::samples::label;
 use strata_site::search::{FoundValue, ValueIndex, Words};
 use strata_value::Value;
-use strata_workspace::{Settings, Workspace};
+use strata_workspace::Settings;
 
-use crate::fleet::FleetOptions;
+use crate::fleet::{self, FleetOptions};
 use crate::global::Global;
 use crate::output;
 use crate::output::brief::{Brief, aligned, count, first_of, painted};
@@ -64,17 +63,34 @@ pub(crate) fn run(
 ) -> Result<Status, Failure> {
     let mut status = Status::NotFound;
     let mut fields = Vec::new();
-    let sites = args.fleet.sites(site)?;
-    for (at, workspace) in sites.iter().enumerate() {
-        let print = |matches: &Matches<'_>| {
-            match args.format {
-                Format::Text => terminal::show_text(&matches.text(global), global)?,
-                Format::Json if at == 0 => fields.extend(matches.fields()),
-                Format::Json => fields.push((workspace.kind_name(), record(matches.fields()))),
+    let words = Words::new(&args.words.join(" "));
+    let sites = &args.fleet.sites(site)?.selected;
+    let mut further = Vec::new();
+    for site in sites {
+        let Some(fleet) = fleet::open(site, &mut status, report) else { continue };
+        let index = report.while_asking(site, "searching", || ValueIndex::new(fleet));
+        let matches = Matches::new(fleet, &index, &words);
+        if args.format == Format::Text {
+            terminal::show_text(&matches.text(global), global)?;
+        } else if fields.is_empty() {
+            fields.extend(matches.fields());
+        } else {
+            // Released output has a field for each further kind.
+            if !site.about().has_facts && fields.iter().all(|(name, _)| *name != site.about().name)
+            {
+                fields.push((site.about().name, record(matches.fields())));
             }
-            Ok(())
-        };
-        status = status.joined(search(args, workspace, report, print)?);
+            let directory = site.label().map_or(Value::NULL, Value::string);
+            let head = [("kind", Value::string(site.about().name)), ("directory", directory)];
+            further.push(record(head.into_iter().chain(matches.fields())));
+        }
+        report.show(&not_searched(&index), &SourceMap::default());
+        if !(matches.keys.is_empty() && matches.values.is_empty() && matches.hosts.is_empty()) {
+            status = status.joined(Status::Success);
+        }
+    }
+    if !further.is_empty() {
+        fields.push(("further_sites", list(further)));
     }
     if !fields.is_empty() {
         output::print(&record(fields), output::Format::Json, global)?;
@@ -82,7 +98,7 @@ pub(crate) fn run(
     if status == Status::NotFound {
         let message = format!(
             "no key, value or {} has `{}`",
-            sites[0].noun(),
+            sites[0].about().noun,
             one_line(&args.words.join(" "))
         );
         let error = Diagnostic::error("search-not-found", message)
@@ -93,47 +109,35 @@ pub(crate) fn run(
     Ok(status)
 }
 
-fn search(
-    args: &Args,
-    workspace: &Workspace,
-    report: &Report,
-    print: impl FnOnce(&Matches<'_>) -> Result<(), Failure>,
-) -> Result<Status, Failure> {
-    let fleet = match report.while_asking(workspace, "reading the site", || workspace.any_fleet()) {
-        // Freeing a large site takes time, and the program is about to end.
-        Ok(fleet) => ManuallyDrop::new(fleet),
-        Err(errors) => return Ok(report.errors(&errors, workspace.sources())),
-    };
-    let words = Words::new(&args.words.join(" "));
-    let index = report.while_asking(workspace, "searching", || ValueIndex::new(&**fleet));
-    let names = |ranked: Vec<(_, _)>| ranked.into_iter().map(|(_, name)| name).collect();
-    let matches = Matches {
-        fleet: &**fleet,
-        words: &words,
-        keys: names(words.best(fleet.keys())),
-        values: index.find(&words, usize::MAX).1,
-        hosts: names(words.best(fleet.names().into_iter().map(label))),
-    };
-    print(&matches)?;
-
-    let show = |message: Diagnostic| report.show(&message.into(), &SourceMap::default());
+fn not_searched(index: &ValueIndex) -> Diagnostics {
+    let mut notes = Diagnostics::new();
     let unread = index.unread_files();
     if !unread.is_empty() {
         let message =
             format!("did not search {}: {}", count(unread.len(), "file"), first_of(unread));
-        show(Diagnostic::info("search-incomplete", message).hint("`strata lint` says why"));
+        notes.push(Diagnostic::info("search-incomplete", message).hint("`strata lint` says why"));
     }
     let unresolved = index.unresolved_keys();
     if !unresolved.is_empty() {
         let message = format!("did not replace the tokens in {}", first_of(unresolved));
         let hint = "select fewer hosts with `--node` or `--where`";
-        show(Diagnostic::info("search-incomplete", message).hint(hint));
+        notes.push(Diagnostic::info("search-incomplete", message).hint(hint));
     }
-    let is_empty = matches.keys.is_empty() && matches.values.is_empty() && matches.hosts.is_empty();
-    Ok(if is_empty { Status::NotFound } else { Status::Success })
+    notes
 }
 
-impl Matches<'_> {
+impl<'f> Matches<'f> {
+    fn new(fleet: &'f dyn AnyFleet, index: &ValueIndex, words: &'f Words) -> Self {
+        let names = |ranked: Vec<(_, _)>| ranked.into_iter().map(|(_, name)| name).collect();
+        Self {
+            fleet,
+            words,
+            keys: names(words.best(fleet.keys())),
+            values: index.find(words, usize::MAX).1,
+            hosts: names(words.best(fleet.names().into_iter().map(label))),
+        }
+    }
+
     fn text(&self, global: Global) -> String {
         let brief = Brief { names: &[], is_verbose: global.verbose };
         let shown = brief.at_most(SHOWN);

@@ -140,6 +140,10 @@ fn run(command: &str, directory: &mut PathBuf, scratch: &Path) -> Result<String,
             }
             Ok(String::new())
         }
+        ["rm", paths @ ..] => {
+            paths.iter().try_for_each(|path| fs::remove_file(directory.join(path)))?;
+            Ok(String::new())
+        }
         ["cat", path] => Ok(fs::read_to_string(directory.join(path))?),
         ["git", arguments @ ..] => Ok(strata_testing::output_of(
             strata_testing::command("git").args(arguments).current_dir(directory),

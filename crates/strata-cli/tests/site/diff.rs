@@ -341,7 +341,13 @@ fn changes_that_no_host_can_notice_leave_the_all_clear() {
         mkdir -p site/profile/spec/fixtures/manifests scripts/lib
         touch README.md scripts/lib/a.rb site/profile/spec/fixtures/manifests/site.pp"#,
     );
-    assert_eq!(site.run("strata diff"), "no host changes (2 compared)\n");
+    let files = "scripts/lib/a.rb, site/profile/spec/fixtures/manifests/site.pp";
+    assert_eq!(
+        site.run("strata diff"),
+        format!(
+            "no host changes (2 compared); 2 changed files were not read\n\nnot read  {files}\n"
+        )
+    );
 }
 
 #[test]

@@ -337,7 +337,7 @@ fn puppet_and_terraform_share_a_repository() {
     {
         site.says(4, &format!("{change}; {command}"), "m6.large");
     }
-    site.says(0, "cd dns/live; strata diff", "leaves out any stacks outside `.`");
+    site.says(1, "cd dns/live; strata diff", "not read  shop/env/live.tfvars");
     site.says(0, "cd modules/zone; strata search port --format json", "profile::web::port");
     has(&site.diff_after(1, "rm -r dns modules shop"), "dns/");
     let both = format!("{change}; sed -i s/443/8443/ data/roles/web.yaml");

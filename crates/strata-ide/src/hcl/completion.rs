@@ -38,7 +38,7 @@ pub(crate) fn completions(request: &Request<'_>, offset: usize) -> Option<Comple
     let (lead, mut names) = split_reference(before);
     let mut all = Completions::new(names.pop()?, offset);
     let suffix = if line_after(request.text, offset).contains('=') { "" } else { " = " };
-    let is_layered = request.kind == FileKind::Hcl && request.project().is_some();
+    let is_layered = request.kind == FileKind::Hcl && request.with_layers().is_some();
     match (context(lead)?, modules.own()) {
         (Context::Name(header), None) if header.is_empty() => {
             for module in modules.root_modules() {

@@ -28,7 +28,7 @@ pub(super) fn functions(request: &Request<'_>) -> &'static Functions {
     });
     static OF_PROJECTS: LazyLock<Functions> =
         LazyLock::new(strata_manifest::outline::all_functions);
-    if request.kind == FileKind::Hcl && request.project().is_some() {
+    if request.kind == FileKind::Hcl && request.with_layers().is_some() {
         &OF_PROJECTS
     } else {
         &OF_TERRAFORM
@@ -48,7 +48,7 @@ pub(crate) fn hover(request: &Request<'_>, offset: usize) -> Option<Hover> {
     let described = targets.iter().find_map(|target| modules.describe(target, &members));
     // A CCM document has keys, and no module.
     let of_key = || {
-        request.project().filter(|_| targets.is_empty() && members.is_empty())?;
+        request.with_layers().filter(|_| targets.is_empty() && members.is_empty())?;
         let shown = request.disclosure().values_of_key(request.text.get(range.clone())?);
         Some(Hover { values: values::lines(request, &shown, "(not found)"), ..Hover::default() })
     };

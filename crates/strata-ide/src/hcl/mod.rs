@@ -165,7 +165,7 @@ impl Modules<'_> {
         let Some(name) = target.address.strip_prefix("var.") else { return Vec::new() };
         let mut places = Vec::new();
         if let Some(fleet) =
-            self.request.project().and_then(|it| it.fleet_of_root(&target.directory))
+            self.request.with_layers().and_then(|it| it.fleet_of_root(&target.directory))
         {
             // Among the stacks, the defaults count as a layer.
             let is_data = |it: &Location| FileKind::of(it.file.as_ref()) != FileKind::Terraform;

@@ -70,7 +70,7 @@ impl<'r> Modules<'r> {
         }
         let request = self.request;
         let own = request.identity();
-        let paths = request.project().map(|it| it.module_files(&directory)).unwrap_or_default();
+        let paths = request.with_layers().map(|it| it.module_files(&directory)).unwrap_or_default();
         let mut files = Vec::new();
         for path in paths.into_iter().filter(|path| *path != own) {
             let text = request.read(&path);
@@ -93,7 +93,7 @@ impl<'r> Modules<'r> {
 
     /// Lists all modules of the site.
     pub(super) fn all(&self, is_cancelled: &dyn Fn() -> bool) -> Vec<Rc<Module>> {
-        let first = self.request.project().map(strata_workspace::Workspace::first_modules);
+        let first = self.request.with_layers().map(strata_workspace::Workspace::first_modules);
         let mut all: Vec<Rc<Module>> = self.own().map(|(module, _)| module).into_iter().collect();
         let add = |all: &mut Vec<Rc<Module>>, module| {
             if !all.iter().any(|it| Rc::ptr_eq(it, &module)) {
@@ -119,7 +119,8 @@ impl<'r> Modules<'r> {
 
     /// Lists the modules whose variables the open layer or variable file sets.
     pub(super) fn root_modules(&self) -> Vec<Rc<Module>> {
-        let directories = self.request.project().map(|it| it.root_modules_of(self.request.path));
+        let directories =
+            self.request.with_layers().map(|it| it.root_modules_of(self.request.path));
         directories.iter().flatten().map(|directory| self.load(directory)).collect()
     }
 
@@ -127,7 +128,7 @@ impl<'r> Modules<'r> {
         let (file, declaration) = module.declaration(&format!("module.{call}"))?;
         let source = file.string_of(declaration, "source")?;
         let directory =
-            self.request.project()?.called_directory(&module.directory, call, &source)?;
+            self.request.with_layers()?.called_directory(&module.directory, call, &source)?;
         Some(self.load(&directory))
     }
 

@@ -50,6 +50,13 @@ pub(crate) fn document(edition: &Edition, address: Option<&Address>, page: &Page
                 (header(edition, route))
                 div #frame .split[page.side.is_some()] {
                     main #main {
+                        @if !edition.all.is_empty() {
+                            nav.tabs aria-label="Sites" {
+                                @for (at, (start, other)) in edition.all.iter().enumerate() {
+                                    a href={ (start) "/" } aria-current=[(at == edition.position).then_some("true")] { (other.site.title()) }
+                                }
+                            }
+                        }
                         div role="alert" {
                             @if let Some(error) = &edition.error {
                                 p.stale { "Strata cannot read the files. This page shows their last good state." }
@@ -144,8 +151,8 @@ fn shortcuts() -> Markup {
 }
 
 fn without_facts(fleet: &dyn strata_site::AnyFleet) -> &'static str {
-    match fleet.hiera() {
-        Some(fleet) if fleet.is_of_module() => OF_MODULE,
+    match fleet {
+        _ if fleet.is_of_module() => OF_MODULE,
         _ if fleet.has_samples() => SAMPLES,
         _ => NO_FACTS,
     }

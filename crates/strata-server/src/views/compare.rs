@@ -219,6 +219,9 @@ impl View for Comparison<'_> {
         for note in self.diff.iter().flat_map(|diff| diff.notes()) {
             table.push(["", "", "", "", &note.message, ""].map(Cell::from));
         }
+        for file in self.diff.iter().flat_map(|diff| &diff.not_read) {
+            table.push([file, "", "", "", "not read", ""].map(Cell::from));
+        }
         for key in self.diff.iter().flat_map(|diff| &diff.unknown) {
             table.push([key, "", "", "", "unknown, and not compared", ""].map(Cell::from));
         }

@@ -2,9 +2,7 @@
 
 use maud::{Markup, html};
 use strata_site::HostId;
-use strata_site::diff::layout::{
-    Block, Compared, Extent, Layout, LayoutOptions, Line, Piece, Style,
-};
+use strata_site::diff::layout::{Block, Extent, Layout, LayoutOptions, Line, Piece, Style};
 use strata_site::diff::outline::{FittedNotes, Note};
 use strata_site::diff::{Change, Diff};
 
@@ -64,11 +62,7 @@ impl ComparisonPage<'_> {
         let is_wanted = |it: &Change| {
             matches(it, &words) || it.edit.cause.as_ref().is_some_and(|key| words.matches(key))
         };
-        let mut options = LayoutOptions::new(if self.diff.has_stacks {
-            Compared::Stacks
-        } else {
-            Compared::Sites
-        });
+        let mut options = LayoutOptions::of_kind(self.context.site().fleet.about());
         options.columns = COLUMNS;
         options.max_lines = MAX_LINES;
         options.is_wanted = &is_wanted;

@@ -18,7 +18,8 @@ pub(super) fn explanation(context: Context<'_>, host: HostId, catalog: &HostCata
     if catalog.catalog.resources.iter().any(|it| it.ty != "Class") {
         return html! {};
     }
-    if !context.site().fleet.hiera().is_some_and(strata_site::Fleet::has_catalogs) {
+    let fleet = &context.site().fleet;
+    if !fleet.about().has_classes || !fleet.has_catalogs() {
         let text = "The site has no main manifest, such as `manifests/site.pp`. If a node classifier chooses the classes, pass `--classified`.";
         return html! { h2 { "Why it is empty" } p { (html::prose(text)) } };
     }

@@ -78,7 +78,7 @@ impl<'c> HostView<'c> {
         let mut variables = fleet.variables();
         variables.retain(|name| fleet.variable(self.id, name).as_ref() != Some(&own_name));
         // The levels below have the files of an environment.
-        variables.retain(|name| *name != "facts.files" || !fleet.has_own_hosts());
+        variables.retain(|name| *name != "facts.files" || fleet.about().has_facts);
         // `facts.os.family` and `::os.family` are one fact.
         let mut shown = BTreeSet::new();
         variables.retain(|name| {
@@ -159,10 +159,10 @@ impl View for HostView<'_> {
             h1 { (name) }
             p.sub {
                 @if self.paging.total < self.key_count { (thousands(self.paging.total)) " of " }
-                (count(self.key_count, "key")) @if site.fleet.hiera().is_some() { " in " (site.environment(self.id)) } " · "
-                @if site.fleet.has_catalogs() { a href=(Route::Catalog(name.into())) { @if site.fleet.hiera().is_some() { "classes and " } "resources" } " · " }
+                (count(self.key_count, "key")) @if site.fleet.about().has_classes { " in " (site.environment(self.id)) } " · "
+                @if site.fleet.has_catalogs() { a href=(Route::Catalog(name.into())) { @if site.fleet.about().has_classes { "classes and " } "resources" } " · " }
                 a href=(Route::CompareHosts.with("a", name)) { "compare with another " (site.noun()) }
-                @if !site.fleet.has_own_hosts() && !is_description(name) && name != NO_FACTS && !label(name).contains(' ') { " · " a href=(Route::NewHost.with("model", label(name))) { "a new host like this" } }
+                @if site.fleet.about().has_facts && !is_description(name) && name != NO_FACTS && !label(name).contains(' ') { " · " a href=(Route::NewHost.with("model", label(name))) { "a new host like this" } }
                 " · " (self.context.csv_link())
             }
             (environments::choice(self.context, self.id, Route::Host))

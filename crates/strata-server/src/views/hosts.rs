@@ -58,17 +58,8 @@ impl<'c> HostList<'c> {
         let site = self.context.site();
         let Some(value) = site.fleet.variable(host, variable) else { return false };
         // The files of an environment are all that there is to say about it.
-        (value.as_seq().is_none() || site.fleet.has_own_hosts())
+        (value.as_seq().is_none() || !site.fleet.about().has_facts)
             && value.as_str() != Some(site.name(host))
-    }
-
-    fn first_file(&self, host: HostId) -> Option<String> {
-        let fleet = self.context.site().fleet.hiera()?;
-        let mut levels = fleet.levels_of(host);
-        levels.retain(|it| !it.level.layer().is_module());
-        // A file of secrets may come first, but all hosts read it.
-        levels.sort_by_key(|it| it.level.tokens().variables.is_empty());
-        levels.into_iter().flat_map(|it| it.paths).find(|path| fleet.file(path).is_some())
     }
 
     /// In a list of the hosts that share a value, a name leads to that value.
@@ -95,7 +86,7 @@ impl View for HostList<'_> {
             @if let Some(age) = site.checkout.fetched.and_then(|it| it.elapsed().ok()) { ", fetched " (age_in_words(age)) " ago" }
             " · " a href=(Route::Keys) { (count(site.keys.len(), "key")) }
             " in " a href=(Route::Files) { (count(site.files.len(), "file")) }
-            @if !site.fleet.has_own_hosts() { " · " a href=(Route::NewHost) { "try a new host" } }
+            @if site.fleet.about().has_facts { " · " a href=(Route::NewHost) { "try a new host" } }
             " · " (context.csv_link())
         };
         let page = form(context, &summary);
@@ -117,7 +108,7 @@ impl View for HostList<'_> {
                                 @if has_environments { td { (fact(site, *host, "environment", Some(&Value::string(site.environment(*host))))) } }
                                 @for name in &columns { td { (fact(site, *host, name, site.fleet.variable(*host, name).as_ref())) } }
                                 @if has_samples {
-                                    td { @if let Some(path) = self.first_file(*host) { (html::file_link(&path)) } }
+                                    td { @if let Some(path) = self.context.site().first_file(*host) { (html::file_link(&path)) } }
                                     td { (thousands(site.fleet.keys_of(*host).len())) }
                                 }
                             }

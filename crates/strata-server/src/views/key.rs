@@ -6,7 +6,7 @@ use std::sync::Arc;
 use maud::{Markup, html};
 use strata_hiera::{Explanation, LookupKey, Query, StrategySource};
 use strata_site::records::{self, list, record};
-use strata_site::{Call, Fleet, HostId, Location, Parameter, Row, State};
+use strata_site::{Call, HostId, Location, Parameter, Row, State};
 use strata_value::Value;
 
 use super::levels::{Reasons, location_or_null};
@@ -171,7 +171,7 @@ impl<'c> KeyView<'c> {
                     }
                 },
                 State::Unknown => div.empty {
-                    @let flags = site.fleet.hiera().into_iter().flat_map(Fleet::unknown_level_flags).collect::<Vec<_>>().join(" ");
+                    @let flags = Vec::from_iter(site.fleet.unknown_level_flags()).join(" ");
                     @if flags.is_empty() {
                         p { (html::prose("The value is unknown: a merge or `convert_to` needs a private key or a type alias.")) }
                         p.soft { (html::prose("`strata lookup` can tell.")) }
@@ -189,7 +189,7 @@ impl<'c> KeyView<'c> {
     fn details(&self) -> Markup {
         let site = Some(&**self.context.site());
         let with_merge = |name| Address::from(self.route(self.key.as_str())).with("merge", name);
-        let is_mergeable = self.context.site().fleet.hiera().is_some()
+        let is_mergeable = self.context.site().fleet.about().has_classes
             && self.reasons.levels.iter().filter(|it| it.location.is_some()).count() > 1;
         html! {
             dl.about {

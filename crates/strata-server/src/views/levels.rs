@@ -198,7 +198,7 @@ impl<'c> Reasons<'c> {
                         Outcome::Undefined(names) => { code { (names.join(", ")) } " is undefined" }
                         Outcome::Failed(why) => (html::prose(why)),
                         Outcome::Missing => { "no " (self.site.place_noun()) }
-                        Outcome::NoMatch if self.site.fleet.layered().is_some() => "not searched",
+                        Outcome::NoMatch if self.site.fleet.terms() != strata_hiera::Terms::Hiera => "not searched",
                         _ => (outcome.replace('-', " ")),
                     }
                 }

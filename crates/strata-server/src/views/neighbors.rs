@@ -58,7 +58,7 @@ pub(super) fn neighbors(site: &Snapshot, host: HostId, root: &str) -> Markup {
             @for group in shown.chunk_by(|a, b| a.class == b.class) {
                 @let class = group[0].class;
                 @if !class.is_empty() { h2 { (wrapping(class)) } }
-                @else if site.fleet.hiera().is_some() { h2 { "without a class" } }
+                @else if site.fleet.about().has_classes { h2 { "without a class" } }
                 @for key in group {
                     @let route = Route::Key(name.into(), key.whole.into());
                     a href=(route) rel=[relation(key)] aria-current=[(*key == own).then_some("page")] { (key.parameter) }

@@ -3,7 +3,7 @@
 //! For `db port`, each word is also tried as a host, with the others as a key. That finds the key
 //! `port` of the host `db1`.
 
-use maud::{Markup, html};
+use maud::{Markup, PreEscaped, html};
 use strata_site::HostId;
 use strata_site::records::{list, record};
 use strata_site::search::{FoundValue, Rank};
@@ -15,6 +15,7 @@ use crate::html::{self, Page, count};
 use crate::limits::PAGE_ITEMS;
 use crate::new_host::{self, is_description};
 use crate::problem::Problem;
+use crate::response::links_below;
 use crate::snapshot::Snapshot;
 
 /// The matches of each kind, unless `limit` says otherwise.
@@ -32,6 +33,8 @@ pub(super) struct Search<'c> {
     matches: Vec<Match<'c>>,
     /// A page does not keep the names waiting for these.
     values: Result<FoundValues, Problem>,
+    /// The same search in each other site, with the start of a link to that.
+    others: Vec<(&'c str, Self)>,
 }
 
 #[derive(Default)]
@@ -75,13 +78,17 @@ impl Kind {
 
 impl<'c> Search<'c> {
     pub(super) fn new(context: Context<'c>) -> Result<Self, Problem> {
+        Self::among(context, context.get("host").map(|name| context.site().host(name)).transpose()?)
+    }
+
+    /// Looks among the keys of `host` first.
+    fn among(context: Context<'c>, host: Option<HostId>) -> Result<Self, Problem> {
         let site = context.site();
         let words = context.words();
         let text = context.get("q").unwrap_or_default();
         let limit = context.address.number("limit", PAGE_ITEMS)?.unwrap_or(MATCHES);
         let only = context.address.word("kind", &Kind::ALL.map(Kind::name))?;
         let is_wanted = |kind: Kind| only.is_none_or(|only| only == kind.name());
-        let host = context.get("host").map(|name| site.host(name)).transpose()?;
 
         let mut matches = Vec::new();
         if is_wanted(Kind::Key) {
@@ -94,9 +101,7 @@ impl<'c> Search<'c> {
             keys.retain(|key| matches.iter().all(|known| known.name != key.name));
             matches.extend(keys);
             // A parameter that no data sets has a page too.
-            if !site.has_key(text)
-                && site.fleet.hiera().is_some_and(|it| it.parameter(0, text).is_some())
-            {
+            if !site.has_key(text) && site.fleet.parameter(0, text).is_some() {
                 matches.push(Match { rank: Rank::Whole, kind: Kind::Key, name: text, host: None });
             }
         }
@@ -109,7 +114,7 @@ impl<'c> Search<'c> {
         // The sort is stable, so among equals, keys stay ahead of hosts and files.
         matches.sort_by_key(|it| it.rank);
         if is_wanted(Kind::NewHost)
-            && !site.fleet.has_own_hosts()
+            && site.fleet.about().has_facts
             && is_description(text)
             && new_host::parse(text).is_ok()
             && site.find_host(text).is_none()
@@ -121,10 +126,16 @@ impl<'c> Search<'c> {
         } else {
             Ok(FoundValues::default())
         };
+        let mut others = Vec::new();
+        for (at, (start, edition)) in context.edition.all.iter().enumerate() {
+            if at != context.edition.position {
+                others.push((start.as_str(), Self::among(Context { edition, ..context }, None)?));
+            }
+        }
         // A program gets one answer.
         match values {
             Err(problem) if context.is_api() => Err(problem),
-            values => Ok(Self { context, matches, values }),
+            values => Ok(Self { context, matches, values, others }),
         }
     }
 }
@@ -141,13 +152,13 @@ impl Match<'_> {
     }
 }
 
-impl View for Search<'_> {
-    fn page(&self) -> Page {
-        let has_no_values = self.values.as_ref().is_ok_and(|values| values.total == 0);
-        let main = html! {
-            h1 { "Search" }
-            p.sub { (html::prose(ABOUT)) }
-            (html::filter(self.context.address, &[("q", "A key, value, host or file")]))
+impl Search<'_> {
+    fn is_empty(&self) -> bool {
+        self.matches.is_empty() && self.values.as_ref().is_ok_and(|values| values.total == 0)
+    }
+
+    fn html(&self) -> Markup {
+        html! {
             @if !self.matches.is_empty() {
                 table.list { tbody {
                     @for it in &self.matches {
@@ -157,24 +168,21 @@ impl View for Search<'_> {
                         }
                     }
                 } }
-            } @else if has_no_values && self.context.get("q").is_some() {
-                p.empty { "No key, value, host or file matches. Secrets, facts and code are not searched." }
             }
             @match &self.values {
                 Ok(values) => (values.html(self.context)),
                 Err(problem) => (html::problem(problem)),
             }
-        };
-        Page::new("Search", main)
+        }
     }
 
-    fn json(&self) -> Value {
+    fn records(&self, start: &str) -> Vec<Value> {
         let fields = |kind: Kind, name: &str, host: Option<&str>, page: String| {
             vec![
                 ("kind", Value::string(kind.name())),
                 ("name", Value::string(name)),
                 ("host", host.map_or(Value::NULL, Value::string)),
-                ("page", Value::string(page)),
+                ("page", Value::string(format!("{start}{page}"))),
             ]
         };
         let names =
@@ -183,7 +191,38 @@ impl View for Search<'_> {
             [fields(Kind::Value, &it.path, None, html::line_address(&it.location)), it.fields()]
                 .concat()
         });
-        record([("matches", list(names.chain(values).map(record)))])
+        names.chain(values).map(record).collect()
+    }
+}
+
+impl View for Search<'_> {
+    fn page(&self) -> Page {
+        let others: Vec<_> = self.others.iter().filter(|(_, it)| !it.is_empty()).collect();
+        let main = html! {
+            h1 { "Search" }
+            p.sub { (html::prose(ABOUT)) }
+            (html::filter(self.context.address, &[("q", "A key, value, host or file")]))
+            @if self.is_empty() && others.is_empty() && self.context.get("q").is_some() {
+                p.empty { "No key, value, host or file matches. Secrets, facts and code are not searched." }
+            }
+            (self.html())
+            @for (start, other) in others {
+                h2 { "In " (other.context.site().title()) }
+                (PreEscaped(links_below(&other.html().into_string(), start)))
+            }
+        };
+        Page::new("Search", main)
+    }
+
+    fn json(&self) -> Value {
+        let mut fields = vec![("matches", list(self.records("")))];
+        if !self.others.is_empty() {
+            fields.push((
+                "in_other_sites",
+                list(self.others.iter().flat_map(|(start, it)| it.records(start))),
+            ));
+        }
+        record(fields)
     }
 }
 

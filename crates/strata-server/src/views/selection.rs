@@ -69,10 +69,10 @@ pub(super) fn host_page(name: String) -> Address {
 pub(super) fn filter(context: Context<'_>) -> Markup {
     let site = context.site();
     let by_name = format!("Filter the {}s by name", site.noun());
-    let condition = if site.fleet.has_own_hosts() {
-        "Where, such as name endsWith \"live\""
-    } else {
+    let condition = if site.fleet.about().has_facts {
         "Where, such as facts.role == \"web\""
+    } else {
+        "Where, such as name endsWith \"live\""
     };
     crate::html::filter(context.address, &[("q", &by_name), ("where", condition)])
 }

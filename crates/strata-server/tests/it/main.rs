@@ -7,6 +7,7 @@ mod hdm;
 mod laws;
 mod panics;
 mod secrets;
+mod sites;
 
 use std::sync::Arc;
 

@@ -11,9 +11,9 @@ use strata_value::{Origin, Value};
 use super::Line;
 use super::listing::{Contents, line_in};
 use super::project::LayeredFleet;
-use super::puppet::{Fate, Fleet};
+use super::puppet::{Call, Fate, Fleet, Parameter};
 use crate::model::diff::Diff;
-use crate::model::{Error, HostId, Location, State, host_name};
+use crate::model::{About, Error, HostId, Location, State, host_name};
 use crate::secrets::PublishingFilter;
 pub(crate) use sealed::{Asked, FleetKind, Merging};
 
@@ -24,6 +24,9 @@ pub(crate) use sealed::{Asked, FleetKind, Merging};
 pub trait AnyFleet: Send + Sync {
     #[doc(hidden)]
     fn kind(&self) -> FleetKind<'_>;
+
+    /// Describes the kind of its site.
+    fn about(&self) -> &'static About;
 
     /// The hosts. A [`HostId`] is a position in this list.
     fn hosts(&self) -> &[Facts];
@@ -194,7 +197,7 @@ impl dyn AnyFleet + '_ {
 
     /// The words for its explanations.
     pub fn terms(&self) -> Terms {
-        self.layered().map_or(Terms::Hiera, LayeredFleet::terms)
+        self.about().terms
     }
 
     /// Whether the hosts are [samples](crate::samples).
@@ -204,7 +207,7 @@ impl dyn AnyFleet + '_ {
 
     /// Whether the hosts are the stacks of a Terraform repository.
     pub fn has_stacks(&self) -> bool {
-        self.layered().is_some_and(|it| it.stacks().is_some())
+        self.about().has_plans
     }
 
     /// What to call one of the hosts.
@@ -214,17 +217,51 @@ impl dyn AnyFleet + '_ {
 
     /// Like `noun`, but a sample is simply a host.
     pub fn plain_noun(&self) -> &'static str {
-        self.layered().map_or("host", LayeredFleet::noun)
+        self.about().noun
     }
 
     /// Whether the files of the site define its hosts, as they do stacks and environments. Such hosts have no real facts.
     pub fn has_own_hosts(&self) -> bool {
-        self.layered().is_some_and(|it| it.own_facts().is_some())
+        !self.about().has_facts
     }
 
     /// Whether hosts have resources besides their keys.
     pub fn has_catalogs(&self) -> bool {
         self.by_kind(Fleet::has_catalogs, LayeredFleet::has_catalogs)
+    }
+
+    /// Whether some host has the root of a key.
+    pub fn has_root_of(&self, key: &LookupKey) -> bool {
+        let root = self.layered().map_or(key.root(), |it| it.own_key(key).root());
+        self.keys().contains(&*root.to_string())
+    }
+
+    /// See [`Fleet::parameter`]. Other kinds have no classes.
+    pub fn parameter(&self, host: HostId, key: &str) -> Option<Parameter> {
+        self.hiera()?.parameter(host, key)
+    }
+
+    /// See [`Fleet::merging_call`].
+    pub fn merging_call(&self, key: &LookupKey) -> Option<Call> {
+        self.hiera()?.merging_call(key)
+    }
+
+    /// See [`Fleet::unknown_level_flags`].
+    pub fn unknown_level_flags(&self) -> BTreeSet<String> {
+        self.hiera().map(Fleet::unknown_level_flags).unwrap_or_default()
+    }
+
+    /// See [`Fleet::is_of_module`].
+    pub fn is_of_module(&self) -> bool {
+        self.hiera().is_some_and(Fleet::is_of_module)
+    }
+
+    /// Lists the files that were read.
+    pub fn source_maps(&self) -> Vec<&SourceMap> {
+        match self.kind() {
+            FleetKind::Hiera(fleet) => fleet.trees().map(|tree| &**tree.sources()).collect(),
+            FleetKind::Layered(fleet) => vec![fleet.source_map()],
+        }
     }
 
     /// See [`Fleet::fact_names`].

@@ -6,7 +6,7 @@ pub mod project;
 pub(crate) mod puppet;
 mod rows;
 pub(crate) mod settings;
-mod stacks;
+pub(crate) mod stacks;
 
 pub use any_fleet::{AnyFile, AnyFleet, LevelName, LevelOfHost, Place};
 pub use listing::Line;

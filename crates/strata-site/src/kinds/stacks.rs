@@ -6,15 +6,21 @@
 use std::sync::Arc;
 
 use hashbrown::{HashMap, HashSet};
+use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_eval::{Functions, Scope};
 use strata_hiera::Facts;
 use strata_terraform::stacks::{Checkout, OpenStack, Repository, StackDefinition};
-use strata_terraform::{Data, DroppedMember, Item, Module, VariableFile, altered_functions};
-use strata_value::{Key, Map, Origin, Value};
+use strata_terraform::{
+    Data, DroppedMember, Module, VariableFile, altered_functions, placeholder, replace_unknown,
+};
+use strata_value::{Key, Map, Value};
 
-use super::project::{Choice, Form, Layer, LayeredFleet, Level, Reading, RootKey, Table};
-use crate::model::{HostId, host_name, parallel};
+use super::project::{
+    Choice, Evaluation, Form, Layer, Level, NamedValue, Reading, RootKey, Table, of_hcl,
+};
+use crate::model::{About, HostId, State, host_name, parallel};
+use crate::secrets::InputMarker;
 
 const DIRECTORY: &str = "directory";
 const VAR_FILES: &str = "var_files";
@@ -26,6 +32,26 @@ const ENVIRONMENT: &str = "env";
 const KINDS: [&str; 6] = {
     let [default, main, automatic, option] = VariableFile::KINDS;
     [default, VariableFile::INPUTS, main, automatic, option, VariableFile::CODE]
+};
+
+/// Describes the stacks of a Terraform repository.
+pub const ABOUT: &About = &About {
+    name: "stacks",
+    title: "the Terraform stacks",
+    noun: "stack",
+    has_variables: true,
+    has_plans: true,
+    flavor: Flavor::Strict,
+    host_variables: &["facts.directory", "facts.workspace", "facts.var_files"],
+    resource_example: Some("aws_vpc.main"),
+    instead_of_catalog: "`strata eval --expand DIR` shows the resources of a module",
+    test_examples: "\
+#   where: name endsWith \":live\"    the stacks; by default, all
+#   expect: {var.size: m5.large}    exact values
+#   resources:                      arguments by address
+#     aws_db_instance.main: {deletion_protection: true}
+",
+    ..About::PLAIN
 };
 
 /// What only stacks have.
@@ -75,18 +101,6 @@ pub fn stack_of_host(host: &Facts, repository: &Repository) -> StackDefinition {
     stack.seen_from_top(&repository.scope)
 }
 
-/// Rewrites an address as a key, if it differs.
-pub(crate) fn key_for(address: &str) -> Option<String> {
-    let names = match address.split_once('.')? {
-        ("var", name) => return Some(name.to_owned()),
-        ("local", _) => 2,
-        ("module", _) => 3,
-        _ => return None,
-    };
-    let end = address.match_indices('.').nth(names - 1).map_or(address.len(), |(at, _)| at);
-    Some(format!("'{}'{}", &address[..end], &address[end..]))
-}
-
 pub(crate) fn read(repository: &Repository, reading: &Reading, hosts: &[Facts]) -> Table {
     let mut stacks = Stacks {
         repository: repository.clone(),
@@ -132,7 +146,7 @@ pub(crate) fn read(repository: &Repository, reading: &Reading, hosts: &[Facts]) 
         results.push(data.and_then(|it| it.values));
     }
     Table {
-        form: Form::Stacks(Box::new(stacks)),
+        form: Box::new(stacks),
         levels,
         layers,
         keys: keys.into_values().collect(),
@@ -152,12 +166,7 @@ fn levels(all: &[Result<Data, Diagnostics>]) -> Vec<Level> {
         let counts =
             all.iter().flatten().map(|data| data.files.iter().filter(|it| it.kind == kind).count());
         for _ in 0..counts.max().unwrap_or(0) {
-            levels.push(Level {
-                template: kind.to_owned(),
-                origin: Origin::NONE,
-                variables: Vec::new(),
-                removals: Vec::new(),
-            });
+            levels.push(Level::named(kind));
         }
     }
     levels
@@ -178,9 +187,6 @@ fn layer(file: &VariableFile, level: usize, reading: &Reading) -> Layer {
 }
 
 impl Stacks {
-    /// The names of the facts of a stack, as [`crate::AnyFleet::variables`] has them.
-    pub(crate) const FACTS: [&str; 3] = ["facts.directory", "facts.workspace", "facts.var_files"];
-
     pub(crate) const fn are_listed(&self) -> bool {
         !self.repository.has_guessed_stacks
     }
@@ -201,7 +207,7 @@ impl Stacks {
     }
 
     /// Like [`Self::evaluate`], but `alter` may replace functions.
-    pub(crate) fn evaluate_altered<T>(
+    fn evaluate_altered<T>(
         &self,
         host: &Facts,
         alter: impl FnOnce(&mut Functions),
@@ -222,25 +228,54 @@ impl Stacks {
     }
 }
 
-impl LayeredFleet {
-    pub(crate) fn stacks(&self) -> Option<&Stacks> {
-        if let Form::Stacks(stacks) = &self.table.form { Some(stacks) } else { None }
+impl Form for Stacks {
+    fn as_data(&self, value: &Value) -> Value {
+        of_hcl(value)
     }
 
-    /// Evaluates all of a stack. Returns `None` for another kind of host.
-    pub(crate) fn items(&self, host: HostId) -> Option<Result<Vec<Item>, Diagnostics>> {
-        Some(self.stacks()?.evaluate(&self.hosts[host as usize], Module::items))
+    /// `var.zone` is `zone`, and the root key of `local.tags.team` is `local.tags`.
+    fn key_for(&self, address: &str) -> Option<String> {
+        let names = match address.split_once('.')? {
+            ("var", name) => return Some(name.to_owned()),
+            ("local", _) => 2,
+            ("module", _) => 3,
+            _ => return None,
+        };
+        let end = address.match_indices('.').nth(names - 1).map_or(address.len(), |(at, _)| at);
+        Some(format!("'{}'{}", &address[..end], &address[end..]))
     }
 
-    /// Whether a host has a key at all. The root modules of stacks differ in their variables.
-    pub(crate) fn declares(&self, host: HostId, key: Key) -> bool {
-        let declared = self.stacks().and_then(|it| it.declared[host as usize].as_ref());
-        declared.is_none_or(|all| all.contains(&key))
+    /// The root modules of stacks differ in their variables.
+    fn declares(&self, host: HostId, key: Key) -> bool {
+        self.declared[host as usize].as_ref().is_none_or(|all| all.contains(&key))
     }
 
-    /// Whether a layer of a stack is code: the defaults or the locals of a module, or the inputs of a unit.
-    pub(crate) fn is_code(&self, layer: &Layer) -> bool {
-        let kind = &*self.table.levels[layer.level].template;
-        self.stacks().is_some() && !VariableFile::KINDS[1..].contains(&kind)
+    /// The defaults and the locals of a module are code, and so are the inputs of a unit.
+    fn is_code(&self, level: &Level) -> bool {
+        !VariableFile::KINDS[1..].contains(&&*level.template)
+    }
+
+    fn has_hcl_layers(&self) -> bool {
+        true
+    }
+
+    /// The result is empty if the stack does not load, or does not call the module.
+    fn evaluate_name(&self, name: &NamedValue<'_>) -> Option<Evaluation> {
+        let known =
+            |value| of_hcl(&replace_unknown(&value, &mut |_, _| Value::string(placeholder(&[]))));
+        let evaluate = |module: &mut Module, scope: &Scope<'_>| {
+            let mut evaluation = Evaluation::default();
+            for result in module.values_in(|it| name.is_in(it), name.address, scope, name.mark) {
+                evaluation.results.push(result.map(known).map_or(State::Unknown, State::Value));
+            }
+            module.visit_known_values(|_, address, value| evaluation.add_input(&address, value));
+            evaluation
+        };
+        let facts = &name.fleet.hosts[name.host as usize];
+        let evaluation = match name.mark {
+            Some(_) => self.evaluate_altered(facts, InputMarker::mark_files, evaluate),
+            None => self.evaluate(facts, evaluate),
+        };
+        Some(evaluation.unwrap_or_default())
     }
 }

@@ -1,5 +1,6 @@
 //! The lowest layer: the results that all kinds of site share, and ways to choose and group hosts.
 
+mod about;
 mod assumption;
 pub(crate) mod diff;
 pub(crate) mod hosts;
@@ -12,6 +13,7 @@ pub(crate) mod select;
 pub(crate) mod state;
 pub(crate) mod text;
 
+pub use about::About;
 pub use assumption::Assumption;
 pub use hosts::HostId;
 pub use marks::Ciphertext;

@@ -261,5 +261,8 @@ pub fn omissions(diff: &Diff) -> Vec<Field> {
     if !diff.unread.is_empty() {
         fields.push(("unread", strings(&diff.unread)));
     }
+    if !diff.not_read.is_empty() {
+        fields.push(("not_read", strings(&diff.not_read)));
+    }
     fields
 }

@@ -133,7 +133,7 @@ impl Selection {
             let mut error = Diagnostic::error(CODE, format!("the condition matches no {noun}"))
                 .at(file.span(0..file.text().len()), "")
                 .hint("check the names and values of the facts; a missing fact is `nil`");
-            if noun == "host" {
+            if self.noun.is_none() {
                 error =
                     error.note("a variable that Puppet code or a classifier sets is not a fact");
             }
@@ -170,6 +170,13 @@ impl Selection {
         Ok(selected)
     }
 
+    /// Whether the condition is about hosts like these. It is not if it reads facts, and they have none of them.
+    pub fn is_about(&self, hosts: &[Facts]) -> bool {
+        let paths = self.condition.iter().flat_map(|(condition, _)| &condition.fact_paths);
+        let mut names = paths.filter_map(|path| path.first()).peekable();
+        names.peek().is_none() || names.any(|name| have_fact(hosts, *name))
+    }
+
     /// Returns the error for a name or glob that matches none of `names`.
     pub fn no_match(wanted: &str, names: &[&str]) -> Diagnostic {
         Self::default().unmatched(wanted, names)
@@ -187,7 +194,7 @@ impl Selection {
         } else {
             // The name of a stack or an environment may start with a directory.
             let ends = names.iter().filter_map(|it| Some(it.rsplit_once(':')?.1));
-            let end = ends.clone().find(|it| *it == wanted).or_else(|| did_you_mean(wanted, ends));
+            let end = did_you_mean(wanted, ends);
             let is_near = |name: &&&str| match end {
                 Some(end) => name.rsplit(':').next() == Some(end),
                 None => name.contains(wanted),
@@ -301,6 +308,13 @@ fn not_a_condition(stage: Stage, length: usize) -> ExprError {
         range: 0..length,
         hint: Some("compare the value, for example `facts.role == \"web\"`".to_owned()),
     }
+}
+
+/// Whether some host has a fact with this name, or may.
+pub(crate) fn have_fact(hosts: &[Facts], name: Key) -> bool {
+    hosts
+        .iter()
+        .any(|host| !matches!(host.along(&[vec![name]]), Ok(facts) if facts.get(name).is_none()))
 }
 
 /// Takes a few hosts from all over a list, because those with one role have similar names.

@@ -68,6 +68,11 @@ impl Listing {
             .into())
     }
 
+    /// The files that are neither code nor variables.
+    pub fn other_files(&self) -> &[String] {
+        &self.other_files
+    }
+
     /// Drops the modules and the units outside a directory.
     pub fn keep_below(&mut self, directory: &str) {
         for paths in [&mut self.modules, &mut self.terragrunt_units, &mut self.variable_files] {

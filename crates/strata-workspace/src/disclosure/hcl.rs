@@ -37,7 +37,7 @@ impl Disclosure<'_> {
     /// Describes a variable. With `members`, the values are those at that path in it, if the hosts have any.
     pub fn hcl_variable(&self, variable: HclVariable<'_>, members: &[&str]) -> ShownVariable {
         let HclVariable { directory, file, name, ty, default, description } = variable;
-        let fleet = self.project().and_then(|it| {
+        let fleet = self.with_modules().and_then(|it| {
             it.fleet_of_shared_file(&self.open_file).or_else(|| it.fleet_of_root(directory))
         });
         let values = match fleet {
@@ -89,7 +89,7 @@ impl Disclosure<'_> {
     }
 
     fn evaluate(&self, directory: &str, kind: &str, name: &str) -> ShownValues {
-        let Some(workspace) = self.project() else { return ShownValues::None };
+        let Some(workspace) = self.with_modules() else { return ShownValues::None };
         let Ok(fleet) = workspace.fleet_for_module(directory) else {
             return ShownValues::None;
         };
@@ -105,8 +105,8 @@ impl Disclosure<'_> {
         }
     }
 
-    fn project(&self) -> Option<&Workspace> {
-        self.workspace.filter(|it| it.project().is_some())
+    fn with_modules(&self) -> Option<&Workspace> {
+        self.workspace.filter(|it| it.about().has_variables)
     }
 }
 

@@ -155,7 +155,7 @@ impl Disclosure<'_> {
     }
 
     fn site(&self) -> Option<&Site> {
-        self.workspace.filter(|it| it.project().is_none())?.site().ok()
+        self.workspace.filter(|it| it.about().has_classes)?.site().ok()
     }
 }
 

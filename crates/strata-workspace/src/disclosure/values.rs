@@ -62,7 +62,7 @@ impl Disclosure<'_> {
         members: &[&str],
     ) -> ShownValues {
         let root = LookupKey::root_only(key);
-        let merge = fleet.hiera().and_then(|it| it.merging_call(&root)?.merge);
+        let merge = fleet.merging_call(&root).and_then(|call| call.merge);
         let whole = fleet.rows(&root, merge.as_ref(), None).unwrap_or_default();
         let whole = self.without_guesses(key, self.readers_first(&*fleet, whole));
         let Some((member, mut rows)) = rows_of_member(&*fleet, key, members) else {

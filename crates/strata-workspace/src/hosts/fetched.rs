@@ -42,7 +42,7 @@ impl Workspace {
             .tree
             .cache
             .as_ref()
-            .filter(|_| self.options.facts.is_none() && self.project().is_none())?;
+            .filter(|_| self.options.facts.is_none() && self.about().has_samples)?;
         let home = self.home().ok()?;
         Some(cache.hosts_path(&home))
             .filter(|path| path.exists() && !self.facts_path().is_ok_and(|it| it.is_dir()))

@@ -36,7 +36,7 @@ impl Workspace {
     /// Makes the samples of the working tree.
     pub(crate) fn samples(&self) -> Result<Vec<Sample>, Diagnostics> {
         // Only Hiera's paths and Puppet's code name hosts.
-        if self.project().is_some() {
+        if !self.about().has_samples {
             return Ok(Vec::new());
         }
         samples_of(&[&self.version], &self.options.tree)

@@ -12,9 +12,8 @@ use strata_facts::Classification;
 use strata_files::path::PathExt as _;
 use strata_hiera::{Facts, Kind, code};
 use strata_site::catalog::{Source, Variable};
-use strata_site::layered::Project;
 use strata_site::samples::{self, Sample};
-use strata_site::{DEFAULT_ENVIRONMENT, Fleet, Selection, host_name};
+use strata_site::{About, DEFAULT_ENVIRONMENT, Fleet, Selection, host_name};
 use strata_value::{Key, Map};
 
 use super::classifier::{self, classify};
@@ -58,12 +57,6 @@ impl Workspace {
         Ok(hosts.into_iter().filter_map(|host| host.name).collect())
     }
 
-    /// Whether one of the names is that of a host, as `--node` takes it.
-    pub(crate) fn has_some_host(&self, names: &[String]) -> bool {
-        let hosts = self.read_hosts_quietly(None).map(|it| it.0).unwrap_or_default();
-        names.iter().any(|name| full_name(name, hosts.iter().map(host_name)).is_some())
-    }
-
     /// Returns the one host that the options describe, and the warnings about its files.
     ///
     /// `option` is what needs a single host, for the error if several are selected. The host is never
@@ -78,7 +71,7 @@ impl Workspace {
     /// A sample from `nodes/%{::short_name}.yaml` has that variable, but not the certname that it comes from. Code
     /// that takes the role from `$short_name` still works for it, but fails for a host without a certname.
     fn without_unknowns(&self, sample: Facts) -> Facts {
-        if !sample.is_sample() || self.project().is_some() {
+        if !sample.is_sample() || !self.about().has_samples {
             return sample.without_unknowns();
         }
         let host = sample.clone().without_unknowns();
@@ -119,8 +112,9 @@ impl Workspace {
         unlisted: Option<Sample>,
     ) -> Result<(Facts, Diagnostics), Diagnostics> {
         let mut warnings = Diagnostics::new();
-        if self.options.select.is_broad() || self.needs_all_hosts() || self.has_own_hosts() {
-            let host = Select::the_only(self.selected_hosts()?.to_vec(), option, self.noun())?;
+        if self.options.select.is_broad() || self.needs_all_hosts() || !self.about().has_facts {
+            let host =
+                Select::the_only(self.selected_hosts()?.to_vec(), option, self.about().noun)?;
             return Ok((host, warnings));
         }
         let name = self.options.select.name();
@@ -291,6 +285,14 @@ impl Workspace {
             || !self.options.overrides.is_empty() && self.options.select.name().is_some_and(is_new)
     }
 
+    pub(crate) fn selection(&self) -> Result<Selection, Diagnostics> {
+        Ok(self.with_noun(self.options.select.compile(self.sources())?))
+    }
+
+    pub(crate) fn with_noun(&self, selection: Selection) -> Selection {
+        if self.about().has_facts { selection } else { selection.with_noun(self.about().noun) }
+    }
+
     pub(crate) fn selected(&self, hosts: &Arc<[Facts]>) -> Result<Arc<[Facts]>, Diagnostics> {
         if !self.options.select.is_given() {
             return Ok(Arc::clone(hosts));
@@ -310,8 +312,8 @@ impl Workspace {
         &self,
         environment: Option<&str>,
     ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
-        if let Some(kind) = self.options.tree.guessed_kind() {
-            let (hosts, notes) = kind.hosts(self)?;
+        if !self.about().has_facts {
+            let (hosts, notes) = self.kind().own_hosts(self)?;
             return self.in_order(hosts, None, notes);
         }
         let path = self.facts_path()?;
@@ -358,16 +360,16 @@ impl Workspace {
     }
 
     pub(crate) fn no_hosts(&self) -> Result<Diagnostic, Diagnostics> {
-        if let Some(kind) = self.options.tree.guessed_kind() {
-            return Ok(kind.no_hosts());
-        }
-        Ok(Diagnostic::error(NO_FACTS, "there are no facts, and so no hosts")
-            .hint(self.facts_hint()?))
+        let message = match self.about() {
+            About { has_facts: true, .. } => "there are no facts, and so no hosts".to_owned(),
+            About { noun, .. } => format!("found no {noun}"),
+        };
+        Ok(Diagnostic::error(NO_FACTS, message).hint(self.kind().hint_for_hosts(self)?))
     }
 
     /// Returns a note about what a command does without facts.
     pub(crate) fn no_facts_note(&self, message: String) -> Result<Diagnostic, Diagnostics> {
-        Ok(Diagnostic::info(NO_FACTS, message).hint(self.facts_hint()?))
+        Ok(Diagnostic::info(NO_FACTS, message).hint(self.kind().hint_for_hosts(self)?))
     }
 
     /// Says how to get from samples to real hosts.
@@ -435,12 +437,7 @@ impl Workspace {
         })
     }
 
-    fn facts_hint(&self) -> Result<String, Diagnostics> {
-        let how = match self.project() {
-            Some(_) => "save `strata facts`",
-            None if self.is_own_module() => "save `facter --json`",
-            None => "run `strata fetch hosts`, or save `facter --json`",
-        };
+    pub(crate) fn hint_for_facts(&self, how: &str) -> Result<String, Diagnostics> {
         let directory = layout::beside_tree(&self.options.tree, "facts")?;
         Ok(format!("{how} of each host as `{}/HOST.json`", directory.slashed()))
     }
@@ -452,7 +449,12 @@ impl Workspace {
     }
 
     fn flavor(&self) -> Flavor {
-        self.project().map_or(Flavor::PsychObjects, Project::flavor)
+        // Puppet saves facts with the tags of its classes.
+        if self.about().flavor == Flavor::Psych {
+            Flavor::PsychObjects
+        } else {
+            self.about().flavor
+        }
     }
 
     fn reader(&self) -> Reader<'_> {

@@ -10,14 +10,14 @@ use strata_site::samples::{self, Sample};
 use strata_site::{AnyFleet, DEFAULT_ENVIRONMENT};
 
 use super::{environment_of, samples_of};
-use crate::{TreeOptions, Workspace};
+use crate::{Sites, TreeOptions, Workspace};
 
 impl Workspace {
     /// Only the files of one tree can lack an environment. With a directory of environments, that is an error.
     pub(crate) fn unmatched_environment(&self) -> Option<Diagnostic> {
         let name =
             self.given.tree.environment.as_deref().filter(|it| *it != DEFAULT_ENVIRONMENT)?;
-        if self.project().is_some() || self.options.tree.has_environments() {
+        if !self.about().has_samples || self.options.tree.has_environments() {
             return None;
         }
         let anywhere = TreeOptions { environment: None, ..self.options.tree.clone() };
@@ -32,27 +32,19 @@ impl Workspace {
             tree: TreeOptions { environment: None, ..self.given.tree.clone() },
             ..self.given.without_selection()
         };
-        let in_any = Self::with_settings(self.settings.clone(), in_any).ok()?;
+        let sites = Sites::all(&self.settings, &in_any, &|_| false).ok()?.selected;
+        let (in_any, others) = sites.split_first()?;
         // A pipe can be read only once.
         if !self.options.facts.as_deref().is_some_and(super::is_stream) {
             let hosts = in_any.read_hosts_quietly(None);
             known.extend(hosts.iter().flat_map(|it| &it.0).map(|it| environment_of(it).to_owned()));
         }
         known.insert(DEFAULT_ENVIRONMENT.to_owned());
-        (!known.contains(name)).then(|| {
-            let message =
-                format!("no data file and no host has the environment `{}`", one_line(name));
-            let warning = with_nearest(message, name, &Vec::from_iter(known));
-            let has_it = |site: &Self| site.environments().iter().any(|it| it == name);
-            match in_any.sites_beside().into_iter().find(has_it) {
-                Some(site) => warning.hint(format!(
-                    "for that of {}, add `--{}`",
-                    site.kind_title(),
-                    site.kind_name()
-                )),
-                None => warning,
-            }
-        })
+        if known.contains(name) || others.iter().any(|site| site.has_environment(name)) {
+            return None;
+        }
+        let message = format!("no data file and no host has the environment `{}`", one_line(name));
+        Some(with_nearest(message, name, &Vec::from_iter(known)))
     }
 
     /// `name` is that of `--node`, and has neither facts nor a sample.
@@ -71,7 +63,7 @@ impl Workspace {
                 .filter(|it| !it.contains(['=', ' ', ':']))
                 .map(String::from),
         );
-        if known.is_empty() || self.project().is_none() && self.is_told_apart_by(name) {
+        if known.is_empty() || self.about().has_samples && self.is_told_apart_by(name) {
             return None;
         }
         let message =

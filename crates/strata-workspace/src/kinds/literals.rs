@@ -8,7 +8,7 @@ use strata_files::path::PathExt as _;
 use crate::{Workspace, real};
 
 /// Returns those of some [real] paths that a string in a module names from its directory.
-pub(super) fn named_in_modules(site: &Workspace, paths: &[PathBuf]) -> Vec<PathBuf> {
+pub(crate) fn named_in_modules(site: &Workspace, paths: &[PathBuf]) -> Vec<PathBuf> {
     let mut globs = GlobSetBuilder::new();
     for module in site.first_modules() {
         for file in site.module_files(&module) {

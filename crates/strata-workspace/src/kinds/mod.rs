@@ -1,206 +1,249 @@
 //! A repository is a list of sites, and each site is of one kind.
 //!
-//! A command asks each of [`Workspace::sites`] the same question, and the site's [`SiteKind`] answers it. A new kind
-//! implements that trait. One that needs no site file also implements [`GuessedKind`], and has an entry in [`GUESSED_KINDS`].
+//! `find` makes the list, `select` narrows it by the options, and `account` joins what the diffs of all sites have read.
+//! A command asks each [`Workspace`] the same question, and its [`SiteKind`] answers. CONTRIBUTING.md has the recipe for a kind.
 
-mod guessed;
-mod hiera;
-mod literals;
-mod project;
-mod settings;
-mod stacks;
+mod account;
+mod find;
+mod listing;
+pub(crate) mod literals;
+mod select;
 
-use std::path::PathBuf;
+use std::any::Any;
+use std::collections::BTreeSet;
+use std::fmt::Debug;
+use std::panic::RefUnwindSafe;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Report};
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_files::Entries;
 use strata_hiera::Facts;
-use strata_site::diff::Diff;
-use strata_site::secrets::Audience;
-use strata_site::{AnyFleet, Selection};
+use strata_manifest::outline::is_module_file;
+use strata_site::layered::{LayeredFleet, Project, Reading};
+use strata_site::test::Test;
+use strata_site::{About, AnyFleet};
 
+use crate::compare::Wanted;
 use crate::lint::{LintOptions, Linted, LintedSite};
-use crate::{Comparison, TreeOptions, Workspace};
-pub(crate) use guessed::{DEPTH_BESIDE_SITE, Draft, GUESSED_KINDS, GuessedKind};
+use crate::lookup::{HostLookup, LookupOptions};
+use crate::{DiffRequest, SiteDiff, TreeOptions, Workspace, hiera, real};
+pub use find::Sites;
+pub(crate) use find::{Search, no_site};
+pub(crate) use listing::Listing;
 
-pub(crate) trait SiteKind {
-    /// See [`Workspace::kind_name`].
-    fn name(&self) -> &'static str;
+/// An earlier kind claims its files first.
+const KINDS: &[Kind] =
+    &[crate::project::KIND, crate::hiera::KIND, crate::terraform::KIND, crate::plain::KIND];
 
-    /// See [`Workspace::kind_title`].
-    fn title(&self) -> &'static str;
+/// How to find a site of one kind.
+pub(crate) struct Kind {
+    pub about: &'static About,
+    /// What Strata looks for, to say that there is none.
+    pub signs: &'static str,
+    /// The [options](crate::Options::given) that it takes, with spaces between them.
+    pub options: &'static str,
+    /// The help for any other option.
+    pub instead_of_options: &'static str,
+    /// Whether a search finds it without a site file.
+    pub is_guessed: bool,
+    /// Returns the options with the [site](TreeOptions::site) that it has found.
+    pub find: fn(&Search<'_>, TreeOptions) -> Result<Option<TreeOptions>, Diagnostics>,
+}
 
-    /// See [`Workspace::noun`].
-    fn noun(&self) -> &'static str {
-        "host"
+/// A site that was found. The defaults are for one whose fleet is a [`LayeredFleet`].
+pub(crate) trait SiteKind: Any + Debug + RefUnwindSafe + Send + Sync {
+    fn about(&self) -> &'static About;
+
+    /// The directory that has its facts and its tests.
+    fn home(&self, tree: &TreeOptions) -> Result<PathBuf, Diagnostics>;
+
+    /// Compares two revisions. Without `keys`, it compares all keys and the catalogs.
+    fn compare_revisions(
+        &self,
+        site: &Workspace,
+        request: &DiffRequest<'_>,
+        keys: Wanted<'_>,
+    ) -> Result<SiteDiff, Diagnostics>;
+
+    /// Returns the site as the released type, if that has a variant for it.
+    fn project(&self) -> Option<&Project> {
+        None
     }
 
-    /// Whether the options of a site describe one of this kind.
-    fn claims(&self, tree: &TreeOptions) -> bool;
-
-    /// Returns those of some real paths that a site may read. No other site is guessed from them.
-    fn reads(&self, _site: &Workspace, _paths: &[PathBuf]) -> Vec<PathBuf> {
-        Vec::new()
+    /// Reads the layers of some hosts. A kind without a [`Project`] replaces this.
+    fn layers(&self, reading: &Reading, hosts: &Arc<[Facts]>) -> Result<LayeredFleet, Diagnostics> {
+        let error = || Diagnostic::error("usage", format!("{} has no layers", self.about().title));
+        Ok(LayeredFleet::new(self.project().ok_or_else(error)?, reading, hosts))
     }
+
+    /// If the kind [has no facts](About::has_facts), lists its hosts, with a note about what was guessed.
+    fn own_hosts(&self, _site: &Workspace) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
+        Ok(Default::default())
+    }
+
+    /// Says how to get hosts.
+    fn hint_for_hosts(&self, site: &Workspace) -> Result<String, Diagnostics>;
 
     fn fleet(
         &self,
         site: &Workspace,
         hosts: &Arc<[Facts]>,
-    ) -> Result<Box<dyn AnyFleet>, Diagnostics>;
+    ) -> Result<Box<dyn AnyFleet>, Diagnostics> {
+        Ok(Box::new(site.checked_layers(&site.reading(), hosts)?))
+    }
+
+    fn compare_hosts(
+        &self,
+        site: &Workspace,
+        request: &DiffRequest<'_>,
+        names: [&str; 2],
+        keys: Wanted<'_>,
+    ) -> Result<SiteDiff, Diagnostics> {
+        Ok(SiteDiff::of(site.compare_layers_of(names, keys)?, site, request))
+    }
 
     fn lint(
         &self,
         site: &Workspace,
         options: &LintOptions,
-    ) -> Result<Linted<LintedSite>, Diagnostics>;
+    ) -> Result<Linted<LintedSite>, Diagnostics> {
+        crate::lint::layers::lint(site, options, &Diagnostics::new())
+    }
 
-    /// The default compares two fleets.
-    fn compare(
+    /// Calls `ask` with one host.
+    fn look_up(
         &self,
         site: &Workspace,
-        request: &DiffRequest<'_>,
-    ) -> Result<SiteDiff, Diagnostics> {
-        let is_wanted = |key: &str| request.wants(key);
-        let is_data_only = request.is_data_only || request.keys.is_some();
-        let keys = is_data_only.then_some(&is_wanted as &dyn Fn(&str) -> bool);
-        let comparison = match request.between {
-            Some(names) => site.diff_between(names, keys),
-            None => site.diff_revisions(request.revisions, request.is_staged, keys),
-        }?;
-        Ok(SiteDiff::of(comparison, site, request))
-    }
-}
-
-/// The arguments of `strata diff`.
-#[derive(Clone, Copy)]
-#[non_exhaustive]
-pub struct DiffRequest<'r> {
-    /// Who reads the result.
-    pub audience: Audience,
-    /// As for git-diff(1): none, one revision, two, `A..B` or `A...B`.
-    pub revisions: &'r [String],
-    /// Whether the staged files take the place of the working tree.
-    pub is_staged: bool,
-    /// Two hosts or environments to compare instead of revisions.
-    pub between: Option<[&'r str; 2]>,
-    /// Whether to evaluate no code.
-    pub is_data_only: bool,
-    /// Selects the root keys to compare.
-    pub keys: Option<&'r (dyn Fn(&str) -> bool + Sync)>,
-    /// For a caller that checks whether its keys exist. A diff of stacks asks `keys` only about those that
-    /// the change reaches. While this returns true, it also asks about the addresses of the other stacks.
-    pub awaits_key: Option<&'r (dyn Fn() -> bool + Sync)>,
-}
-
-/// The diff of one site, ready to be shown.
-#[non_exhaustive]
-pub struct SiteDiff {
-    /// See [`Workspace::kind_name`].
-    pub kind: &'static str,
-    /// The differences, without the secrets that their audience must not see.
-    pub diff: Diff,
-    /// Those of its hosts.
-    pub names: Vec<String>,
-    /// The names of the two sides, if they are one pair rather than many hosts.
-    pub pair: Option<[String; 2]>,
-    /// What there is to say besides the notes of the diff.
-    pub notes: Vec<Diagnostic>,
-    /// The messages from reading the inputs.
-    pub warnings: Vec<Report>,
-    /// The old and the new side, if they are fleets.
-    pub fleets: Vec<Arc<dyn AnyFleet>>,
-}
-
-impl DiffRequest<'_> {
-    /// Asks for all that the working tree changes since the last commit.
-    pub const fn new(audience: Audience) -> Self {
-        Self {
-            audience,
-            revisions: &[],
-            is_staged: false,
-            between: None,
-            is_data_only: false,
-            keys: None,
-            awaits_key: None,
-        }
+        host: &Facts,
+        options: LookupOptions,
+        ask: &mut dyn FnMut(&dyn HostLookup),
+    ) -> Result<(), Diagnostics> {
+        ask(&site.project_of_one(host.clone(), options.sops)?);
+        Ok(())
     }
 
-    pub(crate) fn wants(&self, key: &str) -> bool {
-        self.keys.is_none_or(|is_wanted| is_wanted(key))
+    /// Says what some tests could not see.
+    fn unseen_by_tests(&self, _fleet: &dyn AnyFleet, _tests: &[Test]) -> Vec<Diagnostic> {
+        Vec::new()
     }
-}
 
-impl SiteDiff {
-    fn of(
-        mut comparison: Comparison<dyn AnyFleet>,
+    /// Selects the [real] paths that the site may read. No later kind is guessed from them.
+    fn reads(&self, site: &Workspace, paths: &[PathBuf]) -> Vec<PathBuf> {
+        let hosts = site.hosts().map(|it| Arc::clone(&it.all)).unwrap_or_default();
+        let Ok(fleet) = self.layers(&site.reading(), &hosts) else { return Vec::new() };
+        let own: BTreeSet<_> = fleet.files().into_iter().map(real).collect();
+        paths.iter().filter(|path| own.contains(*path)).cloned().collect()
+    }
+
+    /// Lists the files and directories that it reads, besides its home. The first is its main one.
+    fn inputs(&self) -> Vec<PathBuf> {
+        Vec::from_iter(self.project().map(|it| it.file().into()))
+    }
+
+    /// Describes a guess for a new site file in the site's directory.
+    fn draft(&self, _site: &Workspace) -> Result<Option<Draft>, Diagnostics> {
+        Ok(None)
+    }
+
+    // The rest is for an editor. `Workspace` has a method with each name, except for `hosts_around`.
+
+    /// Lists the hosts that a file or a directory may concern. `None` is all of them.
+    fn hosts_around(
+        &self,
+        _site: &Workspace,
+        _path: &Path,
+    ) -> Result<Option<Vec<Facts>>, Diagnostics> {
+        Ok(None)
+    }
+
+    fn fleet_around(
+        &self,
         site: &Workspace,
-        request: &DiffRequest<'_>,
-    ) -> Self {
-        if request.audience == Audience::Published {
-            comparison.prepare_for_publishing(&site.settings);
-        }
-        let names = match &comparison.pair {
-            Some([_, new]) => vec![new.clone()],
-            None => comparison.fleets[1].names().into_iter().map(str::to_owned).collect(),
-        };
-        Self {
-            pair: comparison.pair,
-            warnings: site.take_warnings(),
-            fleets: comparison.fleets.into(),
-            ..Self::new(site.kind_name(), comparison.diff, names)
-        }
+        path: &Path,
+    ) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
+        Ok(site.layers_around(path)?)
     }
 
-    const fn new(kind: &'static str, diff: Diff, names: Vec<String>) -> Self {
-        Self {
-            kind,
-            diff,
-            names,
-            pair: None,
-            notes: Vec::new(),
-            warnings: Vec::new(),
-            fleets: Vec::new(),
-        }
+    fn findings_in(&self, site: &Workspace, path: &Path) -> Result<Vec<Diagnostic>, Diagnostics> {
+        Ok(site.findings_in_layer(&*site.layers_around(path)?, path))
+    }
+
+    fn root_modules_of(&self, site: &Workspace, _file: &Path) -> Vec<String> {
+        self.first_modules(site)
+    }
+
+    fn first_modules(&self, _site: &Workspace) -> Vec<String> {
+        Vec::new()
+    }
+
+    /// Lists the names, without the directory.
+    fn module_files(&self, site: &Workspace, directory: &str) -> Vec<String> {
+        let names = site.files().list(directory, Entries::Files).ok().flatten();
+        names.into_iter().flatten().filter(|name| is_module_file(name)).collect()
+    }
+
+    fn called_directory(
+        &self,
+        site: &Workspace,
+        directory: &str,
+        call: &str,
+        source: &str,
+    ) -> Option<String> {
+        strata_terraform::called_directory(site.files(), directory, call, source)
+    }
+}
+
+/// A guess, for `strata init` to save.
+pub(crate) struct Draft {
+    /// For example "2 stacks of Terraform".
+    pub description: String,
+    /// Its part of the site file.
+    pub tables: String,
+    /// Whether that is the table `[site]`, of which a file has only one.
+    pub is_main: bool,
+}
+
+impl TreeOptions {
+    /// Options that no search has completed describe a Hiera tree.
+    pub(crate) fn site(&self) -> &dyn SiteKind {
+        self.site.as_deref().unwrap_or(&hiera::Hiera)
+    }
+
+    #[must_use]
+    pub(crate) fn with_site(self, site: impl SiteKind) -> Self {
+        Self { site: Some(Arc::new(site)), ..self }
     }
 }
 
 impl Workspace {
-    /// Returns `hiera`, `project`, `stacks` or `settings`. For a further site, that is also its field in JSON and its option.
-    pub fn kind_name(&self) -> &'static str {
-        self.kind().name()
+    /// Describes the kind of the site.
+    pub fn about(&self) -> &'static About {
+        self.kind().about()
     }
 
-    /// What a message calls the site, such as "the Terraform stacks".
-    pub fn kind_title(&self) -> &'static str {
-        self.kind().title()
+    /// Whether a file may be one of the site's data.
+    pub fn reads(&self, file: &Path) -> bool {
+        !self.kind().reads(self, &[real(file)]).is_empty()
     }
 
-    /// What a message calls one of its hosts.
-    pub fn noun(&self) -> &'static str {
-        self.kind().noun()
-    }
-
-    /// Compares two states of any kind of site.
-    pub fn review(&self, request: &DiffRequest<'_>) -> Result<SiteDiff, Diagnostics> {
-        self.kind().compare(self, request)
+    /// Whether a file lists the site's layers, as a manifest or a document does.
+    pub fn is_main_file(&self, file: &Path) -> bool {
+        self.kind().inputs().first().is_some_and(|main| real(main) == real(file))
     }
 
     /// Like [`Self::lint`], for any kind of site.
     pub fn check(&self, options: &LintOptions) -> Result<Linted<LintedSite>, Diagnostics> {
+        self.settings.clone().for_lint()?;
         self.kind().lint(self, options)
     }
 
-    pub(crate) fn selection(&self) -> Result<Selection, Diagnostics> {
-        Ok(self.options.select.compile(self.sources())?.with_noun(self.noun()))
+    pub(crate) fn kind(&self) -> &dyn SiteKind {
+        self.options.tree.site()
     }
 
-    pub(crate) fn kind(&self) -> &'static dyn SiteKind {
-        let tree = &self.options.tree;
-        match tree.guessed_kind() {
-            Some(kind) => kind,
-            None if project::Project.claims(tree) => &project::Project,
-            None => &hiera::Hiera,
-        }
+    /// Returns the site, for the code of its own kind.
+    pub(crate) fn site_of_kind<K: SiteKind>(&self) -> Option<&K> {
+        (self.kind() as &dyn Any).downcast_ref()
     }
 }

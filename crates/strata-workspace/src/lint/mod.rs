@@ -4,7 +4,7 @@ mod ccm;
 mod environments;
 mod filter;
 mod fix;
-pub(crate) mod project;
+pub(crate) mod layers;
 mod refusals;
 mod since;
 
@@ -16,7 +16,7 @@ use strata_hiera::{Dialect, Facts};
 use strata_secrets::HieraEyaml;
 use strata_site::lint::{self, Rule, Settings};
 use strata_site::secrets::Names;
-use strata_site::{Fleet, Site, samples};
+use strata_site::{About, Fleet, Site, samples};
 use strata_sources::{Revision, Version as GitVersion};
 
 use crate::repository::{Repository, real, revision_error};
@@ -25,6 +25,7 @@ use crate::{TreeOptions, Workspace, layout};
 use environments::{files_of, unchecked_notice};
 use filter::{Filter, confirm, file_of};
 pub use fix::{Fixed, Fixes};
+pub(crate) use refusals::listing_errors;
 use since::Baseline;
 
 /// Each field is the argument of `strata lint` with the same name.
@@ -72,8 +73,7 @@ pub struct Linted<S = Site> {
 pub struct LintedSite {
     sources: Arc<SourceMap>,
     hiera: Option<Site>,
-    has_stacks: bool,
-    noun: &'static str,
+    about: &'static About,
 }
 
 impl Linted {
@@ -82,8 +82,7 @@ impl Linted {
         let site = LintedSite {
             sources: Arc::clone(site.sources()),
             hiera: Some(site),
-            has_stacks: false,
-            noun: "host",
+            about: Fleet::ABOUT,
         };
         Linted { site, report, older, hosts, config, repository, fixes }
     }
@@ -95,14 +94,19 @@ impl LintedSite {
         &self.sources
     }
 
+    /// Describes its kind.
+    pub const fn about(&self) -> &'static About {
+        self.about
+    }
+
     /// Whether it is a Terraform repository.
     pub const fn has_stacks(&self) -> bool {
-        self.has_stacks
+        self.about.has_plans
     }
 
     /// See [`Workspace::noun`].
     pub const fn noun(&self) -> &'static str {
-        self.noun
+        self.about.noun
     }
 
     /// See [`Site::has_ordinary_values`]. The layers of a project are never quoted.

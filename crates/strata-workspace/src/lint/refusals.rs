@@ -67,7 +67,7 @@ impl RunCheck for Refusals<'_> {
 /// Lists the hosts as `publish` and `deploy` do. They need a file name and a group for each, so they are stricter than a site.
 ///
 /// The errors have no locations. `known` are the hosts that the site has found in `path`.
-pub(super) fn listing_errors(path: &Path, known: &[Facts], site: &Settings) -> Diagnostics {
+pub(crate) fn listing_errors(path: &Path, known: &[Facts], site: &Settings) -> Diagnostics {
     let mut errors = Vec::new();
     let sources = SourceMap::default();
     if is_fleet(path) {

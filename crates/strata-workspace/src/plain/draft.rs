@@ -13,7 +13,7 @@ const HEAD: &str = "
 # A table without it is one environment, and needs a `name`.";
 
 impl PlainSite {
-    pub(crate) fn draft(&self) -> Result<Option<Draft>, Diagnostics> {
+    pub(super) fn tables_of_guess(&self) -> Result<Option<Draft>, Diagnostics> {
         let files = disk();
         let bases = self.bases(&*files)?;
         let Some(description) = self.description(&bases) else { return Ok(None) };
@@ -27,13 +27,13 @@ impl PlainSite {
             let name = base.prefix_among(&bases) + PLACEHOLDER;
             // A pattern also takes the environments to come, but it may fit other files too.
             match EnvironmentTable::new(Some(&name), patterns) {
-                Ok(all) if all.environments(&*files, &self.directory) == own => {
+                Ok(all) if all.environments(&*files, self.directory()) == own => {
                     text += &table(&all.name, &all.files);
                 }
                 _ => text.extend(own.iter().map(|it| table(&it.name, &it.files))),
             }
         }
-        Ok(Some(Draft { description, tables: text }))
+        Ok(Some(Draft { description, tables: text, is_main: false }))
     }
 }
 

@@ -56,20 +56,13 @@ struct Search<'s> {
 /// Lists the bases at `top` and below, in the order of their directories.
 pub(super) fn bases(files: &dyn Files, top: &str) -> Result<Vec<Base>, Diagnostics> {
     let mut search = Search { files, top, bases: BTreeMap::new() };
-    if search.walk(usize::MAX, |_| false).is_break() {
+    if search.walk().is_break() {
         let message =
             format!("there are more than {MAX_DIRECTORIES} directories to search for settings");
         let hint = "run Strata in the directory of the settings, or list them in `strata.toml`";
         return Err(Diagnostic::error("site-setting", message).hint(hint).into());
     }
     Ok(search.bases.into_values().collect())
-}
-
-/// Whether there is a base at most `depth` directories below `top`.
-pub(super) fn has_base(files: &dyn Files, top: &str, depth: usize) -> bool {
-    let mut search = Search { files, top, bases: BTreeMap::new() };
-    let _ = search.walk(depth, |search| !search.bases.is_empty());
-    !search.bases.is_empty()
 }
 
 /// Names the environments. If there are several bases, each name starts with the directory of its own.
@@ -109,14 +102,14 @@ impl Override {
 }
 
 impl Search<'_> {
-    /// Follows no links. It breaks off when it `is_done`, or at the limit.
-    fn walk(&mut self, max_depth: usize, is_done: impl Fn(&Self) -> bool) -> ControlFlow<()> {
-        let mut pending = vec![(".".to_owned(), 0)];
+    /// Follows no links. It breaks off at the limit.
+    fn walk(&mut self) -> ControlFlow<()> {
+        let mut pending = vec![".".to_owned()];
         for _ in 0..MAX_DIRECTORIES {
-            let Some((directory, depth)) = pending.pop() else { return ControlFlow::Continue(()) };
+            let Some(directory) = pending.pop() else { return ControlFlow::Continue(()) };
             let names = self.list(&directory, Entries::Files);
             let mut children = self.list(&directory, Entries::Directories);
-            if depth > 0 && self.is_not_own(&directory, &names, &children) {
+            if directory != "." && self.is_not_own(&directory, &names, &children) {
                 continue;
             }
             children.retain(|it| Listing::enters(it) && !["fixtures", "testdata"].contains(&&**it));
@@ -124,12 +117,7 @@ impl Search<'_> {
             self.find_values(&directory, &names, &children);
             self.find_settings(&directory, &names, &children);
             self.find_defaults(&directory, &names);
-            if is_done(self) {
-                break;
-            }
-            if depth < max_depth {
-                pending.extend(children.iter().map(|it| (path::join(&directory, it), depth + 1)));
-            }
+            pending.extend(children.iter().map(|it| path::join(&directory, it)));
         }
         ControlFlow::Break(())
     }
@@ -254,11 +242,6 @@ impl Search<'_> {
     fn locate(&self, file: &str) -> String {
         path::join(self.top, file)
     }
-}
-
-/// Lists none for a file that is missing.
-pub(super) fn root_keys(files: &dyn Files, file: &str) -> BTreeSet<String> {
-    Search { files, top: ".", bases: BTreeMap::new() }.keys(&[file.to_owned()])
 }
 
 /// Lists the root keys of a file. If it is broken, that is all that looks like one, so that the user gets to see its error.

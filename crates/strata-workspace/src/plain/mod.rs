@@ -4,6 +4,7 @@
 
 mod draft;
 mod guess;
+mod kind;
 mod listed;
 mod revisions;
 
@@ -15,14 +16,13 @@ use strata_files::Files;
 use strata_files::path::{self, PathExt as _};
 use strata_hiera::Facts;
 use strata_site::Selection;
-use strata_site::layered::host_of_environment;
+use strata_site::layered::{Project, host_of_environment};
 
-use crate::layout::disk;
+use crate::kinds::Search;
 use crate::repository::real;
-use crate::{Settings, Workspace};
 use guess::Base;
+pub(crate) use kind::KIND;
 pub(crate) use listed::EnvironmentTable;
-pub(crate) use revisions::Chosen;
 
 /// What a message calls a host of this kind.
 pub(crate) const NOUN: &str = "environment";
@@ -30,12 +30,13 @@ pub(crate) const NOUN: &str = "environment";
 /// Where the environments are.
 #[derive(Clone, Debug)]
 pub(crate) struct PlainSite {
-    /// That of the site file, or else where the guess starts.
-    pub directory: String,
+    project: Project,
     /// Those of the site file. Without any, the environments are guessed.
     tables: Vec<EnvironmentTable>,
-    /// The directories of the bases that another site reads, from `directory`.
+    /// The directories of the bases that another site reads, from that of this site.
     foreign: BTreeSet<String>,
+    /// The directories that have a site file of their own.
+    inner_sites: Vec<PathBuf>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,46 +47,33 @@ struct Environment {
 }
 
 impl PlainSite {
-    /// Takes the environments of the site file, or else finds the nearest directory that has some.
-    ///
-    /// The search starts where the user is, and goes up to `top`. It looks `depth` directories down.
-    pub(crate) fn find(settings: &Settings, top: Option<&Path>, depth: usize) -> Option<Self> {
-        let home = settings.file().and_then(Path::parent);
-        let mut site = Self {
-            directory: path::join(".", &home.unwrap_or(&settings.directory).slashed()),
-            tables: settings.environments.clone(),
-            foreign: BTreeSet::new(),
-        };
-        if !site.tables.is_empty() {
-            return Some(site);
-        }
-        let here = real(&site.directory);
-        let below_top =
-            top.filter(|_| home.is_none()).and_then(|it| here.strip_prefix(real(it)).ok());
-        for _ in 0..=below_top.map_or(0, |it| it.iter().count()) {
-            if guess::has_base(&*disk(), &site.directory, depth) {
-                return Some(site);
-            }
-            site.directory = path::join(&site.directory, "..");
-        }
-        None
+    fn new(directory: &Path, tables: Vec<EnvironmentTable>) -> Self {
+        let project = Project::Settings(path::join(".", &directory.slashed()));
+        Self { project, tables, foreign: BTreeSet::new(), inner_sites: Vec::new() }
     }
 
-    /// Leaves out each guessed base of which another site reads some file. Returns `None` if nothing is left.
-    pub(crate) fn apart_from(mut self, others: &[&Workspace]) -> Option<Self> {
-        if !self.tables.is_empty() {
-            return Some(self);
+    /// That of the site file, or else where the guess starts.
+    fn directory(&self) -> &str {
+        self.project.file()
+    }
+
+    /// Guesses the bases. From now on, it leaves out those that belong to an earlier or an inner site.
+    fn own_bases(&mut self, search: &Search<'_>) -> Result<Vec<Base>, Diagnostics> {
+        let inner_sites = search.listing.walk(self.directory().as_ref()).inner_sites;
+        self.inner_sites = inner_sites.iter().map(|it| path::clean(&it.slashed()).into()).collect();
+        let mut bases = self.bases(search.listing)?;
+        if bases.is_empty() {
+            return Ok(bases);
         }
-        // The error comes again when a command asks for the environments.
-        let Ok(bases) = guess::bases(&*disk(), &self.directory) else { return Some(self) };
         let files_of = |base: &Base| -> Vec<PathBuf> {
             base.all_files().map(|file| real(self.locate(file))).collect()
         };
         let all: Vec<_> = bases.iter().flat_map(files_of).collect();
-        let read: BTreeSet<_> = others.iter().flat_map(|it| it.kind().reads(it, &all)).collect();
-        let is_read = |base: &&Base| files_of(base).iter().any(|file| read.contains(file));
-        self.foreign = bases.iter().filter(is_read).map(|it| it.directory.clone()).collect();
-        (self.foreign.len() < bases.len()).then_some(self)
+        let read: BTreeSet<_> =
+            search.earlier.iter().flat_map(|it| it.kind().reads(it, &all)).collect();
+        let is_read = |base: &mut Base| files_of(base).iter().any(|file| read.contains(file));
+        self.foreign = bases.extract_if(.., is_read).map(|it| it.directory).collect();
+        Ok(bases)
     }
 
     /// Returns the environments as hosts, and a note about what was guessed.
@@ -97,22 +85,25 @@ impl PlainSite {
             let bases = self.bases(files)?;
             (guess::environments(&bases), self.note(&bases))
         } else {
-            (listed::environments(&self.tables, files, &self.directory)?, None)
+            (listed::environments(&self.tables, files, self.directory())?, None)
         };
         let hosts = environments.iter().map(|it| self.host(&it.name, &it.files));
         Ok((hosts.collect(), note.map(Diagnostics::from).unwrap_or_default()))
     }
 
     fn bases(&self, files: &dyn Files) -> Result<Vec<Base>, Diagnostics> {
-        let mut bases = guess::bases(files, &self.directory)?;
-        bases.retain(|base| !self.foreign.contains(&base.directory));
+        let mut bases = guess::bases(files, self.directory())?;
+        bases.retain(|base| {
+            let directory = PathBuf::from(path::clean(&self.locate(&base.directory)));
+            !self.foreign.contains(&base.directory)
+                && !self.inner_sites.iter().any(|it| directory.starts_with(it))
+        });
         Ok(bases)
     }
 
     fn note(&self, bases: &[Base]) -> Option<Diagnostic> {
-        let message = format!("guessed {}", self.description(bases)?);
-        let hint = "`strata hosts` lists them, and `strata init` saves them for you to correct";
-        Some(Diagnostic::info("site-found", message).hint(hint))
+        let message = format!("guessed {}; `strata init` saves them", self.description(bases)?);
+        Some(Diagnostic::info("site-found", message))
     }
 
     /// For example "2 environments on top of `config/default.yaml`".
@@ -130,7 +121,7 @@ impl PlainSite {
     }
 
     fn locate(&self, file: &str) -> String {
-        path::join(&self.directory, file)
+        path::join(self.directory(), file)
     }
 }
 

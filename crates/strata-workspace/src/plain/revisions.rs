@@ -3,7 +3,6 @@
 //! A new environment is compared with those of its files that were there before, which is usually its base. So the
 //! diff shows what it overrides. A retired one is only named.
 
-use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
@@ -13,16 +12,13 @@ use strata_files::path::{self, PathExt as _};
 use strata_files::{Changes, Files};
 use strata_hiera::Facts;
 use strata_site::diff::{Evidence, Gap, Kind, Ledger, is_document};
-use strata_site::layered::{LayeredFleet, Project, Reading, files_of_environment};
+use strata_site::layered::{LayeredFleet, Reading, files_of_environment};
 use strata_site::{AnyFleet, host_name};
 
-use super::{PlainSite, guess, is_data_file};
+use super::PlainSite;
 use crate::hosts::natural_order;
 use crate::repository::real;
 use crate::{Comparison, Settings, Sides};
-
-/// The other formats that node-config takes.
-const SCRIPTS: [&str; 7] = ["cjs", "hjson", "js", "json5", "mjs", "toml", "ts"];
 
 /// Says which environments to compare.
 #[derive(Clone, Copy)]
@@ -79,10 +75,9 @@ impl PlainSite {
                 side.push(strata_site::layered::host_of_environment(host_name(host), &layers));
             }
         }
-        let project = Project::Settings(self.directory.clone());
         let fleet = |side: usize| {
             let reading = Reading::new(Arc::clone(&files[side]), Arc::default());
-            Arc::new(LayeredFleet::new(&project, &reading, &of_sides[side].as_slice().into()))
+            Arc::new(LayeredFleet::new(&self.project, &reading, &of_sides[side].as_slice().into()))
         };
         let [old, new] = [fleet(0), fleet(1)];
 
@@ -191,13 +186,10 @@ struct Account<'a> {
     changes: &'a Changes,
     /// Those of all environments, selected or not. A link counts both where it is and where it leads.
     layers: BTreeSet<String>,
-    /// The first file of each environment, by its path.
-    bases: BTreeSet<&'a str>,
-    keys_of_bases: OnceCell<BTreeSet<String>>,
 }
 
 impl<'a> Account<'a> {
-    fn new(pairs: &'a [Pair], files: &'a [Arc<dyn Files>; 2], changes: &'a Changes) -> Self {
+    fn new(pairs: &[Pair], files: &'a [Arc<dyn Files>; 2], changes: &'a Changes) -> Self {
         let mut layers = BTreeSet::new();
         for (side, files) in files.iter().enumerate() {
             let all: BTreeSet<_> = pairs.iter().flat_map(|it| &it.files[side]).flatten().collect();
@@ -207,13 +199,12 @@ impl<'a> Account<'a> {
                 layers.insert(files.identity(layer));
             }
         }
-        let bases = pairs.iter().filter_map(|it| files_of_environment(&it.host).first().copied());
-        Self { files, changes, layers, bases: bases.collect(), keys_of_bases: OnceCell::new() }
+        Self { files, changes, layers }
     }
 
     fn close_all(&self, site: &PlainSite, settings: &Settings, ledger: &mut Ledger<'_>) {
         let site_file = settings.file().map(real);
-        let top = real(&site.directory);
+        let top = real(site.directory());
         for name in ledger.open_paths() {
             let path = Path::new(name);
             if self.layers.contains(name) || site_file.as_deref() == Some(path) {
@@ -222,13 +213,6 @@ impl<'a> Account<'a> {
                 ledger.close(name, Evidence::NoInput);
             } else if self.is_in_chart(path, &top) {
                 ledger.leave_open(name, Gap::Chart);
-            } else if site.tables.is_empty()
-                && path.starts_with(&top)
-                && self.may_be_overlooked(name)
-            {
-                ledger.leave_open(name, Gap::OtherFile);
-            } else if self.is_like_layer(name) {
-                ledger.close(name, Evidence::Unread);
             } else {
                 ledger.close(name, Evidence::NoInput);
             }
@@ -256,37 +240,5 @@ impl<'a> Account<'a> {
         above.any(|directory| {
             (directory.starts_with(top) || top.starts_with(directory)) && is_chart(directory)
         })
-    }
-
-    /// Whether the guess may have missed a file: it sets a root key of a base, or is a script beside a `default` one.
-    fn may_be_overlooked(&self, file: &str) -> bool {
-        let name = Path::new(file).strip_prefix(&self.changes.root).unwrap_or(Path::new(file));
-        if name.iter().any(|it| it.as_encoded_bytes().starts_with(b".")) {
-            return false;
-        }
-        if !is_data_file(file) {
-            let start = path::join(path::parent(file), "default.");
-            let is_script = name.extension().is_some_and(|it| SCRIPTS.iter().any(|ext| it == *ext));
-            return is_script && self.layers.iter().any(|it| it.starts_with(&start));
-        }
-        let of_bases = self.keys_of_bases.get_or_init(|| {
-            self.bases.iter().flat_map(|it| guess::root_keys(&*self.files[1], it)).collect()
-        });
-        // Any document may have `name` or `version`, so most of its keys must fit.
-        self.files.iter().any(|files| {
-            let keys = guess::root_keys(&**files, file);
-            keys.intersection(of_bases).count() * 2 > keys.len()
-        })
-    }
-
-    /// Whether a file is beside a layer, and has data or the same stem, as `live.js` does beside `live.json`.
-    fn is_like_layer(&self, file: &str) -> bool {
-        let directory = format!("{}/", path::parent(file));
-        let below =
-            self.layers.range(directory.clone()..).take_while(|it| it.starts_with(&directory));
-        let mut beside = below.filter(|it| path::parent(it) == path::parent(file));
-        let stem = Path::new(file).file_stem();
-        let is_hidden = file[directory.len()..].starts_with('.');
-        !is_hidden && beside.any(|layer| is_data_file(file) || Path::new(layer).file_stem() == stem)
     }
 }

@@ -107,7 +107,7 @@ pub(super) fn located<T>(
     read(&sources).map_err(|failure| with_notes(failure.into(), &sources))
 }
 
-pub(super) fn with_notes(errors: Diagnostics, sources: &SourceMap) -> Diagnostics {
+pub(crate) fn with_notes(errors: Diagnostics, sources: &SourceMap) -> Diagnostics {
     let mut all = Diagnostics::new();
     for mut error in errors {
         let place = error.primary.take().and_then(|label| sources.describe(label.span));

@@ -4,16 +4,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use strata_diagnostics::Diagnostics;
-use strata_files::path::{PathExt as _, clean};
-use strata_hiera::Dialect;
 use strata_site::diff::is_document;
-use strata_site::layered::Project;
 
 use super::Settings;
-use crate::dialect::GuessedDialect;
-use crate::kinds::{Draft, GUESSED_KINDS};
-use crate::search::{Extent, Found, code, nothing_to_describe, projects};
-use crate::{Options, Workspace};
+use crate::kinds::{Draft, Listing};
+use crate::{Options, Sites, Workspace, hiera, project};
 
 /// The paths and texts of the settings that an empty directory gets.
 const START: [(&str, &str); 3] = [
@@ -29,7 +24,6 @@ const HEAD: &str = "\
 # Strata reads this file when it runs in this directory or below it.
 # Paths are relative to this file. Options on the command line win.
 
-[site]
 ";
 
 impl Settings {
@@ -39,22 +33,14 @@ impl Settings {
     }
 
     /// Like [`Self::draft`]. With the cache of the `options`, fetched hosts and modules decide the dialect too.
-    pub fn draft_with(directory: &Path, mut options: Options) -> Result<String, Diagnostics> {
-        let Sites { main, guessed } = find(directory)?;
-        let start = match main {
-            Some(Main::Tree(found)) => {
-                directory.clone_into(&mut options.tree.directory);
-                found.add_to(&mut options.tree);
-                options.tree.search = Some(Ok((*found).clone()));
-                let facts = facts_in(directory).map(|it| directory.join(it));
-                let settings = Self { directory: directory.to_owned(), facts, ..Self::default() };
-                let site = Workspace::with_options(settings, options.clone(), options);
-                found.site_file(directory, site.options.tree.guessed_dialect.as_ref())
-            }
-            Some(Main::Project(project)) => site_file(&project, directory),
-            None => format!("{}{}", HEAD.trim_end_matches("[site]\n"), common_settings("legacy_*")),
-        };
-        Ok(guessed.iter().fold(start, |text, it| text + &it.tables))
+    #[expect(clippy::needless_pass_by_value, reason = "released")]
+    pub fn draft_with(directory: &Path, options: Options) -> Result<String, Diagnostics> {
+        let drafts = drafts(directory, &options)?;
+        let mut text = HEAD.to_owned();
+        if !drafts[0].is_main {
+            text += &common_settings("legacy_*");
+        }
+        Ok(drafts.iter().fold(text, |text, it| text + &it.tables))
     }
 
     /// Returns the paths and texts of a first site, if a directory has only hidden files and documents such as a README.
@@ -71,80 +57,55 @@ impl Settings {
 
     /// Says in a few words which site a [draft](Self::draft) names.
     pub fn describe_draft(directory: &Path) -> Result<String, Diagnostics> {
-        let Sites { main, guessed } = find(directory)?;
-        let mut parts = Vec::from_iter(main.map(|main| match main {
-            Main::Tree(found) => found.description(),
-            Main::Project(Project::Manifest { configuration, manifest }) => {
-                format!("the layers of `{manifest}`, for the configuration in `{configuration}`")
-            }
-            Main::Project(project) => format!("the CCM document `{}`", project.file()),
-        }));
-        let advice = if guessed.is_empty() { "" } else { "; correct them in the file" };
-        parts.extend(guessed.into_iter().map(|it| it.description));
+        let drafts = drafts(directory, &Options::default())?;
+        let advice =
+            if drafts.iter().all(|it| it.is_main) { "" } else { "; correct them in the file" };
+        let parts: Vec<_> = drafts.into_iter().map(|it| it.description).collect();
         Ok(parts.join(", and ") + advice)
     }
 }
 
-struct Sites {
-    main: Option<Main>,
-    guessed: Vec<Draft>,
+/// Describes the sites of a directory. There is at least one.
+fn drafts(directory: &Path, options: &Options) -> Result<Vec<Draft>, Diagnostics> {
+    let listing = Listing::default();
+    let facts = facts_in(directory).map(|it| directory.join(it));
+    let mut settings = Settings { facts, ..Settings::without_file(directory) };
+    let mut sites = Sites::below(&settings, options, &listing);
+    // A Hiera tree comes first, because its data may look like anything. No search finds a project.
+    if !sites.first().is_some_and(|it| it.about().has_facts && it.home().is_ok()) {
+        settings.project = project::search::below(directory)?
+            .map(|it| project::search::seen_from_above(&it, directory));
+        if settings.project.is_some() {
+            sites = Sites::below(&settings, options, &listing);
+            // A site file has room for one site with facts.
+            sites.dedup_by(|later, first| later.about().has_facts && first.about().has_facts);
+        }
+    }
+    let mut drafts = Vec::new();
+    for site in &sites {
+        drafts.extend(site.kind().draft(site)?);
+    }
+    if drafts.is_empty() {
+        let last = Workspace::with_settings(settings, options.clone())?;
+        let is_below = last.has_site()
+            && last.label().is_none()
+            && crate::real(last.home()?).starts_with(crate::real(directory));
+        drafts.extend(if is_below { last.kind().draft(&last)? } else { None });
+    }
+    if drafts.is_empty() { Err(hiera::nothing_to_describe(directory)) } else { Ok(drafts) }
 }
 
-enum Main {
-    Tree(Box<Found>),
-    Project(Project),
-}
-
-/// A Hiera tree comes first, because its data may look like anything.
-fn find(directory: &Path) -> Result<Sites, Diagnostics> {
-    let mut main = match Found::search(directory, Extent::Below) {
-        Ok(Some(found)) => Some(Main::Tree(Box::new(found))),
-        Ok(None) => match code::in_directory(directory) {
-            Some(found) => Some(Main::Tree(Box::new(found))),
-            None => projects::below(directory)?.map(Main::Project),
-        },
-        Err(errors) => Some(projects::below(directory)?.map(Main::Project).ok_or(errors)?),
-    };
-    let mut settings = Settings { directory: directory.to_owned(), ..Settings::default() };
-    if let Some(Main::Project(project)) = &main {
-        // No search finds a project, and the guesses must know which files it reads.
-        settings.project = Some(projects::seen_from_above(project, directory));
-    }
-    let mut guessed = Vec::new();
-    for kind in GUESSED_KINDS {
-        guessed.extend(kind.draft(&settings, main.is_some())?);
-    }
-    if main.is_none() && guessed.is_empty() {
-        let found = code::below(directory).ok_or_else(|| nothing_to_describe(directory))?;
-        main = Some(Main::Tree(Box::new(found)));
-    }
-    Ok(Sites { main, guessed })
-}
-
-/// The paths of the project are relative to `directory`.
-fn site_file(project: &Project, directory: &Path) -> String {
-    let site = match project {
-        Project::Manifest { configuration, manifest } => format!(
-            "# The manifest that lists the layers.\ndata-hierarchy = {}\n\n\
-             # The directory of the root module.\nconfiguration = {}",
-            quoted(manifest),
-            quoted(configuration)
-        ),
-        _ => format!("# The CCM document.\ndocument = {}", quoted(project.file())),
-    };
-    format!("{HEAD}{site}\n\n{}\n{}", facts(directory), common_settings("legacy_*"))
+/// Returns the table `[site]` with some settings and the facts, and the examples that follow it.
+pub(crate) fn site_table(settings: &str, directory: &Path, example_key: &str) -> String {
+    let facts = setting("facts", facts_in(directory), "facts");
+    let comment =
+        "# A facts file, or a directory with one file per host. Choose a host with --node.";
+    format!("[site]\n{settings}\n\n{comment}\n{facts}\n\n{}", common_settings(example_key))
 }
 
 fn facts_in(directory: &Path) -> Option<&'static str> {
     let names = ["facts", "facts.json", "facts.yaml", "facts.yml"];
     names.into_iter().find(|it| directory.join(it).exists())
-}
-
-fn facts(directory: &Path) -> String {
-    let line = setting("facts", facts_in(directory), "facts");
-    format!(
-        "# A facts file, or a directory with one file per host. Choose a host with --node.\n{line}\n"
-    )
 }
 
 fn common_settings(example_key: &str) -> String {
@@ -165,63 +126,8 @@ fn common_settings(example_key: &str) -> String {
     )
 }
 
-impl Found {
-    fn site_file(&self, directory: &Path, guess: Option<&GuessedDialect>) -> String {
-        let relative = |path: &Path| clean(&path.strip_prefix(directory).unwrap_or(path).slashed());
-        let path = |name, path: &Option<PathBuf>, example| {
-            setting(name, path.as_deref().map(relative).as_deref(), example)
-        };
-        let config = path("config", &self.config.clone().filter(|it| it.is_file()), "hiera.yaml");
-        let environmentpath = path("environmentpath", &self.environmentpath, "environments");
-        let environment = setting("environment", self.environment.as_deref(), "production");
-        let global = path("global-config", &self.global_config, "puppet/hiera.yaml");
-        let datadir = path("datadir", &self.datadir, "hieradata");
-        let modules: Vec<_> =
-            self.modulepath.iter().map(|it| quoted(&relative(Path::new(it)))).collect();
-        let modulepath = if modules.is_empty() {
-            r#"# modulepath = ["site", "modules"]"#.to_owned()
-        } else {
-            format!("modulepath = [{}]", modules.join(", "))
-        };
-        let manifest = path("manifest", &self.main_manifest(), "site.pp");
-        let dialect = match guess {
-            Some(GuessedDialect { dialect, cause }) => {
-                let name = if *dialect == Dialect::Puppet8 { "puppet" } else { "puppet7" };
-                format!("# This one was chosen because {cause}.\ndialect = \"{name}\"")
-            }
-            None => setting("dialect", None, "puppet"),
-        };
-        let facts = facts(directory);
-        let common = common_settings("icinga::*");
-        format!(
-            r#"{HEAD}# The tree: one hiera.yaml, or a directory of environments.
-{config}
-{environmentpath}
-{environment}
-
-# The global layer, which wins over the environment.
-{global}
-
-# Where the data is, if `datadir` in hiera.yaml names its place on a server.
-{datadir}
-
-# Where modules are. The default comes from environment.conf, or is "modules".
-{modulepath}
-
-# The main manifest. The default comes from environment.conf, or is "manifests".
-{manifest}
-
-{facts}
-# The rules to follow: "puppet" for Puppet 8 and OpenVox, "puppet7", or "hiera".
-{dialect}
-
-{common}"#
-        )
-    }
-}
-
 /// Returns the line that sets a value, or a commented example.
-fn setting(name: &str, value: Option<&str>, example: &str) -> String {
+pub(crate) fn setting(name: &str, value: Option<&str>, example: &str) -> String {
     match value {
         Some(value) => format!("{name} = {}", quoted(value)),
         None => format!("# {name} = \"{example}\""),

@@ -17,7 +17,7 @@ use strata_terraform::stacks::StackDefinition;
 
 use crate::input;
 use crate::plain::EnvironmentTable;
-pub(crate) use draft::quoted;
+pub(crate) use draft::{quoted, setting, site_table};
 pub(crate) use groups::GroupSettings;
 #[cfg(unix)]
 pub(crate) use groups::StepSettings;
@@ -59,7 +59,7 @@ pub struct Settings {
     pub(crate) more_facts: Vec<String>,
     pub(crate) lint: lint::Settings,
     /// Unknown rules and invalid globs, which stop only `strata lint`.
-    lint_errors: Diagnostics,
+    pub(crate) lint_errors: Diagnostics,
     secret_names: secrets::Names,
     pub(crate) file: Option<PathBuf>,
 }
@@ -73,7 +73,7 @@ impl Settings {
     /// All paths start with `directory`, which is empty for the working directory.
     pub fn load(directory: &Path, sources: &SourceMap) -> Result<Self, Diagnostics> {
         let Some(home) = find(directory, Self::FILE_NAME) else {
-            return Ok(Self { directory: directory.to_owned(), ..Self::default() });
+            return Ok(Self::without_file(directory));
         };
         let path = home.join(Self::FILE_NAME);
         let name = input::name(&path);
@@ -88,6 +88,15 @@ impl Settings {
             settings.config = Some(home.join("hiera.yaml")).filter(|config| config.is_file());
         }
         Ok(Self { file: Some(path), directory: directory.to_owned(), ..settings })
+    }
+
+    pub(crate) fn without_file(directory: &Path) -> Self {
+        Self { directory: directory.to_owned(), ..Self::default() }
+    }
+
+    /// The directory of the site file, or else that of the user.
+    pub(crate) fn home(&self) -> &Path {
+        self.file().and_then(Path::parent).unwrap_or(&self.directory)
     }
 
     /// Fails if the settings of `lint` are invalid. Other commands can do without them.

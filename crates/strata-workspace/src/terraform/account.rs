@@ -362,7 +362,10 @@ impl Changed<'_> {
 
 impl Verdicts {
     pub(super) fn enter(&self, ledger: &mut Ledger<'_>) {
-        for Verdict { path, result, .. } in &self.files {
+        for Verdict { path, result, is_loaded, .. } in &self.files {
+            if *is_loaded {
+                ledger.mark_read(path);
+            }
             match *result {
                 Ok(evidence) => ledger.close(path, evidence),
                 Err(gap) => ledger.leave_open(path, gap),
@@ -453,4 +456,9 @@ pub(super) fn is_variable_file(path: &str) -> bool {
 /// Whether a file has code or variables, by its name.
 pub(super) fn is_of_terraform(path: &str) -> bool {
     CODE.iter().chain(&VARIABLES).any(|it| path.ends_with(it))
+}
+
+/// Whether a file is one of Terraform or Terragrunt, by its name.
+pub(super) fn is_own_file(path: &Path) -> bool {
+    is_of_terraform(&path.slashed()) || path.extension().is_some_and(|it| it == "hcl")
 }

@@ -3,28 +3,32 @@
 //! `plan` evaluates each side, and `compare` finds the differences. `account` tells the ledger what each
 //! changed file is to the module, and `hiding` removes the secrets. `fates` and `illustrate` add to the differences.
 //!
-//! `site` finds the stacks of a repository. `revisions` compares them all, each as a `pair`. `unseen` adds the
+//! `kind` makes a repository a site, and `module` one module. `site` finds the stacks. `revisions` compares them all, each as a `pair`. `unseen` adds the
 //! doubts that no pair shows, and `rest` judges the files that none has read. `fetched` gives them remote modules.
 
 mod account;
 mod compare;
 mod continuity;
+mod editing;
 mod fates;
 mod fetched;
 mod hiding;
 mod illustrate;
+mod kind;
+mod module;
 mod pair;
 mod plan;
 mod rest;
 mod revisions;
-pub(crate) mod site;
+mod site;
 mod unseen;
+mod wrappers;
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, full_name};
 use strata_fetch::Cache;
 use strata_files::Files;
 use strata_files::path::PathExt as _;
@@ -39,9 +43,11 @@ use compare::{Comparer, Found};
 pub(crate) use fetched::InCache;
 use fetched::ModuleNotes;
 use hiding::{SecretInputs, secret_inputs_of};
+pub(crate) use kind::KIND;
 use plan::{Recipe, Side};
-pub(crate) use revisions::Chosen;
+use revisions::Chosen;
 pub use revisions::StacksComparison;
+pub(crate) use site::is_deleted_code;
 
 /// The code of a note that says what a result rests on.
 const ASSUMED: &str = "diff-assumed";
@@ -174,7 +180,7 @@ impl Stack {
             ("--where", options.select.condition.is_some()),
         ];
         let given = selection.into_iter().find(|(_, is_given)| *is_given).map(|(name, _)| name);
-        let Some(name) = given.or_else(|| options.for_facts_or_hiera().next()) else {
+        let Some(name) = given.or_else(|| options.given().next()) else {
             return Ok(());
         };
         Err(Diagnostic::error("usage", format!("`{name}` does not apply to a Terraform module"))
@@ -229,7 +235,17 @@ impl Workspace {
         let site = self.stack_site()?;
         let top = site.repository.top.as_ref();
         let revisions = Sides::open(top, request.revisions, request.is_staged)?;
-        site.compare(&revisions, Chosen::By(&self.options.select), request, self.sources())
+        let Some(hosts) = request.hosts else {
+            return site.compare(
+                &revisions,
+                Chosen::By(&self.options.select),
+                request,
+                self.sources(),
+            );
+        };
+        // A server compares again and again, so the files must not pile up in its sources.
+        let names: Vec<_> = hosts.iter().map(strata_site::host_name).collect();
+        site.compare(&revisions, Chosen::Exactly(&names), request, &Arc::default())
     }
 
     /// Compares the wanted addresses of two stacks.
@@ -243,8 +259,9 @@ impl Workspace {
         let checkout = site.checkout(files, &Arc::default(), self.sources());
         let all = site.find(files, &checkout.parsed, self.sources())?.stacks;
         let recipes = names.map(|name| {
-            let Some(stack) = all.iter().find(|it| it.name == name.trim_end_matches('/')) else {
-                let known: Vec<_> = all.iter().map(|it| it.name.as_str()).collect();
+            let known: Vec<_> = all.iter().map(|it| it.name.as_str()).collect();
+            let full = full_name(name.trim_end_matches('/'), known.iter().copied());
+            let Some(stack) = all.iter().find(|it| Some(&*it.name) == full) else {
                 return Err(self.selection()?.unmatched(name, &known).into());
             };
             Recipe::of_stack(stack, &checkout)
@@ -254,9 +271,9 @@ impl Workspace {
         between(recipes, names, &comparer, &self.settings, &|| secret_inputs_of(&all, &checkout))
     }
 
-    pub(crate) fn stack_site(&self) -> Result<&site::StackSite, Diagnostics> {
+    fn stack_site(&self) -> Result<&site::StackSite, Diagnostics> {
         let error = || Diagnostic::error("usage", "the site is not a Terraform repository").into();
-        self.options.tree.stack_site.as_ref().ok_or_else(error)
+        self.site_of_kind().ok_or_else(error)
     }
 }
 

@@ -10,9 +10,10 @@ use strata_site::diff::{Evidence, Gap, Ledger};
 use strata_terraform::stacks::{Listing, Reach, StackDefinition, below};
 use strata_terraform::{Mention, is_same_code};
 
-use super::account::{aliases, is_incidental, is_of_terraform};
+use super::account::{aliases, is_incidental, is_of_terraform, is_own_file};
 use super::pair::Revised;
 use super::unseen::unseen_read;
+use super::wrappers::Wrappers;
 use crate::Sides;
 
 /// The changed files, each by all its paths from the top.
@@ -86,15 +87,34 @@ impl Rest<'_> {
         ledger: &mut Ledger<'_>,
     ) -> BTreeSet<String> {
         let Revised { site, revisions, all, .. } = self.revised;
-        let is_in_scope = |path: &str| below(&site.repository.scope, path).is_some();
+        let is_in_scope = |path: &str| site.is_in_scope(path);
+        let wrappers = Wrappers::of(self.listings, &revisions.files(), &site.repository);
         let mut unplanned = BTreeSet::new();
         for (identity, aliases) in &changed.files {
             ledger.close(identity, Evidence::NoInput);
-            let Some(path) = aliases.first().filter(|_| !self.is_partial) else { continue };
+            let is_read = aliases
+                .iter()
+                .any(|it| self.directories.contains(path::parent(it)) || self.files.contains(it));
+            let has_same_code = self.revised.differs_only_in_comments(identity);
+            // A stack that is not selected says nothing about its own files.
+            if is_read && is_own_file(identity.as_ref())
+                || has_same_code
+                || all.var_files.contains(Path::new(identity))
+            {
+                ledger.mark_read(identity);
+            }
+            let Some(path) = aliases.first() else { continue };
+            if wrappers.passes(path) && !has_same_code {
+                ledger.leave_open(identity, Gap::Wrapper);
+                unplanned.insert(path.clone());
+            }
+            if self.is_partial {
+                continue;
+            }
             if revisions.changes.absent.iter().any(|it| it == identity) {
                 ledger.leave_open(identity, Gap::Submodule);
             }
-            if is_incidental(Path::new(path)) || self.revised.differs_only_in_comments(identity) {
+            if is_incidental(Path::new(path)) || has_same_code {
                 continue;
             }
             for directory in self.generating.iter().filter(|it| is_in_scope(it)) {
@@ -102,9 +122,6 @@ impl Rest<'_> {
                 unplanned.insert(directory.clone());
             }
             let directory = path::parent(path);
-            let is_read = aliases
-                .iter()
-                .any(|it| self.directories.contains(path::parent(it)) || self.files.contains(it));
             if is_read || !is_in_scope(path) {
                 continue;
             }

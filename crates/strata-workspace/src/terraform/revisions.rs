@@ -221,7 +221,7 @@ impl StackSite {
         for directory in listing.modules.iter().filter(|it| changed.has_file_in(it)) {
             let mut stacks = known.iter().chain(&others);
             if survey.has_backend(directory)
-                && below(&self.repository.scope, directory).is_some()
+                && self.is_in_scope(directory)
                 && stacks.all(|it| !survey.reach(it).directories.contains(directory))
             {
                 let mut stack = StackDefinition::new(directory);

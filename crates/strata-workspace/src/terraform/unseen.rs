@@ -37,6 +37,9 @@ impl ChangedValues {
         let files = revised.revisions.files();
         let mut all = Vec::new();
         for path in paths.filter(|it| is_variable_file(it) && !is_incidental(Path::new(it))) {
+            if revised.site.is_in_inner_site(path) {
+                continue;
+            }
             let names =
                 changed_names([&*files[0], &*files[1]], &revised.site.repository.locate(path));
             let all_stacks = || {

@@ -54,7 +54,7 @@ pub(super) fn run(
     let mut layout = LayoutOptions::new(Compared::Bundles);
     layout.pair =
         if sides[0].is_dir() { None } else { Some([old_name.as_str(), new_name.as_str()]) };
-    Changes { diff: &diff, names: &names, layout, notes: &[], warnings: &[] }
+    Changes { site: None, diff: &diff, names: &names, layout, notes: &[], warnings: &[] }
         .print(format, global, report)
 }
 

@@ -18,7 +18,7 @@ use strata_site::catalog::{Catalog, HostCatalog, Resource, reason_of};
 use strata_site::records::{self, record};
 use strata_site::{AnyFleet, Fleet, HostId, Location, parallel};
 use strata_value::Value;
-use strata_workspace::{Settings, Workspace};
+use strata_workspace::{Settings, Sites, Workspace};
 
 use crate::fleet::FleetOptions;
 use crate::global::Global;
@@ -73,15 +73,34 @@ pub(crate) fn run(
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
-    let options = args.fleet.plain()?;
+    let mut sites = Sites::with_keys(site, &args.fleet.plain()?, &[])?.selected;
+    if sites.iter().any(|site| site.about().has_facts) {
+        sites.retain(|site| site.about().has_facts);
+    }
+    if args.file.is_some() || args.format != Format::Text {
+        crate::fleet::only_first(&sites, report);
+        sites.truncate(1);
+    }
+    let mut status = Status::NotFound;
     // Freeing a large site takes time, and the program is about to end.
-    let mut workspace = ManuallyDrop::new(Workspace::with_settings(site.clone(), options)?);
+    for site in sites.leak() {
+        status = status.joined(show_site(args, site, global, report)?);
+    }
+    Ok(status)
+}
+
+fn show_site(
+    args: &Args,
+    workspace: &mut Workspace,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
     workspace.prefer_one_host()?;
     if args.file.is_none() {
         workspace.fall_back_to_all_hosts();
     }
     let (fleet, warnings) =
-        match report.while_asking(&workspace, "reading the site", || open(&workspace)) {
+        match report.while_asking(workspace, "reading the site", || open(workspace)) {
             Ok(opened) => opened,
             Err(errors) => return Ok(report.errors(&errors, workspace.sources())),
         };
@@ -103,7 +122,7 @@ pub(crate) fn run(
     let hosts: Vec<_> = (0..fleet.hosts().len() as HostId).collect();
     let mut screen = Screen::new(global, Lines::wrapped_if(args.format == Format::Text));
     for hosts in hosts.chunks(HOSTS_AT_ONCE) {
-        let shown = report.while_asking(&workspace, "evaluating", || {
+        let shown = report.while_asking(workspace, "evaluating", || {
             parallel::map_deep(hosts, |host| command.show(*host))
         });
         for of_host in shown {
@@ -127,7 +146,7 @@ fn open(workspace: &Workspace) -> Result<(Arc<dyn AnyFleet>, Diagnostics), Diagn
     if workspace.options().select.is_broad() {
         return Ok((workspace.any_fleet()?, Diagnostics::new()));
     }
-    if workspace.project().is_some() {
+    if !workspace.about().has_samples {
         let (host, warnings) = workspace.one_host("--node")?;
         return Ok((Arc::new(workspace.project_of_one(host, None)?), warnings));
     }

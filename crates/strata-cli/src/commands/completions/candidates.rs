@@ -2,15 +2,16 @@
 //!
 //! Errors mean no candidates, because a message would garble the prompt.
 
+use std::collections::HashSet;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
 use clap::{ArgMatches, CommandFactory as _, Parser};
 use clap_complete::{ArgValueCandidates, CompletionCandidate};
-use strata_diagnostics::{Diagnostics, messages};
+use strata_diagnostics::{Diagnostics, SourceMap, messages};
 use strata_site::lint::Rule;
-use strata_workspace::Workspace;
+use strata_workspace::{Settings, Sites, Workspace};
 
 use crate::directories;
 use crate::fleet::FleetOptions;
@@ -29,9 +30,10 @@ pub(super) fn set_context(words: &[String]) {
 /// The keys of the selected hosts.
 pub(crate) fn keys() -> ArgValueCandidates {
     from_site(|workspace| {
-        let fleet = match workspace.project() {
-            Some(_) => workspace.any_fleet()?,
-            None => workspace.fleet_or_stand_in()?,
+        let fleet = if workspace.about().has_samples {
+            workspace.fleet_or_stand_in()?
+        } else {
+            workspace.any_fleet()?
         };
         // Without quotes, a dot would dig into a value.
         let written =
@@ -72,8 +74,11 @@ pub(crate) fn commands() -> ArgValueCandidates {
 
 fn from_site(list: fn(&Workspace) -> Result<Vec<String>, Diagnostics>) -> ArgValueCandidates {
     ArgValueCandidates::new(move || {
-        let names = workspace().and_then(|workspace| list(&workspace).ok());
-        names.into_iter().flatten().map(CompletionCandidate::new).collect()
+        let sites = sites().map(|it| it.selected).unwrap_or_default();
+        let mut names: Vec<_> = sites.iter().flat_map(list).flatten().collect();
+        let mut seen = HashSet::new();
+        names.retain(|name| seen.insert(name.clone()));
+        names.into_iter().map(CompletionCandidate::new).collect()
     })
 }
 
@@ -89,7 +94,7 @@ fn typed() -> Option<ArgMatches> {
     crate::Cli::command().ignore_errors(true).try_get_matches_from(CONTEXT.get()?).ok()
 }
 
-fn workspace() -> Option<Workspace> {
+fn sites() -> Option<Sites> {
     let matches = typed()?;
     let (_, matches) = matches.subcommand()?;
     let typed = Typed::command();
@@ -102,7 +107,8 @@ fn workspace() -> Option<Workspace> {
         }
     }
     let options = Typed::try_parse_from(words).ok()?.options;
-    Workspace::open(Path::new(""), options.plain().ok()?).ok()
+    Sites::find(&Settings::load(Path::new(""), &SourceMap::default()).ok()?, &options.plain().ok()?)
+        .ok()
 }
 
 fn values(matches: &ArgMatches, id: &str) -> Vec<OsString> {

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use globset::{Glob, GlobMatcher};
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_site::search::similar_key;
-use strata_workspace::{DiffRequest, SiteDiff};
+use strata_workspace::{DiffRequest, SiteDiff, Workspace};
 
 use crate::report::one_line;
 
@@ -28,11 +28,11 @@ impl<'k> KeyFilter<'k> {
         Self { globs: matchers.iter().map(glob).collect() }
     }
 
-    /// Calls `review` with a request for only these keys, and notes which globs match. Without globs, it asks for all.
+    /// Compares only these keys, and notes which globs match. Without globs, it compares all.
     pub(super) fn review(
         &self,
         request: DiffRequest<'_>,
-        review: impl FnOnce(&DiffRequest<'_>) -> Result<SiteDiff, Diagnostics>,
+        site: &Workspace,
     ) -> Result<SiteDiff, Diagnostics> {
         let is_wanted = |key: &str| self.selects(key);
         let awaits_key = || self.has_unmatched();
@@ -41,7 +41,7 @@ impl<'k> KeyFilter<'k> {
             request.keys = Some(&is_wanted);
             request.awaits_key = Some(&awaits_key);
         }
-        let result = review(&request)?;
+        let result = site.review(&request)?;
         if self.has_unmatched() {
             // The diff has asked only about the keys that may differ.
             for key in keys_of(&result) {
@@ -55,13 +55,24 @@ impl<'k> KeyFilter<'k> {
         self.unmatched().next().is_some()
     }
 
+    /// Takes over the matches in one site. Returns whether there are any, or no globs at all.
+    pub(super) fn add_matches_of(&self, site: &Self) -> bool {
+        for (own, other) in self.globs.iter().zip(&site.globs) {
+            own.has_matched.fetch_or(other.has_matched.load(Ordering::Relaxed), Ordering::Relaxed);
+        }
+        self.globs.is_empty() || site.unmatched().count() < self.globs.len()
+    }
+
     /// Fails for each glob that has matched no key. A job that guards a renamed key would pass forever.
-    pub(super) fn require_matches(&self, result: SiteDiff) -> Result<SiteDiff, Diagnostics> {
+    pub(super) fn require_matches(&self, results: &[&SiteDiff]) -> Result<(), Diagnostics> {
         let mut errors = Diagnostics::new();
         for glob in self.unmatched() {
-            errors.push(no_key(glob.matcher.glob().glob(), &keys_of(&result)));
+            errors.push(no_key(
+                glob.matcher.glob().glob(),
+                results.iter().flat_map(|it| keys_of(it)),
+            ));
         }
-        if errors.is_empty() { Ok(result) } else { Err(errors) }
+        if errors.is_empty() { Ok(()) } else { Err(errors) }
     }
 
     /// Whether to compare a key. It also notes that the key exists.
@@ -96,8 +107,8 @@ fn keys_of(result: &SiteDiff) -> Vec<&str> {
     result.fleets.iter().flat_map(|fleet| fleet.keys()).collect()
 }
 
-fn no_key(glob: &str, keys: &[&str]) -> Diagnostic {
-    let hint = match similar_key(glob, keys.iter().copied()) {
+fn no_key<'k>(glob: &str, keys: impl Iterator<Item = &'k str> + Clone) -> Diagnostic {
+    let hint = match similar_key(glob, keys) {
         Some(close) => format!("did you mean `{}`?", one_line(close)),
         None => "write a whole root key or address, with `*` for any characters".to_owned(),
     };

@@ -6,10 +6,9 @@ mod to_plan;
 
 use std::mem::ManuallyDrop;
 use std::path::PathBuf;
-use std::sync::Arc;
 
 use globset::GlobMatcher;
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_workspace::{DiffRequest, Settings, SiteDiff, Workspace};
 
 use crate::changes::{self, FormatOptions};
@@ -82,25 +81,45 @@ pub(crate) fn run(
     if args.to_plan {
         return to_plan::list(args, site, global, report);
     }
-    let mut status = Status::Success;
     // Freeing a large site takes time, and the program is about to end.
+    let sites = &*Box::leak(Box::new(module::sites(args, site)?));
     let mut results = ManuallyDrop::new(Vec::new());
+    let mut failures = Vec::new();
     let mut format = args.format;
-    for Compared { result, sources, is_in_root_module } in args.compare(site, report)? {
-        match result {
-            Ok(mut result) => {
+    let keys = KeyFilter::new(&args.key);
+    let mut lacking_keys = Vec::new();
+    for (at, site) in sites.selected.iter().enumerate() {
+        let mut request = args.request();
+        // The option is for the other sites, and stacks would refuse it.
+        request.is_data_only &= at == 0 || !site.about().has_plans;
+        match report.while_asking(site, "comparing", || args.review(site, request, &keys)) {
+            Ok((result, false)) => lacking_keys.push(result),
+            Ok((mut result, true)) => {
                 if global.verbose {
-                    let of_sides = result.fleets.iter().flat_map(|it| fleet::sources_of(&**it));
-                    report.list_sorted(of_sides.chain([&*sources]));
+                    let of_sides = result.fleets.iter().flat_map(|it| it.source_maps());
+                    report.list_sorted(of_sides.chain([&**site.sources()]));
                 }
                 result.notes.extend(unknown_keys(&result));
-                format.repeats_resources |= is_in_root_module;
+                format.repeats_resources |= at == 0 && module::is_around_user(site);
                 results.push(result);
             }
             // In JSON, the other sites are fields of the first.
-            Err(errors) if results.is_empty() => return Ok(report.errors(&errors, &sources)),
-            Err(errors) => status = status.joined(report.errors(&errors, &sources)),
+            Err(errors) if at == 0 && site.label().is_none() => {
+                return Ok(report.errors(&errors, site.sources()));
+            }
+            Err(errors) => failures.push((site, errors)),
         }
+    }
+    sites.join_accounts(results.iter_mut().chain(&mut lacking_keys).map(|it| &mut it.diff));
+
+    let mut status = Status::Success;
+    for (site, errors) in failures {
+        if !results.first().is_some_and(|it| site.is_untouched_in(&it.diff)) {
+            status = status.joined(report.errors(&errors, site.sources()));
+        }
+    }
+    if status == Status::Success {
+        keys.require_matches(&results.iter().chain(&lacking_keys).collect::<Vec<_>>())?;
     }
     let of_changes =
         changes::print_sites(&results, !args.between.is_empty(), format, global, report)?;
@@ -111,96 +130,38 @@ pub(crate) fn run(
     }))
 }
 
-/// The diff of one site.
-struct Compared {
-    result: Result<SiteDiff, Diagnostics>,
-    /// The files that its errors refer to.
-    sources: Arc<SourceMap>,
-    /// See [`module::is_around_user`].
-    is_in_root_module: bool,
-}
-
-impl Compared {
-    fn of_site(result: Result<SiteDiff, Diagnostics>, site: &Workspace, is_first: bool) -> Self {
-        let is_in_root_module = is_first && module::is_around_user(site);
-        Self { result, sources: Arc::clone(site.sources()), is_in_root_module }
-    }
-}
-
 impl Args {
-    fn compare(&self, settings: &Settings, report: &Report) -> Result<Vec<Compared>, Diagnostics> {
+    fn request(&self) -> DiffRequest<'_> {
         let mut request = DiffRequest::new(self.format.audience());
         request.revisions = &self.revisions;
         request.is_staged = self.staged;
         request.is_data_only = self.data_only;
-        let sites = if let [old, new] = &self.between[..] {
+        if let [old, new] = &self.between[..] {
             request.between = Some([old, new]);
-            self.fleet.site_of(&self.between, settings).map(|it| &*vec![it].leak())
-        } else {
-            self.fleet.sites(settings)
-        };
-
-        if module::is_meant(self, sites.as_ref().ok().map(|it| &it[0])) {
-            let sources = Arc::default();
-            let keys = KeyFilter::new(&self.key);
-            let result = module::open(self, &sources)
-                .and_then(|stack| keys.review(request, |request| stack.review(request, settings)))
-                .and_then(|result| keys.require_matches(result));
-            return Ok(vec![Compared { result, sources, is_in_root_module: false }]);
         }
-        if !self.key.is_empty() {
-            return Ok(vec![self.compare_keys(sites?, request, report)]);
-        }
-        let mut all = Vec::new();
-        for site in sites? {
-            let result = report.while_asking(site, "comparing", || site.review(&request));
-            all.push(Compared::of_site(result, site, all.is_empty()));
-            // Stacks would refuse it.
-            request.is_data_only = false;
-        }
-        Ok(all)
+        request
     }
 
-    /// Compares the first site that has all the keys. If none does, the errors are those of the first site.
-    fn compare_keys(
+    /// Compares one site, and says whether it has one of the keys. It adds those that it has to `all_keys`.
+    fn review(
         &self,
-        sites: &[Workspace],
-        mut request: DiffRequest<'_>,
-        report: &Report,
-    ) -> Compared {
-        let mut refusal = None;
-        for (at, site) in sites.iter().enumerate() {
-            let keys = KeyFilter::new(&self.key);
-            let review = || keys.review(request, |request| site.review(request));
-            let result = match report.while_asking(site, "comparing", review) {
-                Ok(result) => result,
-                Err(errors) => return Compared::of_site(Err(errors), site, at == 0),
-            };
-            if keys.has_unmatched() {
-                self.search_other_hosts(&keys, site, request);
+        site: &Workspace,
+        request: DiffRequest<'_>,
+        all_keys: &KeyFilter<'_>,
+    ) -> Result<(SiteDiff, bool), Diagnostics> {
+        let keys = KeyFilter::new(&self.key);
+        let result = keys.review(request, site)?;
+        // A key that only unselected hosts have is not misspelled, so one job can guard it for each environment.
+        if keys.has_unmatched()
+            && let Some(options) = self.fleet.without_selection()
+        {
+            let all = options.sites(site.settings()).into_iter().flat_map(|it| &it.selected);
+            if let Some(whole) = all.into_iter().find(|it| it.about().name == site.about().name) {
+                // An error concerns hosts that the user has not asked about. The key then counts as missing.
+                let _ = keys.review(request, whole);
             }
-            match keys.require_matches(result) {
-                Ok(result) => {
-                    fleet::only_first(&sites[at..], report);
-                    return Compared::of_site(Ok(result), site, at == 0);
-                }
-                Err(errors) => refusal = refusal.or(Some(errors)),
-            }
-            // Stacks would refuse it.
-            request.is_data_only = false;
         }
-        Compared::of_site(Err(refusal.unwrap_or_default()), &sites[0], true)
-    }
-
-    /// A key that only unselected hosts have is not misspelled, so one job can guard it for each environment.
-    ///
-    /// An error here concerns hosts that the user has not asked about. The key then counts as missing.
-    fn search_other_hosts(&self, keys: &KeyFilter<'_>, site: &Workspace, request: DiffRequest<'_>) {
-        let Some(options) = self.fleet.without_selection() else { return };
-        let sites = options.sites(site.settings()).unwrap_or_default();
-        if let Some(whole) = sites.iter().find(|it| it.kind_name() == site.kind_name()) {
-            let _ = keys.review(request, |request| whole.review(request));
-        }
+        Ok((result, all_keys.add_matches_of(&keys)))
     }
 }
 

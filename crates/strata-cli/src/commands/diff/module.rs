@@ -3,32 +3,45 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_diagnostics::Diagnostics;
 use strata_edit::convert::Dialect;
 use strata_files::Disk;
 use strata_site::layered::Project;
 use strata_terraform::has_module;
 use strata_workspace::terraform::Stack;
-use strata_workspace::{Workspace, real};
+use strata_workspace::{Settings, Sites, Workspace, real};
 
 use super::Args;
 
-/// Whether an option or the environment describes one stack, or the module in the working directory is all there is.
-pub(super) fn is_meant(args: &Args, site: Option<&Workspace>) -> bool {
+/// Finds the sites. One module takes the place of the first, if that is what the user means.
+pub(super) fn sites(args: &Args, settings: &Settings) -> Result<Sites, Diagnostics> {
     let has_variables = |name: &String| Dialect::of_file(name) == Some(Dialect::Variables);
     if args.module.is_some()
         || args.module_options.is_given()
         || args.between.iter().any(has_variables)
     {
-        return true;
+        return open(args, settings).map(Sites::from);
     }
+    let found = match &args.between[..] {
+        [] => Sites::find(settings, &args.fleet.plain()?),
+        names => {
+            Workspace::with_hosts(settings.clone(), args.fleet.plain()?, names).map(Sites::from)
+        }
+    };
     if !has_module(&Disk::unconfined(), ".") {
-        return false;
+        return found;
     }
-    let Some(site) = site.filter(|it| it.has_site()) else { return true };
+    let Ok(mut sites) = found else { return open(args, settings).map(Sites::from) };
+    let site = &mut sites.selected[0];
     let is_guess =
-        site.has_stacks() && site.settings().file().is_none() && !site.options().tree.stacks;
-    is_guess && has_terraform_variables() || site.is_in_one_module(&args.revisions, args.staged)
+        site.about().has_plans && settings.file().is_none() && !site.options().tree.stacks;
+    if !site.has_site()
+        || is_guess && has_terraform_variables()
+        || site.is_in_one_module(&args.revisions, args.staged)
+    {
+        *site = open(args, settings)?;
+    }
+    Ok(sites)
 }
 
 /// Whether the user is in a module below the top of the repository, and nothing asks for its stacks.
@@ -42,11 +55,13 @@ pub(super) fn is_around_user(site: &Workspace) -> bool {
         && has_module(&Disk::unconfined(), ".")
 }
 
-pub(super) fn open(args: &Args, sources: &Arc<SourceMap>) -> Result<Stack, Diagnostics> {
-    Stack::check_options(&args.fleet.plain()?)?;
-    let stack =
-        args.module_options.stack(args.module.as_deref().unwrap_or(Path::new(".")), sources)?;
-    Ok(stack.with_cache(args.fleet.plain()?.tree.cache))
+fn open(args: &Args, settings: &Settings) -> Result<Workspace, Diagnostics> {
+    let options = args.fleet.plain()?;
+    Stack::check_options(&options)?;
+    let stack = args
+        .module_options
+        .stack(args.module.as_deref().unwrap_or(Path::new(".")), &Arc::default())?;
+    Ok(stack.with_cache(options.tree.cache).into_site(settings.clone()))
 }
 
 fn has_terraform_variables() -> bool {

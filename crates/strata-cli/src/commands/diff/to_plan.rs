@@ -7,7 +7,7 @@ use strata_site::records::{list as list_of, record};
 use strata_terraform::stacks::{Repository, StackDefinition, from_directory};
 use strata_value::{Key, Map, Value};
 
-use strata_workspace::{Settings, Workspace};
+use strata_workspace::{Settings, Sites};
 
 use super::Args;
 use crate::global::Global;
@@ -23,23 +23,30 @@ pub(super) fn list(
 ) -> Result<Status, Failure> {
     let mut options = args.fleet.plain()?;
     options.tree.stacks = true;
-    let workspace = Workspace::with_settings(site.clone(), options)?;
-    let compare = || workspace.diff_stacks(&args.revisions, args.staged, &|_| true);
-    let comparison = match report.with_progress(&workspace, "comparing", compare) {
-        Ok(comparison) => comparison,
-        Err(errors) => return Ok(report.errors(&errors, workspace.sources())),
-    };
-    let stacks = comparison.to_plan.iter().map(|at| {
-        Plan::of(&comparison.stacks[*at], &comparison.repository, comparison.units.contains(at))
-    });
-    if !comparison.unplanned.is_empty() {
-        let names = first_of(&comparison.unplanned);
-        let message = format!("cannot name the stacks that {names} may change");
-        let hint = "list them as `[[stack]]` in `strata.toml`, or plan them by other means";
-        let error = Diagnostic::error("diff-not-compared", message).hint(hint);
-        report.show(&error.into(), workspace.sources());
-        return Ok(Status::Operational);
+    let sites = Sites::find(site, &options)?;
+    let mut comparisons = Vec::new();
+    for site in &sites.selected {
+        let compare = || site.diff_stacks(&args.revisions, args.staged, &|_| true);
+        let comparison = match report.with_progress(site, "comparing", compare) {
+            Ok(comparison) => comparison,
+            Err(errors) => return Ok(report.errors(&errors, site.sources())),
+        };
+        if !comparison.unplanned.is_empty() {
+            let names = first_of(&comparison.unplanned);
+            let message = format!("cannot name the stacks that {names} may change");
+            let hint = "list them as `[[stack]]` in `strata.toml`, or plan them by other means";
+            let error = Diagnostic::error("diff-not-compared", message).hint(hint);
+            report.show(&error.into(), site.sources());
+            return Ok(Status::Operational);
+        }
+        comparisons.push(comparison);
     }
+    sites.join_accounts(comparisons.iter_mut().map(|it| &mut it.diff));
+    let stacks = comparisons.iter().flat_map(|site| {
+        site.to_plan
+            .iter()
+            .map(|at| Plan::of(&site.stacks[*at], &site.repository, site.units.contains(at)))
+    });
     if args.format.is_json() {
         output::print(&list_of(stacks.map(|it| it.record())), output::Format::Json, global)?;
     } else {
@@ -49,9 +56,17 @@ pub(super) fn list(
         }
         terminal::show_text(&text, global)?;
     }
-    let mut notes = comparison.notes.clone();
-    notes.extend(comparison.diff.notes());
-    report.show(&notes, &SourceMap::default());
+    for comparison in &comparisons {
+        let mut notes = comparison.notes.clone();
+        notes.extend(comparison.diff.notes());
+        notes.extend(
+            comparison
+                .diff
+                .not_read_in_words(global.verbose)
+                .map(|it| Diagnostic::info("diff-unread", it)),
+        );
+        report.show(&notes, &SourceMap::default());
+    }
     Ok(Status::Success)
 }
 

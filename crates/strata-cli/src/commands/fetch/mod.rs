@@ -12,7 +12,7 @@ use std::time::Duration;
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_fetch::{Cache, FETCH};
-use strata_workspace::{Options, Settings, Workspace};
+use strata_workspace::{Options, Settings, Sites, Workspace};
 
 use crate::global::Global;
 use crate::report::{Failure, Report, Status};
@@ -93,16 +93,15 @@ pub(crate) fn run(
         let error = Diagnostic::error("usage", "`--update` is only for a layered project");
         return Err(Diagnostics::from(error.hint("change the versions in the Puppetfile")).into());
     }
-    if let Some(stacks) = own_stacks {
-        return stacks::fetch(&context, &stacks, true);
+    if own_stacks.is_some() {
+        return context.fetch_for_stacks(true).map(|status| status.unwrap_or(Status::Success));
     }
     let mut endings = Vec::new();
     // The modules come first, because their code says which facts to ask for.
     if args.part != Some(Part::Hosts) {
         endings.push(modules::fetch(&context)?);
-        let beside = context.workspace().ok().and_then(|it| it.stacks_beside());
-        if let Some(stacks) = beside.filter(|_| args.out.is_none()) {
-            endings.push(Ending::Done(stacks::fetch(&context, &stacks, false)?));
+        if args.out.is_none() {
+            endings.extend(context.fetch_for_stacks(false)?.map(Ending::Done));
         }
     }
     if args.part != Some(Part::Modules) {
@@ -135,7 +134,22 @@ impl Context<'_> {
     fn own_stacks(&self) -> Option<Workspace> {
         let mut options = Options::default();
         options.tree = self.args.tree.plain();
-        Workspace::with_settings(self.site.clone(), options).ok().filter(Workspace::has_stacks)
+        Workspace::with_settings(self.site.clone(), options).ok().filter(|it| it.about().has_plans)
+    }
+
+    /// Fetches the modules of each site of stacks. Returns `None` if there is none.
+    fn fetch_for_stacks(&self, is_main: bool) -> Result<Option<Status>, Failure> {
+        let mut options = Options::default();
+        options.tree = self.args.tree.plain();
+        let mut status = None;
+        for site in Sites::find(self.site, &options).into_iter().flat_map(|it| it.selected) {
+            if site.about().has_plans {
+                status = Some(
+                    stacks::fetch(self, &site, is_main)?.joined(status.unwrap_or(Status::Success)),
+                );
+            }
+        }
+        Ok(status)
     }
 
     fn workspace(&self) -> Result<Workspace, Diagnostics> {

@@ -23,16 +23,20 @@ pub(crate) fn run(
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
-    let mut sites = args.fleet.sites(site)?;
+    let mut sites = &args.fleet.sites(site)?.selected[..];
     if args.diff || args.plain().upgrade {
         sites = crate::fleet::only_first(sites, report);
     }
     let mut status = Status::Success;
     // Freeing a large site takes time, and the program is about to end.
     let mut results = ManuallyDrop::new(Vec::new());
+    let mut secret_names = Vec::new();
     for workspace in sites {
         match lint(args, workspace, global, report) {
-            Ok(linted) => results.push(linted),
+            Ok(linted) => {
+                results.push(linted);
+                secret_names.push(workspace.settings().secret_names());
+            }
             Err(errors) => {
                 report.show(&errors, workspace.sources());
                 status = status.joined(Status::of_errors(&errors, &["io", fix::CANNOT_FIX]));
@@ -46,7 +50,7 @@ pub(crate) fn run(
     let text = if args.diff {
         results.iter().map(|it| fix::diff(&it.fixes, global.colors(&io::stdout()))).collect()
     } else {
-        output::render(args, &results, site.secret_names(), global)
+        output::render(args, &results, &secret_names, global)
     };
     let mut findings = results.iter().flat_map(|it| &it.report.findings);
     if args.diff && !text.is_empty() || findings.any(|finding| args.fails_on(finding)) {

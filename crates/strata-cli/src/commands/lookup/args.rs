@@ -1,17 +1,21 @@
 //! The arguments of `strata lookup`, a superset of those of `puppet lookup`.
 
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_hiera::Detail;
 use strata_hiera::{Dialect, LookupKey};
-use strata_site::Fleet;
+use strata_site::AnyFleet;
 use strata_value::{Key, Map, Value};
-use strata_workspace::{Options, Settings, Workspace, only_for_hiera};
+use strata_workspace::lookup::LookupOptions;
+use strata_workspace::{Options, Settings, Sites, Workspace, compile, only_for_hiera};
 
 use crate::commands::completions::candidates;
+use crate::global::{Global, MessageFormat};
 use crate::hosts::{NewHostOptions, SelectOptions, VariableOptions};
+use crate::interrupt;
 use crate::output::Format;
 use crate::tree::TreeOptions;
 
@@ -159,34 +163,41 @@ impl Args {
         Ok(options)
     }
 
-    pub(crate) fn workspace(&self, site: &Settings) -> Result<Workspace, Diagnostics> {
+    /// Opens the sites that have the hosts and one of the keys.
+    pub(crate) fn sites(&self, site: &Settings) -> Result<Vec<Workspace>, Diagnostics> {
         if self.all && self.follows_code() {
             let error = Diagnostic::error("usage", "`--merge code` needs a key");
             return Err(error.hint("name one instead of `--all`, or pass `--merge deep`").into());
         }
-        let options = self.plain()?;
-        let names = options.select.names.clone();
-        let is_chosen = options.tree.kind.is_some();
-        let mut workspace = Workspace::with_hosts(site.clone(), options, &names)?;
-        if !is_chosen && self.keys.iter().any(|it| is_address(it)) {
-            workspace = self.stacks_for_variable(&workspace).unwrap_or(workspace);
-        }
-        if let (Some(option), Some(_)) = (self.hiera_option(), workspace.project()) {
-            return Err(only_for_hiera(&format!("`{option}`")));
+        let mut sites = Sites::with_keys(site, &self.plain()?, &self.keys)?.selected;
+        if let Some(option) = self.hiera_option() {
+            sites.retain(|site| site.about().has_classes);
+            if sites.is_empty() {
+                return Err(only_for_hiera(&format!("`{option}`")));
+            }
         }
         if !self.hosts {
-            workspace.prefer_one_host()?;
+            sites.iter_mut().try_for_each(Workspace::prefer_one_host)?;
         }
-        Ok(workspace)
+        Ok(sites)
     }
 
-    /// In a repository with two kinds of site, `var.NAME` asks the stacks.
-    fn stacks_for_variable(&self, main: &Workspace) -> Option<Workspace> {
-        let settings = main.settings();
-        Workspace::with_settings(settings.clone(), Options::default()).ok()?.stacks_beside()?;
-        let mut options = self.plain().ok()?;
-        options.tree.stacks = true;
-        Workspace::with_settings(settings.clone(), options).ok()
+    pub(super) fn for_one_host(&self, global: Global) -> Result<LookupOptions, Diagnostics> {
+        let mut options = LookupOptions::default();
+        options.keys.clone_from(&self.keys);
+        options.merge = self.merge_option(None)?;
+        options.follows_code = self.follows_code();
+        options.is_explained = self.explain.is_some();
+        options.is_blamed = self.blame;
+        // `--blame` and `--explain` hide secrets, so they need no key.
+        options.keeps_ciphertext = self.blame && !self.reveal;
+        if self.reveal && self.explain.is_none() {
+            options.sops = Some(Arc::new(compile::sops(interrupt::flag())));
+        }
+        options.sums_up_warnings =
+            !self.strict() && !global.verbose && global.message_format == MessageFormat::Full;
+        options.vault = super::vault::open(self.vault)?;
+        Ok(options)
     }
 
     /// Whether to answer for all selected hosts.
@@ -239,11 +250,14 @@ impl Args {
     }
 
     pub(super) fn follows_code(&self) -> bool {
-        self.merge.as_deref() == Some(super::merge_in_code::STRATEGY)
+        self.merge.as_deref() == Some("code")
     }
 
     /// `fleet` is needed for `--merge code`.
-    pub(crate) fn merge_option(&self, fleet: Option<&Fleet>) -> Result<Option<Value>, Diagnostics> {
+    pub(crate) fn merge_option(
+        &self,
+        fleet: Option<&dyn AnyFleet>,
+    ) -> Result<Option<Value>, Diagnostics> {
         let deep_only = [
             ("--knockout-prefix", self.knockout_prefix.is_some()),
             ("--sort-merged-arrays", self.sort_merged_arrays),
@@ -274,9 +288,4 @@ impl Args {
         let map: Map = options.into_iter().map(|(name, v)| (Key::new(name), v)).collect();
         Ok(Some(Value::map(map)))
     }
-}
-
-/// Whether a key is written as Terraform does.
-fn is_address(key: &str) -> bool {
-    matches!(key.split_once('.'), Some(("var" | "local" | "module", _)))
 }

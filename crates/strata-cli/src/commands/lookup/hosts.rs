@@ -13,7 +13,7 @@ use strata_value::{Marks, Value};
 use strata_workspace::Workspace;
 
 use super::explain::Explainer;
-use super::{Args, NOT_FOUND_HINT, merge_in_code, not_found, variables};
+use super::{Args, NOT_FOUND_HINT, not_found, variables};
 use crate::global::Global;
 use crate::output::brief::{Brief, aligned, count, first_of, painted};
 use crate::report::{Failure, Report, Status, one_line};
@@ -47,12 +47,12 @@ pub(super) fn run(
         Err(errors) => return Ok(report.errors(&errors, sources)),
     };
     let (status, mut messages) = table.verdict();
-    if let Some(fleet) = table.fleet.hiera() {
-        messages.extend(strata_site::missing_modules_warning(&fleet.missing_modules([&table.key])));
-        if args.merge.is_none() {
-            messages.extend(merge_in_code::note_for_hosts(fleet, &table.key, &table.rows));
-        }
-    }
+    messages.extend(Workspace::notes_on_rows(
+        &*table.fleet,
+        &table.key,
+        &table.rows,
+        args.merge.is_some(),
+    ));
     if args.wants_data() {
         output::print(&table.record(), args.format(), global)?;
     } else {
@@ -70,7 +70,7 @@ impl<'a> Table<'a> {
         let dialect = workspace.options().tree.dialect();
         let key = LookupKey::parse(&args.keys[0], dialect).map_err(|error| *error)?;
         let fleet = workspace.any_fleet()?;
-        let merge = args.merge_option(fleet.hiera())?;
+        let merge = args.merge_option(Some(&*fleet))?;
         let default = args.default.as_deref().map(Value::string);
         let mut rows = fleet.rows(&key, merge.as_ref(), default.as_ref())?;
         for row in rows.iter_mut().filter(|_| args.reveal) {
@@ -114,7 +114,7 @@ impl<'a> Table<'a> {
         let noun = self.fleet.plain_noun();
         let message = format!("no {noun} has the key `{}`", self.key.as_str());
         let error = Diagnostic::error("hiera-not-found", message).hint(hint);
-        let error = not_found::with_other_sites(error, self.workspace);
+        let error = not_found::with_other_sites(error, self.workspace, &self.args.keys);
         not_found::with_reasons(error, &*self.fleet, 0, &self.key, self.merge.as_ref())
     }
 

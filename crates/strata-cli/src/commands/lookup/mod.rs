@@ -3,42 +3,32 @@
 mod all;
 mod args;
 mod explain;
-mod hiera;
 mod hosts;
-mod layered;
-mod merge_in_code;
-mod missing;
 mod not_found;
 pub(crate) mod open;
-mod options;
-mod subject;
 mod variables;
 mod vault;
 
 use std::io::Write as _;
-use std::mem::ManuallyDrop;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_hiera::{
     DECRYPTED, Detail, Explanation, Facts, Kind, LookupKey, Query, Terms, UnknownLevel, code,
 };
 use strata_site::AnyFleet;
-use strata_site::layered::Project;
 use strata_site::records::{SENSITIVE, redacted_as};
 use strata_site::search::similar_key;
 use strata_value::{Key, Marks, Value};
+use strata_workspace::lookup::HostLookup;
 use strata_workspace::{Settings, Workspace};
 
 pub(crate) use args::Args;
 use explain::Explainer;
-use hiera::HieraSite;
-use layered::LayeredHost;
-use subject::Subject;
 
 use crate::global::Global;
 use crate::report::{Failure, Report, Status};
 use crate::terminal::{Lines, Screen};
-use crate::{layers, output, terminal};
+use crate::{fleet, layers, output, terminal};
 
 pub(crate) fn run(
     args: &Args,
@@ -47,16 +37,25 @@ pub(crate) fn run(
     report: &Report,
 ) -> Result<Status, Failure> {
     // Freeing a large site takes time, and the program is about to end.
-    let workspace = ManuallyDrop::new(args.workspace(site)?);
-    if args.wants_hosts(&workspace) {
-        return hosts::run(args, &workspace, global, report);
+    let mut sites = &*args.sites(site)?.leak();
+    // Only text has room for the answers of several sites.
+    if !args.wants_hosts(&sites[0]) || args.wants_data() {
+        sites = fleet::only_first(sites, report);
+    }
+    let workspace = &sites[0];
+    if args.wants_hosts(workspace) {
+        let mut status = Status::NotFound;
+        for site in sites {
+            status = status.joined(hosts::run(args, site, global, report)?);
+        }
+        return Ok(status);
     }
     let failed = |errors: Diagnostics| {
         report.show(&errors, workspace.sources());
         Ok(status_of(&errors))
     };
     let host = || workspace.one_host(args.single_host_option().unwrap_or("--node"));
-    let (facts, mut warnings) = match report.while_asking(&workspace, "finding the host", host) {
+    let (facts, mut warnings) = match report.while_asking(workspace, "finding the host", host) {
         Ok(host) => host,
         Err(errors) => return failed(errors),
     };
@@ -67,24 +66,12 @@ pub(crate) fn run(
     if warnings.has_errors() {
         return Ok(Status::Invalid);
     }
-    let command = |host: &dyn Subject, merge| {
-        Command { args, global, report, workspace: &workspace, facts: &facts, host }.run(merge)
+    let ask = |host: &dyn HostLookup| {
+        Command { args, global, report, workspace, facts: &facts, host }.run()
     };
-    let task = "reading the site";
-    if workspace.project().is_some() {
-        match report
-            .while_asking(&workspace, task, || LayeredHost::open(args, &workspace, facts.clone()))
-        {
-            Ok(host) => command(&host, None),
-            Err(errors) => failed(errors),
-        }
-    } else {
-        let open = || HieraSite::open(args, &workspace, &facts, global);
-        match report.while_asking(&workspace, task, open) {
-            Ok(site) => command(&site.host(facts.clone()), site.merge.as_ref()),
-            Err(errors) => failed(errors),
-        }
-    }
+    args.for_one_host(global)
+        .and_then(|options| workspace.look_up(&facts, options, ask))
+        .unwrap_or_else(failed)
 }
 
 struct Command<'a> {
@@ -93,14 +80,17 @@ struct Command<'a> {
     report: &'a Report,
     workspace: &'a Workspace,
     facts: &'a Facts,
-    host: &'a dyn Subject,
+    host: &'a dyn HostLookup,
 }
 
 impl Command<'_> {
-    fn run(&self, merge: Option<&Value>) -> Result<Status, Failure> {
+    fn run(&self) -> Result<Status, Failure> {
+        for warnings in self.workspace.take_warnings() {
+            self.report.show(warnings.diagnostics(), warnings.sources());
+        }
         let default = self.args.default.as_deref().map(Value::string);
         let query = Query {
-            merge,
+            merge: self.host.merge(),
             value_type: self.args.value_type.as_deref(),
             default: default.as_ref(),
             ..Query::default()
@@ -172,7 +162,11 @@ impl Command<'_> {
     }
 
     fn not_found(&self, keys: &[&str], merge: Option<&Value>) -> Diagnostic {
-        let error = not_found::with_other_sites(missing_keys(self.host, keys), self.workspace);
+        let error = not_found::with_other_sites(
+            missing_keys(self.host, keys),
+            self.workspace,
+            &self.args.keys,
+        );
         let key = LookupKey::parse(keys[0], self.host.dialect()).ok();
         let Some(key) = key.filter(not_found::may_have_reason) else { return error };
         if let Some(fleet) = self.host.fleet() {
@@ -204,7 +198,7 @@ impl Command<'_> {
         let revealed = if self.args.reveal { DECRYPTED | Marks::SENSITIVE } else { DECRYPTED };
         let format = self.args.format();
         // Plain settings read as they do in `merge`.
-        let is_settings = matches!(self.workspace.project(), Some(Project::Settings(_)));
+        let is_settings = self.workspace.about().is_plain();
         let mut warnings = Diagnostics::new();
         if is_settings && format == output::Format::Env {
             let shown = output::printable_settings(value, revealed, &mut warnings)?;
@@ -324,7 +318,7 @@ fn status_of_explanation(explanation: &Explanation) -> Status {
 const NOT_FOUND_HINT: &str =
     "add `--explain` to see which levels were searched, or find the key with `strata search`";
 
-fn missing_keys(host: &dyn Subject, keys: &[&str]) -> Diagnostic {
+fn missing_keys(host: &dyn HostLookup, keys: &[&str]) -> Diagnostic {
     let quoted: Vec<String> = keys.iter().map(|key| format!("`{key}`")).collect();
     let message = match quoted.as_slice() {
         [key] => format!("the key {key} was not found"),

@@ -4,7 +4,9 @@ use strata_diagnostics::{Diagnostic, did_you_mean, one_line};
 use strata_hiera::{Dialect, LookupKey, Outcome, Query, Segment};
 use strata_site::{AnyFleet, HostId};
 use strata_value::Value;
-use strata_workspace::Workspace;
+use strata_workspace::{Options, Sites, Workspace};
+
+use crate::fleet;
 
 /// Whether [`with_reasons`] can add anything, which takes the Puppet code.
 pub(super) fn may_have_reason(key: &LookupKey) -> bool {
@@ -23,7 +25,7 @@ pub(super) fn with_reasons(
     let explanation =
         fleet.explain(host, &LookupKey::root_only(&root), &Query { merge, ..Query::default() });
     if matches!(explanation.result, Ok(None)) {
-        let Some(parameter) = fleet.hiera().and_then(|it| it.parameter(host, &root)) else {
+        let Some(parameter) = fleet.parameter(host, &root) else {
             return error;
         };
         let (class, name) = root.rsplit_once("::").unwrap_or_default();
@@ -60,12 +62,12 @@ pub(super) fn with_reasons(
     let error = error.note(one_line(&format!(
         "{location} has it, but the merge `{strategy}` drops it for a higher value of `{root}`"
     )));
-    match (strategy, fleet.hiera()) {
+    match (strategy, fleet.about().has_classes) {
         ("deep", _) => error.hint(format!("look up `{root}` with `--explain` to see that value")),
-        (_, Some(_)) => {
+        (_, true) => {
             error.hint("pass `--merge deep`; for Puppet, set that merge in `lookup_options`")
         }
-        (_, None) => error.hint(format!("look up `{root}` with `--explain` to see the layers")),
+        (_, false) => error.hint(format!("look up `{root}` with `--explain` to see the layers")),
     }
 }
 
@@ -98,14 +100,25 @@ fn near_member(whole: &Value, key: &LookupKey) -> Option<String> {
     None
 }
 
-/// Names the further sites of the repository, which a lookup does not ask.
-pub(super) fn with_other_sites(mut error: Diagnostic, workspace: &Workspace) -> Diagnostic {
-    for site in workspace.sites_beside() {
-        error = error.note(format!(
-            "to ask {} of the repository, add `--{}`",
-            site.kind_title(),
-            site.kind_name()
-        ));
+/// Names the sites that have a key, but not the selected hosts.
+pub(super) fn with_other_sites(
+    mut error: Diagnostic,
+    workspace: &Workspace,
+    keys: &[String],
+) -> Diagnostic {
+    let all = Sites::find(workspace.settings(), &Options::default())
+        .map(|it| it.selected)
+        .unwrap_or_default();
+    for site in all.iter().skip(1) {
+        if (site.label().is_some() || site.about().name != workspace.about().name)
+            && site.has_one_of(keys)
+        {
+            error = error.note(format!(
+                "to ask {}, pass `{}`",
+                fleet::title(site),
+                fleet::option_for(site)
+            ));
+        }
     }
     error
 }

@@ -14,15 +14,19 @@ use crate::commands::serve::registry::Record;
 use crate::report::{Failure, Report, Status, one_line};
 
 pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Status, Failure> {
-    let workspace = args.workspace(site)?;
+    let workspace = args.sites(site)?.swap_remove(0);
+    let site = workspace.settings();
     check(args, &workspace)?;
     // One server answers for all hosts of a fleet.
     let mut options = args.plain()?;
+    if !workspace.about().has_facts {
+        options.tree.kind = Some(workspace.about().name);
+    }
     if is_fleet(&workspace.facts_path()?) || workspace.options().select.is_broad() {
         options.select = Select::default();
     }
     if background::is_server() {
-        return background::run(site, options, report);
+        return background::run(site, &options, report);
     }
     let site_id = Workspace::with_settings(site.clone(), options)?.id()?;
     let server = match Record::find(&site_id) {

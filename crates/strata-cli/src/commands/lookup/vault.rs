@@ -1,11 +1,9 @@
-//! `lookup --vault`, and the paths in Vault that an explanation lists.
+//! `lookup --vault`: the server, as the `vault` command finds it.
 
-use std::fmt::Write as _;
 use std::fs;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, one_line};
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_fetch::vault::{IGNORE, Server, Vault};
-use strata_hiera::{Facts, Tree};
 
 use crate::directories;
 use crate::remote::variable;
@@ -34,27 +32,4 @@ pub(super) fn open(is_wanted: bool) -> Result<Option<Vault>, Diagnostics> {
     server.http.key_file = variable("VAULT_CLIENT_KEY").map(Into::into);
     server.http.proxy_from_environment = true;
     Ok(Some(Vault::new(Some(server))))
-}
-
-/// Lists the paths that Puppet reads for some keys if Vault has none of them. `tree` is not in use yet.
-pub(super) fn paths(tree: Tree, host: &Facts, keys: &[String]) -> Vec<String> {
-    let vault = Vault::new(None);
-    let tree = tree.with_functions(vault.functions());
-    let host = tree.host(host.clone());
-    for key in keys {
-        // The real lookup reports any error.
-        let _ = host.query(&[key], &strata_hiera::Query::default());
-    }
-    vault.paths()
-}
-
-pub(super) fn text(paths: &[String]) -> String {
-    let mut text = String::new();
-    if !paths.is_empty() {
-        text.push_str("\nPuppet reads these paths in Vault, until one has the secret:\n");
-    }
-    for path in paths {
-        let _ = writeln!(text, "  {}", one_line(path));
-    }
-    text
 }

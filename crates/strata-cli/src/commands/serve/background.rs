@@ -35,7 +35,7 @@ pub(crate) fn is_server() -> bool {
 ///
 /// It prints only its record, into a pipe to the process that started it. So the token is in no list
 /// of arguments, which all users could read.
-pub(crate) fn run(site: &Settings, options: Options, report: &Report) -> Result<Status, Failure> {
+pub(crate) fn run(site: &Settings, options: &Options, report: &Report) -> Result<Status, Failure> {
     let token = match random_word() {
         Ok(token) => token,
         Err(error) => return Ok(cannot_start(&error, report)),

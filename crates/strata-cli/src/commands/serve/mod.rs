@@ -13,10 +13,10 @@ use std::time::Duration;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_server::{Access, Explorer};
-use strata_workspace::{Change, Checkout, Options, Settings, Watcher, Workspace};
+use strata_workspace::{Change, Checkout, Options, Settings, Sites, Watcher, Workspace};
 
 use crate::browser;
-use crate::fleet::FleetOptions;
+use crate::fleet::{self, FleetOptions};
 use crate::output::brief::count;
 use crate::report::{Failure, Report, Status};
 use access::AccessOptions;
@@ -42,7 +42,7 @@ const TICK: Duration = Duration::from_secs(10);
 
 struct Server<'r> {
     explorer: Arc<Explorer>,
-    workspace: Workspace,
+    sites: Vec<Workspace>,
     /// `None` if the system cannot watch files.
     watcher: Option<Watcher>,
     record: Record,
@@ -56,12 +56,17 @@ pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Statu
         Ok(access) => access,
         Err(errors) => return Ok(report.errors(&errors, &SourceMap::default())),
     };
-    let server =
-        match Server::start(site, args.fleet.plain()?, &[args.access.listen], access, None, report)
-        {
-            Ok(server) => server,
-            Err(status) => return Ok(status),
-        };
+    let server = match Server::start(
+        site,
+        &args.fleet.plain()?,
+        &[args.access.listen],
+        access,
+        None,
+        report,
+    ) {
+        Ok(server) => server,
+        Err(status) => return Ok(status),
+    };
     let base_path = args.access.base_path.as_deref().unwrap_or_default();
     let url = format!("http://{}{base_path}/", server.record.address);
     writeln!(io::stdout(), "{url}")?;
@@ -80,7 +85,7 @@ impl<'r> Server<'r> {
     /// `path_token` goes into the record, for the next `lookup --open`.
     fn start(
         site: &Settings,
-        options: Options,
+        options: &Options,
         addresses: &[SocketAddr],
         access: Access,
         path_token: Option<String>,
@@ -102,18 +107,34 @@ impl<'r> Server<'r> {
         if let Some(watcher) = &mut watcher {
             show(&watcher.add([Settings::path_in(site.directory())]));
         }
-        let workspace = Workspace::open(site.directory(), options).map_err(invalid)?;
-        if let Some(watcher) = &mut watcher {
-            show(&watcher.add(workspace.inputs()));
+        // The site file may have changed before it was watched.
+        let sources = SourceMap::default();
+        let found =
+            Settings::load(site.directory(), &sources).and_then(|it| Sites::find(&it, options));
+        let found = found.map_err(|errors| report.errors(&errors, &sources))?;
+        let mut sites = Vec::new();
+        let mut checkouts = Vec::new();
+        for site in found.selected {
+            let read =
+                || read(&site, watcher.as_mut(), report).and_then(|it| it.any_fleet().map(|_| it));
+            match report.while_asking(&site, "reading the site", read) {
+                Ok(checkout) => checkouts.push(checkout),
+                Err(errors) if sites.is_empty() => return Err(invalid(errors)),
+                Err(errors) => {
+                    report.show(errors.diagnostics(), errors.sources());
+                    let message = format!("the explorer leaves out {}", fleet::title(&site));
+                    show(&Diagnostic::warning("site-found", message).into());
+                    continue;
+                }
+            }
+            sites.push(site);
         }
-        let checkout = report.while_asking(&workspace, "reading the site", || workspace.checkout());
-        let checkout = checkout.map_err(invalid)?;
-        let id = checkout.id.clone();
-        let explorer = Explorer::new(checkout, access).map_err(invalid)?;
+        let id = checkouts[0].id.clone();
+        let explorer = Explorer::of_sites(checkouts, access).map_err(invalid)?;
         strata_server::listen(listener, Arc::clone(&explorer)).map_err(refused)?;
         let record = Record { address, token: path_token };
         record.save(&id);
-        Ok(Self { explorer, workspace, watcher, record, site_id: id, report })
+        Ok(Self { explorer, sites, watcher, record, site_id: id, report })
     }
 
     /// Reads the site again after each change, until no request has come for `idle_time`.
@@ -138,19 +159,20 @@ impl<'r> Server<'r> {
     }
 
     fn reload(&mut self, changed: &BTreeSet<PathBuf>) {
-        let applied = self.workspace.apply(changed.iter().cloned().map(Change::Saved));
-        let checkout =
-            applied.and_then(|()| read(&self.workspace, self.watcher.as_mut(), self.report));
-        // The id depends on where links lead, so it changes with a new release.
-        if let Ok(checkout) = &checkout
-            && checkout.id != self.site_id
-        {
-            self.site_id.clone_from(&checkout.id);
-            self.record.save(&self.site_id);
+        for (at, site) in self.sites.iter_mut().enumerate() {
+            let applied = site.apply(changed.iter().cloned().map(Change::Saved));
+            let checkout = applied.and_then(|()| read(site, self.watcher.as_mut(), self.report));
+            // The id depends on where links lead, so it changes with a new release.
+            if let (0, Ok(checkout)) = (at, &checkout)
+                && checkout.id != self.site_id
+            {
+                self.site_id.clone_from(&checkout.id);
+                self.record.save(&self.site_id);
+            }
+            self.explorer.reload_site(at, changed, checkout);
+            // The pages show these. A log in the tree would itself be a change.
+            site.take_warnings();
         }
-        self.explorer.reload_after(changed, checkout);
-        // The pages show these. A log in the tree would itself be a change.
-        self.workspace.take_warnings();
     }
 }
 

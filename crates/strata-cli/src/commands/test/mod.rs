@@ -4,13 +4,12 @@ mod output;
 mod problem;
 
 use std::io;
-use std::mem::ManuallyDrop;
 use std::path::PathBuf;
 
-use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_diagnostics::Diagnostic;
 use strata_site::AnyFleet;
 use strata_site::test::{Test, Verdict};
-use strata_workspace::{Settings, TestOptions, Tested, Workspace};
+use strata_workspace::{Settings, TestOptions, Tested};
 
 use crate::fleet::{self, FleetOptions};
 use crate::global::Global;
@@ -53,57 +52,52 @@ pub(crate) fn run(
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
-    let workspace = args.fleet.open(site)?;
-    match args.test(workspace, global, report) {
-        Ok((text, status)) => {
-            let lines = Lines::wrapped_if(args.format == Format::Text);
-            terminal::show(status, global, lines, |out| out.write_all(text.as_bytes()))
-        }
-        Err(errors) => Ok(report.errors(&errors, workspace.sources())),
-    }
-}
-
-impl Args {
-    fn test(
-        &self,
-        workspace: &Workspace,
-        global: Global,
-        report: &Report,
-    ) -> Result<(String, Status), Diagnostics> {
-        let mut options = TestOptions::default();
-        options.files.clone_from(&self.files);
-        options.allow_empty = self.allow_empty;
-        options.audience = self.format.audience();
-        let tested = report.while_asking(workspace, "testing", || workspace.run_tests(&options))?;
+    let sites = args.fleet.sites(site)?;
+    let mut options = TestOptions::default();
+    options.files.clone_from(&args.files);
+    options.allow_empty = args.allow_empty;
+    options.audience = args.format.audience();
+    let all = match report.while_asking(&sites.selected[0], "testing", || sites.test(&options)) {
         // Freeing a large site takes time, and the program is about to end.
-        let tested = ManuallyDrop::new(tested);
-        let Tested { tests, verdicts, fleet, unchecked, repository, .. } = &*tested;
-        let sources = workspace.sources();
+        Ok(all) => &*all.leak(),
+        Err(errors) => return Ok(report.errors(errors.diagnostics(), errors.sources())),
+    };
+
+    let mut status = Status::Success;
+    let mut results = Vec::new();
+    for (site, Tested { tests, verdicts, fleet, selected, unchecked, repository, .. }) in all {
+        let sources = site.sources();
+        for warnings in site.take_warnings() {
+            report.show(warnings.diagnostics(), warnings.sources());
+        }
         if global.verbose {
             report.list_sorted([&**sources]);
         }
-        let all = tests.iter().zip(verdicts);
-        let incomplete: Vec<_> =
-            all.filter(|(_, it)| it.is_incomplete).map(|(test, _)| test).collect();
+        let incomplete = tests.iter().zip(verdicts).filter(|(_, it)| it.is_incomplete);
+        let incomplete: Vec<_> = incomplete.map(|(test, _)| test).collect();
         if !incomplete.is_empty() {
             report.show(&unfinished(&incomplete, &**fleet).into(), sources);
         }
         report.show(unchecked, sources);
-        let results = Results {
+        status = status.joined(status_of(verdicts));
+        results.push(Results {
+            site: (all.len() > 1).then(|| site.label().unwrap_or(site.about().name)),
             unchecked,
             all: tests.iter().zip(verdicts).collect(),
-            hosts: tested.selected,
+            hosts: *selected,
             has_samples: fleet.has_samples(),
             noun: fleet.noun(),
             plain_noun: fleet.plain_noun(),
-            brief: Brief { names: &fleet.names(), is_verbose: global.verbose },
+            brief: Brief { names: fleet.names().leak(), is_verbose: global.verbose },
             repository,
-        };
-        Ok((results.render(self.format, global.colors(&io::stdout())), status(verdicts)))
+        });
     }
+    let text = output::render(&results, args.format, global.colors(&io::stdout()));
+    let lines = Lines::wrapped_if(args.format == Format::Text);
+    terminal::show(status, global, lines, |out| out.write_all(text.as_bytes()))
 }
 
-fn status(verdicts: &[Verdict]) -> Status {
+fn status_of(verdicts: &[Verdict]) -> Status {
     if verdicts.iter().any(|verdict| !verdict.failures.is_empty()) {
         Status::Found
     } else if verdicts.iter().any(|verdict| verdict.is_incomplete) {
@@ -116,10 +110,9 @@ fn status(verdicts: &[Verdict]) -> Status {
 fn unfinished(tests: &[&Test], fleet: &dyn AnyFleet) -> Diagnostic {
     let message = format!("cannot finish {}", count(tests.len(), "test"));
     let mut note = fleet::unknown(message, &[fleet]);
-    if fleet.hiera().is_some_and(|it| it.has_samples() && it.unknown_level_flags().is_empty()) {
+    if fleet.has_samples() && fleet.unknown_level_flags().is_empty() {
         note.notes = vec!["no sample has the variables that decide it".to_owned()];
-        let is_of_module = fleet.hiera().is_some_and(strata_site::Fleet::is_of_module);
-        let fetch = if is_of_module { "" } else { "run `strata fetch hosts`, or " };
+        let fetch = if fleet.is_of_module() { "" } else { "run `strata fetch hosts`, or " };
         note.hint = Some(format!("{fetch}describe a host with `--node` and `--fact`"));
     } else if tests.iter().all(|test| test.keys().next().is_none()) {
         note.notes = vec!["the result depends on an opaque value".to_owned()];

@@ -37,7 +37,10 @@ impl Format {
     }
 }
 
+/// The results of one site.
 pub(super) struct Results<'a> {
+    /// Its name, if several sites have tests.
+    pub(super) site: Option<&'a str>,
     pub(super) all: Vec<(&'a Test, &'a Verdict)>,
     /// What the tests could not see, or which files did not run.
     pub(super) unchecked: &'a strata_diagnostics::Diagnostics,
@@ -83,44 +86,51 @@ impl Outcome {
     }
 }
 
-impl Results<'_> {
-    pub(super) fn render(&self, format: Format, color: bool) -> String {
-        let each = self.all.iter().copied();
-        match format {
-            Format::Text => {
-                each.map(|(test, it)| self.text(test, it, color)).chain([self.summary()]).collect()
-            }
-            Format::Github => {
-                let notes = self.unchecked.iter().map(github::notice);
-                let failures = each.map(|(test, it)| self.annotations(test, it));
-                failures.chain(notes).chain([self.summary()]).collect()
-            }
-            Format::Junit => {
-                let mut cases: Vec<_> = each.map(|(test, it)| self.case(test, it)).collect();
-                cases.extend(self.unchecked.iter().map(junit::Case::of_notice));
-                junit::report("strata test", &cases)
-            }
-            Format::Json => {
-                let tests: Vec<_> =
-                    each.map(|(test, it)| records::json(&self.record(test, it))).collect();
-                let mut unchecked = String::new();
-                if !self.unchecked.is_empty() {
-                    let notes = self.unchecked.iter().map(|it| {
-                        record([
-                            ("code", Value::string(it.code)),
-                            ("message", Value::string(&it.message)),
-                        ])
-                    });
-                    unchecked = format!(",\"not_checked\":{}", records::json(&list(notes)));
-                }
-                let samples = if self.has_samples { ",\"samples\":true" } else { "" };
-                format!(
-                    "{{\"hosts\":{}{samples},\"tests\":[{}]{unchecked}}}\n",
-                    self.hosts,
-                    tests.join(",")
-                )
-            }
+pub(super) fn render(sites: &[Results<'_>], format: Format, color: bool) -> String {
+    let each = sites
+        .iter()
+        .flat_map(|site| site.all.iter().map(move |(test, verdict)| (site, *test, *verdict)));
+    let unchecked = sites.iter().flat_map(|site| site.unchecked.iter());
+    let summaries = sites.iter().map(Results::summary);
+    match format {
+        Format::Text => {
+            each.map(|(site, test, it)| site.text(test, it, color)).chain(summaries).collect()
         }
+        Format::Github => {
+            let failures = each.map(|(site, test, it)| site.annotations(test, it));
+            failures.chain(unchecked.map(github::notice)).chain(summaries).collect()
+        }
+        Format::Junit => {
+            let cases = each.map(|(site, test, it)| site.case(test, it));
+            let cases: Vec<_> = cases.chain(unchecked.map(junit::Case::of_notice)).collect();
+            junit::report("strata test", &cases)
+        }
+        Format::Json => {
+            let mut fields = vec![("hosts", number(sites.iter().map(|site| site.hosts).sum()))];
+            if sites.iter().any(|site| site.has_samples) {
+                fields.push(("samples", Value::bool(true)));
+            }
+            fields.push(("tests", list(each.map(|(site, test, it)| site.record(test, it)))));
+            let notes: Vec<_> = unchecked
+                .map(|it| {
+                    record([
+                        ("code", Value::string(it.code)),
+                        ("message", Value::string(&it.message)),
+                    ])
+                })
+                .collect();
+            if !notes.is_empty() {
+                fields.push(("not_checked", list(notes)));
+            }
+            records::json(&record(fields)) + "\n"
+        }
+    }
+}
+
+impl Results<'_> {
+    /// Adds the site to a text, if there are several.
+    fn with_site(&self, text: &str) -> String {
+        one_line(&self.site.map_or_else(|| text.to_owned(), |site| format!("{text} ({site})")))
     }
 
     fn summary(&self) -> String {
@@ -143,7 +153,7 @@ impl Results<'_> {
         format!(
             "ran {} for {}: {counts}\n",
             count(self.all.len(), "test"),
-            count(self.hosts, self.noun)
+            self.with_site(&count(self.hosts, self.noun))
         )
     }
 
@@ -152,12 +162,12 @@ impl Results<'_> {
             return String::new();
         }
         let (failed, name) =
-            (painted("failed", "1;31", color), painted(&one_line(test.name()), "1", color));
+            (painted("failed", "1;31", color), painted(&self.with_site(test.name()), "1", color));
         format!("{failed}: {name}\n  {}\n\n", self.details(verdict).replace('\n', "\n  "))
     }
 
     fn annotations(&self, test: &Test, verdict: &Verdict) -> String {
-        let name = one_line(test.name());
+        let name = self.with_site(test.name());
         let annotation = |failure: &Failure| {
             let message =
                 format!("{name}: {}", problems(failure, self.brief, self.plain_noun).join("\n"));
@@ -184,20 +194,21 @@ impl Results<'_> {
         });
         let namesakes = self.all.iter().filter(|(other, _)| other.name() == test.name()).count();
         let line = if namesakes > 1 { format!(" (line {})", place.line) } else { String::new() };
-        let name = one_line(test.name()) + &line;
+        let name = self.with_site(test.name()) + &line;
         junit::Case { class: place.file.clone(), name, place: Some(place), problem }
     }
 
     fn record(&self, test: &Test, verdict: &Verdict) -> Value {
         let failures =
             verdict.failures.iter().flat_map(|it| problem::records(it, self.brief.names));
-        record([
+        let fields = [
             ("name", Value::string(test.name())),
             ("location", records::location(test.location())),
             ("status", Value::string(Outcome::of(verdict).name())),
             ("hosts", number(verdict.hosts)),
             ("failures", list(failures)),
-        ])
+        ];
+        record(fields.into_iter().chain(self.site.map(|site| ("site", Value::string(site)))))
     }
 
     fn details(&self, verdict: &Verdict) -> String {

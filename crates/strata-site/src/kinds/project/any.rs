@@ -1,10 +1,10 @@
-//! A layered manifest or a document as [any fleet](AnyFleet).
+//! A layered fleet as [any fleet](AnyFleet).
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_hiera::{Explanation, Facts, Layer, LookupKey, Query};
+use strata_hiera::{Explanation, Facts, Layer, LookupKey, Query, Terms};
 use strata_value::{Key, Origin, Value};
 
 use super::file::File;
@@ -12,7 +12,7 @@ use super::{Choice, LayeredFleet};
 use crate::kinds::any_fleet::{Asked, FleetKind, Merging};
 use crate::kinds::{AnyFile, AnyFleet, LevelName, LevelOfHost, Place};
 use crate::model::diff::Diff;
-use crate::model::{Error, HostId, Location, State};
+use crate::model::{About, Error, HostId, Location, State};
 
 struct Question<'f> {
     fleet: &'f LayeredFleet,
@@ -38,7 +38,7 @@ impl LayeredFleet {
         LevelName {
             name: &self.table.levels[level].template,
             layer: &Layer::Environment,
-            function: if self.is_document() { "section" } else { "layer" },
+            function: if self.about.terms == Terms::Document { "section" } else { "layer" },
             is_known: true,
         }
     }
@@ -47,6 +47,10 @@ impl LayeredFleet {
 impl AnyFleet for LayeredFleet {
     fn kind(&self) -> FleetKind<'_> {
         FleetKind::Layered(self)
+    }
+
+    fn about(&self) -> &'static About {
+        self.about
     }
 
     fn hosts(&self) -> &[Facts] {
@@ -59,7 +63,7 @@ impl AnyFleet for LayeredFleet {
 
     fn keys(&self) -> BTreeSet<&str> {
         // Each host has all variables of a configuration, but only the keys of its own sections.
-        if self.has_variables() {
+        if self.about.has_variables {
             return self.keys.keys().copied().collect();
         }
         let layers = self.table.layers.iter().zip(&self.readers);
@@ -123,7 +127,7 @@ impl AnyFleet for LayeredFleet {
                     vec![Place { name: layer.name.clone(), file, keys: layer.values.len() }]
                 }
                 Choice::Missing(name) => vec![Place { name: name.clone(), file: None, keys: 0 }],
-                Choice::NotSearched if self.is_of_settings() => continue,
+                Choice::NotSearched if self.about.is_plain() => continue,
                 Choice::Undefined | Choice::NotSearched => Vec::new(),
             };
             levels.push(LevelOfHost { level: self.level_name(level), places, is_open: false });
@@ -132,8 +136,8 @@ impl AnyFleet for LayeredFleet {
     }
 
     fn variables(&self) -> Vec<&str> {
-        if let Some(facts) = self.own_facts() {
-            return facts.into();
+        if !self.about.has_facts {
+            return self.about.host_variables.into();
         }
         let mut names = Vec::new();
         for name in self.table.levels.iter().rev().flat_map(|level| &level.variables) {

@@ -8,7 +8,7 @@ use strata_manifest::{Configuration, Failure, Inspection, Inventory, Resource, S
 use strata_value::{Entry, Key, Map, Origin, Value, secret_content};
 
 use super::values::of_hcl;
-use super::{Form, LayeredFleet, facts_along};
+use super::{LayeredFleet, ManifestForm, facts_along};
 use crate::model::hosts::{Column, numbered};
 use crate::model::marks::hidden_if;
 use crate::model::{HostId, Location, SecretInputs, host_name, parallel};
@@ -73,18 +73,9 @@ impl LayeredFleet {
     /// `values` must equal those of the host.
     pub(crate) fn compile_with(&self, host: HostId, values: &Map) -> Result<Compiled<'_>, Failure> {
         let Some(configuration) = self.configuration() else {
-            let (kind, hint) = match self.table.form {
-                Form::Stacks(_) => (
-                    "a Terraform stack",
-                    "`strata eval --expand DIR` shows the resources of a module",
-                ),
-                Form::Settings { .. } => {
-                    ("an environment of plain settings", "`strata lookup --all` shows its values")
-                }
-                _ => ("a CCM document", "`strata plan` shows the resources of a CCM manifest"),
-            };
-            let error = Diagnostic::error("usage", format!("{kind} has no catalog"));
-            return Err(Failure::of_configuration(error.hint(hint)));
+            let message = format!("there are no catalogs in {}", self.about.title);
+            let error = Diagnostic::error("usage", message).hint(self.about.instead_of_catalog);
+            return Err(Failure::of_configuration(error));
         };
         let facts = self.facts_for(configuration, host)?;
         let inspection = configuration.inspect(&facts, values).map_err(|failure| {
@@ -160,11 +151,7 @@ impl LayeredFleet {
     }
 
     pub(crate) fn configuration(&self) -> Option<&Configuration> {
-        if let Form::Manifest { configuration, .. } = &self.table.form {
-            Some(configuration)
-        } else {
-            None
-        }
+        self.form().map(|it: &ManifestForm| &it.configuration)
     }
 
     /// Whether a host has a key that the evaluation takes as plain, although it is a secret of the fleet.

@@ -1,17 +1,44 @@
 //! Reads a CCM document for all hosts.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use hashbrown::HashMap;
-use strata_ccm::document::{Document, LevelReport, Outcome};
+use strata_ccm::document::{Document, LevelReport, Outcome, plain_data, whole_numbers};
 use strata_ccm::environment::Environment;
-use strata_diagnostics::Diagnostics;
-use strata_hiera::Facts;
+use strata_codec::yaml::Flavor;
+use strata_diagnostics::{Diagnostics, SourceFile};
+use strata_hiera::{Facts, Terms};
 use strata_value::{Entry, Key, Map, Origin, Value};
 
 use super::{Choice, Form, Layer, LayerId, Level, Reading, RootKey, Table, name_of};
 use crate::kinds::puppet::data_file::span;
-use crate::model::parallel;
+use crate::model::{About, parallel};
+
+pub(super) const ABOUT: &About = &About {
+    name: "project",
+    title: "the CCM document",
+    has_facts: true,
+    flavor: Flavor::Goccy,
+    terms: Terms::Document,
+    instead_of_catalog: "`strata plan` shows the resources of a CCM manifest",
+    ..About::PLAIN
+};
+
+pub(crate) struct DocumentForm {
+    pub file: Arc<SourceFile>,
+    pub warnings: Diagnostics,
+    /// The section `ccm`, which has the resources of a CCM manifest.
+    pub resources: Option<Value>,
+    /// Whether a host reads only one of the overrides.
+    pub takes_first: bool,
+}
+
+impl Form for DocumentForm {
+    fn as_data(&self, value: &Value) -> Value {
+        whole_numbers(&plain_data(value))
+    }
+}
 
 pub(super) fn read(
     path: &str,
@@ -70,23 +97,18 @@ pub(super) fn read(
     .into_iter()
     .unzip();
     let origin = data.map_or(Origin::NONE, |entry| entry.key_origin);
-    let base = Level {
-        template: data_key.to_owned(),
-        origin,
-        variables: Vec::new(),
-        removals: Vec::new(),
-    };
+    let base = Level { origin, ..Level::named(data_key) };
 
     Ok(Table {
         levels: lowest_first(base, levels, takes_first),
         keys: keys(&document, &layers),
         layers,
-        form: Form::Document {
+        form: Box::new(DocumentForm {
             warnings: document.warnings().clone(),
             resources: root.get("ccm".into()).cloned(),
             file,
             takes_first,
-        },
+        }),
         choices,
         results,
         // Any value may have an expression, so no two hosts share a result.

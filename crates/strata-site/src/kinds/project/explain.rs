@@ -34,13 +34,13 @@ impl LayeredFleet {
             self.merged(root, &self.chain(host, key.root()), |_| false, &mut log);
             decisions.extend(log.iter().filter_map(|(path, it)| Some((key.below(path)?, *it))));
         }
-        let levels = if self.is_of_settings() {
-            self.reports_on_settings(host, key)
+        let levels = if self.about.is_plain() {
+            self.reports_on_plain_files(host, key)
         } else {
             self.reports_on_part(host, key, deep_merge.is_some())
         };
         let strategy_source = match deep_merge {
-            Some(origin) if !self.is_of_settings() => {
+            Some(origin) if !self.about.is_plain() => {
                 StrategySource::LookupOptions { pattern: key.root().to_string(), origin }
             }
             _ => StrategySource::Default,
@@ -49,7 +49,7 @@ impl LayeredFleet {
             key: key.as_str().to_owned(),
             levels,
             result,
-            strategy: if deep_merge.is_some() || self.is_of_settings() { "deep" } else { "first" },
+            strategy: if deep_merge.is_some() || self.about.is_plain() { "deep" } else { "first" },
             strategy_source,
             convert_to: None,
             decisions,
@@ -91,11 +91,11 @@ impl LayeredFleet {
         let mut reports = Vec::new();
         for (level, choice) in self.table.levels.iter().zip(choices).rev() {
             let (place, outcome) = match choice {
-                Choice::NotSearched if self.stacks().is_some() => continue,
+                Choice::NotSearched if !self.about.has_facts => continue,
                 Choice::Read(id) => {
                     let layer = &self.table.layers[*id];
                     let outcome = match (
-                        layer.values.entry(key).filter(|_| self.declares(host, key)),
+                        layer.values.entry(key).filter(|_| self.table.form.declares(host, key)),
                         layer.errors.iter().next(),
                     ) {
                         (Some(entry), _) => {

@@ -84,7 +84,7 @@ impl AnyFile for File<'_> {
                 chain.iter().rev().filter_map(|it| Some((it.layer, fleet.entry(*it, entry.key)?)));
             let Some((top, winner)) = values.next() else { continue };
             // In plain settings every key is deep, but only maps merge.
-            let may_merge = !fleet.is_of_settings()
+            let may_merge = !fleet.about.is_plain()
                 || entry.value.as_map().is_some() && winner.value.as_map().is_some();
             if fleet.result(*host).is_err() {
                 fate.failed += 1;
@@ -102,7 +102,7 @@ impl AnyFile for File<'_> {
     fn listing(&self) -> Vec<Line> {
         let fleet = self.fleet;
         let Some(Contents { text, mut values }) = self.contents() else { return Vec::new() };
-        if fleet.stacks().is_some() {
+        if fleet.table.form.has_hcl_layers() {
             return values.iter().flat_map(RootValue::as_yaml).collect();
         }
         let outline = outline_of(text);
@@ -122,7 +122,7 @@ impl AnyFile for File<'_> {
 
     fn last_line(&self, line: usize) -> usize {
         let Some(text) = &self.first().source else { return line };
-        if self.fleet.stacks().is_some() {
+        if self.fleet.table.form.has_hcl_layers() {
             let own = self.entries().filter(|(_, entry)| self.line_of(entry) == line);
             let leaves = own.flat_map(|(_, entry)| entry.value.leaves());
             return leaves.filter_map(|(_, it)| line_in(text, it.origin())).fold(line, usize::max);

@@ -5,7 +5,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 use hashbrown::HashMap;
-use strata_diagnostics::{Diagnostics, Span};
+use strata_codec::yaml::Flavor;
+use strata_diagnostics::{Diagnostics, SourceFile, Span};
 use strata_files::Files as _;
 use strata_hiera::Facts;
 use strata_manifest::layers::{Inspector, LayerRule};
@@ -15,7 +16,7 @@ use strata_value::{Key, Map, Origin, Value};
 use super::directory::Directory;
 use super::values::located;
 use super::{Choice, Form, Layer, LayerId, Level, OpenProject, Reading, RootKey, Table};
-use crate::model::parallel;
+use crate::model::{About, parallel};
 
 const DATA_FILES: &str = "*.{yaml,yml,json}";
 
@@ -34,6 +35,30 @@ struct Layers<'l> {
     all: Vec<Layer>,
     /// By path. `None` if the file does not exist.
     ids: HashMap<String, Option<LayerId>>,
+}
+
+/// Describes a layered project.
+pub const ABOUT: &About = &About {
+    name: "project",
+    title: "the project",
+    has_facts: true,
+    has_variables: true,
+    flavor: Flavor::Strict,
+    resource_example: Some("service.nginx"),
+    ..About::PLAIN
+};
+
+pub(crate) struct ManifestForm {
+    pub configuration: Configuration,
+    pub file: Arc<SourceFile>,
+    /// The data files among the layers that no level can name.
+    pub strays: Vec<String>,
+}
+
+impl Form for ManifestForm {
+    fn as_data(&self, value: &Value) -> Value {
+        super::of_hcl(value)
+    }
 }
 
 pub(super) fn read(
@@ -81,7 +106,7 @@ pub(super) fn read(
         levels: rules.iter().map(level).collect(),
         layers: layers.all,
         keys: keys(&configuration, &inspector),
-        form: Form::Manifest { configuration: Box::new(configuration), file, strays },
+        form: Box::new(ManifestForm { configuration, file, strays }),
         choices,
         results,
         result_of: result_of.into(),

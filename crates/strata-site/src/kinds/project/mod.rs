@@ -1,6 +1,6 @@
-//! The hosts of a layered manifest or of a CCM document, the stacks of a Terraform repository, and the environments of plain settings.
+//! The fleet of every kind of site but Hiera.
 //!
-//! All have the same shape. Facts choose one *layer* per level, which is a file or a section of the document,
+//! All have the same shape. Each host gets one *layer* per level, which is a file or a section of a document,
 //! and the layers merge from the lowest up:
 //!
 //! ```text
@@ -10,8 +10,8 @@
 //! common.yaml                 common.yaml       common.yaml
 //! ```
 //!
-//! `manifest`, `document`, `stacks` and `settings` each fill in this table, and the values of each host. Those values come from the
-//! code that `compile` and `resolve` run, so they are the same. The table only says why, and who shares them.
+//! The reader of a kind fills in this table and the values of each host, and its `Form` has the rules that differ. Those
+//! values come from the code that `compile` and `resolve` run, so they are the same. The table only says why, and who shares them.
 //!
 //! ```
 //! use std::sync::Arc;
@@ -48,6 +48,7 @@ mod open;
 mod record;
 mod values;
 
+use std::any::Any;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -55,25 +56,30 @@ use std::sync::Arc;
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span};
 use strata_files::{DecryptSops, Files};
-use strata_hiera::{Dialect, Facts, LookupKey, Terms};
+use strata_hiera::{Dialect, Facts, LookupKey};
 use strata_manifest::Configuration;
 use strata_terraform::stacks::Repository;
 use strata_terraform::{FetchedPackages, ParsedModules};
 use strata_value::{Entry, Key, Map, Origin, Value};
 
-pub(crate) use super::stacks::Stacks;
 use super::{settings, stacks};
 pub use crate::compat::ModuleRows;
-use crate::model::HostId;
 use crate::model::hosts::Column;
 use crate::model::marks::has_leaf;
+use crate::model::{About, HostId};
 use crate::secrets::scalar_text;
 pub(crate) use catalog::root_of;
 pub use catalog::{Compiled, CompiledResource, Derived};
+pub(crate) use document::DocumentForm;
 pub(crate) use explain::level_report;
+pub use manifest::ABOUT as ABOUT_PROJECT;
+pub(crate) use manifest::ManifestForm;
+pub(crate) use module_values::{Evaluation, NamedValue};
 pub use open::{OpenProject, OutsideFiles, ProjectFiles};
-pub use settings::{files_of_environment, host_of_environment, merge_settings};
-pub use stacks::{host_of_stack, stack_of_host};
+pub use settings::{
+    ABOUT as ABOUT_SETTINGS, files_of_environment, host_of_environment, merge_settings,
+};
+pub use stacks::{ABOUT as ABOUT_STACKS, host_of_stack, stack_of_host};
 pub(crate) use values::{Link, of_hcl};
 
 /// Names the files of a site that is not a Hiera tree.
@@ -101,13 +107,19 @@ pub enum Project {
 }
 
 impl Project {
+    /// Describes its kind.
+    pub const fn about(&self) -> &'static About {
+        match self {
+            Self::Manifest { .. } => manifest::ABOUT,
+            Self::Document { .. } => document::ABOUT,
+            Self::Stacks(_) => stacks::ABOUT,
+            Self::Settings(_) => settings::ABOUT,
+        }
+    }
+
     /// The rules by which its YAML is read. They hold for the facts and the tests too.
     pub const fn flavor(&self) -> Flavor {
-        match self {
-            Self::Manifest { .. } | Self::Stacks(_) => Flavor::Strict,
-            Self::Document { .. } => Flavor::Goccy,
-            Self::Settings(_) => Flavor::Core,
-        }
+        self.about().flavor
     }
 
     /// The manifest, the document, or the top directory of the stacks or the settings.
@@ -165,6 +177,7 @@ impl Reading {
 
 /// The hosts of a [`Project`], with their values. Its questions are those of [`AnyFleet`](crate::AnyFleet).
 pub struct LayeredFleet {
+    pub(crate) about: &'static About,
     pub(crate) hosts: Arc<[Facts]>,
     pub(crate) files: Arc<dyn Files>,
     pub(crate) sources: Arc<SourceMap>,
@@ -179,9 +192,9 @@ pub struct LayeredFleet {
 
 pub(crate) type LayerId = usize;
 
-/// What the reader of a manifest or a document has found.
+/// What the reader of a kind has found.
 pub(crate) struct Table {
-    pub form: Form,
+    pub form: Box<dyn Form>,
     /// Lowest first.
     pub levels: Vec<Level>,
     pub layers: Vec<Layer>,
@@ -195,29 +208,43 @@ pub(crate) struct Table {
     pub result_of: Column,
 }
 
-pub(crate) enum Form {
-    /// The configuration, the manifest or the document cannot be read. Each host fails with these errors.
-    Broken(Diagnostics),
-    Manifest {
-        configuration: Box<Configuration>,
-        file: Arc<SourceFile>,
-        /// The data files among the layers that no level can name.
-        strays: Vec<String>,
-    },
-    Document {
-        file: Arc<SourceFile>,
-        warnings: Diagnostics,
-        /// The section `ccm`, which has the resources of a CCM manifest.
-        resources: Option<Value>,
-        /// Whether a host reads only one of the overrides.
-        takes_first: bool,
-    },
-    Stacks(Box<Stacks>),
-    Settings {
-        /// For each layer, what its reader has noticed. Only `lint` shows that.
-        warnings: Vec<Diagnostics>,
-    },
+/// What only one kind has, and the rules in which kinds differ.
+pub(crate) trait Form: Any + Send + Sync {
+    /// Gives a value the kinds that YAML and JSON have.
+    fn as_data(&self, value: &Value) -> Value {
+        value.clone()
+    }
+
+    /// Rewrites a key as users write it, if the layers have it under another name.
+    fn key_for(&self, _written: &str) -> Option<String> {
+        None
+    }
+
+    /// Whether a host takes a root key from its layers.
+    fn declares(&self, _host: HostId, _key: Key) -> bool {
+        true
+    }
+
+    /// Whether the layers of a level are code, so that lint leaves their values alone.
+    fn is_code(&self, _level: &Level) -> bool {
+        false
+    }
+
+    /// Whether the layers are written in HCL, and not in YAML or JSON.
+    fn has_hcl_layers(&self) -> bool {
+        false
+    }
+
+    /// Evaluates a variable or a local, unless the host's catalog has it.
+    fn evaluate_name(&self, _name: &NamedValue<'_>) -> Option<Evaluation> {
+        None
+    }
 }
+
+/// The form of a site that cannot be read. Each host fails with these errors.
+struct Broken(Diagnostics);
+
+impl Form for Broken {}
 
 pub(crate) struct Level {
     /// The path or the name of the section, as written.
@@ -285,8 +312,16 @@ impl LayeredFleet {
             Project::Stacks(repository) => Ok(stacks::read(repository, reading, hosts)),
             Project::Settings(_) => Ok(settings::read(reading, hosts)),
         };
-        let mut table = table.unwrap_or_else(|errors| Table::broken(errors, hosts.len()));
+        let table = table.unwrap_or_else(|errors| Table::broken(errors, hosts.len()));
+        Self::of_table(project.about(), table, reading, hosts)
+    }
 
+    pub(crate) fn of_table(
+        about: &'static About,
+        mut table: Table,
+        reading: &Reading,
+        hosts: &Arc<[Facts]>,
+    ) -> Self {
         let mut readers = vec![Vec::new(); table.layers.len()];
         for (host, choices) in (0..).zip(&table.choices) {
             for layer in choices.iter().filter_map(Choice::layer) {
@@ -311,7 +346,7 @@ impl LayeredFleet {
             keys.entry(name).and_modify(|key| key.is_secret = true);
         }
         let Reading { files, sources, .. } = reading.clone();
-        Self { hosts: Arc::clone(hosts), files, sources, table, keys, readers, by_file }
+        Self { about, hosts: Arc::clone(hosts), files, sources, table, keys, readers, by_file }
     }
 
     /// The files that were read.
@@ -321,20 +356,17 @@ impl LayeredFleet {
 
     /// The errors in the configuration, the manifest or the document. With them, there is nothing to show.
     pub fn errors(&self) -> Option<&Diagnostics> {
-        if let Form::Broken(errors) = &self.table.form { Some(errors) } else { None }
+        self.form().map(|Broken(errors)| errors)
     }
 
     /// The warnings about a document.
     pub fn warnings(&self) -> Diagnostics {
-        match &self.table.form {
-            Form::Document { warnings, .. } => warnings.clone(),
-            _ => Diagnostics::new(),
-        }
+        self.form().map(|it: &DocumentForm| it.warnings.clone()).unwrap_or_default()
     }
 
     /// Lists the data files that no host reads.
     pub fn unread_files(&self) -> Vec<&str> {
-        let Form::Manifest { strays, .. } = &self.table.form else { return Vec::new() };
+        let Some(ManifestForm { strays, .. }) = self.form() else { return Vec::new() };
         let layers = self.table.layers.iter().zip(&self.readers);
         let unread = layers.filter(|(_, readers)| readers.is_empty()).map(|(layer, _)| &layer.file);
         unread.chain(strays).map(String::as_str).collect()
@@ -347,48 +379,33 @@ impl LayeredFleet {
 
     /// Whether it is a CCM manifest. Its resources are not evaluated.
     pub fn has_ccm_resources(&self) -> bool {
-        matches!(self.table.form, Form::Document { resources: Some(_), .. })
+        matches!(self.form(), Some(DocumentForm { resources: Some(_), .. }))
     }
 
-    pub(crate) const fn has_catalogs(&self) -> bool {
-        matches!(self.table.form, Form::Manifest { .. })
+    /// Returns the form, if it is of this type.
+    pub(crate) fn form<F: Form>(&self) -> Option<&F> {
+        (&*self.table.form as &dyn Any).downcast_ref()
     }
 
-    pub(crate) const fn noun(&self) -> &'static str {
-        match self.table.form {
-            Form::Stacks(_) => "stack",
-            Form::Settings { .. } => "environment",
-            _ => "host",
-        }
+    pub(crate) fn has_catalogs(&self) -> bool {
+        self.configuration().is_some()
     }
 
-    /// If its own files define its hosts, returns the variables that describe one.
-    pub(crate) const fn own_facts(&self) -> Option<&'static [&'static str]> {
-        match self.table.form {
-            Form::Stacks(_) => Some(&Stacks::FACTS),
-            Form::Settings { .. } => Some(&settings::FACTS),
-            _ => None,
-        }
+    /// The manifest or the document, unless the project is broken.
+    pub(crate) fn main_file(&self) -> Option<&Arc<SourceFile>> {
+        let of_document = || self.form().map(|it: &DocumentForm| &it.file);
+        self.form().map(|it: &ManifestForm| &it.file).or_else(of_document)
     }
 
-    pub(crate) const fn is_document(&self) -> bool {
-        matches!(self.table.form, Form::Document { .. })
-    }
-
-    /// Whether its keys are the variables of HCL.
-    pub(crate) const fn has_variables(&self) -> bool {
-        matches!(self.table.form, Form::Manifest { .. } | Form::Stacks(_))
-    }
-
-    /// In a stack, `var.zone` is `zone`, and the root key of `local.tags.team` is `local.tags`.
+    /// Returns a key as the layers have it.
     pub(crate) fn own_key<'k>(&self, key: &'k LookupKey) -> Cow<'k, LookupKey> {
-        let text = self.stacks().and_then(|_| stacks::key_for(key.as_str()));
+        let text = self.table.form.key_for(key.as_str());
         let parsed = text.and_then(|it| LookupKey::parse(&it, Dialect::Hiera).ok());
         parsed.map_or(Cow::Borrowed(key), Cow::Owned)
     }
 
-    pub(crate) const fn terms(&self) -> Terms {
-        if self.is_document() { Terms::Document } else { Terms::Layers }
+    pub(crate) fn is_code(&self, layer: &Layer) -> bool {
+        self.table.form.is_code(&self.table.levels[layer.level])
     }
 
     pub(crate) fn result(&self, host: HostId) -> &Result<Map, Diagnostics> {
@@ -407,7 +424,7 @@ impl LayeredFleet {
 impl Table {
     fn broken(errors: Diagnostics, hosts: usize) -> Self {
         Self {
-            form: Form::Broken(errors.clone()),
+            form: Box::new(Broken(errors.clone())),
             levels: Vec::new(),
             layers: Vec::new(),
             keys: Vec::new(),
@@ -415,6 +432,14 @@ impl Table {
             results: vec![Err(errors)],
             result_of: vec![0; hosts].into(),
         }
+    }
+}
+
+impl Level {
+    /// Returns a level that no file declares.
+    pub(crate) fn named(name: &str) -> Self {
+        let template = name.to_owned();
+        Self { template, origin: Origin::NONE, variables: Vec::new(), removals: Vec::new() }
     }
 }
 
@@ -451,8 +476,8 @@ fn facts_along(host: &Facts, paths: &[Vec<Key>]) -> Result<Map, Diagnostics> {
         .map_err(|it| crate::model::unknown_fact(crate::model::host_name(host), it).into())
 }
 
-/// Reads the manifest or the document.
-fn main_text(path: &str, reading: &Reading) -> Result<Arc<str>, Diagnostics> {
+/// Reads a file that must exist, such as the manifest or the document.
+pub(super) fn main_text(path: &str, reading: &Reading) -> Result<Arc<str>, Diagnostics> {
     let cannot_read = |why: &str| Diagnostic::error("io", format!("cannot read `{path}`: {why}"));
     let contents = match reading.files.read(path, strata_manifest::limits::MAX_READ) {
         Ok(Some(contents)) => contents,

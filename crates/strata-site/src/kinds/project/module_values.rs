@@ -7,11 +7,9 @@ use std::collections::BTreeSet;
 
 use hashbrown::HashMap;
 use strata_diagnostics::Diagnostic;
-use strata_eval::Scope;
-use strata_terraform::{Module, placeholder, replace_unknown};
 use strata_value::{Key, Map, Marks, Value};
 
-use super::{LayeredFleet, Stacks, of_hcl};
+use super::{LayeredFleet, of_hcl};
 use crate::model::hosts::by_columns;
 use crate::model::marks::{hidden_if, replace_leaves};
 use crate::model::{HostId, Row, State, parallel};
@@ -22,18 +20,21 @@ use crate::secrets::{InputMarker, Names, content};
 const MAX_EVALUATIONS: usize = 200;
 
 /// A variable or a local, for one host.
-struct NamedValue<'n> {
-    fleet: &'n LayeredFleet,
-    host: HostId,
+#[derive(Clone, Copy)]
+pub(crate) struct NamedValue<'n> {
+    pub fleet: &'n LayeredFleet,
+    pub host: HostId,
     /// The identity of its module's directory.
     directory: &'n str,
-    address: &'n str,
+    pub address: &'n str,
+    /// Marks the secret inputs, in the second evaluation.
+    pub mark: Option<&'n dyn Fn(&Value) -> Value>,
 }
 
 #[derive(Default)]
-struct Evaluation {
+pub(crate) struct Evaluation {
     /// One for each instance of the module.
-    results: Vec<State>,
+    pub results: Vec<State>,
     /// The variables and the locals, each in a map under its name.
     inputs: Vec<Value>,
 }
@@ -45,11 +46,11 @@ impl LayeredFleet {
     /// secret is hidden, or from one that `names` guess. Returns `None` if too many hosts differ.
     pub fn rows_of_name(&self, directory: &str, address: &str, names: &Names) -> Option<Vec<Row>> {
         let groups = by_columns(&self.all_hosts(), [self.catalog_column()]);
-        if groups.len() > MAX_EVALUATIONS && self.stacks().is_none() {
+        if groups.len() > MAX_EVALUATIONS && self.has_catalogs() {
             return None;
         }
         let results = parallel::map_deep(&groups, |hosts| {
-            NamedValue { fleet: self, host: hosts[0], directory, address }.states(names)
+            NamedValue { fleet: self, host: hosts[0], directory, address, mark: None }.states(names)
         });
 
         let mut rows: Vec<Row> = Vec::new();
@@ -78,9 +79,10 @@ impl LayeredFleet {
 
 impl NamedValue<'_> {
     fn states(&self, names: &Names) -> Vec<State> {
-        let Evaluation { results, inputs } = self.evaluate(None);
+        let Evaluation { results, inputs } = self.evaluate();
         let marker = InputMarker::new(names.secret_texts_in(&inputs));
-        let with_marks = self.evaluate(Some(&marker)).results;
+        let mark = |value: &Value| marker.mark(value);
+        let with_marks = NamedValue { mark: Some(&mark), ..*self }.evaluate().results;
         // A mark can make `for_each` fail.
         if with_marks.len() != results.len() || self.fleet.has_unmarked_secrets(self.host) {
             return results.iter().map(|state| state.map(|it| hidden_if(true, it))).collect();
@@ -98,36 +100,11 @@ impl NamedValue<'_> {
         states
     }
 
-    fn evaluate(&self, marker: Option<&InputMarker>) -> Evaluation {
-        let mark = marker.map(|marker| |value: &Value| marker.mark(value));
-        let mark = mark.as_ref().map(|it| it as &dyn Fn(&Value) -> Value);
-        match self.fleet.stacks() {
-            Some(stacks) => self.in_stack(stacks, mark),
-            None => self.in_catalog(mark),
-        }
+    fn evaluate(&self) -> Evaluation {
+        self.fleet.table.form.evaluate_name(self).unwrap_or_else(|| self.in_catalog())
     }
 
-    /// The result is empty if the stack does not load, or does not call the module.
-    fn in_stack(&self, stacks: &Stacks, mark: Option<&dyn Fn(&Value) -> Value>) -> Evaluation {
-        let known =
-            |value| of_hcl(&replace_unknown(&value, &mut |_, _| Value::string(placeholder(&[]))));
-        let evaluate = |module: &mut Module, scope: &Scope<'_>| {
-            let mut evaluation = Evaluation::default();
-            for result in module.values_in(|it| self.is_in(it), self.address, scope, mark) {
-                evaluation.results.push(result.map(known).map_or(State::Unknown, State::Value));
-            }
-            module.visit_known_values(|_, address, value| evaluation.add_input(&address, value));
-            evaluation
-        };
-        let facts = &self.fleet.hosts[self.host as usize];
-        let evaluation = match mark {
-            Some(_) => stacks.evaluate_altered(facts, InputMarker::mark_files, evaluate),
-            None => stacks.evaluate(facts, evaluate),
-        };
-        evaluation.unwrap_or_default()
-    }
-
-    fn in_catalog(&self, mark: Option<&dyn Fn(&Value) -> Value>) -> Evaluation {
+    fn in_catalog(&self) -> Evaluation {
         let fleet = self.fleet;
         let mut evaluation = Evaluation::default();
         // Resolving a path is slow, and a module may have many instances.
@@ -145,7 +122,7 @@ impl NamedValue<'_> {
                 State::failed(&without_values(it.clone()).into(), &fleet.sources)
             })
         };
-        let Some(mark) = mark else {
+        let Some(mark) = self.mark else {
             match fleet.compile(self.host) {
                 Ok(compiled) => compiled.inspection.visit_values(visit),
                 Err(failure) if failure.is_opaque() => evaluation.results.push(State::Unknown),
@@ -168,13 +145,13 @@ impl NamedValue<'_> {
         evaluation
     }
 
-    fn is_in(&self, directory: &str) -> bool {
+    pub(crate) fn is_in(&self, directory: &str) -> bool {
         self.fleet.files.identity(directory) == self.directory
     }
 }
 
 impl Evaluation {
-    fn add_input(&mut self, address: &str, value: &Value) {
+    pub(crate) fn add_input(&mut self, address: &str, value: &Value) {
         let (_, name) = address.split_once('.').unwrap_or_default();
         let value = content::mark(&of_hcl(value));
         self.inputs.push(Value::map(Map::from_iter([(Key::new(name), value)])));

@@ -1,12 +1,11 @@
 //! The value of one key for a host, and the layers that it comes from.
 
-use strata_ccm::document::{plain_data, whole_numbers};
 use strata_diagnostics::Diagnostics;
 use strata_hiera::{DECRYPTED, Dialect, LookupKey, Segment};
 use strata_merge::{Lists, Log, Strategy};
 use strata_value::{Capsule, CapsuleData, Entry, Key, Kind, Marks, Origin, Value};
 
-use super::{Form, LayerId, LayeredFleet, RootKey, credentials};
+use super::{DocumentForm, LayerId, LayeredFleet, RootKey, credentials};
 use crate::model::diff::Diff;
 use crate::model::hosts::{by_columns, numbered};
 use crate::model::marks::hidden_if;
@@ -35,8 +34,8 @@ impl LayeredFleet {
         }
         let found = match key.dig(&root, Dialect::Hiera) {
             Ok(found) => found,
-            // No type says that the environments agree on where they have maps.
-            Err(_) if self.is_of_settings() => None,
+            // No type says that the hosts agree on where they have maps.
+            Err(_) if self.about.is_plain() => None,
             Err(error) => return Err((*error).into()),
         };
         Ok(found.map(|value| value.marked(marks)))
@@ -78,11 +77,7 @@ impl LayeredFleet {
     }
 
     pub(crate) fn as_data(&self, value: &Value) -> Value {
-        match self.table.form {
-            Form::Document { .. } => whole_numbers(&plain_data(value)),
-            Form::Settings { .. } => value.clone(),
-            _ => of_hcl(value),
-        }
+        self.table.form.as_data(value)
     }
 
     /// Divides the hosts into groups that get the same value of a root key from the same layers.
@@ -106,7 +101,7 @@ impl LayeredFleet {
     /// Lists the layers of a host that have a part in a root key, lowest first.
     pub(crate) fn chain(&self, host: HostId, key: Key) -> Vec<Link> {
         let mut chain = Vec::new();
-        if !self.declares(host, key) {
+        if !self.table.form.declares(host, key) {
             return chain;
         }
         for (level, choice) in self.table.choices[host as usize].iter().enumerate() {
@@ -140,7 +135,8 @@ impl LayeredFleet {
         log: &mut impl Log,
     ) -> Option<Value> {
         let name = key.name.root();
-        let lists = if self.is_document() { Lists::Append } else { Lists::Replace };
+        let lists =
+            if self.form::<DocumentForm>().is_some() { Lists::Append } else { Lists::Replace };
         let mut result = None;
         for link in chain {
             for (path, origin) in self.removals(*link, name) {

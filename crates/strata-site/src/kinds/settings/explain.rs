@@ -15,7 +15,7 @@ struct Written {
 
 impl LayeredFleet {
     /// Reports on each file, highest first.
-    pub(crate) fn reports_on_settings(&self, host: HostId, key: &LookupKey) -> Vec<LevelReport> {
+    pub(crate) fn reports_on_plain_files(&self, host: HostId, key: &LookupKey) -> Vec<LevelReport> {
         let result = self.result(host).as_ref().map(|values| written(values, key).value);
         let mut reports = Vec::new();
         let mut is_replaced = false;

@@ -18,14 +18,34 @@ use strata_value::{Entry, Key, Map, Origin, Value};
 
 use super::AnyFleet;
 use super::project::{Choice, Form, Layer, LayerId, LayeredFleet, Level, Reading, RootKey, Table};
-use crate::model::{HostId, parallel};
+use crate::model::{About, HostId, parallel};
 pub(crate) use file::is_json;
 pub(crate) use merge::overlay;
 
 const FILES: &str = "files";
 
-/// The only fact of an environment, as [`crate::AnyFleet::variables`] has it.
-pub(crate) const FACTS: [&str; 1] = ["facts.files"];
+/// Describes plain settings.
+pub const ABOUT: &About = &About {
+    name: "settings",
+    title: "the plain settings",
+    noun: "environment",
+    host_variables: &["facts.files"],
+    test_examples: "\
+#   where: environment == \"live\"   the environments; by default, all
+#   expect: {db.port: 5432}        exact values
+#   absent: [db.legacy]            keys that must not be set
+#   assert:                        Expr conditions
+#     - lookup(\"workers\") >= 2
+",
+    ..About::PLAIN
+};
+
+pub(crate) struct SettingsForm {
+    /// For each layer, what its reader has noticed. Only `lint` shows that.
+    pub warnings: Vec<Diagnostics>,
+}
+
+impl Form for SettingsForm {}
 
 /// Merges files of settings, and returns the result with the warnings about them. Later files win.
 ///
@@ -112,7 +132,7 @@ pub(crate) fn read(reading: &Reading, hosts: &[Facts]) -> Table {
         choices
     };
     Table {
-        form: Form::Settings { warnings },
+        form: Box::new(SettingsForm { warnings }),
         levels: (0..depth).map(level).collect(),
         keys: keys(&layers),
         choices: chains.iter().map(choices).collect(),
@@ -159,12 +179,7 @@ fn with_text_keys(map: Map) -> Map {
 }
 
 fn level(number: usize) -> Level {
-    Level {
-        template: if number == 0 { "base" } else { "override" }.to_owned(),
-        origin: Origin::NONE,
-        variables: Vec::new(),
-        removals: Vec::new(),
-    }
+    Level::named(if number == 0 { "base" } else { "override" })
 }
 
 fn keys(layers: &[Layer]) -> Vec<RootKey> {
@@ -188,14 +203,10 @@ impl LayeredFleet {
     /// Like [`AnyFleet::keys_of`], but plain settings keep the order of their files.
     pub fn keys_to_print(&self, host: HostId) -> Vec<&LookupKey> {
         match self.result(host) {
-            Ok(values) if self.is_of_settings() => {
+            Ok(values) if self.about.is_plain() => {
                 values.iter().filter_map(|entry| Some(&self.key(entry.key)?.name)).collect()
             }
             _ => self.keys_of(host),
         }
-    }
-
-    pub(crate) const fn is_of_settings(&self) -> bool {
-        matches!(self.table.form, Form::Settings { .. })
     }
 }

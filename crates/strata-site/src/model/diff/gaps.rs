@@ -121,6 +121,8 @@ pub enum Gap {
     Spelling,
     /// Changed files that may be data, where `hiera.yaml` is invalid on both sides.
     Hierarchy,
+    /// Changed files that Atmos or Terramate passes to Terraform.
+    Wrapper,
 }
 
 /// The files, keys or modules of each kind of gap.
@@ -166,6 +168,7 @@ impl Gap {
             Self::Chart => "chart",
             Self::Spelling => "spelling",
             Self::Hierarchy => "invalid-hierarchy",
+            Self::Wrapper => "wrapper",
         }
     }
 
@@ -297,6 +300,7 @@ impl Gap {
                 "changed files that may be data, because `hiera.yaml` is invalid on both sides",
                 "`strata lint` shows the error",
             ),
+            Self::Wrapper => ("changed files of Atmos or Terramate", "plan them with that tool"),
             Self::Unreached => ("changed lines that no sample runs", BY_HAND),
             Self::Skipped => ("to save time, the catalogs of", "choose some with `--node`"),
             Self::Untypical => {

@@ -27,8 +27,8 @@ use hashbrown::HashSet;
 use strata_files::Changes;
 use strata_files::path::PathExt as _;
 
-use super::{Change, Diff, Effect, Gap, Gaps, Group, Groups, Kind, Remainder};
-use crate::model::{Assumption, HostId, SecretInputs};
+use super::{Change, Diff, Effect, FileClass, Gap, Gaps, Group, Groups, Kind, Remainder};
+use crate::model::{About, Assumption, HostId, SecretInputs};
 
 /// The changed paths and the hosts of one comparison, and how far it has accounted for them.
 #[derive(Clone)]
@@ -75,11 +75,13 @@ pub struct Differences {
     pub(crate) moved_secrets: SecretInputs,
 }
 
-#[derive(Clone)]
+#[derive(Clone, Default)]
 struct PathEntry {
     /// The path as the user knows it.
     name: String,
     evidence: Option<Evidence>,
+    /// Whether the site has read the file, although its change is [no input](Evidence::NoInput).
+    is_read: bool,
     /// Any of these keeps it open, whatever the evidence.
     gaps: Vec<Gap>,
 }
@@ -128,7 +130,7 @@ impl<'l> Ledger<'l> {
         let mut ledger = Self { changes: Some(changes), ..Self::of_hosts(hosts) };
         for path in &changes.changed {
             let name = from_root(path, changes).slashed().into_owned();
-            ledger.paths.insert(path, PathEntry { name, evidence: None, gaps: Vec::new() });
+            ledger.paths.insert(path, PathEntry { name, ..PathEntry::default() });
         }
         ledger
     }
@@ -166,6 +168,19 @@ impl<'l> Ledger<'l> {
         if let Some(entry) = self.paths.get_mut(path) {
             entry.evidence = entry.evidence.max(Some(evidence));
         }
+    }
+
+    /// Says that the site reads a changed path, so that it is not among those [not read](Diff::not_read).
+    pub fn mark_read(&mut self, path: &str) {
+        if let Some(entry) = self.paths.get_mut(path) {
+            entry.is_read = true;
+        }
+    }
+
+    /// Closes a file that the site reads, and whose change no host can notice.
+    pub fn close_harmless(&mut self, path: &str) {
+        self.mark_read(path);
+        self.close(path, Evidence::NoInput);
     }
 
     /// Says why a changed path was not compared. No evidence closes it then.
@@ -216,11 +231,13 @@ impl<'l> Ledger<'l> {
             has_samples: found.has_samples,
             is_of_module: found.is_of_module,
             has_stacks: false,
-            noun: "host",
+            about: &About::PLAIN,
             possible: found.possible,
             unknown: found.unknown,
             gaps: found.gaps,
             unread: BTreeSet::new(),
+            not_read: BTreeSet::new(),
+            doubts_not_read: false,
             changed_files: self.paths.values().map(|it| it.name.clone()).collect(),
             moved_keys: found.moved_keys,
             secret_inputs: SecretInputs::default(),
@@ -437,12 +454,19 @@ impl<'l> Ledger<'l> {
                 (None, Some(_)) => {}
             }
         }
-        for PathEntry { name, evidence, gaps } in self.paths.into_values() {
+        for (path, PathEntry { name, evidence, is_read, gaps }) in self.paths {
             match evidence {
                 _ if !gaps.is_empty() => gaps.into_iter().for_each(|gap| add(gap, &name)),
                 None => add(Gap::OtherFile, &name),
                 Some(Evidence::Unread) => {
                     diff.unread.insert(name);
+                }
+                Some(Evidence::NoInput) if !is_read => {
+                    let Some(changes) = self.changes else { continue };
+                    let path = from_root(path, changes).slashed();
+                    if FileClass::of(&path) != FileClass::Incidental {
+                        diff.not_read.insert(path.into_owned());
+                    }
                 }
                 Some(Evidence::NoInput | Evidence::Compared) => {}
             }

@@ -8,6 +8,7 @@ pub(crate) mod fold;
 pub(crate) mod gaps;
 pub(crate) mod ledger;
 mod members;
+mod not_read;
 pub mod outline;
 pub(crate) mod refreshes;
 mod remainder;
@@ -23,12 +24,13 @@ use strata_diagnostics::{Diagnostic, SourceMap};
 use strata_value::Value;
 
 use super::marks::{hidden_if, redacted};
-use super::{Assumption, HostId, Location, SecretInputs, State};
+use super::{About, Assumption, HostId, Location, SecretInputs, State};
 pub use excerpt::{Excerpt, Hunk};
 pub use fate::ResourceFate;
 pub(crate) use gaps::listed;
 pub use gaps::{Gap, Gaps};
 pub use ledger::{Differences, Evidence, Ledger, is_document};
+pub use not_read::FileClass;
 pub use refreshes::Refreshes;
 pub use remainder::{Remainder, RemainderKind};
 use tally::{Tallied, Tally};
@@ -68,10 +70,15 @@ pub struct Diff {
     pub gaps: Gaps,
     /// The files that differ between two revisions, but that no host reads.
     pub unread: BTreeSet<String>,
+    /// The changed files that nothing has read or named as a gap, by their paths from the top of the repository.
+    ///
+    /// It leaves out the [incidental](FileClass::Incidental) ones.
+    pub not_read: BTreeSet<String>,
+    /// Whether one of them may reach a host.
+    pub(crate) doubts_not_read: bool,
     /// What no host shows of the change.
     pub remainders: Vec<Remainder>,
-    /// See [`Self::noun`].
-    pub(crate) noun: &'static str,
+    pub(crate) about: &'static About,
     /// The files that differ between two revisions, from the top of the repository.
     pub(crate) changed_files: BTreeSet<String>,
     /// The root keys that leave one changed file and arrive in another with the same value, with the names of both.
@@ -252,12 +259,12 @@ impl Diff {
 
     /// What people call its hosts.
     pub const fn noun(&self) -> &'static str {
-        if self.has_stacks { "stack" } else { self.noun }
+        self.about.noun
     }
 
     /// Says whether anything changes.
     pub fn verdict(&self) -> Verdict {
-        match (self.is_empty(), self.is_complete()) {
+        match (self.is_empty(), self.is_complete() && !self.doubts_not_read) {
             (true, true) => Verdict::Clear,
             (true, false) => Verdict::Incomplete,
             (false, _) => Verdict::Differs,
@@ -310,12 +317,13 @@ impl Diff {
             let noun = self.noun();
             let message =
                 format!("no {noun} reads {count} changed {files}: {}", listed(&self.unread));
-            let hint = if noun == "environment" {
-                "`strata hosts` lists the files of each, and `strata.toml` can name others"
-            } else {
-                "check the file names against the hierarchy or the code, and that the facts cover all hosts"
-            };
+            let hint = "check the file names against the hierarchy or the code, and that the facts cover all hosts";
             notes.push(Diagnostic::info("diff-unread", message).hint(hint));
+        }
+        if self.doubts_not_read {
+            let message = "the data that was not read may change something";
+            let hint = "review it, or run `strata init` to say what the inputs are";
+            notes.push(Diagnostic::info("diff-not-compared", message).hint(hint));
         }
         notes
     }

@@ -195,20 +195,15 @@ impl<'s> Side<'s> {
         self.datadirs().any(|it| it.starts_with(directory) || directory.starts_with(it))
     }
 
-    /// Whether a file is in a `datadir`, or belongs to a `hiera.yaml` that no host uses.
-    pub(super) fn is_in_some_tree(&self, path: &str) -> bool {
-        let path = Path::new(path);
-        if self.datadirs().any(|datadir| path.starts_with(datadir)) {
-            return true;
-        }
-        // Only the nearest `hiera.yaml` above the file counts.
-        for directory in path.ancestors().skip(1) {
-            let config = directory.join("hiera.yaml").slashed().into_owned();
-            if self.site.tree.files().exists(&config) {
-                return !self.configs.contains_key(&config) && !is_for_tests(Path::new(&config));
-            }
-        }
-        false
+    /// Whether a site file is above a file, but not above this tree.
+    pub(super) fn is_of_other_site(&self, path: &str) -> bool {
+        let mut above =
+            Path::new(path).ancestors().take_while(|it| !self.homes[0].identity.starts_with(it));
+        above.any(|it| self.site.tree.files().exists(&it.join("strata.toml").slashed()))
+    }
+
+    pub(super) fn is_in_datadir(&self, path: &str) -> bool {
+        self.datadirs().any(|datadir| Path::new(path).starts_with(datadir))
     }
 
     /// Classifies a file by its own path, and by the paths through links that lead to it.

@@ -57,7 +57,7 @@ impl Ledger<'_> {
         groups.add(inputs);
         let mut found = groups.finish();
         found.resources = Some(groups_of_resources(planned, None));
-        Diff { has_stacks: true, ..self.settle(found) }
+        Diff { has_stacks: true, about: crate::kinds::stacks::ABOUT, ..self.settle(found) }
     }
 }
 

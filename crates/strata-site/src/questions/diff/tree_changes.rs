@@ -266,7 +266,7 @@ impl<'t> TreeChanges<'t> {
     fn add_hierarchy(&mut self, side: &Side<'_>, path: &'t str, ledger: &mut Ledger<'_>) -> bool {
         let Some(layer) = side.configs.get(path) else { return false };
         if self.differs_only_in_comments(path) {
-            ledger.close(path, Evidence::NoInput);
+            ledger.close_harmless(path);
             return true;
         }
         self.readers = None;
@@ -288,7 +288,7 @@ impl<'t> TreeChanges<'t> {
     fn add_code(&mut self, side: &Side<'_>, path: &'t str, ledger: &mut Ledger<'_>) -> bool {
         let Some(gap) = side.gap_of_linked_code(path, self.changes) else { return false };
         if gap == Gap::Code && self.differs_only_in_comments(path) {
-            ledger.close(path, Evidence::NoInput);
+            ledger.close_harmless(path);
             return true;
         }
         self.has_other_code = true;
@@ -302,7 +302,7 @@ impl<'t> TreeChanges<'t> {
     fn add_settings(&mut self, side: &Side<'_>, path: &str, ledger: &mut Ledger<'_>) -> bool {
         if side.is_own(path, PUPPETFILE) {
             // Each statement that differs is a gap of its own, or the files of its module are entries.
-            ledger.close(path, Evidence::NoInput);
+            ledger.close_harmless(path);
             return true;
         }
         if side.inside_home(path, self.changes) != Path::new("metadata.json") {
@@ -358,9 +358,11 @@ impl<'t> TreeChanges<'t> {
             ledger.leave_open(path, Gap::Layout);
             return true;
         }
-        let is_in_tree = side.is_in_some_tree(path);
+        let is_in_tree = side.is_in_datadir(path) || side.is_in_other_environment(path);
         if is_in_tree {
-            self.close_unread(path, Evidence::Unread, ledger);
+            let evidence =
+                if side.is_of_other_site(path) { Evidence::NoInput } else { Evidence::Unread };
+            self.close_unread(path, evidence, ledger);
         }
         is_in_tree
     }

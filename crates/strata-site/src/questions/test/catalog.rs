@@ -2,7 +2,7 @@
 
 use strata_diagnostics::Diagnostics;
 use strata_puppet::catalog::forms;
-use strata_terraform::{Item, ItemKind};
+use strata_terraform::{Item, ItemKind, Module};
 use strata_value::{Key, Map, Step, Value};
 
 use super::expression::Truth;
@@ -11,6 +11,7 @@ use crate::kinds::AnyFleet;
 use crate::kinds::project::{LayeredFleet, of_hcl};
 use crate::kinds::puppet::Fleet;
 use crate::kinds::puppet::catalog::{HostCatalog, Resource, hides_classes};
+use crate::kinds::stacks::Stacks;
 use crate::model::marks::{hidden_if, redacted};
 use crate::model::{HostId, Location, State};
 use crate::secrets::content;
@@ -54,8 +55,9 @@ fn of_layers(
     expectations: &[&Expectation],
 ) -> Result<Vec<Truth>, Diagnostics> {
     fleet.result(host).as_ref().map_err(Clone::clone)?;
-    if let Some(items) = fleet.items(host) {
-        return of_stack(fleet, &items?, expectations);
+    if let Some(stacks) = fleet.form::<Stacks>() {
+        let items = stacks.evaluate(&fleet.hosts[host as usize], Module::items)?;
+        return of_stack(fleet, &items, expectations);
     }
     // Of a document, a test can only expect that it resolves.
     if !fleet.has_catalogs() {

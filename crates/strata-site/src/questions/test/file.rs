@@ -1,7 +1,7 @@
 //! Reads a file of tests. Anything that could make a test pass without checking is an error.
 
 use strata_codec::Limits;
-use strata_codec::yaml::{self, Flavor};
+use strata_codec::yaml;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, Span, did_you_mean};
 use strata_hiera::{Dialect, LookupKey};
 use strata_value::{Entry, Map, Origin, Value};
@@ -10,8 +10,9 @@ use super::catalog::Expectation;
 use super::expression::{Clause, Expression};
 use super::{Check, Test};
 use crate::kinds::project::Project;
+use crate::kinds::puppet::Fleet;
 use crate::kinds::puppet::data_file::{located, span};
-use crate::model::Location;
+use crate::model::{About, Location};
 
 const CODE: Code = "test-file";
 const SETTINGS: [&str; 8] =
@@ -21,27 +22,34 @@ const SETTINGS: [&str; 8] =
 ///
 /// Messages about the file hide its values, because an expected value may be a secret.
 pub fn read(file: &SourceFile, dialect: Dialect) -> Result<Vec<Test>, Diagnostics> {
-    read_tests(file, dialect, None)
+    fitting(read_for_kind(file, Fleet::ABOUT, dialect)?)
 }
 
 /// Like [`read`], for a layered manifest or a document.
 pub fn read_for_project(file: &SourceFile, project: &Project) -> Result<Vec<Test>, Diagnostics> {
-    read_tests(file, Dialect::Hiera, Some(project))
+    fitting(read_for_kind(file, project.about(), Dialect::Hiera)?)
 }
 
-fn read_tests(
+fn fitting(tests: Vec<Test>) -> Result<Vec<Test>, Diagnostics> {
+    let mut errors = Diagnostics::new();
+    errors.extend(tests.iter().flat_map(|test| test.misfits.clone()));
+    if errors.is_empty() { Ok(tests) } else { Err(errors) }
+}
+
+/// Like [`read`], but a test that is for another kind of site only has [misfits](Test::misfits).
+pub fn read_for_kind(
     file: &SourceFile,
+    about: &About,
     dialect: Dialect,
-    project: Option<&Project>,
 ) -> Result<Vec<Test>, Diagnostics> {
     file.hide_values();
-    let mut document =
-        yaml::read(file, project.map_or(Flavor::Psych, Project::flavor), &Limits::default())?;
+    let mut document = yaml::read(file, about.flavor, &Limits::default())?;
     if document.later_data(file).is_some() {
         document.warn_of_later_documents("yaml-documents", file);
     }
     let value = document.without_warnings()?.value;
-    let mut reader = Reader { file, dialect, project, errors: Diagnostics::new() };
+    let mut reader =
+        Reader { file, dialect, about, errors: Diagnostics::new(), misfits: Diagnostics::new() };
     let list = value.as_seq().map_or(&[][..], |list| list);
     if list.is_empty() {
         let found = if value.as_map().is_some() { "a map" } else { "none" };
@@ -58,9 +66,10 @@ fn read_tests(
 struct Reader<'f> {
     file: &'f SourceFile,
     dialect: Dialect,
-    /// `None` for a Hiera tree.
-    project: Option<&'f Project>,
+    about: &'f About,
     errors: Diagnostics,
+    /// Those of the current test.
+    misfits: Diagnostics,
 }
 
 impl Reader<'_> {
@@ -90,16 +99,12 @@ impl Reader<'_> {
                         checks.extend(self.expression(item, Clause::Assert).map(Check::Assertion));
                     }
                 }
-                Some("classes") if self.project.is_some() => {
-                    self.error(setting.key_origin, "only Puppet code has classes", "remove them");
+                Some("classes") if !self.about.has_classes => {
+                    self.misfit(setting.key_origin, "only Puppet code has classes", "remove them");
                 }
-                Some("resources") if matches!(self.project, Some(Project::Document { .. })) => {
-                    let message = "the resources of a CCM document cannot be tested";
-                    self.error(setting.key_origin, message, "check its data with `expect`");
-                }
-                Some("resources") if matches!(self.project, Some(Project::Settings(_))) => {
-                    let message = "plain settings have no resources";
-                    self.error(setting.key_origin, message, "check their values with `expect`");
+                Some("resources") if self.about.resource_example.is_none() => {
+                    let message = format!("there are no resources to test in {}", self.about.title);
+                    self.misfit(setting.key_origin, &message, "check the values with `expect`");
                 }
                 Some("classes") => checks.extend(self.classes(value)),
                 Some("resources") => checks.extend(self.resources(value)),
@@ -114,12 +119,13 @@ impl Reader<'_> {
             }
         }
         // After another error, the checks may only seem to be missing.
-        if checks.is_empty() && self.errors.len() == errors_before {
+        let misfits = std::mem::take(&mut self.misfits);
+        if checks.is_empty() && misfits.is_empty() && self.errors.len() == errors_before {
             let hint = "add `expect`, `absent`, `assert`, `classes`, `resources` or `compiles`";
             self.error(written.origin(), "the test checks nothing", hint);
         }
         let name = name.map_or_else(|| location.to_string(), str::to_owned);
-        Some(Test { name, location, condition, checks })
+        Some(Test { name, location, condition, checks, misfits })
     }
 
     fn absence(&mut self, written: &Value) -> Option<Check> {
@@ -185,16 +191,15 @@ impl Reader<'_> {
         };
         for entry in entries {
             let text = entry.key.to_string();
-            let (reference, hint) = match self.project {
-                Some(Project::Stacks(_)) => (
-                    text.contains('.').then_some(text),
-                    "write its address, such as `aws_vpc.main`",
-                ),
-                Some(_) => (is_id(&text).then_some(text), "write its id, such as `service.nginx`"),
-                None => (reference(&text), "write it as `Service[nginx]`"),
+            let reference = match self.about {
+                About { has_classes: true, .. } => reference(&text),
+                About { has_plans: true, .. } => text.contains('.').then_some(text),
+                _ => is_id(&text).then_some(text),
             };
             let Some(reference) = reference else {
-                self.error(entry.key_origin, "expected a reference to a resource", hint);
+                let hint =
+                    format!("write it as `{}`", self.about.resource_example.unwrap_or_default());
+                self.misfit(entry.key_origin, "expected a reference to a resource", &hint);
                 continue;
             };
             let attributes = match (entry.value.as_map(), entry.value.as_bool()) {
@@ -285,6 +290,11 @@ impl Reader<'_> {
 
     fn error(&mut self, origin: Origin, message: impl Into<String>, hint: &str) {
         self.errors.push(Diagnostic::error(CODE, message).at(span(origin), "").hint(hint));
+    }
+
+    fn misfit(&mut self, origin: Origin, message: &str, hint: &str) {
+        let error = Diagnostic::error(CODE, message).at(span(origin), "").hint(hint);
+        self.misfits.extend(located(error.into(), self.file));
     }
 
     fn offset(&self, origin: Origin) -> usize {

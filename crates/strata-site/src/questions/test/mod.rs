@@ -16,14 +16,17 @@ mod first;
 mod published;
 mod run;
 
+use strata_diagnostics::Diagnostics;
 use strata_hiera::LookupKey;
 use strata_value::Value;
 
 #[cfg(doc)]
 use crate::Fleet;
+use crate::kinds::AnyFleet;
+use crate::model::select::have_fact;
 use crate::model::{HostId, Location, State};
 use expression::Expression;
-pub use file::{read, read_for_project};
+pub use file::{read, read_for_kind, read_for_project};
 pub use first::{first, first_of_any};
 
 /// One test: the hosts it is for, and what must hold for each.
@@ -32,6 +35,7 @@ pub struct Test {
     location: Location,
     condition: Option<Expression>,
     checks: Vec<Check>,
+    misfits: Diagnostics,
 }
 
 enum Check {
@@ -107,6 +111,14 @@ pub struct Observed {
     pub is_resource: bool,
 }
 
+impl Verdict {
+    /// Whether the site has none of the test's hosts, or no host has one of its resources. So it may be for another site.
+    pub fn misses_the_site(&self) -> bool {
+        let lacks_resource = |(problem, hosts): &(Problem, Vec<HostId>)| matches!(problem, Problem::Value { actual, .. } if actual.is_resource && actual.state == State::Missing && hosts.len() == self.hosts);
+        self.hosts == 0 || self.failures.iter().flat_map(|it| &it.problems).any(lacks_resource)
+    }
+}
+
 impl Test {
     /// Lists the keys that it spells out.
     pub fn keys(&self) -> impl Iterator<Item = &LookupKey> {
@@ -124,6 +136,29 @@ impl Test {
             Check::Value { .. } | Check::Catalog(..) => None,
         });
         self.condition.iter().chain(assertions).flat_map(|it| &it.condition.fact_paths)
+    }
+
+    /// The errors that only say that the test is for another kind of site, such as one with classes.
+    pub const fn misfits(&self) -> &Diagnostics {
+        &self.misfits
+    }
+
+    /// Counts the keys and the facts that the test needs and a fleet has. Returns `None` if it needs none.
+    pub fn needs_met_by(&self, fleet: &dyn AnyFleet) -> Option<usize> {
+        let mut met = Vec::new();
+        for check in &self.checks {
+            match check {
+                Check::Value { key, expected: Some(_), .. } => met.push(fleet.has_root_of(key)),
+                Check::Assertion(it) => {
+                    met.extend(it.keys.iter().map(|key| fleet.has_root_of(key)));
+                }
+                Check::Value { .. } | Check::Catalog(..) => {}
+            }
+        }
+        for name in self.fact_paths().filter_map(|path| path.first()) {
+            met.push(have_fact(fleet.hosts(), *name));
+        }
+        (!met.is_empty()).then(|| met.into_iter().filter(|is_met| *is_met).count())
     }
 
     /// The test's `name`.

@@ -9,8 +9,8 @@ use strata_manifest::outline;
 use strata_site::layered::Project;
 
 use crate::Settings;
+use crate::project::search as projects;
 use crate::repository::shortened;
-use crate::search::projects;
 
 const LEFT_OUT: &str = "site-layers";
 

@@ -41,7 +41,7 @@ pub(super) enum Format {
 pub(super) fn render(
     args: &Args,
     results: &[Linted<LintedSite>],
-    names: &Names,
+    names: &[&Names],
     global: Global,
 ) -> String {
     use strata_diagnostics::Format::{Concise, Json};
@@ -57,7 +57,7 @@ pub(super) fn render(
         });
     }
     match args.format {
-        Format::Text => sites.iter().map(|it| it.text(names, global)).collect(),
+        Format::Text => sites.iter().zip(names).map(|(it, names)| it.text(names, global)).collect(),
         Format::Concise => sites.iter().flat_map(|it| it.each(Concise)).collect(),
         Format::Json => sites.iter().flat_map(|it| it.each(Json)).collect(),
         Format::Sarif => sarif::render(&sites),
@@ -85,7 +85,7 @@ fn test_report(sites: &[Findings<'_>]) -> String {
 fn coverage(result: &Linted<LintedSite>) -> String {
     let report = &result.report;
     // Terraform checks the type of every value.
-    if report.values == 0 || result.site.has_stacks() {
+    if report.values == 0 || result.site.about().has_plans {
         return String::new();
     }
     let percent = 100 * report.typed_values / report.values;

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostics, Report, SourceMap};
 use strata_hiera::index::Level;
-use strata_hiera::{Explanation, Facts, LookupKey, Query};
+use strata_hiera::{Explanation, Facts, LookupKey, Query, Terms};
 use strata_value::{Origin, Value};
 
 use super::{Fate, File, Fleet, HostLevel};
@@ -14,9 +15,29 @@ use crate::kinds::listing::Contents;
 use crate::kinds::puppet::question::{FleetQuestion, Merge};
 use crate::kinds::{AnyFile, AnyFleet, LevelName, LevelOfHost, Line, Place};
 use crate::model::diff::Diff;
-use crate::model::{Error, HostId, Location};
+use crate::model::{About, Error, HostId, Location};
 
 impl Fleet {
+    /// Describes a Hiera tree.
+    pub const ABOUT: &About = &About {
+        name: "hiera",
+        title: "the Hiera tree",
+        has_facts: true,
+        has_samples: true,
+        has_classes: true,
+        flavor: Flavor::Psych,
+        terms: Terms::Hiera,
+        resource_example: Some("Service[nginx]"),
+        test_examples: "\
+#   where: facts.role == \"web\"            the hosts; by default, all
+#   expect: {profile::web::port: 443}     exact values
+#   absent: [profile::web::legacy]        keys that must not be set
+#   assert:                               Expr conditions
+#     - len(lookup(\"ntp::servers\")) >= 2
+",
+        ..About::PLAIN
+    };
+
     pub(crate) fn any(&self) -> &dyn AnyFleet {
         self
     }
@@ -25,6 +46,10 @@ impl Fleet {
 impl AnyFleet for Fleet {
     fn kind(&self) -> FleetKind<'_> {
         FleetKind::Hiera(self)
+    }
+
+    fn about(&self) -> &'static About {
+        Self::ABOUT
     }
 
     fn hosts(&self) -> &[Facts] {

@@ -100,7 +100,7 @@ impl<'d> Builder<'d> {
         let own = own_outlook(change);
         let is_input = change.effect != Effect::Direct
             || self.diff.has_catalogs && !change.edit.is_of_resource();
-        let is_doubt_of_stack = self.diff.has_stacks && own == Outlook::MayChange;
+        let is_doubt_of_stack = self.diff.about.has_plans && own == Outlook::MayChange;
         if !(is_input && own == Outlook::Changes || is_doubt_of_stack) {
             return vec![(own, hosts)];
         }
@@ -182,7 +182,7 @@ impl<'d> Builder<'d> {
     fn finish(mut self) -> Vec<Section<'d>> {
         for (hosts, doubt) in std::mem::take(&mut self.doubts).into_list() {
             let changes = |host: &HostId| self.outlooks[*host as usize] == Outlook::Changes;
-            let is_settled = self.diff.has_stacks && hosts.iter().all(changes);
+            let is_settled = self.diff.about.has_plans && hosts.iter().all(changes);
             let outlook = if is_settled { Outlook::Changes } else { Outlook::MayChange };
             self.section(outlook, Cow::Owned(hosts)).doubts.push(doubt);
         }

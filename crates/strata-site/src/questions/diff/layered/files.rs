@@ -11,7 +11,7 @@ use strata_files::path::PathExt as _;
 use strata_manifest::Footprint;
 
 use super::ChangedFiles;
-use crate::kinds::project::{Form, LayeredFleet};
+use crate::kinds::project::{DocumentForm, LayeredFleet, ManifestForm};
 use crate::model::diff::ledger::from_root;
 use crate::model::diff::{Evidence, Gap, Ledger, is_document};
 use crate::questions::diff::names::uncommented_lines;
@@ -53,8 +53,8 @@ pub(super) fn account(
     // The site file may name another manifest.
     let has_code = !is_same_code || sides[0].main_file != sides[1].main_file;
     // The comments of a document can have rules, but those of a manifest cannot.
-    let is_same_manifest = match fleets.map(|fleet| &fleet.table.form) {
-        [Form::Manifest { file: old, .. }, Form::Manifest { file: new, .. }] => {
+    let is_same_manifest = match fleets.map(LayeredFleet::form) {
+        [Some(ManifestForm { file: old, .. }), Some(ManifestForm { file: new, .. })] => {
             old.name() == new.name()
                 && uncommented_lines(old.text()).eq(uncommented_lines(new.text()))
         }
@@ -72,6 +72,10 @@ pub(super) fn account(
             let is_main = !is_same_manifest && side.main_file.as_deref() == Some(path);
             files.has_other_than_code |= is_read;
             files.has_code |= is_main;
+            if side.in_code(path, Footprint::has_code_in) || side.main_file.as_deref() == Some(path)
+            {
+                ledger.mark_read(path);
+            }
 
             if is_main || has_catalogs && (is_code || is_read) {
                 ledger.close(path, Evidence::Compared);
@@ -123,12 +127,7 @@ pub(super) fn add_untracked(new: &LayeredFleet, changes: &Changes, ledger: &mut 
 impl<'f> Side<'f> {
     fn new(fleet: &'f LayeredFleet, changed: &[&str]) -> Self {
         let identity = |name: &str| fleet.files.identity(name);
-        let main_file = match &fleet.table.form {
-            Form::Manifest { file, .. } | Form::Document { file, .. } => {
-                Some(identity(file.name()))
-            }
-            Form::Broken(_) | Form::Stacks(_) | Form::Settings { .. } => None,
-        };
+        let main_file = fleet.main_file().map(|file| identity(file.name()));
 
         // Resolving a path is slow, so only the files with a changed name are.
         let names: BTreeSet<_> = changed.iter().map(|path| Path::new(path).file_name()).collect();
@@ -170,7 +169,7 @@ impl<'f> Side<'f> {
         } else if self.fleet.has_ccm_resources() {
             // Its resources can name any file, also outside its own directory.
             ledger.leave_open(path, Gap::CcmResources);
-        } else if self.main_file.is_none() {
+        } else if self.fleet.errors().is_some() {
             // A broken project may read anything, and the diff shows that all of its hosts fail.
             ledger.close(path, Evidence::Compared);
         } else {
@@ -182,7 +181,7 @@ impl<'f> Side<'f> {
     fn is_incidental(&self, path: &str, changes: &Changes) -> bool {
         let inside = from_root(path, changes);
         let name = inside.file_name().unwrap_or_default().to_string_lossy();
-        if let Form::Document { file, .. } = &self.fleet.table.form
+        if let Some(DocumentForm { file, .. }) = self.fleet.form()
             && uncommented_lines(file.text()).any(|line| line.contains(&*name))
         {
             // A resource may have it as its source.

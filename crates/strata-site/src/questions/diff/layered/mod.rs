@@ -14,7 +14,7 @@ use strata_value::{Key, Map, Origin};
 
 use super::hiding::{self, SharedInputs};
 use crate::kinds::AnyFleet;
-use crate::kinds::project::{Form, LayeredFleet};
+use crate::kinds::project::{DocumentForm, LayeredFleet};
 use crate::model::diff::compare::keys_of_both;
 use crate::model::diff::tally::Tally;
 use crate::model::diff::{Diff, Edit, Gap, Groups, Kind, Ledger, WHOLE_HOST, fold};
@@ -111,11 +111,9 @@ impl LayeredFleet {
         mut ledger: Ledger<'_>,
         is_wanted: Wanted<'_>,
     ) -> Diff {
-        let resources = [self, new].map(|fleet| match &fleet.table.form {
-            Form::Document { file, resources: Some(resources), .. } => {
-                Some((file.name(), resources))
-            }
-            _ => None,
+        let resources = [self, new].map(|fleet| {
+            let document: &DocumentForm = fleet.form()?;
+            Some((document.file.name(), document.resources.as_ref()?))
         });
         if resources[0] != resources[1] {
             for (name, _) in resources.into_iter().flatten() {
@@ -198,7 +196,7 @@ impl<'f> Sides<'f> {
         }
         found.secret_inputs = self.secret_inputs.take();
         found.moved_secrets = hiding::moved_in_layers(self.fleets);
-        Diff { noun: self.fleets[1].noun(), ..ledger.settle(found) }
+        Diff { about: self.fleets[1].about, ..ledger.settle(found) }
     }
 
     fn compare_key(&self, name: &str) -> Tally {
@@ -221,7 +219,7 @@ impl<'f> Sides<'f> {
             }
         }
         let new = self.fleets[1];
-        if new.is_of_settings() {
+        if new.about.is_plain() {
             // No value is computed, so one that has the name of its environment only says so.
             return tally;
         }

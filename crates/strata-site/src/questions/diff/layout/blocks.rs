@@ -8,7 +8,7 @@ use strata_diagnostics::{count, one_line};
 
 use super::folding::{arrange, by_module, by_type, folded, grouped};
 use super::node::{Detail, NEVER, Node, NodeKind, Tree};
-use super::{Block, Compared, Extent, LayoutOptions, names, peers};
+use super::{Block, Extent, LayoutOptions, names, peers};
 use crate::model::diff::outline::{Item, Section, SharedDoubt, Weight};
 use crate::model::diff::{Change, Diff, Effect, Kind, Role, WHOLE_HOST};
 use crate::model::records::SENSITIVE;
@@ -261,9 +261,9 @@ impl Builder<'_> {
         if !edit.is_of_presence() {
             return node;
         }
-        let mut words = match (edit.kind, self.options.compared) {
-            (Kind::Added, _) => format!("new {}", self.diff.noun()),
-            (_, Compared::Stacks) => {
+        let mut words = match edit.kind {
+            Kind::Added => format!("new {}", self.diff.noun()),
+            _ if self.options.has_plans() => {
                 "the stack is gone, and nothing destroys its resources".to_owned()
             }
             _ => format!("retired {}", self.diff.noun()),

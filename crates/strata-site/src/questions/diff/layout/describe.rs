@@ -2,8 +2,8 @@
 
 use strata_diagnostics::one_line;
 
+use super::LayoutOptions;
 use super::node::{Detail, Node, NodeKind};
-use super::{Compared, LayoutOptions};
 use crate::model::State;
 use crate::model::diff::declared::Declared;
 use crate::model::diff::outline::{Item, Weight};
@@ -163,9 +163,7 @@ impl LayoutOptions<'_> {
     fn of_new_resource(&self, edit: &Edit) -> Detail {
         let attributes = edit.declared.map().or_else(|| edit.new.value()?.as_map());
         let mut detail = match (edit.new.value(), attributes) {
-            (Some(value), _) if self.compared == Compared::Stacks => {
-                Detail::list("", self.entries("", value), 2)
-            }
+            (Some(value), _) if self.has_plans() => Detail::list("", self.entries("", value), 2),
             (_, Some(map)) if !edit.declared.is_absent || Declared::new(map.clone()).is_absent => {
                 self.gist(map, edit.makes_absent())
             }

@@ -33,6 +33,11 @@ pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> String {
             count(diff.gaps.values().map(BTreeSet::len).sum(), "item")
         ));
     }
+    match diff.not_read.len() {
+        0 => {}
+        1 => parts.push("1 changed file was not read".to_owned()),
+        files => parts.push(format!("{files} changed files were not read")),
+    }
     parts.join("; ")
 }
 
@@ -94,7 +99,7 @@ fn of_hosts(diff: &Diff) -> String {
         }
         0 if !diff.is_conclusive() => {
             let compared = match diff {
-                Diff { has_stacks: true, .. } => "values",
+                _ if diff.about.has_plans => "values",
                 Diff { has_catalogs: true, .. } => "catalogs",
                 _ => "data",
             };

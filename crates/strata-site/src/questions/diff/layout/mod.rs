@@ -26,7 +26,7 @@ mod values;
 use super::outline::Note;
 use super::{Change, Diff, Edit};
 use crate::kinds::any_fleet::AnyFleet;
-use crate::model::{HostId, Location};
+use crate::model::{About, HostId, Location};
 pub use shorten::shortened_pair;
 
 /// What a diff compares, and how much of it to show.
@@ -166,6 +166,16 @@ impl LayoutOptions<'_> {
         }
     }
 
+    /// Like [`Self::new`], for a diff of a kind of site.
+    pub fn of_kind(about: &About) -> Self {
+        Self::new(if about.has_plans { Compared::Stacks } else { Compared::Sites })
+    }
+
+    /// See [`About::has_plans`].
+    pub fn has_plans(&self) -> bool {
+        self.compared == Compared::Stacks
+    }
+
     fn is_whole(&self) -> bool {
         self.extent == Extent::Whole
     }
@@ -181,10 +191,7 @@ impl LayoutOptions<'_> {
 
     /// Whether an edit says that a resource leaves the configuration, and stays on the host.
     fn unmanages(&self, edit: &Edit) -> bool {
-        !self.are_peers
-            && self.compared != Compared::Stacks
-            && self.is_resource(edit)
-            && edit.drops_resource()
+        !self.are_peers && !self.has_plans() && self.is_resource(edit) && edit.drops_resource()
     }
 }
 

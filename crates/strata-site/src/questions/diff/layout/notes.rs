@@ -13,6 +13,9 @@ const OF_MODULE: &str = "Real hosts may differ.";
 
 pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Note> {
     let mut notes = diff.closing_notes();
+    if let Some(line) = diff.not_read_in_words(options.is_whole()) {
+        notes.insert(0, Note::new(Topic::Omission, line));
+    }
     if options.are_peers {
         notes.retain(|it| it.topic != Topic::NoEffect || it.diagnostic.is_some());
     }

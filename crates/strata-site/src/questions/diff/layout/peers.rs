@@ -31,7 +31,7 @@ pub(super) fn with_inputs_first(
 
 /// Lists the variables of the hierarchy in which two hosts differ.
 fn facts(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Node> {
-    let Some((fleet, hosts)) = options.facts.filter(|(fleet, _)| !fleet.has_own_hosts()) else {
+    let Some((fleet, hosts)) = options.facts.filter(|(fleet, _)| fleet.about().has_facts) else {
         return Vec::new();
     };
     let name = label(fleet.names()[hosts[0] as usize]);

@@ -6,7 +6,7 @@ use strata_diagnostics::one_line;
 use super::describe::is_of_member;
 use super::node::{Detail, NEVER, Node, NodeKind};
 use super::shorten::shared_length;
-use super::{Compared, LayoutOptions, Style, length};
+use super::{LayoutOptions, Style, length};
 use crate::model::State;
 use crate::model::diff::outline::{Item, Weight};
 use crate::model::diff::{Kind, Refreshes, WHOLE_HOST};
@@ -65,7 +65,7 @@ impl LayoutOptions<'_> {
         for node in &mut nodes {
             node.subjects = vec![key.clone()];
             node.cause = Some(format!("{} {key}", node.sign));
-            if self.compared == Compared::Stacks && key.starts_with("var.") && node.sign != '-' {
+            if self.has_plans() && key.starts_with("var.") && node.sign != '-' {
                 node.weight = node.weight.min(Weight::Input);
             }
         }

@@ -8,7 +8,7 @@ use strata_terraform::{addresses_in_placeholder, placeholder};
 use strata_value::{Key, Map, Step, Value};
 
 use super::node::Detail;
-use super::{Compared, LayoutOptions, Piece, Style, length, width};
+use super::{LayoutOptions, Piece, Style, length, width};
 use crate::model::diff::{Change, Edit, Kind};
 use crate::model::records::{SENSITIVE, json};
 use crate::model::{Location, State};
@@ -24,7 +24,7 @@ impl LayoutOptions<'_> {
         if !value.marks().is_empty() {
             return SENSITIVE.to_owned();
         }
-        if self.compared == Compared::Stacks && !self.is_whole() {
+        if self.has_plans() && !self.is_whole() {
             match value.as_str().and_then(addresses_in_placeholder).as_deref() {
                 Some([only]) => return one_line(&format!("(from {only})")),
                 // It may read only some of them.

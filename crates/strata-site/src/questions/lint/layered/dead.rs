@@ -5,7 +5,7 @@ use strata_diagnostics::Diagnostic;
 use strata_merge::NoLog;
 use strata_value::{Origin, Value};
 
-use crate::kinds::project::{Form, LayerId, LayeredFleet, Link, RootKey};
+use crate::kinds::project::{DocumentForm, LayerId, LayeredFleet, Link, RootKey};
 use crate::model::hosts::by_columns;
 use crate::model::marks::has_leaf;
 use crate::model::{HostId, parallel};
@@ -38,7 +38,7 @@ pub(super) fn check(fleet: &LayeredFleet) -> Vec<Diagnostic> {
         parallel::map(&keys, |key| of_key(fleet, key, &hosts)).into_iter().flatten().collect();
 
     // A section that has lost its last key no longer matches, and then the next one applies.
-    if let Form::Document { takes_first: true, .. } = fleet.table.form {
+    if let Some(DocumentForm { takes_first: true, .. }) = fleet.form() {
         let mut counts: HashMap<LayerId, usize> = HashMap::new();
         for (layer, _) in &found {
             *counts.entry(*layer).or_default() += 1;
@@ -59,7 +59,7 @@ fn of_key(fleet: &LayeredFleet, key: &RootKey, hosts: &[HostId]) -> Vec<(LayerId
         let chain = fleet.chain(*host, name);
         if fleet.result(*host).is_ok() {
             chains.insert(chain);
-        } else if fleet.has_variables() {
+        } else if fleet.about.has_variables {
             needed.extend(chain.iter().map(|link| link.layer));
         } else {
             return Vec::new();

@@ -8,7 +8,7 @@ use strata_manifest::{Catalog, Configuration, Inspection};
 use strata_value::Value;
 
 use super::adopt;
-use crate::kinds::project::{Choice, Form, LayeredFleet};
+use crate::kinds::project::{Choice, DocumentForm, LayeredFleet};
 use crate::model::hosts::{affected, by_columns};
 use crate::model::{HostId, parallel};
 use crate::questions::lint::{Report, Rule, location};
@@ -82,7 +82,7 @@ impl LayeredFleet {
         for (mut finding, mut hosts) in all.into_values() {
             hosts.sort_unstable();
             hosts.dedup();
-            finding.notes.extend(affected(&hosts, self.hosts.len(), self.noun(), |it| {
+            finding.notes.extend(affected(&hosts, self.hosts.len(), self.about.noun, |it| {
                 self.hosts[it as usize].name.as_deref()
             }));
             findings.push(finding);
@@ -98,7 +98,7 @@ impl LayeredFleet {
         names: &Names,
     ) -> HostMessages<'h> {
         let mut messages = HostMessages::default();
-        match (self.result(hosts[0]), &self.table.form, depth) {
+        match (self.result(hosts[0]), self.configuration(), self.form(), depth) {
             (Err(errors), ..) => {
                 let layers = self.table.choices[hosts[0] as usize].iter().filter_map(Choice::layer);
                 let written = |layer: usize| {
@@ -111,12 +111,12 @@ impl LayeredFleet {
                     messages.findings.push((adopt(error), hosts));
                 }
             }
-            (_, _, Depth::Values) => {}
-            (_, Form::Manifest { configuration, .. }, _) => {
+            (.., Depth::Values) => {}
+            (_, Some(configuration), ..) => {
                 self.check_catalog(hosts, configuration, depth, names, &mut messages);
             }
             // No two hosts of a document share their values.
-            (_, Form::Document { file, resources: Some(_), .. }, Depth::Run(check)) => {
+            (.., Some(DocumentForm { file, resources: Some(_), .. }), Depth::Run(check)) => {
                 let found = check.ccm_manifest(&self.hosts[hosts[0] as usize], file);
                 messages.add(found, hosts, |_| self.files.is_secret(file.name()));
             }

@@ -14,7 +14,9 @@ use strata_value::Key;
 use super::allow::{self, Subject};
 use super::overlap::Joined;
 use super::{Report, Rule, Settings, location};
-use crate::kinds::project::{Choice, Form, Layer, LayeredFleet};
+use crate::kinds::project::{Choice, DocumentForm, Layer, LayeredFleet, ManifestForm};
+use crate::kinds::settings::SettingsForm;
+use crate::kinds::stacks::Stacks;
 use hosts::Depth;
 pub use hosts::RunCheck;
 
@@ -48,11 +50,11 @@ impl LayeredFleet {
                 findings.extend(self.unread(layer));
             }
         }
-        findings.extend(match &self.table.form {
-            Form::Settings { warnings } => settings::check(self, warnings),
-            _ => dead::check(self),
+        findings.extend(match self.form() {
+            Some(SettingsForm { warnings }) => settings::check(self, warnings),
+            None => dead::check(self),
         });
-        if let Some(stacks) = self.stacks() {
+        if let Some(stacks) = self.form::<Stacks>() {
             // People repeat a default on purpose, so that the environments read alike.
             findings.retain(|it| it.code != Rule::Redundant.code());
             // A file that the guess puts above another may be an alternative to it.
@@ -74,7 +76,7 @@ impl LayeredFleet {
         report.sort(&self.sources);
 
         report.files = self.by_file.len();
-        if self.has_variables() {
+        if self.about.has_variables {
             report.values = self.table.layers.iter().map(|layer| layer.values.len()).sum();
             report.typed_values = report.values;
         }
@@ -93,7 +95,7 @@ impl LayeredFleet {
     }
 
     fn strays(&self) -> Vec<Diagnostic> {
-        let Form::Manifest { strays, .. } = &self.table.form else { return Vec::new() };
+        let Some(ManifestForm { strays, .. }) = self.form() else { return Vec::new() };
         let missing = self.missing_names();
         let finding = |path: &String| {
             let hint = match did_you_mean(path, missing.iter().copied()) {
@@ -114,7 +116,7 @@ impl LayeredFleet {
         if self.hosts.is_empty() || layer.start.is_none() {
             return None;
         }
-        let finding = if let Form::Document { warnings, .. } = &self.table.form {
+        let finding = if let Some(DocumentForm { warnings, .. }) = self.form() {
             let is_reported = warnings.iter().any(|warning| location(warning) == layer.start);
             // Such names are for anchors.
             let is_for_anchors = ["x-", "_", "."].iter().any(|start| layer.name.starts_with(start));
@@ -149,11 +151,7 @@ impl LayeredFleet {
 
     fn checked_files(&self) -> Vec<(Arc<SourceFile>, Option<Reader>)> {
         let layers = self.table.layers.iter().filter_map(|layer| layer.source.clone());
-        let manifest = if let Form::Manifest { file, .. } = &self.table.form {
-            Some(file.clone())
-        } else {
-            None
-        };
+        let manifest = self.form().map(|it: &ManifestForm| it.file.clone());
         layers.chain(manifest).map(|file| (file, None)).collect()
     }
 }

@@ -11,8 +11,9 @@ use strata_terraform::stacks::{Checkout, Listing, Survey};
 use strata_terraform::{DroppedMember, repeated_keys};
 
 use crate::kinds::AnyFleet as _;
-use crate::kinds::project::{LayeredFleet, Stacks, name_of};
+use crate::kinds::project::{Form as _, LayeredFleet, name_of};
 use crate::kinds::puppet::data_file::span;
+use crate::kinds::stacks::Stacks;
 use crate::model::{HostId, Location};
 use crate::questions::lint::Rule;
 
@@ -62,7 +63,7 @@ fn undeclared(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
             continue;
         }
         for entry in &layer.values {
-            if readers.iter().any(|host| fleet.declares(*host, entry.key)) {
+            if readers.iter().any(|host| stacks.declares(*host, entry.key)) {
                 continue;
             }
             let name = name_of(entry);
@@ -106,12 +107,12 @@ fn dropped(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
         let mut readers: Vec<_> =
             layers.flat_map(|layer| &fleet.readers[*layer]).copied().collect();
         if !stacks.are_listed() {
-            let root = |host: HostId| fleet.variable(host, Stacks::FACTS[0]);
+            let root = |host: HostId| fleet.variable(host, "facts.directory");
             readers.extend(fleet.all_hosts().into_iter().filter(|it| root(*it) != root(hosts[0])));
         }
         if readers
             .iter()
-            .any(|host| fleet.declares(*host, member.variable) && !hosts.contains(host))
+            .any(|host| stacks.declares(*host, member.variable) && !hosts.contains(host))
         {
             continue;
         }

@@ -1,0 +1,70 @@
+//! [`About`]: what the code outside a kind of site needs to know about it.
+
+use strata_codec::yaml::Flavor;
+use strata_hiera::Terms;
+
+/// Describes a kind of site. Commands and pages read this, and do not ask which kind they have.
+#[derive(Debug)]
+#[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "each kind has its own combination")]
+pub struct About {
+    /// The name in JSON, such as `stacks`.
+    pub name: &'static str,
+    /// What a message calls a site, such as "the Terraform stacks".
+    pub title: &'static str,
+    /// What a message calls a host.
+    pub noun: &'static str,
+    /// Whether facts describe the hosts. Otherwise the site's own files define them.
+    pub has_facts: bool,
+    /// Whether a site answers for any name, and makes up [samples](crate::samples) if it lacks facts.
+    pub has_samples: bool,
+    /// Whether keys belong to classes, whose code may choose how they merge.
+    pub has_classes: bool,
+    /// Whether the keys are typed variables of HCL.
+    pub has_variables: bool,
+    /// Whether a change takes effect through a plan, which destroys a resource that has left the code.
+    pub has_plans: bool,
+    /// The rules by which its YAML and its tests are read.
+    pub flavor: Flavor,
+    /// The words for its explanations.
+    pub terms: Terms,
+    /// Without facts, the variables that describe a host, such as `facts.directory`.
+    pub(crate) host_variables: &'static [&'static str],
+    /// An example of how a test names a resource, if there are any.
+    pub(crate) resource_example: Option<&'static str>,
+    /// What to run if a host has no catalog.
+    pub(crate) instead_of_catalog: &'static str,
+    /// The comment in a first file of tests.
+    pub(crate) test_examples: &'static str,
+}
+
+impl About {
+    /// The defaults. They fit files that merge with nothing to declare.
+    pub(crate) const PLAIN: Self = Self {
+        name: "",
+        title: "the site",
+        noun: "host",
+        has_facts: false,
+        has_samples: false,
+        has_classes: false,
+        has_variables: false,
+        has_plans: false,
+        flavor: Flavor::Core,
+        terms: Terms::Layers,
+        host_variables: &[],
+        resource_example: None,
+        instead_of_catalog: "`strata lookup --all` shows the values",
+        test_examples: "\
+#   where: facts.role == \"web\"   the hosts; by default, all
+#   expect: {web.port: 443}      exact values
+#   absent: [web.legacy]         keys that must not be set
+#   assert:                      Expr conditions
+#     - len(lookup(\"ntp.servers\")) >= 2
+",
+    };
+
+    /// Whether values have no declared types, and nothing computes them.
+    pub const fn is_plain(&self) -> bool {
+        !self.has_facts && !self.has_variables
+    }
+}

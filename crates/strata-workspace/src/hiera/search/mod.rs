@@ -1,0 +1,420 @@
+//! Finds the site in a repository that has no site file.
+//!
+//! The search starts with `hiera.yaml` in the working directory or above it, and then looks through the whole
+//! repository. Around that file it finds what only the server's settings say: where the data and the modules
+//! are. `strata init` writes the same result into a site file.
+
+mod candidates;
+mod code;
+mod parts;
+
+use std::path::{Path, PathBuf};
+
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_files::path::PathExt as _;
+use strata_hiera::Tree;
+use strata_site::DEFAULT_ENVIRONMENT;
+
+use crate::kinds::{Listing, Search, no_site};
+use crate::layout::{needs_global_layer, trees_in};
+use crate::project::search as projects;
+use crate::repository::{listed, real};
+use crate::{Settings, TreeOptions, settings};
+use candidates::Candidate;
+
+/// The most paths that a message lists.
+const MAX_LISTED: usize = 8;
+
+const FOR_PROJECT: &str =
+    "for a layered project, write a manifest and run `strata init`; `layers: []` is enough";
+
+pub(super) fn find(
+    search: &Search<'_>,
+    tree: TreeOptions,
+) -> Result<Option<TreeOptions>, Diagnostics> {
+    let has_option = tree.names_tree();
+    let mut tree = with_settings(tree, search.settings)?;
+    if tree.names_tree() {
+        let found = if has_option { Found::around(&tree) } else { None };
+        return Ok(Some(match found {
+            Some(found) => with_search(tree, Ok(found)),
+            None => tree,
+        }));
+    }
+
+    let here = &search.settings.directory;
+    let is_beside_site = !search.earlier.is_empty();
+    let may_go_up = search.may_go_up && !is_beside_site;
+    let below = || Found::search(here, false, search.listing);
+    let result = match Found::search(here, may_go_up, search.listing).transpose() {
+        None | Some(Err(_)) if tree.may_lack_hierarchy => Some(Ok(Found::of_code(here))),
+        Some(Ok(found)) if is_beside_site && found.is_for_tests => None,
+        // Several trees elsewhere do not hide another site where the user is.
+        Some(Err(_)) if is_beside_site || matches!(below(), Ok(None)) => None,
+        None if may_go_up => code::around(here, tree.manifest.as_deref()).map(Ok),
+        None if is_beside_site => None,
+        None => code::in_directory(here).map(Ok),
+        some => some,
+    };
+    tree.guess = result.iter().flatten().find(|it| it.note(here).is_some()).map(Found::description);
+    Ok(result.map(|result| with_search(tree, result)))
+}
+
+pub(super) fn find_anything(
+    search: &Search<'_>,
+    tree: TreeOptions,
+) -> Result<Option<TreeOptions>, Diagnostics> {
+    let here = &search.settings.directory;
+    let result = match Found::search(here, true, search.listing) {
+        Err(several) if !search.has_unnamed_project() => Err(several),
+        _ => code::below(here).ok_or_else(|| nothing_in(here)),
+    };
+    Ok(Some(with_search(with_settings(tree, search.settings)?, result)))
+}
+
+/// Takes the options that the command line leaves unset from the site file.
+fn with_settings(mut tree: TreeOptions, site: &Settings) -> Result<TreeOptions, Diagnostics> {
+    if tree.config.is_none() && tree.environmentpath.is_none() && tree.codedir.is_none() {
+        tree.datadir = tree.datadir.or_else(|| site.datadir.clone());
+        tree.config = site.existing("config", site.config.as_deref())?;
+        tree.environmentpath = site.existing("environmentpath", site.environmentpath.as_deref())?;
+    }
+    if tree.global_config.is_none() && tree.confdir.is_none() {
+        tree.global_config = site.existing("global-config", site.global_config.as_deref())?;
+    }
+    tree.systems.clone_from(&site.systems);
+    tree.assume_missing_of_site.clone_from(&site.assume_missing);
+    tree.environment = tree.environment.or_else(|| site.environment.clone());
+    tree.modulepath = tree.modulepath.or_else(|| site.modulepath.clone());
+    tree.basemodulepath = tree.basemodulepath.or_else(|| site.basemodulepath.clone());
+    tree.dialect = tree.dialect.or(site.dialect);
+    if tree.manifest.is_none() {
+        tree.manifest = site.existing("manifest", site.manifest.as_deref())?;
+    }
+    tree.directory.clone_from(&site.directory);
+    Ok(tree)
+}
+
+fn with_search(mut tree: TreeOptions, result: Result<Found, Diagnostics>) -> TreeOptions {
+    if let Ok(found) = &result {
+        found.add_to(&mut tree);
+    }
+    TreeOptions { search: Some(result), ..tree }
+}
+
+/// The parts of a site. Each field is the option with the same name.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Found {
+    pub config: Option<PathBuf>,
+    pub global_config: Option<PathBuf>,
+    pub environmentpath: Option<PathBuf>,
+    pub environment: Option<String>,
+    pub datadir: Option<PathBuf>,
+    pub manifest: Option<PathBuf>,
+    pub modulepath: Vec<String>,
+    /// Whether the files are in a git repository, and so not where a server has them.
+    pub is_checkout: bool,
+    /// The directories in `modulepath` that Puppet would not search by default.
+    more_modules: Vec<String>,
+    /// The environment's directory, if no file says where its modules are.
+    unconfigured: Option<PathBuf>,
+    /// The hierarchies that were passed over.
+    others: Vec<PathBuf>,
+    is_for_tests: bool,
+    /// Whether the user has named the hierarchy, or the main manifest of code without one.
+    is_named: bool,
+    /// The directory of the code, if it has no hierarchy.
+    only_code: Option<PathBuf>,
+}
+
+impl Found {
+    /// `directory` is where the user works, and starts all paths. Returns `None` if there is no hierarchy at all.
+    fn search(
+        directory: &Path,
+        may_go_up: bool,
+        listing: &Listing,
+    ) -> Result<Option<Self>, Diagnostics> {
+        let repository = settings::find(directory, ".git");
+        let top = repository.as_deref().filter(|_| may_go_up).unwrap_or(directory);
+        let found = match nearest(directory, top) {
+            None => among_candidates(directory, top, listing)?,
+            nearest => nearest,
+        };
+        let Some(mut found) = found else { return Ok(None) };
+        found.is_checkout = repository.is_some();
+        if found.is_checkout || !may_go_up {
+            parts::complete(&mut found, directory);
+        }
+        Ok(Some(found))
+    }
+
+    /// Finds the modules of an environment that has no hierarchy.
+    pub(crate) fn of_code(directory: &Path) -> Self {
+        let mut found = Self { config: Some(directory.join("hiera.yaml")), ..Self::default() };
+        parts::complete(&mut found, directory);
+        found
+    }
+
+    /// Finds the parts around a hierarchy that an option names, if that has its data only on a server.
+    pub(crate) fn around(options: &TreeOptions) -> Option<Self> {
+        let TreeOptions { directory, config, global_config, .. } = options;
+        let is_only_hierarchy = match (config, global_config) {
+            (Some(file), None) => file.is_file(),
+            (None, Some(_)) => !directory.join("hiera.yaml").is_file(),
+            _ => false,
+        };
+        let others =
+            [&options.datadir, &options.environmentpath, &options.confdir, &options.codedir];
+        if !is_only_hierarchy || others.iter().any(|it| it.is_some()) {
+            return None;
+        }
+        settings::find(directory, ".git")?;
+        let mut found = Self {
+            config: config.clone(),
+            global_config: global_config.clone(),
+            is_named: true,
+            ..Self::default()
+        };
+        parts::complete(&mut found, directory);
+        found.datadir.is_some().then_some(found)
+    }
+
+    /// Sets the options that are not given.
+    pub(crate) fn add_to(&self, options: &mut TreeOptions) {
+        options.config.clone_from(&self.config);
+        options.global_config.clone_from(&self.global_config);
+        options.environmentpath.clone_from(&self.environmentpath);
+        options.environment = options.environment.take().or_else(|| self.environment.clone());
+        options.datadir = options.datadir.take().or_else(|| self.datadir.clone());
+        options.manifest = options.manifest.take().or_else(|| self.manifest.clone());
+        if options.modulepath.is_none()
+            && options.basemodulepath.is_none()
+            && !self.modulepath.is_empty()
+        {
+            options.modulepath = Some(self.modulepath.join(":"));
+        }
+    }
+
+    /// Returns the environment's directory, if the module path of the options is a guess.
+    pub(crate) fn guessed_root(&self, options: &TreeOptions) -> Option<&Path> {
+        let own = self.modulepath.join(":");
+        let is_guessed = options.basemodulepath.is_none()
+            && options.modulepath.as_ref().is_none_or(|it| *it == own);
+        if is_guessed { self.unconfigured.as_deref() } else { None }
+    }
+
+    /// If the module path of the options is a guess, adds the directories that only another version has.
+    pub(crate) fn add_modules_of(&self, tree: &Tree, options: &mut TreeOptions) {
+        let Some(root) = self.guessed_root(options) else { return };
+        let mut all = tree.layout().module_path.clone();
+        let known = all.len();
+        all.extend(parts::vanished_module_directories(root, tree.files()));
+        if all.len() > known {
+            options.modulepath = Some(all.join(":"));
+        }
+    }
+
+    /// Whether real hosts may read another hierarchy.
+    pub(crate) fn is_a_guess(&self) -> bool {
+        self.is_for_tests || !self.others.is_empty()
+    }
+
+    /// Says in one line what is used, unless that is simply `hiera.yaml` in `directory`.
+    pub(crate) fn note(&self, directory: &Path) -> Option<Diagnostic> {
+        let is_plain = self.config.as_ref().is_some_and(|it| *it == directory.join("hiera.yaml"));
+        let is_expected = if self.only_code.is_some() { self.is_named } else { is_plain };
+        if is_expected && self.datadir.is_none() && self.more_modules.is_empty() {
+            return None;
+        }
+        let advice = if self.is_named { "" } else { "; `strata init` saves this" };
+        let message = format!("using {}{advice}", self.description());
+        Some(Diagnostic::info("site-found", message))
+    }
+
+    /// For example "`puppet/hiera.yaml`, with the modules in `vendor`".
+    pub(crate) fn description(&self) -> String {
+        let mut text = match &self.only_code {
+            Some(root) => {
+                format!("the Puppet code in {}, which has no `hiera.yaml`", listed([&**root]))
+            }
+            None => listed(self.main_path()),
+        };
+        if self.is_for_tests {
+            text.push_str(", which is probably for tests");
+        } else if self.global_config.is_some() && self.environmentpath.is_none() {
+            text.push_str(" as the global layer");
+        }
+        if !self.others.is_empty() {
+            text = format!("{text} (not {})", listed(self.others.iter().map(PathBuf::as_path)));
+        }
+        let mut parts = Vec::new();
+        if let Some(datadir) = &self.datadir {
+            parts.push(format!("the data in {}", listed([datadir.as_path()])));
+        }
+        if !self.more_modules.is_empty() {
+            parts.push(format!("modules in {}", listed(self.more_modules.iter().map(Path::new))));
+        }
+        if parts.is_empty() { text } else { format!("{text}, with {}", parts.join(" and ")) }
+    }
+
+    /// Returns the main manifest for a site file, which needs it only if there is no hierarchy.
+    pub(crate) fn main_manifest(&self) -> Option<PathBuf> {
+        self.manifest.clone().or_else(|| Some(self.only_code.as_ref()?.join("manifests")))
+    }
+
+    fn main_path(&self) -> Option<&Path> {
+        self.environmentpath.as_deref().or(self.config.as_deref()).or(self.global_config.as_deref())
+    }
+
+    /// Takes a file as the layer that it can be. One that lies apart from the code is what a server gets as its global layer.
+    fn of_config(config: PathBuf) -> Self {
+        let directory = config.parent().unwrap_or(Path::new(""));
+        let is_deployed = !is_environment(directory) && directory.iter().any(|it| it == "files");
+        if is_deployed || needs_global_layer(&config.slashed()) {
+            Self { global_config: Some(config), ..Self::default() }
+        } else {
+            Self { config: Some(config), ..Self::default() }
+        }
+    }
+
+    /// Looks for `hiera.yaml` and for a directory of environments in one directory.
+    fn in_directory(directory: &Path) -> Option<Self> {
+        let config = Some(directory.join("hiera.yaml")).filter(|it| it.is_file());
+        for name in ["environments", "code/environments"] {
+            let base = directory.join(name);
+            let names = trees_in(&base.slashed());
+            let has_default = names.iter().any(|it| it == DEFAULT_ENVIRONMENT);
+            // With Hiera 3, the environments have only the code.
+            let has_code = base.join(DEFAULT_ENVIRONMENT).join("manifests").is_dir();
+            // With code beside it, `hiera.yaml` is an environment's own.
+            let is_global = config.is_some() && !is_environment(directory);
+            if !names.is_empty() && config.is_none() || is_global && (!names.is_empty() || has_code)
+            {
+                return Some(Self {
+                    // Left unset, each host chooses its environment.
+                    environment: names.first().filter(|_| !has_default).cloned(),
+                    environmentpath: Some(base),
+                    global_config: config,
+                    ..Self::default()
+                });
+            }
+        }
+        config.map(Self::of_config)
+    }
+}
+
+/// Whether a directory has the code of an environment.
+fn is_environment(directory: &Path) -> bool {
+    directory.join("environment.conf").is_file()
+        || directory.join("manifests/site.pp").is_file()
+            && !directory.join("manifests/init.pp").is_file()
+}
+
+/// Looks in the working directory, and in those above it up to `top`.
+fn nearest(directory: &Path, top: &Path) -> Option<Found> {
+    let steps = real(directory).strip_prefix(real(top)).map_or(0, |rest| rest.iter().count());
+    let mut current = directory.to_owned();
+    for step in 0..=steps {
+        // A user below a module of a control repository means the site.
+        let is_inner_module = 0 < step && step < steps && candidates::is_module(&real(&current));
+        if !is_inner_module && let Some(found) = Found::in_directory(&current) {
+            return Some(found);
+        }
+        // The `hiera.yaml` above an environment is not its own.
+        if is_environment(&current) {
+            break;
+        }
+        current.push("..");
+    }
+    None
+}
+
+fn among_candidates(
+    directory: &Path,
+    top: &Path,
+    listing: &Listing,
+) -> Result<Option<Found>, Diagnostics> {
+    let mut all = candidates::below(directory, listing);
+    if all.iter().all(|it| it.is_for_tests) && top != directory {
+        all = candidates::below(top, listing);
+    }
+    // Repositories of other tools have a `metadata.json` too.
+    let has_puppet_code = ["manifests", "hiera.yaml", "functions", "types", "lib/puppet"]
+        .iter()
+        .any(|it| top.join(it).exists());
+    let is_module = has_puppet_code
+        && candidates::is_module(&real(top))
+        && all.iter().all(|it| it.is_for_tests);
+    if is_module {
+        return Ok(Some(Found { config: Some(top.join("hiera.yaml")), ..Found::default() }));
+    }
+    let own: Vec<_> = all.iter().filter(|it| !it.is_for_tests).collect();
+    let beside_code: Vec<_> = own.iter().copied().filter(|it| it.is_beside_code()).collect();
+    let chosen = match (&all[..], &own[..], &beside_code[..]) {
+        ([], ..) => return Ok(None),
+        ([only], ..) => only,
+        (_, [only], _) | (.., [only]) => *only,
+        _ => for_production(&own).ok_or_else(|| several(&all))?,
+    };
+    let parent = chosen.path.parent().unwrap_or(top);
+    let found = match Found::in_directory(parent) {
+        Some(found) if chosen.path.ends_with("hiera.yaml") || chosen.path.is_dir() => found,
+        _ => Found::of_config(chosen.path.clone()),
+    };
+    let others = all.iter().filter(|it| it.path != chosen.path).map(|it| it.path.clone());
+    Ok(Some(Found { others: others.collect(), is_for_tests: chosen.is_for_tests, ..found }))
+}
+
+fn for_production<'c>(candidates: &[&'c Candidate]) -> Option<&'c Candidate> {
+    let named: Vec<_> = candidates.iter().filter(|it| it.is_for_production).collect();
+    if let [only] = named[..] { Some(only) } else { None }
+}
+
+fn nothing_in(directory: &Path) -> Diagnostics {
+    match projects::below(directory) {
+        Ok(Some(project)) => return projects::unnamed(&project),
+        Ok(None) => {}
+        Err(several) => return several,
+    }
+    let hint = match settings::find(directory, "hiera.yaml") {
+        _ if is_environment(directory) => {
+            "pass the Puppet server's hiera.yaml with `--global-config FILE --datadir DIR`"
+                .to_owned()
+        }
+        _ if directory.join("main.hcl").is_file() => FOR_PROJECT.to_owned(),
+        Some(above) => {
+            format!("run Strata in `{0}`, or pass `--config {0}/hiera.yaml`", above.slashed())
+        }
+        None if code::has_manifests(directory) => "name the main manifest with `--manifest`".to_owned(),
+        None => "list any files under `[[settings]]` in `strata.toml`, run `strata merge FILE…`, or pass a hiera.yaml with `--config`"
+            .to_owned(),
+    };
+    no_site().hint(hint).into()
+}
+
+/// Like [`nothing_in`], for `strata init`, which has no options.
+pub(crate) fn nothing_to_describe(directory: &Path) -> Diagnostics {
+    let hint = match settings::find(directory, "hiera.yaml") {
+        _ if is_environment(directory) => {
+            "write `strata.toml` yourself, with the server's `global-config` and `datadir` under `[site]`".to_owned()
+        }
+        _ if directory.join("main.hcl").is_file() => FOR_PROJECT.to_owned(),
+        Some(above) => format!("run it in `{}`", above.slashed()),
+        None => "write `strata.toml` yourself, with `files = [\"base.yaml\", \"{environment}.yaml\"]` under `[[settings]]`".to_owned(),
+    };
+    no_site().hint(hint).into()
+}
+
+fn several(all: &[Candidate]) -> Diagnostics {
+    let mut error = Diagnostic::error("usage", "found more than one Hiera tree");
+    for candidate in all.iter().take(MAX_LISTED) {
+        let remark = if candidate.is_for_tests { ", probably for tests" } else { "" };
+        error = error.note(format!("{}{remark}", listed([candidate.path.as_path()])));
+    }
+    if all.len() > MAX_LISTED {
+        error = error.note(format!("and {} more", all.len() - MAX_LISTED));
+    }
+    error
+        .hint("run Strata in the directory of one, or pass it with `--config` or `--global-config`")
+        .into()
+}

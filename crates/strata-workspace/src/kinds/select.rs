@@ -1,0 +1,199 @@
+//! Narrows the list of sites by `--environment`, `--node`, `--where` and keys.
+//!
+//! Each name goes to the sites that have such a host. A name that no site has goes to the first one, which may
+//! answer for any name, or else reports it.
+
+use strata_diagnostics::{Diagnostic, Diagnostics, ambiguous_name, full_name};
+use strata_hiera::{Facts, LookupKey};
+use strata_site::samples::{Sample, label};
+use strata_site::{Selection, host_name};
+
+use super::Sites;
+use crate::hosts::has_host;
+use crate::{Options, Select, Settings, Workspace};
+
+impl Sites {
+    /// Like [`Self::find`], but keeps only the sites that have one of some keys, or else the first.
+    ///
+    /// The facts of a host are quicker to find than further sites, so a first site that has them is the only one.
+    pub fn with_keys(
+        settings: &Settings,
+        options: &Options,
+        keys: &[String],
+    ) -> Result<Self, Diagnostics> {
+        let names = &options.select.names;
+        let is_enough = |site: &Workspace| {
+            options.facts.is_some() || !names.is_empty() && site.has_facts_of(names)
+        };
+        Self::all(settings, options, &is_enough)?.selected_by(options, keys)
+    }
+
+    pub(super) fn selected_by(
+        mut self,
+        given: &Options,
+        keys: &[String],
+    ) -> Result<Self, Diagnostics> {
+        if let Some(name) = given.tree.environment.as_deref().filter(|_| self.selected.len() > 1) {
+            self.keep(self.selected.iter().map(|site| site.takes_environment(name)).collect());
+        }
+        if given.select.is_given() && self.selected.len() > 1 {
+            let hosts = self.hosts();
+            let names = self.names_by_site(&given.select.names, &hosts)?;
+            let mut are_selected = Vec::new();
+            for ((site, names), hosts) in self.selected.iter_mut().zip(names).zip(&hosts) {
+                let has_name = given.select.names.is_empty() || !names.is_empty();
+                site.select(Select { names, ..given.select.clone() });
+                are_selected.push(has_name && site.meets_condition(hosts));
+            }
+            self.keep(are_selected);
+        }
+        if !keys.is_empty() && self.selected.len() > 1 {
+            self.keep(self.selected.iter().map(|site| site.has_one_of(keys)).collect());
+        }
+
+        // The options that say how to read a site may have gone to one that is left out.
+        let first = &mut self.selected[0];
+        if !first.is_meant_by(given) {
+            *first = first
+                .with_all_of(&Options { select: first.given.select.clone(), ..given.clone() })?;
+        }
+        self.tell_guess();
+        Ok(self)
+    }
+
+    /// If no site is wanted, the first one stays, and says why.
+    fn keep(&mut self, mut are_wanted: Vec<bool>) {
+        are_wanted[0] |= !are_wanted.contains(&true);
+        let mut are_wanted = are_wanted.into_iter();
+        self.left_out.extend(self.selected.extract_if(.., |_| are_wanted.next() == Some(false)));
+    }
+
+    /// Lists the hosts or the samples of each site. A site that fails has none.
+    fn hosts(&self) -> Vec<Vec<Facts>> {
+        let of_site = |site: &Workspace| match site.read_hosts_quietly(None)?.0 {
+            hosts if hosts.is_empty() => Ok(site.samples()?.iter().map(Sample::host).collect()),
+            hosts => Ok::<_, Diagnostics>(hosts),
+        };
+        self.selected.iter().map(|site| of_site(site).unwrap_or_default()).collect()
+    }
+
+    /// Hands each name or glob to the sites that have such a host.
+    fn names_by_site(
+        &self,
+        wanted: &[String],
+        hosts: &[Vec<Facts>],
+    ) -> Result<Vec<Vec<String>>, Diagnostics> {
+        let labels: Vec<Vec<&str>> =
+            hosts.iter().map(|all| all.iter().map(|it| label(host_name(it))).collect()).collect();
+        let all_labels = labels.concat();
+        let mut by_site = vec![Vec::new(); hosts.len()];
+        for name in wanted {
+            let mut full = full_name(label(name), all_labels.iter().copied());
+            if self.selected[0].about().has_facts {
+                // `db` is `db.example.com`, even beside a stack `infra/db`.
+                full = full.or_else(|| full_name(name, labels[0].iter().copied()));
+            }
+            if full.is_none()
+                && let Some(error) = ambiguous_name("site-selection", name, &all_labels)
+            {
+                return Err(error.into());
+            }
+            let pattern = [full.unwrap_or(name).to_owned()];
+            let selection = Selection::new(&pattern, None, self.selected[0].sources())?;
+            let has_it = |own: &[&str]| match full {
+                Some(full) => own.contains(&full),
+                None => selection.any_of_names(own, None, |_| None).is_ok(),
+            };
+            let owners: Vec<_> = (0..hosts.len()).filter(|at| has_it(&labels[*at])).collect();
+            for at in if owners.is_empty() { vec![0] } else { owners } {
+                by_site[at].push(name.clone());
+            }
+        }
+        Ok(by_site)
+    }
+
+    /// Replaces the notes of several guesses with one line.
+    fn tell_guess(&mut self) {
+        let guesses: Vec<_> =
+            self.selected.iter().filter_map(|it| it.options.tree.guess.clone()).collect();
+        if let [others @ .., last] = &guesses[..]
+            && !others.is_empty()
+        {
+            let message =
+                format!("guessed {}, and {last}; `strata init` saves this", others.join(", "));
+            self.selected.iter_mut().for_each(Workspace::leave_guess_to_others);
+            self.selected[0].add_warnings([Diagnostic::info("site-found", message).into()]);
+        }
+    }
+}
+
+impl Workspace {
+    /// Opens the first site of a repository, or the one whose hosts have all these names.
+    #[expect(clippy::needless_pass_by_value, reason = "released")]
+    pub fn with_hosts(
+        settings: Settings,
+        options: Options,
+        names: &[String],
+    ) -> Result<Self, Diagnostics> {
+        let is_enough = |site: &Self| options.facts.is_some() || site.has_facts_of(names);
+        let mut sites = Sites::all(&settings, &options, &is_enough)?;
+        if sites.selected.len() > 1 {
+            let by_site = sites.names_by_site(names, &sites.hosts())?;
+            if let Some(at @ 1..) = by_site.iter().position(|own| own.len() == names.len()) {
+                return sites.selected[at].with_all_of(&options);
+            }
+        }
+        Ok(sites.selected.swap_remove(0))
+    }
+
+    /// Whether a selected host has the root of one of some keys. A site that fails has none.
+    pub fn has_one_of(&self, keys: &[String]) -> bool {
+        // The question must leave no warning, and no hosts that later options would change.
+        let Ok(fleet) = self.snapshot().any_fleet() else { return false };
+        let mut keys =
+            keys.iter().filter_map(|key| LookupKey::parse(key, self.options.tree.dialect()).ok());
+        keys.any(|key| fleet.has_root_of(&key))
+    }
+
+    fn has_facts_of(&self, names: &[String]) -> bool {
+        names.iter().all(|name| self.facts_path().is_ok_and(|facts| has_host(&facts, name)))
+    }
+
+    /// Opens this site again, with options that it must all take.
+    fn with_all_of(&self, given: &Options) -> Result<Self, Diagnostics> {
+        let mut given = given.clone();
+        given.tree.kind = Some(self.about().name);
+        let mut site = Self::with_settings(self.settings.clone(), given)?;
+        site.label.clone_from(&self.label);
+        Ok(site)
+    }
+
+    pub(crate) fn select(&mut self, select: Select) {
+        self.given.select.clone_from(&select);
+        self.options.select = select;
+        self.hosts.take();
+    }
+
+    /// With one Hiera tree, any name is an environment.
+    fn takes_environment(&self, name: &str) -> bool {
+        let takes_any = self.about().has_samples && !self.options.tree.has_environments();
+        self.given.tree.environment.is_some() && (takes_any || self.has_environment(name))
+    }
+
+    pub(crate) fn has_environment(&self, name: &str) -> bool {
+        let is_host = || self.host_names().is_ok_and(|all| all.iter().any(|it| it == name));
+        self.environments().iter().any(|it| it == name) || !self.about().has_facts && is_host()
+    }
+
+    /// A condition that fails for some host counts as met, so that the site reports the error.
+    fn meets_condition(&self, hosts: &[Facts]) -> bool {
+        if self.options.select.condition.is_none() {
+            return true;
+        }
+        let Ok(selection) = self.selection() else { return true };
+        let names: Vec<_> = hosts.iter().map(host_name).collect();
+        let met =
+            || selection.any_of_names(&names, self.environment(), |at| Some(hosts[at].clone()));
+        selection.is_about(hosts) && !met().is_ok_and(|it| it.is_empty())
+    }
+}

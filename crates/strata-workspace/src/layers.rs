@@ -1,0 +1,94 @@
+//! Opens the fleet of any site but a Hiera tree.
+
+use std::sync::{Arc, LazyLock};
+use std::time::{SystemTime, UNIX_EPOCH};
+
+use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_files::{DecryptSops, Files};
+use strata_hiera::Facts;
+use strata_site::AnyFleet;
+use strata_site::layered::{LayeredFleet, Reading};
+
+use crate::project::Outside;
+use crate::terraform::InCache;
+use crate::{Options, Workspace};
+
+/// Both sides of a diff must have the same time.
+static START: LazyLock<Option<i128>> = LazyLock::new(|| {
+    i128::try_from(SystemTime::now().duration_since(UNIX_EPOCH).ok()?.as_nanos()).ok()
+});
+
+impl Workspace {
+    /// Like [`Self::fleet`], for any kind of site.
+    pub fn any_fleet(&self) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
+        if self.about().has_samples {
+            return Ok(self.fleet()?);
+        }
+        Ok(self.kind().fleet(self, &self.real_hosts()?)?.into())
+    }
+
+    /// Resolves the layers of one host. Without `sops`, encrypted values are opaque.
+    pub fn project_of_one(
+        &self,
+        host: Facts,
+        sops: Option<Arc<dyn DecryptSops>>,
+    ) -> Result<LayeredFleet, Diagnostics> {
+        let mut reading = self.reading();
+        reading.wants_all_files = false;
+        reading.sops = sops;
+        self.checked_layers(&reading, &[host].into())
+    }
+
+    /// Returns the selected hosts. Without any it fails, because only a Hiera tree has samples.
+    pub(crate) fn real_hosts(&self) -> Result<Arc<[Facts]>, Diagnostics> {
+        let site = self.hosts()?;
+        if site.all.is_empty() && site.new.is_none() {
+            return Err(self.no_hosts()?.into());
+        }
+        self.selected_hosts()
+    }
+
+    /// Fails if the site cannot be read at all.
+    pub(crate) fn checked_layers(
+        &self,
+        reading: &Reading,
+        hosts: &Arc<[Facts]>,
+    ) -> Result<LayeredFleet, Diagnostics> {
+        let fleet = self.kind().layers(reading, hosts)?;
+        self.warn(fleet.warnings());
+        match fleet.errors() {
+            Some(errors) => Err(errors.clone()),
+            None => Ok(fleet),
+        }
+    }
+
+    /// Reads the working tree into [`Self::sources`].
+    pub(crate) fn reading(&self) -> Reading {
+        let mut reading = reading(&self.version.files, &self.outside(), self.sources());
+        reading.modules = Arc::clone(&self.version.modules);
+        reading
+    }
+
+    /// Reads any version of the files into sources of its own.
+    pub(crate) fn reading_of(&self, files: &Arc<dyn Files>) -> Reading {
+        reading(files, &self.outside(), &Arc::default())
+    }
+
+    pub(crate) fn outside(&self) -> Arc<Outside> {
+        let beside = Options { facts: None, ..self.options.clone() }.facts_path().ok();
+        let of_site = self.settings.facts.clone().or(beside).filter(|path| path.exists());
+        Arc::new(Outside::new(self.options.tree.cache.clone(), self.given.facts.clone(), of_site))
+    }
+}
+
+pub(crate) fn reading(
+    files: &Arc<dyn Files>,
+    outside: &Arc<Outside>,
+    sources: &Arc<SourceMap>,
+) -> Reading {
+    let mut reading = Reading::new(Arc::clone(files), Arc::clone(sources));
+    reading.now = *START;
+    reading.fetched = InCache::of(outside.cache.as_ref());
+    reading.outside = Some(outside.clone());
+    reading
+}

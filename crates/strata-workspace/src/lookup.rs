@@ -1,0 +1,166 @@
+//! Looks up keys for one host of any kind of site, as `strata lookup` does.
+
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_fetch::vault::Vault;
+use strata_files::DecryptSops;
+use strata_hiera::{Answer, Dialect, Explanation, Facts, FoundIn, LookupKey, Query, UnknownLevel};
+use strata_site::AnyFleet;
+use strata_site::layered::LayeredFleet;
+use strata_value::Value;
+
+use crate::{Workspace, only_for_hiera};
+
+/// The arguments of `strata lookup` that say how to open a host.
+#[derive(Default)]
+#[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "the options are independent")]
+pub struct LookupOptions {
+    /// The keys that will be asked for.
+    pub keys: Vec<String>,
+    /// The merge that replaces that of the data.
+    pub merge: Option<Value>,
+    /// Whether to merge as the code does that reads the first key.
+    pub follows_code: bool,
+    /// Whether the answers will be explained, which hides all secrets.
+    pub is_explained: bool,
+    /// Whether they will be shown with their locations, which hides them too.
+    pub is_blamed: bool,
+    /// Whether to leave eyaml encrypted.
+    pub keeps_ciphertext: bool,
+    /// Whether to sum up in one warning what a host without facts lacks.
+    pub sums_up_warnings: bool,
+    /// Without it, the levels of Vault are unknown.
+    pub vault: Option<Vault>,
+    /// Without it, the encrypted values of layers are opaque.
+    pub sops: Option<Arc<dyn DecryptSops>>,
+}
+
+impl Workspace {
+    /// Opens one host, and passes it to `ask`.
+    pub fn look_up<T>(
+        &self,
+        host: &Facts,
+        options: LookupOptions,
+        mut ask: impl FnMut(&dyn HostLookup) -> T,
+    ) -> Result<T, Diagnostics> {
+        let mut answer = None;
+        self.kind().look_up(self, host, options, &mut |host| answer = Some(ask(host)))?;
+        Ok(answer.expect("each kind asks once"))
+    }
+}
+
+/// One host of any kind of site. The methods with a default are for what only Hiera has.
+///
+/// It may gain methods, so it is not meant to be implemented elsewhere.
+pub trait HostLookup {
+    /// The files that origins refer to.
+    fn sources(&self) -> &SourceMap;
+
+    /// The rules for keys.
+    fn dialect(&self) -> Dialect {
+        Dialect::Hiera
+    }
+
+    /// The merge that the options ask for.
+    fn merge(&self) -> Option<&Value> {
+        None
+    }
+
+    /// The fleet whose only host this is. A plain lookup in a Hiera tree needs none.
+    fn fleet(&self) -> Option<&dyn AnyFleet>;
+
+    /// Returns the value of the first key that exists.
+    fn query(&self, keys: &[&str], query: &Query<'_>) -> Result<Option<Answer>, Diagnostics>;
+
+    /// Returns the value of one key.
+    fn query_key(&self, key: &LookupKey, query: &Query<'_>) -> Result<Option<Answer>, Diagnostics>;
+
+    /// The explanation has its secrets marked.
+    fn explain(&self, key: &LookupKey, query: &Query<'_>) -> Explanation;
+
+    /// Lists all root keys, and the levels that may have more.
+    fn keys(&self) -> Result<(Vec<LookupKey>, Vec<UnknownLevel>), Diagnostics>;
+
+    /// Lists the root keys that a missing one may be meant as.
+    fn sibling_keys(&self, key: &LookupKey) -> Vec<LookupKey>;
+
+    /// Also marks the secrets that a plain lookup prints.
+    fn with_secrets_marked(&self, key: &LookupKey, value: &Value) -> Value;
+
+    /// Returns `--explain-options` as text and as data.
+    fn explain_options(&self, _key: Option<&LookupKey>) -> Result<(String, Value), Diagnostics> {
+        Err(only_for_hiera("`--explain-options`"))
+    }
+
+    /// Returns the lines that follow an explanation.
+    fn after_explanation(&self) -> String {
+        String::new()
+    }
+
+    /// Hides the parts of messages that may be from a secret.
+    fn safe_to_show(&self, messages: Diagnostics) -> Diagnostics {
+        messages
+    }
+
+    /// Takes the warnings of the lookups so far.
+    fn take_warnings(&self) -> Diagnostics {
+        Diagnostics::new()
+    }
+
+    /// Lists the reasons why the real host may get something else. `found` is the only key, if it has a value.
+    fn notes(&self, _found: Option<&str>) -> Vec<Diagnostics> {
+        Vec::new()
+    }
+}
+
+/// The fleet must have one host.
+impl HostLookup for LayeredFleet {
+    fn sources(&self) -> &SourceMap {
+        self.source_map()
+    }
+
+    fn fleet(&self) -> Option<&dyn AnyFleet> {
+        Some(self)
+    }
+
+    fn query(&self, keys: &[&str], query: &Query<'_>) -> Result<Option<Answer>, Diagnostics> {
+        for key in keys {
+            let key = LookupKey::parse(key, self.dialect()).map_err(|error| *error)?;
+            if let Some(answer) = self.query_key(&key, query)? {
+                return Ok(Some(answer));
+            }
+        }
+        let default = keys.first().zip(query.default);
+        Ok(default.map(|(key, value)| Answer {
+            key: (*key).to_owned(),
+            value: value.clone(),
+            found_in: FoundIn::Default,
+        }))
+    }
+
+    fn query_key(&self, key: &LookupKey, _: &Query<'_>) -> Result<Option<Answer>, Diagnostics> {
+        let answer =
+            |value| Answer { key: key.as_str().to_owned(), value, found_in: FoundIn::Data };
+        Ok(self.value(0, key)?.map(answer))
+    }
+
+    fn explain(&self, key: &LookupKey, query: &Query<'_>) -> Explanation {
+        AnyFleet::explain(self, 0, key, query)
+    }
+
+    fn keys(&self) -> Result<(Vec<LookupKey>, Vec<UnknownLevel>), Diagnostics> {
+        // A host that fails may seem to have no keys.
+        self.value(0, &LookupKey::root_only(""))?;
+        Ok((self.keys_to_print(0).into_iter().cloned().collect(), Vec::new()))
+    }
+
+    fn sibling_keys(&self, _: &LookupKey) -> Vec<LookupKey> {
+        self.keys_of(0).into_iter().cloned().collect()
+    }
+
+    fn with_secrets_marked(&self, key: &LookupKey, value: &Value) -> Value {
+        Self::with_secrets_marked(self, key, value)
+    }
+}
