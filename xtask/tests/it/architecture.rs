@@ -133,6 +133,52 @@ fn the_layers_of_the_site_crate_import_only_downwards() {
     }
 }
 
+/// All other code reads `About`, or calls a method that each kind has.
+#[test]
+fn few_files_ask_for_the_kind_of_a_site() {
+    const QUESTIONS: [&str; 16] = [
+        ".hiera()",
+        ".layered()",
+        ".by_kind(",
+        "FleetKind::",
+        ".form::<",
+        "site_of_kind",
+        ".project()",
+        "Some(Project::",
+        ".has_stacks",
+        ".has_own_hosts()",
+        ".kind_name()",
+        "Compared::Stacks",
+        "ABOUT_",
+        "about.name == \"",
+        "about().name == \"",
+        "noun == ",
+    ];
+    const OWN_FOLDERS: [&str; 9] = [
+        "site/src/kinds/",
+        "site/src/questions/diff/catalogs/",
+        "site/src/questions/diff/layered/",
+        "site/src/questions/lint/layered/",
+        "workspace/src/kinds/",
+        "workspace/src/hiera/",
+        "workspace/src/project/",
+        "workspace/src/terraform/",
+        "workspace/src/plain/",
+    ];
+    let crates = Path::new(env!("CARGO_MANIFEST_DIR")).join("../crates");
+    let mut asking = Vec::new();
+    for name in ["site", "workspace", "cli", "server", "ide", "lsp"] {
+        for (path, text) in sources_in(&crates.join(format!("strata-{name}/src"))) {
+            let path = path.to_string_lossy().replace('\\', "/");
+            let is_own = OWN_FOLDERS.iter().any(|folder| path.contains(folder));
+            if !is_own && QUESTIONS.iter().any(|question| text.contains(question)) {
+                asking.push(path);
+            }
+        }
+    }
+    assert!((1..=25).contains(&asking.len()), "{} files ask: {asking:#?}", asking.len());
+}
+
 /// Lists the files of Rust at or below a path, each with its text.
 fn sources_in(path: &Path) -> Vec<(PathBuf, String)> {
     if path.extension().is_some_and(|it| it == "rs") {

@@ -64,6 +64,11 @@ fn an_edit_of_yaml_changes_one_thing() {
 }
 
 #[test]
+fn each_changed_file_of_a_mixed_repository_is_mentioned() {
+    law(&["git"], "sites.py", sample_or(30, 300));
+}
+
+#[test]
 fn settings_merge_as_in_yq() {
     law(&["yq"], "settings.py", sample_or(15, 300));
 }
