@@ -33,6 +33,7 @@ mod files;
 mod glob;
 pub mod limits;
 mod memory;
+mod old_and_new;
 pub mod path;
 
 pub use changes::Changes;
@@ -43,3 +44,4 @@ pub use error::{Cause, FileError, SourceError};
 pub use files::{Contents, Entries, Files, glob_by_listing};
 pub use glob::escape_glob;
 pub use memory::Memory;
+pub use old_and_new::{DiffSide, OldAndNew};
