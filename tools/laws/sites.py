@@ -22,6 +22,7 @@ SITES = {
         "hiera.yaml": "version: 5\nhierarchy: [{name: Common, path: common.yaml}]\n",
         "data/common.yaml": f"port: {OLD}\n",
         "facts/web1.yaml": "role: web\n",
+        "manifests/site.pp": "notify { 'port': message => lookup('port') }\n",
     },
     "project": {
         "main.hcl": 'variable "workers" { type = number }\n'

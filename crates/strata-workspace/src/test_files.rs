@@ -33,19 +33,42 @@ pub(crate) fn id(test: &Test) -> (Location, String) {
     (test.location().clone(), test.name().to_owned())
 }
 
+/// A file of tests, or a directory of them.
+struct Place {
+    path: PathBuf,
+    /// The position of the first site that has it.
+    owner: usize,
+    /// Whether it is for Strata. A directory `tests` without a site file may be that of any tool.
+    is_certain: bool,
+}
+
+/// Lists the given paths, or else the directory beside each site file and in each site.
+fn places(sites: &[&Workspace], options: &TestOptions) -> Result<Vec<Place>, Diagnostics> {
+    let of_first = |path| Place { path, owner: 0, is_certain: true };
+    if !options.files.is_empty() {
+        return Ok(options.files.iter().cloned().map(of_first).collect());
+    }
+    let mut places = vec![of_first(sites[0].tests_directory()?)];
+    for (owner, site) in sites.iter().enumerate() {
+        let in_home = layout::beside_tree(&site.options.tree, DIRECTORY);
+        for (path, is_certain) in [(site.tests_directory(), site.label.is_some()), (in_home, false)]
+        {
+            if let Ok(path) = path
+                && !places.iter().any(|place| real(&path).starts_with(real(&place.path)))
+            {
+                places.push(Place { path, owner, is_certain });
+            }
+        }
+    }
+    Ok(places)
+}
+
 impl<'s> Suite<'s> {
     pub(crate) fn read(sites: &[&'s Workspace], options: &TestOptions) -> Result<Self, Report> {
         let by_site = sites.iter().map(|_| Vec::new()).collect();
         let mut suite = Self { by_site, owners: BTreeMap::new(), notes: Diagnostics::new() };
-        let mut places: Vec<_> = options.files.iter().map(|path| (0, path.clone())).collect();
-        if places.is_empty() {
-            places.push((0, sites[0].tests_directory().map_err(unlocated)?));
-            for (at, site) in sites.iter().enumerate() {
-                let is_new = |path: &PathBuf| places.iter().all(|(_, it)| real(it) != real(path));
-                places.extend(site.tests_directory().ok().filter(is_new).map(|path| (at, path)));
-            }
-        }
-        for (owner, place) in &places {
+        let places = places(sites, options).map_err(unlocated)?;
+        for Place { path: place, owner, is_certain } in &places {
             let mut paths = vec![place.clone()];
             if options.files.is_empty() || place.is_dir() {
                 let found = files_in(place).map_err(unlocated)?;
@@ -59,8 +82,7 @@ impl<'s> Suite<'s> {
             for path in &paths {
                 match suite.add(path, sites, *owner) {
                     Ok(()) => {}
-                    // The directory beside a further guess may be that of any tool.
-                    Err(_) if *owner > 0 && sites[*owner].label.is_none() => {
+                    Err(_) if !is_certain => {
                         suite.notes.push(not_checked("the file", &path.slashed()));
                     }
                     Err(more) => errors.extend(more),
@@ -71,7 +93,7 @@ impl<'s> Suite<'s> {
             }
         }
         if suite.owners.is_empty() && !options.allow_empty {
-            return Err(unlocated(no_tests(&places[0].1).into()));
+            return Err(unlocated(no_tests(&places[0].path).into()));
         }
         Ok(suite)
     }

@@ -89,22 +89,26 @@ fn run<'s, F>(
         }
     }
 
-    // A test is for the sites that have most of its keys and facts, and first for those of its own site file.
+    for run in &mut runs {
+        run.tested.verdicts = as_any(&run.tested.fleet).test(&run.tested.tests, &run.selected);
+    }
+    // A test is for the sites with most of its keys and facts, then with its hosts, and then with its site file.
     keep_best(&mut runs, |run, at| {
         let test = &run.tested.tests[at];
         let fleet = as_any(&run.tested.fleet);
         let owner = owners[&id(test)];
         let is_own = owner.label == run.site.label;
-        match test.needs_met_by(fleet) {
-            Some(0) => (0, std::ptr::eq(owner, run.site)),
-            Some(met) => (met, is_own),
-            None => (0, is_own || test.keys().any(|key| fleet.has_root_of(key))),
-        }
+        let met = test.needs_met_by(fleet);
+        let is_preferred = match met {
+            Some(0) => std::ptr::eq(owner, run.site),
+            Some(_) => is_own,
+            None => is_own || test.keys().any(|key| fleet.has_root_of(key)),
+        };
+        (met, met != Some(0) && !run.tested.verdicts[at].misses_the_site(), is_preferred)
     });
     for run in &mut runs {
-        run.check(options.audience, as_any);
+        run.finish(options.audience, as_any);
     }
-    keep_best(&mut runs, |run, at| !run.tested.verdicts[at].misses_the_site());
 
     runs.retain(|run| !run.tested.tests.is_empty() || owners.is_empty());
     notes.extend(std::mem::take(&mut runs[0].tested.unchecked));
@@ -128,9 +132,7 @@ fn keep_best<F, R: Ord + Copy>(runs: &mut [Run<'_, F>], rank: impl Fn(&Run<'_, F
         for at in (0..run.tested.tests.len()).rev() {
             if Some(rank(run, at)) < best[&id(&run.tested.tests[at])] {
                 run.tested.tests.remove(at);
-                if at < run.tested.verdicts.len() {
-                    run.tested.verdicts.remove(at);
-                }
+                run.tested.verdicts.remove(at);
             }
         }
     }
@@ -182,10 +184,10 @@ impl<'s, F> Run<'s, F> {
         self.tested.tests.iter().any(|it| id(it) == id(test))
     }
 
-    fn check(&mut self, audience: Audience, as_any: fn(&F) -> &dyn AnyFleet) {
+    /// Hides the secrets in the verdicts, and notes what the tests could not see.
+    fn finish(&mut self, audience: Audience, as_any: fn(&F) -> &dyn AnyFleet) {
         let Tested { tests, verdicts, fleet, unchecked, .. } = &mut self.tested;
         let fleet = as_any(fleet);
-        *verdicts = fleet.test(tests, &self.selected);
         if audience == Audience::Published && verdicts.iter().any(|it| !it.failures.is_empty()) {
             let mut filter = PublishingFilter::new(self.site.settings.secret_names());
             filter.add_any_fleet(fleet);

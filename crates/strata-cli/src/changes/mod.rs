@@ -17,7 +17,7 @@ use strata_site::secrets::Audience;
 use strata_workspace::SiteDiff;
 
 use crate::global::Global;
-use crate::output::brief::{Brief, painted, width};
+use crate::output::brief::{Brief, count, painted, width};
 use crate::report::{Failure, Report, Status, one_line};
 use crate::terminal::{self, Lines};
 use notes::Closing;
@@ -58,6 +58,8 @@ enum Format {
 pub(crate) struct Changes<'a> {
     /// `None` for bundles.
     pub(crate) site: Option<&'a SiteDiff>,
+    /// The number of further sites that are clear, and so not shown.
+    pub(crate) clear_sites: usize,
     pub(crate) diff: &'a Diff,
     pub(crate) names: &'a [&'a str],
     pub(crate) layout: LayoutOptions<'a>,
@@ -109,9 +111,11 @@ pub(crate) fn print_sites(
 ) -> Result<Status, Failure> {
     let names: Vec<Vec<_>> =
         sites.iter().map(|it| it.names.iter().map(String::as_str).collect()).collect();
-    let all: Vec<_> =
+    let mut all: Vec<_> =
         sites.iter().zip(&names).map(|(it, names)| Changes::of(it, names, is_between)).collect();
-    let [first, further @ ..] = &all[..] else { return Ok(Status::Success) };
+    let [first, further @ ..] = &mut all[..] else { return Ok(Status::Success) };
+    first.clear_sites = further.iter().filter(|site| site.status() == Status::Success).count();
+    let (first, further) = (&*first, &*further);
     let mut status = Status::Success;
     if options.is_json() {
         for changes in further {
@@ -145,7 +149,7 @@ impl<'a> Changes<'a> {
         if layout.are_peers {
             layout.facts = site.fleets.first().map(|fleet| (&**fleet, [0, 1]));
         }
-        Self { site: Some(site), diff, names, layout, notes, warnings }
+        Self { site: Some(site), clear_sites: 0, diff, names, layout, notes, warnings }
     }
 
     pub(crate) fn print(
@@ -218,6 +222,13 @@ impl<'a> Changes<'a> {
         let mut layout = self.diff.layout(&layout);
         if let Some(label) = self.site.and_then(|it| it.label.as_ref()) {
             layout.headline = format!("{}: {}", one_line(label), layout.headline);
+        }
+        if self.clear_sites > 0 {
+            layout.headline = format!(
+                "{}; no change in {}",
+                layout.headline,
+                count(self.clear_sites, "further site")
+            );
         }
         layout
     }

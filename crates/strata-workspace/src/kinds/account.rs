@@ -7,7 +7,7 @@ use strata_files::path::PathExt as _;
 use strata_site::diff::{Diff, FileClass};
 
 use super::{Listing, Sites};
-use crate::{Repository, Workspace, real};
+use crate::{Repository, Settings, Workspace, real};
 
 impl Sites {
     /// Leaves in the first diff the changed files that none has read, and clears them in the others.
@@ -24,13 +24,14 @@ impl Sites {
             let is_in_scope = self.scope.as_ref().is_some_and(|scope| path.starts_with(scope));
             let is_guessed =
                 !guessed.is_empty() && !named.iter().any(|home| path.starts_with(home));
-            is_in_scope
-                && FileClass::of(name) == FileClass::Data
-                && (is_guessed || crate::terraform::is_deleted_code(&path))
+            let is_data = FileClass::of(name) == FileClass::Data;
+            // A site that was deleted is not in the list, so nothing has compared it.
+            let is_of_lost_site = is_data && crate::terraform::is_deleted_code(&path)
+                || path.ends_with(Settings::FILE_NAME)
+                    && !path.exists()
+                    && !FileClass::is_among_samples(name);
+            is_in_scope && (is_data && is_guessed || is_of_lost_site)
         };
-        let site_files: Vec<_> =
-            self.selected.iter().filter_map(|site| site.settings.file().map(real)).collect();
-        first.not_read.retain(|name| !site_files.contains(&root.join(name)));
         first.join_accounts(diffs.collect(), is_doubted);
     }
 

@@ -9,13 +9,14 @@ use strata_site::samples::{Sample, label};
 use strata_site::{Selection, host_name};
 
 use super::Sites;
+use crate::compare::label_among;
 use crate::hosts::has_host;
 use crate::{Options, Select, Settings, Workspace};
 
 impl Sites {
     /// Like [`Self::find`], but keeps only the sites that have one of some keys, or else the first.
     ///
-    /// The facts of a host are quicker to find than further sites, so a first site that has them is the only one.
+    /// Scripts look up Puppet's keys for one host, and must not wait for a search. So that asks only the first site.
     pub fn with_keys(
         settings: &Settings,
         options: &Options,
@@ -23,7 +24,8 @@ impl Sites {
     ) -> Result<Self, Diagnostics> {
         let names = &options.select.names;
         let is_enough = |site: &Workspace| {
-            options.facts.is_some() || !names.is_empty() && site.has_facts_of(names)
+            let is_of_class = site.about().has_classes && keys.iter().any(|key| key.contains("::"));
+            options.facts.is_some() || is_of_class && !names.is_empty() && site.has_facts_of(names)
         };
         Self::all(settings, options, &is_enough)?.selected_by(options, keys)
     }
@@ -37,7 +39,7 @@ impl Sites {
             self.keep(self.selected.iter().map(|site| site.takes_environment(name)).collect());
         }
         if given.select.is_given() && self.selected.len() > 1 {
-            let hosts = self.hosts();
+            let hosts = self.hosts_with(keys, &given.select.names);
             let names = self.names_by_site(&given.select.names, &hosts)?;
             let mut are_selected = Vec::new();
             for ((site, names), hosts) in self.selected.iter_mut().zip(names).zip(&hosts) {
@@ -75,6 +77,26 @@ impl Sites {
             hosts => Ok::<_, Diagnostics>(hosts),
         };
         self.selected.iter().map(|site| of_site(site).unwrap_or_default()).collect()
+    }
+
+    /// Like [`Self::hosts`], but only the sites with one of the keys have any, if they have all the names.
+    ///
+    /// So `live` is the stack `shop:live` for `var.size`, even beside an environment `live`.
+    fn hosts_with(&self, keys: &[String], names: &[String]) -> Vec<Vec<Facts>> {
+        let all = self.hosts();
+        if keys.is_empty() {
+            return all;
+        }
+        let mut with_key = Vec::new();
+        for (site, hosts) in self.selected.iter().zip(&all) {
+            with_key.push(if site.has_one_of(keys) { hosts.clone() } else { Vec::new() });
+        }
+        let candidates = with_key.concat();
+        if names.iter().all(|name| label_among(&candidates, name).is_some()) {
+            with_key
+        } else {
+            all
+        }
     }
 
     /// Hands each name or glob to the sites that have such a host.

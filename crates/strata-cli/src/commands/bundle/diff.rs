@@ -54,8 +54,16 @@ pub(super) fn run(
     let mut layout = LayoutOptions::new(Compared::Bundles);
     layout.pair =
         if sides[0].is_dir() { None } else { Some([old_name.as_str(), new_name.as_str()]) };
-    Changes { site: None, diff: &diff, names: &names, layout, notes: &[], warnings: &[] }
-        .print(format, global, report)
+    Changes {
+        site: None,
+        clear_sites: 0,
+        diff: &diff,
+        names: &names,
+        layout,
+        notes: &[],
+        warnings: &[],
+    }
+    .print(format, global, report)
 }
 
 /// `visit` sees the entries of each bundle.

@@ -47,6 +47,16 @@ impl Reads {
             && fleets.iter().all(|it| it.is_typical() || !it.has_samples() && has_all_variables(it))
     }
 
+    /// Lists the files by the paths that git has for them.
+    fn identities(&self, fleets: [&Fleet; 2]) -> HashSet<String> {
+        let mut read = HashSet::new();
+        for files in fleets.iter().filter_map(|fleet| fleet.trees().next().map(Tree::files)) {
+            let paths = self.paths.iter().copied().chain(self.served.iter().map(String::as_str));
+            read.extend(paths.map(|path| files.identity(path)));
+        }
+        read
+    }
+
     pub(super) fn add(&mut self, served: Vec<String>, catalogs: [&HostCatalog; 2]) {
         self.served.extend(served);
         for HostCatalog { catalog, .. } in catalogs {
@@ -65,6 +75,23 @@ fn backend_files(fleets: [&Fleet; 2]) -> Vec<String> {
     levels.map(|it| format!("/functions/{}.rb", it.function().0.replace("::", "/"))).collect()
 }
 
+/// Accounts for the changed files outside the data and the code, after all hosts were compared.
+pub(super) fn close_foreign(
+    changes: &TreeChanges<'_>,
+    fleets: [&Fleet; 2],
+    reads: &Reads,
+    ledger: &mut Ledger<'_>,
+) {
+    if changes.foreign.is_empty() {
+        return;
+    }
+    let read = reads.identities(fleets);
+    for path in changes.foreign.keys() {
+        let evidence = if read.contains(*path) { Evidence::Compared } else { Evidence::NoInput };
+        ledger.close(path, evidence);
+    }
+}
+
 /// Accounts for the changed code, templates and served files.
 ///
 /// A file that no catalog has read only gets a note, unless something may read it unseen.
@@ -75,11 +102,7 @@ pub(super) fn close_pending(
     missing: &MissingModules,
     ledger: &mut Ledger<'_>,
 ) {
-    let mut read = HashSet::new();
-    for files in fleets.iter().filter_map(|fleet| fleet.trees().next().map(Tree::files)) {
-        let paths = reads.paths.iter().copied().chain(reads.served.iter().map(String::as_str));
-        read.extend(paths.map(|path| files.identity(path)));
-    }
+    let read = reads.identities(fleets);
     let homes = fleets[1].trees().map(|it| it.layout().environment_directory(it.files()));
     let covers_levels = reads.covers_levels(fleets);
     let open_backends = if covers_levels { Vec::new() } else { backend_files(fleets) };

@@ -45,7 +45,7 @@ use super::tree_changes::TreeChanges;
 use crate::kinds::puppet::Fleet;
 use crate::model::diff::ledger::HostEvidence;
 use crate::model::diff::tally::{Tallied, Tally};
-use crate::model::diff::{Diff, Differences, Evidence, Gap, Group, Ledger, groups_of_resources};
+use crate::model::diff::{Diff, Differences, Gap, Group, Ledger, groups_of_resources};
 use crate::model::{HostId, parallel};
 use causes::Unexplained;
 use coverage::Reads;
@@ -299,9 +299,7 @@ impl<'f> Sides<'f> {
         }
         if extent == Extent::AllHosts && !reach.has_unknown_reader {
             // Each host that may read one has a change or a doubt.
-            for path in files.foreign.keys() {
-                ledger.close(path, Evidence::Compared);
-            }
+            coverage::close_foreign(files, self.fleets, &self.reads(), ledger);
         } else {
             files.close_unnamed(ledger);
         }
