@@ -71,15 +71,14 @@ pub(crate) fn unknown(message: String, fleets: &[&dyn AnyFleet]) -> Diagnostic {
 /// Opens the fleet of a site, which is never dropped. After an error, it shows that and changes `status`.
 pub(crate) fn open(
     site: &Workspace,
+    has_others: bool,
     status: &mut Status,
     report: &Report,
 ) -> Option<&'static dyn AnyFleet> {
     match report.while_asking(site, "reading the site", || site.any_fleet()) {
         Ok(fleet) => return Some(&**Box::leak(Box::new(fleet))),
-        // An inner project often gets its hosts only when it is deployed.
-        Err(errors)
-            if site.label().is_some() && errors.iter().all(|it| it.code == "site-no-facts") =>
-        {
+        // A project often gets its hosts only when it is deployed, and a shared module has no stack.
+        Err(errors) if has_others && errors.iter().all(|it| it.code == "site-no-facts") => {
             let message = format!("this leaves out {}, because it has no hosts", title(site));
             report.show(&Diagnostic::info("site-no-facts", message).into(), &SourceMap::default());
         }

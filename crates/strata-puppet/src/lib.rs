@@ -29,6 +29,7 @@ mod ast;
 mod bridge;
 pub mod catalog;
 mod collect;
+mod concealed;
 pub mod dependencies;
 mod environment;
 mod error;
@@ -62,6 +63,7 @@ use strata_diagnostics::{Diagnostics, SourceFile};
 
 pub use agent::{Machine, RunReport};
 pub use catalog::Catalog;
+pub use concealed::{ConcealedCode, SecretPlaces};
 pub use environment::{Body, Declared, Environment, GlobalVariable, Layout, Passage};
 pub use eval::hazards::Hazard;
 pub use flows::Inputs;

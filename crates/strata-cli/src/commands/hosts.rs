@@ -52,7 +52,7 @@ pub(crate) fn run(
     }
     let mut status = Status::Success;
     for site in sites {
-        let Some(fleet) = fleet::open(site, &mut status, report) else { continue };
+        let Some(fleet) = fleet::open(site, sites.len() > 1, &mut status, report) else { continue };
         let table =
             Table { fleet, site: site.label(), names: fleet.names(), variables: fleet.variables() };
         match args.format {

@@ -67,7 +67,7 @@ pub(crate) fn run(
     let sites = &args.fleet.sites(site)?.selected;
     let mut further = Vec::new();
     for site in sites {
-        let Some(fleet) = fleet::open(site, &mut status, report) else { continue };
+        let Some(fleet) = fleet::open(site, sites.len() > 1, &mut status, report) else { continue };
         let index = report.while_asking(site, "searching", || ValueIndex::new(fleet));
         let matches = Matches::new(fleet, &index, &words);
         if args.format == Format::Text {

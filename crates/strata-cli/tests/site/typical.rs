@@ -146,8 +146,24 @@ fn an_unreached_line_shows_no_secret() {
     needs!("git");
     let file = ("modules/queue/files/a", "old-orchid");
     for (body, more) in [
-        ("$password = 'old-orchid'", &[][..]),
-        ("$a = 'old-orchid'\n$b = Sensitive($a)", &[]),
+        ("$a = 'old-orchid'\n$b = Sensitive($a)", &[][..]),
+        ("$a = Sensitive('old-orchid')", &[]),
+        ("$a = Sensitive.new('old-orchid')", &[]),
+        ("$a = lookup('b', Sensitive[String], 'first', 'old-orchid')", &[]),
+        ("file { '/a':\n content => 'old-orchid',\n show_diff => false }", &[]),
+        ("file { default: show_diff => false;\n '/a': content => 'old-orchid' }", &[]),
+        ("file { '/a': content => 'old-orchid' }\nFile['/a'] { show_diff => false }", &[]),
+        ("$a = {'/a' => {content => 'old-orchid',\n show_diff => false}}", &[]),
+        (
+            "$a = 'old-orchid'\n$b = \"${a}!\"\nfile { '/a': content => $b, show_diff => false }",
+            &[],
+        ),
+        (
+            "$a = 'old-orchid'\nfile { '/a': content => template('queue/a.erb'), show_diff => false }",
+            &[],
+        ),
+        ("$a = @(\"E\")\n${slots} old-orchid\n|- E\n$b = Sensitive($a)", &[]),
+        ("['old-orchid'].each |$a| {\n notice(Sensitive($a)) }", &[]),
         ("File { show_diff => false }\nfile { '/a':\n content => 'old-orchid' }", &[]),
         ("File { show_diff => false }\nfile { '/a':\n * => {content => 'old-orchid'} }", &[]),
         ("exec { 'a': command => Sensitive(\n'old-orchid'\n) }", &[]),
@@ -155,7 +171,6 @@ fn an_unreached_line_shows_no_secret() {
         ("$a = @(E)\nnotify { 'old-orchid': }\nE\n$b = Sensitive($a)", &[]),
         ("$a = Sensitive('a')\nexec { 'a': command => queue::wrap('old-orchid') }", &[]),
         ("$a = Sensitive('old-orchid')\n\n\nexec { 'a': command => '/bin/a old-orchid' }", &[]),
-        ("$passwords = {\n a => 1,\n b => 'old-orchid',\n}", &[]),
         ("$a = 'old-orchid'\n\n\nuser { 'a': password => $a }", &[]),
         (
             "queue::own { 'a':\n text => 'old-orchid' }",
@@ -174,6 +189,36 @@ fn an_unreached_line_shows_no_secret() {
         let site = queue(&format!("if $slots > 8 {{\n{body}\n}}"), more);
         let text = site.expect(1, &format!("{EDIT} --verbose"));
         assert!(text.contains("not reached") && !text.contains("orchid"), "{text}");
+    }
+}
+
+#[test]
+fn only_a_comment_hides_a_guessed_secret_in_an_unreached_line() {
+    needs!("git");
+    for body in [
+        "$password = 'old-orchid'",
+        "$passwords = {\n a => 1,\n c => 2,\n d => 3,\n b => 'old-orchid',\n}",
+    ] {
+        let site = queue(&format!("if $slots > 8 {{\n{body}\n}}"), &[]);
+        site.says(1, EDIT, "new-orchid");
+        let comment = site.expect(1, "strata diff --format markdown");
+        assert!(comment.contains("(sensitive)") && !comment.contains("orchid"), "{comment}");
+    }
+}
+
+#[test]
+fn harmless_unreached_lines_are_shown_in_every_format() {
+    needs!("git");
+    for body in [
+        "$country_code = 'old'",
+        "package { 'a': ensure => 'old' } # pin it",
+        "$a = Sensitive('orchid')\n$b = 'old'",
+        "file { '/a': content => $slots, show_diff => false,\n owner => 'old' }",
+        "queue::own { 'a':\n password => $old }",
+    ] {
+        let site = queue(&format!("if $slots > 8 {{\n{body}\n}}"), &[]);
+        site.says(1, EDIT, "new");
+        site.says(1, "strata diff --format markdown", "new");
     }
 }
 

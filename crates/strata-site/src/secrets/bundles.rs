@@ -3,21 +3,22 @@
 //! A bundle does not say where a value comes from. So a copy is a string that has the text of a marked value or of
 //! a credential, unless it could have that text by chance.
 
-use hashbrown::HashSet;
 use strata_value::{Map, Value};
 
 use super::filter::Filter;
-use super::texts::{TextSearch, is_distinctive};
+use super::texts::{TextSearch, distinctive_among};
 use crate::model::marks::{hidden_if, replace_leaves};
 
-/// Marks in both maps the copies of what is marked in either.
+/// Marks each copy of a secret in the old and the new map. A secret of either map counts for both.
 pub(crate) fn with_copies_marked(maps: [Map; 2]) -> [Map; 2] {
     let mut texts = Vec::new();
     let filter = Filter::default();
-    for entry in maps.iter().flatten().filter(|it| it.value.contains_marks()) {
-        filter.collect(&filter.root(""), &entry.value, &mut texts);
+    for entry in maps.iter().flatten() {
+        if entry.value.contains_marks() {
+            filter.collect(&filter.root(""), &entry.value, &mut texts);
+        }
     }
-    let texts: HashSet<_> = texts.into_iter().filter(|it| is_distinctive(it)).collect();
+    let texts = distinctive_among(texts);
     if texts.is_empty() {
         return maps;
     }

@@ -26,6 +26,7 @@ pub fn mark(value: &Value) -> Value {
     })
 }
 
+/// Whether a value has a map with a secret as one of its keys.
 pub(crate) fn has_secret_key(value: &Value) -> bool {
     has_part(value, is_map_with_secret_key)
 }
@@ -43,11 +44,14 @@ fn is_secret_collection(value: &Value) -> bool {
     is_map_with_secret_key(value) || is_key_in_lines(value)
 }
 
+/// Whether a value is a wanted map or list, or has one at any depth.
 fn has_part(value: &Value, is_wanted: fn(&Value) -> bool) -> bool {
-    match (value.as_map(), value.as_seq()) {
-        (Some(map), _) => is_wanted(value) || map.iter().any(|it| has_part(&it.value, is_wanted)),
-        (_, Some(list)) => is_wanted(value) || list.iter().any(|it| has_part(it, is_wanted)),
-        _ => false,
+    if let Some(map) = value.as_map() {
+        is_wanted(value) || map.iter().any(|entry| has_part(&entry.value, is_wanted))
+    } else if let Some(list) = value.as_seq() {
+        is_wanted(value) || list.iter().any(|member| has_part(member, is_wanted))
+    } else {
+        false
     }
 }
 

@@ -1,4 +1,6 @@
-//! Compares two states from outside a fleet, whose secrets by content have no marks yet.
+//! Compares two values for a caller outside of this crate, such as a diff of Terraform.
+//!
+//! Such a caller marks only its declared secrets. So this first marks the secrets by content.
 
 use strata_diagnostics::SourceMap;
 

@@ -1,4 +1,8 @@
-//! Hides more values in a finished diff, by their place or by their text.
+//! Hides values in a finished diff that have no mark.
+//!
+//! A value is hidden for its *place*, which is its path from the root key, or because it has the text of a secret.
+//! For `db: {password: orchid-one, url: "app:orchid-one@db"}`, [`Filter::collect`] finds the text in the secret place
+//! `db.password`. [`Filter::hide`] then hides that place, and the URL for its text.
 
 use std::borrow::Cow;
 use std::cell::LazyCell;
@@ -8,7 +12,7 @@ use hashbrown::HashSet;
 use strata_value::{Entry, Key, Map, Value, json};
 
 use super::names::naming_entries;
-use super::texts::{TextSearch, is_distinctive, text_of};
+use super::texts::{TextSearch, distinctive_among, text_of};
 use super::words::{has_hash_or_token, is_exempt_at};
 use super::{Names, content, is_suspect_path, lines};
 use crate::model::diff::{self, Diff, Edit, Excerpt, MissingInput};
@@ -16,11 +20,12 @@ use crate::model::marks::{hidden_if, redacted};
 use crate::model::records::SENSITIVE;
 use crate::model::{Error, Row, SecretInputs, State};
 
-/// Says which places are secret.
+/// Says which places are secret, and hides the values there.
 #[derive(Default)]
 pub(crate) struct Filter<'f> {
-    /// Without them, no name is secret.
+    /// The names that suggest a secret. Without them, nothing is guessed.
     pub names: Option<&'f Names>,
+    /// The inputs that code uses as secrets.
     pub inputs: Option<&'f SecretInputs>,
     /// Whether root keys are the ids of resources and `output.NAME`, as in a bundle.
     pub has_resources: bool,
@@ -48,13 +53,13 @@ impl Names {
     pub fn hidden_in(&self, key: &str, row: &Row) -> State {
         let filter = Filter { names: Some(self), ..Filter::default() };
         let mut place = filter.place_at(key);
-        place.is_secret |= row.locations.iter().any(|it| is_suspect_path(&it.file));
+        place.is_secret |= row.locations.iter().any(|location| is_suspect_path(&location.file));
         // Another part of the value may repeat its password.
         let mut texts = Vec::new();
         if let Some(value) = row.state.value() {
             filter.collect(&place, value, &mut texts);
         }
-        let texts = texts.into_iter().filter(|text| is_distinctive(text)).collect();
+        let texts = distinctive_among(texts);
         filter.hidden_state(&place, &row.state, &TextSearch::new(&texts))
     }
 
@@ -81,44 +86,57 @@ impl Filter<'_> {
             if place.is_secret || is_untraced || edit.excerpt.hunks.is_empty() {
                 self.hide_values(edit, &place, &search);
             } else {
-                edit.excerpt.hide(|line, above| {
-                    lines::has_text(line, &search_in_lines)
-                        || self.names.is_some_and(|it| lines::has_named_value(line, above, it))
-                });
+                edit.excerpt.hide(|line, above| self.hides_line(line, above, &search_in_lines));
                 edit.take_lines();
             }
             if let Some(attributes) = &mut edit.declared.attributes {
                 *attributes = self.hidden_value(&place, attributes, &search);
             }
-            edit.member_names.retain(|it| {
-                !place.is_secret
-                    && !self.hidden_value(&self.root(""), &it.name, &search).contains_marks()
-            });
+            edit.member_names
+                .retain(|member| !place.is_secret && !self.has_secret(&member.name, &search));
             Self::hide_path(edit, &search);
         }
-        for remainder in diff.remainders.iter_mut().filter(|it| search.finds(&it.subject)) {
-            SENSITIVE.clone_into(&mut remainder.subject);
+        for remainder in &mut diff.remainders {
+            if search.finds(&remainder.subject) {
+                SENSITIVE.clone_into(&mut remainder.subject);
+            }
         }
         for change in diff.changes_mut() {
-            change.refreshes.hide(|name| {
-                search.finds(name) || self.names.is_some_and(|it| it.is_guessed_in(name))
-            });
+            change.refreshes.hide(|name| search.finds(name) || self.guesses_secret_in(name));
             change.templates.retain(|path| !search.finds(path));
-            change.missing_input.take_if(
-                |(MissingInput::Module(name) | MissingInput::Fact(name))| search.finds(name),
-            );
+            if let Some(MissingInput::Module(name) | MissingInput::Fact(name)) =
+                &change.missing_input
+                && search.finds(name)
+            {
+                change.missing_input = None;
+            }
         }
+    }
+
+    fn hides_line(&self, line: &str, above: &str, search: &TextSearch<'_>) -> bool {
+        lines::has_text(line, search)
+            || self.names.is_some_and(|names| lines::has_named_value(line, above, names))
+    }
+
+    fn guesses_secret_in(&self, text: &str) -> bool {
+        self.names.is_some_and(|names| names.is_guessed_in(text))
+    }
+
+    /// Whether any part of a value would be hidden, apart from its place.
+    fn has_secret(&self, value: &Value, search: &TextSearch<'_>) -> bool {
+        self.hidden_value(&self.root(""), value, search).contains_marks()
     }
 
     /// Adds the texts of the leaves that are marked, or are under a secret name.
     pub(crate) fn collect(&self, place: &Place, value: &Value, texts: &mut Vec<String>) {
-        // Its names are those of keys, and `convert_to: Sensitive` is no password.
+        // The names in there are those of other keys, and `convert_to: Sensitive` is no password.
         if place.path == "lookup_options" {
             return;
         }
         if !value.marks().is_empty() {
             let (plain, _) = value.unmark_deep();
-            for text in plain.leaves().filter_map(|(_, leaf)| text_of(leaf)) {
+            for (_, leaf) in plain.leaves() {
+                let Some(text) = text_of(leaf) else { continue };
                 texts.extend(content::url_passwords(&text).map(str::to_owned));
                 texts.push(text);
             }
@@ -143,24 +161,26 @@ impl Filter<'_> {
         edit.new = self.hidden_state(place, &edit.new, search);
 
         // The other side of a hidden value is often nearly the same, or is the secret that it replaces.
-        let is_hidden = |state: &State| state.value().is_some_and(|it| !it.marks().is_empty());
         if edit.kind == diff::Kind::Changed && (is_hidden(&edit.old) || is_hidden(&edit.new)) {
             edit.old = edit.old.map(placeholder);
             edit.new = edit.new.map(placeholder);
         }
     }
 
-    /// A title or a reason may have been computed from a secret.
+    /// Hides the title of a resource, the steps of a path and the reason of a doubt, if they come from a secret.
     fn hide_path(edit: &mut Edit, search: &TextSearch<'_>) {
         let mut key = edit.key.clone();
         // `for_each` may have made a URL the key of an instance.
         for password in content::url_passwords(&edit.key) {
             key = key.replace(password, SENSITIVE);
         }
-        if edit.is_of_resource() && search.finds(&key) || has_plain_secret(&key) {
+        let has_title = edit.is_of_resource() && key != diff::WHOLE_HOST;
+        if has_title && search.finds(&key) || has_plain_secret(&key) {
             key = format!("{}[{SENSITIVE}]", key.split('[').next().unwrap_or_default());
         }
-        if edit.doubt.as_deref().is_some_and(|it| search.finds(it) || has_plain_secret(it)) {
+        if let Some(doubt) = &edit.doubt
+            && (search.finds_in_prose(doubt) || has_plain_secret(doubt))
+        {
             edit.doubt = Some(SENSITIVE.to_owned());
         }
         let mut path = key.clone();
@@ -211,49 +231,57 @@ impl Filter<'_> {
             }));
         }
         if let Some(list) = value.as_seq() {
-            let members = self
-                .of_members(place, list)
-                .map(|(place, it)| self.hidden_value(&place, it, search));
-            return Value::list(members.collect::<Vec<_>>());
+            let mut members = Vec::new();
+            for (place, member) in self.of_members(place, list) {
+                members.push(self.hidden_value(&place, member, search));
+            }
+            return Value::list(members);
         }
         // A switch such as `manage_password: true` is not a secret.
         if value.is_null() || value.as_bool().is_some() {
             return value.clone();
         }
+        if let Some(inputs) = self.inputs
+            && (inputs.has_place(&place.path) || inputs.has_leaf(value))
+        {
+            return placeholder(value);
+        }
         let has_secret = |text: String| search.finds(&text) || self.is_guessed_in(&text, search);
-        let is_input =
-            self.inputs.is_some_and(|it| it.has_place(&place.path) || it.has_leaf(value));
-        if place.hides(value) || is_input || text_of(value).is_some_and(has_secret) {
+        if place.hides(value) || text_of(value).is_some_and(has_secret) {
             return placeholder(value);
         }
         value.clone()
     }
 
-    /// A string of JSON is judged as the data that it has.
+    /// Whether a string has a guessed secret. A string of JSON is judged as the data that it has.
     fn is_guessed_in(&self, text: &str, search: &TextSearch<'_>) -> bool {
         let Some(names) = self.names else { return false };
         if text.starts_with(['[', '{'])
             && let Ok(data) = json::parse(text)
         {
-            return self.hidden_value(&self.root(""), &data, search).contains_marks();
+            return self.has_secret(&data, search);
         }
         names.is_guessed_in(text)
     }
 
-    /// Takes a root key with any steps into its value.
+    /// Returns the place of a dotted key, such as `db.password`.
     pub(crate) fn place_at(&self, key: &str) -> Place {
         let mut names = key.split('.');
-        let root = self.root(names.next().unwrap_or_default());
-        names.fold(root, |place, name| self.below(&place, unquoted(name)))
+        let mut place = self.root(names.next().unwrap_or_default());
+        for name in names {
+            place = self.below(&place, unquoted(name));
+        }
+        place
     }
 
     pub(crate) fn verdict(&self, name: &str, path: &str) -> Option<bool> {
         self.names?.verdict(name, path)
     }
 
+    /// Returns the place of a root key or of a resource.
     pub(crate) fn root(&self, key: &str) -> Place {
         let is_named = self.verdict(key, key) == Some(true);
-        let is_value = ["output.", "var.", "local."].iter().any(|start| key.starts_with(start));
+        let is_value = matches!(key.split_once('.'), Some(("output" | "var" | "local", _)));
         let is_resource = self.has_resources && !is_value;
         Place {
             path: key.to_owned(),
@@ -262,6 +290,7 @@ impl Filter<'_> {
         }
     }
 
+    /// Returns the place of a member. It is secret like its parent, unless its own name decides.
     fn below(&self, above: &Place, name: &str) -> Place {
         let path =
             if above.path.is_empty() { name.to_owned() } else { format!("{}.{name}", above.path) };
@@ -270,17 +299,18 @@ impl Filter<'_> {
         Place { path, is_secret, has_secret_content: false }
     }
 
-    /// In `{name: DB_PASSWORD, value: orchid}`, the value goes by the name beside it.
+    /// Returns the place of an entry. In `{name: DB_PASSWORD, value: orchid}`, the name beside the value counts.
     fn of_entry(&self, above: &Place, map: &Map, entry: &Entry) -> Place {
         let mut place = self.below(above, &entry.key.to_string());
         for beside in naming_entries(entry.key.as_str().unwrap_or_default()) {
-            let name = map.get(Key::new(beside)).and_then(Value::as_str);
-            place.is_secret |= name.is_some_and(|name| self.below(above, name).is_secret);
+            if let Some(name) = map.get(Key::new(beside)).and_then(Value::as_str) {
+                place.is_secret |= self.below(above, name).is_secret;
+            }
         }
         place
     }
 
-    /// In `[--password, orchid]`, a member goes by the option before it.
+    /// Yields each member of a list with its place. In `[--password, orchid]`, the option before a member counts.
     fn of_members<'a>(
         &'a self,
         place: &'a Place,
@@ -288,7 +318,7 @@ impl Filter<'_> {
     ) -> impl Iterator<Item = (Cow<'a, Place>, &'a Value)> {
         list.iter().enumerate().map(move |(at, member)| {
             let before = list[..at].last().and_then(Value::as_str).unwrap_or_default();
-            if self.names.is_some_and(|it| it.is_secret_option(before)) {
+            if self.names.is_some_and(|names| names.is_secret_option(before)) {
                 (Cow::Owned(Place { is_secret: true, ..place.clone() }), member)
             } else {
                 (Cow::Borrowed(place), member)
@@ -310,7 +340,12 @@ impl Filter<'_> {
 
 /// Whether prose quotes a private key or the password of a URL. It may well speak of `ENC[…]`.
 fn has_plain_secret(text: &str) -> bool {
-    text.contains("PRIVATE KEY-----") || content::url_passwords(text).any(|it| it != SENSITIVE)
+    text.contains("PRIVATE KEY-----")
+        || content::url_passwords(text).any(|password| password != SENSITIVE)
+}
+
+fn is_hidden(state: &State) -> bool {
+    state.value().is_some_and(|value| !value.marks().is_empty())
 }
 
 fn placeholder(value: &Value) -> Value {

@@ -28,7 +28,7 @@ use strata_value::{Kind, Origin, Path, Step, Value};
 
 use super::content;
 use super::filter::Filter;
-use super::texts::{is_distinctive, may_be_password};
+use super::texts::{distinctive_among, is_distinctive, may_be_password};
 use crate::model::SecretInputs;
 use crate::model::diff::Diff;
 use crate::model::marks::has_leaf;
@@ -52,6 +52,23 @@ enum Evidence {
     SameOrigin,
 }
 
+/// A string or a number inside an input.
+struct InputLeaf<'i> {
+    /// The key by which the input was looked up. An argument in code has none.
+    key: Option<&'i str>,
+    path: Path,
+    origin: Origin,
+}
+
+type LeavesByText<'i> = BTreeMap<Cow<'i, str>, Vec<InputLeaf<'i>>>;
+
+/// An input that a concealed value may come from.
+struct Candidate<'c> {
+    evidence: Evidence,
+    text: &'c str,
+    input: &'c InputLeaf<'c>,
+}
+
 impl Concealed {
     pub(crate) fn add(&mut self, value: &Value, has_known_secret: impl Fn(&Value) -> bool) {
         for (_, part) in value.leaves() {
@@ -67,7 +84,10 @@ impl Concealed {
 
     /// Adds the passwords of the URLs in a string, which are secrets by their content.
     pub(crate) fn add_url_passwords(&mut self, leaf: &Value) {
-        let Some(text) = leaf.as_str().filter(|it| content::may_have_secret(it)) else { return };
+        let Some(text) = leaf.as_str() else { return };
+        if !content::may_have_secret(text) {
+            return;
+        }
         for password in content::url_passwords(text) {
             self.add(&Value::string(password), |_| false);
         }
@@ -88,59 +108,73 @@ impl Concealed {
             return found;
         }
         let secrets: BTreeSet<_> = self.0.iter().collect();
-        // Hardly any input is part of a secret, so one search rules most of them out.
-        let all: String = secrets.iter().map(|it| it.text.as_str()).collect();
-        let pairs = BytePairs::of(&all);
-        // A large map may be passed to many resources, so the searches run once for each distinct text.
-        let searched = RefCell::new(HashMap::<String, bool>::new());
-        let is_in_any = |text: &str| {
-            pairs.may_contain(text)
-                && *searched.borrow_mut().entry_ref(text).or_insert_with(|| contains(&all, text))
-        };
-        let is_part = |leaf: &Value| scalar_text(leaf).is_some_and(|text| is_in_any(&text));
-        let mut leaves: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        for (key, value) in inputs.filter(|(_, value)| has_leaf(value, &is_part)) {
-            for (path, leaf) in value.leaves() {
-                if let Some(text) = scalar_text(leaf).filter(|it| is_in_any(it)) {
-                    leaves.entry(text).or_default().push((key, path, leaf.origin()));
-                }
-            }
-        }
+        let leaves = leaves_inside(&secrets, inputs);
         let mut shown = BTreeMap::new();
         for secret in secrets {
-            let mut candidates = Vec::new();
-            let pairs = BytePairs::of(&secret.text);
-            for (text, places) in &leaves {
-                if !pairs.may_contain(text) || !secret.may_come_from(text) {
-                    continue;
-                }
-                for (key, path, origin) in places {
-                    if let Some(evidence) = secret.evidence(text, *origin, &written_at) {
-                        candidates.push((evidence, (key, path, text, origin)));
-                    }
+            let candidates = secret.candidates(&leaves, &written_at);
+            // An argument in code may itself be computed from the data, so it does not end the search.
+            let mut best = None;
+            for candidate in &candidates {
+                if candidate.input.key.is_some() {
+                    best = best.max(Some(candidate.evidence));
                 }
             }
-            // An argument in code may itself be computed from the data, so it does not end the search.
-            let of_data = candidates.iter().filter(|(_, (key, ..))| key.is_some());
-            let best = of_data.map(|(evidence, _)| *evidence).max();
             let is_one_line = !secret.text.contains('\n');
             if best.is_none() && is_one_line && !secret.has_known_secret {
                 found.literals.insert(secret.text.clone());
             }
-            for (evidence, (key, path, text, origin)) in candidates {
+            for Candidate { evidence, text, input } in candidates {
                 let is_source = match evidence {
                     _ if Some(evidence) < best => false,
                     Evidence::PartOfText => !*shown.entry(text).or_insert_with(|| is_shown(text)),
                     // A rendered template that is passed on is marked already, and too long to search for.
-                    _ => key.is_some() || is_one_line,
+                    _ => input.key.is_some() || is_one_line,
                 };
                 if is_source {
-                    found.add(key.map(|key| place_of(key, path)), text, written_at(*origin));
+                    let place = input.key.map(|key| place_of(key, &input.path));
+                    found.add(place, text, written_at(input.origin));
                 }
             }
         }
         found
     }
+}
+
+/// Lists the leaves of the inputs whose text is inside any of the secrets.
+fn leaves_inside<'i>(
+    secrets: &BTreeSet<&ConcealedLeaf>,
+    inputs: impl Iterator<Item = (Option<&'i str>, &'i Value)>,
+) -> LeavesByText<'i> {
+    // Hardly any input is part of a secret, so one search rules most of them out.
+    let all: String = secrets.iter().map(|secret| secret.text.as_str()).collect();
+    let pairs = BytePairs::of(&all);
+    // A large map may be passed to many resources, so the searches run once for each distinct text.
+    let searched = RefCell::new(HashMap::<String, bool>::new());
+    let is_in_any = |text: &str| {
+        pairs.may_contain(text)
+            && *searched.borrow_mut().entry_ref(text).or_insert_with(|| contains(&all, text))
+    };
+    let is_part = |leaf: &Value| scalar_text(leaf).is_some_and(|text| is_in_any(&text));
+
+    let mut leaves = LeavesByText::new();
+    for (key, value) in inputs {
+        // This check is quicker than the loop, which makes a path for each leaf.
+        if !has_leaf(value, &is_part) {
+            continue;
+        }
+        for (path, leaf) in value.leaves() {
+            if let Some(text) = scalar_text(leaf)
+                && is_in_any(&text)
+            {
+                leaves.entry(text).or_default().push(InputLeaf {
+                    key,
+                    path,
+                    origin: leaf.origin(),
+                });
+            }
+        }
+    }
+    leaves
 }
 
 /// Unlike [`str::contains`], this skips ahead to the rare bytes of `part`.
@@ -154,20 +188,43 @@ struct BytePairs([u64; 64]);
 impl BytePairs {
     fn of(text: &str) -> Self {
         let mut followers = [0; 64];
-        for pair in text.as_bytes().windows(2) {
-            followers[usize::from(pair[0] % 64)] |= 1 << (pair[1] % 64);
+        for (first, second) in text.bytes().zip(text.bytes().skip(1)) {
+            followers[usize::from(first % 64)] |= 1 << (second % 64);
         }
         Self(followers)
     }
 
     fn may_contain(&self, part: &str) -> bool {
-        part.as_bytes()
-            .windows(2)
-            .all(|pair| self.0[usize::from(pair[0] % 64)] & (1 << (pair[1] % 64)) != 0)
+        for (first, second) in part.bytes().zip(part.bytes().skip(1)) {
+            if self.0[usize::from(first % 64)] & (1 << (second % 64)) == 0 {
+                return false;
+            }
+        }
+        true
     }
 }
 
 impl ConcealedLeaf {
+    fn candidates<'c>(
+        &self,
+        leaves: &'c LeavesByText<'_>,
+        written_at: impl Fn(Origin) -> Origin,
+    ) -> Vec<Candidate<'c>> {
+        let mut candidates = Vec::new();
+        let pairs = BytePairs::of(&self.text);
+        for (text, inputs) in leaves {
+            if !pairs.may_contain(text) || !self.may_come_from(text) {
+                continue;
+            }
+            for input in inputs {
+                if let Some(evidence) = self.evidence(text, input.origin, &written_at) {
+                    candidates.push(Candidate { evidence, text, input });
+                }
+            }
+        }
+        candidates
+    }
+
     fn may_come_from(&self, text: &str) -> bool {
         self.text == text || !self.has_known_secret && contains(&self.text, text)
     }
@@ -223,7 +280,7 @@ impl SecretInputs {
 
     /// Lists the texts that are hidden inside any content.
     pub(crate) fn distinctive_texts(&self) -> Vec<&str> {
-        self.likely_passwords().map(String::as_str).filter(|it| is_distinctive(it)).collect()
+        self.likely_passwords().map(String::as_str).filter(|text| is_distinctive(text)).collect()
     }
 
     /// Whether a leaf is one of the inputs itself, rather than equal to one.
@@ -236,11 +293,11 @@ impl SecretInputs {
         if self.is_empty() { None } else { self.origins.get(&*scalar_text(leaf)?) }
     }
 
-    /// Whether a leaf that is computed from `source` has one of the inputs in that, or the text of one.
+    /// Whether a leaf is one of the inputs, or has the text of an input that is inside `source`.
     pub(crate) fn is_passed_on(&self, source: &Value, leaf: &Value) -> bool {
         let text = leaf.as_str().unwrap_or_default();
         let is_in_text = |part: &Value| {
-            self.has_leaf(part) && scalar_text(part).is_some_and(|it| text.contains(&*it))
+            self.has_leaf(part) && scalar_text(part).is_some_and(|input| text.contains(&*input))
         };
         self.has_leaf(leaf) || has_leaf(source, &is_in_text)
     }
@@ -248,20 +305,22 @@ impl SecretInputs {
     /// Hides the inputs, their copies, and what other hosts or the other side have in their places.
     pub(crate) fn hide_in(&self, diff: &mut Diff) {
         if !self.is_empty() {
-            let texts =
-                self.texts().filter(|text| is_distinctive(text)).map(str::to_owned).collect();
+            let texts = distinctive_among(self.texts().map(str::to_owned));
             Filter { inputs: Some(self), ..Filter::default() }.hide(diff, &texts);
         }
     }
 
-    /// `path` has the names from a root key on, joined with dots.
+    /// Whether an input is at a path, which has the names from a root key on, joined with dots.
     pub(super) fn has_place(&self, path: &str) -> bool {
         let place = place_of(path, &Path::ROOT);
         // A diff writes a host's own name as a token, also in a path.
         if let Some((start, rest)) = place.split_once("%{")
             && let Some((_, end)) = rest.rsplit_once('}')
         {
-            return self.places.iter().any(|it| it.starts_with(start) && it.ends_with(end));
+            return self
+                .places
+                .iter()
+                .any(|known| known.starts_with(start) && known.ends_with(end));
         }
         self.places.contains(&place)
     }
@@ -275,8 +334,15 @@ pub(crate) fn place_of(key: &str, path: &Path) -> String {
             names.extend(name.as_str());
         }
     }
-    let mut parts: Vec<_> = names.iter().flat_map(|name| name.split(['.', '\'', '"'])).collect();
-    parts.retain(|part| !part.bytes().all(|byte| byte.is_ascii_digit()));
+    let mut parts = Vec::new();
+    for name in names {
+        for part in name.split(['.', '\'', '"']) {
+            let is_position = part.bytes().all(|byte| byte.is_ascii_digit());
+            if !is_position {
+                parts.push(part);
+            }
+        }
+    }
     parts.join(".")
 }
 

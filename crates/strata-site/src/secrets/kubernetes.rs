@@ -9,7 +9,7 @@ struct Line<'t> {
     text: &'t str,
     /// The width of its indentation, with the dashes of lists.
     column: usize,
-    /// A comment, an interpolation and a directive have none.
+    /// The key of its entry. A comment, an interpolation and a directive have none.
     key: Option<&'t str>,
     /// Whether it is `kind: Secret`.
     declares_secret: bool,
@@ -20,7 +20,8 @@ impl<'t> Line<'t> {
         let text = text.trim_start_matches('\u{feff}');
         let entry = text.trim_start_matches([' ', '\t', '-']);
         let (name, value) = entry.split_once(':').unwrap_or((entry, ""));
-        let key = Some(unquoted(name)).filter(|it| it.starts_with(char::is_alphabetic));
+        let name = unquoted(name);
+        let key = name.starts_with(char::is_alphabetic).then_some(name);
         let first_word = value.split_whitespace().next().map(unquoted);
         let declares_secret = key == Some("kind") && first_word == Some("Secret");
         Self { text, column: text.len() - entry.len(), key, declares_secret }
@@ -56,8 +57,13 @@ pub fn has_kubernetes_data(yaml: &str) -> bool {
 pub fn lines_of_kubernetes_secrets(yaml: &str) -> Vec<&str> {
     let lines: Vec<_> = yaml.lines().map(Line::new).collect();
     let mut found = data_in_braces(yaml);
-    let kinds = lines.iter().filter(|line| line.declares_secret);
-    for column in kinds.map(|line| line.column).collect::<BTreeSet<_>>() {
+    let mut columns = BTreeSet::new();
+    for line in &lines {
+        if line.declares_secret {
+            columns.insert(line.column);
+        }
+    }
+    for column in columns {
         for map in lines.chunk_by(|_, next| !next.ends_map_in(column)) {
             if map.iter().any(|line| line.declares_secret && line.column == column) {
                 found.extend(data_in_lines(map, column));
@@ -72,7 +78,9 @@ fn data_in_lines<'t>(map: &[Line<'t>], column: usize) -> Vec<&'t str> {
     let mut found = Vec::new();
     let mut is_in_data = false;
     for line in map {
-        if let Some(key) = line.key.filter(|_| line.column <= column) {
+        if let Some(key) = line.key
+            && line.column <= column
+        {
             is_in_data = line.column == column && DATA_KEYS.contains(&key);
         }
         if is_in_data {
@@ -88,18 +96,25 @@ fn data_in_lines<'t>(map: &[Line<'t>], column: usize) -> Vec<&'t str> {
 /// counts for all the data in braces that the text has.
 fn data_in_braces(yaml: &str) -> Vec<&str> {
     let mut found = Vec::new();
-    let kind = |entry| value_of(entry, "kind")?.split(|c: char| !c.is_alphanumeric()).next();
-    if !entries_in_braces(yaml).any(|entry| kind(entry) == Some("Secret")) {
+    if !entries_in_braces(yaml).any(is_kind_secret) {
         return found;
     }
-    let data = |entry| DATA_KEYS.iter().find_map(|key| value_of(entry, key));
     let mut rest = yaml;
-    while let Some(start) = entries_in_braces(rest).find_map(data) {
+    while let Some(start) = entries_in_braces(rest).find_map(data_of) {
         let (value, after) = start.split_at(end_of_braces(start));
         found.push(value);
         rest = after;
     }
     found
+}
+
+fn is_kind_secret(entry: &str) -> bool {
+    let after_word = value_of(entry, "kind").unwrap_or_default().strip_prefix("Secret");
+    after_word.is_some_and(|rest| !rest.starts_with(char::is_alphanumeric))
+}
+
+fn data_of(entry: &str) -> Option<&str> {
+    DATA_KEYS.iter().find_map(|key| value_of(entry, key))
 }
 
 /// Returns the rest of the text from each place where an entry can start.
@@ -116,7 +131,7 @@ fn value_of<'t>(entry: &'t str, key: &str) -> Option<&'t str> {
     Some(value.trim_start_matches(is_padding))
 }
 
-/// Locates the brace that closes the first one that opens, or else the end of the text. Those in quotes do not count.
+/// Locates the brace that closes the first one that opens, or else the end of the text. Braces in quotes do not count.
 fn end_of_braces(text: &str) -> usize {
     let mut depth = 0;
     let mut open_quote = None;

@@ -4,59 +4,101 @@ use hashbrown::HashSet;
 
 use super::Names;
 use super::texts::{MIN_CONTAINED_BYTES, TextSearch, may_be_password};
-use super::words::{is_exempt, is_switch};
+use super::words::{is_computed, is_exempt, is_switch};
 use crate::model::records::SENSITIVE;
 
+/// A shorter secret is not searched for in a line at all.
 const MIN_WORD_BYTES: usize = 3;
 
-/// Adds the lines of the texts that have several. An excerpt may have only one of them.
+/// Returns some secrets, and each line of those that have several. An excerpt may show only one such line.
 pub(super) fn with_their_lines(texts: &HashSet<String>) -> HashSet<String> {
-    let long = texts.iter().filter(|text| text.contains('\n'));
-    let lines = long.flat_map(|text| text.lines()).map(str::trim).filter(|it| may_be_password(it));
-    lines.map(str::to_owned).chain(texts.iter().cloned()).collect()
+    let mut all = texts.clone();
+    for text in texts {
+        for line in text.lines().map(str::trim) {
+            if text.contains('\n') && may_be_password(line) {
+                all.insert(line.to_owned());
+            }
+        }
+    }
+    all
 }
 
 /// Whether a line has a hidden text. A short one counts if it is a word of its own.
 pub(super) fn has_text(line: &str, search: &TextSearch<'_>) -> bool {
-    let is_short =
-        |it: &&str| (MIN_WORD_BYTES..MIN_CONTAINED_BYTES).contains(&it.len()) && !is_switch(it);
-    let words = line.split(|c: char| c.is_whitespace() || "\"'=:;,<>@".contains(c));
-    search.finds(line) || words.filter(is_short).any(|word| search.finds(word))
+    if search.finds(line) {
+        return true;
+    }
+    for word in line.split(|c: char| is_sign(c) || c == '<' || c == '@') {
+        let is_short = (MIN_WORD_BYTES..MIN_CONTAINED_BYTES).contains(&word.len());
+        if is_short && !is_switch(word) && search.finds(word) {
+            return true;
+        }
+    }
+    false
 }
 
 /// Whether a line gives a secret name a value, also as `requirepass orchid`, or below `password: |`.
 pub(super) fn has_named_value(line: &str, above: &str, names: &Names) -> bool {
     let above = above.trim_end();
-    let is_open = above.ends_with(['|', '=', ':', '>', '-', '[', '\\']) && !above.contains("</");
-    if is_open && names.is_guessed_in(&format!("{above} ")) {
+    let continues_above =
+        above.ends_with(['|', '=', ':', '>', '-', '[', '\\']) && !above.contains("</");
+    if continues_above && names.is_guessed_in(&format!("{above} ")) {
         return true;
     }
     // In `password = "(sensitive)";`, nothing is left to hide.
-    let is_sign = |c: char| c.is_whitespace() || "\"'=:;,>".contains(c);
-    let before_secret = line.trim_end_matches(is_sign).strip_suffix(SENSITIVE);
-    let line = before_secret.map_or(line, |it| it.trim_end_matches(is_sign));
-    let mut words = line.split_whitespace();
-    let is_setting = words.next().is_some_and(|name| names.verdict(name, name) == Some(true))
-        && words.map(|word| word.trim_matches(is_sign)).any(|it| !it.is_empty() && !is_exempt(it));
-    is_setting || names.is_guessed_in(line)
+    let line = match line.trim_end_matches(is_sign).strip_suffix(SENSITIVE) {
+        Some(before_secret) => before_secret.trim_end_matches(is_sign),
+        None => line,
+    };
+    is_secret_setting(line, names) || names.is_guessed_in(line)
 }
 
-/// Selects lines, each with those that continue it: by their indentation, in an open bracket, or after an operator.
+/// Whether the first word of a line is a secret name, and a later one is its value.
+fn is_secret_setting(line: &str, names: &Names) -> bool {
+    let Some((name, rest)) = line.trim_start().split_once(char::is_whitespace) else {
+        return false;
+    };
+    if !names.is_secret(name) || is_computed(rest.trim_start_matches([' ', '\t', '=', '>', ':'])) {
+        return false;
+    }
+    for word in rest.split_whitespace() {
+        let value = word.trim_matches(is_sign);
+        if !value.is_empty() && !is_exempt(value) {
+            return true;
+        }
+    }
+    false
+}
+
+/// Whether a character separates a name from its value, or ends that.
+fn is_sign(c: char) -> bool {
+    c.is_whitespace() || "\"'=:;,>".contains(c)
+}
+
+/// Selects some lines of a text, each with the lines that continue it.
+///
+/// A line continues another if it is indented further, is inside an open bracket, or follows an operator.
 pub(crate) fn with_inner_lines(text: &str, is_selected: impl Fn(&str) -> bool) -> HashSet<&str> {
     let mut lines = HashSet::new();
+    // The indentation of the selected line, while its block goes on.
     let mut outer_indent = None;
-    let mut brackets = 0_usize;
-    let mut goes_on = false;
-    for whole in text.lines().filter(|it| !it.trim().is_empty()) {
+    let mut open_brackets = 0_usize;
+    let mut follows_operator = false;
+    for whole in text.lines() {
         let line = whole.trim();
+        if line.is_empty() {
+            continue;
+        }
+        // An element of a YAML list may have the indentation of its key.
         let indent = whole.len() - whole.trim_start().len() + usize::from(line.starts_with("- "));
-        if !goes_on && brackets == 0 && outer_indent.is_none_or(|outer| indent <= outer) {
+        let is_indented = outer_indent.is_some_and(|outer| indent > outer);
+        if !follows_operator && open_brackets == 0 && !is_indented {
             outer_indent = is_selected(line).then_some(indent);
         }
         if outer_indent.is_some() {
-            brackets = (brackets + line.matches(['{', '[', '(']).count())
-                .saturating_sub(line.matches(['}', ']', ')']).count());
-            goes_on = line.ends_with(['|', '=', ':', '\\']) || line.ends_with("=>");
+            open_brackets += line.matches(['{', '[', '(']).count();
+            open_brackets = open_brackets.saturating_sub(line.matches(['}', ']', ')']).count());
+            follows_operator = line.ends_with(['|', '=', ':', '\\']) || line.ends_with("=>");
             if line.contains(char::is_alphanumeric) {
                 lines.insert(line);
             }

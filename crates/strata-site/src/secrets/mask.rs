@@ -2,27 +2,33 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use strata_codec::yaml::{Outline, WrittenEntry};
+use strata_codec::yaml::Outline;
 
 /// Keeps the lines, their indentation, and top-level and duplicate keys. Anything else may be a secret.
 ///
 /// `with_duplicates` has the top-level keys whose duplicate keys may be shown.
 pub fn masked(text: &str, with_duplicates: &BTreeSet<String>) -> String {
-    let (outline, mut is_repeated) = (Outline::new(text), HashMap::new());
+    let outline = Outline::new(text);
+    let mut counts = HashMap::new();
     for entry in &outline.entries {
-        is_repeated.entry((entry.parent, entry.name)).and_modify(|it| *it = true).or_insert(false);
+        *counts.entry((entry.parent, entry.name)).or_insert(0) += 1;
     }
-    let is_shown = |entry: &&WrittenEntry| {
-        entry.parent.is_none()
-            || is_repeated[&(entry.parent, entry.name)]
-                && outline
-                    .root(entry.key.start)
-                    .is_some_and(|root| with_duplicates.contains(&root.to_string()))
-    };
-    let (mut out, mut done) = (String::new(), 0);
-    for entry in outline.entries.iter().filter(is_shown) {
-        let key = text.get(entry.key.clone()).filter(|key| !key.contains(char::is_control));
-        if let Some((gap, key)) = text.get(done..entry.key.start).zip(key) {
+
+    let mut out = String::new();
+    // The bytes of the text that `out` covers.
+    let mut done = 0;
+    for entry in &outline.entries {
+        let is_shown_duplicate = counts[&(entry.parent, entry.name)] > 1
+            && outline
+                .root(entry.key.start)
+                .is_some_and(|root| with_duplicates.contains(&root.to_string()));
+        if entry.parent.is_some() && !is_shown_duplicate {
+            continue;
+        }
+        if let Some(gap) = text.get(done..entry.key.start)
+            && let Some(key) = text.get(entry.key.clone())
+            && !key.contains(char::is_control)
+        {
             mask(gap, &mut out);
             // GitHub Actions takes a line that starts with `::` for a command.
             let quote = if key.starts_with("::") { "'" } else { "" };
@@ -34,6 +40,7 @@ pub fn masked(text: &str, with_duplicates: &BTreeSet<String>) -> String {
     out
 }
 
+/// Writes each line with `…` instead of its content. Indentation and punctuation stay.
 fn mask(text: &str, out: &mut String) {
     for line in text.split_inclusive('\n') {
         let content = line.trim_start_matches([' ', '\t']);

@@ -9,32 +9,7 @@
 //! A command finds the secret inputs, and evaluates with those marked. For publishing, the result then passes
 //! through a [`PublishingFilter`], which also hides each text that contains a hidden one.
 //!
-//! Some outputs hide more than the table says:
-//!
-//! * A diff hides both sides of a value that becomes a secret or stops being one. If a file has a
-//!   secret on one side, it hides the changed lines of the other, which may have the plain text.
-//! * No evaluation says what is secret in a changed line that no host runs. So every format hides
-//!   guessed secrets there, and each line or block with a word such as `key`, `pin` or `Sensitive`.
-//!   In a manifest that wraps a value or sets `show_diff`, it shows only the resources without a
-//!   content or a call. It hides the files that such a manifest names, and any file with those two
-//!   words.
-//! * An explanation of a secret hides all levels, because a value that loses is often a real
-//!   password too.
-//! * The index of a search has no declared secret, so neither a match nor its time reveals one.
-//! * A finding has `…` in place of values. A rule about a value shows it, unless its line, a key
-//!   around it or its file has any sign of a secret. `lint --diff` hides all values.
-//! * A failed check of a secret shows neither the expected value nor the assertion.
-//! * The editor shows the code of the open file as it is, and hides a default from another file
-//!   like a value. It completes no value of the data, and no member of an `Enum` for a secret.
-//! * The explorer hides a default with a guessed name, the old values of a key that is `Sensitive`
-//!   now, a file that does not parse, and any second YAML document.
-//! * A file is suspect if its name or its directory starts with `secret` or has `eyaml` in it. The
-//!   editor guesses all its values, and a catalog hides it behind a `source`.
-//!
-//! A text keeps its visible pieces unless it is `Sensitive`, its resource has no diff, it is secret
-//! by its content outside its secret pieces, a function such as `regsubst` has read all of it, or
-//! it is an attribute of one line or inside a list or a map. A secret of several lines is shown as
-//! one line.
+//! Where a secret may be near, some outputs hide more. The section "Near a secret" of the manual lists those cases.
 
 mod bundles;
 pub(crate) mod comments;

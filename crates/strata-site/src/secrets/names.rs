@@ -3,7 +3,8 @@
 use globset::GlobMatcher;
 
 use super::words::{
-    SECRET_NAMESPACES, has_hash_or_token, is_exempt, is_never_secret, is_reference, names_secret,
+    SECRET_NAMESPACES, has_hash_or_token, is_computed, is_exempt, is_never_secret, is_reference,
+    names_secret,
 };
 
 /// The site file's changes to the names that [published](super::PublishingFilter) output hides.
@@ -32,8 +33,14 @@ impl Names {
         entry: &str,
         string_of: impl Fn(&str) -> Option<T>,
     ) -> bool {
-        let mut names = naming_entries(entry).iter().filter_map(|it| string_of(it));
-        names.any(|name| self.is_secret(name.as_ref()))
+        for beside in naming_entries(entry) {
+            if let Some(name) = string_of(beside)
+                && self.is_secret(name.as_ref())
+            {
+                return true;
+            }
+        }
+        false
     }
 
     /// Says whether the values under a name are secrets. `None` leaves that to the names above it.
@@ -48,10 +55,10 @@ impl Names {
             return Some(self.secret.iter().any(matches));
         }
         // The key of an IAM condition starts with a host, as in `token.actions.githubusercontent.com:sub`.
-        let own_name = own_name
-            .split_once(':')
-            .filter(|(host, _)| host.contains('.'))
-            .map_or(own_name, |it| it.1);
+        let own_name = match own_name.split_once(':') {
+            Some((host, rest)) if host.contains('.') => rest,
+            _ => own_name,
+        };
         // The class completes a name that says little, as in `munge::key` and `root_password::hash`.
         let class = namespace.rsplit("::").next().unwrap_or_default();
         let is_vague = matches!(own_name, "key" | "hash" | "value" | "content");
@@ -76,13 +83,9 @@ impl Names {
         let is_padded = bare.len() < text.len();
         // In an address such as `arn:aws:secret:name`, a colon assigns nothing.
         let signs: &[char] = if is_padded { &['=', '>', ':'] } else { &['=', '>'] };
-        let before_sign = bare.strip_suffix(signs).map(|it| it.trim_end_matches(PADDING));
-        let name =
-            before_sign.unwrap_or(bare).rsplit(|c| !is_in_name(c)).next().unwrap_or_default();
-        if before_sign.is_some() {
-            self.is_secret(name)
-        } else {
-            is_padded && self.is_secret_option(name)
+        match bare.strip_suffix(signs) {
+            Some(before_sign) => self.is_secret(last_name(before_sign.trim_end_matches(PADDING))),
+            None => is_padded && self.is_secret_option(last_name(bare)),
         }
     }
 
@@ -94,15 +97,18 @@ impl Names {
         for sign in ["=", ": ", ":\""] {
             for (at, _) in text.match_indices(sign) {
                 let before = text[..at].trim_end().trim_end_matches(['"', '\'']);
-                let name = before.rsplit(|c| !is_in_name(c)).next().unwrap_or_default();
-                if assigns(name, &text[at + sign.len()..]) {
+                if assigns(last_name(before), &text[at + sign.len()..]) {
                     return true;
                 }
             }
         }
-        let mut elements = text.split('<').skip(1).filter_map(|it| it.split_once('>'));
-        if elements.any(|(name, rest)| name.chars().all(is_in_name) && assigns(name, rest)) {
-            return true;
+        for element in text.split('<').skip(1) {
+            if let Some((name, rest)) = element.split_once('>')
+                && name.chars().all(is_in_name)
+                && assigns(name, rest)
+            {
+                return true;
+            }
         }
         let mut words = text.split_whitespace().peekable();
         while let Some(word) = words.next() {
@@ -124,8 +130,16 @@ const fn is_in_name(c: char) -> bool {
     c.is_ascii_alphanumeric() || matches!(c, '_' | '-')
 }
 
-/// Takes the text after the sign of an assignment.
+/// Returns the name with which a text ends.
+fn last_name(text: &str) -> &str {
+    &text[text.trim_end_matches(is_in_name).len()..]
+}
+
+/// Whether the text after the sign of an assignment starts with a harmless value.
 fn starts_with_exempt(text: &str) -> bool {
+    if is_computed(text.trim_start_matches([' ', '\t', '=', '>'])) {
+        return true;
+    }
     let text = text.trim_start_matches([' ', '\t', '=', '>', '"', '\'']);
     let value = text.split(['"', '\'', ',', ';', '\n']).next().unwrap_or_default();
     is_exempt(value.trim()) || value.split_whitespace().next().is_some_and(is_reference)

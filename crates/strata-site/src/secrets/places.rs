@@ -25,52 +25,60 @@ pub fn is_secret_of_provider<T: AsRef<str>>(
     name: &str,
     string_of: impl Fn(&str) -> Option<T>,
 ) -> bool {
-    let has = |other: &str, value: &str| string_of(other).is_some_and(|it| it.as_ref() == value);
+    let has =
+        |other: &str, wanted: &str| string_of(other).is_some_and(|value| value.as_ref() == wanted);
     match name {
         "value" => {
-            above.iter().any(|it| matches!(*it, "set_sensitive" | "azurerm_key_vault_secret"))
+            above.contains(&"set_sensitive")
+                || above.contains(&"azurerm_key_vault_secret")
                 || has("type", "SecureString")
         }
         "plaintext_value" | "stringData" => true,
         "data" | "binary_data" => {
-            above.iter().any(|it| matches!(*it, "kubernetes_secret" | "kubernetes_secret_v1"))
+            above.contains(&"kubernetes_secret")
+                || above.contains(&"kubernetes_secret_v1")
                 || has("kind", "Secret")
         }
         _ => false,
     }
 }
 
-/// Lists those arguments of the block with an address, and of the blocks, the maps and the rendered manifests in it.
+/// Lists the arguments that providers take as secrets, at any depth of a block and in the manifests that it renders.
 ///
-/// The list also has the texts that they have in Base64.
+/// For each one in Base64, the list also has the decoded text, which is probably its source.
 #[doc(hidden)]
 pub fn secrets_with_sources(address: &str, block: &Value) -> Vec<Value> {
     let mut secrets = Vec::new();
     for secret in secrets_below(&address.split('.').collect::<Vec<_>>(), block) {
         secrets.push(secret.clone());
-        secrets.extend(secret.leaves().filter_map(|(_, leaf)| from_base64(leaf.as_str()?)));
+        for (_, leaf) in secret.leaves() {
+            secrets.extend(leaf.as_str().and_then(from_base64));
+        }
     }
     for (_, leaf) in block.leaves() {
-        let Some(yaml) = leaf.as_str().filter(|it| has_kubernetes_data(it)) else { continue };
+        let yaml = leaf.as_str().unwrap_or_default();
+        if !has_kubernetes_data(yaml) {
+            continue;
+        }
         for document in yaml.split("\n---").filter_map(data_in) {
             secrets.extend(secrets_of_manifests(&document).cloned());
         }
         // A manifest with an unknown part may not parse.
-        let lines = lines_of_kubernetes_secrets(yaml);
-        let words = lines.iter().flat_map(|line| line.split([' ', '"', '\'', ',', '}']));
-        secrets.extend(words.filter_map(from_base64));
+        for line in lines_of_kubernetes_secrets(yaml) {
+            secrets.extend(line.split([' ', '"', '\'', ',', '}']).filter_map(from_base64));
+        }
     }
     secrets
 }
 
-/// A document may be one manifest, or a list of them.
+/// Lists the secrets in a document, which is one manifest of Kubernetes or a list of them.
 pub(super) fn secrets_of_manifests(document: &Value) -> impl Iterator<Item = &Value> {
     let manifests = document.as_seq().into_iter().flatten().chain([document]);
     manifests.flat_map(|manifest| secrets_below(&[], manifest))
 }
 
 fn from_base64(word: &str) -> Option<Value> {
-    let bytes = Base64::decode_vec(word).ok().filter(|it| !it.is_empty())?;
+    let bytes = Base64::decode_vec(word).ok().filter(|bytes| !bytes.is_empty())?;
     Some(Value::text(str::from_utf8(&bytes).ok()?))
 }
 

@@ -22,7 +22,7 @@ use super::filter::Filter;
 use super::lines::with_inner_lines;
 use super::marker::OF_SECRET_INPUT;
 use super::texts::{TextSearch, is_distinctive, may_be_password, text_of};
-use super::words::is_exempt;
+use super::words::{is_computed, is_exempt};
 use super::{InputMarker, Names};
 use crate::model::HostId;
 use crate::model::diff::{Change, Diff, Edit, Excerpt, Kind};
@@ -41,6 +41,11 @@ impl<'n> PublishingFilter<'n> {
     pub fn new(names: &'n Names) -> Self {
         let filter = Filter { names: Some(names), ..Filter::default() };
         Self { filter, hidden_texts: HashSet::new() }
+    }
+
+    /// Starts a filter that hides only the copies of declared and used secrets.
+    pub(crate) fn without_guesses() -> Self {
+        Self { filter: Filter::default(), hidden_texts: HashSet::new() }
     }
 
     /// Collects the hidden values of one bundle: its resources by id, and its values as `output.NAME`, `var.NAME` or `local.NAME`.
@@ -66,14 +71,31 @@ impl<'n> PublishingFilter<'n> {
     ///
     /// Many functions mark their whole result. So a string stays visible if the results also have it without a mark.
     pub fn add_computed(&mut self, results: &[Value]) {
-        let leaves = || results.iter().flat_map(Value::leaves).map(|(_, leaf)| leaf);
-        let plain: HashSet<_> = leaves().filter_map(text_of).collect();
-        for marked in leaves().filter(|it| it.marks() == OF_SECRET_INPUT) {
-            for (_, leaf) in marked.unmark_deep().0.leaves() {
-                let Some(text) = text_of(leaf) else { continue };
-                if is_distinctive(&text) && !is_exempt(&text) && !plain.contains(&text) {
-                    self.hidden_texts.insert(text);
+        let mut plain = HashSet::new();
+        let mut computed = Vec::new();
+        for (_, leaf) in results.iter().flat_map(Value::leaves) {
+            plain.extend(text_of(leaf));
+            if leaf.marks() == OF_SECRET_INPUT {
+                for (_, part) in leaf.unmark_deep().0.leaves() {
+                    computed.extend(text_of(part));
                 }
+            }
+        }
+        for text in computed {
+            if is_distinctive(&text) && !is_exempt(&text) && !plain.contains(&text) {
+                self.hidden_texts.insert(text);
+            }
+        }
+    }
+
+    /// Collects the lines that continue the value of a secret name, as the entries of `$passwords = {…}` do.
+    ///
+    /// A diff may show such a line without the one that has the name.
+    pub(crate) fn add_blocks_of(&mut self, code: &str) {
+        let Some(names) = self.filter.names else { return };
+        for line in guessed_blocks(code, names) {
+            if line.contains(['\'', '"']) && !names.is_guessed_in(line) {
+                self.hidden_texts.insert(line.to_owned());
             }
         }
     }
@@ -102,12 +124,15 @@ impl<'n> PublishingFilter<'n> {
     fn reduce_to_lines(&self, diff: &mut Diff) {
         let Some(names) = self.filter.names else { return };
         let search = LazyCell::new(|| TextSearch::new(&self.hidden_texts));
-        for edit in diff.edits_mut().filter(|it| it.kind == Kind::Changed && !it.is_excerpt) {
-            let Some(texts) = edit.texts() else { continue };
+        for edit in diff.edits_mut() {
+            if edit.kind != Kind::Changed || edit.is_excerpt {
+                continue;
+            }
+            let Some(texts @ [old, new]) = edit.texts() else { continue };
             // JSON is judged as data, in which one line may name the next.
-            let is_json = texts.iter().any(|it| it.starts_with(['[', '{']));
-            let is_guessed = texts.iter().any(|it| names.is_guessed_in(it));
-            if is_guessed && !is_json && !texts.iter().any(|it| search.finds(it)) {
+            let is_json = old.starts_with(['[', '{']) || new.starts_with(['[', '{']);
+            let is_guessed = names.is_guessed_in(old) || names.is_guessed_in(new);
+            if is_guessed && !is_json && !search.finds(old) && !search.finds(new) {
                 edit.excerpt = without_guessed_blocks(texts, names);
                 edit.is_excerpt = true;
                 edit.take_lines();
@@ -138,11 +163,16 @@ impl<'n> PublishingFilter<'n> {
                 start += piece.len();
             }
         }
-        let unquoted = passwords.into_iter().map(|it| it.trim_matches(['"', '\'']));
-        unquoted
-            .filter(|it| is_distinctive(it) && !is_exempt(it) && !it.contains(SENSITIVE))
-            .map(str::to_owned)
-            .collect()
+        let mut found = Vec::new();
+        for quoted in passwords {
+            let password = quoted.trim_matches(['"', '\'']);
+            let is_harmless =
+                is_exempt(password) || is_computed(quoted) || password.contains(SENSITIVE);
+            if is_distinctive(password) && !is_harmless {
+                found.push(password.to_owned());
+            }
+        }
+        found
     }
 
     /// Lists the changed variables and locals that are part of a hidden string, and that nothing else shows.
@@ -151,7 +181,9 @@ impl<'n> PublishingFilter<'n> {
         let mut shown = Vec::new();
         for Change { edit, .. } in diff.groups.iter().flat_map(|group| &group.changes) {
             if edit.key.starts_with("var.") || edit.key.starts_with("local.") {
-                inputs.extend(strings_of(edit).filter(|it| may_be_password(it)).map(str::to_owned));
+                inputs.extend(
+                    strings_of(edit).filter(|text| may_be_password(text)).map(str::to_owned),
+                );
             } else {
                 shown.extend(strings_of(edit).chain([edit.path.as_str()]));
             }
@@ -166,11 +198,16 @@ impl<'n> PublishingFilter<'n> {
 
 /// Compares two texts, and hides each line with a guessed secret and those that continue it.
 fn without_guessed_blocks(texts: [&str; 2], names: &Names) -> Excerpt {
-    let is_guessed = |line: &str| names.is_guessed_in(&format!("{line} "));
-    let [old, new] = texts.map(|it| with_inner_lines(it, is_guessed));
+    let [old, new] = texts.map(|text| guessed_blocks(text, names));
     let mut excerpt = Excerpt::of_strings(texts);
     excerpt.hide(|line, _| old.contains(line.trim()) || new.contains(line.trim()));
     excerpt
+}
+
+/// Lists each line with a guessed secret, and the lines that continue it.
+fn guessed_blocks<'t>(text: &'t str, names: &Names) -> HashSet<&'t str> {
+    // With the blank, `password:` at the end of a line counts too.
+    with_inner_lines(text, |line| names.is_guessed_in(&format!("{line} ")))
 }
 
 /// Lists the strings that an edit shows.
@@ -179,15 +216,19 @@ fn strings_of(edit: &Edit) -> impl Iterator<Item = &str> {
 }
 
 impl Diff {
-    /// Lists the hosts whose catalogs have the wanted changes. `count` is that of the hosts of one side.
+    /// Lists the hosts whose catalogs have the wanted changes. `count` is the number of hosts on one side.
     pub(crate) fn hosts_to_search(
         &self,
         count: usize,
         is_wanted: impl Fn(&Change) -> bool,
     ) -> Vec<HostId> {
         // The hosts of a group share their lines, so one speaks for all.
-        let groups = self.resources.iter().filter(|it| it.changes.iter().any(&is_wanted));
-        let mut hosts: Vec<_> = groups.map(|it| it.hosts[0]).collect();
+        let mut hosts = Vec::new();
+        for group in &self.resources {
+            if group.changes.iter().any(&is_wanted) {
+                hosts.extend(group.hosts.first());
+            }
+        }
         hosts.sort_unstable();
         hosts.dedup();
         // A diff of two hosts counts them as one.

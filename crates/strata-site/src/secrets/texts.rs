@@ -18,7 +18,7 @@ const MIN_SECRET_NUMBER: u64 = 1000;
 /// Finds the hidden texts in other texts.
 pub(crate) struct TextSearch<'t> {
     texts: &'t HashSet<String>,
-    /// Those of them that also count inside other texts.
+    /// The texts that are long enough to count inside other texts too.
     searched: Vec<&'t str>,
     /// Finds the `searched` ones. `None` if there are too many texts to search for. Then every text counts as hidden.
     parts: Option<AhoCorasick>,
@@ -33,33 +33,51 @@ impl<'t> TextSearch<'t> {
         Self { texts, parts: AhoCorasick::new(&searched).ok(), searched }
     }
 
+    /// Like [`Self::finds`], for a sentence of Strata's own. A plain word counts only in quotes or brackets there.
+    pub(crate) fn finds_in_prose(&self, text: &str) -> bool {
+        let mut quoted = text.split(['`', '"', '\'', '[', ']', ':']).skip(1);
+        let has_distinctive =
+            || self.searched.iter().any(|secret| !is_plain_word(secret) && text.contains(secret));
+        self.finds(text) && (has_distinctive() || quoted.any(|piece| self.finds(piece)))
+    }
+
+    /// Whether a text is one of the hidden ones, or has one inside.
     pub(crate) fn finds(&self, text: &str) -> bool {
         self.texts.contains(text.trim()) || self.finds_inside(text) || self.finds_beside_token(text)
     }
 
+    /// Whether a text has a hidden one inside, other than as the start of a longer word.
+    ///
     /// A password such as `postgres` is also the start of harmless words such as `postgresql`. Hiding
     /// those would only give it away.
     fn finds_inside(&self, text: &str) -> bool {
         let Some(parts) = &self.parts else { return true };
-        parts.find_overlapping_iter(text).any(|found| {
-            let goes_on =
+        for found in parts.find_overlapping_iter(text) {
+            let word_goes_on =
                 text[found.end()..].starts_with(|c: char| c.is_alphanumeric() || c == '_');
-            !(is_plain_word(&text[found.range()]) && goes_on)
-        })
+            if !(word_goes_on && is_plain_word(&text[found.range()])) {
+                return true;
+            }
+        }
+        false
     }
 
+    /// Whether the bytes beside a token are part of a hidden text.
+    ///
     /// A diff writes a host's own strings as tokens, also inside a secret. For the secret `web1-orchid`, a
-    /// command reads `dump -p %{trusted.hostname}-orchid`. So the text beside a token must be part of none.
+    /// command reads `dump -p %{trusted.hostname}-orchid`.
     fn finds_beside_token(&self, text: &str) -> bool {
-        text.match_indices("%{").any(|(start, _)| {
+        for (start, _) in text.match_indices("%{") {
             let end = text[start..].find('}').map_or(text.len(), |at| start + at + 1);
             let before = start.checked_sub(MIN_CONTAINED_BYTES).and_then(|at| text.get(at..start));
             let after = text.get(end..end + MIN_CONTAINED_BYTES);
-            before
-                .into_iter()
-                .chain(after)
-                .any(|edge| self.searched.iter().any(|it| it.contains(edge)))
-        })
+            for edge in before.into_iter().chain(after) {
+                if self.searched.iter().any(|secret| secret.contains(edge)) {
+                    return true;
+                }
+            }
+        }
+        false
     }
 }
 
@@ -82,6 +100,11 @@ pub(crate) fn may_be_password(text: &str) -> bool {
 /// Whether another value would hardly have this text by chance, as it may have `8080` or `postgres`.
 pub(crate) fn is_distinctive(text: &str) -> bool {
     may_be_password(text) && !is_plain_word(text)
+}
+
+/// Keeps the texts that are [distinctive](is_distinctive).
+pub(super) fn distinctive_among(texts: impl IntoIterator<Item = String>) -> HashSet<String> {
+    texts.into_iter().filter(|text| is_distinctive(text)).collect()
 }
 
 pub(crate) fn is_plain_word(text: &str) -> bool {

@@ -49,14 +49,21 @@ const MIN_TOKEN_BYTES: usize = 20;
 
 /// Whether a text has any word for a secret.
 ///
-/// This is for text that Strata quotes without knowing its values: excerpts, comments and code that no host runs.
+/// This is for text that a message quotes without knowing its values, such as an excerpt or a comment.
 pub(crate) fn suggests_secret(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
-    let has_ending = |word: &str| {
-        SECRET_ENDINGS.iter().chain(&VAGUE_ENDINGS).any(|it| singular(word).ends_with(it))
-    };
+    for word in text.split(|c: char| !c.is_ascii_alphabetic()) {
+        if ends_with_one_of(singular(word), &SECRET_ENDINGS)
+            || ends_with_one_of(singular(word), &VAGUE_ENDINGS)
+        {
+            return true;
+        }
+    }
     SECRET_WORDS.iter().any(|word| text.contains(word))
-        || text.split(|c: char| !c.is_ascii_alphabetic()).any(has_ending)
+}
+
+fn ends_with_one_of(word: &str, endings: &[&str]) -> bool {
+    endings.iter().any(|ending| word.ends_with(ending))
 }
 
 /// Whether a name is for an id, an address or a version. `path` has the names down to it.
@@ -76,18 +83,48 @@ pub(super) fn is_exempt_at(path: &str, text: &str) -> bool {
     is_exempt(text) || is_secret_id(path) && !is_uuid
 }
 
-/// In the clouds, that is the address of a secret. In Vault and Consul it is a password, and a UUID.
+/// Whether a name ends like `secret_id`. In the clouds, that is an address. In Vault and Consul it is a password, and a UUID.
 fn is_secret_id(name: &str) -> bool {
     matches!(&words(name)[..], [.., before, last] if before == "secret" && last == "id")
 }
 
-/// Whether a string is harmless, whatever its name is.
+/// Whether a string is harmless, whatever its name is. As a password, `*` and `!` only lock an account.
 pub(super) fn is_exempt(text: &str) -> bool {
-    is_switch(text) || is_reference(text)
+    is_switch(text) || is_reference(text) || matches!(text, "*" | "!" | "!!" | "!*")
+}
+
+/// Whether code takes a value from elsewhere, as `$pin`, `lookup('pin')` and `<%= @pin %>` do.
+///
+/// `code` starts with the value. Anything after it that may be a literal, such as a default, does not count.
+pub(super) fn is_computed(code: &str) -> bool {
+    let code = code.trim_end_matches([' ', ',', ';']);
+    let is_name = |name: &str| {
+        name.starts_with(|c: char| c.is_ascii_lowercase() || c == ':' || c == '_')
+            && name
+                .chars()
+                .all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || "_:.".contains(c))
+    };
+    let unquoted = code.trim_matches(['"', '\'']);
+    for (text, start, end) in [
+        (code, "$", ""),
+        (code, "lookup('", "')"),
+        (code, "hiera('", "')"),
+        (unquoted, "${", "}"),
+        (unquoted, "<%= @", " %>"),
+        (unquoted, "<%= $", " %>"),
+        (unquoted, "%{lookup('", "')}"),
+        (unquoted, "%{hiera('", "')}"),
+        (unquoted, "%{alias('", "')}"),
+    ] {
+        if text.strip_prefix(start).and_then(|rest| rest.strip_suffix(end)).is_some_and(is_name) {
+            return true;
+        }
+    }
+    code == "undef"
 }
 
 pub(super) fn is_switch(word: &str) -> bool {
-    SWITCHES.split(' ').any(|it| it.eq_ignore_ascii_case(word))
+    SWITCHES.split(' ').any(|switch| switch.eq_ignore_ascii_case(word))
 }
 
 /// Whether a string is an ARN or the path of a file.
@@ -99,21 +136,28 @@ pub(super) fn is_reference(text: &str) -> bool {
     if !path.chars().all(|c| c.is_ascii_alphanumeric() || "/\\._-~:%${}".contains(c)) {
         return false;
     }
-    let has_extension = path.rsplit_once('.').is_some_and(|(_, it)| is_listed(EXTENSIONS, it));
-    let has_directory =
-        path.trim_start_matches(['.', '~']).strip_prefix('/').is_some_and(|it| it.contains('/'));
+    let has_extension =
+        path.rsplit_once('.').is_some_and(|(_, extension)| is_listed(EXTENSIONS, extension));
+    let has_directory = path
+        .trim_start_matches(['.', '~'])
+        .strip_prefix('/')
+        .is_some_and(|rest| rest.contains('/'));
     // Base64 can start with a slash too.
     let may_be_base64 = path.contains(char::is_uppercase) && !path.contains(['.', '_', '-']);
     has_extension || has_directory && !may_be_base64
 }
 
+/// Whether a text has the hash of a password, or a token with a well-known start.
 pub(super) fn has_hash_or_token(text: &str) -> bool {
     // A name such as `npm_config_registry_address` has neither capitals nor digits.
     let is_random = |rest: &str| {
         rest.len() >= MIN_TOKEN_BYTES
             && rest.contains(|c: char| c.is_ascii_uppercase() || c.is_ascii_digit())
     };
-    for word in text.split_whitespace().filter(|it| it.len() > MIN_TOKEN_BYTES) {
+    for word in text.split_whitespace() {
+        if word.len() <= MIN_TOKEN_BYTES {
+            continue;
+        }
         for prefix in PREFIXES.split(' ') {
             if let Some((before, rest)) = word.split_once(prefix)
                 && !before.ends_with(char::is_alphanumeric)
@@ -126,6 +170,7 @@ pub(super) fn has_hash_or_token(text: &str) -> bool {
     false
 }
 
+/// Whether the words of a name say that its value is a secret.
 pub(super) fn names_secret(name: &str) -> bool {
     // The title of a column may end with a note, as `Password [Required]` does.
     let note = [" [", " ("].iter().filter_map(|start| name.find(start)).min();
@@ -137,13 +182,13 @@ pub(super) fn names_secret(name: &str) -> bool {
     let joined = words.concat();
     // In `passwords_by_user`, the last word describes only the names inside.
     let describes =
-        is_listed(DESCRIPTIONS, last) && !words.iter().any(|it| it == "by" || it == "per");
-    if describes || HARMLESS_ENDINGS.iter().any(|it| joined.ends_with(it)) {
+        is_listed(DESCRIPTIONS, last) && !words.iter().any(|word| word == "by" || word == "per");
+    if describes || ends_with_one_of(&joined, &HARMLESS_ENDINGS) {
         return false;
     }
     // The hash of a password, as in `pw_hash`, is a secret too.
     let subject = words.iter().rfind(|word| *word != "hash").unwrap_or(last);
-    if SECRET_ENDINGS.iter().any(|ending| subject.ends_with(ending)) {
+    if ends_with_one_of(subject, &SECRET_ENDINGS) {
         return true;
     }
     let mut previous = "";
@@ -151,7 +196,7 @@ pub(super) fn names_secret(name: &str) -> bool {
         let kind_of_key = if word == "key" { Some(previous) } else { word.strip_suffix("key") };
         let is_secret_key =
             kind_of_key.is_some_and(|kind| !kind.is_empty() && !is_listed(HARMLESS_KEYS, kind));
-        if is_secret_key || SECRET_WORDS.iter().any(|secret| word.ends_with(secret)) {
+        if is_secret_key || ends_with_one_of(word, &SECRET_WORDS) {
             return true;
         }
         previous = word;
@@ -160,7 +205,7 @@ pub(super) fn names_secret(name: &str) -> bool {
 }
 
 fn is_listed(list: &str, word: &str) -> bool {
-    list.as_bytes().split(|it| *it == b' ').any(|listed| listed == word.as_bytes())
+    list.as_bytes().split(|byte| *byte == b' ').any(|listed| listed == word.as_bytes())
 }
 
 /// Splits a name into singular words in lower case: `apiKeys_2` gives `api` and `key`.

@@ -10,8 +10,8 @@
 //! ```
 //!
 //! Nothing ties `licence` to `agent::licence`, and a diff has no key to look inside. But a ciphertext has arrived in
-//! a place where nothing was before. So each string that has vanished may be its plain text. That of `ntp` has not
-//! vanished, and stays visible. If a secret arrives in plain text, only the equal values are hidden.
+//! a place where nothing was before. So each string that has vanished may be its plain text. The value of `ntp` has not
+//! vanished, so it stays visible. If a secret arrives in plain text, only the equal values are hidden.
 //!
 //! This reads the files rather than the results, because the ciphertext may go to other hosts, or to none.
 
@@ -19,6 +19,7 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
 use hashbrown::HashSet;
+use strata_files::{DiffSide, OldAndNew};
 use strata_value::{Key, Map, Origin, Value};
 
 use crate::kinds::project::LayeredFleet;
@@ -50,51 +51,60 @@ struct Leaf {
 }
 
 /// The content of each data file on both sides, by its name.
-type FilePairs<'f> = BTreeMap<&'f str, [Map; 2]>;
+type FilePairs<'f> = BTreeMap<&'f str, OldAndNew<Map>>;
 
+/// Finds the plain values that move while they become secret, or stop being secret, in a Hiera tree.
 pub(super) fn moved_in_trees(fleets: [&Fleet; 2]) -> SecretInputs {
+    let fleets = OldAndNew::from(fleets);
     let mut files = FilePairs::new();
-    for (side, fleet) in fleets.into_iter().enumerate() {
-        for file in fleet.parts.iter().flat_map(|part| &part.site.hierarchy.files) {
-            files.entry(file.text.name()).or_default()[side] = file.map.clone();
+    for side in DiffSide::BOTH {
+        for part in &fleets[side].parts {
+            for file in &part.site.hierarchy.files {
+                files.entry(file.text.name()).or_default()[side] = file.map.clone();
+            }
         }
     }
-    let is_secret = |side: usize, key| {
-        fleets[side].parts.iter().any(|it| it.site.secrets().of_key_or_member(key))
+    let is_secret = |side: DiffSide, key| {
+        fleets[side].parts.iter().any(|part| part.site.secrets().of_key_or_member(key))
     };
     moved(&files, Value::clone, is_secret)
 }
 
+/// Like [`moved_in_trees`], for any other kind of site.
 pub(super) fn moved_in_layers(fleets: [&LayeredFleet; 2]) -> SecretInputs {
+    let fleets = OldAndNew::from(fleets);
     let mut files = FilePairs::new();
-    for (side, fleet) in fleets.into_iter().enumerate() {
-        for layer in &fleet.table.layers {
+    for side in DiffSide::BOTH {
+        for layer in &fleets[side].table.layers {
             files.entry(&layer.name).or_default()[side] = layer.values.clone();
         }
         // The defaults of the variables count as one more layer.
-        let defaults =
-            fleet.keys.values().filter_map(|it| Some((it.name.root(), it.default.clone()?)));
+        let keys = fleets[side].keys.values();
+        let defaults = keys.filter_map(|key| Some((key.name.root(), key.default.clone()?)));
         files.entry("").or_default()[side] = defaults.collect();
     }
-    moved(&files, |value| fleets[1].as_data(value), |side, key| fleets[side].is_secret_key(key))
+    moved(&files, |value| fleets.new.as_data(value), |side, key| fleets[side].is_secret_key(key))
 }
 
 fn moved(
     files: &FilePairs<'_>,
     as_data: impl Fn(&Value) -> Value,
-    is_secret: impl Fn(usize, Key) -> bool,
+    is_secret: impl Fn(DiffSide, Key) -> bool,
 ) -> SecretInputs {
-    let mut only_old = Vec::new();
-    let mut only_new = Vec::new();
-    for [old, new] in files.values().filter(|[old, new]| old != new) {
-        only_old.extend(leaves_only_in(old, new, &as_data));
-        only_new.extend(leaves_only_in(new, old, &as_data));
+    let mut only_in = OldAndNew::<Vec<Leaf>>::default();
+    for OldAndNew { old, new } in files.values() {
+        if old != new {
+            only_in.old.extend(leaves_only_in(old, new, &as_data));
+            only_in.new.extend(leaves_only_in(new, old, &as_data));
+        }
     }
+    // Either side may have the plain text, because a change can also decrypt a value.
     let mut found = SecretInputs::default();
-    let made_secret = plain_texts(&only_old, &only_new, |key| is_secret(1, key));
-    let made_plain = plain_texts(&only_new, &only_old, |key| is_secret(0, key));
-    for leaf in made_secret.into_iter().chain(made_plain) {
-        found.add(Some(leaf.place.clone()), &leaf.text, leaf.origin);
+    for plain in DiffSide::BOTH {
+        let secret = plain.other();
+        for leaf in plain_texts(&only_in[plain], &only_in[secret], |key| is_secret(secret, key)) {
+            found.add(Some(leaf.place.clone()), &leaf.text, leaf.origin);
+        }
     }
     found
 }
@@ -105,20 +115,34 @@ fn plain_texts<'l>(
     arrived: &[Leaf],
     is_secret: impl Fn(Key) -> bool,
 ) -> Vec<&'l Leaf> {
-    let before = Leaves::new(gone.iter());
-    let encrypted = Leaves::new(arrived.iter().filter(|it| it.is_encrypted()));
-    let plain = Leaves::new(arrived.iter().filter(|it| !it.is_encrypted()));
-    let declared =
-        Leaves::new(arrived.iter().filter(|it| before.has_text(it) && is_secret(it.key)));
-    let has_new_ciphertext =
-        arrived.iter().any(|it| it.is_encrypted() && !before.has_place(it) && !before.has_text(it));
+    let mut before = LeafIndex::default();
+    for leaf in gone {
+        before.add(leaf);
+    }
+
+    // The leaves that have arrived, by their kinds.
+    let mut encrypted = LeafIndex::default();
+    let mut plain = LeafIndex::default();
+    let mut declared = LeafIndex::default();
+    let mut has_new_ciphertext = false;
+    for leaf in arrived {
+        if leaf.is_encrypted() {
+            encrypted.add(leaf);
+            has_new_ciphertext |= !before.has_place(leaf) && !before.has_text(leaf);
+        } else {
+            plain.add(leaf);
+        }
+        if before.has_text(leaf) && is_secret(leaf.key) {
+            declared.add(leaf);
+        }
+    }
 
     let mut found = Vec::new();
-    for leaf in gone.iter().filter(|it| !it.is_encrypted()) {
+    for leaf in gone {
         let has_vanished = !plain.has_place(leaf) && !plain.has_text(leaf);
         let may_be_port = leaf.text.parse::<u16>().is_ok();
         let is_suspect = declared.has_text(leaf) || has_new_ciphertext && has_vanished;
-        if encrypted.has_place(leaf) || is_suspect && !may_be_port {
+        if !leaf.is_encrypted() && (encrypted.has_place(leaf) || is_suspect && !may_be_port) {
             found.push(leaf);
         }
     }
@@ -128,10 +152,13 @@ fn plain_texts<'l>(
 /// Lists the leaves of a file that its other version does not have in the same place.
 fn leaves_only_in(file: &Map, other: &Map, as_data: impl Fn(&Value) -> Value) -> Vec<Leaf> {
     let mut found = Vec::new();
-    for entry in file.iter().filter(|it| other.get(it.key) != Some(&it.value)) {
+    for entry in file {
+        if other.get(entry.key) == Some(&entry.value) {
+            continue;
+        }
         let others = leaves(entry.key, &as_data(other.get(entry.key).unwrap_or(&Value::NULL)));
         let kept: HashSet<_> =
-            others.iter().map(|it| (it.place.as_str(), it.text.as_str())).collect();
+            others.iter().map(|leaf| (leaf.place.as_str(), leaf.text.as_str())).collect();
         for leaf in leaves(entry.key, &as_data(&entry.value)) {
             if !kept.contains(&(leaf.place.as_str(), leaf.text.as_str())) {
                 found.push(leaf);
@@ -157,16 +184,17 @@ impl Leaf {
     }
 }
 
-/// An index of some leaves.
-struct Leaves<'l> {
+/// The places and the texts of some leaves.
+#[derive(Default)]
+struct LeafIndex<'l> {
     places: HashSet<&'l str>,
     texts: HashSet<&'l str>,
 }
 
-impl<'l> Leaves<'l> {
-    fn new(leaves: impl Iterator<Item = &'l Leaf>) -> Self {
-        let (places, texts) = leaves.map(|it| (it.place.as_str(), it.text.as_str())).unzip();
-        Self { places, texts }
+impl<'l> LeafIndex<'l> {
+    fn add(&mut self, leaf: &'l Leaf) {
+        self.places.insert(&leaf.place);
+        self.texts.insert(&leaf.text);
     }
 
     fn has_place(&self, leaf: &Leaf) -> bool {

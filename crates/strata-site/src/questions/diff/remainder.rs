@@ -1,16 +1,17 @@
-//! The parts of a change that no host shows. With them, a diff never says less than git.
+//! Adds the *remainders* to a diff: the parts of a change that no host shows. With them, a diff never says less than git.
 //!
-//! No evaluation has said which of these lines and values are secrets, so [a guess](unevaluated) hides them, and the rule for
-//! publications holds in every format.
+//! A changed data file is shown by its keys, and any other file by its lines. No evaluation has marked the secrets
+//! in them, so [`WrittenSecrets`] finds those.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use hashbrown::HashMap;
+use strata_files::{DiffSide, OldAndNew};
 use strata_hiera::index::Reader;
 use strata_value::{Key, Map, Value};
 
 use super::tree_changes::TreeChanges;
-use super::unevaluated;
+use super::unevaluated::WrittenSecrets;
 use crate::kinds::puppet::Fleet;
 use crate::model::diff::compare::keys_of_both;
 use crate::model::diff::{
@@ -19,12 +20,14 @@ use crate::model::diff::{
 };
 use crate::model::marks::hidden_if;
 use crate::model::{HostId, State};
-use crate::secrets::{Names, PublishingFilter};
+use crate::secrets::PublishingFilter;
 
 /// A larger file is only named.
 const MAX_BYTES: usize = 1 << 20;
 
-/// Adds the changed keys and lines whose effect the comparison has not found. `idle` is code that has changed no typical host.
+/// Adds the changed keys and lines whose effect the comparison has not found.
+///
+/// `idle` lists the files of code that have changed no typical host.
 pub(super) fn add_texts(
     files: &TreeChanges<'_>,
     idle: &[&str],
@@ -32,45 +35,46 @@ pub(super) fn add_texts(
     ledger: &Ledger<'_>,
     found: &mut Differences,
 ) {
-    let resources = || found.resources.iter().flatten().flat_map(|it| &it.changes);
-    let is_vague = (resources().next().is_some() || files.fleets[1].is_typical())
-        && resources().all(|it| it.edit.is_vague())
-        && found.remainders.is_empty();
-    let listed = found.groups.iter().flat_map(|group| {
-        let changes = group.changes.iter().map(|it| it.edit.key.as_str());
-        changes.filter(|key| {
-            !found.has_samples || group.hosts.iter().any(|it| !ledger.is_idle(*it, key))
-        })
-    });
-    let listed: BTreeSet<_> = listed.collect();
-
+    let is_vague = has_only_doubts(files, found);
+    let listed = listed_keys(found, ledger);
+    let secrets = WrittenSecrets::new(fleets_of(files));
     let mut changes = Vec::new();
     let mut readers = BTreeSet::new();
+
     for (path, name) in &files.data {
         let is_open = is_vague || ledger.has_gap(path, &[Gap::Level, Gap::Variable]);
-        if (is_open || !found.unknown.is_empty()) && !listed.contains(WHOLE_HOST) {
-            let is_wanted =
-                |key: &str| (is_open || found.unknown.contains(key)) && !listed.contains(key);
-            let of_file = of_data(files, path, name, is_wanted);
-            if !of_file.is_empty() {
-                readers.extend(readers_of(path));
-            }
-            changes.extend(of_file);
+        if !is_open && found.unknown.is_empty() || listed.contains(WHOLE_HOST) {
+            continue;
         }
+        let is_wanted =
+            |key: &str| (is_open || found.unknown.contains(key)) && !listed.contains(key);
+        let of_file = changed_values(files, &secrets, path, name, is_wanted);
+        if !of_file.is_empty() {
+            readers.extend(readers_of(path));
+        }
+        changes.extend(of_file);
     }
-    for (path, file) in files.pending.iter().filter(|it| it.1.gap != Gap::Variable) {
-        let is_open = idle.contains(path)
-            || is_vague
-            || ledger.has_gap(path, &[Gap::Code, Gap::Template, Gap::File, Gap::PrivateData]);
-        if is_open && found.resources.is_some() && !ledger.has_gap(path, &[Gap::Unreached]) {
-            changes.push(of_lines(files, path, &file.name, |_| true));
+
+    for (path, file) in &files.pending {
+        // The loop above has the data files, and a trial has shown the unreached lines.
+        if file.gap == Gap::Variable
+            || found.resources.is_none()
+            || ledger.has_gap(path, &[Gap::Unreached])
+        {
+            continue;
+        }
+        let has_gap =
+            ledger.has_gap(path, &[Gap::Code, Gap::Template, Gap::File, Gap::PrivateData]);
+        if is_vague || has_gap || idle.contains(path) {
+            changes.push(changed_lines(files, &secrets, path, &file.name, &|_| true));
             readers.extend(readers_of(path));
         }
     }
+
     if is_vague && listed.is_empty() {
-        changes.extend(
-            files.hierarchies.iter().map(|(path, name)| of_lines(files, path, name, |_| true)),
-        );
+        for (path, name) in &files.hierarchies {
+            changes.push(changed_lines(files, &secrets, path, name, &|_| true));
+        }
     }
     if !changes.is_empty() {
         found.remainders.push(Remainder {
@@ -82,82 +86,130 @@ pub(super) fn add_texts(
     }
 }
 
-/// Reads a changed data file on both sides, whatever its level. A side is empty if it has no map.
+fn fleets_of<'t>(files: &TreeChanges<'t>) -> OldAndNew<&'t Fleet> {
+    OldAndNew::from(files.fleets)
+}
+
+/// Whether the catalogs only say that something may change, and not what.
+fn has_only_doubts(files: &TreeChanges<'_>, found: &Differences) -> bool {
+    let mut has_any = false;
+    for group in found.resources.iter().flatten() {
+        for change in &group.changes {
+            if !change.edit.is_vague() {
+                return false;
+            }
+            has_any = true;
+        }
+    }
+    (has_any || fleets_of(files).new.is_typical()) && found.remainders.is_empty()
+}
+
+/// Lists the keys that the diff already shows. It hides a key that changes only for samples that do not use it.
+fn listed_keys<'f>(found: &'f Differences, ledger: &Ledger<'_>) -> BTreeSet<&'f str> {
+    let mut listed = BTreeSet::new();
+    for group in &found.groups {
+        for change in &group.changes {
+            let key = change.edit.key.as_str();
+            if !found.has_samples || group.hosts.iter().any(|host| !ledger.is_idle(*host, key)) {
+                listed.insert(key);
+            }
+        }
+    }
+    listed
+}
+
+/// Reads a changed data file on both sides, whatever its level. A side without a map is empty.
 ///
-/// Both are if one is not valid YAML, because the keys of the other would all seem to differ.
-fn maps(files: &TreeChanges<'_>, path: &str, name: &str) -> [Map; 2] {
-    let texts = files.texts(path);
-    let read = |side: usize| {
+/// If one side is invalid YAML, both are empty, because the keys of the other would all seem to differ.
+fn maps(files: &TreeChanges<'_>, path: &str, name: &str) -> OldAndNew<Map> {
+    let texts = OldAndNew::from(files.texts(path));
+    let read = |side: DiffSide| {
         let Some(text) = texts[side].as_deref() else { return Some(Map::default()) };
-        let file = files.fleets[side].trees().next()?.sources().add_private(name, text.into());
+        let file = fleets_of(files)[side].trees().next()?.sources().add_private(name, text.into());
         Some(Reader::Yaml.parse(&file).ok()?.value.as_map().cloned().unwrap_or_default())
     };
-    read(0).zip(read(1)).map(Into::into).unwrap_or_default()
+    match OldAndNew::from_fn(read) {
+        OldAndNew { old: Some(old), new: Some(new) } => OldAndNew { old, new },
+        _ => OldAndNew::default(),
+    }
 }
 
 /// Lists the root keys that differ in a changed data file.
 pub(super) fn changed_keys(files: &TreeChanges<'_>, path: &str, name: &str) -> Vec<Key> {
-    let [old, new] = maps(files, path, name);
-    let is_same = |key| {
-        old.get(key).zip(new.get(key)).is_some_and(|(a, b)| a == b && super::is_same_order(a, b))
-    };
-    keys_of_both(&old, &new).filter(|key| !is_same(*key)).collect()
+    let OldAndNew { old, new } = maps(files, path, name);
+    let mut changed = Vec::new();
+    for key in keys_of_both(&old, &new) {
+        match (old.get(key), new.get(key)) {
+            (Some(old), Some(new)) if old == new && super::is_same_order(old, new) => {}
+            _ => changed.push(key),
+        }
+    }
+    changed
 }
 
 /// Finds the root keys that leave one changed file and arrive in another with the same value.
+///
+/// Each key has the names of its old file and of its new one.
 pub(super) fn moved_keys(files: &TreeChanges<'_>) -> BTreeMap<String, [String; 2]> {
-    let mut left = HashMap::new();
-    let mut arrived = Vec::new();
+    let mut old_files = HashMap::new();
+    let mut arrivals = Vec::new();
     for (path, name) in &files.data {
-        let [old, new] = maps(files, path, name);
-        for entry in old.iter().filter(|it| new.get(it.key).is_none()) {
-            left.entry((entry.key, entry.value.clone())).or_insert(name);
+        let OldAndNew { old, new } = maps(files, path, name);
+        for entry in &old {
+            if new.get(entry.key).is_none() {
+                old_files.entry((entry.key, entry.value.clone())).or_insert(name);
+            }
         }
-        for entry in new.iter().filter(|it| old.get(it.key).is_none()) {
-            arrived.push(((entry.key, entry.value.clone()), name));
+        for entry in &new {
+            if old.get(entry.key).is_none() {
+                arrivals.push((entry.clone(), name));
+            }
         }
     }
     let mut moved = BTreeMap::new();
-    for (entry, to) in arrived {
-        if let Some(from) = left.get(&entry) {
-            moved.entry(entry.0.to_string()).or_insert_with(|| [(*from).clone(), to.clone()]);
+    for (entry, new_file) in arrivals {
+        if let Some(old_file) = old_files.get(&(entry.key, entry.value)) {
+            moved.entry(entry.key.to_string()).or_insert([(*old_file).clone(), new_file.clone()]);
         }
     }
     moved
 }
 
-fn of_data(
+/// Compares the wanted root keys of a changed data file, as they are written.
+fn changed_values(
     files: &TreeChanges<'_>,
+    secrets: &WrittenSecrets<'_>,
     path: &str,
     name: &str,
     is_wanted: impl Fn(&str) -> bool,
 ) -> Vec<Change> {
     let maps = maps(files, path, name);
-    let sites = files.fleets.map(|it| &it.parts[0].site);
-    let is_secret_file = unevaluated::is_for_secrets(files.fleets, path);
+    let sites = fleets_of(files).map(|fleet| &fleet.parts[0].site);
+    let sources = [&**sites.old.sources(), &**sites.new.sources()];
+    // No host reads these options, so nothing says which keys they convert.
+    let is_secret_file = secrets.is_filtered(path) || maps.iter().any(converts_to_sensitive);
     let mut changes = Vec::new();
-    for key in keys_of_both(&maps[0], &maps[1]) {
-        let text = key.to_string();
-        if maps[0].get(key) == maps[1].get(key) || !is_wanted(&text) {
+    for key in keys_of_both(&maps.old, &maps.new) {
+        let name = key.to_string();
+        if maps.old.get(key) == maps.new.get(key) || !is_wanted(&name) {
             continue;
         }
-        let is_secret = is_secret_file
-            || sites.iter().any(|it| it.secrets().of_key_or_member(key))
-            || maps.iter().any(|it| it.get(Key::new("lookup_options")).is_some_and(has_sensitive));
-        let states = [0, 1].map(|side| {
-            let marked =
-                |value| sites[side].secrets().mark_leaves(&unevaluated::marked(&text, value));
-            maps[side]
-                .get(key)
-                .map_or(State::Missing, |it| State::Value(hidden_if(is_secret, &marked(it))))
+        let is_secret =
+            is_secret_file || sites.iter().any(|site| site.secrets().of_key_or_member(key));
+        let states = OldAndNew::from_fn(|side| match maps[side].get(key) {
+            Some(value) => {
+                State::Value(hidden_if(is_secret, &sites[side].secrets().mark_leaves(value)))
+            }
+            None => State::Missing,
         });
-        changes.extend(Change::between(&text, states.each_ref(), sites.map(|it| &**it.sources())));
+        changes.extend(Change::between(&name, [&states.old, &states.new], sources));
     }
     changes
 }
 
-fn has_sensitive(options: &Value) -> bool {
-    options.leaves().any(|(_, it)| it.as_str().is_some_and(|it| it.contains("Sensitive")))
+fn converts_to_sensitive(file: &Map) -> bool {
+    let leaves = file.get(Key::new("lookup_options")).into_iter().flat_map(Value::leaves);
+    leaves.filter_map(|(_, leaf)| leaf.as_str()).any(|text| text.contains("Sensitive"))
 }
 
 /// Returns the changed lines of a file. `is_wanted` selects runs of them, by the number of new lines before each.
@@ -167,22 +219,32 @@ pub(super) fn of_lines(
     name: &str,
     is_wanted: impl Fn(usize) -> bool,
 ) -> Change {
-    let texts = files.texts(path);
-    let exists = files.fleets.map(|it| it.trees().any(|tree| tree.files().exists(path)));
+    changed_lines(files, &WrittenSecrets::new(fleets_of(files)), path, name, &is_wanted)
+}
+
+fn changed_lines(
+    files: &TreeChanges<'_>,
+    secrets: &WrittenSecrets<'_>,
+    path: &str,
+    name: &str,
+    is_wanted: &dyn Fn(usize) -> bool,
+) -> Change {
+    let exists = fleets_of(files).map(|fleet| fleet.trees().any(|tree| tree.files().exists(path)));
     let kind = match exists {
-        [false, _] => Kind::Added,
-        [_, false] => Kind::Removed,
+        OldAndNew { old: false, .. } => Kind::Added,
+        OldAndNew { new: false, .. } => Kind::Removed,
         _ => Kind::Changed,
     };
     let mut change = Change::new(Edit::whole(name, kind, State::Missing, State::Missing));
-    let texts = texts.each_ref().map(|it| it.as_deref().unwrap_or_default());
-    let is_large = texts.iter().any(|it| it.len() > MAX_BYTES);
-    if kind == Kind::Removed || is_large || unevaluated::is_concealed(files.fleets, path, texts) {
+    let texts = OldAndNew::from(files.texts(path));
+    let texts = texts.as_ref().map(|text| text.as_deref().unwrap_or_default());
+    if kind == Kind::Removed || texts.old.len().max(texts.new.len()) > MAX_BYTES {
         return change;
     }
-    let hidden = unevaluated::lines_to_hide(files.fleets, texts);
+    let Some(hidden) = secrets.lines_in(path, texts) else { return change };
+
     let edit = &mut change.edit;
-    edit.excerpt = Excerpt::of_strings(texts);
+    edit.excerpt = Excerpt::of_strings(texts.into_array());
     edit.excerpt.retain(|hunk| is_wanted(hunk.start));
     edit.excerpt.hide(|line, _| hidden.contains(line.trim()));
     edit.is_excerpt = !edit.excerpt.hunks.is_empty();
@@ -191,20 +253,22 @@ pub(super) fn of_lines(
 }
 
 impl Diff {
-    /// Applies the rule for publications to the remainders that were not evaluated.
+    /// Hides the copies of known secrets in the remainders that were not evaluated.
     pub(super) fn with_texts_filtered(mut self, fleets: [&Fleet; 2]) -> Self {
-        let mut texts = Self::of_changes(Vec::new());
-        texts.remainders.extend(self.remainders.extract_if(.., |it| !it.is_trial()));
-        if !texts.remainders.is_empty() {
-            texts.secret_inputs.extend(&self.secret_inputs);
-            let names = Names::default();
-            let mut filter = PublishingFilter::new(&names);
-            for fleet in fleets {
-                filter.add_written(fleet);
-            }
-            filter.hide(&mut texts);
-            self.remainders.extend(texts.remainders);
+        let mut written = Self::of_changes(Vec::new());
+        written
+            .remainders
+            .extend(self.remainders.extract_if(.., |remainder| !remainder.is_trial()));
+        if written.remainders.is_empty() {
+            return self;
         }
+        written.secret_inputs.extend(&self.secret_inputs);
+        let mut filter = PublishingFilter::without_guesses();
+        for fleet in fleets {
+            filter.add_written(fleet);
+        }
+        filter.hide(&mut written);
+        self.remainders.extend(written.remainders);
         self
     }
 }

@@ -42,6 +42,7 @@ impl PublishingFilter<'_> {
             // Its tokens have other values than those of the samples.
             self.add_fleet(fleet);
         }
+        self.add_written_blocks(fleet, diff);
         let is_of_content = |it: &Change| {
             !it.edit.excerpt.hunks.is_empty()
                 || it.edit.path.ends_with(".content")
@@ -52,6 +53,26 @@ impl PublishingFilter<'_> {
         self.add_catalogs(fleet, &hosts);
         if let Some(trials) = fleet.trials.get() {
             self.add_catalogs(trials, &(0..trials.hosts().len() as HostId).collect::<Vec<_>>());
+        }
+    }
+
+    /// Collects the guessed secrets in the manifests that a diff shows as they are written.
+    fn add_written_blocks(&mut self, fleet: &Fleet, diff: &Diff) {
+        let mut lines = Vec::new();
+        for remainder in diff.remainders.iter().filter(|remainder| !remainder.is_trial()) {
+            for hunk in remainder.changes.iter().flat_map(|change| &change.edit.excerpt.hunks) {
+                lines.extend(
+                    hunk.lost.iter().chain(&hunk.gained).filter(|line| line.contains(['\'', '"'])),
+                );
+            }
+        }
+        if lines.is_empty() {
+            return;
+        }
+        for code in fleet.parts.iter().flat_map(|part| part.site.code.texts()) {
+            if lines.iter().any(|line| code.contains(line.trim())) {
+                self.add_blocks_of(code);
+            }
         }
     }
 
