@@ -1,4 +1,7 @@
-//! Joins the doubts that have one cause. All missing modules are one cause, and so are all unknown facts.
+//! Joins the doubts that have one cause, so that an outline explains the cause once.
+//!
+//! A *doubt* is the reason why a change is not certain. All missing modules count as one cause, and so
+//! do all unknown facts. Other doubts have one cause if their texts are equal.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,51 +16,66 @@ use crate::model::diff::{Change, Diff, MissingInput, WHOLE_HOST, listed};
 pub struct SharedDoubt<'d> {
     /// The changes that have no values. No entry lists them.
     pub vague: Vec<&'d Change>,
+    /// All changes with this cause, including the vague ones.
     all: Vec<&'d Change>,
 }
 
+/// The cause of a doubt. Changes with equal causes share it.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Cause<'d> {
-    Modules,
-    Facts,
+    MissingModules,
+    UnknownFacts,
     Other(&'d str),
 }
 
-/// The shared doubts of a diff, each with the hosts of all its changes.
+/// The shared doubts of a diff.
 #[derive(Default)]
-pub(super) struct SharedDoubts<'d>(BTreeMap<Cause<'d>, (BTreeSet<HostId>, SharedDoubt<'d>)>);
+pub(super) struct SharedDoubts<'d> {
+    by_cause: BTreeMap<Cause<'d>, DoubtOfHosts<'d>>,
+}
+
+/// A shared doubt, with the hosts of all its changes.
+#[derive(Default)]
+pub(super) struct DoubtOfHosts<'d> {
+    pub hosts: BTreeSet<HostId>,
+    pub doubt: SharedDoubt<'d>,
+}
 
 impl<'d> SharedDoubts<'d> {
+    /// Finds the causes that put at least two listed changes in doubt.
     pub(super) fn of(diff: &'d Diff, listing: &Listing<'_>) -> Self {
-        let mut all = Self::default();
+        let mut by_cause: BTreeMap<Cause<'d>, DoubtOfHosts<'d>> = BTreeMap::new();
         for group in diff.resources.iter().chain(&diff.groups) {
             for change in &group.changes {
                 let Some(cause) = cause_of(change) else { continue };
-                let listed = listing.hosts(group.hosts[..].into(), change);
-                if listed.is_empty() {
+                let listed_hosts = listing.hosts(group.hosts[..].into(), change);
+                if listed_hosts.is_empty() {
                     continue;
                 }
-                let (hosts, doubt) = all.0.entry(cause).or_default();
-                hosts.extend(&*listed);
+                let DoubtOfHosts { hosts, doubt } = by_cause.entry(cause).or_default();
+                hosts.extend(&*listed_hosts);
                 doubt.all.push(change);
                 if Weight::of(change) == Weight::Vague {
                     doubt.vague.push(change);
                 }
             }
         }
-        all.0.retain(|_, (_, doubt)| doubt.all.len() > 1);
-        all
+        by_cause.retain(|_, shared| shared.doubt.all.len() > 1);
+        Self { by_cause }
     }
 
-    /// Returns `None` if a shared doubt says all that is known about a change.
+    /// Returns the item for a change, or `None` if a shared doubt says all that is known about it.
     pub(super) fn item(&self, change: &'d Change) -> Option<Item<'d>> {
-        let shares_doubt = cause_of(change).is_some_and(|it| self.0.contains_key(&it));
-        (!shares_doubt || Weight::of(change) != Weight::Vague)
-            .then_some(Item { change, shares_doubt })
+        let shares_doubt = cause_of(change).is_some_and(|cause| self.by_cause.contains_key(&cause));
+        if shares_doubt && Weight::of(change) == Weight::Vague {
+            return None;
+        }
+        Some(Item { change, shares_doubt })
     }
 
-    pub(super) fn into_list(self) -> impl Iterator<Item = (Vec<HostId>, SharedDoubt<'d>)> {
-        self.0.into_values().map(|(hosts, doubt)| (Vec::from_iter(hosts), doubt))
+    /// Lists the doubts in the order of their causes.
+    pub(super) fn into_list(self) -> impl Iterator<Item = DoubtOfHosts<'d>> {
+        self.by_cause.into_values()
     }
 }
 
@@ -66,30 +84,26 @@ impl SharedDoubt<'_> {
     pub fn subjects(&self, columns: usize) -> String {
         let mut names = BTreeSet::new();
         for Change { edit, .. } in &self.vague {
-            names.insert(if edit.is_of_resource() {
-                edit.key.as_str()
-            } else {
-                edit.path.as_str()
-            });
+            let name = if edit.is_of_resource() { &edit.key } else { &edit.path };
+            names.insert(name.as_str());
         }
+        // A doubt about a whole host stands for resources that Strata has not seen.
         let has_unseen = names.remove(WHOLE_HOST);
         let mut parts = Vec::new();
-        let mut used = 0;
+        let mut used_columns = 0;
         for name in &names {
-            used += name.chars().count() + ", ".len();
-            if used > columns && !parts.is_empty() {
+            used_columns += name.chars().count() + ", ".len();
+            if used_columns > columns && !parts.is_empty() {
                 parts.push(format!("{} more", names.len() - parts.len()));
                 break;
             }
             parts.push((*name).to_owned());
         }
-        if self.all.len() > self.vague.len() {
-            parts.push(strata_diagnostics::count(
-                self.all.len() - self.vague.len(),
-                "listed change",
-            ));
+        let listed_changes = self.all.len() - self.vague.len();
+        if listed_changes > 0 {
+            parts.push(strata_diagnostics::count(listed_changes, "listed change"));
         }
-        // Alone, the reason says what may happen to the host.
+        // If there is nothing else to name, the reason alone says what may happen to the host.
         if has_unseen && !parts.is_empty() {
             parts.push("unseen resources".to_owned());
         }
@@ -102,6 +116,7 @@ impl SharedDoubt<'_> {
     }
 }
 
+/// Returns the cause of a change's doubt, or `None` if it has no doubt that can be shared.
 fn cause_of(change: &Change) -> Option<Cause<'_>> {
     // An error needs its own line, and the indirect doubts of a section are only counted.
     if change.may_break || change.is_indirect {
@@ -109,26 +124,38 @@ fn cause_of(change: &Change) -> Option<Cause<'_>> {
     }
     let reason = change.edit.doubt.as_deref()?;
     Some(match change.missing_input {
-        Some(MissingInput::Module(_)) => Cause::Modules,
-        Some(MissingInput::Fact(_)) => Cause::Facts,
+        Some(MissingInput::Module(_)) => Cause::MissingModules,
+        Some(MissingInput::Fact(_)) => Cause::UnknownFacts,
         None => Cause::Other(reason),
     })
 }
 
-/// The changes must have one cause.
+/// Says why some changes are in doubt, and which command would settle it.
+///
+/// There must be at least one change, and all must have the same cause.
 pub(super) fn explanation(changes: &[&Change]) -> String {
     let first = changes[0];
-    let reason = first.edit.doubt.clone().unwrap_or_default();
-    let Some(input) = &first.missing_input else { return reason };
-    let inputs = changes.iter().filter_map(|it| it.missing_input.as_ref());
-    let names: BTreeSet<_> =
-        inputs.map(|(MissingInput::Module(it) | MissingInput::Fact(it))| it.clone()).collect();
-    let reason = match (input, names.len()) {
-        _ if changes.iter().all(|it| it.edit.doubt == first.edit.doubt) => reason,
+    let mut reason = first.edit.doubt.clone().unwrap_or_default();
+    let Some(first_input) = &first.missing_input else { return reason };
+    let have_one_reason = changes.iter().all(|change| change.edit.doubt == first.edit.doubt);
+    if !have_one_reason {
+        reason = missing_inputs_in_words(first_input, changes);
+    }
+    format!("{reason}; run `{}`", first_input.command())
+}
+
+/// Names all inputs that some changes lack. They are of the same kind as `first_input`.
+fn missing_inputs_in_words(first_input: &MissingInput, changes: &[&Change]) -> String {
+    let mut names = BTreeSet::new();
+    for change in changes {
+        if let Some(MissingInput::Module(name) | MissingInput::Fact(name)) = &change.missing_input {
+            names.insert(name.clone());
+        }
+    }
+    match (first_input, names.len()) {
         (MissingInput::Module(name), 1) => strata_puppet::opaque::not_installed(name),
         (MissingInput::Module(_), _) => format!("the modules {} are not installed", listed(&names)),
         (MissingInput::Fact(_), 1) => format!("{} is unknown", listed(&names)),
         (MissingInput::Fact(_), _) => format!("{} are unknown", listed(&names)),
-    };
-    format!("{reason}; run `{}`", input.command())
+    }
 }

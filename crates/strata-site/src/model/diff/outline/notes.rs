@@ -1,4 +1,4 @@
-//! The notes after the sections, and which of them fit in five lines.
+//! The notes that close a diff, such as "not compared: changed templates", and the choice of which fit in five lines.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,6 +7,7 @@ use strata_diagnostics::{Diagnostic, Severity, count, one_line};
 use crate::model::diff::{Diff, listed};
 use crate::model::{Assumption, HostId};
 
+/// The most lines that all notes take together.
 const MAX_LINES: usize = 5;
 
 /// A remark on a whole diff.
@@ -21,7 +22,7 @@ pub struct Note {
     pub diagnostic: Option<Diagnostic>,
 }
 
-/// What a note is about. If the notes do not all fit, the later topics are left out first.
+/// The subject of a note. If the notes do not all fit, the later topics are left out first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Topic {
@@ -41,9 +42,9 @@ pub enum Topic {
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct FittedNotes {
-    /// In the order to show them. Their texts end with their help, where there is room.
+    /// The notes that fit, in the order to show them. Their texts end with their help, where there is room.
     pub shown: Vec<Note>,
-    /// If there are any, one line is left to say so.
+    /// The notes that do not fit. If there are any, one line is left to say so.
     pub rest: Vec<Note>,
 }
 
@@ -52,7 +53,9 @@ impl Diff {
     pub fn closing_notes(&self) -> Vec<Note> {
         let mut notes: Vec<_> = self.notes().into_iter().map(Note::from).collect();
         let mut assumptions = self.assumptions.clone();
-        if self.resources.iter().flat_map(|it| &it.changes).any(|it| it.may_break) {
+        let mut resource_changes = self.resources.iter().flat_map(|group| &group.changes);
+        if resource_changes.any(|change| change.may_break) {
+            // The diff reports an error, so it must not claim to assume that there is none.
             assumptions.remove(&Assumption::NoErrors);
         }
         if !assumptions.is_empty() {
@@ -75,12 +78,19 @@ impl Diff {
         notes
     }
 
+    /// Names the first few keys without effect, each with its number of hosts.
     fn idle_keys_in_words(&self) -> String {
         const MAX_KEYS: usize = 3;
         let mut by_key: BTreeMap<&str, BTreeSet<HostId>> = BTreeMap::new();
         for group in &self.no_effect {
-            for of_key in group.changes.chunk_by(|a, b| a.edit.key == b.edit.key) {
-                by_key.entry(&of_key[0].edit.key).or_default().extend(&group.hosts);
+            let mut previous_key = None;
+            for change in &group.changes {
+                // The changes are sorted by key, and the hosts need to be added only once for each.
+                let key = change.edit.key.as_str();
+                if previous_key != Some(key) {
+                    by_key.entry(key).or_default().extend(&group.hosts);
+                }
+                previous_key = Some(key);
             }
         }
         let mut parts = Vec::new();
@@ -106,6 +116,24 @@ impl Note {
     pub const fn new(topic: Topic, text: String) -> Self {
         Self { topic, text, diagnostic: None }
     }
+
+    /// Whether this is the note that lists the assumptions of the samples.
+    fn lists_assumptions(&self) -> bool {
+        self.topic == Topic::Samples && self.diagnostic.is_none()
+    }
+
+    /// Appends the details and the help of its message to the text, or else only the help, if the result `fits`.
+    fn add_help(&mut self, fits: impl Fn(&str) -> bool) {
+        let Some(Diagnostic { notes: all_details, hint, .. }) = &self.diagnostic else { return };
+        for details in [&all_details[..], &[]] {
+            let parts = [&self.text].into_iter().chain(details).chain(hint);
+            let longer = parts.map(String::as_str).collect::<Vec<_>>().join("; ");
+            if fits(&longer) {
+                self.text = longer;
+                return;
+            }
+        }
+    }
 }
 
 impl From<Diagnostic> for Note {
@@ -126,35 +154,35 @@ impl From<Diagnostic> for Note {
 impl FittedNotes {
     /// Keeps as many notes as fit, and spends the rest of the room on their help. `height` counts the lines of a text.
     pub fn new(mut notes: Vec<Note>, height: impl Fn(&str) -> usize) -> Self {
-        notes.sort_by_key(|it| it.topic);
-        // The assumptions say that the hosts are samples.
-        if notes.iter().any(|it| it.topic == Topic::Samples && it.diagnostic.is_none()) {
-            notes.retain(|it| it.topic != Topic::Samples || it.diagnostic.is_none());
+        notes.sort_by_key(|note| note.topic);
+        // The assumptions already say that the hosts are samples, so no other note needs to.
+        if notes.iter().any(Note::lists_assumptions) {
+            notes.retain(|note| note.topic != Topic::Samples || note.lists_assumptions());
         }
-        let mut room = MAX_LINES;
-        if notes.iter().map(|it| height(&it.text)).sum::<usize>() > room {
-            room -= 1;
+
+        let mut free_lines = MAX_LINES;
+        let total_height: usize = notes.iter().map(|note| height(&note.text)).sum();
+        if total_height > free_lines {
+            // One line will say that some notes are left out.
+            free_lines -= 1;
         }
-        let mut kept = 0;
-        while let Some(left) = notes.get(kept).and_then(|it| room.checked_sub(height(&it.text))) {
-            room = left;
-            kept += 1;
+        let mut fitting = 0;
+        for note in &notes {
+            let Some(remaining) = free_lines.checked_sub(height(&note.text)) else { break };
+            free_lines = remaining;
+            fitting += 1;
         }
-        let rest = notes.split_off(kept);
+        let rest = notes.split_off(fitting);
+
         for note in &mut notes {
-            let Some(Diagnostic { notes: details, hint, .. }) = &note.diagnostic else { continue };
-            room += height(&note.text);
-            for details in [&details[..], &[]] {
-                let parts = [&note.text].into_iter().chain(details).chain(hint);
-                let longer = parts.map(String::as_str).collect::<Vec<_>>().join("; ");
-                if height(&longer) <= room {
-                    note.text = longer;
-                    break;
-                }
+            if note.diagnostic.is_some() {
+                let room = free_lines + height(&note.text);
+                note.add_help(|text| height(text) <= room);
+                free_lines = room - height(&note.text);
             }
-            room -= height(&note.text);
         }
-        notes.sort_by_key(|it| it.topic == Topic::Samples);
+        // The note about samples has the first claim to the room, but is shown last.
+        notes.sort_by_key(|note| note.topic == Topic::Samples);
         Self { shown: notes, rest }
     }
 }
