@@ -5,6 +5,7 @@
 //! elsewhere still share it.
 
 use hashbrown::HashMap;
+use strata_files::OldAndNew;
 use strata_value::{Key, Map, Step, Value};
 
 use super::members::{self, Matching, MemberName};
@@ -16,28 +17,38 @@ use crate::model::marks::{hidden_if, redacted};
 ///
 /// Their secrets must be marked. The edits contain none.
 pub(crate) fn compare(key: &str, states: [&State; 2]) -> Vec<Edit> {
-    edits(key, states, false)
+    edits_between(key, states.into(), MapsInLists::Data)
 }
 
-/// Like [`compare`], for values whose maps in lists are nested blocks. Those stay one block through larger edits.
+/// Like [`compare`], for values in which a map in a list is a nested block of HCL.
+///
+/// If both lists have exactly one block, it is the same block however much it changes.
 pub(crate) fn compare_blocks(key: &str, states: [&State; 2]) -> Vec<Edit> {
-    edits(key, states, true)
+    edits_between(key, states.into(), MapsInLists::Blocks)
 }
 
-fn edits(key: &str, [old, new]: [&State; 2], has_blocks: bool) -> Vec<Edit> {
-    let whole = |kind| vec![Edit::whole(key, kind, old.map(redacted), new.map(redacted))];
-    match (old.error(), new.error()) {
-        (Some(old), Some(new)) if old.is_like(new) => Vec::new(),
-        (_, Some(_)) => whole(Kind::Fails),
-        (Some(_), None) => whole(Kind::Recovers),
+/// Says what a map in a list stands for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum MapsInLists {
+    Data,
+    Blocks,
+}
+
+fn edits_between(key: &str, states: OldAndNew<&State>, maps_in_lists: MapsInLists) -> Vec<Edit> {
+    let OldAndNew { old, new } = states;
+    let kind = match (old.error(), new.error()) {
+        (Some(old), Some(new)) if old.is_like(new) => return Vec::new(),
+        (_, Some(_)) => Kind::Fails,
+        (Some(_), None) => Kind::Recovers,
         // The values differed only in that one was `Sensitive`.
-        (None, None) if old == new => whole(Kind::Changed),
+        (None, None) if old == new => Kind::Changed,
         (None, None) => {
-            let mut edits = Edits { key, has_blocks, all: Vec::new() };
-            edits.values(key, old.value(), new.value());
-            edits.all
+            let mut finder = EditFinder { key, maps_in_lists, edits: Vec::new() };
+            finder.compare_values(key, old.value(), new.value());
+            return finder.edits;
         }
-    }
+    };
+    vec![Edit::whole(key, kind, old.map(redacted), new.map(redacted))]
 }
 
 /// Lists the keys of the new map, and then those that only the old one has.
@@ -46,96 +57,139 @@ pub(crate) fn keys_of_both<'m>(old: &'m Map, new: &'m Map) -> impl Iterator<Item
     new.iter().chain(gone).map(|entry| entry.key)
 }
 
-struct Edits<'k> {
+/// Walks the old and the new value of one key, and collects their edits.
+struct EditFinder<'k> {
     key: &'k str,
-    has_blocks: bool,
-    all: Vec<Edit>,
+    maps_in_lists: MapsInLists,
+    edits: Vec<Edit>,
 }
 
-impl Edits<'_> {
-    fn values(&mut self, path: &str, old: Option<&Value>, new: Option<&Value>) {
+impl EditFinder<'_> {
+    /// Adds the edits between the values at `path`. A side that lacks the path has `None`.
+    fn compare_values(&mut self, path: &str, old: Option<&Value>, new: Option<&Value>) {
         if old == new {
             return;
         }
-        let (old, new) = match (old, new) {
-            (Some(old), Some(new)) => (old, new),
-            (None, _) => return self.push(path, Kind::Added, [old, new], 0),
-            (_, None) => return self.push(path, Kind::Removed, [old, new], 0),
+        let (Some(old), Some(new)) = (old, new) else {
+            let kind = if old.is_none() { Kind::Added } else { Kind::Removed };
+            self.edits.push(self.edit(path, kind, old, new));
+            return;
         };
         if let (Some(old), Some(new)) = (old.as_map(), new.as_map()) {
-            for key in keys_of_both(old, new).filter(|key| old.get(*key) != new.get(*key)) {
-                self.values(&format!("{path}.{}", Step::Key(key)), old.get(key), new.get(key));
-            }
+            self.compare_maps(path, old, new);
         } else if let (Some(old), Some(new)) = (old.as_seq(), new.as_seq()) {
-            self.lists(path, old, new);
+            self.compare_lists(path, OldAndNew { old, new });
         } else {
             // A value that becomes a secret, or stops being one, may be the same secret.
             let is_secret = old.contains_marks() || new.contains_marks();
             let old = hidden_if(is_secret, old);
             let new = hidden_if(is_secret, new);
-            self.push(path, Kind::Changed, [Some(&old), Some(&new)], 0);
+            self.edits.push(self.edit(path, Kind::Changed, Some(&old), Some(&new)));
         }
     }
 
-    fn lists(&mut self, path: &str, old: &[Value], new: &[Value]) {
-        let is_one_block = self.has_blocks
-            && matches!((old, new), ([old], [new]) if old.as_map().is_some() && new.as_map().is_some());
-        let matching =
-            if is_one_block { Matching::of_only_members() } else { Matching::of(old, new) };
-        for [from, to] in matching.pairs().filter(|[from, to]| old[*from] != new[*to]) {
-            let inner = format!("{path}.{to}");
-            let first = self.all.len();
-            self.values(&inner, Some(&old[from]), Some(&new[to]));
-            let name = match members::name_of(&new[to]) {
-                _ if is_one_block => Value::NULL,
-                // A name that changes may be a secret on the other side.
-                Some(name) if members::name_of(&old[from]) == Some(name) => name.clone(),
-                _ => match members::label_of(&old[from], new, to) {
-                    Some(label) => label.clone(),
-                    None => continue,
-                },
-            };
-            for edit in &mut self.all[first..] {
-                let steps_below = subject::steps(&edit.path[inner.len()..]).len();
-                edit.member_names.push(MemberName { steps_below, name: name.clone() });
+    fn compare_maps(&mut self, path: &str, old: &Map, new: &Map) {
+        for key in keys_of_both(old, new) {
+            let old_value = old.get(key);
+            let new_value = new.get(key);
+            if old_value != new_value {
+                self.compare_values(&format!("{path}.{}", Step::Key(key)), old_value, new_value);
+            }
+        }
+    }
+
+    /// Adds the edits inside the members that match, then the lost and gained members, then a new order.
+    fn compare_lists(&mut self, path: &str, lists: OldAndNew<&[Value]>) {
+        let is_one_block = self.maps_in_lists == MapsInLists::Blocks
+            && is_one_map(lists.old)
+            && is_one_map(lists.new);
+        let matching = if is_one_block { Matching::of_only_members() } else { Matching::of(lists) };
+        for positions in matching.pairs() {
+            let member =
+                OldAndNew { old: &lists.old[positions.old], new: &lists.new[positions.new] };
+            if member.old == member.new {
+                continue;
+            }
+            let member_path = format!("{path}.{}", positions.new);
+            let first_edit = self.edits.len();
+            self.compare_values(&member_path, Some(member.old), Some(member.new));
+            let name =
+                if is_one_block { Some(Value::NULL) } else { name_to_show(member, lists.new) };
+            if let Some(name) = name {
+                add_member_name(&mut self.edits[first_edit..], &member_path, &name);
             }
         }
 
-        let lost: Vec<_> = matching.lost().map(|at| &old[at]).collect();
-        let gained: Vec<_> = matching.gained().map(|at| &new[at]).collect();
+        let lost: Vec<_> = matching.lost().map(|position| &lists.old[position]).collect();
+        let gained: Vec<_> = matching.gained().map(|position| &lists.new[position]).collect();
         // A lost member may be the plain text of a gained secret, and the reverse.
-        let has_secret = |members: &[&Value]| members.iter().any(|member| member.contains_marks());
-        self.push_members(path, Kind::MemberRemoved, &lost, has_secret(&gained));
-        self.push_members(path, Kind::MemberAdded, &gained, has_secret(&lost));
+        self.add_members(path, Kind::MemberRemoved, &lost, has_secret(&gained));
+        self.add_members(path, Kind::MemberAdded, &gained, has_secret(&lost));
 
-        if !matching.pairs().is_sorted() {
+        if matching.is_reordered() {
             // Without values, hosts with different lists share the edit. Origins say where to look.
-            let [old, new] = [old, new].map(|list| Value::NULL.at(list[0].origin()));
-            self.push(path, Kind::Reordered, [Some(&old), Some(&new)], 0);
+            let origins = lists.map(|list| Value::NULL.at(list[0].origin()));
+            self.edits.push(self.edit(
+                path,
+                Kind::Reordered,
+                Some(&origins.old),
+                Some(&origins.new),
+            ));
         }
     }
 
-    fn push_members(&mut self, path: &str, kind: Kind, members: &[&Value], is_secret: bool) {
+    /// Adds an edit for each member that a list gains or loses. `is_secret` hides all of them.
+    fn add_members(&mut self, path: &str, kind: Kind, members: &[&Value], is_secret: bool) {
         let mut repeats: HashMap<Value, usize> = HashMap::new();
         for member in members {
             let member = redacted(&hidden_if(is_secret, member));
             let repeat = repeats.entry(member.clone()).or_default();
-            let sides = match kind {
-                Kind::MemberAdded => [None, Some(&member)],
-                _ => [Some(&member), None],
+            let edit = match kind {
+                Kind::MemberAdded => self.edit(path, kind, None, Some(&member)),
+                _ => self.edit(path, kind, Some(&member), None),
             };
-            self.push(path, kind, sides, *repeat);
+            self.edits.push(Edit { repeat: *repeat, ..edit });
             *repeat += 1;
         }
     }
 
-    fn push(&mut self, path: &str, kind: Kind, sides: [Option<&Value>; 2], repeat: usize) {
-        let [old, new] =
-            sides.map(|value| value.map(redacted).map_or(State::Missing, State::Value));
-        self.all.push(Edit {
-            path: path.to_owned(),
-            repeat,
-            ..Edit::whole(self.key, kind, old, new)
-        });
+    /// Returns an edit at `path`, with the secrets in its values redacted.
+    fn edit(&self, path: &str, kind: Kind, old: Option<&Value>, new: Option<&Value>) -> Edit {
+        let whole = Edit::whole(self.key, kind, redacted_state(old), redacted_state(new));
+        Edit { path: path.to_owned(), ..whole }
+    }
+}
+
+fn redacted_state(value: Option<&Value>) -> State {
+    match value {
+        Some(value) => State::Value(redacted(value)),
+        None => State::Missing,
+    }
+}
+
+fn is_one_map(list: &[Value]) -> bool {
+    matches!(list, [only] if only.as_map().is_some())
+}
+
+fn has_secret(members: &[&Value]) -> bool {
+    members.iter().copied().any(Value::contains_marks)
+}
+
+/// Returns the name or the label of a changed member, to show instead of its position.
+fn name_to_show(member: OldAndNew<&Value>, new_list: &[Value]) -> Option<Value> {
+    // The name must be unchanged, because a name that changes may be a secret on the other side.
+    if let Some(name) = members::name_of(member.new)
+        && members::name_of(member.old) == Some(name)
+    {
+        return Some(name.clone());
+    }
+    members::label_of(member, new_list).cloned()
+}
+
+/// Records the name of the member at `member_path` in each of the edits inside it.
+fn add_member_name(edits: &mut [Edit], member_path: &str, name: &Value) {
+    for edit in edits {
+        let steps_below = subject::steps(&edit.path[member_path.len()..]).len();
+        edit.member_names.push(MemberName { steps_below, name: name.clone() });
     }
 }

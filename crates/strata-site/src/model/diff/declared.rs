@@ -1,4 +1,4 @@
-//! The attributes of a new resource.
+//! [`Declared`]: the attributes that a new resource is declared with.
 
 use std::hash::{Hash, Hasher};
 
@@ -6,12 +6,15 @@ use strata_value::{Key, Map, Value};
 
 use super::subject::is_absent;
 
-/// Hosts share a new resource whatever its attributes are, unless it removes something from only some of them.
-/// So only `is_absent` counts for `==`.
+/// The attributes of a new resource, as far as all its hosts agree on them.
+///
+/// Only `is_absent` counts for `==`. So hosts share the edit of a new resource whatever its attributes
+/// are, unless it removes something from only some of them.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Declared {
+    /// Whether its `ensure` takes it off the host.
     pub is_absent: bool,
-    /// A map of those on which all its hosts agree, without secrets.
+    /// A map of the attributes, without secrets.
     pub attributes: Option<Value>,
 }
 
@@ -23,15 +26,17 @@ impl Declared {
         }
     }
 
+    /// Returns the attributes, unless they are hidden or the resource is not new.
     pub(crate) fn map(&self) -> Option<&Map> {
         self.attributes.as_ref()?.as_map()
     }
 
+    /// Keeps only the attributes that have the same value in `other`.
     pub(super) fn intersect(&mut self, other: &Self) {
         if let Some((own, other)) = self.map().zip(other.map())
             && own != other
         {
-            let shared = own.iter().filter(|it| other.get(it.key) == Some(&it.value));
+            let shared = own.iter().filter(|entry| other.get(entry.key) == Some(&entry.value));
             self.attributes = Some(Value::map(Map::new(shared.cloned().collect())));
         }
     }

@@ -1,8 +1,8 @@
-//! What becomes of a resource that leaves the configuration of a stack.
+//! The *fate* of a Terraform resource: whether its object is destroyed, moved, forgotten or imported.
 
-use super::{Change, Diff, Group};
+use super::Diff;
 
-/// What Terraform does with an object whose address comes or goes.
+/// The action that Terraform takes on an object whose address is new or gone.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum ResourceFate {
@@ -21,8 +21,15 @@ pub enum ResourceFate {
 impl Diff {
     /// Counts the resources that Terraform destroys in all stacks, because they leave the configuration.
     pub fn destroyed(&self) -> usize {
-        let is_destroyed = |it: &&Change| it.edit.fate == Some(ResourceFate::Destroyed);
-        let of_group = |it: &Group| it.hosts.len() * it.changes.iter().filter(is_destroyed).count();
-        self.resources.iter().chain(&self.groups).map(of_group).sum()
+        let mut count = 0;
+        for group in self.resources.iter().chain(&self.groups) {
+            for change in &group.changes {
+                if change.edit.fate == Some(ResourceFate::Destroyed) {
+                    // Each stack of the group has its own object.
+                    count += group.hosts.len();
+                }
+            }
+        }
+        count
     }
 }

@@ -1,4 +1,4 @@
-//! The things that may change hosts, but that a diff did not compare.
+//! [`Gap`]: the kinds of things that may change hosts but that a diff did not compare, and the note for each.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -185,6 +185,7 @@ impl Gap {
         Diagnostic::info("diff-not-compared", message).hint(hint)
     }
 
+    /// Returns the words after "not compared:" in a note, and its help.
     #[expect(clippy::too_many_lines, reason = "a table")]
     const fn subject_and_hint(self) -> (&'static str, &'static str) {
         const BY_HAND: &str = "review these changes yourself";
@@ -314,7 +315,7 @@ impl Gap {
     }
 }
 
-/// For example "`a`, `b` and 3 more".
+/// Names the first few items and counts the rest, for example "`a`, `b` and 3 more".
 pub(crate) fn listed(items: &BTreeSet<String>) -> String {
     let more = items.len().saturating_sub(MAX_NAMED);
     let quoted = |item: &String| format!("`{}`", strata_diagnostics::one_line(item));

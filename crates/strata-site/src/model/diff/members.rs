@@ -1,4 +1,4 @@
-//! Finds which members of two lists are the same one.
+//! Matches the members of an old list with the members of a new one.
 //!
 //! Take `[a, {name: x, port: 1}, {to: y, on: 1}, b]` and `[c, a, {name: x, port: 2}, {to: y, on: 2}]`:
 //!
@@ -12,133 +12,195 @@ use std::cmp::Reverse;
 use std::collections::VecDeque;
 
 use hashbrown::HashMap;
-use strata_value::{Key, Value};
+use strata_files::OldAndNew;
+use strata_value::{Entry, Key, Value};
 
-/// The entries that name a map, the most usual first.
-const NAMES: [&str; 7] = ["name", "Name", "id", "sid", "Sid", "title", "key"];
+/// The keys whose value is the *name* of a map, the most usual first.
+const NAME_KEYS: [&str; 7] = ["name", "Name", "id", "sid", "Sid", "title", "key"];
 
-/// These say which member a map is, but do not make two maps the same one.
-const LABELS: [&str; 5] = ["role", "type", "path", "host", "domain"];
+/// The keys whose value can be a *label*. A label tells people which member a map is, but unlike a
+/// name it does not make two maps match.
+const LABEL_KEYS: [&str; 5] = ["role", "type", "path", "host", "domain"];
 
-/// A longer string is not a name, but perhaps an SSH `key`.
+/// The most bytes in a name or a label. A longer string is something else, such as an SSH `key`.
 const MAX_LENGTH: usize = 60;
 
-/// With more pairs of unmatched members, only those at the same position are tried.
+/// The most pairs of unmatched members to compare. With more, only members at the same position are compared.
 const MAX_PAIRS: usize = 1024;
 
-/// What people read in place of a position in the path of an edit.
+/// The name to show for a member of a list, instead of its position in the path of an edit.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct MemberName {
-    /// The number of steps after that position.
+    /// The number of steps in the path after that position.
     pub steps_below: usize,
-    /// Null for the only block of its type, which needs none.
+    /// The name or label. It is null for the only block of its type, which needs none.
     pub name: Value,
 }
 
+/// The matches between the members of two lists. Each member has at most one.
 pub(super) struct Matching {
-    /// For each new member, the position of the old one.
-    sources: Vec<Option<usize>>,
-    /// For each old member.
+    /// For each new member, the position of the old member that it matches.
+    old_positions: Vec<Option<usize>>,
+    /// For each old member, whether it has a match.
     is_kept: Vec<bool>,
 }
 
+/// Two similar maps that may become a match. The best candidate sorts first.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Candidate {
+    likeness: Reverse<usize>,
+    /// How far the member would have moved.
+    distance: usize,
+    positions: OldAndNew<usize>,
+}
+
 impl Matching {
-    pub(super) fn of(old: &[Value], new: &[Value]) -> Self {
-        let mut matching = Self { sources: vec![None; new.len()], is_kept: vec![false; old.len()] };
-        matching.add_equal([old, new], |member| Some(member));
-        matching.add_equal([old, new], name_of);
-        matching.add_similar(old, new);
+    /// Matches two lists, in the three steps that the module describes.
+    pub(super) fn of(lists: OldAndNew<&[Value]>) -> Self {
+        let mut matching = Self {
+            old_positions: vec![None; lists.new.len()],
+            is_kept: vec![false; lists.old.len()],
+        };
+        matching.match_equal(lists, |member| Some(member));
+        matching.match_equal(lists, name_of);
+        matching.match_similar(lists);
         matching
     }
 
+    /// Matches the members of two lists that have one each, however different they are.
     pub(super) fn of_only_members() -> Self {
-        Self { sources: vec![Some(0)], is_kept: vec![true] }
+        Self { old_positions: vec![Some(0)], is_kept: vec![true] }
     }
 
     /// Lists the old and the new position of each match, in the new order.
-    pub(super) fn pairs(&self) -> impl Iterator<Item = [usize; 2]> {
-        self.sources.iter().enumerate().filter_map(|(to, from)| Some([(*from)?, to]))
+    pub(super) fn pairs(&self) -> impl Iterator<Item = OldAndNew<usize>> {
+        let new_members = self.old_positions.iter().enumerate();
+        new_members.filter_map(|(new, &old)| Some(OldAndNew { old: old?, new }))
     }
 
+    /// Whether the members that have a match are in another order than before.
+    pub(super) fn is_reordered(&self) -> bool {
+        !self.old_positions.iter().flatten().is_sorted()
+    }
+
+    /// Lists the positions of the old members without a match.
     pub(super) fn lost(&self) -> impl Iterator<Item = usize> {
-        (0..self.is_kept.len()).filter(|at| !self.is_kept[*at])
+        (0..self.is_kept.len()).filter(|&old| !self.is_kept[old])
     }
 
+    /// Lists the positions of the new members without a match.
     pub(super) fn gained(&self) -> impl Iterator<Item = usize> {
-        (0..self.sources.len()).filter(|at| self.sources[*at].is_none())
+        (0..self.old_positions.len()).filter(|&new| self.old_positions[new].is_none())
     }
 
-    fn add(&mut self, from: usize, to: usize) {
-        if !self.is_kept[from] && self.sources[to].is_none() {
-            self.is_kept[from] = true;
-            self.sources[to] = Some(from);
+    /// Matches the members at two positions, unless one of them has a match already.
+    fn add(&mut self, OldAndNew { old, new }: OldAndNew<usize>) {
+        if !self.is_kept[old] && self.old_positions[new].is_none() {
+            self.is_kept[old] = true;
+            self.old_positions[new] = Some(old);
         }
     }
 
-    fn add_equal(&mut self, [old, new]: [&[Value]; 2], identity: fn(&Value) -> Option<&Value>) {
-        let mut waiting: HashMap<&Value, VecDeque<usize>> = HashMap::new();
-        for from in self.lost() {
-            if let Some(identity) = identity(&old[from]) {
-                waiting.entry(identity).or_default().push_back(from);
+    /// Matches the remaining members that have an equal identity. Duplicates match in their order.
+    fn match_equal(
+        &mut self,
+        lists: OldAndNew<&[Value]>,
+        identity_of: fn(&Value) -> Option<&Value>,
+    ) {
+        let mut unmatched: HashMap<&Value, VecDeque<usize>> = HashMap::new();
+        for old in self.lost() {
+            if let Some(identity) = identity_of(&lists.old[old]) {
+                unmatched.entry(identity).or_default().push_back(old);
             }
         }
-        for to in self.gained().collect::<Vec<_>>() {
-            if let Some(from) = identity(&new[to]).and_then(|it| waiting.get_mut(it)?.pop_front()) {
-                self.add(from, to);
+        for new in self.gained().collect::<Vec<_>>() {
+            if let Some(identity) = identity_of(&lists.new[new])
+                && let Some(old_positions) = unmatched.get_mut(identity)
+                && let Some(old) = old_positions.pop_front()
+            {
+                self.add(OldAndNew { old, new });
             }
         }
     }
 
-    fn add_similar(&mut self, old: &[Value], new: &[Value]) {
+    /// Matches the remaining maps that are similar, the most similar first.
+    fn match_similar(&mut self, lists: OldAndNew<&[Value]>) {
         let gained: Vec<_> = self.gained().collect();
-        let tries_all = self.lost().count().saturating_mul(gained.len()) <= MAX_PAIRS;
+        let tries_all_pairs = self.lost().count().saturating_mul(gained.len()) <= MAX_PAIRS;
         let mut candidates = Vec::new();
-        for from in self.lost() {
-            for &to in if tries_all { &gained[..] } else { std::slice::from_ref(&from) } {
-                if let Some(percent) = new.get(to).and_then(|it| likeness(&old[from], it)) {
-                    candidates.push((Reverse(percent), from.abs_diff(to), from, to));
+        for old in self.lost() {
+            let same_position = [old];
+            let new_positions = if tries_all_pairs { &gained[..] } else { &same_position };
+            for &new in new_positions {
+                if let Some(new_member) = lists.new.get(new)
+                    && let Some(percent) = likeness(&lists.old[old], new_member)
+                {
+                    candidates.push(Candidate {
+                        likeness: Reverse(percent),
+                        distance: old.abs_diff(new),
+                        positions: OldAndNew { old, new },
+                    });
                 }
             }
         }
         candidates.sort_unstable();
-        for (.., from, to) in candidates {
-            self.add(from, to);
+        for candidate in candidates {
+            self.add(candidate.positions);
         }
     }
 }
 
+/// Returns the name of a member, if it is a map with a short string under one of the [`NAME_KEYS`].
 pub(super) fn name_of(member: &Value) -> Option<&Value> {
     let map = member.as_map()?;
-    let name = NAMES.iter().find_map(|it| map.get(Key::new(it)))?;
-    (1..=MAX_LENGTH).contains(&name.as_str()?.len()).then_some(name)
+    let name = NAME_KEYS.iter().find_map(|key| map.get(Key::new(key)))?;
+    let length = name.as_str()?.len();
+    (1..=MAX_LENGTH).contains(&length).then_some(name)
 }
 
-/// For a map without a name, finds an unchanged entry such as `role` that tells it from the other members.
-pub(super) fn label_of<'v>(old: &Value, members: &'v [Value], at: usize) -> Option<&'v Value> {
-    if members.len() > MAX_PAIRS {
+/// Finds a label for a map without a name: an unchanged entry, such as `role`, that no other
+/// member of the new list has.
+pub(super) fn label_of<'v>(member: OldAndNew<&'v Value>, new_list: &[Value]) -> Option<&'v Value> {
+    if new_list.len() > MAX_PAIRS {
         return None;
     }
-    let label = members[at].as_map()?.iter().find(|entry| {
-        let is_label = entry.key.as_str().is_some_and(|it| LABELS.contains(&it));
-        let has_it =
-            |it: &Value| it.as_map().and_then(|it| it.get(entry.key)) == Some(&entry.value);
-        is_label
-            && entry.value.as_str().is_some_and(|it| it.len() <= MAX_LENGTH)
-            && has_it(old)
-            && members.iter().filter(|it| has_it(it)).count() == 1
-    });
-    label.map(|it| &it.value)
+    for entry in member.new.as_map()? {
+        if !can_be_label(entry) || !has_entry(member.old, entry) {
+            continue;
+        }
+        let members_with_entry = new_list.iter().filter(|other| has_entry(other, entry)).count();
+        if members_with_entry == 1 {
+            return Some(&entry.value);
+        }
+    }
+    None
+}
+
+fn can_be_label(entry: &Entry) -> bool {
+    let (Some(key), Some(value)) = (entry.key.as_str(), entry.value.as_str()) else { return false };
+    LABEL_KEYS.contains(&key) && value.len() <= MAX_LENGTH
+}
+
+fn has_entry(member: &Value, entry: &Entry) -> bool {
+    let Some(map) = member.as_map() else { return false };
+    map.get(entry.key) == Some(&entry.value)
 }
 
 /// Returns the percentage of their entries or leaves on which two maps agree, if that is at least half.
 fn likeness(old: &Value, new: &Value) -> Option<usize> {
-    let before = old.as_map()?;
-    let after = new.as_map()?;
-    let entries = before.iter().filter(|it| after.get(it.key) == Some(&it.value)).count();
-    let leaves = old.leaves().filter(|(path, leaf)| path.get(new) == Some(leaf)).count();
-    let of_entries = 100 * entries / before.len().max(after.len()).max(1);
-    let of_leaves = 100 * leaves / old.leaves().count().max(new.leaves().count()).max(1);
-    let percent = of_entries.max(of_leaves);
-    // `{name: A, value: on}` and `{name: B, value: on}` are two settings.
-    (percent > 50 || percent == 50 && name_of(old).is_none()).then_some(percent)
+    let old_map = old.as_map()?;
+    let new_map = new.as_map()?;
+    let equal_entries = old_map.iter().filter(|entry| has_entry(new, entry)).count();
+    let equal_leaves = old.leaves().filter(|(path, leaf)| path.get(new) == Some(leaf)).count();
+    let most_entries = old_map.len().max(new_map.len());
+    let most_leaves = old.leaves().count().max(new.leaves().count());
+    let percent =
+        percentage(equal_entries, most_entries).max(percentage(equal_leaves, most_leaves));
+    // Half is too little for a map with a name: `{name: A, value: on}` and `{name: B, value: on}` are two settings.
+    let is_similar = percent > 50 || (percent == 50 && name_of(old).is_none());
+    is_similar.then_some(percent)
+}
+
+fn percentage(part: usize, total: usize) -> usize {
+    100 * part / total.max(1)
 }

@@ -21,7 +21,8 @@ use hashbrown::HashSet;
 
 use crate::model::records::SENSITIVE;
 
-/// Another value for one of these makes a run change the resource. Others, such as `backup`, may only say how.
+/// The attributes whose change makes a run change the resource. Others, such as `backup`, may only
+/// say how to change it.
 const PROPERTIES: [&str; 10] =
     ["content", "enable", "ensure", "group", "line", "mode", "owner", "source", "target", "value"];
 
@@ -29,43 +30,55 @@ const PROPERTIES: [&str; 10] =
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Refreshes {
-    /// Those that it refreshes on all of its hosts.
+    /// The resources that it refreshes on all of its hosts.
     pub certain: BTreeSet<String>,
-    /// Those that it refreshes only on some hosts, or under a condition that Strata cannot decide.
+    /// The resources that it refreshes only on some hosts, or under a condition that Strata cannot decide.
     pub possible: BTreeSet<String>,
 }
 
 /// The subscriptions in one catalog. A resource is known by its position.
 pub(crate) struct RefreshGraph(pub Vec<RefreshNode>);
 
+/// One resource in a [`RefreshGraph`], with the positions of the resources that it is linked to.
 #[derive(Default)]
 pub(crate) struct RefreshNode {
     pub reaction: Reaction,
-    /// Whether the host may lack it, or it may ignore an event.
+    /// Whether the host may lack the resource, or the resource may ignore an event.
     pub is_uncertain: bool,
     pub subscribers: Vec<usize>,
     pub containers: Vec<usize>,
     pub members: Vec<usize>,
 }
 
-/// What a resource does with an event, besides passing it to its members.
+/// How a resource reacts to an event, besides passing it to its members.
 #[derive(Default)]
 pub(crate) enum Reaction {
+    /// It does nothing.
     #[default]
     Ignores,
-    /// It only sends its own.
+    /// It sends an event of its own, and does nothing else.
     Relays,
-    /// It restarts or runs, and has this name.
+    /// It restarts or runs, and sends an event of its own. A diff lists it by this name.
     Refreshes(String),
 }
 
+/// One step on the way of an event, with the position of a resource.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum Event {
-    From(usize),
-    To(usize),
+    SentBy(usize),
+    ReceivedBy(usize),
+}
+
+/// Says which resources a search follows an event through.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Receivers {
+    OnlyCertain,
+    All,
 }
 
 impl RefreshGraph {
+    /// Returns the resources that are refreshed if `attribute` of the resource at `source` changes.
+    ///
     /// `attribute` is `None` for a new resource. A command may have conditions that keep it from running.
     pub(crate) fn refreshes(
         &self,
@@ -73,37 +86,48 @@ impl RefreshGraph {
         attribute: Option<&str>,
         is_command: bool,
     ) -> Refreshes {
-        let mut certain = BTreeSet::new();
-        if !is_command && attribute.is_none_or(|it| PROPERTIES.contains(&it)) {
-            certain = self.reached(source, |node| !node.is_uncertain);
-        }
-        Refreshes { possible: &self.reached(source, |_| true) - &certain, certain }
+        let surely_sends_event =
+            !is_command && attribute.is_none_or(|name| PROPERTIES.contains(&name));
+        let certain = if surely_sends_event {
+            self.refreshed_by(source, Receivers::OnlyCertain)
+        } else {
+            BTreeSet::new()
+        };
+        let possible = &self.refreshed_by(source, Receivers::All) - &certain;
+        Refreshes { certain, possible }
     }
 
-    fn reached(&self, source: usize, may_enter: fn(&RefreshNode) -> bool) -> BTreeSet<String> {
+    /// Follows an event from `source`, and returns the names of the resources that it refreshes.
+    fn refreshed_by(&self, source: usize, receivers: Receivers) -> BTreeSet<String> {
+        let Self(nodes) = self;
         let mut names = BTreeSet::new();
         let mut seen = HashSet::new();
-        let mut pending = vec![Event::From(source)];
+        let mut pending = vec![Event::SentBy(source)];
         while let Some(event) = pending.pop() {
             if !seen.insert(event) {
                 continue;
             }
             match event {
-                Event::From(at) => {
-                    pending.extend(self.0[at].subscribers.iter().copied().map(Event::To));
-                    pending.extend(self.0[at].containers.iter().copied().map(Event::From));
+                Event::SentBy(position) => {
+                    let sender = &nodes[position];
+                    pending.extend(sender.subscribers.iter().copied().map(Event::ReceivedBy));
+                    pending.extend(sender.containers.iter().copied().map(Event::SentBy));
                 }
-                Event::To(at) if may_enter(&self.0[at]) => {
-                    let node = &self.0[at];
-                    pending.extend(node.members.iter().copied().map(Event::To));
-                    if !matches!(node.reaction, Reaction::Ignores) {
-                        pending.push(Event::From(at));
+                Event::ReceivedBy(position) => {
+                    let receiver = &nodes[position];
+                    if receiver.is_uncertain && receivers == Receivers::OnlyCertain {
+                        continue;
                     }
-                    if let Reaction::Refreshes(name) = &node.reaction {
-                        names.insert(name.clone());
+                    pending.extend(receiver.members.iter().copied().map(Event::ReceivedBy));
+                    match &receiver.reaction {
+                        Reaction::Ignores => {}
+                        Reaction::Relays => pending.push(Event::SentBy(position)),
+                        Reaction::Refreshes(name) => {
+                            pending.push(Event::SentBy(position));
+                            names.insert(name.clone());
+                        }
                     }
                 }
-                Event::To(_) => {}
             }
         }
         names
@@ -120,6 +144,7 @@ impl Refreshes {
 
     /// Adds what the same change refreshes on other hosts.
     pub(crate) fn merge(&mut self, other: Self) {
+        // A refresh stays certain only if both have it.
         self.possible.extend(&self.certain ^ &other.certain);
         self.possible.extend(other.possible);
         self.certain.retain(|name| other.certain.contains(name));

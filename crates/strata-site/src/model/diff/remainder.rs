@@ -1,4 +1,6 @@
-//! The parts of a change that no host shows.
+//! [`Remainder`]: a part of a change that none of the compared hosts shows.
+//!
+//! For example, a change edits a branch of code for Ubuntu, and all samples run Debian.
 
 use super::{Change, Edit, Kind};
 use crate::model::{HostId, State};
@@ -9,11 +11,11 @@ use crate::model::{HostId, State};
 pub struct Remainder {
     /// Where they come from.
     pub kind: RemainderKind,
-    /// The host, or the code with the way to it. It may be empty.
+    /// The host that shows the changes, or the changed code and the way to it. It may be empty.
     pub subject: String,
     /// For a text, the samples that read it, in ascending order.
     pub readers: Vec<HostId>,
-    /// Those of resources, of keys, or of the lines of files. The key of the last kind is the file's path.
+    /// The changes of resources, of keys, or of the lines of files. For lines, the key is the path of the file.
     pub changes: Vec<Change>,
 }
 
@@ -21,11 +23,11 @@ pub struct Remainder {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum RemainderKind {
-    /// A further typical host shows them. This says how it differs, as in "on Ubuntu 24.04".
+    /// A further typical host shows the changes. The string says how it differs, as in "on Ubuntu 24.04".
     Trial(String),
     /// No sample runs these lines.
     Unreached,
-    /// Their effect is unknown.
+    /// The changes are shown as they are written, because their effect is unknown.
     Text,
 }
 
@@ -45,14 +47,18 @@ impl Remainder {
 }
 
 impl Edit {
-    /// Whether it says that something may change, but not how.
+    /// Whether the edit says that something may change, but not how.
     pub(crate) fn is_vague(&self) -> bool {
-        let is_shown = |state: &State| {
-            state.value().is_some_and(|it| it.marks().is_empty() || !self.is_of_resource)
-        };
-        let has_values = is_shown(&self.old) || is_shown(&self.new) || self.has_lines();
-        self.kind == Kind::Changed
-            && self.doubt.is_some()
-            && (!has_values || self.excerpt.is_vague())
+        let has_values = has_telling_value(self, &self.old)
+            || has_telling_value(self, &self.new)
+            || self.has_lines();
+        let is_doubtful_change = self.kind == Kind::Changed && self.doubt.is_some();
+        is_doubtful_change && (!has_values || self.excerpt.is_vague())
     }
+}
+
+/// Whether one side of an edit has a value that tells the reader something. The hidden attribute of a resource does not.
+fn has_telling_value(edit: &Edit, side: &State) -> bool {
+    let Some(value) = side.value() else { return false };
+    value.marks().is_empty() || !edit.is_of_resource
 }

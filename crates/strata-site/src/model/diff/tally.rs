@@ -1,4 +1,7 @@
-//! Collects the hosts and the locations of equal edits.
+//! [`Tally`]: joins equal edits of different hosts into one change.
+//!
+//! If web1 and web2 both have the edit "`port` goes from 80 to 443", the tally holds it once, with both
+//! hosts and the locations of both. Threads add edits in any order, and the result is the same.
 
 use std::collections::BTreeSet;
 
@@ -14,19 +17,51 @@ pub(crate) struct Tally(HashMap<Edit, Tallied>);
 
 /// One edit, with all its hosts and locations.
 pub(crate) struct Tallied {
-    /// In any order, until [`Tally::into_sorted`].
+    /// The hosts, in any order and with duplicates until [`Tally::into_sorted`].
     pub hosts: Vec<HostId>,
     pub change: Change,
-    /// The first host, and the position among its edits. It does not depend on the order of work.
-    rank: (HostId, usize),
-    /// Orders the edits of one rank, such as the doubts that one thread adds after all other edits.
+    rank: Rank,
+    /// The number of distinct edits that came before. It orders the edits of one rank, such as the
+    /// doubts that one thread adds after all other edits.
     arrival: usize,
 }
 
+/// The place of an edit in the result. It does not depend on the order of work.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Rank {
+    first_host: HostId,
+    /// The position among the edits of that host.
+    position: usize,
+}
+
 impl Tallied {
-    /// `at` is the position among the edits of its hosts.
-    pub(crate) fn new(hosts: Vec<HostId>, change: Change, at: usize) -> Self {
-        Self { rank: (hosts[0], at), arrival: 0, hosts, change }
+    /// Returns a change of at least one host. `position` is its place among the edits of those hosts.
+    pub(crate) fn new(hosts: Vec<HostId>, change: Change, position: usize) -> Self {
+        Self { rank: Rank { first_host: hosts[0], position }, arrival: 0, hosts, change }
+    }
+
+    /// Adds the hosts of an equal edit, and keeps only the details that hold for all hosts.
+    fn absorb(&mut self, other: Self) {
+        self.hosts.extend(other.hosts);
+        let known = &mut self.change;
+        let mut added = other.change;
+        known.old_locations.extend(added.old_locations);
+        known.new_locations.extend(added.new_locations);
+        known.refreshes.merge(added.refreshes);
+        known.effect = known.effect.max(added.effect);
+        known.is_of_container &= added.is_of_container;
+        known.was_absent &= added.was_absent;
+        known.missing_input = known.missing_input.take().max(added.missing_input);
+        if other.rank < self.rank {
+            // Equal maps may list their keys in another order. Show the order of the first host.
+            std::mem::swap(&mut known.edit, &mut added.edit);
+            self.rank = other.rank;
+        }
+        // Equal edits may still differ in the attributes of a new resource, and in their context.
+        known.edit.declared.intersect(&added.edit.declared);
+        if known.edit.is_excerpt {
+            known.edit.excerpt.intersect(&added.edit.excerpt);
+        }
     }
 }
 
@@ -38,7 +73,7 @@ impl Tally {
         edits: Vec<Edit>,
         sources: Option<[&SourceMap; 2]>,
     ) {
-        for (at, mut edit) in edits.into_iter().enumerate() {
+        for (position, mut edit) in edits.into_iter().enumerate() {
             let mut old_locations = BTreeSet::new();
             let mut new_locations = BTreeSet::new();
             if let Some([old_sources, new_sources]) = sources {
@@ -51,40 +86,26 @@ impl Tally {
                 edit.new = State::Missing;
             }
             let change = Change { old_locations, new_locations, ..Change::new(edit) };
-            self.merge(Tallied::new(hosts.to_vec(), change, at));
+            self.merge(Tallied::new(hosts.to_vec(), change, position));
         }
     }
 
-    pub(crate) fn merge(&mut self, mut more: Tallied) {
-        let Some(known) = self.0.get_mut(&more.change.edit) else {
-            more.arrival = self.0.len();
-            self.0.insert(more.change.edit.clone(), more);
-            return;
-        };
-        known.hosts.extend(more.hosts);
-        known.change.old_locations.extend(more.change.old_locations);
-        known.change.new_locations.extend(more.change.new_locations);
-        known.change.refreshes.merge(more.change.refreshes);
-        known.change.effect = known.change.effect.max(more.change.effect);
-        known.change.is_of_container &= more.change.is_of_container;
-        known.change.was_absent &= more.change.was_absent;
-        known.change.missing_input =
-            known.change.missing_input.take().max(more.change.missing_input);
-        if more.rank < known.rank {
-            // Equal maps may list their keys in another order. Show the order of the first host.
-            std::mem::swap(&mut known.change.edit, &mut more.change.edit);
-            known.rank = more.rank;
-        }
-        known.change.edit.declared.intersect(&more.change.edit.declared);
-        if known.change.edit.is_excerpt {
-            known.change.edit.excerpt.intersect(&more.change.edit.excerpt);
+    /// Adds one change. If the tally has an equal edit, it joins the two.
+    pub(crate) fn merge(&mut self, mut added: Tallied) {
+        if let Some(known) = self.0.get_mut(&added.change.edit) {
+            known.absorb(added);
+        } else {
+            added.arrival = self.0.len();
+            self.0.insert(added.change.edit.clone(), added);
         }
     }
 
+    /// Counts the distinct edits.
     pub(crate) fn len(&self) -> usize {
         self.0.len()
     }
 
+    /// Returns the edits in the order of their first hosts, each with its hosts in ascending order.
     pub(crate) fn into_sorted(self) -> Vec<Tallied> {
         let mut all: Vec<_> = self.0.into_values().collect();
         all.sort_unstable_by_key(|tallied| (tallied.rank, tallied.arrival));

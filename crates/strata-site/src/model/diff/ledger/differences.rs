@@ -1,0 +1,43 @@
+//! [`Differences`]: the findings of a comparison, before its ledger turns them into a diff.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::model::diff::{Change, Gaps, Group, Remainder};
+use crate::model::{HostId, SecretInputs};
+
+/// The differences that a comparison has found. Only its [`Ledger`](super::Ledger) can tell whether they are all.
+///
+/// A field without a comment becomes the field of the same name in the [`Diff`](crate::diff::Diff).
+#[derive(Debug, Default)]
+pub struct Differences {
+    /// The changes of keys.
+    pub(crate) groups: Vec<Group>,
+    /// The changes of resources. `None` unless catalogs were compared.
+    pub(crate) resources: Option<Vec<Group>>,
+    pub(crate) remainders: Vec<Remainder>,
+    pub(crate) has_samples: bool,
+    pub(crate) is_of_module: bool,
+    pub(crate) possible: BTreeMap<String, Vec<HostId>>,
+    pub(crate) unknown: BTreeSet<String>,
+    pub(crate) moved_keys: BTreeMap<String, [String; 2]>,
+    /// The gaps that the lookups of the changed keys have met.
+    pub(crate) gaps: Gaps,
+    /// The values that the code of either side makes secret. The changes may still show them.
+    pub(crate) secret_inputs: SecretInputs,
+    /// The plain values that the change moves to another key while it makes them secret.
+    /// The changes may still show them too.
+    pub(crate) moved_secrets: SecretInputs,
+}
+
+impl Differences {
+    /// Returns the differences of one pair, such as two states of a Terraform module. Its only host has the id 0.
+    ///
+    /// `unknown` are the keys that could not be compared.
+    pub fn of_pair(changes: Vec<Change>, unknown: BTreeSet<String>) -> Self {
+        let mut groups = Vec::new();
+        if !changes.is_empty() {
+            groups.push(Group { hosts: vec![0], changes });
+        }
+        Self { groups, unknown, ..Self::default() }
+    }
+}
