@@ -1,4 +1,4 @@
-//! [`About`]: what the code outside a kind of site needs to know about it.
+//! [`About`]: the properties of a kind of site, such as Hiera or Terraform, for code that works with all kinds.
 
 use strata_codec::yaml::Flavor;
 use strata_hiera::Terms;
@@ -10,9 +10,9 @@ use strata_hiera::Terms;
 pub struct About {
     /// The name in JSON, such as `stacks`.
     pub name: &'static str,
-    /// What a message calls a site, such as "the Terraform stacks".
+    /// The words for a site in a message, such as "the Terraform stacks".
     pub title: &'static str,
-    /// What a message calls a host.
+    /// The word for a host in a message.
     pub noun: &'static str,
     /// Whether facts describe the hosts. Otherwise the site's own files define them.
     pub has_facts: bool,
@@ -32,9 +32,9 @@ pub struct About {
     pub(crate) host_variables: &'static [&'static str],
     /// An example of how a test names a resource, if there are any.
     pub(crate) resource_example: Option<&'static str>,
-    /// What to run if a host has no catalog.
+    /// The help that names another command if a host has no catalog.
     pub(crate) instead_of_catalog: &'static str,
-    /// The comment in a first file of tests.
+    /// The commented examples in a newly created file of tests.
     pub(crate) test_examples: &'static str,
 }
 

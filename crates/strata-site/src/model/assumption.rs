@@ -1,7 +1,11 @@
-//! What the result of a typical host rests on.
+//! [`Assumption`]: the guesses that the result of a typical host rests on.
+//!
+//! A *sample* is a made-up host, of which only a few variables are known. Its *typical host* fills in
+//! the rest with assumptions, so that a catalog can be compiled.
 
 use std::collections::BTreeSet;
 use std::fmt;
+use std::mem::discriminant;
 
 /// Something that a typical host has, and that its sample does not say.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -13,35 +17,43 @@ pub enum Assumption {
     Classes,
     /// The value of a variable, from the name or the role of the sample.
     Variable(String),
-    /// That a variable is not set.
+    /// The variable is not set.
     Unset(String),
     /// A made-up name or domain.
     Name,
-    /// That the levels which Strata cannot read have no values.
+    /// The levels that Strata cannot read have no values.
     NoOtherData,
-    /// That its errors come from the other assumptions, so that a real host compiles.
+    /// The errors of the host come from the other assumptions, so a real host compiles.
     NoErrors,
 }
 
 impl Assumption {
-    /// Joins some of them, as in ``Debian 12 or RedHat 9, a likely role and no `rack` ``.
+    /// Joins assumptions into one phrase, as in ``Debian 12 or RedHat 9, a likely role and no `rack` ``.
     pub fn summary(all: &BTreeSet<Self>) -> String {
-        let mut phrases = Vec::new();
-        // The labels of the samples show that they have no real names.
-        let all: Vec<_> = all.iter().filter(|it| **it != Self::Name || all.len() == 1).collect();
-        for kind in all.chunk_by(|a, b| std::mem::discriminant(*a) == std::mem::discriminant(*b)) {
-            phrases.push(match kind {
-                [first, Self::Machine(second)] => format!("{first} or {second}"),
-                [first, Self::Unset(second)] => format!("{first} or `{second}`"),
-                [only] => only.to_string(),
-                [Self::Machine(_), ..] => format!("{} systems", kind.len()),
-                [first @ Self::Unset(_), ..] => format!("{first} or the like"),
-                _ => format!("{} likely variables", kind.len()),
-            });
-        }
+        // The labels of the samples show that they have no real names, so that is mentioned only alone.
+        let is_alone = all.len() == 1;
+        let mentioned: Vec<_> =
+            all.iter().filter(|&assumption| is_alone || *assumption != Self::Name).collect();
+        // The set is sorted, so the assumptions of one variant are neighbours.
+        let by_variant = mentioned.chunk_by(|a, b| discriminant(*a) == discriminant(*b));
+        let phrases: Vec<_> = by_variant.map(Self::phrase).collect();
         match phrases.split_last() {
-            Some((last, others @ [_, ..])) => format!("{} and {last}", others.join(", ")),
+            Some((last, others)) if !others.is_empty() => {
+                format!("{} and {last}", others.join(", "))
+            }
             _ => phrases.concat(),
+        }
+    }
+
+    /// Describes one or more assumptions of the same variant.
+    fn phrase(assumptions: &[&Self]) -> String {
+        match assumptions {
+            [only] => only.to_string(),
+            [first, Self::Machine(second)] => format!("{first} or {second}"),
+            [first, Self::Unset(second)] => format!("{first} or `{second}`"),
+            [Self::Machine(_), ..] => format!("{} systems", assumptions.len()),
+            [first @ Self::Unset(_), ..] => format!("{first} or the like"),
+            _ => format!("{} likely variables", assumptions.len()),
         }
     }
 }

@@ -27,7 +27,7 @@ pub(crate) type Column = Arc<[u32]>;
 pub(crate) const SET_VARIABLE: &str =
     "pass a node classifier's output with `--classified`, or the variable with `--scope`";
 
-/// Ends the name of a sample that could be taken for a real host.
+/// The end of the name of a sample that could be taken for a real host.
 pub(crate) const SUFFIX: &str = " (sample)";
 
 /// Shortens `::role` and `facts.role` to `role`.
@@ -41,10 +41,12 @@ pub fn label(name: &str) -> &str {
     name.strip_suffix(SUFFIX).unwrap_or(name)
 }
 
-/// See [`Hosts::affected`]. `all` is the number of all hosts.
+/// Says which hosts a message is about, as in "this affects 2 hosts (web1, web2)".
+///
+/// `host_count` is the number of all hosts. Returns `None` without hosts, or if one of the first few has no name.
 pub(crate) fn affected<'n>(
     hosts: &[HostId],
-    all: usize,
+    host_count: usize,
     noun: &str,
     name: impl Fn(HostId) -> Option<&'n str>,
 ) -> Option<String> {
@@ -54,7 +56,7 @@ pub(crate) fn affected<'n>(
     let subject = match hosts.len() {
         0 => return None,
         1 => names,
-        count if count == all => format!("all {count} {noun}s"),
+        count if count == host_count => format!("all {count} {noun}s"),
         count if count > SHOWN => format!("{count} {noun}s ({names}, …)"),
         count => format!("{count} {noun}s ({names})"),
     };
@@ -82,18 +84,21 @@ pub(crate) fn numbered<T: Hash + Eq>(items: impl Iterator<Item = T>) -> Vec<u32>
     numbered_in(&mut HashMap::new(), items)
 }
 
+/// Like [`numbered`], but continues from the `numbers` that earlier items got.
 pub(crate) fn numbered_in<T: Hash + Eq>(
     numbers: &mut HashMap<T, u32>,
     items: impl IntoIterator<Item = T>,
 ) -> Vec<u32> {
-    let number = |item| {
-        let next = numbers.len() as u32;
-        *numbers.entry(item).or_insert(next)
+    let number_of = |item| {
+        let unused_number = numbers.len() as u32;
+        *numbers.entry(item).or_insert(unused_number)
     };
-    items.into_iter().map(number).collect()
+    items.into_iter().map(number_of).collect()
 }
 
 /// Collects the hosts of each group, and orders the groups by their first host.
+///
+/// `groups` has the number of the group for each of `hosts`.
 pub(crate) fn gather(hosts: &[HostId], groups: &[u32]) -> Vec<Vec<HostId>> {
     let group_count = groups.iter().max().map_or(0, |last| *last as usize + 1);
     let mut gathered = vec![Vec::new(); group_count];

@@ -1,4 +1,6 @@
-//! Puts marks on values, and takes marked values out.
+//! Marks values as secrets, and removes the content of marked values.
+//!
+//! A *leaf* is a part of a value that has no parts itself, such as a string or an empty list.
 
 use std::convert::Infallible;
 
@@ -21,6 +23,7 @@ impl Decrypt for Ciphertext {
     }
 }
 
+/// Returns a copy of a value, which is marked as a secret if `is_secret`.
 pub(crate) fn hidden_if(is_secret: bool, value: &Value) -> Value {
     value.clone().marked(if is_secret { Marks::SENSITIVE } else { Marks::NONE })
 }
@@ -31,20 +34,30 @@ pub(crate) fn redacted(value: &Value) -> Value {
         return value.clone();
     }
     replace_leaves(value, |leaf| {
-        leaf.contains_marks().then(|| Value::NULL.marked(leaf.all_marks()).at(leaf.origin()))
+        if !leaf.contains_marks() {
+            return None;
+        }
+        Some(Value::NULL.marked(leaf.all_marks()).at(leaf.origin()))
     })
 }
 
+/// Replaces each leaf for which `change` returns a value.
 pub(crate) fn replace_leaves(value: &Value, change: impl Fn(&Value) -> Option<Value>) -> Value {
     let Ok(changed) = value.replace_leaves::<Infallible>(&mut |_, leaf| Ok(change(leaf)));
     changed
 }
 
-/// Searches [`Value::leaves`] without building their paths.
+/// Whether some leaf is wanted. Unlike [`Value::leaves`], this does not build their paths.
 pub(crate) fn has_leaf(value: &Value, is_wanted: &impl Fn(&Value) -> bool) -> bool {
-    match (value.as_seq(), value.as_map()) {
-        (Some(list), _) if !list.is_empty() => list.iter().any(|it| has_leaf(it, is_wanted)),
-        (_, Some(map)) if !map.is_empty() => map.iter().any(|it| has_leaf(&it.value, is_wanted)),
-        _ => is_wanted(value),
+    if let Some(list) = value.as_seq()
+        && !list.is_empty()
+    {
+        return list.iter().any(|member| has_leaf(member, is_wanted));
     }
+    if let Some(map) = value.as_map()
+        && !map.is_empty()
+    {
+        return map.iter().any(|entry| has_leaf(&entry.value, is_wanted));
+    }
+    is_wanted(value)
 }

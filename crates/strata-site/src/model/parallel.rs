@@ -1,4 +1,4 @@
-//! Spreads independent work over all cores. Where the system has no threads, the caller's does it all.
+//! Spreads independent work over all cores. On a system without threads, the calling thread does it all.
 
 #![expect(
     clippy::disallowed_methods,
@@ -15,21 +15,33 @@ use std::thread;
 use rayon::ThreadPoolBuilder;
 use rayon::prelude::*;
 
-/// As much as a main thread has on Linux, which the nesting limits assume.
+/// The stack size of a worker. It is as much as a main thread has on Linux, which the nesting limits assume.
 const STACK_BYTES: usize = 8 << 20;
 
 thread_local! {
-    /// That of the [interruptible] work that this thread has a part in.
+    /// The interrupt of the [interruptible] work that this thread takes part in.
     static INTERRUPT: RefCell<Option<Arc<Interrupt>>> = const { RefCell::new(None) };
 }
 
+/// The condition that ends some [interruptible] work. All threads of that work share it.
 struct Interrupt {
     should_stop: Box<dyn Fn() -> bool + Send + Sync>,
-    /// Once an item is skipped, the work must stop, whatever `should_stop` says later.
+    /// Whether `should_stop` was ever true. Once an item is skipped, the work must stop, whatever it says later.
     has_stopped: AtomicBool,
 }
 
-/// Runs `work`, unless `should_stop` says so before some item of a [`map`] in it. An inner call replaces the outer one.
+impl Interrupt {
+    fn is_triggered(&self) -> bool {
+        if !self.has_stopped.load(Relaxed) && (self.should_stop)() {
+            self.has_stopped.store(true, Relaxed);
+        }
+        self.has_stopped.load(Relaxed)
+    }
+}
+
+/// Runs `work`, and returns `None` if it is interrupted.
+///
+/// Each [`map`] in the work asks `should_stop` before each item. An inner call replaces the outer one.
 ///
 /// The work stops by unwinding. That leaves each cache empty or whole, so the next question goes on from there.
 pub fn interruptible<R>(
@@ -41,23 +53,18 @@ pub fn interruptible<R>(
     let result = catch_unwind(AssertUnwindSafe(work));
     INTERRUPT.set(outer);
     match result {
-        Err(payload) if !payload.is::<Stopped>() => resume_unwind(payload),
-        result => result.ok(),
+        Ok(result) => Some(result),
+        Err(payload) if payload.is::<Stopped>() => None,
+        Err(panic) => resume_unwind(panic),
     }
 }
 
-/// What an interruption unwinds with.
+/// The payload that an interruption unwinds with. It tells an interruption from a panic.
 struct Stopped;
 
+/// Whether the work of this thread is interrupted.
 fn must_stop() -> bool {
-    INTERRUPT.with_borrow(|interrupt| {
-        interrupt.as_ref().is_some_and(|it| {
-            if !it.has_stopped.load(Relaxed) && (it.should_stop)() {
-                it.has_stopped.store(true, Relaxed);
-            }
-            it.has_stopped.load(Relaxed)
-        })
-    })
+    INTERRUPT.with_borrow(|interrupt| interrupt.as_deref().is_some_and(Interrupt::is_triggered))
 }
 
 /// Ends [interruptible] work that should stop.
@@ -76,33 +83,35 @@ pub fn map<'a, T: Sync, R: Send>(items: &'a [T], work: impl Fn(&'a T) -> R + Syn
         return items.iter().inspect(|_| checkpoint()).map(work).collect();
     }
     let results: Vec<Mutex<Option<R>>> = items.iter().map(|_| Mutex::new(None)).collect();
-    for_each_index(items.len(), &|at| {
+    for_each_index(items.len(), &|index| {
         if !must_stop() {
-            let result = work(&items[at]);
-            *results[at].lock().unwrap_or_else(PoisonError::into_inner) = Some(result);
+            let result = work(&items[index]);
+            *results[index].lock().unwrap_or_else(PoisonError::into_inner) = Some(result);
         }
     });
+    // If an item was skipped, this unwinds. So each item has its result below.
     checkpoint();
-    let take = |slot: Mutex<Option<R>>| slot.into_inner().unwrap_or_else(PoisonError::into_inner);
-    results.into_iter().filter_map(take).collect()
+    results.into_iter().filter_map(take_result).collect()
+}
+
+fn take_result<R>(result: Mutex<Option<R>>) -> Option<R> {
+    result.into_inner().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Like [`map`], for work that needs a large stack. Even a single item gets a thread with one.
 pub fn map_deep<'a, T: Sync, R: Send>(items: &'a [T], work: impl Fn(&'a T) -> R + Sync) -> Vec<R> {
-    if items.len() != 1 {
-        return map(items, work);
-    }
+    let [item] = items else { return map(items, work) };
     let interrupt = INTERRUPT.with_borrow(Clone::clone);
     thread::scope(|scope| {
         let worker = deep_thread().spawn_scoped(scope, || {
             INTERRUPT.set(interrupt);
-            work(&items[0])
+            work(item)
         });
         match worker.map(thread::ScopedJoinHandle::join) {
             Ok(Ok(result)) => vec![result],
             Ok(Err(panic)) => resume_unwind(panic),
             // The system has no thread to spare.
-            Err(_) => vec![work(&items[0])],
+            Err(_) => vec![work(item)],
         }
     })
 }
@@ -120,6 +129,7 @@ pub(crate) fn with_help<R>(help: impl FnOnce() + Send, work: impl FnOnce() -> R)
     })
 }
 
+/// Prepares a thread with a large stack.
 fn deep_thread() -> thread::Builder {
     thread::Builder::new().stack_size(STACK_BYTES)
 }
@@ -133,6 +143,8 @@ pub(crate) fn map_cheap<'a, T: Sync, R: Send>(
     if items.len() <= FEW { items.iter().map(work).collect() } else { map(items, work) }
 }
 
+/// Calls `work` for each index below `count`, on all cores.
+///
 /// Each call has its own workers, for two reasons. A page of the explorer never queues behind `lint`.
 /// And the allocator keeps the memory that a thread once used until that thread ends.
 ///

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use strata_value::{Key, Kind, Map, Marks, Value, json};
 
-use super::diff::{self, Change, Diff};
+use super::diff::{self, Change, Diff, ResourceFate};
 use super::{Error, HostId, Location, State};
 
 /// The placeholder for a secret.
@@ -59,7 +59,6 @@ pub fn error(error: &Error) -> Value {
 
 /// Returns `value` and perhaps `sensitive`, or one of `missing`, `unknown` and `error`.
 pub fn state(state: &State) -> Vec<Field> {
-    let flag = |name| (name, Value::bool(true));
     match state {
         State::Value(value) if value.contains_marks() => {
             vec![("value", writable(value)), flag("sensitive")]
@@ -71,7 +70,7 @@ pub fn state(state: &State) -> Vec<Field> {
     }
 }
 
-/// Returns the fields of a change. Those that do not apply are left out.
+/// Returns the fields of a change. It leaves out the fields that do not apply.
 pub fn change(change: &Change) -> Vec<Field> {
     let edit = &change.edit;
     let mut fields = vec![
@@ -79,6 +78,45 @@ pub fn change(change: &Change) -> Vec<Field> {
         ("path", Value::string(&edit.path)),
         ("change", kind(edit.kind)),
     ];
+    push_sides(&mut fields, change);
+    if let Some(cause) = &edit.cause {
+        fields.push(("cause", Value::string(cause)));
+    }
+    if let Some(reason) = reason_for_doubt(change) {
+        fields.push(("reason", Value::string(reason)));
+    }
+    if edit.is_excerpt {
+        fields.push(flag("excerpt"));
+    }
+    if !edit.excerpt.hunks.is_empty() {
+        fields.push(("hunks", list(edit.excerpt.hunks.iter().map(hunk))));
+    }
+    if edit.declared.is_absent {
+        fields.push(flag("absent"));
+    }
+    if let Some(fate) = &edit.fate {
+        fields.push(fate_field(fate));
+    }
+    match edit.role {
+        diff::Role::Own => {}
+        diff::Role::Repeated => fields.push(flag("repeated")),
+        diff::Role::Assembled => fields.push(flag("assembled")),
+    }
+    fields.extend(unless_empty("templates", &change.templates));
+    fields.extend(unless_empty("refreshes", &change.refreshes.certain));
+    fields.extend(unless_empty("may_refresh", &change.refreshes.possible));
+    if let Some(field) = assumes(&change.assumes) {
+        fields.extend([("certain", Value::bool(false)), field]);
+    }
+    if change.is_per_host {
+        fields.push(flag("per_host"));
+    }
+    fields
+}
+
+/// Adds the values, the errors and the locations of both sides of a change.
+fn push_sides(fields: &mut Vec<Field>, change: &Change) {
+    let edit = &change.edit;
     for (name, state) in [("old", &edit.old), ("new", &edit.new)] {
         if let Some(value) = state.value() {
             fields.push((name, writable(value)));
@@ -92,61 +130,52 @@ pub fn change(change: &Change) -> Vec<Field> {
     fields.push(("old_locations", locations(&change.old_locations)));
     fields.push(("new_locations", locations(&change.new_locations)));
     if edit.old.has_secret() || edit.new.has_secret() || edit.excerpt.has_secret() {
-        fields.push(("sensitive", Value::bool(true)));
+        fields.push(flag("sensitive"));
     }
-    // A script for 93c6e8b6 knows no assumptions, and takes a change without a reason as certain.
-    let mut reason = edit.doubt.clone();
-    if reason.is_none() && !change.assumes.is_empty() {
-        reason = Some("it holds for a typical host, and may not for all".to_owned());
+}
+
+/// Says why a change is not certain, if it is not.
+fn reason_for_doubt(change: &Change) -> Option<&str> {
+    if let Some(doubt) = &change.edit.doubt {
+        return Some(doubt);
     }
-    for (name, text) in [("cause", &edit.cause), ("reason", &reason)] {
-        fields.extend(text.as_ref().map(|text| (name, Value::string(text))));
+    if change.assumes.is_empty() {
+        return None;
     }
-    if edit.is_excerpt {
-        fields.push(("excerpt", Value::bool(true)));
+    // A script that does not read `assumes` takes a change without a reason as certain.
+    Some("it holds for a typical host, and may not for all")
+}
+
+fn fate_field(fate: &ResourceFate) -> Field {
+    match fate {
+        ResourceFate::Destroyed => flag("destroyed"),
+        ResourceFate::MovedFrom(from) => ("moved_from", Value::string(from)),
+        ResourceFate::MovedTo(to) => ("moved_to", Value::string(to)),
+        ResourceFate::Imported => flag("imported"),
+        ResourceFate::Forgotten => flag("forgotten"),
     }
-    if !edit.excerpt.hunks.is_empty() {
-        fields.push(("hunks", list(edit.excerpt.hunks.iter().map(hunk))));
-    }
-    if edit.declared.is_absent {
-        fields.push(("absent", Value::bool(true)));
-    }
-    match &edit.fate {
-        Some(diff::ResourceFate::Destroyed) => fields.push(("destroyed", Value::bool(true))),
-        Some(diff::ResourceFate::MovedFrom(from)) => {
-            fields.push(("moved_from", Value::string(from)));
-        }
-        Some(diff::ResourceFate::MovedTo(to)) => fields.push(("moved_to", Value::string(to))),
-        Some(diff::ResourceFate::Imported) => fields.push(("imported", Value::bool(true))),
-        Some(diff::ResourceFate::Forgotten) => fields.push(("forgotten", Value::bool(true))),
-        None => {}
-    }
-    match edit.role {
-        diff::Role::Own => {}
-        diff::Role::Repeated => fields.push(("repeated", Value::bool(true))),
-        diff::Role::Assembled => fields.push(("assembled", Value::bool(true))),
-    }
-    for (name, items) in [
-        ("templates", &change.templates),
-        ("refreshes", &change.refreshes.certain),
-        ("may_refresh", &change.refreshes.possible),
-    ] {
-        if !items.is_empty() {
-            fields.push((name, list(items.iter().map(Value::string))));
-        }
-    }
-    if let Some(field) = assumes(&change.assumes) {
-        fields.extend([("certain", Value::bool(false)), field]);
-    }
-    if change.is_per_host {
-        fields.push(("per_host", Value::bool(true)));
-    }
-    fields
+}
+
+/// Returns a field that is `true`.
+fn flag(name: &'static str) -> Field {
+    (name, Value::bool(true))
+}
+
+fn strings<'s>(items: impl IntoIterator<Item = &'s String>) -> Value {
+    list(items.into_iter().map(Value::string))
+}
+
+/// Returns a field with a list of strings, if there are any.
+fn unless_empty(name: &'static str, items: &BTreeSet<String>) -> Option<Field> {
+    if items.is_empty() { None } else { Some((name, strings(items))) }
 }
 
 /// Returns `assumes` for the result of a typical host, if it has any assumption.
 pub fn assumes(all: &BTreeSet<crate::model::Assumption>) -> Option<Field> {
-    (!all.is_empty()).then(|| ("assumes", list(all.iter().map(|it| Value::string(it.to_string())))))
+    if all.is_empty() {
+        return None;
+    }
+    Some(("assumes", list(all.iter().map(ToString::to_string).map(Value::string))))
 }
 
 fn remainder(remainder: &diff::Remainder) -> Value {
@@ -164,13 +193,12 @@ fn remainder(remainder: &diff::Remainder) -> Value {
 }
 
 fn hunk(hunk: &diff::Hunk) -> Value {
-    let parts = [
-        ("before", &hunk.before),
-        ("old", &hunk.lost),
-        ("new", &hunk.gained),
-        ("after", &hunk.after),
-    ];
-    record(parts.map(|(name, lines)| (name, list(lines.iter().map(Value::string)))))
+    record([
+        ("before", strings(&hunk.before)),
+        ("old", strings(&hunk.lost)),
+        ("new", strings(&hunk.gained)),
+        ("after", strings(&hunk.after)),
+    ])
 }
 
 /// Names a kind of change.
@@ -208,28 +236,30 @@ pub fn redacted_as(value: &Value, revealed: Marks, placeholder: &str) -> Value {
         return value.clone();
     }
     let value = value.reveal(revealed);
-    let inner = |value: &Value| redacted_as(value, revealed, placeholder);
+    let redact = |value: &Value| redacted_as(value, revealed, placeholder);
     match value.kind() {
         Kind::Marked(_) => Value::string(placeholder).at(value.origin()),
-        Kind::List(elements) => Value::list(elements.iter().map(inner).collect::<Vec<_>>()),
-        Kind::Tuple(elements) => Value::tuple(elements.iter().map(inner).collect::<Vec<_>>()),
-        Kind::Map(map) => Value::map(map.map_values(|_, entry| inner(&entry.value))),
-        Kind::Object(map) => Value::object(map.map_values(|_, entry| inner(&entry.value))),
+        Kind::List(elements) => Value::list(elements.iter().map(redact).collect::<Vec<_>>()),
+        Kind::Tuple(elements) => Value::tuple(elements.iter().map(redact).collect::<Vec<_>>()),
+        Kind::Map(map) => Value::map(map.map_values(|_, entry| redact(&entry.value))),
+        Kind::Object(map) => Value::object(map.map_values(|_, entry| redact(&entry.value))),
         _ => value,
     }
 }
 
+/// Writes JSON with secrets redacted. Returns `None` for a value that JSON cannot hold.
 fn to_json(value: &Value) -> Option<String> {
     let redact = Some(SENSITIVE.to_owned());
     let options = json::Options { redact, non_finite_as_text: true, ..json::Options::default() };
     json::write(value, &options).ok()
 }
 
+/// Names the kind of a value in parentheses, to stand in for the value.
 fn description(value: &Value) -> String {
     format!("({})", value.kind_phrase())
 }
 
-/// The fields that only a diff of samples has.
+/// Returns the fields that only a diff of samples has.
 pub fn of_samples(diff: &Diff, names: &[&str]) -> Vec<Field> {
     if !diff.has_samples {
         return Vec::new();
@@ -237,17 +267,16 @@ pub fn of_samples(diff: &Diff, names: &[&str]) -> Vec<Field> {
     let possible = diff.possible.iter().map(|(key, samples)| {
         record([("key", Value::string(key)), ("hosts", hosts(samples, names))])
     });
-    vec![("samples", Value::bool(true)), ("possible", list(possible))]
+    vec![flag("samples"), ("possible", list(possible))]
 }
 
 /// Returns `depends_on` for the result of a sample that is in doubt.
 pub fn depends_on(variables: &BTreeSet<String>) -> Option<Field> {
-    (!variables.is_empty()).then(|| ("depends_on", list(variables.iter().map(Value::string))))
+    unless_empty("depends_on", variables)
 }
 
-/// The fields that say what a diff leaves out. Each is there only if it has something to say.
+/// Returns the fields that say what a diff leaves out. Each is there only if it has something to say.
 pub fn omissions(diff: &Diff) -> Vec<Field> {
-    let strings = |items: &BTreeSet<String>| list(items.iter().map(Value::string));
     let mut fields = Vec::new();
     if !diff.gaps.is_empty() {
         let gaps = diff.gaps.iter().map(|(gap, items)| {
@@ -258,11 +287,7 @@ pub fn omissions(diff: &Diff) -> Vec<Field> {
     if !diff.remainders.is_empty() {
         fields.push(("remainders", list(diff.remainders.iter().map(remainder))));
     }
-    if !diff.unread.is_empty() {
-        fields.push(("unread", strings(&diff.unread)));
-    }
-    if !diff.not_read.is_empty() {
-        fields.push(("not_read", strings(&diff.not_read)));
-    }
+    fields.extend(unless_empty("unread", &diff.unread));
+    fields.extend(unless_empty("not_read", &diff.not_read));
     fields
 }

@@ -1,4 +1,4 @@
-//! One result of a question to many hosts.
+//! [`Row`]: one distinct result of a lookup for many hosts.
 
 use std::collections::BTreeSet;
 

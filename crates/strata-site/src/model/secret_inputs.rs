@@ -1,18 +1,20 @@
-//! What a diff carries for the layer `secrets`, which finds and hides these values.
+//! [`SecretInputs`]: plain values that must be hidden because code turns them into secrets.
+//!
+//! A diff only carries them. The module `secrets` finds and hides them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use strata_value::Origin;
 
-/// Values that are secrets for what becomes of them. It holds them in plain text, which `Debug` leaves out.
+/// Values that are not marked as secrets, but end up in one. They are in plain text, which `Debug` leaves out.
 #[derive(Default)]
 pub(crate) struct SecretInputs {
     /// For each text, where it is written.
     pub origins: BTreeMap<String, BTreeSet<Origin>>,
-    /// The names from a root key on, joined with dots.
+    /// The paths of the values: the names from a root key on, joined with dots.
     pub places: BTreeSet<String>,
-    /// The concealed strings of one line that come from no input, such as literals.
+    /// The secret strings of one line that come from no input, such as literals in code.
     pub literals: BTreeSet<String>,
 }
 

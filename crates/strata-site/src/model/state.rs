@@ -8,7 +8,7 @@ use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity, SourceMap};
 use strata_hiera::index::Outcome;
 use strata_value::{Origin, Value};
 
-/// What a host gets for a key. Equality ignores where a value was written.
+/// The result that a host gets for a key. Equality ignores where a value was written.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
     /// The value. Secrets are marked.
@@ -61,6 +61,7 @@ impl State {
         self.value().is_some_and(Value::contains_marks)
     }
 
+    /// Converts the outcome of a lookup. `sources` locate its error.
     pub(crate) fn of(outcome: Outcome, sources: &SourceMap) -> Self {
         match outcome {
             Outcome::Value(value) => Self::Value(value),
@@ -70,7 +71,7 @@ impl State {
         }
     }
 
-    /// Keeps the first error. Without one, the result is unknown.
+    /// Returns the state of a failed lookup, with its first error. Without an error, the result is unknown.
     pub fn failed(errors: &Diagnostics, sources: &SourceMap) -> Self {
         let Some(error) = errors.iter().find(|error| error.severity == Severity::Error) else {
             return Self::Unknown;
@@ -84,6 +85,7 @@ impl State {
         }))
     }
 
+    /// Converts the value, if there is one. Any other state stays as it is.
     pub(crate) fn map(&self, change: impl FnOnce(&Value) -> Value) -> Self {
         match self {
             Self::Value(value) => Self::Value(change(value)),
@@ -103,10 +105,12 @@ impl State {
             let file = sources.file_at(address).map(|file| file.base());
             starts.entry(file).or_insert(address);
         }
-        let mut all: Vec<_> =
-            starts.into_values().filter_map(|at| Location::at(at, sources)).collect();
-        all.sort_unstable();
-        all
+        let mut locations = Vec::new();
+        for address in starts.into_values() {
+            locations.extend(Location::at(address, sources));
+        }
+        locations.sort_unstable();
+        locations
     }
 }
 
@@ -117,7 +121,7 @@ impl Error {
     }
 }
 
-/// Like [`Error::is_like`], for the errors of two evaluations.
+/// Whether one of `others` is the same error, by the rule of [`Error::is_like`].
 pub(crate) fn is_among<'e>(
     error: &Diagnostic,
     others: impl IntoIterator<Item = &'e Diagnostic>,

@@ -1,10 +1,10 @@
-//! Prepares text for people.
+//! Makes the invisible characters in a line visible, so that it is safe to print.
 
-/// Prepares a line for people: it drops the line break, and escapes what they could not see, except tabs.
+/// Drops the line break, and escapes the characters that people could not see, except tabs.
 pub fn visible_line(line: &str) -> String {
     let mut visible = String::with_capacity(line.len());
     for c in line.strip_suffix('\n').unwrap_or(line).chars() {
-        if c.is_control() && c != '\t' || strata_diagnostics::is_invisible(c) {
+        if (c.is_control() && c != '\t') || strata_diagnostics::is_invisible(c) {
             visible.extend(c.escape_default());
         } else {
             visible.push(c);
