@@ -52,7 +52,7 @@ def commit(site: Path) -> None:
 def generate(work: Path, hosts: int) -> Path:
     """Returns a repository with one changed line. The inventory is beside it."""
     size = f"--hosts {hosts} --keys {max(hosts // 2, 300)} --modules 60 --levels 12".split()
-    subprocess.run([sys.executable, PROJECT / "conformance/sites/tools/gen_site.py", work, *size], check=True)
+    subprocess.run([sys.executable, PROJECT / "tools/generated-sites/gen_site.py", work, *size], check=True)
     site = work / "site"
     subprocess.run([sys.executable, PROJECT / "benches/generators/real_facts.py", site / "facts"], check=True)
     with (work / "inventory.json").open("w") as inventory:

@@ -172,7 +172,7 @@ def main():
 
     with tempfile.TemporaryDirectory() as work:
         size = '--hosts 10000 --keys 5000 --modules 60 --levels 12 --plant 20'.split()
-        subprocess.run([sys.executable, PROJECT / 'conformance/sites/tools/gen_site.py', work, *size], check=True)
+        subprocess.run([sys.executable, PROJECT / 'tools/generated-sites/gen_site.py', work, *size], check=True)
         site = Path(work) / 'site'
         subprocess.run([sys.executable, PROJECT / 'benches/generators/real_facts.py', site / 'facts'], check=True)
         (site / '.gitignore').write_text('/facts\n')

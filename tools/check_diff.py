@@ -15,7 +15,7 @@ import time
 from collections import Counter, defaultdict
 from pathlib import Path
 
-TOOLS = Path(__file__).resolve().parent.parent / 'conformance/sites/tools'
+TOOLS = Path(__file__).resolve().parent.parent / 'tools/generated-sites'
 GIT = ['git', '-c', 'user.name=Test', '-c', 'user.email=test@example.com', '-c', 'commit.gpgsign=false']
 
 

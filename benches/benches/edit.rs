@@ -66,7 +66,7 @@ fn generate(options: &str) -> Result<PathBuf> {
         fs::remove_dir_all(&directory)?;
     }
     let site = directory.join("site");
-    run_generator("../conformance/sites/tools/gen_site.py", &directory, options)?;
+    run_generator("../tools/generated-sites/gen_site.py", &directory, options)?;
     run_generator("generators/real_facts.py", &site.join("facts"), "")?;
     Ok(site)
 }

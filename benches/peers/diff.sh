@@ -31,7 +31,7 @@ measure() {
         $(($(cut -d' ' -f2 ../times | sort -n | tail -1) / 1024))
 }
 
-python3 conformance/sites/tools/gen_site.py "$work" "${size[@]}"
+python3 tools/generated-sites/gen_site.py "$work" "${size[@]}"
 cd "$work/site"
 mapfile -t roles < <(cat facts/*/* | sed -n 's/^role: //p' | sort -u)
 python3 "$project/benches/generators/real_facts.py" facts

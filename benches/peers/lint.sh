@@ -8,7 +8,7 @@
 # Needs Python with venv, and GNU time. Builds the optimized binary, unless STRATA_PROGRAM names one.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-seeds=${SEEDS:-1 2 3} rounds=${ROUNDS:-3} peer_version=0.1.0 tools=$PWD/conformance/sites/tools
+seeds=${SEEDS:-1 2 3} rounds=${ROUNDS:-3} peer_version=0.1.0 tools=$PWD/tools/generated-sites
 generators=$PWD/benches/generators
 
 fail() { echo "lint.sh: $*" >&2; exit 1; }

@@ -21,7 +21,7 @@ enum Task {
     /// Run the conformance suites and check the results against `conformance.toml`
     #[cfg(unix)]
     Conformance {
-        /// Directory of suites (default: `conformance`, then `../shared/conformance`)
+        /// Directory of suites (default: `conformance`)
         dir: Option<PathBuf>,
         /// Run only this suite, for example `hiera5` or `hcl/bodies` (repeatable)
         #[arg(long = "suite", value_name = "NAME")]

@@ -12,7 +12,7 @@ use std::process::ExitCode;
 use libtest_mimic::{Failed, Trial};
 use strata_testing::{is_long, needs, sample_or};
 use xtask::conformance::catalog::{puppet, site};
-use xtask::conformance::{self, ON_REQUEST, Options, THIRD_PARTY};
+use xtask::conformance::{self, ON_REQUEST, ONLY_OUTSIDE, Options, THIRD_PARTY};
 
 use crate::trials::trial;
 
@@ -28,7 +28,8 @@ fn main() -> ExitCode {
         let check = move || reaches_its_figure(dir, name, extreme_cases(name));
         trial(name, check).with_ignored_flag(is_apart)
     };
-    let mut trials: Vec<Trial> = conformance::names().map(trial_of).collect();
+    let own_suites = conformance::names().filter(|name| !ONLY_OUTSIDE.contains(name));
+    let mut trials: Vec<Trial> = own_suites.map(trial_of).collect();
     for name in conformance::names().filter(|name| !extreme_cases(name).is_empty()) {
         let dir = root.join("conformance");
         let check = move || reaches_its_figure(dir, name, &[]);

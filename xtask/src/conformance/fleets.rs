@@ -1,6 +1,6 @@
-//! The `sites` suites: questions about handwritten and generated sites.
+//! The `sites` suites: questions about generated sites, and about the cases of an outside directory.
 //!
-//! The scripts in `conformance/sites/tools` judge the findings.
+//! The scripts in `tools/generated-sites` judge the findings.
 
 use std::fs;
 use std::path::{self, Path};
@@ -77,7 +77,7 @@ fn check_generated(program: &Path, arguments: &str, status: i32) -> Result<(), S
 }
 
 fn tool(name: &str) -> Command {
-    python(&format!("conformance/sites/tools/{name}"))
+    python(&format!("tools/generated-sites/{name}"))
 }
 
 fn python(script: &str) -> Command {

@@ -131,6 +131,12 @@ const SUITES: &[(&str, Runner)] = &[
 /// Suites of third-party files, which this repository does not include. `.ci/run compare` gets them.
 pub const THIRD_PARTY: &[&str] = &["hcl/specsuite"];
 
+/// Suites that only an outside directory has. This repository keeps such cases in `cases`.
+pub const ONLY_OUTSIDE: &[&str] = &["bugs", "sites"];
+
+/// Suites that generate their input. They run for this repository, and for a directory that has `sites`.
+const GENERATED: &[&str] = &["sites:generated", "sites:diff"];
+
 /// Suites that need root, and run only if they are named.
 pub const ON_REQUEST: &[&str] = &["apply"];
 
@@ -149,10 +155,9 @@ pub fn run_example(directory: &Path) -> Result<Suite, String> {
 /// Runs the selected suites. Failing cases appear in the report and are not an error.
 pub fn run(options: &Options) -> Result<Report, String> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let dirs = match &options.dir {
-        Some(dir) => vec![dir.clone()],
-        None => vec![root.join("conformance"), root.join("../shared/conformance")],
-    };
+    let own_dir = root.join("conformance");
+    let dir = options.dir.as_ref().unwrap_or(&own_dir);
+    let is_own_dir = dir.canonicalize().ok() == own_dir.canonicalize().ok();
     if let Some(unknown) = options.suites.iter().find(|s| names().all(|name| name != *s)) {
         let names: Vec<&str> = names().collect();
         return Err(format!("unknown suite `{unknown}`; expected one of {}", names.join(", ")));
@@ -161,10 +166,14 @@ pub fn run(options: &Options) -> Result<Report, String> {
     for &(name, runner) in SUITES {
         let all = options.suites.is_empty() && options.corpus.is_none();
         let wanted = all && !ON_REQUEST.contains(&name) || options.suites.iter().any(|s| s == name);
-        let stem = name.split(':').next().unwrap_or(name);
-        let mut paths =
-            dirs.iter().flat_map(|dir| [dir.join(format!("{stem}.jsonl")), dir.join(stem)]);
-        if wanted && let Some(path) = paths.find(|path| path.exists()) {
+        let path = if is_own_dir && GENERATED.contains(&name) {
+            Some(dir.clone())
+        } else if options.dir.is_none() && THIRD_PARTY.contains(&name) {
+            vectors_in(dir, name).or(vectors_in(&root.join("../shared/conformance"), name))
+        } else {
+            vectors_in(dir, name)
+        };
+        if wanted && let Some(path) = path {
             let mut suite =
                 Suite { name: name.to_owned(), left_out: options.left_out, ..Suite::default() };
             strata_testing::as_test(name, || runner(&path, &mut suite))?;
@@ -175,11 +184,16 @@ pub fn run(options: &Options) -> Result<Report, String> {
         suites.extend(hcl::corpus::run(corpus)?);
     }
     if suites.is_empty() {
-        let dirs: Vec<String> = dirs.iter().map(|dir| dir.display().to_string()).collect();
-        return Err(format!("no suites found in {}", dirs.join(" or ")));
+        return Err(format!("no suites found in {}", dir.display()));
     }
     let baseline = Baseline::read(&root.join("conformance.toml"))?;
     Ok(Report { suites, baseline })
+}
+
+/// Returns the file or directory in `dir` that has the vectors of a suite.
+fn vectors_in(dir: &Path, suite: &str) -> Option<PathBuf> {
+    let stem = suite.split(':').next().unwrap_or(suite);
+    [dir.join(format!("{stem}.jsonl")), dir.join(stem)].into_iter().find(|path| path.exists())
 }
 
 impl Report {
