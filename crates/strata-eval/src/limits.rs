@@ -18,5 +18,5 @@ pub const MAX_SPLATS: u32 = 64;
 /// The maximum nesting depth of `templatestring` calls. Deeper ones are an error.
 pub const MAX_CALLS: u32 = 32;
 
-/// The maximum number of errors that one evaluation reports. Further ones are dropped.
+/// The maximum number of errors that one evaluation reports. Further ones are only counted.
 pub const MAX_ERRORS: usize = 100;

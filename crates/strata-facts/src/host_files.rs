@@ -4,8 +4,8 @@ use std::fs::{self, File};
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
-/// The read limit per file. The largest, `/proc/cpuinfo`, reaches about 2 MB on a big machine. The
-/// rest of a larger file is ignored.
+/// The read limit per file. The largest, `/proc/cpuinfo`, reaches about 2 MB on a big machine. A
+/// larger file counts as unreadable.
 const MAX_BYTES: u64 = 16 << 20;
 
 /// Variables that relocate host directories, typically inside a container. The names come from
@@ -74,8 +74,12 @@ impl HostFiles {
         let path = self.locate(path);
         let mut bytes = Vec::new();
         File::open(&path)
-            .and_then(|file| file.take(MAX_BYTES).read_to_end(&mut bytes))
+            .and_then(|file| file.take(MAX_BYTES + 1).read_to_end(&mut bytes))
             .map_err(|reason| format!("cannot read {}: {reason}", path.display()))?;
+        if bytes.len() as u64 > MAX_BYTES {
+            let limit = MAX_BYTES >> 20;
+            return Err(format!("cannot read {}: it is larger than {limit} MiB", path.display()));
+        }
         Ok(String::from_utf8_lossy(&bytes).into_owned())
     }
 
@@ -105,6 +109,14 @@ impl HostFiles {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_file_past_the_limit_is_not_read_in_part() {
+        let root = tempfile::tempdir().unwrap();
+        File::create(root.path().join("large")).unwrap().set_len(MAX_BYTES + 1).unwrap();
+        let error = HostFiles::below(root.path()).read("large").unwrap_err();
+        assert!(error.ends_with("it is larger than 16 MiB"), "{error}");
+    }
 
     #[test]
     fn variables_relocate_host_files() {

@@ -9,7 +9,7 @@ use strata_eval::Functions;
 use strata_value::{Key, Map, Path, Step, Value};
 
 use crate::declaration::{DeclaredNames, Module};
-use crate::failure::failure;
+use crate::failure::{failure, noting_limit};
 use crate::functions::{self, FileCache};
 use crate::graph::{self, PathTask};
 use crate::limits::MAX_ERRORS;
@@ -68,7 +68,9 @@ impl Configuration {
         check_calls(&modules, &mut errors);
         resolve(&mut modules, &mut errors);
         let tree = Tree::new(&modules).map_err(|error| errors.push(*error)).ok();
-        let Some(tree) = tree.filter(|_| errors.is_empty()) else { return Err(failure(errors)) };
+        let Some(tree) = tree.filter(|_| errors.is_empty()) else {
+            return Err(failure(noting_limit(errors, MAX_ERRORS)));
+        };
         let order = graph::order(&modules, &tree, sources).map_err(failure)?;
         let usage = Usage::of(&mut modules);
         let cache = Arc::new(FileCache::new(files));

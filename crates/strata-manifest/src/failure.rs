@@ -90,3 +90,14 @@ pub(crate) fn failure(diagnostics: Vec<Diagnostic>) -> Failure {
     all.extend(diagnostics);
     if is_operation { Failure::of_operation(all) } else { Failure::of_configuration(all) }
 }
+
+/// Makes the last error say so if a search has stopped because it had found `limit` errors.
+pub(crate) fn noting_limit(mut errors: Vec<Diagnostic>, limit: usize) -> Vec<Diagnostic> {
+    if errors.len() >= limit
+        && let Some(last) = errors.pop()
+    {
+        let hint = format!("Strata stops at {limit} errors, so there may be more");
+        errors.push(last.further_hint(Some(&hint)));
+    }
+    errors
+}

@@ -19,7 +19,7 @@ pub const MAX_NODES: u64 = 1_000_000;
 /// Total bytes of strings and keys in a host's inputs, with aliases expanded.
 pub const MAX_TEXT: u64 = 16 << 20;
 
-/// Type mismatches reported for one value. Further ones are dropped.
+/// Type mismatches reported for one value. The check then stops, and its last error says so.
 pub const MAX_MISMATCHES: usize = 100;
 
 /// Nesting depth of module calls.

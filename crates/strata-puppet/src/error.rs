@@ -52,6 +52,13 @@ impl Error {
         self
     }
 
+    /// Adds that the parser has given up at [`MAX_ERRORS`].
+    pub(crate) fn noting_limit(mut self) -> Self {
+        let hint = format!("Strata stops at {MAX_ERRORS} syntax errors, so the file may have more");
+        *self.diagnostic = self.diagnostic.further_hint(Some(&hint));
+        self
+    }
+
     pub(crate) fn hiding_rest(self) -> Self {
         Self { hides_rest: true, ..self }
     }

@@ -144,7 +144,7 @@ impl Report {
 
     /// Returns its JSON. If that is too long, each run keeps fewer resources, and the failed ones longest.
     pub(crate) fn into_json(mut self) -> Vec<u8> {
-        /// The resources of one run that a report lists, failed ones first. The rest are left out.
+        /// The resources of one run that a report lists, failed ones first. Its `counts` cover the rest too.
         const MAX_RESOURCES: usize = 64;
         const MAX_MESSAGE_BYTES: usize = 500;
         for run in &mut self.runs {
@@ -188,6 +188,17 @@ pub(crate) fn is_late(time: &str, interval: u32, now: Timestamp) -> bool {
     // A time in the future would never become late.
     time.parse::<Timestamp>()
         .map_or(true, |time| (now.as_second() - time.as_second()).abs() > allowed)
+}
+
+/// Counts the failed resources that a report had no room for.
+fn unlisted_failures(run: &Record) -> Option<String> {
+    let listed = run.resources.iter().filter(|resource| resource.has_failed()).count();
+    // A report lists failures first, so it has lost none if it lists anything else.
+    if listed == 0 || listed < run.resources.len() || listed >= run.counts.failed {
+        return None;
+    }
+    let rest = strata_diagnostics::count(run.counts.failed - listed, "more resource");
+    Some(format!("{rest} failed; run `strata status` on the host"))
 }
 
 fn shorten(text: &mut String, bytes: usize) {
@@ -256,6 +267,7 @@ impl FleetHost {
         let mut causes = report.problems.clone();
         for run in runs {
             causes.extend(run.failures());
+            causes.extend(unlisted_failures(run));
             // A run with old data or facts proves nothing. Its notes repeat any problem.
             if report.problems.is_empty() {
                 causes.extend(run.notes.iter().cloned());
@@ -341,6 +353,20 @@ mod tests {
             });
             assert_eq!(found, expected, "{release:?} {key}");
         }
+    }
+
+    #[test]
+    fn failures_that_a_report_leaves_out_are_counted() {
+        let failed = crate::RecordedResource {
+            id: "file.motd".into(),
+            outcome: "failed".into(),
+            message: "no space".into(),
+        };
+        let (_, causes) = standing("a", 0, |report| {
+            report.runs[0].resources = vec![failed; 70];
+            report.runs[0].counts.failed = 70;
+        });
+        assert!(causes.last().unwrap().starts_with("6 more resources failed"), "{causes:?}");
     }
 
     #[test]

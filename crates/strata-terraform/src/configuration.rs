@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, count};
 use strata_eval::Scope;
 use strata_files::path;
 use strata_value::{Key, Map, Step, Type, Value};
@@ -80,7 +80,7 @@ impl Configuration {
         }
         let declared = &root.declarations.variables;
         let entries = names(host.files(), directory)?;
-        let Assignments { settings, messages, files, traces, .. } =
+        let Assignments { settings, mut messages, files, traces, .. } =
             Assignments::read(declared, host, (directory, &entries), inputs, sources);
         if messages.has_errors() {
             return Err(messages);
@@ -95,7 +95,7 @@ impl Configuration {
             });
             variables.insert(name.clone(), value);
         }
-        let modules = loader.with_children(root, &variables);
+        let modules = loader.with_children(root, &variables, &mut messages);
         Ok(Self {
             modules,
             variables,
@@ -152,9 +152,15 @@ struct Loader<'l> {
 
 impl Loader<'_> {
     /// Reads the modules that `root` calls, and theirs in turn.
-    fn with_children(&mut self, root: Declared, variables: &Variables) -> Vec<Declared> {
+    fn with_children(
+        &mut self,
+        root: Declared,
+        variables: &Variables,
+        warnings: &mut Diagnostics,
+    ) -> Vec<Declared> {
         let mut modules = vec![root];
         let mut positions = BTreeMap::from([(".".to_owned(), 0)]);
+        let mut unread_calls = 0;
         let mut at = 0;
         while let Some(parent) = modules.get(at) {
             // The variables of a child differ from call to call.
@@ -165,7 +171,11 @@ impl Loader<'_> {
                 };
                 let exists = positions.contains_key(&directory)
                     || has_module(self.host.files(), &path::join(self.base, &directory));
-                if modules.len() == MAX_MODULES || !exists {
+                if !exists {
+                    continue;
+                }
+                if modules.len() == MAX_MODULES {
+                    unread_calls += 1;
                     continue;
                 }
                 if !early::is_local(&source) {
@@ -178,6 +188,12 @@ impl Loader<'_> {
                 modules[at].children.insert(name, position);
             }
             at += 1;
+        }
+        if unread_calls > 0 {
+            let calls = count(unread_calls, "more call");
+            let message = format!("Strata reads only {MAX_MODULES} modules, and skips {calls}");
+            let hint = "their outputs are unknown; split the root module to have them checked";
+            warnings.push(Diagnostic::warning("module-limit", message).hint(hint));
         }
         modules
     }

@@ -1,7 +1,7 @@
 //! Limits on the work of modules and functions. Passing one is an error, unless its comment says
 //! otherwise.
 
-/// The number of directories of local modules. The outputs of further ones are unknown.
+/// The number of directories of local modules. Further ones get a warning, and their outputs are unknown.
 pub const MAX_MODULES: usize = 1_000;
 
 /// The depth to which modules may call modules.

@@ -223,12 +223,18 @@ fn wait(mut child: Child, limit: Duration) -> io::Result<Option<ExitStatus>> {
     ended.recv_timeout(limit).ok().transpose()
 }
 
+/// Returns the end of the output. If that is not all, a first line says how much is missing.
 fn tail(log: &File) -> io::Result<Vec<u8>> {
     let length = log.metadata()?.len();
     let start = length.saturating_sub(MAX_OUTPUT_BYTES);
     let mut bytes = vec![0; (length - start) as usize];
     log.read_exact_at(&mut bytes, start)?;
-    Ok(bytes)
+    if start == 0 {
+        return Ok(bytes);
+    }
+    let mut output = format!("(the first {start} bytes of the output are left out)\n").into_bytes();
+    output.append(&mut bytes);
+    Ok(output)
 }
 
 fn input(bytes: &[u8]) -> io::Result<Stdio> {
@@ -244,4 +250,20 @@ fn memory_file() -> io::Result<File> {
     return Ok(rustix::fs::memfd_create("strata", rustix::fs::MemfdFlags::CLOEXEC)?.into());
     #[cfg(not(target_os = "linux"))]
     tempfile::tempfile()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_output_says_how_much_is_missing() {
+        let log = tempfile::tempfile().unwrap();
+        log.set_len(MAX_OUTPUT_BYTES).unwrap();
+        assert_eq!(tail(&log).unwrap().len() as u64, MAX_OUTPUT_BYTES);
+        log.set_len(MAX_OUTPUT_BYTES + 5).unwrap();
+        assert!(
+            tail(&log).unwrap().starts_with(b"(the first 5 bytes of the output are left out)\n")
+        );
+    }
 }

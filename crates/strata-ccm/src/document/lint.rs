@@ -8,7 +8,7 @@ use super::reference::Search;
 use super::{KEY, NUMBER, SECTION};
 use crate::message::{Locator, span};
 
-/// The unused-section check is skipped above this many (section, level) pairs.
+/// The unused-section check is skipped, with a note, above this many (section, level) pairs.
 const MAX_PAIRS: usize = 100_000;
 
 pub(super) struct Linter<'d> {
@@ -62,8 +62,15 @@ impl Linter<'_> {
         let sections = self.root.get(Key::new("overrides")).and_then(Value::as_map);
         let order = &self.hierarchy.order;
         let mut found = Vec::new();
-        if sections.is_some_and(|sections| sections.len().saturating_mul(order.len()) > MAX_PAIRS) {
-            return found;
+        if let Some(sections) = sections
+            && sections.len().saturating_mul(order.len()) > MAX_PAIRS
+        {
+            let message =
+                format!("the {} sections are not checked for unused ones", sections.len());
+            let hint = format!("Strata checks at most {MAX_PAIRS} pairs of a section and a level");
+            let first = sections.entries().first().map(|entry| span(entry.key_origin));
+            let note = Diagnostic::info(SECTION, message).at(first.unwrap_or_default(), "");
+            return vec![note.hint(hint).hide_source()];
         }
         for entry in sections.into_iter().flatten() {
             let Some(name) = entry.key.as_str() else { continue };

@@ -90,8 +90,8 @@ fn a_version_5_file_can_be_both_layers() {
 fn broken_facts_files_after_the_tenth_are_counted() {
     Scratch::new().says(
         2,
-        "for n in $(seq 13); do echo '{' >facts/cut$n.json; done; strata hosts",
-        "the messages for 3 more facts files are not shown",
+        "for n in $(seq 13); do echo '{' >facts/cut$n.json; done; strata hosts --message-format concise",
+        "Strata has left out the messages for 3 more facts files",
     );
 }
 

@@ -4,7 +4,7 @@
 //! Go HCL reports. Callers sort them by location. An untaken branch, or an operand that
 //! does not decide the result, has its errors discarded.
 
-use strata_diagnostics::Diagnostic;
+use strata_diagnostics::{Diagnostic, count};
 
 use crate::limits::MAX_ERRORS;
 
@@ -71,9 +71,21 @@ impl Errors {
         self.limit = Some(limit);
     }
 
+    /// Returns the stored errors. The last one says how many more there are.
+    ///
     /// A fatal error replaces all others, which may only be its consequences.
-    pub(super) fn into_list(self) -> Vec<Diagnostic> {
-        self.limit.map_or(self.list, |limit| vec![limit])
+    pub(super) fn into_list(mut self) -> Vec<Diagnostic> {
+        if let Some(limit) = self.limit {
+            return vec![limit];
+        }
+        let dropped = self.count.saturating_sub(self.list.len());
+        if dropped > 0
+            && let Some(last) = self.list.pop()
+        {
+            let hint = format!("Strata has left out {}", count(dropped, "more error"));
+            self.list.push(last.further_hint(Some(&hint)));
+        }
+        self.list
     }
 }
 

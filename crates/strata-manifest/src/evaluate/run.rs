@@ -14,6 +14,7 @@ use super::keys::KEYS;
 use super::listed::Listed;
 use super::notify::LateEdges;
 use super::resource::Evaluated;
+use crate::failure::noting_limit;
 use crate::functions::{self, Assets, Collected, hosts};
 use crate::graph::Task;
 use crate::limits::MAX_ERRORS;
@@ -243,6 +244,6 @@ impl Errors {
     }
 
     pub(super) fn into_list(self) -> Vec<Diagnostic> {
-        self.list
+        noting_limit(self.list, MAX_ERRORS)
     }
 }

@@ -9,6 +9,7 @@ use strata_diagnostics::{Diagnostic, SourceMap};
 use walk::Walk;
 
 use crate::declaration::Module;
+use crate::failure::noting_limit;
 use crate::limits::MAX_ERRORS;
 use crate::module::Tree;
 
@@ -56,5 +57,6 @@ pub(crate) fn order(
         return Ok(walk.order.into_iter().map(|at| graph.tasks[at]).collect());
     }
     let cycles = walk.cycles.iter().take(MAX_ERRORS);
-    Err(cycles.map(|cycle| graph.cycle_error(cycle, sources)).collect())
+    let errors = cycles.map(|cycle| graph.cycle_error(cycle, sources)).collect();
+    Err(noting_limit(errors, MAX_ERRORS))
 }

@@ -11,6 +11,8 @@ use super::prefix::{NothingToRemove, Prefix, Slot};
 use super::schema::Layer;
 use super::select::Selection;
 use super::{Inputs, Resolved};
+use crate::failure::noting_limit;
+use crate::limits::MAX_MISMATCHES;
 use crate::types::{Mismatch, json_path};
 use crate::{Failure, Variable};
 
@@ -30,7 +32,8 @@ impl Inputs<'_> {
                     Ok(value) => secret_if(value, Some(slot)),
                     Err(mismatches) => {
                         let incomplete = |m| self.incomplete(variable, at, slot, m, selection);
-                        errors.extend(mismatches.iter().map(incomplete));
+                        let found = mismatches.iter().map(incomplete).collect();
+                        errors.extend(noting_limit(found, MAX_MISMATCHES));
                         Value::NULL
                     }
                 },

@@ -8,6 +8,8 @@ use strata_value::{Key, Map, Origin, Step, Value};
 use super::data::{self, Data, span};
 use super::usage::Usage;
 use crate::Variables;
+use crate::failure::noting_limit;
+use crate::limits::MAX_MISMATCHES;
 use crate::types::{Extent, Form, Problem};
 
 /// The values in a file. Secrets are not marked yet, so this must never be printed.
@@ -79,6 +81,7 @@ impl Rules<'_> {
         let extent = if self.partial[at] { Extent::Partial } else { Extent::Whole };
         let hidden = variable.sensitive || self.is_secret || self.secret_elsewhere.contains(&at);
         let name = variable.name.to_string();
+        let mut found = Vec::new();
         for mismatch in variable.check(value, extent, Form::Data) {
             let mut error = mismatch.diagnostic("manifest-type", &name, Span::NONE, hidden);
             if !hidden
@@ -90,7 +93,7 @@ impl Rules<'_> {
             }
             let is_part = matches!(mismatch.problem, Problem::Missing(_))
                 && mismatch.path.steps().iter().all(|step| matches!(step, Step::Key(_)));
-            errors.push(if is_part && self.is_layer && extent == Extent::Whole {
+            found.push(if is_part && self.is_layer && extent == Extent::Whole {
                 error.note(format!(
                     "the layer replaces all of `{name}`; to merge it with the layers below, write `merge: {{{name}: deep}}` in the manifest"
                 ))
@@ -98,6 +101,7 @@ impl Rules<'_> {
                 error
             });
         }
+        errors.extend(noting_limit(found, MAX_MISMATCHES));
     }
 }
 

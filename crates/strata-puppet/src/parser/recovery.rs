@@ -58,7 +58,9 @@ pub(crate) fn parse_leniently(text: &str, language: Language) -> Recovered<'_> {
     let recovery = Some(Recovery { text, ..Recovery::default() });
     let mut parser = Parser { tokens, recovery, ..Parser::default() };
     let root = parser.file(language).unwrap_or_else(|_| Expr::node(Kind::Block, 0..0, Vec::new()));
-    let Recovery { errors: of_parser, mut skipped, .. } = parser.recovery.unwrap_or_default();
+    let Recovery { errors: of_parser, mut skipped, failures, .. } =
+        parser.recovery.unwrap_or_default();
+    let has_given_up = of_lexer.len() >= MAX_ERRORS || failures >= MAX_ERRORS;
 
     let mut all: Vec<_> = of_lexer.into_iter().map(|error| (error.start(), error)).collect();
     all.extend(of_parser.into_iter().map(|(error, previous)| (previous, error)));
@@ -67,7 +69,11 @@ pub(crate) fn parse_leniently(text: &str, language: Language) -> Recovered<'_> {
         let end = line_of(text, error.start()).end;
         skipped.push(line_of(text, *previous.min(&error.start())).start..end);
     }
-    Recovered { root, errors: independent(text, first, all), skipped }
+    let mut errors = independent(text, first, all);
+    if has_given_up && let Some(last) = errors.pop() {
+        errors.push(last.noting_limit());
+    }
+    Recovered { root, errors, skipped }
 }
 
 /// Keeps one error for each line. Each of `all` comes with the end of the token before it.

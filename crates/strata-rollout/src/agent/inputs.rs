@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use strata_apply::Options;
 use strata_ccm::Document;
 use strata_ccm::environment::Environment;
-use strata_diagnostics::{SourceMap, redact_url};
+use strata_diagnostics::{Severity, SourceMap, redact_url};
 use strata_sources::Fetcher;
 use strata_value::{Map, Value};
 
@@ -89,7 +89,9 @@ impl Inputs {
         let resolve = || {
             let file = sources.add_private(&*name, strata_codec::decode(&name, text.to_vec())?);
             let document = Document::read(&file, Document::DATA_KEY)?;
-            if self.is_strict && !document.warnings().is_empty() {
+            let has_warnings =
+                document.warnings().iter().any(|message| message.severity != Severity::Note);
+            if self.is_strict && has_warnings {
                 let mut errors = document.warnings().clone();
                 errors.deny_warnings();
                 return Err(errors);

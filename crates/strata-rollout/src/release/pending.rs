@@ -241,6 +241,9 @@ impl<'s> PendingRelease<'s> {
 
         let store = self.store;
         let mut published = self.into_published(index.release, is_new, &entries);
+        if let Some(prune) = &prune {
+            published.problems.extend(prune.warning());
+        }
         match prune.map(|prune| prune.finish(store)).transpose() {
             Ok(pruned) => published.pruned = pruned,
             Err(errors) => published.problems.extend(errors),

@@ -18,7 +18,7 @@ use std::num::NonZeroUsize;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use strata_diagnostics::Diagnostic;
+use strata_diagnostics::{Diagnostic, count};
 
 use super::index::{OBJECTS, archive_name, archived_sequences, is_digest, object_name};
 use super::{Index, Part, refusal};
@@ -51,6 +51,8 @@ pub(super) struct Prune {
     pub announcement: Announcement,
     archives: Vec<String>,
     objects: Vec<String>,
+    /// The number of unused objects past [`MAX_OBJECTS`].
+    postponed: usize,
 }
 
 /// What was deleted from a store.
@@ -148,7 +150,18 @@ impl Prune {
             expires: Timestamp::now().as_second() + 2 * SECONDS_TO_DELETE,
         };
         store.put(&object_name(&announcement.list), list.as_bytes())?;
-        Ok(Some(Self { announcement, archives, objects }))
+        let postponed = unused.len() - objects.len();
+        Ok(Some(Self { announcement, archives, objects, postponed }))
+    }
+
+    /// Warns if some unused objects stay in the store.
+    pub(super) fn warning(&self) -> Option<Diagnostic> {
+        if self.postponed == 0 {
+            return None;
+        }
+        let rest = count(self.postponed, "more object");
+        let message = format!("one prune deletes at most {MAX_OBJECTS} objects, and leaves {rest}");
+        Some(Diagnostic::warning(code::STORE, message).hint("publish again to delete the rest"))
     }
 
     /// Deletes. The store's index must have the announcement.
@@ -173,5 +186,20 @@ impl Prune {
 fn spare(unused: &mut BTreeSet<String>, index: &Index, entries: &Part) {
     for digest in index.parts.iter().chain(entries.values().map(|entry| &entry.object)) {
         unused.remove(digest);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_prune_counts_the_objects_that_it_leaves() {
+        let announcement = Announcement { list: String::new(), expires: 0 };
+        let mut prune =
+            Prune { announcement, archives: Vec::new(), objects: Vec::new(), postponed: 0 };
+        assert!(prune.warning().is_none());
+        prune.postponed = 7;
+        assert!(prune.warning().unwrap().message.ends_with("leaves 7 more objects"));
     }
 }

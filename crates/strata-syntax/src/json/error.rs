@@ -5,6 +5,7 @@ use std::ops::Range;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, did_you_mean};
 
 use super::Document;
+use crate::message::noting_limit;
 
 /// A JSON syntax error.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -154,10 +155,11 @@ impl Document {
     ///
     /// `file` must contain this document's text. [`Parsed`](crate::Parsed) keeps the two together.
     pub fn diagnostics(&self, file: &SourceFile) -> Diagnostics {
-        let mut diagnostics = Diagnostics::new();
+        let mut messages = Vec::new();
         for error in self.errors().iter().filter(|error| !error.follows) {
-            diagnostics.push(self.diagnostic(error, file));
+            messages.push(self.diagnostic(error, file));
         }
+        let mut diagnostics = noting_limit(messages, self.errors().len());
         diagnostics.sort();
         diagnostics
     }

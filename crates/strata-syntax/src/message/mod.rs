@@ -7,7 +7,7 @@ mod tokens;
 
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Edit, Fix, SourceFile, Span};
 
-use crate::{SyntaxError, Tree};
+use crate::{MAX_ERRORS, SyntaxError, Tree};
 
 impl Tree {
     /// Returns the syntax errors as diagnostics.
@@ -15,12 +15,25 @@ impl Tree {
     /// `file` must contain this tree's text. [`Parsed`](crate::Parsed) keeps the two together.
     pub fn diagnostics(&self, file: &SourceFile) -> Diagnostics {
         let span_of = |start: u32, end: u32| file.span(start as usize..end as usize);
-        let mut diagnostics = Diagnostics::new();
+        let mut diagnostics = Vec::new();
         for error in self.errors() {
             diagnostics.push(error.diagnostic(self.text(), &span_of));
         }
-        diagnostics
+        noting_limit(diagnostics, self.errors().len())
     }
+}
+
+/// Makes the last message say so if the parser has recorded all the errors that it can.
+pub(crate) fn noting_limit(mut messages: Vec<Diagnostic>, recorded: usize) -> Diagnostics {
+    if recorded >= MAX_ERRORS
+        && let Some(last) = messages.pop()
+    {
+        let hint = format!("Strata stops at {MAX_ERRORS} syntax errors, so the file may have more");
+        messages.push(last.further_hint(Some(&hint)));
+    }
+    let mut diagnostics = Diagnostics::new();
+    diagnostics.extend(messages);
+    diagnostics
 }
 
 impl SyntaxError {

@@ -12,6 +12,7 @@ use strata_hiera::{Dialect, Tree};
 use strata_puppet::dependencies::needs_puppet_8;
 use strata_site::DEFAULT_ENVIRONMENT;
 
+use crate::hosts::agents::MAX_HOSTS;
 use crate::{Workspace, layout};
 
 /// The size of a module's `metadata.json`. A larger one does not count for the dialect.
@@ -53,8 +54,9 @@ impl Workspace {
             Some(cause) => GuessedDialect { dialect: Dialect::Puppet8, cause },
             None => GuessedDialect {
                 dialect: Dialect::Puppet7,
-                cause: "the site has Puppet code, and no agent or module shows version 8"
-                    .to_owned(),
+                cause: format!(
+                    "the site has Puppet code, and neither a module nor a sample of up to {MAX_HOSTS} agents shows version 8"
+                ),
             },
         })
     }

@@ -13,7 +13,7 @@ use crate::{Workspace, layout};
 const VERSIONS: [&str; 3] = ["puppetversion", "clientversion", "aio_agent_version"];
 
 /// The hosts whose facts decide the dialect. Of a larger fleet, evenly spaced ones are read.
-const MAX_HOSTS: usize = 16;
+pub(crate) const MAX_HOSTS: usize = 16;
 
 /// How much of a file is searched. An inventory has dozens of hosts within that.
 const MAX_BYTES: usize = 4 << 20;

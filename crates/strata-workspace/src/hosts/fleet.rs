@@ -138,7 +138,9 @@ fn located(reader: Reader<'_>, mut troubled: Vec<(&HostFile, Diagnostics)>) -> V
         && let Some(last) = messages.pop()
     {
         let files = count(unreported, "more facts file");
-        messages.push(last.note(format!("the messages for {files} are not shown")));
+        // The concise format has no notes, so this goes into the help.
+        let hint = format!("Strata has left out the messages for {files}");
+        messages.push(last.further_hint(Some(&hint)));
     }
     messages
 }

@@ -6,7 +6,7 @@
 //!          large JSON
 //! ```
 
-mod agents;
+pub(crate) mod agents;
 mod classifier;
 mod directory;
 mod fetched;

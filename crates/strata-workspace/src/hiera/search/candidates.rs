@@ -11,10 +11,9 @@ use super::is_environment;
 use crate::kinds::Listing;
 use crate::layout::{disk, trees_in};
 
-/// The depth of the directories that are searched for `hiera.yaml`. Deeper ones are skipped
-/// silently.
+/// The depth of the directories that are searched for `hiera.yaml`.
 const MAX_DEPTH: usize = 6;
-/// The directory entries that the search reads before it silently stops. This ends the search in a
+/// The directory entries that the search reads before it stops. This ends the search in a
 /// directory that is not a repository, such as a home.
 const MAX_ENTRIES: usize = 100_000;
 
@@ -50,9 +49,33 @@ impl Candidate {
     }
 }
 
-/// Returns the candidates by their depth and name, and those for tests last.
-pub(super) fn below(top: &Path, listing: &Listing) -> Vec<Candidate> {
+/// The result of one search.
+pub(super) struct Candidates {
+    /// Sorted by depth and name, with the candidates for tests last.
+    pub all: Vec<Candidate>,
+    /// The limit that has kept the search from some directories.
+    pub limit: Option<SearchLimit>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum SearchLimit {
+    Depth,
+    Entries,
+}
+
+impl SearchLimit {
+    pub(super) fn hint(self) -> String {
+        let extent = match self {
+            Self::Depth => format!("{MAX_DEPTH} directories deep"),
+            Self::Entries => format!("the first {MAX_ENTRIES} directory entries"),
+        };
+        format!("Strata has searched only {extent} for `hiera.yaml`")
+    }
+}
+
+pub(super) fn below(top: &Path, listing: &Listing) -> Candidates {
     let mut all = Vec::new();
+    let mut limit = None;
     let mut entries = 0;
     // Each has its depth, and whether it is inside a module.
     let mut pending = VecDeque::from([(PathBuf::new(), 0, false)]);
@@ -61,6 +84,7 @@ pub(super) fn below(top: &Path, listing: &Listing) -> Vec<Candidate> {
         let names = listing.directory(&directory);
         entries += names.files.len() + names.children.len();
         if entries > MAX_ENTRIES {
+            limit = Some(SearchLimit::Entries);
             break;
         }
         if depth > 0 && names.has_site_file(&relative) {
@@ -90,6 +114,8 @@ pub(super) fn below(top: &Path, listing: &Listing) -> Vec<Candidate> {
             } else {
                 if depth < MAX_DEPTH {
                     pending.push_back((path.clone(), depth + 1, is_in_module));
+                } else {
+                    limit = Some(SearchLimit::Depth);
                 }
                 false
             };
@@ -101,7 +127,7 @@ pub(super) fn below(top: &Path, listing: &Listing) -> Vec<Candidate> {
         }
     }
     all.sort_by_key(|it| it.is_for_tests);
-    all
+    Candidates { all, limit }
 }
 
 /// Whether a directory is a Puppet module.

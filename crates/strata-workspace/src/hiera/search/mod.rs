@@ -20,7 +20,7 @@ use crate::layout::{needs_global_layer, trees_in};
 use crate::project::search as projects;
 use crate::repository::{listed, real};
 use crate::{Settings, TreeOptions, settings};
-use candidates::Candidate;
+use candidates::{Candidate, Candidates, SearchLimit};
 
 /// The most paths that a message lists.
 const MAX_LISTED: usize = 8;
@@ -67,7 +67,7 @@ pub(super) fn find_anything(
     let here = &search.settings.directory;
     let result = match Found::search(here, true, search.listing) {
         Err(several) if !search.has_unnamed_project() => Err(several),
-        _ => code::below(here).ok_or_else(|| nothing_in(here)),
+        _ => code::below(here).ok_or_else(|| nothing_in(here, search.listing)),
     };
     Ok(Some(with_search(with_settings(tree, search.settings)?, result)))
 }
@@ -121,6 +121,8 @@ pub(crate) struct Found {
     /// The hierarchies that were passed over.
     others: Vec<PathBuf>,
     is_for_tests: bool,
+    /// The limit that has kept the search from some directories.
+    limit: Option<SearchLimit>,
     /// Whether the user has named the hierarchy, or the main manifest of code without one.
     is_named: bool,
     /// The directory of the code, if it has no hierarchy.
@@ -228,7 +230,12 @@ impl Found {
         }
         let advice = if self.is_named { "" } else { "; `strata init` saves this" };
         let message = format!("using {}{advice}", self.description());
-        Some(Diagnostic::info("site-found", message))
+        let note = Diagnostic::info("site-found", message);
+        // Most repositories have some deep directories, so the depth is worth a word only if nothing was found.
+        if self.limit == Some(SearchLimit::Entries) {
+            return Some(note.hint(SearchLimit::Entries.hint()));
+        }
+        Some(note)
     }
 
     /// For example "`puppet/hiera.yaml`, with the modules in `vendor`".
@@ -334,10 +341,11 @@ fn among_candidates(
     top: &Path,
     listing: &Listing,
 ) -> Result<Option<Found>, Diagnostics> {
-    let mut all = candidates::below(directory, listing);
-    if all.iter().all(|it| it.is_for_tests) && top != directory {
-        all = candidates::below(top, listing);
+    let mut nearby = candidates::below(directory, listing);
+    if nearby.all.iter().all(|candidate| candidate.is_for_tests) && top != directory {
+        nearby = candidates::below(top, listing);
     }
+    let Candidates { all, limit } = nearby;
     // Repositories of other tools have a `metadata.json` too.
     let has_puppet_code = ["manifests", "hiera.yaml", "functions", "types", "lib/puppet"]
         .iter()
@@ -362,7 +370,7 @@ fn among_candidates(
         _ => Found::of_config(chosen.path.clone()),
     };
     let others = all.iter().filter(|it| it.path != chosen.path).map(|it| it.path.clone());
-    Ok(Some(Found { others: others.collect(), is_for_tests: chosen.is_for_tests, ..found }))
+    Ok(Some(Found { others: others.collect(), is_for_tests: chosen.is_for_tests, limit, ..found }))
 }
 
 fn for_production<'c>(candidates: &[&'c Candidate]) -> Option<&'c Candidate> {
@@ -370,7 +378,7 @@ fn for_production<'c>(candidates: &[&'c Candidate]) -> Option<&'c Candidate> {
     if let [only] = named[..] { Some(only) } else { None }
 }
 
-fn nothing_in(directory: &Path) -> Diagnostics {
+fn nothing_in(directory: &Path, listing: &Listing) -> Diagnostics {
     match projects::below(directory) {
         Ok(Some(project)) => return projects::unnamed(&project),
         Ok(None) => {}
@@ -389,7 +397,9 @@ fn nothing_in(directory: &Path) -> Diagnostics {
         None => "list any files under `[[settings]]` in `strata.toml`, run `strata merge FILE…`, or pass a hiera.yaml with `--config`"
             .to_owned(),
     };
-    no_site().hint(hint).into()
+    let repository = settings::find(directory, ".git");
+    let limit = candidates::below(repository.as_deref().unwrap_or(directory), listing).limit;
+    no_site().hint(hint).further_hint(limit.map(SearchLimit::hint).as_deref()).into()
 }
 
 /// Like [`nothing_in`], for `strata init`, which has no options.
@@ -417,4 +427,17 @@ fn several(all: &[Candidate]) -> Diagnostics {
     error
         .hint("run Strata in the directory of one, or pass it with `--config` or `--global-config`")
         .into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_note_says_that_the_search_has_stopped_early() {
+        let config = Some(PathBuf::from("puppet/hiera.yaml"));
+        let found = Found { config, limit: Some(SearchLimit::Entries), ..Found::default() };
+        let hint = found.note(Path::new(".")).unwrap().hint.unwrap();
+        assert!(hint.contains("only the first 100000 directory entries"), "{hint}");
+    }
 }

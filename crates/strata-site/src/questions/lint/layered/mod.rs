@@ -7,6 +7,7 @@ mod stacks;
 
 use std::sync::Arc;
 
+use strata_diagnostics::Severity;
 use strata_diagnostics::{Diagnostic, SourceFile, Span, did_you_mean};
 use strata_hiera::index::Reader;
 use strata_value::Key;
@@ -40,7 +41,15 @@ impl LayeredFleet {
     fn lint_to(&self, settings: &Settings, depth: Depth<'_>) -> Report {
         let mut report = Report::default();
         let mut findings = self.errors_of_hosts(depth, &settings.secret_names, &mut report);
-        findings.extend(self.warnings().into_iter().map(|it| Rule::IgnoredData.adopt(it)));
+        for warning in self.warnings() {
+            let is_skipped_check =
+                warning.code == "document-section" && warning.severity == Severity::Note;
+            if is_skipped_check {
+                report.notices.push(warning);
+            } else {
+                findings.push(Rule::IgnoredData.adopt(warning));
+            }
+        }
         findings.extend(self.unused_variables());
         findings.extend(self.strays());
         for (layer, readers) in self.table.layers.iter().zip(&self.readers) {

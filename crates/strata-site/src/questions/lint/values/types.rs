@@ -1,7 +1,7 @@
 //! `type-mismatch`.
 
 use strata_diagnostics::{Diagnostic, Severity, Span};
-use strata_hiera::types::{Mismatch, PathStep, Problem};
+use strata_hiera::types::{MAX_PROBLEMS, Mismatch, PathStep, Problem};
 use strata_merge::Strategy;
 use strata_value::Value;
 
@@ -20,12 +20,18 @@ impl Trial<'_> {
             return (Vec::new(), true);
         }
         let verdict = self.site.code.aliases.check(&ty.text, value);
+        let has_stopped = verdict.problems.len() >= MAX_PROBLEMS;
         let mut findings = Vec::new();
         for problem in verdict.problems {
             let may_come_from_gap = has_gaps && !self.is_literal(&problem);
             if !may_come_from_gap && !self.may_be_cured(&problem) {
                 findings.push(self.mismatch(problem, ty.span));
             }
+        }
+        if has_stopped && let Some(last) = findings.pop() {
+            let hint =
+                format!("Strata stops at {MAX_PROBLEMS} mismatches, so the value may have more");
+            findings.push(last.further_hint(Some(&hint)));
         }
         (findings, !verdict.needs_content)
     }

@@ -9,9 +9,9 @@ use strata_diagnostics::SourceFile;
 use strata_files::{Files, escape_glob, path};
 use strata_value::{Entry, Key, Map};
 
-/// The keys of a map in which misspelled ones are looked for. A larger map is skipped: it is a
-/// table of names, which may be as near as they like.
-const MAX_KEYS: usize = 1000;
+/// The keys of a map in which misspelled ones are looked for. A larger map is skipped with a
+/// note: it is a table of names, which may be as near as they like.
+pub(super) const MAX_KEYS: usize = 1000;
 
 /// Shorter names are too often one letter from another word, as `url` is from `uri`.
 const MIN_LENGTH: usize = 4;

@@ -15,7 +15,7 @@ use crate::kinds::settings::{is_json, overlay};
 use crate::model::parallel;
 use crate::questions::lint::documents::rule_of;
 use crate::questions::lint::{Rule, location};
-use misspelled::Mentions;
+use misspelled::{MAX_KEYS, Mentions};
 
 /// `warnings` are those of the reader, for each layer.
 pub(super) fn check(fleet: &LayeredFleet, warnings: &[Diagnostics]) -> Vec<Diagnostic> {
@@ -101,6 +101,7 @@ struct Overrides<'o> {
 
 impl Overrides<'_> {
     fn check(&mut self, own: &Map, below: &Map) {
+        self.note_large_map(own, below);
         for entry in own {
             self.path.push(entry.key);
             match below.entry(entry.key) {
@@ -109,6 +110,24 @@ impl Overrides<'_> {
             }
             self.path.pop();
         }
+    }
+
+    /// Says once for a map that it is too large for the search for misspelled keys.
+    fn note_large_map(&mut self, own: &Map, below: &Map) {
+        if below.len() <= MAX_KEYS {
+            return;
+        }
+        let Some(first_new) = own.iter().find(|entry| below.entry(entry.key).is_none()) else {
+            return;
+        };
+        let message = format!(
+            "the new keys of a map with over {MAX_KEYS} keys are not checked for misspellings"
+        );
+        let mut note = Rule::MisspelledKey.finding(message).hint("check their names yourself");
+        note.severity = Severity::Note;
+        self.path.push(first_new.key);
+        self.report(note, first_new);
+        self.path.pop();
     }
 
     fn check_override(&mut self, entry: &Entry, lower: &Entry) {
